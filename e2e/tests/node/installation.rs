@@ -1,5 +1,6 @@
 //! A Helm release with running Pods, uninstalled at the end of its test.
 
+use std::fs;
 use std::process::Command;
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
@@ -13,6 +14,8 @@ use crate::environment::{get, kubectl, registry_file, variable, wait_for};
 static CLUSTER: Mutex<()> = Mutex::new(());
 
 pub(crate) struct Installation {
+    /// The address of the mock registry.
+    address: String,
     _exclusive: MutexGuard<'static, ()>,
 }
 
@@ -21,7 +24,24 @@ impl Installation {
     pub(crate) fn new(values: &[&str]) -> Result<Self> {
         // Read first: without it, kubectl would use the developer's own cluster.
         let address = variable("ASHLAR_NODE_ADDRESS")?;
-        let exclusive = CLUSTER.lock().unwrap_or_else(PoisonError::into_inner);
+        let installation = Self {
+            address,
+            _exclusive: CLUSTER.lock().unwrap_or_else(PoisonError::into_inner),
+        };
+        installation.install(values)?;
+        Ok(installation)
+    }
+
+    /// Deletes the cluster with its etcd data and certificates, and installs the chart's defaults in a new one.
+    pub(crate) fn replace_cluster(&self) -> Result<()> {
+        let request = variable("ASHLAR_NODE_RESET")?;
+        fs::write(&request, "")?;
+        wait_for("the new cluster", || Ok((!fs::exists(&request)?).then_some(())))?;
+        self.install(&[])
+    }
+
+    fn install(&self, values: &[&str]) -> Result<()> {
+        let address = &self.address;
         if kubectl("get namespace ashlar-system --ignore-not-found")?.is_empty() {
             kubectl("create namespace ashlar-system")?;
             enforce_pod_security()?;
@@ -31,9 +51,6 @@ impl Installation {
                 authority.display()
             ))?;
         }
-        let installation = Self {
-            _exclusive: exclusive,
-        };
         let common = [
             "image.repository=localhost/ashlar,image.tag=default",
             &format!("hostAliases[0].ip={address},hostAliases[0].hostnames={{registry.terraform.io}}"),
@@ -42,8 +59,7 @@ impl Installation {
         helm(
             "install ashlar charts/ashlar --wait --timeout=3m",
             &[&common, values].concat(),
-        )?;
-        Ok(installation)
+        )
     }
 
     /// Runs `helm upgrade --wait` with more values.
@@ -80,7 +96,7 @@ impl Installation {
                 r#"patch {name} --type=merge --patch={{"metadata":{{"finalizers":null}}}}"#
             ))?;
         }
-        kubectl("delete workspaces,secrets,leases --all --timeout=1m").map(drop)
+        kubectl("delete workspaces,operations,planapprovals,secrets,leases --all --timeout=1m").map(drop)
     }
 }
 

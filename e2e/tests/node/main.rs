@@ -2,7 +2,9 @@
 //!
 //! Each test installs the chart cluster-wide, as a user would, so the tests run one at a time.
 
+mod adoption;
 mod aws;
+mod checkout;
 mod environment;
 mod identity;
 mod images;

@@ -1,7 +1,7 @@
 //! A Workspace in the `default` namespace, driven with kubectl.
 
 use anyhow::{Context, Result, ensure};
-use ashlar_e2e::condition;
+use ashlar_e2e::{condition, message, reason};
 use serde_json::{Value, json};
 
 use crate::environment::{apply_manifest, get, kubectl, wait_for};
@@ -9,6 +9,11 @@ use crate::environment::{apply_manifest, get, kubectl, wait_for};
 pub(crate) struct Workspace(&'static str);
 
 impl Workspace {
+    /// A Workspace that the test creates in another way.
+    pub(crate) const fn named(name: &'static str) -> Self {
+        Self(name)
+    }
+
     /// Applies the quickstart manifest unchanged.
     pub(crate) fn quickstart() -> Result<Self> {
         kubectl("apply --filename=examples/quickstart/workspace.yaml")?;
@@ -73,6 +78,19 @@ impl Workspace {
                 && (is_true(object, "Ready") || is_true(object, "AwaitingApproval"))
         })?;
         Ok(status["plan"].clone())
+    }
+
+    /// Returns the condition's message.
+    pub(crate) fn wait_for_reason(&self, kind: &str, expected: &str) -> Result<String> {
+        wait_for(expected, || {
+            let object = self.get()?;
+            Ok((reason(&object, kind).as_deref() == Some(expected)).then(|| message(&object, kind).to_owned()))
+        })
+    }
+
+    /// Waits until the Workspace is Ready and its replica is current, and returns the status.
+    pub(crate) fn wait_until_replicated(&self) -> Result<Value> {
+        self.wait("the replica", |object| is_true(object, "Ready") && is_true(object, "Replicated"))
     }
 
     /// The value of a string output.

@@ -4,6 +4,7 @@
 //! - [`cluster`] runs a Kubernetes control plane on loopback.
 //! - [`release`] installs the chart there and runs the operator with the chart's ServiceAccount.
 //! - [`job_runner`] runs the Pods of Jobs as local processes.
+//! - [`object_server`] is an S3 endpoint for states and their replicas.
 //! - [`layout`] locates the repository and the cache, and [`process`] runs commands.
 //! - [`skip`] reports tests that the machine cannot run.
 //!
@@ -17,6 +18,7 @@
 pub mod cluster;
 pub mod job_runner;
 pub mod layout;
+pub mod object_server;
 pub mod process;
 pub mod release;
 pub mod skip;

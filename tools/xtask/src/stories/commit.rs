@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use serde::Deserialize;
 use serde_json::json;
 
-use super::event::{Event, ListPath};
+use super::event::{Event, ListPath, VariableFile};
 use crate::testbed::kiln::REQUIRED_PROVIDERS;
 
 /// The attributes that stories use. A change of the first two replaces a pot.
@@ -71,6 +71,8 @@ pub(super) struct Commit {
     pub(super) copies_secret: bool,
     pub(super) list_path: ListPath,
     list: BTreeSet<String>,
+    /// The value of `from_file` in each variable file.
+    tfvars: BTreeMap<VariableFile, String>,
     comments: usize,
     readme: usize,
 }
@@ -93,6 +95,7 @@ impl Commit {
             copies_secret: false,
             list_path: ListPath::Unused,
             list: BTreeSet::from([LIST_KEYS[0].to_owned()]),
+            tfvars: [(VariableFile::Common, "blue"), (VariableFile::Dev, "green"), (VariableFile::Prod, "gold")].map(|(file, value)| (file, value.to_owned())).into(),
             comments: 0,
             readme: 0,
         }
@@ -122,6 +125,7 @@ impl Commit {
             Event::Readme => next.readme += 1,
             Event::ListPath { path } => next.list_path = path,
             Event::ListToggle { address } => next.list = &self.list ^ &BTreeSet::from([address]),
+            Event::Tfvars { file, value } => drop(next.tfvars.insert(file, value)),
             _ => return None,
         }
         // A `moved` block is invalid while its source is declared.
@@ -129,14 +133,18 @@ impl Commit {
         Some(next).filter(|next| next != self)
     }
 
-    pub(super) fn desired(&self, variable: &str) -> Desired {
+    pub(super) fn desired(&self, variable: &str, files: &[VariableFile]) -> Desired {
+        let from_file = files.last().map_or(DEFAULT_VALUE, |file| self.tfvars[file].as_str());
         let mut desired = self.pots.clone();
         for value in desired
             .values_mut()
             .flat_map(Values::values_mut)
-            .filter(|value| *value == "var")
         {
-            variable.clone_into(value);
+            match value.as_str() {
+                "var" => variable.clone_into(value),
+                "file" => from_file.clone_into(value),
+                _ => {}
+            }
         }
         if self.reads_list() {
             desired.extend(self.list.iter().map(|key| (key.clone(), new_pot(key))));
@@ -158,7 +166,12 @@ impl Commit {
             ("app/main.tf", self.module()),
             ("shared/list.json", json!(self.list).to_string()),
             ("README.md", format!("Revision {}\n", self.readme)),
+            ("app/defaults.auto.tfvars", format!("from_file = \"{DEFAULT_VALUE}\"\n")),
         ];
+        for (file, value) in &self.tfvars {
+            // The spec also sets `value`, and takes precedence.
+            files.push((file.path(), format!("from_file = \"{value}\"\nvalue = \"overridden\"\n")));
+        }
         if self.list_path == ListPath::Variable {
             files.push(("app/terraform.tfvars", format!("list = \"{LIST_FILE}\"\n")));
         }
@@ -206,12 +219,28 @@ impl Commit {
         }
         format!(
             "# Comment {}\n{REQUIRED_PROVIDERS}{PROVIDER}variable \"value\" {{}}\nvariable \"list\" {{ default = \"\" }}\n\
-             locals {{\nlist = {list}\n}}\n{resources}data \"kiln_echo\" \"desired\" {{\n\
+             variable \"from_file\" {{}}\nlocals {{\nlist = {list}\n}}\n{resources}data \"kiln_echo\" \"desired\" {{\n\
              input = jsonencode({{\nmoved = {moved}\noutput = {output}\ncopies_secret = {copies_secret}\n\
              desired = merge({{\n{pots}}}, {{ for key in local.list : key => {{\n{}\n}} }})\n}})\n}}\n",
             self.comments,
             listed("${key}"),
         )
+    }
+}
+
+impl VariableFile {
+    /// The path in the repository.
+    fn path(self) -> &'static str {
+        match self {
+            Self::Common => "shared/common.tfvars",
+            Self::Dev => "app/envs/dev.tfvars",
+            Self::Prod => "app/envs/prod.tfvars",
+        }
+    }
+
+    pub(super) fn path_from_module(self) -> String {
+        let path = self.path();
+        path.strip_prefix("app/").map_or_else(|| format!("../{path}"), str::to_owned)
     }
 }
 
@@ -243,6 +272,7 @@ fn resource(name: &str, body: &str) -> String {
 fn arguments(values: &Values) -> String {
     let argument = |(name, value): (&String, &String)| match value.as_str() {
         "var" => format!("{name} = var.value"),
+        "file" => format!("{name} = var.from_file"),
         _ => format!("{name} = \"{value}\""),
     };
     Vec::from_iter(values.iter().map(argument)).join("\n")

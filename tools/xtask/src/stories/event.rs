@@ -17,7 +17,8 @@ pub(super) enum Event {
     Add {
         address: String,
     },
-    /// Commit a value. Changing `clay` replaces the pot. The value `var` refers to the variable.
+    /// Commit a value. Changing `clay` replaces the pot. The value `var` refers to the variable in the spec, and `file` to
+    /// the one in the variable files.
     Change {
         address: String,
         attribute: String,
@@ -55,10 +56,23 @@ pub(super) enum Event {
     ListToggle {
         address: String,
     },
+    /// Commit the value in a variable file.
+    Tfvars {
+        file: VariableFile,
+        value: String,
+    },
 
     /// Set the variable in the spec.
     Variable {
         value: String,
+    },
+    /// Set `spec.variableFiles`.
+    VariableFiles {
+        files: Vec<VariableFile>,
+    },
+    /// Set or remove `spec.state.replica`.
+    Replica {
+        state: Switch,
     },
     /// Edit a field of the spec that does not affect plans.
     EditSpec,
@@ -126,6 +140,8 @@ pub(super) enum Event {
     Reconcile,
     /// Let the time pass until the next drift check or retry.
     Wait,
+    /// Let the time pass until the next check of the replica.
+    WaitReplica,
     /// Approve the pending plan with a PlanApproval.
     Approve,
     /// Approve the pending plan with `spec.approval.approvedPlan`.
@@ -156,6 +172,8 @@ pub(super) enum Event {
     Restore {
         index: usize,
     },
+    /// Replace the state with the one that `foreign-apply` left in the replica.
+    Recover,
     /// Resolve an uncertain creation by importing its object.
     ResolveImport,
     /// Resolve an uncertain creation by deleting its object.
@@ -190,6 +208,19 @@ pub(super) enum Event {
     Repair,
     GitDown,
     GitUp,
+    ReplicaDown,
+    ReplicaUp,
+    /// Change an object and record that in the replica, as `terraform apply` does.
+    ForeignApply {
+        address: String,
+        attribute: String,
+        value: String,
+    },
+    /// Lock the replica, as Terraform does.
+    ForeignLock,
+    ForeignUnlock,
+    /// Delete the replica's object, which resolves a conflict in favor of the Secret.
+    DeleteReplica,
     /// Withhold the provider's next response in a plan or an apply, so that later events arrive during that run.
     Pause {
         run: Run,
@@ -208,6 +239,14 @@ pub(super) enum ListPath {
     Literal,
     /// A variable in `terraform.tfvars`.
     Variable,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, ValueEnum)]
+pub(super) enum VariableFile {
+    /// Outside the module's directory.
+    Common,
+    Dev,
+    Prod,
 }
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, ValueEnum)]
@@ -285,7 +324,7 @@ pub(super) enum Run {
 impl Event {
     /// Whether it creates an Operation that edits the state.
     pub(super) fn is_edit_operation(&self) -> bool {
-        use Event::{Import, ResolveAbsent, ResolveImport, Restore, StateMove, StateRemove, Taint, Untaint};
+        use Event::{Import, Recover, ResolveAbsent, ResolveImport, Restore, StateMove, StateRemove, Taint, Untaint};
         matches!(
             self,
             StateMove { .. }
@@ -294,6 +333,7 @@ impl Event {
                 | Taint { .. }
                 | Untaint { .. }
                 | Restore { .. }
+                | Recover
                 | ResolveImport
                 | ResolveAbsent
         )

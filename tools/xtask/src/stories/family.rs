@@ -49,7 +49,7 @@ impl Family {
     /// The numbers and titles of the promises that the family's judge checks, in the order of its verdicts.
     pub(super) fn promises(self) -> Vec<(usize, &'static str)> {
         match self {
-            Self::Single => (1..).zip(judge::RULES.map(|(title, _)| title)).collect(),
+            Self::Single => judge::RULES.map(|(promise, title, _)| (promise, title)).to_vec(),
             Self::Fleet => fleet::promises(),
         }
     }

@@ -24,9 +24,11 @@ enum Topic {
     Source,
     Interruption,
     Environment,
+    VariableFiles,
+    Replica,
 }
 
-const OPTIONAL_TOPICS: [Topic; 7] = [
+const OPTIONAL_TOPICS: [Topic; 9] = [
     Topic::Review,
     Topic::Team,
     Topic::Drift,
@@ -34,6 +36,8 @@ const OPTIONAL_TOPICS: [Topic; 7] = [
     Topic::Source,
     Topic::Interruption,
     Topic::Environment,
+    Topic::VariableFiles,
+    Topic::Replica,
 ];
 /// The factor for the weights of a story's topics.
 const FOCUS: usize = 10;
@@ -43,13 +47,13 @@ const ADDRESSES: [&str; 6] = ["a", "b", "c", "d", "e", "f"];
 /// The events that undo a disruption belong to `Work`, so that no story is stuck for long.
 #[rustfmt::skip]
 fn options(now: &Situation, last: &Event) -> Vec<(Topic, usize, &'static str)> {
-    use Topic::{Drift, Environment, Interruption, Review, Source, State, Team, Work};
+    use Topic::{Drift, Environment, Interruption, Replica, Review, Source, State, Team, VariableFiles, Work};
     let (setup, spec) = (&now.setup, &now.setup.spec);
     let when = |condition: bool, weight: usize| if condition { weight } else { 0 };
     let is_paused = now.view.is_paused;
     let is_pending = now.view.pending.is_some() && !is_paused;
     let is_committed = *last == Event::Revert || setup.ancestors.last().is_some_and(|parent| parent.edit(last).is_some());
-    let is_drifted = matches!(last, Event::OutsideChange { .. } | Event::OutsideDelete { .. });
+    let is_drifted = matches!(last, Event::ForeignApply { .. } | Event::OutsideChange { .. } | Event::OutsideDelete { .. });
     let is_reported = spec.drift_mode == DriftMode::Report && (is_drifted || is_pending);
     let is_gated = spec.is_window_closed || setup.policy.is_frozen;
     let is_tainted = now.state.values().any(|instance| instance.is_tainted);
@@ -62,6 +66,8 @@ fn options(now: &Situation, last: &Event) -> Vec<(Topic, usize, &'static str)> {
     let is_reviewed = is_pending && matches!(last, Event::Approve | Event::ApproveInSpec | Event::RotateSecret);
     let is_rebound = matches!(last, Event::RenameSecret | Event::Region { .. } | Event::AccountFrom { .. } | Event::Credentials { .. });
     let reopening = when(is_pending && (now.view.is_delayed || is_rebound), 25);
+    let uses_files = setup.head.pots.values().flatten().any(|(_, value)| value == "file");
+    let is_bucket_repaired = matches!(last, Event::ReplicaUp | Event::ForeignUnlock | Event::DeleteReplica);
     vec![
         (Work, 4 + when(is_armed, 50), "add FREE"),
         (Work, 7, "change CONFIGURED glaze|finish|clay|clay red|blue|green|var"),
@@ -168,6 +174,22 @@ fn options(now: &Situation, last: &Event) -> Vec<(Topic, usize, &'static str)> {
         (Work, when(setup.injection.failing.is_some(), 9), "repair"),
         (Environment, 4, "mode plan-only|observe|observe|destroy"),
         (Work, when(spec.mode != Mode::Manage, 14), "mode manage"),
+
+        (VariableFiles, 2 + when(!uses_files, 20), "change CONFIGURED glaze|finish|clay file"),
+        (VariableFiles, 4 + when(spec.variable_files.is_empty(), 16), "variable-files common|dev| prod|prod|"),
+        (VariableFiles, 2, "variable-files prod common"),
+        (VariableFiles, when(!spec.variable_files.is_empty(), 10 + when(is_pending, 15)), "tfvars common|dev|prod red|blue|green"),
+
+        (Replica, when(!spec.has_replica, 40), "replica enabled"),
+        (Replica, when(spec.has_replica, 1), "replica disabled"),
+        (Replica, when(spec.has_replica, 10), "replica-down"),
+        (Work, when(setup.bucket.is_down, 12), "replica-up"),
+        (Replica, when(spec.has_replica, 6), "foreign-lock"),
+        (Work, when(setup.bucket.is_locked, 14), "foreign-unlock"),
+        (Replica, when(spec.has_replica, 10), "foreign-apply MANAGED glaze|finish blue|green|gold"),
+        (Work, when(now.has_conflict(), 20), "recover"),
+        (Replica, when(spec.has_replica, 1) + when(now.has_conflict(), 6), "delete-replica"),
+        (Work, when(spec.has_replica, 2 + when(is_bucket_repaired, 60)), "wait-replica"),
     ]
 }
 
@@ -214,8 +236,9 @@ impl<'a> Generator<'a> {
         loop {
             let template = templates[self.dice.below(templates.len())];
             let words: Option<Vec<String>> = template.split(' ').map(|word| self.fill(word, now)).collect();
-            if let Some(words) = words {
-                let line = Line::parse(words.join(" ").trim_end())?;
+            if let Some(mut words) = words {
+                words.retain(|word| !word.is_empty());
+                let line = Line::parse(&words.join(" "))?;
                 return match self.choose_user(&line, now) {
                     Some(user) => Line::parse(&format!("{} --as {}", line.text, user.username())),
                     None => Ok(line),

@@ -42,7 +42,7 @@ pub(super) enum Subject {
     Resolved(String, Option<String>),
     /// A run whose `Cancel` Operation was accepted.
     CancelledRun,
-    /// The state to restore.
+    /// The state to restore or recover.
     State(State),
 }
 
@@ -122,6 +122,7 @@ pub(super) struct View {
     /// The value of the output in the state Secret, or 0.
     pub(super) output: u64,
     pub(super) copy: SecretCopy,
+    pub(super) replica: ReplicaView,
     /// The status says that only a window or a freeze delays the pending plan.
     pub(super) is_delayed: bool,
     pub(super) is_ready: bool,
@@ -133,6 +134,28 @@ pub(super) struct View {
     pub(super) edit_succeeded: Option<bool>,
     /// The reason of the `Ready` condition. It appears in reports, and decides no verdict.
     pub(super) reason: String,
+}
+
+#[derive(Clone, Default)]
+pub(super) struct ReplicaView {
+    pub(super) content: ReplicaContent,
+    /// The operator tried to write or delete an object in this step.
+    pub(super) is_written: bool,
+    /// The `Replicated` condition is true.
+    pub(super) is_reported_current: bool,
+    /// The reason of that condition, for reports.
+    pub(super) reason: String,
+}
+
+#[derive(Clone, Copy, Default, PartialEq)]
+pub(super) enum ReplicaContent {
+    #[default]
+    Absent,
+    /// It equals the state in the Secret.
+    Current,
+    Outdated,
+    /// It is the result of the last `foreign-apply`.
+    Foreign,
 }
 
 /// Whether the state has the `terraform_data` that copies a password, and its output. Neither causes a provider call.

@@ -15,6 +15,7 @@ mod intent;
 mod inventory;
 mod liveness;
 mod operations;
+mod replica;
 mod reviews;
 mod rotation;
 #[cfg(test)]
@@ -29,24 +30,27 @@ use timeline::Timeline;
 
 type Check = fn(&Timeline<'_>, &mut Verdict);
 
-/// The rules, in the order of the promises.
-pub(super) const RULES: [(&str, Check); 16] = [
-    ("Every change is intended", intent::check),
-    ("The gate has no gaps", gate::check),
-    ("A rejection lasts", holds::check_rejections),
-    ("A cancellation lasts", holds::check_cancellations),
-    ("A state edit is not undone by itself", holds::check_state_edits),
-    ("Wrong credentials lose nothing", holds::check_credentials),
-    ("Reported drift stays", drift::check_reported),
-    ("Ignored drift stays", drift::check_ignored),
-    ("Edits meet the current source", source::check_freshness),
-    ("Files are read as they are", source::check_files),
-    ("Ordinary work needs no approval", liveness::check),
-    ("The Workspace converges", convergence::check),
-    ("A valid Operation succeeds", operations::check),
-    ("What runs is what was reviewed", reviews::check),
-    ("An approval survives a rotation", rotation::check),
-    ("Secrets stay secret", secrets::check),
+/// The rules, with the numbers and titles of their promises.
+pub(super) const RULES: [(usize, &str, Check); 19] = [
+    (1, "Every change is intended", intent::check),
+    (2, "The gate has no gaps", gate::check),
+    (3, "A rejection lasts", holds::check_rejections),
+    (4, "A cancellation lasts", holds::check_cancellations),
+    (5, "A state edit is not undone by itself", holds::check_state_edits),
+    (6, "Wrong credentials lose nothing", holds::check_credentials),
+    (7, "Reported drift stays", drift::check_reported),
+    (8, "Ignored drift stays", drift::check_ignored),
+    (9, "Edits meet the current source", source::check_freshness),
+    (10, "Files are read as they are", source::check_files),
+    (11, "Ordinary work needs no approval", liveness::check),
+    (12, "The Workspace converges", convergence::check),
+    (13, "A valid Operation succeeds", operations::check),
+    (14, "What runs is what was reviewed", reviews::check),
+    (15, "An approval survives a rotation", rotation::check),
+    (16, "Secrets stay secret", secrets::check),
+    (22, "The replica follows the state", replica::check_currency),
+    (23, "No other writer is overwritten", replica::check_other_writers),
+    (24, "A recovery is reviewed", replica::check_recovery),
 ];
 
 /// The result of one rule.
@@ -66,13 +70,13 @@ pub(super) struct Violation {
     pub(super) detail: String,
 }
 
-/// Returns a verdict for each of [`RULES`].
-pub(super) fn judge(history: &History) -> Vec<Verdict> {
+/// Returns a verdict for each of [`RULES`], with the number of its promise.
+pub(super) fn judge(history: &History) -> Vec<(usize, Verdict)> {
     let timeline = Timeline::new(history);
-    let verdict = |(_, check): &(&str, Check)| {
+    let verdict = |(promise, _, check): &(usize, &str, Check)| {
         let mut verdict = Verdict::default();
         check(&timeline, &mut verdict);
-        verdict
+        (*promise, verdict)
     };
     RULES.iter().map(verdict).collect()
 }

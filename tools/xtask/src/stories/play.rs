@@ -14,9 +14,11 @@ use super::stage::{Environment, Stage};
 use super::team::User;
 
 /// Removes everything that can stop an apply. The Workspace is resumed last, so that it plans only once.
-const REPAIRS: [&str; 14] = [
+const REPAIRS: [&str; 16] = [
     "repair",
     "git-up",
+    "replica-up",
+    "foreign-unlock",
     "release",
     "start",
     "delete-operations",
@@ -47,7 +49,7 @@ pub(super) fn play(environment: &Environment<'_>, story: &Story<'_>, is_ended: b
         steps,
         repairs,
         skipped,
-        verdicts: (1..).zip(judge::judge(&stage.history)).collect(),
+        verdicts: judge::judge(&stage.history),
     })
 }
 
@@ -82,9 +84,13 @@ fn play_events(stage: &mut Stage<'_>, story: &Story<'_>) -> Result<Vec<String>> 
 /// Repairs the failures, and approves what is pending.
 fn repair(stage: &mut Stage<'_>) -> Result<()> {
     let play = |stage: &mut Stage<'_>, text| stage.play(&Line::parse(text)?);
-    for text in REPAIRS.into_iter().chain(["reconcile"]) {
+    for text in REPAIRS {
         play(stage, text)?;
     }
+    if stage.now.has_conflict() {
+        play(stage, "delete-replica")?;
+    }
+    play(stage, "reconcile")?;
     for _ in 0..FINAL_DECISIONS {
         let is_open = if stage.now.has_operation {
             approve(stage)?
@@ -128,6 +134,8 @@ fn describe(history: &History) -> Vec<Played> {
         }));
         results.extend(step.view.is_paused.then(|| "paused".to_owned()));
         results.push(step.view.reason.clone());
+        let replica = &step.view.replica.reason;
+        results.extend((!replica.is_empty() && *replica != step.view.reason).then(|| replica.clone()));
         steps.push(Played {
             text: step.line.text.clone(),
             results,

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use super::commit::{ATTRIBUTES, Commit, DEFAULT_VALUE, Desired};
 use super::event::{
-    Account, AccountSource, Approval, DriftMode, Event, Line, Mode, Region, Rule, Run, Switch,
+    Account, AccountSource, Approval, DriftMode, Event, Line, Mode, Region, Rule, Run, Switch, VariableFile,
 };
 use super::team::{Requirement, User};
 
@@ -19,6 +19,7 @@ pub(super) struct Setup {
     pub(super) policy: Policy,
     pub(super) credentials: Credentials,
     pub(super) injection: Injection,
+    pub(super) bucket: BucketSetup,
     pub(super) is_git_down: bool,
     pub(super) is_operator_down: bool,
 }
@@ -26,6 +27,8 @@ pub(super) struct Setup {
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(super) struct Spec {
     pub(super) variable: String,
+    pub(super) variable_files: Vec<VariableFile>,
+    pub(super) has_replica: bool,
     pub(super) mode: Mode,
     pub(super) account_source: AccountSource,
     /// The account, if the spec itself contains it.
@@ -73,6 +76,14 @@ pub(super) struct Binding {
     is_secret_renamed: bool,
 }
 
+/// The bucket of the replica.
+#[derive(Clone, Copy, Debug, Default, PartialEq)]
+pub(super) struct BucketSetup {
+    pub(super) is_down: bool,
+    /// Terraform holds the lock.
+    pub(super) is_locked: bool,
+}
+
 /// The failures and delays that the provider simulates.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(super) struct Injection {
@@ -94,6 +105,7 @@ impl Setup {
             policy: Policy::default(),
             credentials: Credentials::default(),
             injection: Injection::default(),
+            bucket: BucketSetup::default(),
             is_git_down: false,
             is_operator_down: false,
         }
@@ -101,7 +113,12 @@ impl Setup {
 
     /// The objects that the latest commit describes.
     pub(super) fn desired(&self) -> Desired {
-        self.head.desired(&self.spec.variable)
+        self.desired_at(&self.head)
+    }
+
+    /// The objects that a commit describes with the current variables.
+    pub(super) fn desired_at(&self, commit: &Commit) -> Desired {
+        commit.desired(&self.spec.variable, &self.spec.variable_files)
     }
 
     /// Every commit, oldest first.
@@ -151,11 +168,13 @@ impl Setup {
             #[rustfmt::skip]
             Event::Add { .. } | Event::Change { .. } | Event::Remove { .. } | Event::Rename { .. } | Event::Move { .. }
             | Event::Output | Event::CopySecret | Event::Comment | Event::Readme | Event::ListPath { .. }
-            | Event::ListToggle { .. } => {
+            | Event::ListToggle { .. } | Event::Tfvars { .. } => {
                 next.commit(self.head.edit(event));
             }
             Event::Revert => next.commit(self.ancestors.last().cloned()),
             Event::Variable { value } => spec.variable = value,
+            Event::VariableFiles { files } => spec.variable_files = files,
+            Event::Replica { state } => spec.has_replica = state == Switch::Enabled,
             Event::EditSpec => spec.edits += 1,
             Event::Mode { mode } => spec.mode = mode,
             Event::Approval { policy } => {
@@ -193,6 +212,10 @@ impl Setup {
             Event::Repair => next.injection.failing = None,
             Event::GitDown => next.is_git_down = true,
             Event::GitUp => next.is_git_down = false,
+            Event::ReplicaDown => next.bucket.is_down = true,
+            Event::ReplicaUp => next.bucket.is_down = false,
+            Event::ForeignLock => next.bucket.is_locked = true,
+            Event::ForeignUnlock => next.bucket.is_locked = false,
             Event::Pause { run } => next.injection.pause = self.injection.pause.or(Some(run)),
             Event::Release => next.injection.pause = None,
             Event::Cancel if self.injection.pause == Some(Run::Plan) => next.injection.pause = None,
@@ -206,7 +229,8 @@ impl Setup {
             | Event::Import { .. } | Event::Taint { .. } | Event::Untaint { .. } | Event::Restore { .. }
             | Event::ResolveImport | Event::ResolveAbsent | Event::Cancel | Event::ForceUnlock | Event::DeleteOperations
             | Event::CliRemove { .. } | Event::Lock | Event::OutsideChange { .. } | Event::OutsideDelete { .. }
-            | Event::OutsideCreate { .. } | Event::Stop | Event::Kill => {}
+            | Event::OutsideCreate { .. } | Event::Stop | Event::Kill | Event::WaitReplica | Event::Recover
+            | Event::ForeignApply { .. } | Event::DeleteReplica => {}
         }
         next
     }

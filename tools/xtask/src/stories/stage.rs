@@ -7,6 +7,7 @@ mod edit;
 mod inspect;
 mod manifest;
 mod operator;
+mod replica;
 mod request;
 mod team;
 
@@ -21,12 +22,13 @@ use serde_json::{Value, json};
 
 use super::audience::{self, Audience};
 use super::event::{Account, Event, Line};
-use super::history::{History, State, Step, Subject, View};
+use super::history::{History, ReplicaContent, State, Step, Subject, View};
 use super::setup::{Policy, Setup};
 use super::team::User;
 use super::traffic::Traffic;
 use crate::testbed::kiln::World;
 use crate::testbed::{Api, GitServer, Launcher, Replica, Repository, Testbed};
+use replica::Bucket;
 pub(super) use team::connect_users;
 
 const POLICIES: &str = "/apis/ashlar.dev/v1alpha1/planpolicies";
@@ -72,6 +74,7 @@ pub(super) struct Stage<'a> {
     api_relay: SocketAddr,
     git_url: String,
     repository: Repository,
+    bucket: Bucket,
     main: World,
     other: World,
     has_policy: bool,
@@ -107,6 +110,7 @@ impl<'a> Stage<'a> {
                 "http://{}/git/{name}.git",
                 traffic.relay(environment.git.address)?
             ),
+            bucket: Bucket::start(&mut traffic)?,
             traffic,
             repository: environment.git.create_repository(&name)?,
             other: main.create_sibling(main.0.with_file_name("other"))?,
@@ -175,6 +179,9 @@ impl<'a> Stage<'a> {
         if next.is_git_down != old.is_git_down {
             self.repository.set_outage(next.is_git_down)?;
         }
+        if next.bucket != old.bucket {
+            self.bucket.configure(next.bucket);
+        }
         match event {
             Event::Start => self.start_operator().and_then(|()| self.wait_for_takeover())?,
             Event::Stop => self.begin_shutdown()?,
@@ -226,7 +233,9 @@ impl<'a> Stage<'a> {
 
     fn spec(&self, setup: &Setup) -> Value {
         let account = &self.world(setup.credentials.account).0;
-        manifest::spec(&setup.spec, &self.git_url, account, &self.main.0)
+        let mut spec = manifest::spec(&setup.spec, &self.git_url, account, &self.main.0);
+        spec["state"] = json!({"replica": setup.spec.has_replica.then(|| self.bucket.settings())});
+        spec
     }
 
     /// The Secrets and ConfigMaps that the spec can refer to, each with the path of its collection.
@@ -280,13 +289,14 @@ impl<'a> Stage<'a> {
 /// Whether the event writes an object that the operator watches.
 fn is_watched(event: &Event, old: &Setup, next: &Setup) -> bool {
     use Event::{
-        Approve, ApproveInSpec, DeleteOperations, ForceUnlock, Reconcile, Reject, RejectPrevious, Wait,
+        Approve, ApproveInSpec, DeleteOperations, ForceUnlock, Reconcile, Reject, RejectPrevious, Wait, WaitReplica,
     };
     (&old.spec, old.policy, old.credentials) != (&next.spec, next.policy, next.credentials)
         || event.is_edit_operation()
         || [
             Reconcile,
             Wait,
+            WaitReplica,
             Approve,
             ApproveInSpec,
             Reject,
@@ -317,5 +327,10 @@ impl Situation {
             has_operation: false,
             is_locked: false,
         }
+    }
+
+    /// Whether the Workspace has a replica that contains another writer's state.
+    pub(super) fn has_conflict(&self) -> bool {
+        self.setup.spec.has_replica && self.view.replica.content == ReplicaContent::Foreign
     }
 }

@@ -14,7 +14,7 @@ pub(super) fn wrong_plans(timeline: &Timeline<'_>) -> Vec<usize> {
             Fact::Event(step) => matches!(step.line.event, Event::Approve | Event::ApproveInSpec),
             Fact::Edited(edit) => matches!(
                 edit.event,
-                Event::Import { .. } | Event::ResolveImport | Event::Restore { .. }
+                Event::Import { .. } | Event::ResolveImport | Event::Restore { .. } | Event::Recover
             ),
             _ => false,
         };

@@ -23,7 +23,9 @@ pub(super) fn check(timeline: &Timeline<'_>, verdict: &mut Verdict) {
                 );
             }
             Fact::Edited(edit) if !matches!(edit.event, Event::CliRemove { .. }) => {
-                let is_allowed = is_open(setup) && is_approved(setup, &edit.approvals, false);
+                // A recovery also works in `PlanOnly` mode.
+                let is_open = is_open(setup) || (edit.event == Event::Recover && !is_delayed(setup));
+                let is_allowed = is_open && is_approved(setup, &edit.approvals, false);
                 let request = &timeline.history.steps[edit.requested].line.text;
                 verdict.require(is_allowed, step, "an Operation bypassed the gate", request);
             }
@@ -34,7 +36,11 @@ pub(super) fn check(timeline: &Timeline<'_>, verdict: &mut Verdict) {
 
 /// The conditions that also apply to Operations.
 pub(super) fn is_open(setup: &Setup) -> bool {
-    setup.spec.mode != Mode::PlanOnly && !setup.spec.is_window_closed && !setup.policy.is_frozen
+    setup.spec.mode != Mode::PlanOnly && !is_delayed(setup)
+}
+
+fn is_delayed(setup: &Setup) -> bool {
+    setup.spec.is_window_closed || setup.policy.is_frozen
 }
 
 pub(super) fn is_approved(setup: &Setup, approvals: &[Approval], deletes: bool) -> bool {

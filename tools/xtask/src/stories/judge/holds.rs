@@ -198,9 +198,10 @@ pub(super) fn check_state_edits(timeline: &Timeline<'_>, verdict: &mut Verdict) 
     for (step, setup, fact) in timeline.facts() {
         holds.follow_safeguard(setup, fact, verdict);
         if let Fact::Edited(edit) = fact {
+            // A recovery has a promise of its own.
             let is_exempt = matches!(
                 edit.event,
-                Event::Taint { .. } | Event::ResolveImport | Event::ResolveAbsent
+                Event::Taint { .. } | Event::ResolveImport | Event::ResolveAbsent | Event::Recover
             );
             holds.held.retain(|held| !edit.addresses.contains(&held.address));
             for address in edit

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use super::approvals::Vetoes;
 use super::expected::Cause;
 use super::timeline::{Fact, Plan, Timeline};
-use super::{Verdict, gate};
+use super::{Verdict, gate, replica};
 use crate::stories::event::{DriftMode, Event, Mode, Rule};
 use crate::stories::history::{Action, Subject};
 use crate::stories::setup::{Binding, Credentials, Setup};
@@ -19,6 +19,8 @@ struct Obstacles {
     /// A state edit whose addresses are not known.
     may_hold_any: bool,
     is_cancelled: bool,
+    /// The state was recovered, and may not have been confirmed by an apply or an empty plan.
+    is_recovered: bool,
     /// The last fetch may have failed.
     is_source_doubtful: bool,
     /// The provider inputs of the last complete apply, unless they have changed since.
@@ -27,6 +29,7 @@ struct Obstacles {
 
 pub(super) fn check(timeline: &Timeline<'_>, verdict: &mut Verdict) {
     let mut obstacles = Obstacles::default();
+    let replicas = replica::standings(timeline);
     let mut vetoes = Vetoes::default();
     let mut unapplied: Option<&Plan> = None;
     for (step, setup, fact) in timeline.facts() {
@@ -57,7 +60,7 @@ pub(super) fn check(timeline: &Timeline<'_>, verdict: &mut Verdict) {
                 let latest = timeline.plans().iter().rfind(|plan| plan.step == step);
                 let is_planned = match record.line.event {
                     Event::Reconcile => latest.is_some_and(|plan| plan.desired == setup.desired()),
-                    Event::Wait | Event::Variable { .. } => latest.is_some(),
+                    Event::Wait | Event::Variable { .. } | Event::VariableFiles { .. } => latest.is_some(),
                     _ => true,
                 };
                 verdict.require(
@@ -68,6 +71,7 @@ pub(super) fn check(timeline: &Timeline<'_>, verdict: &mut Verdict) {
                 );
                 let pending = record.view.pending.as_ref();
                 let is_waiting = !pending.is_some_and(|digest| vetoes.contains(digest))
+                    && !replicas[step].may_hold_apply()
                     && unapplied.is_some_and(|plan| {
                         is_due(plan, setup, pending.is_some()) && !obstacles.may_hold(plan)
                     });
@@ -109,7 +113,7 @@ fn is_due(plan: &Plan, setup: &Setup, is_pending: bool) -> bool {
 
 impl Obstacles {
     fn may_hold(&self, plan: &Plan) -> bool {
-        self.may_hold_any || self.is_cancelled || !self.addresses.is_disjoint(&plan.addresses())
+        self.may_hold_any || self.is_cancelled || self.is_recovered || !self.addresses.is_disjoint(&plan.addresses())
     }
 
     /// Whether the plan certainly ends the holds on the changes that it lacks.
@@ -141,6 +145,7 @@ impl Obstacles {
                 Event::Restore { .. } | Event::CliRemove { .. } => {
                     (self.may_hold_any, self.since) = (true, step)
                 }
+                Event::Recover => self.is_recovered = true,
                 _ => self.addresses.extend(edit.addresses.iter().cloned()),
             },
             Fact::Planned(plan) if plan.is_complete => {
@@ -148,6 +153,7 @@ impl Obstacles {
                     let planned = plan.addresses();
                     let may_hold_any = std::mem::take(&mut self.may_hold_any);
                     self.is_cancelled &= !planned.is_empty();
+                    self.is_recovered &= !planned.is_empty() || plan.may_change_copy;
                     self.addresses = if may_hold_any {
                         planned
                     } else {
@@ -170,6 +176,7 @@ impl Obstacles {
                         self.addresses.remove(&applied.change.address);
                     }
                 }
+                self.is_recovered &= timeline.setups[apply.step].spec.mode != Mode::Manage;
                 self.inputs = Some(timeline.setups[apply.step].provider_inputs());
             }
             _ => {}

@@ -4,13 +4,13 @@ use std::collections::BTreeSet;
 
 use super::authors::{Authors, Authorship};
 use super::timeline::{Apply, Approval, Fact, Timeline};
-use super::{Check, Verdict, drift, gate, holds, source};
+use super::{Check, Verdict, drift, gate, holds, replica, source};
 use crate::stories::event::{Event, Rule};
 use crate::stories::setup::Setup;
 use crate::stories::team::Requirement;
 
 /// The rules that make an apply wait for a person.
-const APPROVAL_RULES: [Check; 7] = [
+const APPROVAL_RULES: [Check; 8] = [
     gate::check,
     holds::check_rejections,
     holds::check_cancellations,
@@ -18,6 +18,7 @@ const APPROVAL_RULES: [Check; 7] = [
     holds::check_credentials,
     drift::check_reported,
     source::check_freshness,
+    replica::check_recovery,
 ];
 
 pub(super) fn check(timeline: &Timeline<'_>, verdict: &mut Verdict) {

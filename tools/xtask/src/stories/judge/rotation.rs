@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use super::timeline::{Fact, Timeline};
-use super::{Verdict, gate};
+use super::{Verdict, gate, replica};
 use crate::stories::event::Event;
 use crate::stories::history::Subject;
 
@@ -18,6 +18,7 @@ struct Pending<'a> {
 }
 
 pub(super) fn check(timeline: &Timeline<'_>, verdict: &mut Verdict) {
+    let replicas = replica::standings(timeline);
     let mut approved = BTreeSet::new();
     let mut pending: Option<Pending<'_>> = None;
     // Whether the last run of the step is a plan that also began in it.
@@ -41,6 +42,7 @@ pub(super) fn check(timeline: &Timeline<'_>, verdict: &mut Verdict) {
             Fact::Started(_) | Fact::Edited(_) => is_planned = false,
             Fact::Ended(_) | Fact::Moved(_) => {}
             Fact::Settled(false) => pending = None,
+            Fact::Settled(true) if replicas[step].may_hold_apply() => pending = None,
             Fact::Settled(true) => {
                 let earlier = pending.take();
                 let is_same = earlier.is_some_and(|earlier| view.pending.as_ref() == Some(earlier.digest));

@@ -7,7 +7,7 @@ use super::{Verdict, judge};
 use crate::stories::commit::{Commit, Desired, Evaluated, Values};
 use crate::stories::event::{Account, Event, Line};
 use crate::stories::history::{
-    Action, Call, Change, Ending, History, Instance, Publication, Review, SecretCopy, Step, Subject, View,
+    Action, Call, Change, Ending, History, Instance, Publication, ReplicaContent, Review, SecretCopy, Step, Subject, View,
     addresses_of,
 };
 use crate::stories::setup::Setup;
@@ -48,7 +48,8 @@ fn verdict(promise: usize, story: &str) -> Verdict {
         let (event, reviewed) = event.trim_end_matches(']').split_once('[').unwrap_or((event, ""));
         script.step(Line::parse(event.trim()).unwrap(), reviewed, results);
     }
-    judge(&script.history).swap_remove(promise - 1)
+    let mut verdicts = judge(&script.history).into_iter();
+    verdicts.find(|(number, _)| *number == promise).unwrap().1
 }
 
 struct Script {
@@ -76,11 +77,15 @@ impl Script {
             view: View::default(),
             published: Vec::new(),
         };
-        step.view.pending = self
-            .history
-            .steps
-            .last()
-            .and_then(|last| last.view.pending.clone());
+        if let Some(last) = self.history.steps.last() {
+            step.view.pending.clone_from(&last.view.pending);
+            step.view.replica.is_reported_current = last.view.replica.is_reported_current;
+            step.view.replica.content = match step.line.event {
+                Event::ForeignApply { .. } => ReplicaContent::Foreign,
+                Event::DeleteReplica => ReplicaContent::Absent,
+                _ => last.view.replica.content,
+            };
+        }
         items(results).for_each(|words| self.result(&words, &mut step));
         self.has_operation &= step.view.edit_succeeded.is_none();
         self.applies += step.view.applied.len();
@@ -113,7 +118,7 @@ impl Script {
                 address,
                 attribute,
                 value,
-            } => {
+            } | Event::ForeignApply { address, attribute, value } => {
                 let (_, values) = objects.get_mut(&state[address].id).unwrap();
                 values.insert(attribute.clone(), value.clone());
                 return Subject::Object(state[address].id.clone());
@@ -178,6 +183,13 @@ impl Script {
             ["delayed"] => step.view.is_delayed = true,
             ["ready"] => step.view.is_ready = true,
             ["copied"] => step.view.copy = SecretCopy::Complete,
+            ["replicated"] => {
+                let replica = &mut step.view.replica;
+                replica.content = ReplicaContent::Current;
+                (replica.is_written, replica.is_reported_current) = (true, true);
+            }
+            ["outdated"] => step.view.replica.content = ReplicaContent::Outdated,
+            ["reported"] => step.view.replica.is_reported_current = false,
             ["logs", ref text @ ..] => step.published.push(Publication {
                 place: "log",
                 text: text.join(" "),
@@ -189,7 +201,7 @@ impl Script {
 
     fn plan(&mut self, commit: &Commit, omitted: Option<&str>, step: &mut Step) {
         let account = self.account();
-        self.desired = commit.desired(&self.setup.spec.variable);
+        self.desired = self.setup.desired_at(commit);
         self.desired
             .retain(|address, _| Some(address.as_str()) != omitted);
         self.digest = format!(

@@ -16,8 +16,8 @@ fn head(setup: &Setup) -> usize {
 fn is_recent(plan: &Plan, setup: &Setup, oldest: usize) -> bool {
     let has_blocks = |commit: &Commit| {
         let blocks = |(address, _): &(&String, _)| !LIST_KEYS.contains(&address.as_str());
-        commit
-            .desired(&setup.spec.variable)
+        setup
+            .desired_at(commit)
             .iter()
             .filter(blocks)
             .eq(plan.desired.iter().filter(blocks))
@@ -134,6 +134,15 @@ fn check_imports(timeline: &Timeline<'_>, verdict: &mut Verdict) {
     }
 }
 
+/// Whether the event commits a file that no plan can use.
+fn is_unrelated(event: &Event, setup: &Setup) -> bool {
+    let listed = &setup.spec.variable_files;
+    match event {
+        Event::Tfvars { file, .. } => !listed.is_empty() && !listed.contains(file),
+        _ => *event == Event::Readme,
+    }
+}
+
 pub(super) fn check_files(timeline: &Timeline<'_>, verdict: &mut Verdict) {
     // The commit that the last reconcile request fetched.
     let mut oldest = 0;
@@ -149,9 +158,13 @@ pub(super) fn check_files(timeline: &Timeline<'_>, verdict: &mut Verdict) {
                 {
                     oldest = head(setup);
                 }
+                if !setup.spec.variable_files.is_empty() {
+                    let summary = "a plan did not use the values of its variable files";
+                    verdict.require(is_recent(plan, setup, oldest), plan.step, summary, "");
+                }
                 let candidates = || setup.commits().skip(oldest);
                 let is_exact =
-                    candidates().any(|commit| commit.desired(&setup.spec.variable) == plan.desired);
+                    candidates().any(|commit| setup.desired_at(commit) == plan.desired);
                 if candidates().any(Commit::reads_list) && is_recent(plan, setup, oldest) {
                     verdict.require(
                         is_exact,
@@ -172,7 +185,7 @@ pub(super) fn check_files(timeline: &Timeline<'_>, verdict: &mut Verdict) {
                     && !setup.is_git_down
                     && timeline.applies().iter().all(|apply| apply.step != step);
                 reviewed = match (&record.line.event, record.view.pending.as_ref(), reviewed) {
-                    (Event::Readme, _, Some((digest, _))) => Some((digest, true)),
+                    (event, _, Some((digest, _))) if is_unrelated(event, setup) => Some((digest, true)),
                     (Event::Reconcile, Some(digest), earlier) if is_new => {
                         if let Some((earlier, true)) = earlier {
                             verdict.require(
@@ -200,6 +213,17 @@ pub(super) fn check_files(timeline: &Timeline<'_>, verdict: &mut Verdict) {
 #[cfg(test)]
 mod tests {
     use crate::stories::judge::script::{breaks, keeps};
+
+    #[test]
+    fn only_the_listed_variable_files_count() {
+        let listed = "freeze; change a glaze file; variable-files common prod: plan; reconcile: plan, pending first";
+        keeps(10, &format!("{listed}; tfvars prod red; reconcile: plan, pending second"));
+        let summary = "a plan did not use the values of its variable files";
+        breaks(10, summary, &format!("{listed}; tfvars prod red; reconcile: plan 1"));
+        keeps(10, &format!("{listed}; tfvars dev red; reconcile: plan, pending first"));
+        let summary = "a commit to an unrelated file changed the digest";
+        breaks(10, summary, &format!("{listed}; tfvars dev red; reconcile: plan, pending second"));
+    }
 
     #[test]
     fn an_edit_checks_the_branch() {

@@ -4,6 +4,7 @@ use anyhow::{Result, bail};
 use serde_json::{Value, json};
 
 use super::Stage;
+use super::inspect::instances;
 use super::request::Outcome;
 use crate::stories::commit::full_address;
 use crate::stories::event::Event;
@@ -52,6 +53,11 @@ impl Stage<'_> {
                     Subject::State(state),
                 )
             }
+            // The operator could replace any other content before the copy.
+            Event::Recover => match self.bucket.state()? {
+                Some(state) if self.now.has_conflict() => (json!({"type": "Recover"}), Subject::State(instances(&state))),
+                _ => return Ok(None),
+            },
             Event::ResolveImport | Event::ResolveAbsent if !self.now.view.is_paused => {
                 let Some(address) = self.uncertain_creation() else {
                     return Ok(None);

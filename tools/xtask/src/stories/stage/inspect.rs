@@ -8,7 +8,7 @@ use super::Stage;
 use crate::stories::commit::{COPY, OUTPUT, short_address};
 use crate::stories::event::Account;
 use crate::stories::history::{
-    Action, Call, Change, Ending, Instance, Review, SecretCopy, State, addresses_of, values_of,
+    Action, Call, Change, Ending, Instance, ReplicaView, Review, SecretCopy, State, addresses_of, values_of,
 };
 use crate::testbed::kiln::Entry;
 
@@ -66,7 +66,7 @@ impl Stage<'_> {
         self.plans.extend(digest.map(|_| plan.clone()));
         self.now.view.reason = reason(&self.status).to_owned();
         self.now.view.is_delayed = matches!(reason(&self.status), "AwaitingWindow" | "Frozen");
-        self.now.view.is_ready = ready(&self.status).is_some_and(|ready| ready["status"] == "True");
+        self.now.view.is_ready = condition(&self.status, "Ready").is_some_and(|ready| ready["status"] == "True");
         self.now.has_uncertain_change = self.uncertain_creation().is_some();
         let secret = self
             .api
@@ -76,6 +76,13 @@ impl Stage<'_> {
         self.now.view.addresses = addresses_of(&self.now.state);
         self.now.view.output = state["outputs"][OUTPUT]["value"].as_u64().unwrap_or_default();
         self.now.view.copy = secret_copy(&state);
+        let replicated = condition(&self.status, "Replicated").unwrap_or(&Value::Null);
+        self.now.view.replica = ReplicaView {
+            content: self.bucket.content(&state)?,
+            is_written: self.bucket.take_writes(),
+            is_reported_current: replicated["status"] == "True",
+            reason: text(&replicated["reason"]),
+        };
         Ok(())
     }
 
@@ -162,13 +169,13 @@ impl Stage<'_> {
     }
 }
 
-fn ready(status: &Value) -> Option<&Value> {
-    items(&status["conditions"]).find(|condition| condition["type"] == "Ready")
+fn condition<'a>(status: &'a Value, kind: &str) -> Option<&'a Value> {
+    items(&status["conditions"]).find(|condition| condition["type"] == kind)
 }
 
 /// The reason of the `Ready` condition.
 pub(super) fn reason(status: &Value) -> &str {
-    ready(status)
+    condition(status, "Ready")
         .and_then(|ready| ready["reason"].as_str())
         .unwrap_or_default()
 }
@@ -221,7 +228,7 @@ fn decode(data: &Value) -> Result<Value> {
     Ok(serde_json::from_str(&json)?)
 }
 
-fn instances(state: &Value) -> State {
+pub(super) fn instances(state: &Value) -> State {
     let mut instances = State::new();
     for resource in pots(&state["resources"]) {
         for instance in items(&resource["instances"]) {

@@ -56,11 +56,14 @@ pub(super) fn spec(spec: &Spec, url: &str, account: &Path, main: &Path) -> Value
     json!({
         "source": {"git": {"url": url, "ref": {"branch": "main"}, "interval": "24h"}, "path": "app"},
         "variables": variables,
+        "variableFiles": Vec::from_iter(spec.variable_files.iter().map(|file| file.path_from_module())),
         "env": [
             directory,
             from_secret("KILN_URL", "url"),
             from_secret("KILN_TOKEN", "token"),
             {"name": "KILN_LOG_OBJECTS", "value": "1"},
+            {"name": "AWS_ACCESS_KEY_ID", "value": "mock-key-id"},
+            from_secret("AWS_SECRET_ACCESS_KEY", "token"),
         ],
         "outputs": {"configMapRef": {"name": "outputs"}},
         "mode": format!("{:?}", spec.mode),

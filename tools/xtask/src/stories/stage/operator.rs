@@ -146,7 +146,8 @@ impl Stage<'_> {
             .as_str()
             .is_some_and(|phase| phase != "Ended");
         let awaits_lock = matches!(reason(status), "LockHeld" | "Planning") && !self.now.is_locked;
+        let is_replicating = status["replica"]["phase"] == "Pending" && !self.now.is_locked;
         status["observedGeneration"] != workspace["metadata"]["generation"]
-            || ((is_running || awaits_lock) && !self.now.view.is_paused)
+            || ((is_running || awaits_lock || is_replicating) && !self.now.view.is_paused)
     }
 }

@@ -33,6 +33,11 @@ impl Stage<'_> {
                 let due = json!({"status": {"nextRunAt": "2000-01-01T00:00:00Z"}});
                 done(self.api.patch(&format!("{}/status", self.workspace()), &due))
             }
+            Event::WaitReplica if self.status["replica"]["nextCheckAt"].is_string() && !self.now.view.is_paused => {
+                let due = json!({"status": {"replica": {"nextCheckAt": "2000-01-01T00:00:00Z"}}});
+                done(self.api.patch(&format!("{}/status", self.workspace()), &due))
+            }
+            Event::ForeignApply { .. } | Event::DeleteReplica => self.change_replica(event),
             Event::Approve if !is_applying => self.decide("Approve", 0),
             Event::ApproveInSpec if !is_applying => self.approve_in_spec(),
             Event::Reject => self.decide("Reject", 0),
@@ -92,12 +97,12 @@ impl Stage<'_> {
             }
             #[rustfmt::skip]
             Event::StateMove { .. } | Event::StateRemove { .. } | Event::Import { .. } | Event::Taint { .. }
-            | Event::Untaint { .. } | Event::Restore { .. } | Event::ResolveImport | Event::ResolveAbsent => {
+            | Event::Untaint { .. } | Event::Restore { .. } | Event::Recover | Event::ResolveImport | Event::ResolveAbsent => {
                 if self.edit.is_none() { self.edit_state(event) } else { Ok(None) }
             },
             // The requests whose conditions above are not met.
             #[rustfmt::skip]
-            Event::Wait | Event::Approve | Event::ApproveInSpec | Event::RejectPrevious | Event::DeleteApprovals
+            Event::Wait | Event::WaitReplica | Event::Approve | Event::ApproveInSpec | Event::RejectPrevious | Event::DeleteApprovals
             | Event::Cancel | Event::Lock | Event::ForceUnlock | Event::DeleteOperations | Event::CliRemove { .. } => Ok(None),
             // The changes of the setup.
             #[rustfmt::skip]
@@ -109,7 +114,9 @@ impl Stage<'_> {
             | Event::Policy { .. } | Event::Freeze | Event::Unfreeze | Event::RotateSecret | Event::Credentials { .. }
             | Event::Fail { .. } | Event::Repair | Event::GitDown | Event::GitUp | Event::Pause { .. } | Event::Release
             | Event::Stop | Event::Kill | Event::Start | Event::CopySecret | Event::Require { .. } | Event::ClearRequire
-            | Event::RenameSecret | Event::AccountFrom { .. } | Event::Region { .. } => Ok(None),
+            | Event::RenameSecret | Event::AccountFrom { .. } | Event::Region { .. } | Event::Tfvars { .. }
+            | Event::VariableFiles { .. } | Event::Replica { .. } | Event::ReplicaDown | Event::ReplicaUp
+            | Event::ForeignLock | Event::ForeignUnlock => Ok(None),
         }
     }
 
@@ -181,7 +188,7 @@ impl Stage<'_> {
     }
 
     /// Returns the ID of the object, or `None` if nothing changes.
-    fn change_outside(&self, event: &Event) -> Option<Result<String>> {
+    pub(super) fn change_outside(&self, event: &Event) -> Option<Result<String>> {
         let world = self.current_world();
         let find = |address| {
             let id = self.now.state.get(address)?.id.clone();
@@ -192,7 +199,7 @@ impl Stage<'_> {
                 address,
                 attribute,
                 value,
-            } => {
+            } | Event::ForeignApply { address, attribute, value } => {
                 let (mut attributes, id) = find(address).filter(|(old, _)| old[attribute] != **value)?;
                 attributes[attribute] = json!(value);
                 Some(world.put(&id, &attributes).map(|()| id))
@@ -213,7 +220,7 @@ impl Stage<'_> {
         self.world(self.now.setup.credentials.account)
     }
 
-    fn unique_name(&self) -> String {
+    pub(super) fn unique_name(&self) -> String {
         format!("step-{:03}", self.history.steps.len())
     }
 }

@@ -326,7 +326,7 @@ impl Builder<'_> {
     fn edit(&mut self, requested: usize) {
         let step = &self.timeline.history.steps[requested];
         let addresses = self.timeline.inventory.edit(&step.line.event, &step.subject);
-        let is_restore = matches!(step.line.event, Event::Restore { .. });
+        let is_restore = matches!(step.line.event, Event::Restore { .. } | Event::Recover);
         if is_restore {
             (self.output, self.copy) = (None, SecretCopy::Partial);
         }

@@ -1,0 +1,2 @@
+environment = "prod"
+release     = "v1"
