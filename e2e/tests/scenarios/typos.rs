@@ -13,6 +13,7 @@ use std::{
 
 use anyhow::{Context, Result, ensure};
 use ashlar_e2e::{Bench, Hosts, Namespace, Operator, condition, eventually};
+use ashlar_xtask::object_server::ObjectServer;
 use serde_json::{Value, json};
 
 use self::{
@@ -157,17 +158,20 @@ fn poll(timeout: Duration, reached: impl Fn() -> Result<bool>) -> Result<bool> {
 }
 
 /// Creates the inputs and the examples, and waits until they are ready.
-fn create_examples<'a>(namespace: &'a Namespace, hosts: &Hosts) -> Result<Vec<Example<'a>>> {
+fn create_examples<'a>(namespace: &'a Namespace, hosts: &Hosts, objects: &ObjectServer) -> Result<Vec<Example<'a>>> {
     let (api, git) = (namespace.api(), hosts.address("http"));
     let call = format!("module \"child\" {{\n  source = \"git::http://{git}/git/child.git\"\n}}\n");
     hosts.commit("child", &[("main.tf", "output \"a\" { value = 1 }\n")])?;
-    hosts.commit("root", &[("deploy/main.tf", &format!("{RESOURCES}{call}"))])?;
+    hosts.commit("root", &[("deploy/main.tf", &format!("{RESOURCES}{call}")), ("deploy/prod.tfvars", "\n")])?;
     hosts.push("root:stable", &[("main.tf", RESOURCES)])?;
+    let state = json!({"version": 4, "terraform_version": "1.15.5", "lineage": "trial", "serial": 1});
+    objects.put("states/trial", state.to_string().into());
     let user = namespace.kubectl(&["auth", "whoami", "-o=jsonpath={.status.userInfo.username}"])?;
     let fill = |text: &str| {
         text.replace("$NAMESPACE", &namespace.name)
             .replace("$WORLD", &namespace.world.path().to_string_lossy())
             .replace("$GIT", git)
+            .replace("$S3", &objects.url())
             .replace("$OCI", hosts.address("oci"))
             .replace("$USER", user.trim())
     };
@@ -247,7 +251,8 @@ fn every_typo_is_rejected_or_reported() -> Result<()> {
     ])?;
     let _operator = Operator::start(&namespace, &[])?;
     sleep(ACTIVATION_DELAY);
-    let examples = create_examples(&namespace, &hosts)?;
+    let objects = ObjectServer::start()?;
+    let examples = create_examples(&namespace, &hosts, &objects)?;
     check_coverage(&namespace, &examples)?;
 
     let (mut count, mut silent) = (0, Vec::new());

@@ -51,7 +51,7 @@ pub struct OperationSpec {
     pub workspace: String,
     /// `ForceUnlock` releases the state lock, and `Cancel` stops the run in progress. The other types edit the state with a
     /// plan that is subject to approval: `StateMove`, `StateRemove`, `Import`, `Taint`, `Untaint`, `RestoreState` (from the
-    /// history) and `Resolve` (an uncertain change).
+    /// history), `Resolve` (an uncertain change), `Cutover` (from the module's backend) and `Recover` (from the replica).
     #[serde(rename = "type")]
     pub ty: OperationType,
     /// Your username, as `kubectl auth whoami` shows it. An admission policy rejects any other value.
@@ -113,9 +113,23 @@ pub enum OperationType {
     RestoreState,
     /// Records the outcome of an uncertain change.
     Resolve,
+    /// Copies the state from the module's backend to a Workspace that has none.
+    Cutover,
+    /// Replaces the state with its replica.
+    Recover,
 }
 
 impl OperationType {
+    /// Whether the Operation copies a state from a backend or replica. These types also work in `PlanOnly` mode.
+    pub fn copies_state(self) -> bool {
+        matches!(self, Self::Cutover | Self::Recover)
+    }
+
+    /// Whether the Operation can replace a state that is lost or is not the expected one.
+    pub fn restores_state(self) -> bool {
+        matches!(self, Self::RestoreState | Self::Recover)
+    }
+
     /// Whether the Operation changes the state, and therefore needs a plan.
     pub fn edits_state(self) -> bool {
         !matches!(self, Self::ForceUnlock | Self::Cancel)

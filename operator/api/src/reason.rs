@@ -167,6 +167,22 @@ reasons! {
     SpecWarning,
     /// The Workspace that a PlanApproval or Operation names does not exist.
     WorkspaceNotFound,
+    /// The state in the module's backend or in the replica is needed, and could not be read.
+    BackendFailed,
+    /// A `Cutover` or `Recover` Operation is waiting until another tool releases the backend's lock.
+    BackendLocked,
+    /// All changes are held because the state was recovered from its replica.
+    StateRecovered,
+    /// The replica has the latest state.
+    Replicated,
+    /// The latest state is about to be written to the replica.
+    ReplicaPending,
+    /// The replica could not be read or written, which does not hold applies.
+    ReplicaUnreachable,
+    /// Another tool holds the replica's lock, so applies wait.
+    ReplicaLocked,
+    /// The replica has another writer's state, so applies wait.
+    ReplicaConflict,
 }
 
 impl Reason {

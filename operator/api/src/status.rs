@@ -7,6 +7,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::{
     approval::{ApprovalStatus, AuthorshipStatus},
+    backend::{BackendStatus, ReplicaStatus},
     drift::DriftStatus,
     hold::{ChangeCause, Hold, UnappliedPlan},
     operation::OperationRef,
@@ -24,7 +25,7 @@ pub struct WorkspaceStatus {
     pub observed_generation: i64,
     /// Current conditions. `Ready` summarizes the Workspace. `Reconciling` (working or retrying), `Stalled` (needs a
     /// fix from you) and `AwaitingApproval` are present only while true. `SourceReady`, `Planned` and `Applied` report
-    /// the result of each stage, and `Drifted` that of the last drift check.
+    /// the result of each stage, `Drifted` that of the last drift check, and `Replicated` that of writing the replica.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(length(max = 16))]
     #[x_kube(merge_strategy = ListMerge::Map(vec!["type".into()]))]
@@ -86,6 +87,12 @@ pub struct WorkspaceStatus {
     /// Terraform state that the operator last read or wrote. Absent until a state exists.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub state: Option<StateStatus>,
+    /// State in the module's backend that the latest plan used. Present only in `PlanOnly` mode, until the cut-over.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub backend: Option<BackendStatus>,
+    /// Status of `spec.state.replica`. Absent in `PlanOnly` mode, and while there is no state to write.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub replica: Option<ReplicaStatus>,
     /// Keyed hash of the addresses and IDs in the state, which reveals edits by other tools. For internal use.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub state_fingerprint: Option<String>,
@@ -187,6 +194,8 @@ impl Default for WorkspaceStatus {
             dependencies: Vec::new(),
             run: None,
             state: None,
+            backend: None,
+            replica: None,
             state_fingerprint: None,
             state_history: Vec::new(),
             state_encryption_key: None,

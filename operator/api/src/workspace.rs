@@ -12,6 +12,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::{
     approval::Approval,
+    backend::{BackendSettings, ReplicaSettings},
     credentials::CredentialFile,
     dependency::{Dependency, OutputRef, PublishedOutput, WorkspaceKey},
     drift::DriftDetection,
@@ -98,6 +99,12 @@ pub struct WorkspaceSpec {
     #[schemars(length(max = 32))]
     #[x_kube(merge_strategy = ListMerge::Atomic, validation = rules::reference_names())]
     pub variables_from: Vec<VariablesFrom>,
+    /// Variable files in the source, relative to the root module, like `-var-file`. Later entries take precedence. They
+    /// rank below `variablesFrom`, and above `terraform.tfvars` and `*.auto.tfvars`.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schemars(length(max = 32), inner(length(min = 1, max = 1024)))]
+    #[x_kube(merge_strategy = ListMerge::Atomic)]
+    pub variable_files: Vec<String>,
     /// Environment variables for provider processes, such as cloud credentials. `TF_VAR_NAME` also sets the input
     /// variable `NAME`. Providers that run as sidecars do not receive these variables.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
@@ -193,6 +200,16 @@ pub struct WorkspaceSpec {
 }
 
 impl WorkspaceSpec {
+    /// The value of `state.backend`.
+    pub fn backend(&self) -> Option<&BackendSettings> {
+        self.state.as_ref()?.backend.as_ref()
+    }
+
+    /// The value of `state.replica`.
+    pub fn replica(&self) -> Option<&ReplicaSettings> {
+        self.state.as_ref()?.replica.as_ref()
+    }
+
     /// The outputs of other Workspaces that variables refer to.
     pub fn output_refs(&self) -> impl Iterator<Item = &OutputRef> {
         self.variables
@@ -313,10 +330,15 @@ pub struct Outputs {
     #[schemars(length(max = 200))]
     #[x_kube(merge_strategy = ListMerge::Atomic)]
     pub include: Vec<PublishedOutput>,
+    /// If true, each output that is not a string also gets the key `NAME__type`, which tofu-controller needs to read it.
+    /// Defaults to false.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub type_keys: bool,
     /// Labels of the Secret and the ConfigMap.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub labels: BTreeMap<String, String>,
-    /// Namespaces whose Workspaces may depend on this one and read all of its outputs, including sensitive ones.
+    /// Namespaces whose Workspaces may depend on this one and read all of its outputs, including sensitive ones, with
+    /// `outputRef` or `terraform_remote_state`.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(
         length(max = 64),
@@ -351,6 +373,15 @@ pub struct StateSettings {
     /// stored unencrypted, and an encrypted state is an error.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub encryption: Option<StateEncryption>,
+    /// Gives access to the state in the root module's `backend` block; `{}` suffices for a complete block. Until the Secret
+    /// has a state, `PlanOnly` plans against that state without locking or writing it, and other modes wait for
+    /// `kubectl ashlar cutover`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub backend: Option<BackendSettings>,
+    /// Writes each saved state to object storage in Terraform's format, except in `PlanOnly` mode. `{}` selects the location
+    /// of the module's backend. Another writer's state or lock there holds applies.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub replica: Option<ReplicaSettings>,
 }
 
 /// Planning options.

@@ -127,6 +127,7 @@ spec:
   source:
     git: {url: "http://$GIT/git/root.git", ref: {branch: main}, secretRef: {name: login}, interval: 1h}
     path: deploy
+  variableFiles: [prod.tfvars]
   moduleCredentials: [{host: "$GIT", secretRef: {name: login}}]
   approval: {policy: Auto}
   plan: {targets: [terraform_data.a]}
@@ -139,6 +140,16 @@ spec:
     oci: {url: "oci://$OCI/root", ref: {tag: stable}, secretRef: {name: login}, interval: 1h}
   approval: {policy: Auto}
   plan: {exclude: [terraform_data.b]}
+---
+apiVersion: ashlar.dev/v1alpha1
+kind: Workspace
+metadata: {name: trial}
+spec:
+  source: {configMapRef: {name: backend}}
+  mode: PlanOnly
+  state:
+    backend: {configFiles: [prod.tfbackend], config: {key: trial}}
+    replica: {type: s3}
 ---
 apiVersion: ashlar.dev/v1alpha1
 kind: Operation

@@ -88,6 +88,11 @@ pub(super) const EXCEPTIONS: &[(&[&str], Exception, &str)] = &[
         "only a provider or another system knows the valid values",
     ),
     (
+        &["replica.config."],
+        Unchecked,
+        "any key is a valid destination; the Replicated condition reports an unknown argument or bucket",
+    ),
+    (
         &["outputs.shareWith[]"],
         Unchecked,
         "a warning would tell tenants which namespaces exist; the dependent Workspace reports the missing entry",

@@ -27,6 +27,22 @@ data: {region: eu-west-1, more.tfvars: "size = 1"}
 ---
 apiVersion: v1
 kind: ConfigMap
+metadata: {name: backend}
+data:
+  main.tf: |
+    terraform {
+      backend "s3" {}
+    }
+  prod.tfbackend: |
+    bucket         = "states"
+    region         = "eu-west-1"
+    endpoints      = { s3 = "$S3" }
+    use_path_style = true
+    access_key     = "test-access-key"
+    secret_key     = "test-secret-key"
+---
+apiVersion: v1
+kind: ConfigMap
 metadata: {name: module}
 data:
   main.tf: |

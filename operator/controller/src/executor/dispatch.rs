@@ -17,7 +17,7 @@ use crate::model::{
     run_state::Run,
 };
 
-/// Used if Jobs are enabled. A run that starts no provider always executes in process.
+/// Used if Jobs are enabled. A run that uses neither a provider nor a backend always executes in process.
 pub(crate) struct Dispatcher {
     pub(crate) local: Arc<InProcessExecutor>,
     pub(crate) jobs: JobExecutor,

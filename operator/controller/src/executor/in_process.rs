@@ -151,7 +151,8 @@ impl InProcessExecutor {
 
     fn queue(&self, kind: RunKind) -> Arc<FairQueue> {
         match kind {
-            RunKind::Fetch(_) => self.limits.fetch.clone(),
+            // These runs only wait for other servers, whose outages must not use up the slots of plans.
+            RunKind::Fetch(_) | RunKind::Replicate => self.limits.fetch.clone(),
             RunKind::Plan(..)
             | RunKind::Settle
             | RunKind::Reencrypt

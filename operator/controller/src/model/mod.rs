@@ -24,6 +24,7 @@ pub(crate) mod ownership;
 pub(crate) mod path;
 pub(crate) mod policies;
 pub(crate) mod quantity;
+pub(crate) mod replica;
 pub(crate) mod request;
 pub(crate) mod result;
 pub(crate) mod rules_mac;

@@ -23,7 +23,7 @@ impl StateOperation {
     }
 }
 
-/// The start of the input digest of an Operation's plan. An import appends the Workspace's input digest.
+/// The start of the input digest of an Operation's plan. An import or copy appends the Workspace's input digest.
 pub(crate) fn operation_inputs(operation: &Operation) -> String {
     format!("{OPERATION_PREFIX}{}:", operation.uid().unwrap_or_default())
 }

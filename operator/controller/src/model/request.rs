@@ -6,7 +6,7 @@
 use std::time::Duration;
 
 use ashlar_api::{
-    DeletionPolicy, Dialect, DriftIgnore, Mode, PlanKind, PlanSettings, RunApproval, StateStatus,
+    BackendSettings, ReplicaSettings, DeletionPolicy, Dialect, DriftIgnore, Mode, PlanKind, PlanSettings, RunApproval, StateStatus,
     WorkspaceSpec, WorkspaceStatus,
 };
 use ashlar_policy::Rules;
@@ -64,11 +64,16 @@ pub(crate) struct ReviewContext {
 }
 
 impl RunRequest {
-    /// The inputs of a plan or apply, if they are available.
+    /// The inputs of a run that uses the Workspace's credentials, if they are available.
     pub(crate) fn inputs(&self) -> Option<&RunInputs> {
         match &self.action {
             RunAction::Plan(params) => params.inputs.get().ok(),
-            RunAction::PlanOperation(params) => params.import.as_ref()?.inputs.get().ok(),
+            RunAction::PlanOperation(params) => match &params.backend {
+                Some(backend) => Some(&backend.inputs),
+                None => params.import.as_ref()?.inputs.get().ok(),
+            },
+            RunAction::ApplyOperation(params) => Some(&params.backend.as_ref()?.inputs),
+            RunAction::Replicate { backend, .. } => Some(&backend.inputs),
             RunAction::Apply(params) => params.inputs.get().ok(),
             _ => None,
         }
@@ -102,6 +107,7 @@ pub(crate) enum RunKind {
     Settle,
     Reencrypt,
     StoreHolds,
+    Replicate,
     Finalize,
 }
 
@@ -201,6 +207,9 @@ pub(crate) struct HandledAnnotations {
     /// The value of `status.plannedDependencies` that a plan establishes.
     #[serde(default)]
     pub(crate) dependencies: Option<String>,
+    /// The value of `status.replica.checkedFor` that a report about the replica establishes.
+    #[serde(default)]
+    pub(crate) replica_check: Option<String>,
 }
 
 impl HandledAnnotations {
@@ -221,6 +230,12 @@ pub(crate) enum RunAction {
     Reencrypt,
     /// Copies the holds in the request's history to the state.
     StoreHolds,
+    /// Checks the replica, and writes the state to it if necessary.
+    Replicate {
+        backend: Box<BackendParams>,
+        /// Whether this state was already replicated, so that the run probably needs no lock.
+        is_current: bool,
+    },
     /// Records that a user has checked these uncertain changes.
     Settle {
         addresses: Vec<String>,
@@ -250,6 +265,13 @@ pub(crate) struct PlanParams {
     /// The digest that an earlier release gave the pending plan. An identical new plan keeps this digest.
     #[serde(default)]
     pub(crate) unbound_digest: Option<String>,
+}
+
+/// What a run needs to locate and access the module's backend or the replica.
+#[derive(Serialize, Deserialize)]
+pub(crate) struct BackendParams {
+    pub(crate) configuration: Configuration,
+    pub(crate) inputs: RunInputs,
 }
 
 /// What a plan covers.
@@ -321,6 +343,9 @@ pub(crate) struct OperationPlanParams {
     pub(crate) rules: Rules,
     /// The plan that reads the object of an import.
     pub(crate) import: Option<PlanParams>,
+    /// Set for a `Cutover` or `Recover`.
+    #[serde(default)]
+    pub(crate) backend: Option<BackendParams>,
     /// The lineage that a restored state must have, if one is known.
     pub(crate) lineage: Option<String>,
     /// `status.replaced`.
@@ -334,6 +359,9 @@ pub(crate) struct OperationApplyParams {
     pub(crate) inputs_digest: String,
     /// `status.state.serial`.
     pub(crate) expected_serial: u64,
+    /// Set for a `Cutover` or `Recover`.
+    #[serde(default)]
+    pub(crate) backend: Option<BackendParams>,
 }
 
 /// The spec fields that a run needs in addition to its inputs.
@@ -360,12 +388,20 @@ pub(crate) struct RunSettings {
     pub(crate) retained_states: usize,
     #[serde(default)]
     pub(crate) keyring: Keyring,
+    /// Whether `spec.state.encryption` has an active key.
+    #[serde(default)]
+    pub(crate) is_encrypted: bool,
+    #[serde(default)]
+    pub(crate) backend: Option<BackendSettings>,
+    #[serde(default)]
+    pub(crate) replica: Option<ReplicaSettings>,
 }
 
 impl RunSettings {
     pub(crate) fn of(spec: &WorkspaceSpec) -> Self {
         let limits = spec.history.clone().unwrap_or_default();
         let ignore_external = spec.state.as_ref().is_some_and(|state| state.ignore_external);
+        let encryption = spec.state.as_ref().and_then(|state| state.encryption.as_ref());
         let configs = spec.providers.iter().flat_map(|providers| &providers.config_refs);
         let configs = configs.map(|config| format!("{}:{}", config.kind.as_str(), config.name));
         let image = spec
@@ -386,7 +422,20 @@ impl RunSettings {
             retained_plans: limits.plans.try_into().unwrap_or(0),
             retained_states: limits.states.try_into().unwrap_or(0),
             keyring: Keyring::default(),
+            is_encrypted: encryption.is_some_and(|encryption| encryption.active_key.is_some()),
+            backend: spec.backend().cloned(),
+            replica: spec.replica().cloned(),
         }
+    }
+
+    /// Whether plans use the state in the module's backend while the Workspace has none.
+    pub(crate) fn allows_trial(&self) -> bool {
+        self.mode == Mode::PlanOnly && self.backend.is_some()
+    }
+
+    /// Whether a Workspace without a state must first find its backend and replica empty.
+    pub(crate) fn requires_vacancy(&self) -> bool {
+        self.mode != Mode::PlanOnly && (self.backend.is_some() || self.replica.is_some())
     }
 }
 

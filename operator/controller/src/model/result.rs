@@ -1,7 +1,7 @@
 //! What a run reports to the reconciler. A result contains no sensitive values.
 
 use ashlar_api::{
-    Basis, ChangeSet, DriftStatus, LockStatus, OutputStatus, PlanStatus, ProviderVersion, Reason,
+    BackendStatus, Basis, ChangeSet, DriftStatus, LockStatus, OutputStatus, PlanStatus, ProviderVersion, Reason,
     SourceStatus, StateStatus, UncertainChange,
 };
 use ashlar_diag::Diags;
@@ -9,7 +9,7 @@ use ashlar_store::kube::Holder;
 use serde::{Deserialize, Serialize};
 
 use super::{
-    message::format_errors, moves::Move, request::FormatVersion, source::FetchRequest,
+    message::format_errors, moves::Move, replica::ReplicaReport, request::FormatVersion, source::FetchRequest,
     workspace_ref::WorkspaceRef,
 };
 
@@ -24,6 +24,12 @@ pub(crate) struct RunResult {
     /// The changes that an unsuccessful apply completed.
     #[serde(default)]
     pub(crate) completed: ChangeSet,
+    /// The state in the module's backend, if the run planned against it.
+    #[serde(default)]
+    pub(crate) backend: Option<BackendStatus>,
+    /// Set if the run tried to check or write the replica.
+    #[serde(default)]
+    pub(crate) replica: Option<ReplicaReport>,
 }
 
 impl From<Result<Outcome, RunError>> for RunResult {
@@ -34,6 +40,8 @@ impl From<Result<Outcome, RunError>> for RunResult {
             state: None,
             uncertain: None,
             completed: ChangeSet::new(),
+            backend: None,
+            replica: None,
         }
     }
 }
@@ -83,6 +91,8 @@ pub(crate) enum Outcome {
     OperationFailed(String),
     Reencrypted,
     HoldsStored,
+    /// [`RunResult::replica`] has the result, which can be a problem.
+    ReplicaChecked,
     Settled,
     Finalized,
 }

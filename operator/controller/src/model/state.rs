@@ -30,6 +30,11 @@ pub(crate) fn entry_count(stored: &Recovered) -> usize {
     stored.state.objects().count() + stored.state.outputs.len()
 }
 
+/// Whether there is no state, or only the empty placeholder that `terraform init` writes.
+pub(crate) fn is_absent(stored: &Recovered) -> bool {
+    entry_count(stored) == 0 && (stored.state.lineage.is_empty() || stored.begun.is_none())
+}
+
 pub(crate) fn has_managed_resources(stored: &Recovered) -> bool {
     stored
         .state

@@ -76,9 +76,13 @@ pub(crate) fn conflict(
             found.resource_count
         )
     };
+    let copies = match status.replica {
+        Some(_) => "copy the replica with `kubectl ashlar recover`",
+        None => "see `kubectl ashlar state history`",
+    };
     let message = match divergence {
         Divergence::Missing => format!(
-            "The state in Secret {secret} is missing; it tracked {resource_count} resources. Restore the Secret, or see `kubectl ashlar state history`. If the resources no \
+            "The state in Secret {secret} is missing; it tracked {resource_count} resources. Restore the Secret, or {copies}. If the resources no \
              longer exist, start with an empty state by annotating the Workspace with {STATE_LOST}={lineage}"
         ),
         Divergence::OtherLineage => changed(format!(

@@ -11,6 +11,7 @@ use ashlar_provider::SidecarGuard;
 use ashlar_runner::{ApplyOutcome, ApplyRequest, Extensions, apply_with, is_limit_error, until_stopped};
 use ashlar_store::{Recovered, kube::peek};
 use jiff::SignedDuration;
+use tokio::sync::Notify;
 
 use super::{
     external_state,
@@ -22,15 +23,17 @@ use super::{
     remote_states::RemoteStates,
     session::{RunSession, cancelled_in_queue, require_inputs, run_blocking},
     stored_plan::{self, StoredPlan},
+    transfer::{replica::Replica, vacancy},
     variables,
     workdir::{Changes, Snapshot, format_1_name},
 };
 use crate::model::{
     inputs::RunInputs,
     message::format_errors,
-    request::{ApplyParams, Inputs},
+    replica::ReplicaReport,
+    request::{ApplyParams, Configuration, Inputs, SourceFiles},
     result::{Outcome, RunError, RunResult},
-    state::plan_basis,
+    state::{is_absent, plan_basis},
 };
 
 /// How long a cancelled apply keeps trying to save the state. The store itself gives up much earlier.
@@ -47,17 +50,33 @@ pub(super) async fn run(session: &RunSession, params: &ApplyParams) -> Result<Ru
         .await
         .ok_or_else(cancelled_in_queue)?;
     let _permit = session.admit().await?;
+    let mut replica = None;
     // Thousands of runs can be queued, so the large future is allocated only now.
-    Box::pin(run_admitted(session, params, sidecars)).await
+    let result = Box::pin(run_admitted(session, params, sidecars, &mut replica)).await;
+    Ok(RunResult {
+        replica,
+        ..result.unwrap_or_else(|error| Err(error).into())
+    })
 }
 
+/// Sets `report` to what the run learns about the replica, also if it fails.
 async fn run_admitted(
     session: &RunSession,
     params: &ApplyParams,
     sidecars: Option<SidecarGuard>,
+    report: &mut Option<ReplicaReport>,
 ) -> Result<RunResult, RunError> {
-    let locked = LockedState::acquire_confirmed(session, "OperationTypeApply").await?;
-    let applied = apply(session, &locked, params, sidecars.as_ref()).await;
+    let locked = LockedState::acquire(session, "OperationTypeApply").await?;
+    let applied = async {
+        // This comes first, so that the gate is evaluated after any delay, and a held apply records no Run.
+        *report = Box::pin(check_backends(session, &locked, params)).await?;
+        if report.is_some() {
+            return Err(RunError::Abandoned);
+        }
+        locked.confirm(session).await?;
+        apply(session, &locked, params, sidecars.as_ref(), report).await
+    };
+    let applied = applied.await;
     let slot = locked.slot.clone();
     locked.unlock().await;
     let Applied { outputs, summary } = applied?;
@@ -72,6 +91,28 @@ async fn run_admitted(
         summary,
     };
     Ok(result_with_state(Ok(outcome), &slot, &stored))
+}
+
+/// Returns the report of a replica that holds the apply. Fails if the Workspace has no state, but a backend may have one.
+async fn check_backends(session: &RunSession, locked: &LockedState, params: &ApplyParams) -> Result<Option<ReplicaReport>, RunError> {
+    let settings = &session.settings;
+    if settings.replica.is_none() && !(settings.requires_vacancy() && is_absent(&locked.stored)) {
+        return Ok(None);
+    }
+    let bundle = match load_verified(session, &locked.stored, params).await {
+        Ok(stored) => stored.bundle,
+        // An outdated plan is a failure only if the reconciler still wants it applied.
+        Err(error) => return locked.confirm(session).await.and(Err(error)),
+    };
+    let planned = Configuration::Current(SourceFiles::Inline(bundle.clone()));
+    vacancy::check(session, &locked.stored, &planned, &params.inputs).await?;
+    let inputs = require_inputs(&params.inputs, Reason::ApplyFailed)?;
+    let credentials = session.credentials(inputs, Reason::ApplyFailed).await?;
+    let Some(Ok(replica)) = Replica::open(session, &bundle, inputs, &credentials) else {
+        return Ok(None);
+    };
+    let problem = replica.check(&locked.store, &locked.stored.state).await.err();
+    Ok(problem.filter(|problem| problem.phase.holds_applies()))
 }
 
 /// Waits for exclusive use of the plan's sidecars. Errors are reported later, under the lock.
@@ -123,6 +164,7 @@ async fn apply(
     locked: &LockedState,
     params: &ApplyParams,
     sidecars: Option<&SidecarGuard>,
+    report: &mut Option<ReplicaReport>,
 ) -> Result<Applied, RunError> {
     let StoredPlan {
         plan,
@@ -183,7 +225,9 @@ async fn apply(
         },
         earlier: (&locked.stored.state, &record.baseline),
     };
+    let saved = Notify::new();
     let store = GuardedStore {
+        saved: &saved,
         store: &locked.store,
         guard: &guard,
         record: &record,
@@ -208,12 +252,20 @@ async fn apply(
         .with_public_env(&public_env)
         .with_hooks(&hooks);
     let watchdog = tokio::spawn(stop_after(session.timeout, handle.clone()));
-    let outcome = run_blocking(async {
+    let work = Box::pin(async {
         tokio::select! {
             outcome = apply_with(&settings, request, &**handle, extensions) => Ok(outcome),
             error = abort_when_overdue(&handle.stop) => Err(error),
         }
     });
+    let outcome;
+    (outcome, *report) = match Replica::open(session, &bundle, inputs, &credentials) {
+        Some(Ok(replica)) => {
+            let (outcome, report) = run_blocking(replica.follow(&locked.store, &saved, work));
+            (outcome, Some(report))
+        }
+        unusable => (run_blocking(work), unusable.and_then(Result::err)),
+    };
     watchdog.abort();
     conclude(session, &locked.stored, outcome?, inputs, &guard)
 }

@@ -9,6 +9,7 @@ use ashlar_store::CompletedOperation;
 use super::{
     lock::LockedState, output_guard::after_restore, session::RunSession, state_ops::resolve_intents,
     stored_edit::StoredEdit,
+    transfer::{copy, ledger::Ledger},
 };
 use crate::model::{
     bundle::engine_dialect,
@@ -22,7 +23,11 @@ use crate::model::{
 
 pub(super) async fn run(session: &RunSession, params: &OperationApplyParams) -> Result<RunResult, RunError> {
     let _permit = session.admit().await?;
-    let mut locked = LockedState::acquire_confirmed(session, "OperationTypeApply").await?;
+    let mut locked = LockedState::acquire(session, "OperationTypeApply").await?;
+    if let Err(error) = confirm(session, &locked, params).await {
+        locked.unlock().await;
+        return Err(error);
+    }
     let outcome = async {
         let edit = load_verified(session, &locked, params).await?;
         write(session, &mut locked, params, edit)
@@ -38,6 +43,16 @@ pub(super) async fn run(session: &RunSession, params: &OperationApplyParams) -> 
     Ok(locked.finish(outcome).await)
 }
 
+/// A copy is also verified before the confirmation, so that waiting for the backend's lock records no Runs.
+async fn confirm(session: &RunSession, locked: &LockedState, params: &OperationApplyParams) -> Result<(), RunError> {
+    if params.backend.is_some()
+        && let Err(error @ RunError::Failed { .. }) = load_verified(session, locked, params).await
+    {
+        return Err(error);
+    }
+    locked.confirm(session).await
+}
+
 async fn load_verified(
     session: &RunSession,
     locked: &LockedState,
@@ -48,11 +63,13 @@ async fn load_verified(
         message,
     };
     let edit = StoredEdit::load(session, &params.digest).await;
-    edit.map_err(|diags| superseded(format_errors(&diags)))?
+    let edit = edit.map_err(|diags| superseded(format_errors(&diags)))?
         .filter(|edit| edit.digest(session, &params.operation, &locked.stored) == params.digest)
         .ok_or_else(|| {
             superseded("The plan is no longer stored, or the state changed after it was created.".to_owned())
-        })
+        })?;
+    Box::pin(copy::verify(session, params, edit.copied.as_ref())).await?;
+    Ok(edit)
 }
 
 async fn write(
@@ -72,7 +89,7 @@ async fn write(
         .serial
         .max(state.serial)
         .max(params.expected_serial)
-        + 1;
+        .saturating_add(1);
     let bytes = ashlar_state::write(&state, engine_dialect(session.settings.dialect).version())?;
     let mut baseline = StateRecord::read(&locked.stored).baseline;
     follow_drift(
@@ -80,8 +97,12 @@ async fn write(
         Move::of_operation(&params.operation.spec).as_slice(),
     );
     baseline.limit_drift();
-    if params.operation.spec.ty == OperationType::RestoreState {
+    if params.operation.spec.ty == OperationType::RestoreState || edit.copied.is_some() {
         after_restore(&state, &locked.stored.state, &mut baseline);
+    }
+    // `begin` continues if archiving fails, but a recovery must not discard the only copy of a state.
+    if params.operation.spec.ty == OperationType::Recover {
+        locked.store.archive(&locked.stored.state, session.settings.retained_states).await?;
     }
     let requester = Some(&*params.operation.spec.requester);
     locked
@@ -95,10 +116,16 @@ async fn write(
     resolved.retain(|intent| edit.resolves.contains(&intent.subject.to_string()));
     // The save marks the Operation as completed, so it comes last.
     resolve_intents(locked, &resolved, Some(&state)).await?;
-    locked
-        .store
-        .save_operation(&bytes, resolved.len(), completed)
-        .await?;
+    let store = &locked.store;
+    match edit.copied {
+        // One write stores the copy and permits overwriting its source.
+        Some(version) => {
+            let mut ledger = Ledger::parse(store.replica_record().await);
+            ledger.add(version);
+            store.save_copy(&bytes, resolved.len(), completed, ledger.encode()).await?;
+        }
+        None => store.save_operation(&bytes, resolved.len(), completed).await?,
+    }
     locked.stored.state = state;
     locked.stored.begun = Some(params.digest.clone());
     Ok(())

@@ -3,7 +3,7 @@
 //! Applying against an empty state would then create every resource a second time.
 
 use ashlar_api::Reason;
-use ashlar_config::{Module, read_root};
+use ashlar_config::{Module, backend_type, read_root};
 use ashlar_diag::Sources;
 use ashlar_eval::evaluate_constant;
 use ashlar_plan::{Action, Plan};
@@ -43,10 +43,15 @@ pub(super) async fn check(
         }
     };
     let Some(evidence) = evidence else { return Ok(()) };
-    let message = format!(
+    let mut message = format!(
         "Nothing is applied, because existing resources could be created again: this Workspace's state is empty, \
          but {evidence}. If no resources exist yet, set spec.state.ignoreExternal to true instead."
     );
+    let dialect = engine_dialect(session.settings.dialect);
+    let backend = backend_type(&bundle.root_files(dialect), dialect);
+    if session.settings.backend.is_none() && matches!(backend.as_deref(), Some("s3" | "gcs" | "azurerm" | "http")) {
+        message += " To copy the state without an export, set spec.state.backend and run `kubectl ashlar cutover`.";
+    }
     Err(RunError::failed(Reason::StateElsewhere, message))
 }
 

@@ -70,18 +70,20 @@ impl LockedState {
     /// Acquires the lock and waits until the reconciler confirms that the run is still wanted.
     pub(super) async fn acquire_confirmed(session: &RunSession, operation: &str) -> Result<Self, RunError> {
         let locked = Self::acquire(session, operation).await?;
-        if let Err(error) = session.handle.await_confirmation(Some(&locked.lock_id)).await {
-            locked.unlock().await;
-            return Err(error);
-        }
-        // The previous run may have crashed its replica, so fail now and retry with a backoff. This does not apply to a
-        // lost Job, which the operator has already reported.
-        let lost = locked.lock.previous_holder().filter(|holder| !holder.is_job());
-        if let Some(error) = lost.map(lost_holder) {
+        if let Err(error) = locked.confirm(session).await {
             locked.unlock().await;
             return Err(error);
         }
         Ok(locked)
+    }
+
+    /// Waits until the reconciler confirms that the run is still wanted.
+    pub(super) async fn confirm(&self, session: &RunSession) -> Result<(), RunError> {
+        session.handle.await_confirmation(Some(&self.lock_id)).await?;
+        // The previous run may have crashed its replica, so fail now and retry with a backoff. This does not apply to a
+        // lost Job, which the operator has already reported.
+        let lost = self.lock.previous_holder().filter(|holder| !holder.is_job());
+        lost.map(lost_holder).map_or(Ok(()), Err)
     }
 
     /// Archives the state, and records that the apply of this plan starts. That consumes its approval, whatever happens next.

@@ -23,6 +23,7 @@ mod session;
 mod state_ops;
 mod stored_edit;
 mod stored_plan;
+mod transfer;
 pub(crate) mod variables;
 pub(crate) mod workdir;
 
@@ -63,6 +64,7 @@ pub(crate) async fn execute(env: RunEnv, request: RunRequest, handle: Arc<RunHan
         RunAction::ApplyOperation(params) => Box::pin(apply_operation::run(&session, &params)).await,
         RunAction::Reencrypt => Box::pin(state_ops::reencrypt(&session)).await,
         RunAction::StoreHolds => Box::pin(state_ops::store_holds(&session)).await,
+        RunAction::Replicate { backend, is_current } => Box::pin(transfer::replicate::run(&session, &backend, is_current)).await,
         RunAction::Settle { addresses } => Box::pin(state_ops::settle(&session, &addresses)).await,
         RunAction::Finalize {
             delete_state,

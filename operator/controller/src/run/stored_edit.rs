@@ -6,7 +6,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::json;
 use sha2::{Digest, Sha256};
 
-use super::session::RunSession;
+use super::{session::RunSession, transfer::ledger::Version};
 use crate::model::{hash::canonical, operation::StateOperation};
 
 /// The result of a state edit. A stored format.
@@ -17,6 +17,9 @@ pub(super) struct StoredEdit {
     pub(super) state: Vec<u8>,
     /// The addresses of the uncertain changes that the Operation resolves.
     pub(super) resolves: Vec<String>,
+    /// The external state that a `Cutover` or `Recover` copies.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(super) copied: Option<Version>,
 }
 
 impl StoredEdit {
@@ -35,10 +38,12 @@ impl StoredEdit {
             session.history.consumed_approvals.first(),
             self.resolves
         ]);
-        let parts = canonical([
+        let mut parts = canonical([
             (&b"operation"[..], basis.to_string().as_bytes()),
             (b"state", &self.state),
         ]);
+        let copied = self.copied.iter();
+        parts.extend(canonical(copied.map(|version| (version.location.as_bytes(), version.hash.as_bytes()))));
         format!(
             "sha256:{}",
             hex::encode(Sha256::digest(session.env.keys.keyed_hash(&parts)))

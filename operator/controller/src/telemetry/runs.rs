@@ -120,7 +120,7 @@ impl RunMetrics {
             RunKind::Fetch(_)
             | RunKind::Settle
             | RunKind::Reencrypt
-            | RunKind::StoreHolds
+            | RunKind::StoreHolds | RunKind::Replicate
             | RunKind::Finalize => return,
         };
         kind.results

@@ -75,6 +75,7 @@ impl RunTrace {
             RunKind::Apply(_) => "apply",
             RunKind::Settle => "settle",
             RunKind::StoreHolds => "store-holds",
+            RunKind::Replicate => "replicate",
             RunKind::Reencrypt => "reencrypt",
             RunKind::Finalize => "finalize",
         };

@@ -74,6 +74,7 @@ pub(super) async fn act(
         | Decision::Settle(_)
         | Decision::Reencrypt
         | Decision::StoreHolds
+        | Decision::Replicate
         | Decision::Finalize { .. } => {
             start(context, observed, decision).await?;
             ActionOutcome::SkipStatus

@@ -36,6 +36,8 @@ pub(super) enum Decision {
     Reencrypt,
     /// Copy the holds to the state. This happens only when no other run is due, and does not affect the conditions.
     StoreHolds,
+    /// Check the state's replica, and write it if necessary. Like `StoreHolds`, this yields to other runs.
+    Replicate,
     /// Fetch or poll the source for a plan of this kind.
     Fetch(PlanKind),
     Plan {
@@ -87,6 +89,8 @@ pub(super) enum Wait {
     },
     /// A policy, a rejection or a window prevents the apply.
     Obstacle(Obstacle),
+    /// The plan has passed the gate, but the state's replica has another writer's state or lock.
+    Replica(Obstacle),
     /// A user must check the changes at these addresses.
     Uncertain(Vec<String>),
     Dependency(Blocker),
@@ -114,6 +118,7 @@ impl Decision {
             Self::Settle(_) => Some(RunKind::Settle),
             Self::Reencrypt => Some(RunKind::Reencrypt),
             Self::StoreHolds => Some(RunKind::StoreHolds),
+            Self::Replicate => Some(RunKind::Replicate),
             Self::Finalize { .. } => Some(RunKind::Finalize),
             Self::Watch(_)
             | Self::Cancel(_)

@@ -7,6 +7,7 @@ use ashlar_api::{
 use super::{
     decision::{Decision, Wait},
     observation::Observation,
+    replica,
     status::{conditions::READY, drift},
 };
 use crate::{
@@ -14,7 +15,7 @@ use crate::{
     model::{
         inputs::InputError,
         message::truncate,
-        request::RunInfo,
+        request::{RunInfo, RunKind},
         result::{Outcome, RunError, RunResult},
         warnings,
     },
@@ -23,6 +24,8 @@ use crate::{
 /// The event for a finished run, unless the `old` status already reported the same.
 pub(super) fn result_notice(run: &RunInfo, result: &RunResult, old: &WorkspaceStatus) -> Option<Notice> {
     match &result.outcome {
+        // `replica_notice` reports a failure once, however often the run is retried.
+        _ if run.kind == RunKind::Replicate => None,
         Ok(Outcome::Planned { plan, .. }) => {
             let is_new = old.plan.as_ref().is_none_or(|old| old.digest != plan.digest);
             (is_new && plan.standing == Standing::Pending).then(|| {
@@ -62,6 +65,7 @@ pub(super) fn result_notice(run: &RunInfo, result: &RunResult, old: &WorkspaceSt
             | Outcome::Finalized
             | Outcome::Reencrypted
             | Outcome::HoldsStored
+            | Outcome::ReplicaChecked
             | Outcome::StateEdited { .. }
             | Outcome::OperationFailed(_),
         )
@@ -85,6 +89,19 @@ fn approved_by(approval: &RunApproval) -> String {
 pub(super) fn drift_notice(old: &WorkspaceStatus, new: &WorkspaceStatus) -> Option<Notice> {
     let found = drift::reported(new).filter(|found| Some(*found) != drift::reported(old))?;
     Some(Notice::warning(Reason::DriftDetected, drift::message(found)))
+}
+
+/// The event for a problem with the replica that has begun or ended.
+pub(super) fn replica_notice(old: &WorkspaceStatus, new: &WorkspaceStatus) -> Option<Notice> {
+    let (before, after) = (old.replica.as_ref(), new.replica.as_ref()?);
+    let condition = replica::condition(after);
+    if before.is_some_and(|before| before.phase == after.phase) {
+        None
+    } else if replica::has_problem(after) {
+        Some(Notice::warning(condition.reason, condition.message))
+    } else {
+        (condition.reason == Reason::Replicated && before.is_some_and(replica::has_problem)).then(|| Notice::normal(condition.reason, condition.message))
+    }
 }
 
 /// The event for the `Warn` rules that match a new plan, or newly match the same plan.
@@ -125,7 +142,7 @@ pub(super) fn wait_notice(
     let (reason, message) = ready(new).filter(|ready_now| Some(*ready_now) != ready(old))?;
     let reason = match wait {
         // The failed run has published its own event.
-        Wait::Backoff { .. } | Wait::Inputs(InputError::SourceFailed(_)) => return None,
+        Wait::Replica(_) | Wait::Backoff { .. } | Wait::Inputs(InputError::SourceFailed(_)) => return None,
         Wait::Dependency(Blocker::NotReady(_)) | Wait::Dependents(_) | Wait::Successor => {
             return Some(Notice::normal(reason, message));
         }

@@ -39,6 +39,7 @@ mod operations;
 mod ordering;
 mod outputs;
 mod read;
+mod replica;
 mod request;
 mod retained;
 mod schedule;
@@ -61,7 +62,7 @@ pub(crate) use self::operations::orphans::report_orphaned_operation;
 use self::{
     act::{ActionOutcome, act},
     context::Context,
-    decide::{decide, stores_holds},
+    decide::{background, decide},
     decision::{Decision, Wait},
     error::ReconcileError,
     memo::Memo,
@@ -193,8 +194,8 @@ async fn reconcile_decoded(context: &Context, mut workspace: Workspace) -> Resul
         ActionOutcome::SkipStatus => None,
         ActionOutcome::PublishStatus => status::publish(context, &observed, &decision).await?,
     };
-    if retry.is_none() && stores_holds(&observed.observation, &decision) {
-        act(context, &observed, &Decision::StoreHolds).await?;
+    if retry.is_none() && let Some(run) = background(&observed.observation, &decision) {
+        act(context, &observed, &run).await?;
     }
     markers::update(context, &observed, &decision).await?;
     let schedule = Schedule::of(&observed.workspace);

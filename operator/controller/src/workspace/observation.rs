@@ -7,7 +7,7 @@ use jiff::Timestamp;
 use crate::{
     cluster::dependencies::Blocker,
     model::{inputs::InputError, request::RunKind, result::HeldLock, state_conflict::Conflict},
-    policy::{Quorum, Verdict},
+    policy::{Obstacle, Quorum, Verdict},
 };
 
 #[derive(Clone, Debug, PartialEq)]
@@ -80,13 +80,25 @@ pub(super) struct Observation {
     pub(super) successor_deadline: Option<Timestamp>,
     /// Why the outputs Secret or ConfigMap is not up to date.
     pub(super) outputs_error: Option<String>,
+    pub(super) replica: ObservedReplica,
+}
+
+/// The state's replica. The default value means that there is nothing to do.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub(super) struct ObservedReplica {
+    /// When to check it, and to write it if necessary.
+    pub(super) check_at: Option<Timestamp>,
+    /// Whether it may be outdated, and no run has tried to write it for the current spec and inputs.
+    pub(super) has_untried_write: bool,
+    /// Set if it has another writer's state or lock.
+    pub(super) hold: Option<Obstacle>,
 }
 
 #[derive(Clone, Debug, PartialEq)]
 pub(super) struct ObservedOperation {
     /// The input digest of its plan.
     pub(super) inputs: Result<String, InputError>,
-    /// Whether it needs the configuration and its providers.
+    /// Whether it imports an object or a whole state, and therefore needs the configuration and credentials.
     pub(super) imports: bool,
     pub(super) restores: bool,
 }
@@ -182,6 +194,13 @@ pub(super) struct ObservedState {
     /// Whether the state has yet to be moved out of a terminating namespace.
     pub(super) awaits_move: bool,
     pub(super) needs_reencryption: bool,
+}
+
+impl ObservedState {
+    /// The reconciler's view of [`crate::model::state::is_absent`].
+    pub(super) fn is_absent(&self) -> bool {
+        self.entry_count == 0 && (self.lineage.is_empty() || self.begun_plan.is_none())
+    }
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]

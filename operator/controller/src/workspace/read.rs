@@ -199,7 +199,8 @@ fn pending_plan<'a>(workspace: &'a Workspace, run: Option<&'a Run>) -> Option<&'
         Some(Ok(Outcome::Planned { plan, .. })) => plan,
         _ => workspace.status.as_ref()?.plan.as_ref()?,
     };
-    (plan.standing == Standing::Pending && workspace.spec.mode != Mode::PlanOnly).then_some(plan)
+    let can_apply = workspace.spec.mode != Mode::PlanOnly || plan.kind == PlanKind::Operation;
+    (plan.standing == Standing::Pending && can_apply).then_some(plan)
 }
 
 /// The digests of the plans whose PlanApprovals matter. A rejection of an earlier plan holds its changes.

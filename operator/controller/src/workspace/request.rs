@@ -1,6 +1,6 @@
 //! Builds the run request for a decision. Pure.
 
-use ashlar_api::{ApprovalMethod, OperationType, PlanKind, PlanSettings, RunApproval, Standing, Workspace};
+use ashlar_api::{ApprovalMethod, OperationType, PlanKind, PlanSettings, ReplicaPhase, RunApproval, Standing, Workspace};
 use serde_json::json;
 use sha2::{Digest, Sha256};
 
@@ -9,6 +9,7 @@ use super::{
     holds::state_edits::hold_operation,
     observation::{Observation, ObservedState},
     observe::Observed,
+    replica::settings_hash,
     schedule::Schedule,
     status::state::record_started_apply,
 };
@@ -17,7 +18,7 @@ use crate::model::{
     operation::StateOperation,
     origin,
     request::{
-        ApplyParams, Cause, Configuration, FormatVersion, HandledAnnotations, History, Inputs,
+        ApplyParams, BackendParams, Cause, Configuration, FormatVersion, HandledAnnotations, History, Inputs,
         OperationApplyParams, OperationPlanParams, PlanParams, PlanScope, Precondition, ReviewContext,
         RunAction, RunId, RunInfo, RunRequest, RunSettings,
     },
@@ -50,8 +51,8 @@ pub(super) fn run_request(observed: &Observed, decision: &Decision) -> Option<Ru
         _ => None,
     };
     // This run does not handle reconcile requests. The Workspace's next regular plan does.
-    if operation.is_some() || matches!(decision, Decision::Reencrypt | Decision::StoreHolds) {
-        annotations = HandledAnnotations::default();
+    if operation.is_some() || matches!(decision, Decision::Reencrypt | Decision::StoreHolds | Decision::Replicate) {
+        annotations = HandledAnnotations { replica_check: annotations.replica_check, ..HandledAnnotations::default() };
         history.record.providers.clone_from(&observed.status.providers);
     }
     if let Some(operation) = operation {
@@ -62,14 +63,21 @@ pub(super) fn run_request(observed: &Observed, decision: &Decision) -> Option<Ru
         // The state may be missing or outdated. The digest binds the plan to whichever state was found.
         history
             .expected_state
-            .take_if(|_| operation.ty == OperationType::RestoreState);
+            .take_if(|_| operation.ty.restores_state());
+        // The replaced state may have changes that exist nowhere else.
+        if operation.ty == OperationType::Recover {
+            settings.retained_states = settings.retained_states.max(1);
+        }
     }
     let (inputs_digest, precondition) = match &action {
         RunAction::Plan(params) => Some((params.inputs_digest.clone(), unchanged(workspace))),
         RunAction::Apply(params) => {
+            // A queued apply must not write to a replica that has since been removed or changed.
+            let replica = annotations.replica_check.as_deref();
+            let replica = replica.map(|token| (&b"\0replica"[..], settings_hash(token).as_bytes()));
             let values_hash = params.inputs.get().ok().map(|inputs| {
                 observed.keys.keyed_hash(&canonical(
-                    value_parts(&inputs.variables).chain(inputs.env_parts()),
+                    value_parts(&inputs.variables).chain(inputs.env_parts()).chain(replica),
                 ))
             });
             let approved = Precondition::Approved {
@@ -91,6 +99,7 @@ pub(super) fn run_request(observed: &Observed, decision: &Decision) -> Option<Ru
         RunAction::Fetch(_)
         | RunAction::Reencrypt
         | RunAction::StoreHolds
+        | RunAction::Replicate { .. }
         | RunAction::Settle { .. }
         | RunAction::Finalize { .. } => None,
     }
@@ -297,6 +306,10 @@ fn action(observed: &Observed, decision: &Decision) -> Option<RunAction> {
         },
         Decision::Reencrypt => RunAction::Reencrypt,
         Decision::StoreHolds => RunAction::StoreHolds,
+        Decision::Replicate => RunAction::Replicate {
+            backend: Box::new(backend_params(observed)?),
+            is_current: status.replica.as_ref()?.phase == ReplicaPhase::Current,
+        },
         Decision::Finalize { delete_state } => RunAction::Finalize {
             delete_state: *delete_state,
             state_exists: observation.state != ObservedState::default(),
@@ -306,15 +319,31 @@ fn action(observed: &Observed, decision: &Decision) -> Option<RunAction> {
     })
 }
 
+fn backend_params(observed: &Observed) -> Option<BackendParams> {
+    let resolution = observed.resolution.as_ref()?;
+    Some(BackendParams {
+        configuration: match &resolution.current {
+            Ok(current) => Configuration::Current(current.files.clone()),
+            Err(_) => Configuration::LastApplied(observed.observation.last_applied.clone()?),
+        },
+        inputs: resolution.run_inputs()?.clone(),
+    })
+}
+
 fn operation_action(observed: &Observed, decision: &Decision) -> Option<RunAction> {
     let operation = StateOperation::of(observed.operations.current()?);
     let inputs_digest = observed.observation.operation.as_ref()?.inputs.clone().ok()?;
     let expected = observed.status.state.as_ref();
+    let backend = match operation.spec.ty.copies_state() {
+        true => Some(backend_params(observed)?),
+        false => None,
+    };
     if let Decision::Apply { digest, .. } = decision {
         return Some(RunAction::ApplyOperation(Box::new(OperationApplyParams {
             operation,
             digest: digest.clone(),
             inputs_digest,
+            backend,
             expected_serial: expected
                 .and_then(|state| state.serial.try_into().ok())
                 .unwrap_or(0),
@@ -335,6 +364,7 @@ fn operation_action(observed: &Observed, decision: &Decision) -> Option<RunActio
         inputs_digest,
         rules: observed.rules.clone(),
         import,
+        backend,
         lineage: expected.map(|state| state.lineage.clone()),
         replaced: observed.status.replaced.clone(),
     })))

@@ -68,7 +68,7 @@ pub(super) fn requeue_after(observed: &Observation, decision: &Decision, schedul
             observed.due.map_or(schedule.interval, until)
         }
         Decision::Idle(Idle::Drifted)
-        | Decision::Wait(Wait::Obstacle(_) | Wait::Approval { .. } | Wait::Uncertain(_))
+        | Decision::Wait(Wait::Obstacle(_) | Wait::Replica(_) | Wait::Approval { .. } | Wait::Uncertain(_))
             if observed.operation.is_none() && !observed.deleting =>
         {
             observed.due.map_or(schedule.interval, until)
@@ -89,10 +89,10 @@ pub(super) fn requeue_after(observed: &Observation, decision: &Decision, schedul
         Freshness::Outdated => source.retry_at,
         Freshness::PollAt(time) => source.retry_at.max(Some(time)),
     });
-    let store_holds_at = observed.store_holds_at.filter(|time| *time > observed.now);
+    let background = [observed.store_holds_at, observed.replica.check_at].into_iter().flatten().filter(|time| *time > observed.now);
     let deadlines = next_fetch
         .into_iter()
         .chain(observed.verdict.recheck_at)
-        .chain(store_holds_at);
+        .chain(background);
     deadlines.map(until).fold(delay, Duration::min)
 }

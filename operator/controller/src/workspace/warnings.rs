@@ -92,7 +92,8 @@ fn dependencies(spec: &WorkspaceSpec, facts: &Facts<'_>) -> Vec<String> {
 fn outputs(spec: &WorkspaceSpec, status: &WorkspaceStatus, facts: &Facts<'_>) -> Vec<Candidate> {
     let included = spec.outputs.iter().flat_map(|outputs| &outputs.include);
     included
-        .filter(|output| !facts.outputs.contains_key(&*output.name))
+        // The outputs of a trial are not known here.
+        .filter(|output| status.backend.is_none() && !facts.outputs.contains_key(&*output.name))
         .map(|output| {
             let text = format!(
                 "spec.outputs.include names {:?}, but the root module has no such output, or its value is null.",

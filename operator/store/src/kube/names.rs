@@ -30,6 +30,8 @@ pub(super) const STARTED_PLAN: &str = "ashlar.dev/begun-plan";
 pub(super) const OWNER: &str = "ashlar.dev/workspace";
 /// Data that the Workspace needs even if its status is lost. The store does not interpret it.
 pub(super) const RECORD: &str = "ashlar.dev/record";
+/// Identifies the versions of an external copy of the state that may be overwritten.
+pub(super) const REPLICA: &str = "ashlar.dev/replica";
 /// The namespace and name of the Secret that a state was moved from.
 pub(super) const MOVED_FROM: &str = "ashlar.dev/moved-from";
 /// Informational: the changes whose outcome was unknown when the Workspace released the state.

@@ -119,10 +119,11 @@ impl KubeStore {
                     state.write(&shared, &bytes, &saved, &[]).await?;
                 }
                 history.reencrypt(state.claimed()).await?;
+                let replica = state.replica_annotation(state.replica_record())?;
                 state
                     .set_annotations(
                         &shared,
-                        &[state::encryption_annotation(slot), (REENCRYPTING, None)],
+                        &[state::encryption_annotation(slot), (REENCRYPTING, None), replica],
                     )
                     .await
             };
@@ -213,16 +214,43 @@ impl KubeStore {
         covered: usize,
         operation: CompletedOperation,
     ) -> Result<(), Diags> {
+        let completed = self.operations_annotation(operation).await;
+        self.save_with(state, covered, &[completed]).await
+    }
+
+    /// Like [`Self::save_operation`], but also replaces the replica record in the same write.
+    pub async fn save_copy(&self, state: &[u8], covered: usize, operation: CompletedOperation, replica_record: String) -> Result<(), Diags> {
+        let completed = self.operations_annotation(operation).await;
+        let replica = self.replica_annotation(Some(replica_record)).await?;
+        self.save_with(state, covered, &[completed, replica]).await
+    }
+
+    async fn operations_annotation(&self, operation: CompletedOperation) -> (&'static str, Option<String>) {
         let mut completed: Vec<CompletedOperation> =
             parse_annotation(self.state.lock().await.secret(), OPERATIONS).unwrap_or_default();
         completed.insert(0, operation);
         completed.truncate(MAX_OPERATIONS);
-        self.save_with(
-            state,
-            covered,
-            &[(OPERATIONS, Some(serde_json::json!(completed).to_string()))],
-        )
-        .await
+        (OPERATIONS, Some(serde_json::json!(completed).to_string()))
+    }
+
+    /// The state file that was saved last, if there is one.
+    pub async fn state_file(&self) -> Result<Option<Vec<u8>>, Diags> {
+        self.state.lock().await.read().await.or_diags(READ_FAILED)
+    }
+
+    /// The text that was stored with [`Self::save_replica_record`] or [`Self::save_copy`].
+    pub async fn replica_record(&self) -> Option<String> {
+        self.state.lock().await.replica_record()
+    }
+
+    /// Stores a JSON object that describes external copies of the state. It is encrypted like the state, and saves retain it.
+    pub async fn save_replica_record(&self, record: String) -> Result<(), Diags> {
+        let replica = self.replica_annotation(Some(record)).await?;
+        self.set_annotations(&[replica]).await
+    }
+
+    pub(super) async fn replica_annotation(&self, record: Option<String>) -> Result<(&'static str, Option<String>), Diags> {
+        self.state.lock().await.replica_annotation(record).map_err(save_error)
     }
 
     /// Like [`RunStore::save`], but replaces the record in the same write.

@@ -16,7 +16,7 @@ use super::{
     guarded::{Claimant, GuardedSecret, annotate, annotation, into_entry},
     gzip::{compress, decompress},
     lease::LockState,
-    names::{COVERED, ENCRYPTION, REENCRYPTING, Slot},
+    names::{COVERED, ENCRYPTION, REENCRYPTING, REPLICA, Slot},
     request::{StoreError, StoreResult, list_names, remove, with_retries},
     stored_keys::key_reference,
 };
@@ -112,6 +112,16 @@ impl StateSecret {
 
     fn chunks(&self) -> Chunks {
         chunks(&self.client, &self.slot)
+    }
+
+    pub(super) fn replica_record(&self) -> Option<String> {
+        decrypt_annotation(&self.slot, self.secret(), REPLICA)
+    }
+
+    /// The edit that stores a replica record with the active key, or removes it.
+    pub(super) fn replica_annotation(&self, record: Option<String>) -> StoreResult<(&'static str, Option<String>)> {
+        let value = record.map(|text| encrypt_annotation(&self.slot, text));
+        Ok((REPLICA, value.transpose()?))
     }
 
     /// Reads the stored state file again.
@@ -284,17 +294,7 @@ pub(super) async fn read_state(client: &Client, slot: &Slot, secret: &Secret) ->
 
 /// The checkpoint of Ashlar's last save. Another tool may have replaced the state since then.
 pub(super) fn checkpoint(slot: &Slot, secret: &Secret) -> Option<Checkpoint> {
-    let text = annotation(secret, COVERED)?;
-    let text = match hex::decode(text) {
-        Ok(encrypted) => String::from_utf8(
-            slot.keyring()
-                .decrypt(Content::Annotation, COVERED, &encrypted)
-                .ok()?
-                .into(),
-        )
-        .ok()?,
-        Err(_) => text.to_owned(),
-    };
+    let text = decrypt_annotation(slot, secret, COVERED)?;
     let (covered, state) = text.split_once(' ')?;
     Some(Checkpoint {
         state: state.to_owned(),
@@ -302,9 +302,21 @@ pub(super) fn checkpoint(slot: &Slot, secret: &Secret) -> Option<Checkpoint> {
     })
 }
 
-/// The digest of an encrypted state is encrypted too, because it could confirm a guess of the content.
 fn checkpoint_annotation(slot: &Slot, saved: &Checkpoint) -> StoreResult<String> {
-    let text = format!("{} {}", saved.covered, saved.state);
+    encrypt_annotation(slot, format!("{} {}", saved.covered, saved.state))
+}
+
+fn decrypt_annotation(slot: &Slot, secret: &Secret, key: &str) -> Option<String> {
+    let text = annotation(secret, key)?;
+    let Ok(encrypted) = hex::decode(text) else {
+        return Some(text.to_owned());
+    };
+    let decrypted = slot.keyring().decrypt(Content::Annotation, key, &encrypted).ok()?;
+    String::from_utf8(decrypted.into()).ok()
+}
+
+/// The digest of an encrypted state is encrypted too, because it could confirm a guess of the content.
+fn encrypt_annotation(slot: &Slot, text: String) -> StoreResult<String> {
     let value = slot.keyring().encrypt(Content::Annotation, text.clone().into())?;
     Ok(if is_encrypted(&value) {
         hex::encode(value)

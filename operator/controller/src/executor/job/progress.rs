@@ -1,6 +1,6 @@
 //! Derives the state of a run from its Job's Secret, Pods and Events. Pure.
 
-use ashlar_api::{ProgressStatus, Reason, escape_line};
+use ashlar_api::{PlanKind, ProgressStatus, Reason, escape_line};
 use jiff::{SignedDuration, Timestamp};
 use k8s_openapi::api::{
     core::v1::{ContainerState, Pod, Secret},
@@ -54,12 +54,13 @@ fn can_report(outcome: &Outcome, run: &RunInfo) -> bool {
     match outcome {
         Outcome::Planned { .. } | Outcome::Rechecked { .. } => matches!(run.kind, RunKind::Plan(..)),
         Outcome::OperationFailed(_) => matches!(run.kind, RunKind::Plan(_, Cause::Operation)),
-        Outcome::Applied { digest, .. } => {
+        Outcome::ReplicaChecked => run.kind == RunKind::Replicate,
+        Outcome::StateEdited { .. } if run.kind != RunKind::Apply(PlanKind::Operation) => false,
+        Outcome::Applied { digest, .. } | Outcome::StateEdited { digest, .. } => {
             matches!(&run.precondition, Some(Precondition::Approved { digest: approved, .. }) if digest == approved)
         }
         // These runs start no provider, so they execute in the operator's process.
         Outcome::Fetched { .. }
-        | Outcome::StateEdited { .. }
         | Outcome::Reencrypted
         | Outcome::HoldsStored
         | Outcome::Settled

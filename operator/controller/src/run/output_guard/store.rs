@@ -4,6 +4,7 @@ use ashlar_diag::Diags;
 use ashlar_port::{Record, RunStore};
 use ashlar_store::kube::KubeStore;
 use async_trait::async_trait;
+use tokio::sync::Notify;
 
 use super::guard::OutputGuard;
 use crate::model::state_record::StateRecord;
@@ -13,6 +14,8 @@ pub(in crate::run) struct GuardedStore<'a> {
     pub(in crate::run) guard: &'a OutputGuard<'a>,
     /// The record that the apply began with.
     pub(in crate::run) record: &'a StateRecord,
+    /// Notified after each save.
+    pub(in crate::run) saved: &'a Notify,
 }
 
 #[async_trait]
@@ -30,6 +33,8 @@ impl RunStore for GuardedStore<'_> {
         }
         self.store
             .save_with_record(&state, covered, record.encode())
-            .await
+            .await?;
+        self.saved.notify_one();
+        Ok(())
     }
 }

@@ -41,6 +41,7 @@ use self::{
 use super::{
     session::{RunSession, run_blocking},
     stored_plan,
+    transfer::{trial, vacancy},
 };
 use crate::model::{
     request::PlanParams,
@@ -55,10 +56,18 @@ pub(super) async fn run(session: &RunSession, params: PlanParams) -> Result<RunR
 
 async fn run_admitted(session: &RunSession, params: PlanParams) -> Result<RunResult, RunError> {
     let mut state = PlanState::open(session, params.defer_lock).await?;
-    session.handle.set_total(state.stored().state.objects().count());
+    let mut backend = None;
     let outcome = async {
         let deadline = Instant::now() + session.timeout;
-        let work = Box::pin(explain(session, state.slot(), state.stored(), &params));
+        let work = vacancy::check(session, state.stored(), &params.configuration, &params.inputs);
+        run_until(session, deadline, Box::pin(work))?;
+        let work = Box::pin(trial::read(session, state.stored(), &params));
+        let external;
+        (external, backend) = run_until(session, deadline, work)?.unzip();
+        // Only the engine sees the state of a trial. The basis and the outputs are those of the Workspace's own state.
+        let planned = external.as_ref().unwrap_or(state.stored());
+        session.handle.set_total(planned.state.objects().count());
+        let work = Box::pin(explain(session, state.slot(), planned, &params));
         let explained = run_until(session, deadline, work)?;
         let work = retained_plan(session, &state, &params, &explained.created);
         if let Some(pending) = run_until(session, deadline, work)? {
@@ -80,7 +89,7 @@ async fn run_admitted(session: &RunSession, params: PlanParams) -> Result<RunRes
         run_until(session, deadline, record(session, &mut state, &params, explained))
     };
     let outcome = outcome.await;
-    Ok(state.finish(outcome).await)
+    Ok(RunResult { backend, ..state.finish(outcome).await })
 }
 
 /// The plan that awaits approval, if it is retained instead of `created`.

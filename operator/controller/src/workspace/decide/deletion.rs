@@ -27,6 +27,10 @@ pub(super) fn finalize(observed: &Observation) -> Decision {
     if let Some(Err(message)) = &observed.finalization {
         return Decision::Wait(Wait::Unreadable(message.clone()));
     }
+    // Try only once, because neither an outage nor a user's lock may block the deletion.
+    if observed.replica.has_untried_write && observed.lock.is_none() {
+        return Decision::Replicate;
+    }
     let may_delete = observed.mode.changes_infrastructure() || observed.state.lineage.is_empty();
     Decision::Finalize {
         delete_state: may_delete && is_state_empty(observed),

@@ -53,13 +53,14 @@ pub(super) fn decide_under_lock(observed: &Observation) -> Decision {
     next_step(&observed)
 }
 
-/// Whether to store the holds after `decision`. Other runs come first; an apply stores the holds itself.
-pub(super) fn stores_holds(observed: &Observation, decision: &Decision) -> bool {
+/// The run to start after `decision` is reported. Other runs come first; an apply stores the holds and writes the replica itself.
+pub(super) fn background(observed: &Observation, decision: &Decision) -> Option<Decision> {
     let is_resting = match decision {
         Decision::Idle(Idle::Gone | Idle::Draining) | Decision::Wait(Wait::Lock(_)) => false,
         decision => matches!(decision, Decision::Idle(_) | Decision::Wait(_)),
     };
-    is_resting && observed.store_holds_at.is_some_and(|time| time <= observed.now)
+    let runs = [(observed.store_holds_at, Decision::StoreHolds), (observed.replica.check_at, Decision::Replicate)];
+    runs.into_iter().find_map(|(due, run)| (is_resting && due? <= observed.now).then_some(run))
 }
 
 fn next_step(observed: &Observation) -> Decision {
@@ -137,6 +138,9 @@ fn next_step(observed: &Observation) -> Decision {
     if source::precedes(observed, kind, &next) {
         return Decision::Fetch(kind);
     }
+    if let (Decision::Apply { .. }, Some(hold)) = (&next, &observed.replica.hold) {
+        return Decision::Wait(Wait::Replica(hold.clone()));
+    }
     match (next, &observed.outputs_error) {
         (Decision::Idle(_), Some(error)) => Decision::Wait(Wait::Outputs(error.clone())),
         (Decision::Apply { .. }, _) if observed.successor_deadline > Some(observed.now) => {
@@ -154,14 +158,15 @@ fn supervise(observed: &Observation, run: RunKind) -> Decision {
                 && observed.mode.changes_infrastructure()
                 && !observed.deletion_protection
         }
-        RunKind::Settle | RunKind::Reencrypt | RunKind::StoreHolds | RunKind::Finalize => true,
+        RunKind::Settle | RunKind::Reencrypt | RunKind::StoreHolds | RunKind::Replicate | RunKind::Finalize => true,
     };
     let is_cancelled = observed.is_cancelled && matches!(run, RunKind::Plan(..) | RunKind::Apply(_));
     // An outdated fetch may be waiting for an unresponsive server, and must not delay a destroy.
     let delays_destroy = matches!(run, RunKind::Fetch(_))
         && observed.is_run_outdated
         && (observed.deleting || observed.mode == Mode::Destroy);
-    if observed.draining || is_cancelled || delays_destroy || (observed.deleting && !serves_deletion) {
+    let delays_edit = run == RunKind::Replicate && observed.is_run_outdated;
+    if observed.draining || is_cancelled || delays_destroy || delays_edit || (observed.deleting && !serves_deletion) {
         Decision::Cancel(run)
     } else {
         Decision::Watch(run)

@@ -94,6 +94,7 @@ pub(in crate::workspace) fn pending() -> Observation {
         successor: None,
         successor_deadline: None,
         outputs_error: None,
+        replica: ObservedReplica::default(),
     }
 }
 

@@ -3,7 +3,7 @@
 use ashlar_api::{ChangeSet, PlanKind, Reason, Standing, UnappliedPlan, Workspace, WorkspaceStatus};
 use jiff::Timestamp;
 
-use super::begin;
+use super::{begin, recovery};
 use crate::model::{
     change_set::{self, MAX_BYTES},
     moves::follow_changes,
@@ -57,6 +57,9 @@ fn planned(status: &mut WorkspaceStatus, contents: &PlanContents, now: Timestamp
     }
     // Lost objects suggest the wrong account, so such a plan does not show that a held change is obsolete.
     if contents.is_exhaustive && contents.is_managing && contents.lost_objects.is_empty() {
+        if !is_pending {
+            recovery::end(status);
+        }
         let planned = change_set::with_implied(&changes);
         shrink(status, |earlier| {
             change_set::essential(&change_set::intersection(earlier, &planned))
@@ -82,6 +85,9 @@ fn applied(status: &mut WorkspaceStatus, digest: &str) {
         .as_ref()
         .is_some_and(|plan| plan.kind != PlanKind::Operation && !plan.partial && plan.deferred.is_empty());
     status.unapplied_plans.retain(|plan| plan.digest != digest);
+    if is_whole_plan {
+        recovery::end(status);
+    }
     // Tainting an object requests its replacement, which ends the hold from an earlier edit of that address.
     let listed = status.plan.iter().flat_map(|plan| &plan.changes);
     for tainted in listed.filter(|change| change.action == "taint") {
@@ -99,7 +105,7 @@ fn applied(status: &mut WorkspaceStatus, digest: &str) {
 }
 
 fn shrink(status: &mut WorkspaceStatus, remaining: impl Fn(&ChangeSet) -> ChangeSet) {
-    let held = status.holds.iter_mut().map(|hold| &mut hold.changes);
+    let held = status.holds.iter_mut().filter(|hold| !recovery::is_recovery(hold)).map(|hold| &mut hold.changes);
     for changes in held.chain(status.unapplied_plans.iter_mut().map(|plan| &mut plan.changes)) {
         *changes = remaining(changes);
     }

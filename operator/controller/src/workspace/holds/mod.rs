@@ -10,6 +10,7 @@
 pub(super) mod begin;
 mod end;
 mod limit;
+mod recovery;
 pub(super) mod state_edits;
 
 use ashlar_api::{
@@ -92,7 +93,7 @@ pub(super) fn of_pending_plan<'a>(
     let enforced = status
         .holds
         .iter()
-        .filter(|hold| has_safeguards || hold.reason == Reason::ApprovalRejected.as_str());
+        .filter(|hold| has_safeguards || recovery::is_recovery(hold) || hold.reason == Reason::ApprovalRejected.as_str());
     enforced
         .map(|hold| (hold, change_set::intersection(&hold.changes, &planned)))
         .filter(|(_, shared)| !shared.is_empty())

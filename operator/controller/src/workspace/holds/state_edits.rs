@@ -6,7 +6,7 @@ use ashlar_store::{Recovered, kube::WorkspaceKeys};
 use jiff::Timestamp;
 use serde_json::json;
 
-use super::{begin, limit};
+use super::{begin, limit, recovery};
 use crate::model::{
     change_set::{self, CREATE, DELETE, EDIT},
     state::state_identity,
@@ -28,10 +28,13 @@ pub(in crate::workspace) fn hold_operation(
     let changes = edited
         .map(|addresses| change_set::product(&[CREATE, DELETE], addresses))
         .unwrap_or_default();
-    begin::add(
-        status,
-        begin::new(Reason::StateEdited, Some(&operation.requester), &changes, now),
-    );
+    let user = Some(&*operation.requester);
+    let hold = match operation.ty {
+        OperationType::Cutover => begin::new(Reason::StateAdopted, user, &change_set::all(&[DELETE]), now),
+        OperationType::Recover => recovery::hold(user, now),
+        _ => begin::new(Reason::StateEdited, user, &changes, now),
+    };
+    begin::add(status, hold);
     limit::conclude(status, &before);
 }
 

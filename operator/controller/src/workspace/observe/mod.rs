@@ -1,5 +1,6 @@
 //! Interprets a snapshot. Pure: it reads no clock and changes nothing outside its result.
 
+mod backend;
 mod stored;
 
 use std::{
@@ -8,7 +9,7 @@ use std::{
 };
 
 use ashlar_api::{
-    Approval, ApprovalPolicy, DeletionPolicy, DriftMode, Mode, Operation, OperationType, PlanKind,
+    Approval, ApprovalPolicy, DeletionPolicy, DriftMode, Mode, Operation, PlanKind,
     PlanStatus, Reason, Standing, UPGRADE_PROVIDERS, Workspace, WorkspaceSpec, WorkspaceStatus,
 };
 use ashlar_policy::Rules;
@@ -23,10 +24,11 @@ use super::{
     concerns, continuation, delays, drift, freshness, holds,
     memo::Memo,
     neighbors::Neighbors,
-    observation::{Failure, Gate, Observation, ObservedOperation, ObservedPlan, ObservedState},
+    observation::{Failure, Gate, Observation, ObservedOperation, ObservedPlan, ObservedReplica, ObservedState},
     operations::queue::{Queue, is_for},
     ordering::{self, SourceCheck},
     read::{Contents, Snapshot, has_finalizer},
+    replica,
     schedule::Schedule,
     state_keys::StateKeys,
     status::{
@@ -109,6 +111,7 @@ pub(super) fn observe(snapshot: Snapshot<'_>) -> Observed {
         && let Some(result) = run.result()
     {
         merge_result(&mut status, &run.info, result, spec, schedule, now);
+        replica::merge_result(&mut status, &run.info, result, schedule.retry, now);
         if let Ok(outcome) = &result.outcome {
             continuation::merge_outcome(&mut status, outcome, &keys);
         }
@@ -122,6 +125,7 @@ pub(super) fn observe(snapshot: Snapshot<'_>) -> Observed {
         .as_ref()
         .map_or(status.observed_generation, |run| run.info.generation);
     if workspace.metadata.generation != Some(reported) {
+        backend::retry_after_edit(&mut status);
         status.last_failure.take_if(|failure| {
             let is_of_job =
                 spec.execution.is_some() && Reason::parse(&failure.reason) == Some(Reason::RunLost);
@@ -158,7 +162,10 @@ pub(super) fn observe(snapshot: Snapshot<'_>) -> Observed {
                         status: status.source.as_ref(),
                         record: &stored.record,
                     };
-                    let resolved = resolve(&workspace, history, &objects, &configs, capabilities, &keys);
+                    let mut resolved = resolve(&workspace, history, &objects, &configs, capabilities, &keys);
+                    if unreadable.is_none() {
+                        backend::track_trial(&mut status, spec, &stored.state, &mut resolved, &keys);
+                    }
                     retainable = objects
                         .identity_error
                         .is_none()
@@ -213,6 +220,9 @@ pub(super) fn observe(snapshot: Snapshot<'_>) -> Observed {
     );
     if conflict.is_some() {
         operations.prefer_restore();
+    }
+    if operations.has_recovered() {
+        replica::after_recovery(&mut status);
     }
     let facts = holds::Facts {
         workspace: &workspace,
@@ -333,6 +343,7 @@ pub(super) fn observe(snapshot: Snapshot<'_>) -> Observed {
             .filter(|_| reference.relocation.is_none()),
         has_unreadable_outputs,
         outputs_error: None,
+        replica: ObservedReplica::default(),
         verdict,
         run: run
             .as_ref()
@@ -373,8 +384,12 @@ pub(super) fn observe(snapshot: Snapshot<'_>) -> Observed {
             .collect(),
     };
     observation.requested |= failed_before_restart(&observation, &memo);
+    annotations.replica_check = replica::check_token(&workspace, observation.inputs_digest(), &keys);
+    let has_files = observation.inputs_digest().is_some() || observation.last_applied.is_some();
+    observation.replica = replica::observe(&mut status.replica, &observation, annotations.replica_check.as_deref(), has_files && run_inputs.is_some());
+    let publishes = publishes_outputs(&observation) && !backend::delays_outputs(spec, &status, &observation.state);
     Observed {
-        outputs: stored.outputs.filter(|_| publishes_outputs(&observation)),
+        outputs: stored.outputs.filter(|_| publishes),
         withheld_outputs: stored.withheld_outputs,
         delays,
         observation,
@@ -416,7 +431,7 @@ fn observe_operation(
     operation: &Operation,
     inputs: Option<&Result<String, InputError>>,
 ) -> ObservedOperation {
-    let imports = operation.spec.import_id.is_some();
+    let imports = operation.spec.import_id.is_some() || operation.spec.ty.copies_state();
     let own = operation_inputs(operation);
     ObservedOperation {
         inputs: match inputs {
@@ -424,7 +439,7 @@ fn observe_operation(
             _ => Ok(own),
         },
         imports,
-        restores: operation.spec.ty == OperationType::RestoreState,
+        restores: operation.spec.ty.restores_state(),
     }
 }
 

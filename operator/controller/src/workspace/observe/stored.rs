@@ -16,7 +16,7 @@ use crate::{
         request::RunKind,
         result::{Outcome, RunError},
         run_state::Run,
-        state::{api_int, entry_count, has_managed_resources, has_provider_objects, state_identity},
+        state::{api_int, entry_count, has_managed_resources, has_provider_objects, state_identity, state_status},
         state_conflict::{self, Conflict},
         state_record::StateRecord,
         withheld,
@@ -95,6 +95,10 @@ pub(super) fn merge(
                 .source
                 .take_if(|source| !pins.is_empty() && source.modules != *pins);
         }
+        // A recovery can change the lineage.
+        if is_result_of_latest_operation(status, &stored) {
+            status.state = state_status(&read.slot, &stored);
+        }
         found.conflict = state_conflict::conflict(status, &state_identity(&stored), workspace.annotations());
     }
     // The status keeps describing the expected state until a conflict is resolved.
@@ -135,6 +139,16 @@ pub(super) fn merge(
         outputs: Some(stored.state.outputs),
         ..found
     }
+}
+
+/// Whether the Operation of the latest plan saved this state, and the status does not record that yet.
+fn is_result_of_latest_operation(status: &WorkspaceStatus, stored: &Recovered) -> bool {
+    status.plan.as_ref().is_some_and(|plan| {
+        let operations = plan.operation.as_ref().zip(stored.operations.first());
+        operations.is_some_and(|(planned, completed)| planned.name == completed.name)
+            && stored.begun.as_ref() == Some(&plan.digest)
+            && !status.spent_plans.contains(&plan.digest)
+    })
 }
 
 /// Whether the state records earlier runs of which the status knows nothing, as after a restore.

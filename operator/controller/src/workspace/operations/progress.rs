@@ -24,7 +24,7 @@ pub(super) fn of_current(observed: &Observed, decision: &Decision) -> Option<Ste
         (_, Some(RunKind::Fetch(PlanKind::Operation) | RunKind::Plan(PlanKind::Operation, _))) => {
             return Some((Running, "Creating a plan.".to_owned()));
         }
-        (_, Some(RunKind::StoreHolds) | None) => return None,
+        (_, Some(RunKind::StoreHolds | RunKind::Replicate) | None) => return None,
         (_, Some(_)) => return Some((Pending, "Waiting for the run in progress.".to_owned())),
     };
     Some(match wait {
@@ -66,6 +66,7 @@ pub(super) fn of_current(observed: &Observed, decision: &Decision) -> Option<Ste
         | Wait::Dependency(_)
         | Wait::Dependents(_)
         | Wait::Successor
+        | Wait::Replica(_)
         | Wait::Outputs(_) => (Pending, "See the Ready condition of the Workspace.".to_owned()),
     })
 }

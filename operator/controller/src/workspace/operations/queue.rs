@@ -76,7 +76,7 @@ impl Queue {
         (Some(_), _) | (_, Some(Ok(Outcome::StateEdited { .. }))) => (Succeeded, "The state was updated.".to_owned()),
         (_, Some(Ok(Outcome::OperationFailed(message)))) => (Failed, message.clone()),
         (_, Some(Err(_))) if self.is_cancelled => (Failed, "A user cancelled its run.".to_owned()),
-        _ if mode == Mode::PlanOnly && own_run.is_none() => (
+        _ if mode == Mode::PlanOnly && own_run.is_none() && !operation.spec.ty.copies_state() => (
             Failed,
             "PlanOnly mode does not change the state. Suspend the Workspace, set spec.mode to Manage, and try again.".to_owned(),
         ),
@@ -87,7 +87,13 @@ impl Queue {
     /// No other Operation can run while the state conflicts with the expected one.
     pub(in crate::workspace) fn prefer_restore(&mut self) {
         self.pending
-            .sort_by_key(|operation| operation.spec.ty != OperationType::RestoreState);
+            .sort_by_key(|operation| !operation.spec.ty.restores_state());
+    }
+
+    /// Whether a `Recover` Operation has just replaced the state.
+    pub(in crate::workspace) fn has_recovered(&self) -> bool {
+        let mut concluded = self.concluded.iter();
+        concluded.any(|(operation, (phase, _))| operation.spec.ty == OperationType::Recover && *phase == Succeeded)
     }
 
     pub(in crate::workspace) fn current(&self) -> Option<&Operation> {

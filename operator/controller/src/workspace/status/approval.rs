@@ -50,7 +50,7 @@ pub(super) fn after(
                 _ => ApprovalState::Pending,
             })
         }
-        (Decision::Apply { .. }, _) => at_gate(passed),
+        (Decision::Apply { .. } | Decision::Wait(Wait::Replica(_)), _) => at_gate(passed),
         (Decision::Idle(Idle::Gone | Idle::Suspended { .. } | Idle::Draining), _) => return None,
         // The status continues to show how the applied plan passed the gate.
         (Decision::Idle(_) | Decision::Wait(Wait::Uncertain(_)), _)

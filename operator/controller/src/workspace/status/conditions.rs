@@ -16,7 +16,8 @@ pub(super) const PLANNED: &str = "Planned";
 pub(super) const AWAITING_APPROVAL: &str = "AwaitingApproval";
 pub(super) const APPLIED: &str = "Applied";
 pub(super) const DRIFTED: &str = "Drifted";
-const ORDER: [&str; 8] = [
+pub(super) const REPLICATED: &str = "Replicated";
+const ORDER: [&str; 9] = [
     READY,
     RECONCILING,
     STALLED,
@@ -25,6 +26,7 @@ const ORDER: [&str; 8] = [
     AWAITING_APPROVAL,
     APPLIED,
     DRIFTED,
+    REPLICATED,
 ];
 
 #[derive(Clone, Copy)]

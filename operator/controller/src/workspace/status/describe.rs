@@ -5,7 +5,7 @@ use ashlar_api::{DeletionPolicy, Mode, PlanKind, Reason, Standing, WorkspaceStat
 use super::{
     approval,
     conditions::{
-        APPLIED, AWAITING_APPROVAL, Conditions, DRIFTED, PLANNED, SOURCE_READY,
+        APPLIED, AWAITING_APPROVAL, Conditions, DRIFTED, PLANNED, REPLICATED, SOURCE_READY,
         Status::{False, True, Unknown},
     },
     drift,
@@ -24,6 +24,7 @@ use crate::{
     workspace::{
         decision::{Decision, Idle, Wait},
         observation::{Freshness, Observation},
+        replica,
     },
 };
 
@@ -50,6 +51,7 @@ pub(super) fn describe(
     describe_plan(&mut conditions, status);
     describe_apply(&mut conditions, decision, status);
     describe_drift(&mut conditions, observed, status);
+    describe_replica(&mut conditions, status);
     status.conditions = conditions.finish();
     if let Some(approval) = approval::after(status, observed, decision) {
         status.approval = Some(approval);
@@ -82,7 +84,7 @@ fn describe_work(conditions: &mut Conditions<'_>, decision: &Decision, status: &
             Reason::Applying,
             &*format!("Applying the plan ({}).", changes(status)),
         ),
-        Some(RunKind::Settle | RunKind::Reencrypt | RunKind::StoreHolds | RunKind::Finalize) | None => {
+        Some(RunKind::Settle | RunKind::Reencrypt | RunKind::StoreHolds | RunKind::Replicate | RunKind::Finalize) | None => {
             (Reason::Progressing, "Updating the stored state.")
         }
     };
@@ -171,7 +173,7 @@ fn describe_wait(
             true => format!("{}\n{RETAIN_ADVICE}", truncate_to(message, 850)),
             false => message.to_owned(),
         };
-        if is_permanent(reason) || reason == Reason::Cancelled {
+        if is_permanent(reason) || matches!(reason, Reason::Cancelled | Reason::ReplicaConflict) {
             conditions.stalled(reason, message)
         } else {
             conditions.retrying(reason, message)
@@ -188,6 +190,7 @@ fn describe_wait(
             report(*reason, last_failure(status).map_or("", |(_, message)| message))
         }
         Wait::Protected => conditions.stalled(Reason::DeletionProtected, "The Workspace is being deleted, but is protected. To continue, set spec.deletionProtection to false."),
+        Wait::Replica(hold) => report(hold.reason, &hold.message),
         Wait::Outputs(message) => report(Reason::OutputsFailed, message),
         Wait::Dependency(Blocker::NotReady(message)) => report(Reason::DependencyNotReady, message),
         Wait::Dependency(Blocker::Cycle(path)) => conditions.stalled(Reason::DependencyCycle, &messages::dependency_cycle(path)),
@@ -241,7 +244,7 @@ fn describe_source(conditions: &mut Conditions<'_>, observed: &Observation, stat
 
 fn describe_plan(conditions: &mut Conditions<'_>, status: &WorkspaceStatus) {
     if let Some((reason, message)) = last_failure(status)
-        && (is_permanent(reason) || matches!(reason, Reason::PlanFailed | Reason::SourceFailed))
+        && (is_permanent(reason) || matches!(reason, Reason::PlanFailed | Reason::SourceFailed | Reason::BackendFailed))
     {
         return conditions.set(PLANNED, False, reason, message);
     }
@@ -289,6 +292,14 @@ fn describe_drift(conditions: &mut Conditions<'_>, observed: &Observation, statu
         }
         _ => conditions.remove(&[DRIFTED]),
     }
+}
+
+fn describe_replica(conditions: &mut Conditions<'_>, status: &WorkspaceStatus) {
+    let Some(Obstacle { reason, message }) = status.replica.as_ref().map(replica::condition) else {
+        return conditions.remove(&[REPLICATED]);
+    };
+    let replicated = if reason == Reason::Replicated { True } else { False };
+    conditions.set(REPLICATED, replicated, reason, &message);
 }
 
 fn standing(status: &WorkspaceStatus) -> Option<Standing> {

@@ -21,7 +21,7 @@ use super::{
     context::Context,
     decision::{Decision, Idle, Wait},
     error::ReconcileError,
-    events::{drift_notice, result_notice, spec_notice, wait_notice, warning_notice},
+    events::{drift_notice, replica_notice, result_notice, spec_notice, wait_notice, warning_notice},
     history,
     observe::Observed,
 };
@@ -76,6 +76,7 @@ pub(super) async fn publish(
         let notices = [
             finished,
             drift_notice(&old, &new),
+            replica_notice(&old, &new),
             warning_notice(&old, &new),
             mistakes,
             wait_notice(decision, &old, &new),
@@ -133,6 +134,7 @@ pub(super) async fn write(
 fn should_report(observed: &Observed, decision: &Decision) -> bool {
     match decision {
         Decision::Wait(Wait::Lock(wait)) => !wait.lock.by_replica,
+        Decision::Watch(RunKind::Replicate) | Decision::Cancel(RunKind::Replicate) => false,
         // A fetch takes no lock, and every replica gets the same result.
         Decision::Watch(kind) | Decision::Cancel(kind) => {
             matches!(kind, RunKind::Fetch(_))
@@ -247,7 +249,7 @@ fn report_progress(status: &mut WorkspaceStatus, run: &Run, cancelled: bool, rep
         | RunKind::Fetch(_)
         | RunKind::Settle
         | RunKind::Reencrypt
-        | RunKind::StoreHolds
+        | RunKind::StoreHolds | RunKind::Replicate
         | RunKind::Finalize => return,
         RunKind::Plan(..) => (RunPhase::Planning, "OperationTypePlan"),
         RunKind::Apply(_) => (RunPhase::Applying, "OperationTypeApply"),

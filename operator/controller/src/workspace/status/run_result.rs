@@ -29,8 +29,8 @@ pub(in crate::workspace) fn merge_result(
     schedule: Schedule,
     now: Timestamp,
 ) {
-    // The decision handles the result of finalizing. A failure to store holds must not replace another backoff.
-    if matches!(run.kind, RunKind::Finalize | RunKind::StoreHolds) {
+    // The decision handles the result of finalizing. A failure of a background run must not replace another backoff.
+    if matches!(run.kind, RunKind::Finalize | RunKind::StoreHolds | RunKind::Replicate) {
         return;
     }
     // A result never hides a conflict, and never replaces a newer state that another replica has reported.
@@ -38,6 +38,9 @@ pub(in crate::workspace) fn merge_result(
         && expected(status).is_none_or(|known| divergence(known, state).is_none())
     {
         status.state = Some(state.clone());
+    }
+    if matches!(run.kind, RunKind::Plan(PlanKind::Apply, _)) && completes_request(result) {
+        status.backend.clone_from(&result.backend);
     }
     let uncertain = result
         .uncertain
@@ -205,7 +208,7 @@ impl Merge<'_> {
                     .clone_from(&self.run.annotations.settled);
                 self.status.last_failure = None;
             }
-            Outcome::Fetched { .. } | Outcome::HoldsStored | Outcome::Finalized => {}
+            Outcome::Fetched { .. } | Outcome::HoldsStored | Outcome::ReplicaChecked | Outcome::Finalized => {}
         }
     }
 
@@ -304,6 +307,10 @@ impl Merge<'_> {
         // Even a permanent failure is retried eventually, in case it was misclassified.
         let delay = if is_permanent(reason) {
             MAX_BACKOFF
+        } else if self.run.kind == RunKind::Apply(PlanKind::Operation) && matches!(reason, Reason::BackendLocked | Reason::PlanFailed) {
+            // The source of a copy is locked or has changed, which is normal, and a user is waiting for the Operation.
+            let prompt = Schedule { retry: Duration::from_secs(1), ..self.schedule };
+            prompt.backoff(self.status.failures).min(self.schedule.retry)
         } else {
             self.schedule.backoff(self.status.failures)
         };

@@ -9,7 +9,7 @@ use jiff::Timestamp;
 use crate::model::{
     addresses::split_addresses,
     request::RunSettings,
-    state::{api_int, has_managed_resources, state_status, uncertain_changes},
+    state::{api_int, has_managed_resources, is_absent, state_status, uncertain_changes},
     time::status_time,
 };
 
@@ -49,7 +49,9 @@ pub(crate) fn merge_state(
     }
     status.run = ended_run(uncertain_changes(stored));
     // Migrating the state or disabling the check resolves StateElsewhere without changing the input digest.
-    let resolved = !RunSettings::of(spec).check_external_state || has_managed_resources(stored);
+    let settings = RunSettings::of(spec);
+    let is_checked = settings.check_external_state || (settings.requires_vacancy() && is_absent(stored));
+    let resolved = !is_checked || has_managed_resources(stored);
     if resolved
         && status
             .last_failure

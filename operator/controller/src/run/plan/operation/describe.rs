@@ -6,7 +6,7 @@ use std::fmt::Write;
 
 use ashlar_addr::ResourceInstance;
 use ashlar_api::{
-    Basis, ChangeCause, ChangeSet, ChangeStatus, OperationRef, OperationSpec, PlanKind, PlanStatus,
+    Basis, ChangeCause, ChangeSet, ChangeStatus, OperationRef, OperationSpec, OperationType, PlanKind, PlanStatus,
     PlanSummary, Standing,
 };
 use ashlar_state::State;
@@ -164,9 +164,25 @@ pub(super) fn heading(StateOperation { name, spec, .. }: &StateOperation, resolv
     text + "\n"
 }
 
-pub(super) fn diff(changes: &Changes, before: &State, after: &State) -> Rendered {
+/// Describes the source of a copied state, and the state that it replaces.
+pub(super) fn origin(location: &str, before: &State, copied: &State) -> String {
+    let mut text = format!("The whole state, including its outputs, is copied from {location} at serial {}.\n", copied.serial);
+    if !before.lineage.is_empty() {
+        let _ = writeln!(text, "It replaces the Workspace's state at serial {}, which is archived.", before.serial);
+        if before.lineage != copied.lineage {
+            text += "Warning: the copy has another lineage, so it may belong to another stack.\n";
+        } else if before.serial > copied.serial {
+            text += "Warning: the copy has a lower serial, so it may lack recent changes.\n";
+        }
+    }
+    text + "\n"
+}
+
+pub(super) fn diff(ty: OperationType, changes: &Changes, before: &State, after: &State) -> Rendered {
     let text = changes.chunk_by(|a, b| a.0 == b.0).filter_map(|group| Some((group.first()?, group.len()))).map(|((address, effect), count)| {
         let description = match effect {
+            _ if count > 1 && ty.copies_state() => "will refer to another object; its current object will no longer be managed",
+            Effect::Restore if ty.copies_state() => "will get the attributes that the copy records",
             _ if count > 1 => "will refer to an earlier object, which may no longer exist; its current object will no longer be managed",
             Effect::Move(from) => &*format!("will be the new address of {from}"),
             Effect::Forget => "will no longer be managed, and its object will not be destroyed",

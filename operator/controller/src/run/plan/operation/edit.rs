@@ -13,7 +13,8 @@ use crate::model::message::format_errors;
 pub(super) enum Source {
     None,
     Imported(State),
-    Archived(State),
+    /// A whole state from the history, a backend or the replica.
+    Replacement(State),
 }
 
 pub(super) struct Edit {
@@ -59,8 +60,8 @@ pub(super) fn apply(spec: &OperationSpec, stored: &Recovered, source: Source) ->
             resolves.extend(uncertain(stored, &address.to_string()).ok());
             vec![(address, Effect::Import)]
         }
-        (_, Source::Archived(archived)) => {
-            state = archived;
+        (_, Source::Replacement(replacement)) => {
+            state = replacement;
             differences(before, &state)
         }
         (OperationType::StateMove, _) => {

@@ -8,7 +8,7 @@ use ashlar_value::Value;
 
 use super::error::Error;
 use crate::{
-    model::{request::PlanParams, result::RunError},
+    model::request::PlanParams,
     run::{
         lock::LockedState,
         plan::{
@@ -16,6 +16,7 @@ use crate::{
             diff,
         },
         session::RunSession,
+        transfer::vacancy,
     },
 };
 
@@ -27,6 +28,8 @@ pub(super) async fn read(
     address: &ResourceInstance,
     id: &str,
 ) -> Result<(State, diff::Rendered), Error> {
+    let vacant = vacancy::check(session, &locked.stored, &params.configuration, &params.inputs).await;
+    vacant.map_err(|error| Error::of_read(session, error))?;
     let block = format!(
         "import {{\n  to = {address}\n  id = {}\n}}\n",
         source_text(&Value::string(id))
@@ -39,10 +42,7 @@ pub(super) async fn read(
         ..Variant::default()
     };
     let created = create(session, &locked.slot, &locked.stored, params, variant).await;
-    let created = created.map_err(|error| match error {
-        RunError::Failed { message, .. } if !session.handle.stop.is_set() => Error::Invalid(message),
-        error => Error::Run(error),
-    })?;
+    let created = created.map_err(|error| Error::of_read(session, error))?;
     let mut plan = created.plan;
     let state = plan.prior_state.clone();
     plan.changes

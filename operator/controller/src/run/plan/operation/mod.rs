@@ -8,7 +8,7 @@ mod import;
 use ashlar_addr::ResourceInstance;
 use ashlar_api::{OperationType, Reason};
 use ashlar_state::State;
-use ashlar_store::kube::History;
+use ashlar_store::kube::{History, peek};
 use tokio::time::Instant;
 
 use self::{
@@ -24,7 +24,7 @@ use crate::{
         result::{Outcome, RunError, RunResult},
         state::plan_basis,
     },
-    run::{lock::LockedState, session::RunSession, stored_edit::StoredEdit},
+    run::{lock::LockedState, session::RunSession, stored_edit::StoredEdit, transfer::copy},
 };
 
 pub(in crate::run) async fn run(
@@ -32,6 +32,14 @@ pub(in crate::run) async fn run(
     params: &OperationPlanParams,
 ) -> Result<RunResult, RunError> {
     let _permit = session.admit().await?;
+    // Locking writes to the Secret, which another tool may be managing in `PlanOnly` mode.
+    if params.backend.is_some()
+        && let Ok(slot) = session.slot()
+        && let Ok(stored) = peek(session.client(), &slot).await
+        && let Some(message) = copy::obstacle(session, params.operation.spec.ty, &stored)
+    {
+        return Ok(Ok(Outcome::OperationFailed(message.to_owned())).into());
+    }
     let locked = LockedState::acquire_confirmed(session, "OperationTypePlan").await?;
     let work = async {
         match plan(session, &locked, params).await {
@@ -51,9 +59,12 @@ async fn plan(
 ) -> Result<Outcome, Error> {
     let (operation, stored) = (&params.operation, &locked.stored);
     let failed = |diags| Error::Run(RunError::with_reason(Reason::PlanFailed)(diags));
-    let mut import_diff = None;
-    let source = match &params.import {
-        Some(import) => {
+    if let Some(message) = copy::obstacle(session, operation.spec.ty, stored) {
+        return Err(Error::Invalid(message.to_owned()));
+    }
+    let (mut import_diff, mut copied) = (None, None);
+    let source = match (&params.import, &params.backend) {
+        (Some(import), _) => {
             let address: ResourceInstance =
                 edit::import_address(&operation.spec, stored).map_err(Error::Invalid)?;
             let id = operation.spec.import_id.as_deref().unwrap_or_default();
@@ -61,10 +72,16 @@ async fn plan(
             import_diff = Some(diff);
             Source::Imported(state)
         }
-        None if operation.spec.ty == OperationType::RestoreState => {
-            Source::Archived(archived(session, locked, params).await?)
+        (None, Some(backend)) => {
+            let read = copy::read(session, params, backend).await;
+            let (state, version) = read.map_err(|error| Error::of_read(session, error))?;
+            copied = Some(version);
+            Source::Replacement(state)
         }
-        None => Source::None,
+        (None, None) if operation.spec.ty == OperationType::RestoreState => {
+            Source::Replacement(archived(session, locked, params).await?)
+        }
+        (None, None) => Source::None,
     };
     let Edit {
         state,
@@ -75,6 +92,7 @@ async fn plan(
         state: ashlar_state::write(&state, engine_dialect(session.settings.dialect).version())
             .map_err(failed)?,
         resolves,
+        copied,
     };
     let digest = edit.digest(session, operation, stored);
     edit.save(session, &digest).await.map_err(failed)?;
@@ -82,7 +100,10 @@ async fn plan(
 
     let basis = plan_basis(&params.inputs_digest, stored);
     let mut status = describe::status(params, &changes, &edit.resolves, digest, basis);
-    let mut rendered = import_diff.unwrap_or_else(|| describe::diff(&changes, &stored.state, &state));
+    let mut rendered = import_diff.unwrap_or_else(|| describe::diff(operation.spec.ty, &changes, &stored.state, &state));
+    if let Some(version) = &edit.copied {
+        rendered.text.insert_str(0, &describe::origin(&version.location, &stored.state, &state));
+    }
     rendered
         .text
         .insert_str(0, &describe::heading(operation, &edit.resolves));

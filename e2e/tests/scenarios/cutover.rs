@@ -1,0 +1,85 @@
+//! Trying a Workspace against the module's backend, and taking that state over.
+
+use anyhow::Result;
+use ashlar_e2e::message;
+use serde_json::json;
+
+use crate::{
+    s3_stack::{LOCK, SECRET, Stack},
+    team::APP,
+};
+
+#[test]
+fn a_trial_only_reads_and_its_plan_is_never_applied() -> Result<()> {
+    let stack = Stack::start("trial", &[])?;
+    let namespace = stack.namespace();
+    stack.create(json!({
+        "mode": "PlanOnly", "approval": {"policy": "Auto"}, "state": {"ignoreExternal": true},
+        "outputs": {"secretRef": {"name": "outputs"}},
+    }))?;
+    let missing = namespace.wait_reason(APP, "BackendFailed")?;
+    assert!(message(&missing, "Ready").contains("no state in s3://states/app.tfstate"));
+    stack.lock();
+    stack.put_state("first", 7, 1);
+    let status = namespace.wait_reason(APP, "NoChanges")?["status"].take();
+    assert_eq!(status["backend"]["serial"], 7);
+    assert!(status["state"].is_null());
+
+    stack.put_state("first", 8, 2);
+    namespace.request(APP, "1")?;
+    let status = namespace.wait_reason(APP, "PlanOnly")?["status"].take();
+    assert_eq!(status["plan"]["summary"]["deletes"], 1);
+    let stopped = stack.edit(json!({"mode": "Manage"}), "StateElsewhere")?;
+    assert!(message(&stopped, "Ready").contains("kubectl ashlar cutover"));
+    assert!(namespace.get("secret", SECRET)?.is_none() && namespace.get("secret", "outputs")?.is_none());
+
+    stack.objects.delete(LOCK);
+    stack.request("author", "copy", "Cutover")?;
+    stack.team.wait_held("After adopting another tool's state, it would delete", 1)?;
+    let requests = stack.objects.requests();
+    assert!(requests.iter().all(|(method, _)| method == "GET" || method == "HEAD"));
+    Ok(())
+}
+
+#[test]
+fn a_cutover_copies_only_the_approved_version_of_an_unlocked_state() -> Result<()> {
+    let stack = Stack::start("cutover", &[])?;
+    let (namespace, bob) = (stack.namespace(), stack.team.user("bob"));
+    stack.put_state("first", 7, 2);
+    stack.create(json!({"mode": "PlanOnly"}))?;
+    stack.request("author", "copy", "Cutover")?;
+    let first = namespace.pending(APP, "")?;
+    assert!(bob.plugin("plan app")?.contains("s3://states/app.tfstate at serial 7"));
+    stack.lock();
+    bob.plugin(&format!("approve app --digest {first} --yes"))?;
+    stack.wait_operation("copy", "dana@laptop")?;
+    stack.put_state("first", 8, 1);
+    stack.objects.delete(LOCK);
+    let second = namespace.pending(APP, &first)?;
+    assert!(namespace.get("secret", SECRET)?.is_none());
+    bob.plugin(&format!("approve app --digest {second} --yes"))?;
+    stack.wait_operation("copy", "Succeeded")?;
+    let status = stack.edit(json!({"mode": "Manage"}), "NoChanges")?["status"].take();
+    assert_eq!(status["state"]["lineage"], "first");
+    assert!(status["backend"].is_null() && status["holds"].is_null());
+    stack.request("author", "again", "Cutover")?;
+    stack.wait_operation("again", "already has a state")?;
+
+    // The copied version is still known after an apply without a replica.
+    stack.edit(json!({"approval": {"policy": "Auto"}}), "NoChanges")?;
+    stack.resize(3, "Applied")?;
+    assert_eq!(stack.object()?["serial"], 8);
+    stack.edit(json!({"state": {"replica": {}}}), "Applied")?;
+    stack.assert_replicated(3)
+}
+
+#[test]
+fn jobs_copy_and_replicate_a_state() -> Result<()> {
+    let stack = Stack::start("cutover-jobs", &["jobs.mode=default"])?;
+    stack.put_state("first", 7, 1);
+    stack.create(json!({"approval": {"policy": "Auto"}, "state": {"replica": {}}}))?;
+    stack.request("author", "copy", "Cutover")?;
+    stack.assert_replicated(1)?;
+    assert!(stack.resize(2, "Applied")?["status"]["lastJob"].is_string());
+    stack.assert_replicated(2)
+}

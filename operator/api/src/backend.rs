@@ -1,0 +1,130 @@
+//! States outside the cluster: the module's own backend, and the replica.
+
+use std::collections::BTreeMap;
+
+use k8s_openapi::apimachinery::pkg::apis::meta::v1::Time;
+use kube::KubeSchema;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+/// Completes the `backend` block of the root module.
+#[derive(KubeSchema, Clone, Debug, Default, Deserialize, Serialize, PartialEq)]
+#[serde(rename_all = "camelCase")]
+pub struct BackendSettings {
+    /// Files with backend arguments, relative to the root module, like `-backend-config=FILE`. Later entries take
+    /// precedence.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schemars(length(max = 16), inner(length(min = 1, max = 1024)))]
+    #[x_kube(merge_strategy = ListMerge::Atomic)]
+    pub config_files: Vec<String>,
+    /// Backend arguments, like `-backend-config=NAME=VALUE`. They take precedence over `configFiles`. Credentials belong
+    /// in `spec.env`.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub config: BTreeMap<String, String>,
+}
+
+/// Location of the state's replica.
+#[derive(KubeSchema, Clone, Debug, Default, Deserialize, Serialize, PartialEq)]
+#[serde(rename_all = "camelCase")]
+pub struct ReplicaSettings {
+    /// The schema takes this field's description from its type.
+    #[serde(rename = "type", skip_serializing_if = "Option::is_none")]
+    pub ty: Option<ReplicaType>,
+    /// Backend arguments of the replica, like `-backend-config=NAME=VALUE`. Without `type`, they override the arguments of
+    /// the module's backend. Credentials belong in `spec.env`.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub config: BTreeMap<String, String>,
+    /// If true, the replica is written even with `spec.state.encryption`, whose keys do not protect it. Defaults to false.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub allow_plaintext: bool,
+}
+
+/// Backend type of the replica: `s3`, `gcs` or `azurerm`. If set, only `config` describes the location. If omitted,
+/// the module's backend is used.
+#[derive(Clone, Copy, Debug, Deserialize, Serialize, PartialEq, Eq, JsonSchema)]
+#[serde(rename_all = "lowercase")]
+pub enum ReplicaType {
+    /// Amazon S3, or a compatible service.
+    S3,
+    /// Google Cloud Storage.
+    Gcs,
+    /// Azure Blob Storage.
+    Azurerm,
+}
+
+impl ReplicaType {
+    /// The label of the corresponding `backend` block.
+    pub fn as_str(self) -> &'static str {
+        match self {
+            Self::S3 => "s3",
+            Self::Gcs => "gcs",
+            Self::Azurerm => "azurerm",
+        }
+    }
+}
+
+/// Summary of the state in the module's backend.
+#[derive(KubeSchema, Clone, Debug, Default, Deserialize, Serialize, PartialEq)]
+#[serde(rename_all = "camelCase")]
+pub struct BackendStatus {
+    /// Location of the state, such as `s3://bucket/key`.
+    pub location: String,
+    /// Unique ID that was assigned when the state was created.
+    pub lineage: String,
+    /// Version number of the state.
+    pub serial: i64,
+    /// Number of resource instances in the state.
+    pub resource_count: i64,
+}
+
+/// Result of the last attempt to check or write the replica.
+#[derive(KubeSchema, Clone, Debug, Default, Deserialize, Serialize, PartialEq)]
+#[serde(rename_all = "camelCase")]
+pub struct ReplicaStatus {
+    /// `Current`, `Pending` (about to be written), `Unreachable`, `Locked` (by another tool), `Conflict` (it has another
+    /// writer's state) or `Invalid` (the settings are wrong). `Locked` and `Conflict` hold applies.
+    pub phase: ReplicaPhase,
+    /// Location of the replica, such as `s3://bucket/key`. Absent until it is known.
+    #[serde(default, skip_serializing_if = "String::is_empty")]
+    pub location: String,
+    /// Lineage of the last state that was replicated.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub lineage: Option<String>,
+    /// Serial number of the last state that was replicated.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub serial: Option<i64>,
+    /// The problem and its remedy. Absent if there is none.
+    #[serde(default, skip_serializing_if = "String::is_empty")]
+    pub message: String,
+    /// Time of the next attempt. If absent, the replica is checked with the next drift check or apply.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub next_check_at: Option<Time>,
+    /// Hashes of the settings, inputs and requests for which the replica was last checked. For internal use.
+    #[serde(default, skip_serializing_if = "String::is_empty")]
+    pub checked_for: String,
+}
+
+/// How the replica relates to the state.
+#[derive(Clone, Copy, Debug, Default, Deserialize, Serialize, PartialEq, Eq, JsonSchema)]
+pub enum ReplicaPhase {
+    /// The replica has the latest state.
+    Current,
+    /// The latest state is about to be written.
+    #[default]
+    Pending,
+    /// The replica could not be read or written.
+    Unreachable,
+    /// Another tool holds the backend's lock.
+    Locked,
+    /// The replica has another writer's state.
+    Conflict,
+    /// The settings do not describe a usable replica.
+    Invalid,
+}
+
+impl ReplicaPhase {
+    /// Whether applies wait, because another tool may be changing the same resources.
+    pub fn holds_applies(self) -> bool {
+        matches!(self, Self::Locked | Self::Conflict)
+    }
+}

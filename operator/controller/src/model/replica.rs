@@ -1,0 +1,25 @@
+//! What a run reports about the state's replica.
+
+use ashlar_api::ReplicaPhase;
+use serde::{Deserialize, Serialize};
+
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+pub(crate) struct ReplicaReport {
+    /// `Pending` means that the run was stopped before it had a result.
+    pub(crate) phase: ReplicaPhase,
+    /// Empty if the run could not determine it.
+    pub(crate) location: String,
+    pub(crate) message: String,
+    /// The lineage and serial of the Workspace's state, if the replica now has that state.
+    pub(crate) version: Option<(String, i64)>,
+}
+
+impl ReplicaReport {
+    pub(crate) fn problem(phase: ReplicaPhase, message: impl Into<String>) -> Self {
+        Self {
+            phase,
+            message: message.into(),
+            ..Self::default()
+        }
+    }
+}

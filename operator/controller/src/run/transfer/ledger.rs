@@ -1,0 +1,118 @@
+//! Decides whether the content of a replica may be overwritten. Pure.
+//!
+//! Versions are identified by content, because Azure changes an ETag whenever Terraform takes the lock.
+
+use ashlar_state::{State, same_content};
+use serde::{Deserialize, Serialize};
+use sha2::{Digest, Sha256};
+
+/// Leaves room for writes that were abandoned and can still arrive.
+const MAX_PER_LOCATION: usize = 4;
+const MAX_VERSIONS: usize = 16;
+
+/// Identifies the content of an external state. A stored format.
+#[derive(Clone, PartialEq, Serialize, Deserialize)]
+pub(in crate::run) struct Version {
+    pub(in crate::run) location: String,
+    pub(in crate::run) hash: String,
+}
+
+impl Version {
+    pub(super) fn of(location: &str, bytes: &[u8]) -> Self {
+        Self {
+            location: format!("{location:.500}"),
+            hash: hex::encode(Sha256::digest(bytes)),
+        }
+    }
+}
+
+/// The versions that Ashlar has copied or tried to write, newest first. It is stored as the state's replica record.
+#[derive(Default, Serialize, Deserialize)]
+pub(in crate::run) struct Ledger {
+    versions: Vec<Version>,
+}
+
+impl Ledger {
+    pub(in crate::run) fn parse(record: Option<String>) -> Self {
+        record.and_then(|text| serde_json::from_str(&text).ok()).unwrap_or_default()
+    }
+
+    pub(in crate::run) fn encode(&self) -> String {
+        serde_json::to_string(self).unwrap_or_default()
+    }
+
+    pub(in crate::run) fn add(&mut self, version: Version) {
+        let mut count = 1;
+        self.versions.retain(|other| *other != version);
+        self.versions.retain(|other| {
+            count += usize::from(other.location == version.location);
+            other.location != version.location || count <= MAX_PER_LOCATION
+        });
+        self.versions.insert(0, version);
+        self.versions.truncate(MAX_VERSIONS);
+    }
+
+    /// Ignores the location, so that a replica can be moved.
+    pub(super) fn contains(&self, version: &Version) -> bool {
+        self.versions.iter().any(|known| known.hash == version.hash)
+    }
+}
+
+/// Describes what would be lost if `own` replaced `found`, which is not in the ledger.
+pub(super) fn loss(found: &[u8], own: &State) -> Option<String> {
+    let Ok(state) = ashlar_state::read(found) else {
+        return (!found.is_empty()).then(|| "content that is not a Terraform state".to_owned());
+    };
+    let (is_redundant, lineage) = match state.lineage == own.lineage {
+        // An empty state of this lineage is the result of `terraform destroy`, and no placeholder.
+        true => (state.serial <= own.serial && same_content(&state, own), "the same"),
+        false => (state.is_empty(), "another"),
+    };
+    (!is_redundant).then(|| format!("another writer's state (serial {}, {lineage} lineage)", state.serial))
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+
+    fn file(lineage: &str, serial: u64, output: Option<&str>) -> Vec<u8> {
+        let outputs = output.map(|value| json!({"a": {"type": "string", "value": value}}));
+        json!({"version": 4, "terraform_version": "1.15.5", "lineage": lineage, "serial": serial, "outputs": outputs}).to_string().into()
+    }
+
+    #[test]
+    fn only_placeholders_and_copies_of_the_own_state_are_expendable() {
+        let own = ashlar_state::read(&file("own", 5, Some("x"))).unwrap();
+        let encrypted = json!({"serial": 1, "lineage": "other", "encrypted_data": "AA==", "encryption_version": "v0"});
+        for (case, found, is_lost) in [
+            ("no content", Vec::new(), false),
+            ("terraform init", file("other", 1, None), false),
+            ("the source of a state push", file("own", 4, Some("x")), false),
+            ("terraform apply", file("own", 6, Some("y")), true),
+            ("terraform apply on an outdated replica", file("own", 3, Some("y")), true),
+            ("a higher serial", file("own", 6, Some("x")), true),
+            ("terraform destroy", file("own", 6, None), true),
+            ("another stack", file("other", 5, Some("x")), true),
+            ("another document", b"{}".to_vec(), true),
+            ("an encrypted state", encrypted.to_string().into(), true),
+        ] {
+            assert_eq!(loss(&found, &own).is_some(), is_lost, "{case}");
+        }
+    }
+
+    #[test]
+    fn failed_writes_displace_neither_the_stored_version_nor_another_location() {
+        let (copied, stored) = (Version::of("backend", b"copied"), Version::of("replica", b"stored"));
+        let mut ledger = Ledger::default();
+        ledger.add(copied.clone());
+        for attempt in 0..100 {
+            ledger.add(stored.clone());
+            ledger.add(Version::of("replica", &[attempt]));
+        }
+        let ledger = Ledger::parse(Some(ledger.encode()));
+        assert!(ledger.contains(&copied) && ledger.contains(&stored));
+        assert_eq!(ledger.versions.len(), MAX_PER_LOCATION + 1);
+    }
+}

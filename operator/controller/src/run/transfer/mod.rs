@@ -1,0 +1,12 @@
+//! Moves states between the Secret and a backend. The Secret remains the state of record.
+//!
+//! `trial` reads the module's backend for a plan, `copy` serves the `Cutover` and `Recover` Operations, and `replica` writes
+//! saved states out. None of them takes the backend's lock.
+
+mod access;
+pub(super) mod copy;
+pub(super) mod ledger;
+pub(super) mod replica;
+pub(super) mod replicate;
+pub(super) mod trial;
+pub(super) mod vacancy;

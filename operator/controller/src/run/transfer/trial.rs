@@ -1,0 +1,39 @@
+//! Reads the state in the module's backend for a `PlanOnly` Workspace that has no state of its own.
+
+use ashlar_api::{BackendStatus, Reason, escape_line};
+use ashlar_store::Recovered;
+
+use super::access::{Access, decode, missing};
+use crate::{
+    model::{
+        message::truncate,
+        request::PlanParams,
+        result::RunError,
+        state::{is_absent, state_identity},
+    },
+    run::session::{RunSession, require_inputs},
+};
+
+/// Returns the state to plan against instead of `own`, if this plan is a trial. That state is never saved.
+pub(in crate::run) async fn read(session: &RunSession, own: &Recovered, params: &PlanParams) -> Result<Option<(Recovered, BackendStatus)>, RunError> {
+    if !session.settings.allows_trial() || !is_absent(own) {
+        return Ok(None);
+    }
+    let inputs = require_inputs(&params.inputs, Reason::PlanFailed)?;
+    let access = Access::open(session, &params.configuration, inputs).await?;
+    let backend = access.backend()?;
+    let location = backend.location();
+    let object = access.read(&backend).await?.ok_or_else(|| missing(location))?;
+    let found = Recovered {
+        state: decode(location, &object.bytes)?,
+        ..Recovered::default()
+    };
+    let identity = state_identity(&found);
+    let status = BackendStatus {
+        location: truncate(location),
+        lineage: format!("{:.64}", escape_line(&identity.lineage)),
+        serial: identity.serial,
+        resource_count: identity.resource_count,
+    };
+    Ok(Some((found, status)))
+}
