@@ -5,8 +5,10 @@
 #
 # `cargo xtask e2e node` builds both from this file, with local files in place of the stages `build` and `system`.
 
-FROM rust:1.95-slim-bookworm AS build
+FROM docker.io/library/rust:1.95-slim-bookworm AS build
 ARG TARGETARCH
+# The commit for `ashlar --version`, if the context has no .git directory.
+ARG ASHLAR_COMMIT
 WORKDIR /src
 COPY . .
 # The binary is static, so that it can be copied into any image. --target keeps the flags away from procedural macros.
@@ -22,7 +24,7 @@ RUN --mount=type=cache,id=ashlar-registry,target=/usr/local/cargo/registry,shari
     && cp LICENSE /LICENSE \
     && cargo xtask notices > /THIRD-PARTY-NOTICES
 
-FROM debian:bookworm-slim AS system
+FROM docker.io/library/debian:bookworm-slim AS system
 RUN apt-get update && apt-get install --yes --no-install-recommends busybox-static ca-certificates
 
 FROM scratch AS runtime

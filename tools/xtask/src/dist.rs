@@ -1,6 +1,8 @@
 //! `cargo xtask dist`: builds the release archive. The quickstart unpacks and verifies one with [`unpack`].
 
-mod checksums;
+pub(crate) mod chart;
+pub(crate) mod checksums;
+mod sbom;
 
 use std::env::consts::{ARCH, OS};
 use std::fs;
@@ -8,7 +10,6 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 
 use anyhow::{Context, Result, ensure};
-use ashlar_xtask::tools::{self, Group};
 use ashlar_xtask::{layout, process};
 
 use crate::cargo::{Profile, ashlar_or_build};
@@ -28,12 +29,13 @@ pub(crate) struct Args {
     out: Option<PathBuf>,
 }
 
-const VERSION: &str = env!("CARGO_PKG_VERSION");
+pub(crate) const VERSION: &str = env!("CARGO_PKG_VERSION");
 /// File name of the packaged chart in the archive.
 pub(crate) const CHART: &str = concat!("ashlar-", env!("CARGO_PKG_VERSION"), ".tgz");
 /// Only tracked files below these paths are packaged, so a state file left in an example is never released.
 const SOURCES: [&str; 5] = ["LICENSE", "README.md", "crds", "docs", "examples/quickstart"];
-const CHECKSUMS: &str = "SHA256SUMS";
+pub(crate) const SBOM_EXTENSION: &str = "cdx.json";
+pub(crate) const CHECKSUMS: &str = "SHA256SUMS";
 
 pub(crate) fn run(args: &Args) -> Result<()> {
     let ashlar = ashlar_or_build(args.ashlar.as_deref(), args.profile)?;
@@ -47,24 +49,28 @@ pub(crate) fn run(args: &Args) -> Result<()> {
 
 /// File name of the archive for this platform.
 pub(crate) fn archive_name() -> String {
-    format!("ashlar-{VERSION}-{OS}-{ARCH}.tar.gz")
+    format!("{}.tar.gz", base_name(OS, ARCH))
 }
 
-/// Writes the archive and its `.sha256` file to the directory `out`, and returns the path of the archive.
+/// Name of an archive's top directory, and of the archive and its SBOM without their extensions.
+pub(crate) fn base_name(os: &str, architecture: &str) -> String {
+    format!("ashlar-{VERSION}-{os}-{architecture}")
+}
+
+/// Writes the archive, its `.sha256` file and its SBOM to the directory `out`, and returns the path of the archive.
 pub(crate) fn build(ashlar: &Path, out: &Path) -> Result<PathBuf> {
-    let version = process::output(Command::new(ashlar).arg("--version"))?;
-    ensure!(
-        version.split_whitespace().take(2).eq(["ashlar", VERSION]),
-        "{} is not ashlar {VERSION}: its version is {:?}; omit --ashlar to build the binary",
-        ashlar.display(),
-        version.lines().next().unwrap_or_default()
-    );
+    build_for_image(ashlar, out, None)
+}
+
+/// Like [`build`]. `image` replaces the default image repository of the packaged chart.
+pub(crate) fn build_for_image(ashlar: &Path, out: &Path, image: Option<&str>) -> Result<PathBuf> {
+    check_version(ashlar)?;
     let out = std::path::absolute(out)?;
     fs::create_dir_all(&out).with_context(|| format!("cannot create {}", out.display()))?;
     let staging = tempfile::tempdir_in(&out)?;
     let file = archive_name();
     let name = file.trim_end_matches(".tar.gz");
-    stage(ashlar, &staging.path().join(name))?;
+    stage(ashlar, &staging.path().join(name), image)?;
 
     let mut tar = Command::new(process::need("tar", "create the release archive")?);
     tar.args(["--owner=0", "--group=0", "--numeric-owner", "-czf", &file, name]);
@@ -73,42 +79,52 @@ pub(crate) fn build(ashlar: &Path, out: &Path) -> Result<PathBuf> {
     fs::rename(staging.path().join(&file), &archive)
         .with_context(|| format!("cannot write {}", archive.display()))?;
     checksums::write(&out, &format!("{file}.sha256"), &[&file])?;
+    let sbom = sbom::document(&checksums::digest(ashlar)?, &notices::linked_packages()?);
+    fs::write(
+        out.join(format!("{name}.{SBOM_EXTENSION}")),
+        format!("{sbom:#}\n"),
+    )
+    .context("cannot write the SBOM")?;
     Ok(archive)
 }
 
+/// Fails unless the binary has the version of this checkout.
+pub(crate) fn check_version(ashlar: &Path) -> Result<()> {
+    let version = process::output(Command::new(ashlar).arg("--version"))?;
+    ensure!(
+        version.split_whitespace().take(2).eq(["ashlar", VERSION]),
+        "{} is not ashlar {VERSION}: its version is {:?}; omit --ashlar to build the binary",
+        ashlar.display(),
+        version.lines().next().unwrap_or_default()
+    );
+    Ok(())
+}
+
 /// Fills `directory` with the content of the archive.
-fn stage(ashlar: &Path, directory: &Path) -> Result<()> {
-    let mut git = Command::new(process::need("git", "list the files to package")?);
-    let tracked = process::output(
-        git.current_dir(layout::root())
-            .args(["ls-files", "-z"])
-            .args(SOURCES),
-    )?;
-    let mut files: Vec<&str> = tracked.split_terminator('\0').collect();
-    for file in &files {
-        copy(&layout::root().join(file), &directory.join(file))?;
-    }
+fn stage(ashlar: &Path, directory: &Path, image: Option<&str>) -> Result<()> {
+    let tracked = copy_tracked(&SOURCES, directory)?;
+    let mut files: Vec<&str> = tracked.iter().map(String::as_str).collect();
     copy(ashlar, &directory.join("ashlar"))?;
-    let mut helm = Command::new(tools::build(&[Group::Helm])?.path("ASHLAR_HELM")?);
-    helm.args([
-        "package",
-        "charts/ashlar",
-        "--version",
-        VERSION,
-        "--app-version",
-        VERSION,
-    ]);
-    process::output(
-        helm.arg("--destination")
-            .arg(directory)
-            .current_dir(layout::root()),
-    )?;
+    chart::package(directory, image)?;
     fs::write(directory.join(notices::FILE), notices::generate()?)?;
     files.extend(["ashlar", CHART, notices::FILE]);
     checksums::write(directory, CHECKSUMS, &files)
 }
 
-fn copy(from: &Path, to: &Path) -> Result<()> {
+/// Copies the tracked files below `paths` into `directory`, and returns their names.
+fn copy_tracked(paths: &[&str], directory: &Path) -> Result<Vec<String>> {
+    let mut git = Command::new(process::need("git", "list the files to package")?);
+    process::output(
+        git.current_dir(layout::root())
+            .args(["ls-files", "-z"])
+            .args(paths),
+    )?
+    .split_terminator('\0')
+    .map(|file| copy(&layout::root().join(file), &directory.join(file)).map(|()| file.to_owned()))
+    .collect()
+}
+
+pub(crate) fn copy(from: &Path, to: &Path) -> Result<()> {
     if let Some(parent) = to.parent() {
         fs::create_dir_all(parent)?;
     }
@@ -123,10 +139,12 @@ pub(crate) fn unpack(archive: &Path, directory: &Path) -> Result<()> {
     tar.args(["--strip-components=1", "-xzf"])
         .arg(std::path::absolute(archive)?);
     process::output(tar.current_dir(directory))?;
-    checksums::verify(directory, CHECKSUMS).with_context(|| {
-        format!(
-            "{} is not a valid release archive; `cargo xtask dist` builds one",
-            archive.display()
-        )
-    })
+    checksums::verify(directory, CHECKSUMS)
+        .map(drop)
+        .with_context(|| {
+            format!(
+                "{} is not a valid release archive; `cargo xtask dist` builds one",
+                archive.display()
+            )
+        })
 }

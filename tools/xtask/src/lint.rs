@@ -1,4 +1,4 @@
-//! Formatters and linters for the Go, Python, shell and Lua sources.
+//! Formatters and linters for the Go, Python, shell and Lua sources, and the GitHub workflows.
 
 use std::ffi::OsStr;
 use std::process::Command;
@@ -9,7 +9,7 @@ use ashlar_xtask::{layout, process};
 
 use crate::step::{self, Step};
 
-/// Check the Go, Python, shell and Lua sources.
+/// Check the Go, Python, shell and Lua sources, and the GitHub workflows.
 #[derive(clap::Args)]
 pub(crate) struct Args {}
 
@@ -28,6 +28,7 @@ pub(crate) fn steps() -> Vec<Step> {
         Step::new("Python lints", || python().map(|()| None)),
         Step::new("shell lints", || shell().map(|()| None)),
         Step::new("Lua lints", || lua().map(|()| None)),
+        Step::new("workflow lints", || workflows().map(|()| None)),
     ]
 }
 
@@ -65,6 +66,13 @@ fn lua() -> Result<()> {
     let tools = tools::build(&[Group::Linters])?;
     let selene = command(tools.path("ASHLAR_SELENE")?, "--config tools/gitops/selene.toml");
     check(selene, &["*.lua"])
+}
+
+fn workflows() -> Result<()> {
+    let tools = tools::build(&[Group::Linters])?;
+    let mut actionlint = command(tools.path("ASHLAR_ACTIONLINT")?, "-shellcheck");
+    actionlint.arg(tools.path("ASHLAR_SHELLCHECK")?);
+    check(actionlint, &[".github/workflows"])
 }
 
 /// Runs `linter` on the files that match `pathspecs`.

@@ -22,6 +22,7 @@ mod lint;
 mod node;
 mod notices;
 mod oracle;
+mod publish;
 mod quickstart;
 mod record_api;
 mod step;
@@ -61,6 +62,7 @@ enum Task {
     Node(node::Args),
     Notices(notices::Args),
     Oracle(oracle::Args),
+    Publish(publish::Args),
     Quickstart(quickstart::Args),
     RecordApi(record_api::Args),
     Stories(stories::Args),
@@ -87,6 +89,7 @@ fn main() -> ExitCode {
         Task::Node(args) => node::run(&args),
         Task::Notices(args) => notices::run(&args),
         Task::Oracle(args) => oracle::run(&args),
+        Task::Publish(args) => publish::run(&args),
         Task::Quickstart(args) => quickstart::run(&args),
         Task::RecordApi(args) => record_api::run(&args),
         Task::Stories(args) => stories::run(&args),

@@ -42,10 +42,10 @@ Ashlar is licensed under Apache-2.0. It includes the following work of others.
 ";
 
 #[derive(Deserialize)]
-struct Package {
-    name: String,
-    version: String,
-    license: Option<String>,
+pub(crate) struct Package {
+    pub(crate) name: String,
+    pub(crate) version: String,
+    pub(crate) license: Option<String>,
     authors: Vec<String>,
     /// `None` for Ashlar's own crates.
     source: Option<String>,
@@ -67,7 +67,8 @@ pub(crate) fn generate() -> Result<String> {
     render(&packages)
 }
 
-fn linked_packages() -> Result<Vec<Package>> {
+/// Returns the third-party crates in a binary that is built for this machine.
+pub(crate) fn linked_packages() -> Result<Vec<Package>> {
     #[derive(Deserialize)]
     struct Metadata {
         packages: Vec<Package>,

@@ -1,5 +1,8 @@
 //! The commands and their arguments. The doc comments are the source of `--help` and `docs/cli-reference.md`.
 
+// The build script uses this module, but cannot run its tests.
+#[cfg(test)]
+mod git_head;
 mod inspect;
 mod normalize;
 mod preview;
@@ -33,9 +36,12 @@ pub(crate) use self::{
     },
 };
 
+/// The text of `--version`, such as `1.2.3 (commit 0123456789ab)`.
+pub(crate) const VERSION: &str = concat!(env!("CARGO_PKG_VERSION"), " (", env!("ASHLAR_BUILD"), ")");
+
 /// Plan and apply Terraform configurations, locally or as a Kubernetes operator.
 #[derive(Parser)]
-#[command(name = "ashlar", version, args_override_self = true)]
+#[command(name = "ashlar", version = VERSION, args_override_self = true)]
 pub(crate) struct Cli {
     /// Disable colored output. A non-empty NO_COLOR environment variable has the same effect.
     #[arg(long, global = true)]

@@ -8,7 +8,7 @@ use anyhow::{Context, Result, ensure};
 use sha2::{Digest as _, Sha256};
 
 /// Writes the checksums of `files` to `list`. All names are relative to `directory`.
-pub(super) fn write(directory: &Path, list: &str, files: &[&str]) -> Result<()> {
+pub(crate) fn write(directory: &Path, list: &str, files: &[&str]) -> Result<()> {
     let mut text = String::new();
     for file in files {
         text += &format!("{}  {file}\n", digest(&directory.join(file))?);
@@ -16,9 +16,10 @@ pub(super) fn write(directory: &Path, list: &str, files: &[&str]) -> Result<()> 
     fs::write(directory.join(list), text).with_context(|| format!("cannot write {list}"))
 }
 
-/// Fails if a file named in `list` is missing or has another checksum.
-pub(super) fn verify(directory: &Path, list: &str) -> Result<()> {
+/// Returns the files that `list` names. Fails if one is missing or has another checksum.
+pub(crate) fn verify(directory: &Path, list: &str) -> Result<Vec<String>> {
     let text = fs::read_to_string(directory.join(list)).with_context(|| format!("cannot read {list}"))?;
+    let mut files = Vec::new();
     for line in text.lines() {
         let (expected, file) = line
             .split_once("  ")
@@ -27,11 +28,12 @@ pub(super) fn verify(directory: &Path, list: &str) -> Result<()> {
             digest(&directory.join(file))? == expected,
             "{file} does not match its checksum in {list}"
         );
+        files.push(file.to_owned());
     }
-    Ok(())
+    Ok(files)
 }
 
-fn digest(file: &Path) -> Result<String> {
+pub(crate) fn digest(file: &Path) -> Result<String> {
     let mut hasher = Sha256::new();
     File::open(file)
         .and_then(|mut content| io::copy(&mut content, &mut hasher))
