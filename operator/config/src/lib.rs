@@ -15,7 +15,7 @@
 //! Imports point downward in this list.
 //!
 //! - `validate`: checks a tree against provider schemas
-//! - `load`: builds the tree by following module calls
+//! - `load`: builds the tree by following module calls, and evaluates the `backend` block
 //! - `providers`, `inputs`: provider inheritance, and the values of root variables
 //! - `module`: selects and parses the files of one module
 //! - `blocks`: decodes each kind of block, and merges overrides
@@ -51,6 +51,7 @@ pub use inputs::apply::{apply_time_variables, variables_at_apply};
 pub use inputs::{
     Input, InputValue, MissingValuePolicy, Origin, ResolvedVariables, parse_values_file, resolve_variables,
 };
+pub use load::backend::{BackendBlock, backend_type};
 pub use load::resolver::{ModuleRequest, ModuleResolver, ResolvedModule};
 pub use load::{load, load_query};
 pub use model::provisioner::{connection_schema, provisioner_schema, provisioner_schemas};

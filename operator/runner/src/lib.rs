@@ -21,7 +21,7 @@
 //! - `context`: the shared setup: modules -> variables -> providers, in local or confined mode
 //! - `modules`: child modules on disk, in memory and in remote packages
 //! - `providers`: version selection, installation, the dependency lock file, validation requests
-//! - `remote_state`: the backends of `terraform_remote_state`
+//! - `remote_state`: access to state backends; `terraform_remote_state`
 //! - `filesystem`: confined file access; files that changed after planning
 //! - `redaction`: removes secrets from messages
 //! - `settings`: the caller's configuration
@@ -46,6 +46,7 @@ mod stop;
 
 pub use ashlar_apply::{Counts, GracePeriods, Persistence};
 pub use ashlar_funcs::{EvaluationLimits, is_limit_error, is_memory_shortage};
+pub use ashlar_sources::{BackendClient, BackendLock, ObjectVersion, StateObject, WriteOutcome};
 pub use commands::{
     apply::{
         ApplyOutcome, ApplyRequest, apply, apply_with, apply_with_public_env, check_apply_inputs,
@@ -73,5 +74,6 @@ pub use modules::{
 pub use provider_functions::ProviderFunctions;
 pub use providers::locked_versions;
 pub use redaction::{credential_fields, is_setting, json_fields, secret_forms};
+pub use remote_state::BackendAccess;
 pub use settings::{AllowedProviders, CredentialFiles, ProviderReuse, Settings};
 pub use stop::until_stopped;

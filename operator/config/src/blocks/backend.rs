@@ -1,4 +1,4 @@
-//! The `backend` and `cloud` blocks. Ashlar stores state itself, and uses only the settings of the local backend.
+//! The `backend` and `cloud` blocks. Only the local backend is decoded here; `load::backend` evaluates the others on request.
 
 use ashlar_diag::{Diag, Diags};
 use ashlar_eval::{Shape, evaluate_constant, only_arguments};
@@ -32,6 +32,7 @@ impl ModuleBuilder {
             return self.error(summary, detail, block.header());
         }
         self.module.backend = Some(block.header());
+        self.backend = block.labels.first().map(|label| (label.name.to_string(), block.body.clone()));
         let (arguments, errors) = backend_arguments(block);
         self.module.backend_faults = errors;
         self.module
@@ -121,7 +122,7 @@ fn local_backend(arguments: &[Attribute]) -> LocalBackend {
     }
 }
 
-/// Returns the arguments of a backend. Their names are checked only for the local backend, because no other is used.
+/// Returns the arguments of a backend. Their names are checked only for the local backend.
 fn backend_arguments(block: &Block) -> (Vec<Attribute>, Diags) {
     let mut diags = Diags::new();
     let attributes = if is_local(block) {

@@ -25,7 +25,7 @@ use std::{borrow::Cow, collections::BTreeSet};
 use ashlar_addr::{Mode, ResourceInstance};
 use ashlar_diag::{Diag, Diags, Span};
 use ashlar_eval::{Shape, Variable};
-use ashlar_syntax::Block;
+use ashlar_syntax::{Block, Body};
 use ashlar_value::Dialect;
 
 use self::{common::declared_twice, overrides::override_not_allowed, reader::Reader};
@@ -80,6 +80,8 @@ pub(crate) const OPENTOFU_SHAPE: Shape = Shape {
 pub(crate) struct ModuleBuilder {
     pub(crate) module: Module,
     pub(crate) diags: Diags,
+    /// The type and body of the last `backend` block.
+    pub(crate) backend: Option<(String, Body)>,
     has_required_providers: bool,
     /// Whether the current file has a `.tofu` or `.tofu.json` extension.
     pub(crate) is_tofu_file: bool,

@@ -6,7 +6,7 @@ pub(crate) mod apply;
 
 use std::{collections::BTreeMap, sync::Arc};
 
-use ashlar_diag::{Diag, Diags, Sources, Span};
+use ashlar_diag::{Diag, DiagKind, Diags, Sources, Span};
 use ashlar_eval::{Shape, Variable, VariableInput, evaluate_constant, only_arguments};
 use ashlar_syntax::{Body, parse_file};
 use ashlar_value::{Dialect, Value};
@@ -168,7 +168,7 @@ pub fn resolve_variables(
             if on_missing == MissingValuePolicy::Refused {
                 let detail =
                     format!("Variable {name:?} is required. Provide a value for it, or add a default.");
-                diags.push(Diag::error("No value for required variable", detail).at(variable.declared));
+                diags.push(Diag::error(DiagKind::MissingVariable, detail).at(variable.declared));
             }
             let unknown = Value::unknown(variable.ty.without_optional());
             resolved.values.insert(name.clone(), variable.marked(unknown));

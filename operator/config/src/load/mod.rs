@@ -4,6 +4,7 @@
 //!
 //! Behavior reference: Terraform `configs/config_build.go`, `terraform/node_module_install.go`.
 
+pub(crate) mod backend;
 mod early;
 pub(crate) mod resolver;
 

@@ -33,6 +33,12 @@ pub(crate) fn read_module(
     sources: &mut Sources,
     file_ids: &mut HashMap<Arc<str>, FileId>,
 ) -> (Module, Diags) {
+    let builder = build_module(files, queries, dialect, sources, file_ids);
+    (builder.module, builder.diags)
+}
+
+/// Like [`read_module`], for callers that also need the blocks that a [`Module`] omits.
+pub(crate) fn build_module(files: Files, queries: Files, dialect: Dialect, sources: &mut Sources, file_ids: &mut HashMap<Arc<str>, FileId>) -> ModuleBuilder {
     let mut files: Vec<_> = files
         .into_iter()
         .filter(|(name, _)| is_config(name, dialect))
@@ -83,7 +89,7 @@ pub(crate) fn read_module(
     }
     builder.diags.extend(check_backend_conflict(&builder.module));
     compact(&mut builder.module.resources);
-    (builder.module, builder.diags)
+    builder
 }
 
 /// Rebuilds a map with full nodes. Insertions leave them about half empty, which is costly for large values.

@@ -1,9 +1,10 @@
-//! Reads the states of a namespace for `terraform_remote_state`, and remembers the outputs that their Workspaces withhold.
+//! Reads states in the cluster for `terraform_remote_state`, and remembers the outputs that their Workspaces withhold.
 //!
 //! A destroy must not depend on a state that was moved or destroyed first. It follows a state out of a terminating namespace,
 //! and uses the last known value of each output that is gone.
 
 mod last_known;
+pub(crate) mod shared;
 
 use std::{
     collections::BTreeMap,
@@ -12,6 +13,7 @@ use std::{
 
 use ashlar_plan::lock;
 use ashlar_port::{ClusterAccess, RemoteStateLocation, RemoteStateReader};
+use ashlar_runner::until_stopped;
 use ashlar_state::State;
 use ashlar_store::{
     Recovered,
@@ -23,16 +25,22 @@ use k8s_openapi::api::core::v1::Namespace;
 use kube::{Api, Client};
 
 use self::last_known::LastKnown;
-use super::{session::RunSession, stored_plan};
+use super::{handle::RunHandle, session::RunSession, stored_plan};
 use crate::model::{
     message::{api_error, format_errors},
-    state_record::StateRecord,
-    withheld::{NamedSecret, secrets},
-    workspace_ref::Relocation,
+    sharing::{StateName, StateOutputs},
+    withheld::NamedSecret,
+    workspace_ref::{Relocation, WorkspaceRef},
 };
 
 pub(super) struct RemoteStates {
+    reader: WorkspaceRef,
+    /// The states of the reader's namespace, with the reader's permissions.
     states: SecretStates,
+    /// The operator's client, or that of a Job's storage account.
+    client: Client,
+    /// Present in a Job, which waits for the operator's response until the run is stopped.
+    job: Option<Arc<RunHandle>>,
     /// Present if the namespace is terminating.
     moved: Option<MovedStates>,
     /// Empty unless the run destroys.
@@ -51,7 +59,7 @@ struct MovedStates {
 }
 
 impl RemoteStates {
-    /// The states that a run may read: those of its Workspace's namespace. `own` is the Workspace's state.
+    /// The states that a run may read: those of its namespace, and shared ones. `own` is the Workspace's state.
     pub(super) async fn for_run(session: &RunSession, own: &State, destroys: bool) -> Arc<Self> {
         let workspace = &session.workspace;
         let mut last_known = LastKnown::default();
@@ -60,11 +68,14 @@ impl RemoteStates {
             if let Some(digest) = &session.history.last_applied
                 && let Ok(Some(applied)) = stored_plan::load(session, digest).await
             {
-                last_known.add(&applied.plan.prior_state);
+                last_known.add(&applied.plan.prior_state, &workspace.namespace);
             }
-            last_known.add(own);
+            last_known.add(own, &workspace.namespace);
         }
         Arc::new(Self {
+            reader: workspace.clone(),
+            client: session.client().clone(),
+            job: session.env.shared.account_client.is_some().then(|| session.handle.clone()),
             states: SecretStates::OfNamespace(session.tenant_client(), workspace.namespace.clone()),
             moved: workspace.relocation.as_ref().map(|relocation| MovedStates {
                 client: session.client().clone(),
@@ -79,6 +90,14 @@ impl RemoteStates {
 
     pub(super) fn withheld(&self) -> Vec<NamedSecret> {
         lock(&self.withheld).clone()
+    }
+
+    async fn read_shared(&self, name: &StateName) -> Result<Option<StateOutputs>, String> {
+        let Some(job) = &self.job else {
+            return shared::read(&self.client, &self.reader.namespace, name).await;
+        };
+        let response = until_stopped(&job.stop, shared::request(&self.client, &self.reader, name)).await;
+        response.ok_or("The run was stopped while it waited for shared outputs.")?
     }
 
     /// Tries the original location first. That checks the Workspace's permission, and a move deletes the original last.
@@ -120,6 +139,14 @@ impl MovedStates {
     }
 }
 
+fn not_shared(StateName { namespace, suffix, .. }: &StateName, reader: &str) -> String {
+    format!(
+        "The state {suffix:?} in namespace {namespace:?} does not exist, or is not shared with this Workspace's \
+         own namespace. Add {reader:?} to spec.outputs.shareWith of the state's Workspace, which permits \
+         terraform_remote_state and valueFrom.outputRef."
+    )
+}
+
 #[async_trait]
 impl RemoteStateReader for RemoteStates {
     async fn outputs(
@@ -127,20 +154,26 @@ impl RemoteStateReader for RemoteStates {
         place: &RemoteStateLocation,
         workspace: &str,
     ) -> Result<Option<BTreeMap<Arc<str>, Value>>, String> {
-        let last_known = self.last_known.outputs(place, workspace);
-        let Some(stored) = self.read(place, workspace).await? else {
-            return Ok(last_known);
+        let RemoteStateLocation::Kubernetes { namespace, suffix, access } = place else {
+            return self.states.outputs(place, workspace).await;
         };
-        for (name, positions) in StateRecord::read(&stored).baseline.withheld {
-            let output = stored.state.outputs.get(&*name);
-            lock(&self.withheld).extend(
-                output
-                    .iter()
-                    .flat_map(|output| secrets(&output.value, &positions)),
-            );
-        }
+        let own = &self.reader.namespace;
+        let name = StateName { namespace: namespace.as_ref().unwrap_or(own).clone(), workspace: workspace.to_owned(), suffix: suffix.clone() };
+        let last_known = self.last_known.outputs(&name);
+        let found = match self.read(place, workspace).await {
+            Ok(Some(stored)) => StateOutputs::of(&stored, &[])?,
+            Ok(None) => return Ok(last_known),
+            Err(error) if *access != ClusterAccess::default() => return Err(error),
+            // The owner's consent replaces the permission to read the state's Secrets.
+            Err(error) => match self.read_shared(&name).await? {
+                Some(shared) => shared,
+                None if name.namespace == *own => return Err(error),
+                None => return last_known.map(Some).ok_or_else(|| not_shared(&name, own)),
+            },
+        };
         let mut outputs = last_known.unwrap_or_default();
-        outputs.extend(stored.state.marked_outputs());
+        outputs.extend(found.values()?);
+        lock(&self.withheld).extend(found.withheld);
         Ok(Some(outputs))
     }
 

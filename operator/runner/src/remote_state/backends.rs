@@ -1,102 +1,57 @@
-//! Reads states from the `s3` and `http` backends, with the credentials and the address policy of one run.
+//! Downloads and decodes remote states within the limits of one run.
 
-use std::{collections::BTreeMap, ffi::OsString, sync::OnceLock, time::Duration};
+use std::{ffi::OsString, sync::Arc, time::Duration};
 
-use ashlar_addr::Provider;
 use ashlar_funcs::FunctionContext;
-use ashlar_port::{HttpBackend, S3Backend};
-use ashlar_provider::PrivateInputs;
-use ashlar_sources::{BackendClient, EgressPolicy, FetchError, Limits};
+use ashlar_port::{HttpBackend, ObjectBackend};
+use ashlar_sources::{BackendClient, FetchError, Limits};
 
-use super::{MAX_STATE_BYTES, Outputs, environment::RunEnvironment};
+use super::{MAX_STATE_BYTES, Outputs, access::BackendAccess};
 use crate::{filesystem::RunFiles, settings::Settings};
 
-const BUILTIN: &str = "terraform.io/builtin/terraform";
-const S3_PROVIDERS: [&str; 3] = [
-    BUILTIN,
-    "registry.terraform.io/hashicorp/aws",
-    "registry.opentofu.org/hashicorp/aws",
-];
 /// Time limit for all requests for one state in a confined run.
 const CONFINED_TIMEOUT: Duration = Duration::from_secs(60);
 
 pub(crate) struct Backends {
-    pub(super) environment: RunEnvironment,
-    providers: BTreeMap<Provider, PrivateInputs>,
-    egress: EgressPolicy,
-    /// Created on first use, because loading the system's CA certificates is slow.
-    client: OnceLock<Result<BackendClient, FetchError>>,
+    pub(super) files: RunFiles,
+    access: BackendAccess,
 }
 
 impl Backends {
     pub(crate) fn new(settings: &Settings, files: RunFiles, variables: &[(OsString, OsString)]) -> Self {
-        let credentials = settings.credentials.as_ref();
-        Self {
-            environment: RunEnvironment {
-                files,
-                variables: variables.to_vec(),
-                inherits: settings.inherit_environment,
-                credentials: credentials.map(|files| files.directory.clone()),
-                provider: None,
-            },
-            providers: credentials
-                .map(|files| files.providers.clone())
-                .unwrap_or_default(),
-            // One address policy covers all connections that a configuration makes this process open.
-            egress: settings.provisioners.reach.clone(),
-            client: OnceLock::new(),
+        let mut limits = Limits::default();
+        if files.is_confined() {
+            (limits.package_bytes, limits.time) = (MAX_STATE_BYTES as u64, CONFINED_TIMEOUT);
         }
+        let mut access = BackendAccess::confined(settings, Arc::new(files.clone()), variables.to_vec(), limits);
+        // The CLI also uses the user's variables and home directory.
+        access.environment.is_confined = files.is_confined();
+        access.environment.inherits = settings.inherit_environment;
+        access.environment.home.clone_from(&files.home);
+        Self { files, access }
     }
 
-    pub(super) async fn read_s3(&self, backend: &S3Backend, workspace: &str) -> Result<Outputs, String> {
-        let environment = self.environment(&S3_PROVIDERS, "AWS_");
-        self.decode(self.client()?.read_s3(backend, workspace, &environment).await)
-            .await
+    pub(super) async fn read_object(&self, backend: &ObjectBackend, workspace: &str) -> Result<Outputs, String> {
+        let environment = self.access.environment(backend.kind());
+        let object = self.client()?.read_object(backend, workspace, &environment).await;
+        // Terraform treats an empty object as a missing state.
+        self.decode(object.map(|object| Some(object?.bytes).filter(|bytes| !bytes.is_empty()))).await
     }
 
     pub(super) async fn read_http(&self, backend: &HttpBackend, workspace: &str) -> Result<Outputs, String> {
-        let environment = self.environment(&[BUILTIN], "TF_HTTP_");
-        self.decode(self.client()?.read_http(backend, workspace, &environment).await)
-            .await
-    }
-
-    /// Adds the first configuration of these providers that sets a variable with this prefix.
-    fn environment(&self, providers: &[&str], prefix: &str) -> RunEnvironment {
-        let is_relevant = |inputs: &&PrivateInputs| {
-            inputs
-                .env
-                .iter()
-                .any(|(name, _)| name.to_string_lossy().starts_with(prefix))
-        };
-        let mut configurations = providers
-            .iter()
-            .filter_map(|address| self.providers.get(&address.parse().ok()?));
-        RunEnvironment {
-            provider: configurations.find(is_relevant).cloned(),
-            ..self.environment.clone()
-        }
-    }
-
-    fn is_confined(&self) -> bool {
-        self.environment.files.is_confined()
+        let environment = self.access.environment("http");
+        self.decode(self.client()?.read_http(backend, workspace, &environment).await).await
     }
 
     fn client(&self) -> Result<&BackendClient, String> {
-        let client = self.client.get_or_init(|| {
-            let mut limits = Limits::default();
-            if self.is_confined() {
-                (limits.package_bytes, limits.time) = (MAX_STATE_BYTES as u64, CONFINED_TIMEOUT);
-            }
-            BackendClient::new(limits, self.egress.clone())
-        });
-        client.as_ref().map_err(ToString::to_string)
+        self.access.client().map_err(|error| error.text)
     }
 
     async fn decode(&self, downloaded: Result<Option<Vec<u8>>, FetchError>) -> Result<Outputs, String> {
         let Some(bytes) = downloaded.map_err(|error| error.text)? else {
             return Ok(None);
         };
-        if self.is_confined() && !self.environment.files.grant(bytes.len()) {
+        if self.files.is_confined() && !self.files.grant(bytes.len()) {
             return Err(
                 "The remote state exceeds this run's memory limit. Pass the values as variables instead."
                     .to_owned(),
@@ -121,16 +76,8 @@ pub(super) mod tests {
 
     pub(crate) fn without_credentials(files: RunFiles) -> Backends {
         Backends {
-            environment: RunEnvironment {
-                files,
-                variables: Vec::new(),
-                inherits: false,
-                credentials: None,
-                provider: None,
-            },
-            providers: BTreeMap::new(),
-            egress: EgressPolicy::restricted(Vec::new()),
-            client: OnceLock::new(),
+            files,
+            access: crate::remote_state::access::tests::without_credentials(),
         }
     }
 }

@@ -1,23 +1,27 @@
-//! The variables and files that the `s3` and `http` backends may use in one run.
+//! The variables and files that state backends may use in one run.
 
 use std::{
     ffi::OsString,
     fs::File,
     io::{self, Read},
     path::{Path, PathBuf},
+    sync::Arc,
 };
 
 use ashlar_funcs::{FileError, FunctionContext};
 use ashlar_provider::PrivateInputs;
 use ashlar_sources::BackendEnvironment;
 
-use crate::filesystem::{RunFiles, open_beneath};
+use crate::filesystem::open_beneath;
 
 const MAX_FILE_BYTES: u64 = 1 << 20;
 
 #[derive(Clone)]
 pub(super) struct RunEnvironment {
-    pub(super) files: RunFiles,
+    pub(super) files: Arc<dyn FunctionContext>,
+    pub(super) is_confined: bool,
+    /// The directory that `~` expands to.
+    pub(super) home: Option<PathBuf>,
     /// The run's variables. Later entries take precedence.
     pub(super) variables: Vec<(OsString, OsString)>,
     /// Whether the variables of this process apply too, as in the CLI.
@@ -36,6 +40,11 @@ fn lookup<'a>(variables: &'a [(OsString, OsString)], name: &str) -> Option<&'a O
 }
 
 impl RunEnvironment {
+    /// An environment with only these files.
+    pub(super) fn confined(files: Arc<dyn FunctionContext>) -> Self {
+        Self { files, is_confined: true, home: None, variables: Vec::new(), inherits: false, credentials: None, provider: None }
+    }
+
     /// Returns the directory from which a credential file may be read. `variable` supplied the path; `None` means that
     /// an argument did. A provider configuration's files are readable only through its own variables, so a Workspace
     /// author cannot send them to a server as tokens.
@@ -60,14 +69,14 @@ impl RunEnvironment {
                 Err(error) => Err(error.to_string()),
             };
         }
-        let expanded = match (path.strip_prefix("~/"), &self.files.home) {
+        let expanded = match (path.strip_prefix("~/"), &self.home) {
             (Some(rest), Some(home)) if self.has_home() => home.join(rest).to_string_lossy().into_owned(),
             _ => path.to_owned(),
         };
         match self.files.read_file(&expanded) {
             Ok(bytes) => Ok(Some(bytes)),
             Err(FileError::Absent) => Ok(None),
-            Err(FileError::Refused(_)) if self.files.is_confined() => Err(
+            Err(FileError::Refused(_)) if self.is_confined => Err(
                 "a backend can read only the files of the Workspace's source and of spec.credentialFiles"
                     .to_owned(),
             ),
@@ -100,7 +109,7 @@ impl BackendEnvironment for RunEnvironment {
     }
 
     fn has_home(&self) -> bool {
-        self.inherits && !self.files.is_confined() && self.files.home.is_some()
+        self.inherits && !self.is_confined && self.home.is_some()
     }
 }
 
@@ -118,7 +127,9 @@ mod tests {
             fs::write(root.join(name).join("token"), name).unwrap();
         }
         RunEnvironment {
-            files: files(&root.join("source"), true),
+            files: Arc::new(files(&root.join("source"), true)),
+ is_confined: true,
+ home: None,
             variables: vec![("A".into(), "run".into()), ("B".into(), "run".into())],
             inherits: false,
             credentials: Some(root.join("own")),

@@ -1,17 +1,19 @@
 //! Reads the outputs of other states for `terraform_remote_state`, with the permissions of one run.
 
+mod access;
 mod backends;
 mod environment;
 
 use std::{collections::BTreeMap, path::Path, sync::Arc};
 
 use ashlar_funcs::{FileError, FunctionContext};
-use ashlar_port::{RemoteStateLocation, RemoteStateReader};
+use ashlar_port::{ObjectBackend, S3Storage, RemoteStateLocation, RemoteStateReader};
 use ashlar_provider::SecretListener;
 use ashlar_value::{Mark, Value};
 use async_trait::async_trait;
 use tokio::sync::Mutex;
 
+pub use self::access::BackendAccess;
 pub(crate) use self::backends::Backends;
 use crate::filesystem::RunFiles;
 
@@ -20,17 +22,23 @@ const MAX_STATE_BYTES: usize = 8 << 20;
 
 type Outputs = Option<BTreeMap<Arc<str>, Value>>;
 
+#[derive(PartialEq)]
+enum Location {
+    Basic(RemoteStateLocation),
+    Object(ObjectBackend),
+}
+
 /// Reads the `local` backend through the run's file access, and delegates the other backends.
 pub(crate) struct RemoteStates {
     files: RunFiles,
     /// Reads the `kubernetes` backend, if the run has cluster access.
     cluster: Option<Arc<dyn RemoteStateReader>>,
-    /// Reads the `s3` and `http` backends.
+    /// Reads the `s3`, `gcs`, `azurerm` and `http` backends.
     backends: Backends,
     /// Receives sensitive outputs for redaction.
     secrets: SecretListener,
     /// A confined run reads each state only once.
-    cache: Mutex<Vec<(RemoteStateLocation, String, Outputs)>>,
+    cache: Mutex<Vec<(Location, String, Outputs)>>,
 }
 
 impl RemoteStates {
@@ -40,7 +48,7 @@ impl RemoteStates {
         secrets: SecretListener,
     ) -> Self {
         Self {
-            files: backends.environment.files.clone(),
+            files: backends.files.clone(),
             cluster,
             backends,
             secrets,
@@ -48,7 +56,11 @@ impl RemoteStates {
         }
     }
 
-    async fn read(&self, location: &RemoteStateLocation, workspace: &str) -> Result<Outputs, String> {
+    async fn read(&self, location: &Location, workspace: &str) -> Result<Outputs, String> {
+        let location = match location {
+            Location::Basic(location) => location,
+            Location::Object(backend) => return self.backends.read_object(backend, workspace).await,
+        };
         match location {
             RemoteStateLocation::Local {
                 path,
@@ -60,7 +72,10 @@ impl RemoteStates {
                     .await
                     .unwrap_or_else(|_| Err("Reading the state was interrupted.".to_owned()))
             }
-            RemoteStateLocation::S3(backend) => self.backends.read_s3(backend, workspace).await,
+            RemoteStateLocation::S3(backend) => {
+let backend = ObjectBackend::S3(Box::new(S3Storage::from((**backend).clone())));
+self.backends.read_object(&backend, workspace).await
+}
             RemoteStateLocation::Http(backend) => self.backends.read_http(backend, workspace).await,
             RemoteStateLocation::Kubernetes { .. } => match &self.cluster {
                 Some(cluster) => cluster.outputs(location, workspace).await,
@@ -71,13 +86,10 @@ impl RemoteStates {
             },
         }
     }
-}
 
-#[async_trait]
-impl RemoteStateReader for RemoteStates {
     /// A local run drops sensitivity marks, as Terraform does. A confined run preserves them, because more users can
     /// read a Workspace's status than the state's Secret.
-    async fn outputs(&self, location: &RemoteStateLocation, workspace: &str) -> Result<Outputs, String> {
+    async fn read_for_run(&self, location: Location, workspace: &str) -> Result<Outputs, String> {
         let workspace = if workspace.is_empty() {
             "default"
         } else {
@@ -85,17 +97,17 @@ impl RemoteStateReader for RemoteStates {
         };
         if !self.files.is_confined() {
             let plain = |(name, value): (Arc<str>, Value)| (name, value.unmark_deep().0);
-            let outputs = self.read(location, workspace).await?;
+            let outputs = self.read(&location, workspace).await?;
             return Ok(outputs.map(|outputs| outputs.into_iter().map(plain).collect()));
         }
         let mut cache = self.cache.lock().await;
         if let Some((_, _, outputs)) = cache
             .iter()
-            .find(|entry| entry.0 == *location && entry.1 == workspace)
+            .find(|entry| entry.0 == location && entry.1 == workspace)
         {
             return Ok(outputs.clone());
         }
-        let outputs = self.read(location, workspace).await?;
+        let outputs = self.read(&location, workspace).await?;
         let values = outputs.iter().flat_map(BTreeMap::values);
         let bytes = values.clone().map(Value::weight).fold(0, u64::saturating_add);
         if !self.files.grant(usize::try_from(bytes).unwrap_or(usize::MAX)) {
@@ -111,8 +123,19 @@ impl RemoteStateReader for RemoteStates {
         for text in self.cluster.iter().flat_map(|cluster| cluster.unmarked_secrets()) {
             (self.secrets)(&Value::dynamic(), &Value::string(text));
         }
-        cache.push((location.clone(), workspace.to_owned(), outputs.clone()));
+        cache.push((location, workspace.to_owned(), outputs.clone()));
         Ok(outputs)
+    }
+}
+
+#[async_trait]
+impl RemoteStateReader for RemoteStates {
+    async fn outputs(&self, location: &RemoteStateLocation, workspace: &str) -> Result<Outputs, String> {
+        self.read_for_run(Location::Basic(location.clone()), workspace).await
+    }
+
+    async fn object_outputs(&self, backend: &ObjectBackend, workspace: &str) -> Result<Outputs, String> {
+        self.read_for_run(Location::Object(backend.clone()), workspace).await
     }
 }
 

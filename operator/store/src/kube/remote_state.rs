@@ -139,7 +139,6 @@ impl SecretStates {
         else {
             return Err("The state does not use the kubernetes backend.".to_owned());
         };
-        let namespace = self.namespace(namespace.as_deref())?;
         let client = match self {
             Self::OfPerson => user_client(access)
                 .await
@@ -151,6 +150,7 @@ impl SecretStates {
                 return Err(reason.to_owned());
             }
         };
+        let namespace = self.namespace(namespace.as_deref())?;
         let details = |diags: Diags| {
             diags
                 .iter()

@@ -47,6 +47,18 @@ impl EarlyScope<'_> {
         (instances, diags)
     }
 
+    /// Evaluates an expression of variables and locals. The diagnostics include those of the locals.
+    pub(crate) fn static_value(&self, expr: &Expr) -> (Value, Diags) {
+        let diags = self.check_static_references(expr);
+        if diags.has_errors() {
+            return (Value::dynamic(), diags);
+        }
+        if self.prepare_locals(&referenced_locals(expr)) {
+            return (Value::dynamic(), self.locals.lock().errors.clone());
+        }
+        evaluate(expr, self)
+    }
+
     /// Reports references that cannot be resolved during loading, with OpenTofu's summaries.
     pub(crate) fn check_static_references(&self, expr: &Expr) -> Diags {
         let mut diags = Diags::new();

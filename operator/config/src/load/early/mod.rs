@@ -40,6 +40,8 @@ pub(crate) struct EarlyScope<'m> {
     pub(crate) module: &'m Module,
     pub(crate) constants: &'m ConstantValues,
     pub(crate) directory: &'m str,
+    /// The value of `terraform.workspace`, if it is known.
+    pub(crate) workspace: Option<&'m str>,
     locals: Mutex<Locals>,
     caps: EarlyContext,
 }
@@ -99,7 +101,10 @@ impl Scope for EarlyScope<'_> {
                 diags if diags.has_errors() => Err(diags),
                 _ => Ok(Value::dynamic()),
             },
-            Subject::Terraform(_) => Ok(Value::dynamic()),
+            Subject::Terraform(name) => Ok(match self.workspace {
+                Some(workspace) if &**name == "workspace" => Value::string(workspace),
+                _ => Value::dynamic(),
+            }),
         }
     }
 
@@ -132,6 +137,7 @@ impl<'m> EarlyScope<'m> {
             module,
             constants,
             directory,
+            workspace: None,
             locals: Mutex::default(),
             caps: EarlyContext::new(files),
         }

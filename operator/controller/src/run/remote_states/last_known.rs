@@ -3,40 +3,36 @@
 use std::{collections::BTreeMap, sync::Arc};
 
 use ashlar_addr::Mode;
-use ashlar_port::RemoteStateLocation;
 use ashlar_state::{Object, State};
 use ashlar_value::{Marks, Type, Value, json};
 
+use crate::model::sharing::StateName;
+
 type Outputs = BTreeMap<Arc<str>, Value>;
-/// A Terraform workspace and a `secret_suffix`.
-type StateName = (String, String);
 
 #[derive(Default)]
 pub(super) struct LastKnown(BTreeMap<StateName, Outputs>);
 
 impl LastKnown {
-    /// Adds the data sources in a state. They take precedence over those that were added earlier.
-    pub(super) fn add(&mut self, state: &State) {
+    /// Adds the data sources in a state of `namespace`. They take precedence over those that were added earlier.
+    pub(super) fn add(&mut self, state: &State, namespace: &str) {
         for (address, _, object) in state.objects() {
             let resource = &address.resource.resource;
             if resource.mode == Mode::Data
                 && &*resource.kind == "terraform_remote_state"
-                && let Some((name, outputs)) = decode(object)
+                && let Some((name, outputs)) = decode(object, namespace)
             {
                 self.0.entry(name).or_default().extend(outputs);
             }
         }
     }
 
-    pub(super) fn outputs(&self, place: &RemoteStateLocation, workspace: &str) -> Option<Outputs> {
-        let RemoteStateLocation::Kubernetes { suffix, .. } = place else {
-            return None;
-        };
-        self.0.get(&(workspace.to_owned(), suffix.clone())).cloned()
+    pub(super) fn outputs(&self, name: &StateName) -> Option<Outputs> {
+        self.0.get(name).cloned()
     }
 }
 
-fn decode(object: &Object) -> Option<(StateName, Outputs)> {
+fn decode(object: &Object, own_namespace: &str) -> Option<(StateName, Outputs)> {
     let ty = Type::object([
         ("backend", Type::String),
         ("config", Type::Dynamic),
@@ -51,6 +47,7 @@ fn decode(object: &Object) -> Option<(StateName, Outputs)> {
     }
     let workspace = text(&value, "workspace").unwrap_or_else(|| "default".to_owned());
     let suffix = text(&value.attr("config")?, "secret_suffix")?;
+    let namespace = text(&value.attr("config")?, "namespace").unwrap_or_else(|| own_namespace.to_owned());
     let marks = Vec::from_iter(
         object
             .sensitive
@@ -60,7 +57,7 @@ fn decode(object: &Object) -> Option<(StateName, Outputs)> {
     let outputs = value.mark_paths(&marks).attr("outputs")?;
     let entries = outputs.as_entries()?.iter();
     let entries = entries.map(|(name, output)| (name.clone(), output.clone().with_marks(outputs.marks())));
-    Some(((workspace, suffix), entries.collect()))
+    Some((StateName { namespace, workspace, suffix }, entries.collect()))
 }
 
 #[cfg(test)]
@@ -102,19 +99,16 @@ mod tests {
 
     #[test]
     fn the_newest_outputs_of_the_same_state_are_returned_with_their_marks() {
-        let place = |suffix: &str| RemoteStateLocation::Kubernetes {
-            namespace: None,
-            suffix: suffix.to_owned(),
-            access: Default::default(),
-        };
+        let name = |namespace: &str, workspace: &str, suffix: &str| StateName { namespace: namespace.to_owned(), workspace: workspace.to_owned(), suffix: suffix.to_owned() };
         let mut known = LastKnown::default();
         for (backend, id) in [("kubernetes", "old"), ("kubernetes", "new"), ("local", "other")] {
-            known.add(&state(backend, id));
+            known.add(&state(backend, id), "team");
         }
-        let outputs = known.outputs(&place("network"), "default").unwrap();
+        let outputs = known.outputs(&name("team", "default", "network")).unwrap();
         assert_eq!(outputs["id"].as_str().map(|id| &**id), Some("new"));
         assert!(outputs["id"].marks().is_empty() && !outputs["token"].marks().is_empty());
-        assert!(known.outputs(&place("network"), "staging").is_none());
-        assert!(known.outputs(&place("database"), "default").is_none());
+        assert!(known.outputs(&name("team", "staging", "network")).is_none());
+        assert!(known.outputs(&name("team", "default", "database")).is_none());
+        assert!(known.outputs(&name("other", "default", "network")).is_none());
     }
 }

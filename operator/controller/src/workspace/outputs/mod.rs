@@ -41,7 +41,7 @@ pub(super) async fn publish(context: &Context, observed: &Observed) -> Result<()
             .map_err(|error| error.to_string())?;
         let mut result = Ok(());
         if let Some(target) = &spec.secret_ref {
-            let entries = data::entries(spec, outputs, true).into_iter();
+            let entries = data::secret_entries(spec, outputs).into_iter();
             let entries =
                 BTreeMap::from_iter(entries.map(|(key, text)| (key, ByteString(text.into_bytes()))));
             let fill = |secret: &mut Secret| secret.data = (!entries.is_empty()).then_some(entries);

@@ -1,0 +1,104 @@
+//! Connects to state backends with the credentials and the address policy of one run.
+
+use std::{collections::BTreeMap, ffi::OsString, sync::{Arc, OnceLock}};
+
+use ashlar_addr::Provider;
+use ashlar_funcs::FunctionContext;
+use ashlar_provider::PrivateInputs;
+use ashlar_sources::{BackendClient, BackendEnvironment, EgressPolicy, FetchError, Limits};
+
+use super::environment::RunEnvironment;
+use crate::settings::Settings;
+
+const BUILTIN: &str = "terraform.io/builtin/terraform";
+const REGISTRIES: [&str; 2] = ["registry.terraform.io", "registry.opentofu.org"];
+
+/// The client and the credentials with which a run reaches the `s3`, `gcs`, `azurerm` and `http` backends.
+pub struct BackendAccess {
+    pub(super) environment: RunEnvironment,
+    providers: BTreeMap<Provider, PrivateInputs>,
+    egress: EgressPolicy,
+    limits: Limits,
+    /// Created on first use, because loading the system's CA certificates is slow.
+    client: OnceLock<Result<BackendClient, FetchError>>,
+}
+
+impl BackendAccess {
+    /// Uses only `files`, `variables` and the credentials in `settings`, never those of this process.
+    pub fn confined(settings: &Settings, files: Arc<dyn FunctionContext>, variables: Vec<(OsString, OsString)>, limits: Limits) -> Self {
+        let credentials = settings.credentials.as_ref();
+        Self {
+            environment: RunEnvironment {
+                variables,
+                credentials: credentials.map(|files| files.directory.clone()),
+                ..RunEnvironment::confined(files)
+            },
+            providers: credentials.map(|files| files.providers.clone()).unwrap_or_default(),
+            // One address policy covers all connections that a configuration makes this process open.
+            egress: settings.provisioners.reach.clone(),
+            limits,
+            client: OnceLock::new(),
+        }
+    }
+
+    /// The client for all backends.
+    pub fn client(&self) -> Result<&BackendClient, FetchError> {
+        let client = self.client.get_or_init(|| BackendClient::new(self.limits.clone(), self.egress.clone()));
+        client.as_ref().map_err(Clone::clone)
+    }
+
+    /// The variables and files for a backend of type `kind`. They include the configuration of the built-in provider,
+    /// or else that of the same cloud's provider, if it sets one of the backend's variables.
+    pub fn environment(&self, kind: &str) -> impl BackendEnvironment + use<> {
+        let (names, prefixes): (&[&str], &[&str]) = match kind {
+            "s3" => (&["aws"], &["AWS_"]),
+            "gcs" => (&["google", "google-beta"], &["GOOGLE_"]),
+            "azurerm" => (&["azurerm"], &["ARM_", "AZURE_"]),
+            "http" => (&[], &["TF_HTTP_"]),
+            _ => (&[], &[]),
+        };
+        let is_relevant = |name: &OsString| prefixes.iter().any(|prefix| name.to_string_lossy().starts_with(prefix));
+        let addresses = names.iter().flat_map(|name| REGISTRIES.map(|host| format!("{host}/hashicorp/{name}")));
+        let provider = std::iter::once(BUILTIN.to_owned())
+            .chain(addresses)
+            .filter_map(|address| self.providers.get(&address.parse().ok()?))
+            .find(|inputs| inputs.env.iter().any(|(name, _)| is_relevant(name)));
+        RunEnvironment { provider: provider.cloned(), ..self.environment.clone() }
+    }
+}
+
+#[cfg(test)]
+pub(super) mod tests {
+    use super::*;
+
+    pub(crate) fn without_credentials() -> BackendAccess {
+        BackendAccess {
+            environment: RunEnvironment::confined(Arc::new(ashlar_eval::ConstantContext)),
+            providers: BTreeMap::new(),
+            egress: EgressPolicy::restricted(Vec::new()),
+            limits: Limits::default(),
+            client: OnceLock::new(),
+        }
+    }
+
+    #[test]
+    fn a_backend_receives_only_the_provider_configuration_of_its_cloud() {
+        let mut access = without_credentials();
+        let configurations = [
+            (BUILTIN, "AWS_REGION", "s3"),
+            ("registry.terraform.io/hashicorp/aws", "AWS_PROFILE", ""),
+            ("registry.opentofu.org/hashicorp/google-beta", "GOOGLE_CREDENTIALS", "gcs"),
+            ("registry.terraform.io/hashicorp/azurerm", "ARM_ACCESS_KEY", "azurerm"),
+            ("registry.terraform.io/other/azurerm", "ARM_SAS_TOKEN", ""),
+        ];
+        for (address, variable, _) in configurations {
+            let inputs = PrivateInputs { env: vec![(variable.into(), "set".into())], directory: "unused".into() };
+            access.providers.insert(address.parse().unwrap(), inputs);
+        }
+        for kind in ["s3", "gcs", "azurerm", "http"] {
+            for (_, variable, reader) in configurations {
+                assert_eq!(access.environment(kind).variable(variable).is_some(), kind == reader, "{kind} {variable}");
+            }
+        }
+    }
+}
