@@ -14,6 +14,8 @@ const MODULE: &str = r#"
 variable "prefix" { default = "a" }
 resource "random_pet" "name" { prefix = "${var.prefix}-${terraform.workspace}" }
 output "name" { value = random_pet.name.id }
+output "size" { value = 3 }
+output "unlisted" { value = "a" }
 "#;
 
 /// A user's shell, in a directory with the module.
@@ -141,10 +143,12 @@ fn tofu_controller_objects_are_adopted_without_changes() -> Result<()> {
     install_crd(&namespace)?;
     let network = json!({
         "interval": "1h", "path": "./live", "approvePlan": "auto", "destroyResourcesOnDeletion": true,
-        "vars": [{"name": "prefix", "value": "b"}], "writeOutputsToSecret": {"name": "network-outputs"},
+        "tfVarsFiles": ["envs/prod.tfvars"],
+        "writeOutputsToSecret": {"name": "network-outputs", "outputs": ["name", "size:count"]},
     });
     let region = json!({
         "path": "live", "workspace": "blue", "varsFrom": [{"kind": "ConfigMap", "name": "vars", "varsKeys": ["p:prefix"]}],
+        "dependsOn": [{"name": "network"}],
     });
     let custom = json!({"path": "live", "backendConfig": {"customConfiguration": "backend \"s3\" {}"}});
     for (name, spec) in [("network", network), ("region-1", region), ("custom", custom)] {
@@ -159,7 +163,7 @@ fn tofu_controller_objects_are_adopted_without_changes() -> Result<()> {
     let _exclusive = Flux::lock();
     let _flux = Flux::start(&namespace)?;
     let _cleanup = DeleteRepositories(&namespace);
-    hosts.commit("infra", &[("live/main.tf", MODULE)])?;
+    hosts.commit("infra", &[("live/main.tf", MODULE), ("envs/prod.tfvars", "prefix = \"b\"")])?;
     let url = format!("http://{}/git/infra.git", hosts.address("http"));
     let repository = json!({
         "apiVersion": "source.toolkit.fluxcd.io/v1", "kind": "GitRepository", "metadata": {"name": "infra"},
@@ -195,6 +199,9 @@ fn tofu_controller_objects_are_adopted_without_changes() -> Result<()> {
     let published =
         "kubectl -n team-a get secret network-outputs -o 'go-template={{.data.name | base64decode}}'";
     assert_eq!(shell.run(published)?, name);
+    let secret = namespace.get("secret", "network-outputs")?.context("no Secret")?;
+    let keys = secret["data"].as_object().context("no data")?.keys();
+    assert_eq!(Vec::from_iter(keys), ["count", "count__type", "name"]);
 
     // Terraform finds the state by its labels, so this also shows that they survive an apply.
     let change =

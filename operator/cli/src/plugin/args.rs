@@ -4,12 +4,12 @@ use clap::{Parser, Subcommand};
 
 use super::{
     connection::ConnectionArgs, decide, drift, edit, graph, logs, operation, output::ListArgs, output_values,
-    plan, policy,
+    plan, policy, create, onboard, transfer,
 };
 
 /// Work with Ashlar Workspaces in a cluster.
 #[derive(Parser)]
-#[command(name = "kubectl-ashlar", bin_name = "kubectl ashlar", version)]
+#[command(name = "kubectl-ashlar", bin_name = "kubectl ashlar", version = crate::args::VERSION)]
 pub(crate) struct Cli {
     #[command(subcommand)]
     pub(super) command: Command,
@@ -19,6 +19,22 @@ pub(crate) struct Cli {
 
 #[derive(Subcommand)]
 pub(super) enum Command {
+    /// Print a PlanOnly Workspace for a root module in a Git checkout, and list what it still needs.
+    ///
+    /// The Workspace reads its state from the module's backend. If the module has several environments, select one with
+    /// --var-file and --backend-config. Nothing in the cluster is changed.
+    Create(Box<create::Args>),
+    /// Print the ServiceAccount, Role and RoleBindings for a team's namespace. No cluster is needed.
+    Onboard(Box<onboard::Args>),
+    /// Copy a Workspace's state from its backend into the cluster, and switch it from PlanOnly to Manage.
+    ///
+    /// If the copy needs approval, the command shows its plan and asks. If Flux, Argo CD or Helm manages the Workspace, the
+    /// command prints the edit for you to commit. After an interruption, run it again.
+    Cutover(transfer::cutover::Args),
+    /// Copy the replicas of Workspaces into the cluster, after the loss of a state or a conflict with another writer.
+    ///
+    /// Dependencies are recovered first. The next plan with changes always needs approval.
+    Recover(transfer::recover::Args),
     /// List Workspaces with their plans and approvers.
     Get(ListArgs),
     /// Show the latest plan of a Workspace, with sensitive values masked.

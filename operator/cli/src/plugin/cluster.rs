@@ -1,9 +1,9 @@
 //! Requests that several commands share.
 
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use anyhow::{Context, anyhow};
-use ashlar_api::{WORKSPACE_LABEL, Workspace, WorkspaceStatus, parse_duration};
+use ashlar_api::{Reason, WORKSPACE_LABEL, Workspace, WorkspaceStatus, parse_duration};
 use k8s_openapi::{
     NamespaceResourceScope,
     api::authentication::v1::{SelfSubjectReview, UserInfo},
@@ -17,6 +17,11 @@ use kube::{
 use serde::{Deserialize, de::DeserializeOwned};
 use serde_json::value::RawValue;
 
+use crate::ui::Printer;
+
+pub(super) const POLL_INTERVAL: Duration = Duration::from_millis(250);
+/// A wait that is longer than this is reported.
+const QUIET_WAIT: Duration = Duration::from_secs(2);
 pub(super) const FIELD_MANAGER: &str = "kubectl-ashlar";
 
 pub(super) fn parse_timeout(text: &str) -> Result<Duration, &'static str> {
@@ -74,10 +79,37 @@ pub(super) fn ready(status: &WorkspaceStatus) -> Option<&Condition> {
         .find(|condition| condition.type_ == "Ready")
 }
 
+/// `Ready`, if it describes the current spec.
+pub(super) fn current_ready(workspace: &Workspace) -> Option<&Condition> {
+    ready(workspace.status.as_ref()?).filter(|ready| ready.observed_generation == workspace.metadata.generation)
+}
+
+/// Whether the operator has yet to process the spec, or is working towards a plan.
+pub(super) fn is_working(workspace: &Workspace) -> bool {
+    current_ready(workspace).is_none_or(|ready| {
+        matches!(Reason::parse(&ready.reason), Some(Reason::Progressing | Reason::Fetching | Reason::Planning))
+    })
+}
+
+/// Returns the Workspace when it satisfies `is_done`, or at the timeout.
+pub(super) async fn wait_until(client: &Client, name: &str, timeout: Duration, printer: &Printer, is_done: impl Fn(&Workspace) -> bool) -> anyhow::Result<Workspace> {
+    let (start, mut is_reported) = (Instant::now(), false);
+    loop {
+        let workspace = workspace(client, name).await?;
+        if is_done(&workspace) || start.elapsed() >= timeout {
+            return Ok(workspace);
+        }
+        if !is_reported && start.elapsed() >= QUIET_WAIT {
+            printer.note(&format!("Waiting for the operator to process Workspace {name}."));
+            is_reported = true;
+        }
+        tokio::time::sleep(POLL_INTERVAL).await;
+    }
+}
+
 /// The reason and message of `Ready`, if it describes the current spec.
 pub(super) fn describe(workspace: &Workspace) -> String {
-    let ready = workspace.status.as_ref().and_then(ready);
-    match ready.filter(|ready| ready.observed_generation == workspace.metadata.generation) {
+    match current_ready(workspace) {
         Some(ready) => format!("{}: {}", ready.reason, ready.message),
         None => "The operator has not processed the current spec yet.".to_owned(),
     }

@@ -1,7 +1,5 @@
 //! `kubectl ashlar approve` and `reject`: create a PlanApproval in the name of the authenticated user.
 
-use std::time::Duration;
-
 use anyhow::{Context, bail, ensure};
 use ashlar_api::{
     ApprovalDecision, ApprovalState, Approver, Mode, PlanApproval, PlanApprovalSpec, PlanStatus, Standing,
@@ -13,12 +11,12 @@ use kube::{
 };
 
 use super::{
-    cluster::{self, FIELD_MANAGER, api_error, current_user, describe, metadata_for, needs_role},
+    cluster::{self, FIELD_MANAGER, POLL_INTERVAL, api_error, current_user, describe, metadata_for, needs_role},
     names, plan,
 };
 use crate::ui::Printer;
 
-const POLL_INTERVAL: Duration = Duration::from_millis(250);
+const QUESTION: &str = "Do you approve this plan?";
 const MAX_POLLS: usize = 40;
 const REPLACED: &str =
     "That plan is out of date. A newer plan needs approval if it has any of the rejected changes.";
@@ -57,28 +55,8 @@ pub(super) async fn run(
         (Err(_), Some(digest)) if decision == ApprovalDecision::Reject => (digest, None),
         (plan, _) => plan.map(|plan| (&plan.digest, Some(plan)))?,
     };
-    let user = current_user(&client).await?;
-    let spec = PlanApprovalSpec {
-        workspace: args.name.clone(),
-        digest: digest.clone(),
-        inputs: plan.map(|plan| plan.basis.inputs.clone()),
-        decision,
-        approver: user.username.unwrap_or_default(),
-        groups: user.groups.unwrap_or_default(),
-        comment: args.comment.clone(),
-    };
-    let object = PlanApproval {
-        metadata: ObjectMeta {
-            // An author could make the garbage collector delete an owned rejection, with a foreground deletion.
-            owner_references: workspace
-                .owner_ref(&())
-                .filter(|_| decision == ApprovalDecision::Approve)
-                .map(|owner| vec![owner]),
-            ..metadata_for(&workspace)
-        },
-        spec,
-        status: None,
-    };
+    let mut object = new_decision(&client, &workspace, decision, digest, plan).await?;
+    object.spec.comment.clone_from(&args.comment);
     if let Some(plan) = plan.filter(|_| decision == ApprovalDecision::Approve) {
         // A missing permission is reported before the user spends time on the review.
         create(&client, &object, true).await?;
@@ -107,10 +85,66 @@ pub(super) async fn run(
     Ok(())
 }
 
+/// The result of asking the user to approve an Operation's plan.
+pub(super) enum Offer {
+    Approved,
+    Declined,
+    NeedsAnotherUser,
+}
+
+/// Shows the plan, and approves it if the user may and wants to.
+pub(super) async fn offer(client: &Client, workspace: &Workspace, plan: &PlanStatus, yes: bool, printer: &Printer) -> anyhow::Result<Offer> {
+    if !yes || plan.diff.is_some() {
+        let diff = plan::read_diff(client, &workspace.name_any(), plan).await?;
+        printer.result(&plan::review_text(workspace, &diff));
+    }
+    plan::print_context(workspace, plan, printer);
+    let object = new_decision(client, workspace, ApprovalDecision::Approve, &plan.digest, Some(plan)).await?;
+    if let Err(error) = create(client, &object, true).await {
+        printer.note(&escape_line(&format!("Another user must approve the plan. {error:#}")));
+        return Ok(Offer::NeedsAnotherUser);
+    }
+    if !yes && ask(QUESTION, printer)? != Some(true) {
+        return Ok(Offer::Declined);
+    }
+    let created = create(client, &object, false).await?;
+    printer.result(&format!("planapproval.ashlar.dev/{} created\n", created.name_any()));
+    // The Operation can still succeed, with another approver or a new plan.
+    if let Err(error) = await_effect(client, &created, plan).await {
+        printer.note(&escape_line(&format!("{error:#}")));
+    }
+    Ok(Offer::Approved)
+}
+
+async fn new_decision(client: &Client, workspace: &Workspace, decision: ApprovalDecision, digest: &str, plan: Option<&PlanStatus>) -> anyhow::Result<PlanApproval> {
+    let user = current_user(client).await?;
+    let spec = PlanApprovalSpec {
+        workspace: workspace.name_any(),
+        digest: digest.to_owned(),
+        inputs: plan.map(|plan| plan.basis.inputs.clone()),
+        decision,
+        approver: user.username.unwrap_or_default(),
+        groups: user.groups.unwrap_or_default(),
+        comment: None,
+    };
+    Ok(PlanApproval {
+        metadata: ObjectMeta {
+            // An author could make the garbage collector delete an owned rejection, with a foreground deletion.
+            owner_references: workspace
+                .owner_ref(&())
+                .filter(|_| decision == ApprovalDecision::Approve)
+                .map(|owner| vec![owner]),
+            ..metadata_for(workspace)
+        },
+        spec,
+        status: None,
+    })
+}
+
 fn pending_plan<'a>(workspace: &'a Workspace, args: &Args) -> anyhow::Result<&'a PlanStatus> {
     let plan = plan::current(workspace)?;
     ensure!(
-        plan.standing == Standing::Pending && workspace.spec.mode != Mode::PlanOnly,
+        plan.standing == Standing::Pending && (workspace.spec.mode != Mode::PlanOnly || plan.operation.is_some()),
         "Workspace {:?} has no plan that awaits approval. {}",
         args.name,
         describe(workspace)
@@ -163,17 +197,19 @@ async fn review(
     }
     printer.result(&plan::review_text(workspace, &diff));
     plan::print_context(workspace, plan, printer);
-    printer.note("\nDo you approve this plan? Only 'yes' is accepted.");
-    let mut answer = String::new();
-    let length = std::io::stdin()
-        .read_line(&mut answer)
-        .context("Failed to read the answer")?;
-    ensure!(
-        length > 0,
-        "The plan was not approved, because there is no input. In a script, use --digest DIGEST --yes."
-    );
-    ensure!(answer.trim() == "yes", "The plan was not approved.");
+    let is_approved = ask(QUESTION, printer)?.context(
+        "The plan was not approved, because there is no input. In a script, use --digest DIGEST --yes.",
+    )?;
+    ensure!(is_approved, "The plan was not approved.");
     Ok(())
+}
+
+/// Returns `None` if there is no input.
+pub(super) fn ask(question: &str, printer: &Printer) -> anyhow::Result<Option<bool>> {
+    printer.note(&format!("\n{question} Only 'yes' is accepted."));
+    let mut answer = String::new();
+    let length = std::io::stdin().read_line(&mut answer).context("Failed to read the answer")?;
+    Ok((length > 0).then(|| answer.trim() == "yes"))
 }
 
 async fn create(client: &Client, object: &PlanApproval, dry_run: bool) -> anyhow::Result<PlanApproval> {

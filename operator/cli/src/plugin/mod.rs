@@ -1,20 +1,24 @@
 //! `kubectl ashlar`: the same binary under the name `kubectl-ashlar`.
 //!
-//! Only `state list`, `state adopt` and `output --show-sensitive` read Secrets. Every request has the user's own permissions.
+//! Only `state list`, `state adopt`, `create --env-from` and `output --show-sensitive` read Secrets.
+//! Every request has the user's own permissions.
 
 mod adopt;
 pub(crate) mod args;
 mod cluster;
 mod complete;
 mod connection;
+mod create;
 mod decide;
 mod drift;
 mod edit;
+mod generated;
 mod get;
 mod graph;
 mod logs;
 mod migrate;
 mod names;
+mod onboard;
 mod operation;
 mod output;
 mod output_values;
@@ -22,6 +26,7 @@ mod plan;
 mod policy;
 mod runs;
 mod state;
+mod transfer;
 
 use std::{
     ffi::{OsStr, OsString},
@@ -84,6 +89,10 @@ async fn run(Cli { connection, command }: Cli, printer: &Printer) -> anyhow::Res
             return policy::test(&args, namespace.as_deref(), printer);
         }
         Command::Migrate(args) => migrate::run(client, namespace.as_deref(), &args, printer).await?,
+        Command::Create(args) => create::run(client, namespace.as_deref(), *args, printer).await?,
+        Command::Onboard(args) => onboard::run(&args, namespace.as_deref(), printer)?,
+        Command::Cutover(args) => transfer::cutover::run(client.await?, &args, printer).await?,
+        Command::Recover(args) => transfer::recover::run(client.await?, &args, printer).await?,
         Command::Completion { shell } => complete::script(shell, printer),
         Command::Get(args) => get::run(client.await?, &args, printer).await?,
         Command::Plan(args) => plan::run(client.await?, &args, printer).await?,

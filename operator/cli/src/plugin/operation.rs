@@ -4,21 +4,19 @@ use std::time::{Duration, Instant};
 
 use anyhow::{Context, bail};
 use ashlar_addr::{ResourceInstance, Target};
-use ashlar_api::{Operation, OperationPhase, OperationSpec, OperationType, escape_line, escape_message};
+use ashlar_api::{Operation, OperationPhase, OperationSpec, OperationType, Workspace, escape_line, escape_message};
 use ashlar_controller::state_slot;
 use ashlar_store::kube::force_unlock;
 use kube::{Api, Client, Resource, ResourceExt, api::PostParams};
 
 use super::{
     adopt,
-    cluster::{self, FIELD_MANAGER, api_error, current_user, metadata_for, needs_role, parse_timeout},
+    cluster::{self, FIELD_MANAGER, POLL_INTERVAL, api_error, current_user, metadata_for, needs_role, parse_timeout},
     names,
     output::align,
     state::{self, to_error},
 };
 use crate::{commands::unlock, ui::Printer};
-
-const POLL_INTERVAL: Duration = Duration::from_millis(250);
 
 #[derive(clap::Subcommand)]
 pub(super) enum Command {
@@ -182,14 +180,16 @@ pub(super) async fn run(client: Client, command: Command, printer: &Printer) -> 
         }
     };
     let lock_id = spec.lock_id.clone();
-    let Some(created) = create(&client, &request, OperationSpec { ty, address, ..spec }).await? else {
+    let workspace = cluster::workspace(&client, &request.name).await?;
+    spec.comment.clone_from(&request.comment);
+    let Some(created) = create(&client, &workspace, OperationSpec { ty, address, ..spec }).await? else {
         let reason = format!(
             "Namespace {:?} is being deleted, so no Operation can be created.",
             client.default_namespace()
         );
         let Some(lock_id) = lock_id else { bail!("{reason}") };
         printer.note(&format!("{reason} Updating the Lease with your own permissions."));
-        let slot = state_slot(&cluster::workspace(&client, &request.name).await?).map_err(to_error)?;
+        let slot = state_slot(&workspace).map_err(to_error)?;
         let unlocked = force_unlock(&client, &slot, &lock_id).await.map_err(to_error)?;
         return unlock::report(unlocked, &slot, &lock_id, printer);
     };
@@ -203,30 +203,28 @@ pub(super) async fn run(client: Client, command: Command, printer: &Printer) -> 
 }
 
 /// Returns `None` if the namespace is terminating.
-async fn create(
+pub(super) async fn create(
     client: &Client,
-    request: &Request,
+    workspace: &Workspace,
     spec: OperationSpec,
 ) -> anyhow::Result<Option<Operation>> {
-    let workspace = cluster::workspace(client, &request.name).await?;
     let run = workspace
         .status
         .as_ref()
         .and_then(|status| status.run.as_ref()?.name.clone());
-    let mut metadata = metadata_for(&workspace);
+    let mut metadata = metadata_for(workspace);
     // During a foreground deletion, the garbage collector would immediately delete an owned Operation.
     if workspace.metadata.deletion_timestamp.is_none() {
         metadata.owner_references = workspace.owner_ref(&()).map(|owner| vec![owner]);
     }
     let spec = OperationSpec {
-        workspace: request.name.clone(),
+        workspace: workspace.name_any(),
         requester: current_user(client).await?.username.unwrap_or_default(),
-        comment: request.comment.clone(),
         run: run.filter(|_| spec.ty == OperationType::Cancel),
         ..spec
     };
     let role = match spec.ty {
-        OperationType::ForceUnlock | OperationType::RestoreState => "state-admin",
+        OperationType::ForceUnlock | OperationType::RestoreState | OperationType::Recover => "state-admin",
         _ => "editor",
     };
     let params = PostParams {

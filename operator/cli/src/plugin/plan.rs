@@ -1,5 +1,7 @@
 //! `kubectl ashlar plan`: prints the diff that a Workspace's status refers to, after verifying it.
 
+use std::time::{Duration, Instant};
+
 use anyhow::{Context, anyhow};
 use ashlar_api::{
     Mode, Plan, PlanDiff, PlanReview, PlanStatus, Standing, Workspace, escape_controls, escape_line,
@@ -14,6 +16,9 @@ use super::{
 };
 use crate::ui::Printer;
 
+/// After this time without a response to an edit, the earlier plan is shown.
+const EDIT_TIMEOUT: Duration = Duration::from_secs(5);
+
 #[derive(clap::Args)]
 pub(super) struct Args {
     /// Name of the Workspace.
@@ -22,6 +27,9 @@ pub(super) struct Args {
     /// Output format.
     #[arg(short, long, value_enum, default_value = "text")]
     output: Format,
+    /// How long to wait if the operator is still creating the plan. With `0s`, the command does not wait.
+    #[arg(long, default_value = "5m", value_parser = cluster::parse_timeout)]
+    timeout: Duration,
 }
 
 #[derive(clap::ValueEnum, Clone, Copy)]
@@ -32,7 +40,12 @@ enum Format {
 }
 
 pub(super) async fn run(client: Client, args: &Args, printer: &Printer) -> anyhow::Result<()> {
-    let workspace = cluster::workspace(&client, &args.name).await?;
+    let start = Instant::now();
+    let is_planned = |workspace: &Workspace| match cluster::current_ready(workspace) {
+        Some(_) => !cluster::is_working(workspace),
+        None => current(workspace).is_ok() && start.elapsed() >= EDIT_TIMEOUT,
+    };
+    let workspace = cluster::wait_until(&client, &args.name, args.timeout, printer, is_planned).await?;
     let plan = current(&workspace)?;
     let diff = read_diff(&client, &args.name, plan).await?;
     printer.result(&match args.output {

@@ -3,7 +3,7 @@
 //! The Workspace is always in `PlanOnly` mode, with the default approval and deletion policies and no outputs Secret. It can
 //! therefore run while tofu-controller still manages the resources.
 
-use std::{sync::LazyLock, time::Duration};
+use std::time::Duration;
 
 use ashlar_api::{Workspace, parse_duration};
 use ashlar_value::Dialect;
@@ -11,10 +11,10 @@ use kube::Resource;
 use serde_json::{Value as Json, json};
 
 use super::{
-    fields::{Fields, Report, compact},
+    dependencies, fields::{Fields, Report},
     input, metadata, runner_pod, state, variables,
 };
-use crate::manifest::{self, schema};
+use crate::plugin::generated::{compact, workspace_violations};
 
 const MAX_INTERVAL: Duration = Duration::from_secs(8760 * 3600);
 
@@ -45,6 +45,9 @@ pub(super) fn convert(object: &Json, dialect: Dialect) -> Result<Migration, Vec<
     let (name, namespace) = (metadata["name"].as_str(), metadata["namespace"].as_str());
     let state = state::locate(&mut spec, name.unwrap_or_default(), namespace, &mut report);
     let variables = variables::map(&mut spec, &mut report);
+    let source = source(&mut spec, namespace, &mut report);
+    let root_module = source["path"].as_str().unwrap_or_default();
+    let variable_files = variables::files(&mut spec, root_module, &variables, &mut report);
     let pod = runner_pod::map(&mut spec, &mut report);
     let dialect = match dialect {
         Dialect::Terraform => "Terraform",
@@ -54,7 +57,7 @@ pub(super) fn convert(object: &Json, dialect: Dialect) -> Result<Migration, Vec<
         ("mode", json!("PlanOnly")),
         ("suspend", json!(state.is_elsewhere)),
         ("dialect", json!(dialect)),
-        ("source", source(&mut spec, namespace, &mut report)),
+        ("source", source),
         // The default suffix differs from the name if that ends in a number.
         ("state", json!({"secretSuffix": state.suffix})),
         ("terraformWorkspace", json!(state.workspace)),
@@ -69,11 +72,13 @@ pub(super) fn convert(object: &Json, dialect: Dialect) -> Result<Migration, Vec<
         ("plan", plan(&mut spec, &mut report)),
         ("variables", json!(variables.named)),
         ("variablesFrom", json!(variables.from)),
+        ("variableFiles", json!(variable_files)),
+        ("dependsOn", dependencies::depends_on(&mut spec, namespace, &mut report)),
+        ("outputs", dependencies::outputs(&mut spec, &mut report)),
         ("env", json!(pod.env)),
         ("execution", pod.execution),
     ]);
     describe_approval(&mut spec, &mut report);
-    describe_outputs(&mut spec, &mut report);
     spec.finish(&mut report);
     root.finish(&mut report);
     let workspace = json!({
@@ -83,9 +88,8 @@ pub(super) fn convert(object: &Json, dialect: Dialect) -> Result<Migration, Vec<
 }
 
 fn finish(workspace: Json, state: String, mut report: Report) -> Result<Migration, Vec<String>> {
-    static SCHEMA: LazyLock<Json> = LazyLock::new(schema::custom::<Workspace>);
     if report.errors.is_empty() {
-        let violations = manifest::violations(&workspace, &SCHEMA).into_iter();
+        let violations = workspace_violations(&workspace).into_iter();
         report.errors.extend(violations.map(|violation| {
             format!("The Workspace would be invalid: {violation}. Correct a copy of the manifest, and pass it with --filename.")
         }));
@@ -188,19 +192,4 @@ fn describe_approval(spec: &mut Fields, report: &mut Report) {
         }
     };
     report.note("spec.approvePlan", format!("not mapped: {advice}"));
-}
-
-fn describe_outputs(spec: &mut Fields, report: &mut Report) {
-    let Some(mut outputs) = spec.object("writeOutputsToSecret", report) else {
-        return;
-    };
-    let name = outputs.required("name", report);
-    report.note(
-        &outputs.path,
-        format!(
-            "not mapped: tofu-controller still owns the Secret. During the handover, annotate it with \
-             ashlar.dev/outputs-of, and set spec.outputs.secretRef.name to {name}."
-        ),
-    );
-    outputs.finish(report);
 }

@@ -105,19 +105,3 @@ impl Fields {
     }
 }
 
-/// Whether a value is false, or an empty string, list or object.
-pub(super) fn is_empty(value: &Json) -> bool {
-    match value {
-        Json::Null | Json::Bool(false) => true,
-        Json::String(text) => text.is_empty(),
-        Json::Array(items) => items.is_empty(),
-        Json::Object(entries) => entries.is_empty(),
-        Json::Bool(true) | Json::Number(_) => false,
-    }
-}
-
-/// An object with the entries that are not empty.
-pub(super) fn compact<const N: usize>(entries: [(&str, Json); N]) -> Json {
-    let entries = entries.into_iter().filter(|(_, value)| !is_empty(value));
-    entries.collect()
-}

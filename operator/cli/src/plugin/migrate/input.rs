@@ -1,6 +1,6 @@
 //! Reads `Terraform` objects from the cluster or from manifests.
 
-use std::path::PathBuf;
+use std::{fs, path::{Path, PathBuf}};
 
 use anyhow::{Context, bail, ensure};
 use kube::{Client, api::ListParams, core::Request};
@@ -19,13 +19,22 @@ pub(super) fn is_supported(api_version: &str) -> bool {
 }
 
 /// `namespace` applies to the objects that have none.
-pub(super) fn from_files(paths: &[PathBuf], namespace: Option<&str>) -> anyhow::Result<Vec<Json>> {
-    let documents = manifest::read(paths, |version, kind| {
+pub(super) fn from_files(paths: &[PathBuf], recursive: bool, namespace: Option<&str>) -> anyhow::Result<Vec<Json>> {
+    let mut files = Vec::new();
+    for path in paths {
+        if path != Path::new("-") && path.is_dir() {
+            files.extend(manifests_in(path, recursive)?);
+        } else {
+            files.push(path.clone());
+        }
+    }
+    let documents = manifest::read(&files, |version, kind| {
         kind == "Terraform" && version.split('/').next() == Some(GROUP)
     })?;
     ensure!(
         !documents.is_empty(),
-        "The input contains no Terraform object with apiVersion {GROUP}/{}.",
+        "The input contains no Terraform object with apiVersion {GROUP}/{}. Subdirectories are read only \
+         with --recursive.",
         VERSIONS[0]
     );
     let objects = documents.iter().map(|document| {
@@ -36,6 +45,26 @@ pub(super) fn from_files(paths: &[PathBuf], namespace: Option<&str>) -> anyhow::
         object
     });
     Ok(objects.collect())
+}
+
+/// The YAML and JSON files that mention the API group. Others, such as Helm values, need not be Kubernetes objects.
+fn manifests_in(directory: &Path, recursive: bool) -> anyhow::Result<Vec<PathBuf>> {
+    let context = || format!("Failed to read directory {}", directory.display());
+    let mut files = Vec::new();
+    for entry in fs::read_dir(directory).with_context(context)? {
+        let entry = entry.with_context(context)?;
+        let (path, name) = (entry.path(), entry.file_name().to_string_lossy().into_owned());
+        if name.starts_with('.') || name.starts_with("kustomization.") {
+            continue;
+        }
+        if recursive && entry.file_type().with_context(context)?.is_dir() {
+            files.extend(manifests_in(&path, true)?);
+        } else if [".yaml", ".yml", ".json"].iter().any(|suffix| name.ends_with(suffix)) && path.is_file() && manifest::read_file(&path)?.1.contains(GROUP) {
+            files.push(path);
+        }
+    }
+    files.sort();
+    Ok(files)
 }
 
 pub(super) async fn from_cluster(

@@ -2,7 +2,8 @@
 
 use serde_json::{Map, Value as Json, json};
 
-use super::fields::{Fields, Report, compact};
+use super::fields::{Fields, Report};
+use crate::plugin::generated::compact;
 
 /// Prefixes of label and annotation keys. With these, a GitOps tool could prune the Workspace as one of its own
 /// objects, or an operator could ignore it or act on it.

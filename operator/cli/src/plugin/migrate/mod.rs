@@ -1,6 +1,7 @@
 //! `kubectl ashlar migrate`: prints a Workspace for each tofu-controller `Terraform` object. It changes nothing.
 
 mod convert;
+mod dependencies;
 mod fields;
 mod input;
 mod metadata;
@@ -13,13 +14,13 @@ mod variables;
 
 use std::{collections::BTreeMap, path::PathBuf};
 
-use ashlar_api::{escape_controls, escape_line, to_yaml};
+use ashlar_api::escape_line;
 use ashlar_value::Dialect;
 use kube::Client;
 use serde_json::Value as Json;
 
 use self::convert::{Migration, convert};
-use super::{names, output::document};
+use super::{generated::render, names};
 use crate::ui::Printer;
 
 #[derive(clap::Args)]
@@ -30,9 +31,12 @@ pub(super) struct Args {
     /// Include all namespaces.
     #[arg(short = 'A', long, conflicts_with = "filenames")]
     all_namespaces: bool,
-    /// Read the objects from this manifest instead of the cluster. Use `-` for standard input. Repeat for several.
+    /// Read the objects from this file or directory instead of the cluster. Use `-` for standard input. Repeat for several.
     #[arg(short = 'f', long = "filename", value_name = "FILE")]
     filenames: Vec<PathBuf>,
+    /// Also read the subdirectories of a directory in --filename.
+    #[arg(short = 'R', long, requires = "filenames")]
+    recursive: bool,
     /// Language dialect of the Workspaces: opentofu, or terraform if the runner image contains Terraform.
     #[arg(long, default_value = "opentofu")]
     dialect: Dialect,
@@ -47,7 +51,7 @@ pub(super) async fn run(
     let objects = if args.filenames.is_empty() {
         input::from_cluster(&client.await?, &args.objects, args.all_namespaces).await?
     } else {
-        input::from_files(&args.filenames, namespace)?
+        input::from_files(&args.filenames, args.recursive, namespace)?
     };
     let note = |line: &str| printer.note(&escape_line(line));
     let (mut states, mut failures) = (BTreeMap::new(), 0);
@@ -65,7 +69,7 @@ pub(super) async fn run(
                 state,
                 notes,
             }) => {
-                printer.result(&format!("---\n{}", manifest(&workspace)));
+                printer.result(&render(&workspace));
                 note(&format!(
                     "Terraform {name}: converted to a PlanOnly Workspace with the state Secret {state}."
                 ));
@@ -87,7 +91,8 @@ pub(super) async fn run(
     if !states.is_empty() {
         note(
             "The Terraform objects are unchanged. Suspend each one before you set its Workspace's spec.mode to \
-             Manage, or both controllers will apply. See docs/migration.md for the steps.",
+             Manage, or both controllers will apply. Before you delete one, remove it from the dependsOn of \
+             the remaining Terraform objects. See docs/migration.md for the steps.",
         );
     }
     anyhow::ensure!(
@@ -101,10 +106,4 @@ pub(super) async fn run(
 fn display_name(object: &Json) -> String {
     let parts = ["namespace", "name"].map(|field| object["metadata"][field].as_str());
     Vec::from_iter(parts.into_iter().flatten()).join("/")
-}
-
-/// Escaping a character for the terminal can change an unquoted YAML string, so such a manifest is printed as JSON.
-fn manifest(workspace: &Json) -> String {
-    let yaml = to_yaml(workspace);
-    document(workspace, escape_controls(&yaml) == yaml)
 }

@@ -3,9 +3,10 @@
 use serde_json::{Value as Json, json};
 
 use super::{
-    fields::{Fields, Report, compact, is_empty},
+    fields::{Fields, Report},
     variables::upsert,
 };
+use crate::plugin::generated::{compact, is_empty};
 
 /// Prefixes of the variables that configure the Terraform or OpenTofu binary.
 const CLI_VARIABLES: [&str; 6] = [

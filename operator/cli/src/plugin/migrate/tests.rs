@@ -63,10 +63,10 @@ fn every_other_field_is_listed_and_leaves_the_workspace_unchanged() {
         assert!(!notes.contains(CANARY), "{notes}");
         assert_eq!(notes.contains("is unknown"), path.ends_with("typo"), "{notes}");
     };
-    for field in "alwaysCleanupRunnerPod approvePlan branchPlanner breakTheGlass cliConfigSecretRef dependsOn destroy \
+    for field in "alwaysCleanupRunnerPod approvePlan branchPlanner breakTheGlass cliConfigSecretRef destroy \
         destroyResourcesOnDeletion disableDriftDetection enableInventory enterprise fileMappings force healthChecks \
         maxRetryInterval plan readInputsFromSecrets refreshBeforeApply remediation retryStrategy \
-        runnerTerminationGracePeriodSeconds serviceAccountName storeReadablePlan suspend tfVarsFiles tfstate \
+        runnerTerminationGracePeriodSeconds serviceAccountName storeReadablePlan suspend tfstate \
         upgradeOnInit webhooks typo"
         .split(' ')
     {
@@ -77,13 +77,6 @@ fn every_other_field_is_listed_and_leaves_the_workspace_unchanged() {
     {
         let path = format!("spec.runnerPodTemplate.spec.{field}");
         listed(json!({"runnerPodTemplate": {"spec": {field: CANARY}}}), &path);
-    }
-    for field in ["annotations", "labels", "outputs", "typo"] {
-        let path = format!("spec.writeOutputsToSecret.{field}");
-        listed(
-            json!({"writeOutputsToSecret": {"name": "out", field: CANARY}}),
-            &path,
-        );
     }
     listed(json!({"planOnly": true}), "spec.planOnly");
     listed(json!({"values": {"a": "${{ .CANARY }}"}}), "spec.values");
@@ -247,5 +240,49 @@ fn invalid_objects_are_not_converted() {
     ] {
         let errors = convert(&object, Dialect::OpenTofu).err().unwrap().concat();
         assert!(errors.contains(expected) && !errors.contains(CANARY), "{errors}");
+    }
+}
+
+#[test]
+fn variable_files_become_relative_to_the_root_module() {
+    let migration = migrate(json!({
+        "path": "./live/net/", "vars": [{"name": "a", "value": 1}],
+        "tfVarsFiles": ["./live/net/a.tfvars", "/live/network/b.tfvars", "../c.tfvars"],
+    }));
+    assert_eq!(migration.workspace["spec"]["variableFiles"], json!(["a.tfvars", "../network/b.tfvars", "../../c.tfvars"]));
+    assert_note(&migration, "spec.tfVarsFiles", "no longer override");
+}
+
+#[test]
+fn dependencies_are_mapped() {
+    let other = json!({"name": "dns", "namespace": "platform"});
+    let migration = migrate(json!({"dependsOn": [{"name": "vpc", "namespace": "team"}, other]}));
+    assert_eq!(migration.workspace["spec"]["dependsOn"], json!([{"name": "vpc"}, other]));
+    assert_note(&migration, "spec.dependsOn[0]", "convert vpc too");
+    assert_note(&migration, "spec.dependsOn[1]", "shareWith");
+}
+
+#[test]
+fn readers_of_the_outputs_secret_find_the_same_keys() {
+    let migration = migrate(json!({"writeOutputsToSecret": {
+        "name": "out", "outputs": ["id", "old:ZONES", "zones:ZONES"], "labels": {"a": "b"}, "annotations": {"c": "d"},
+    }}));
+    let include = json!([{"name": "id"}, {"name": "zones", "key": "ZONES"}]);
+    assert_eq!(migration.workspace["spec"]["outputs"], json!({"include": include, "labels": {"a": "b"}, "typeKeys": true}));
+    assert_note(&migration, "spec.writeOutputsToSecret.name", "secretRef.name to out");
+    assert_note(&migration, "spec.writeOutputsToSecret.annotations", "with kubectl");
+}
+
+#[test]
+fn directories_are_searched_for_manifests() {
+    let directory = tempfile::tempdir().unwrap();
+    std::fs::create_dir(directory.path().join("nested")).unwrap();
+    let manifest = object(json!({})).to_string();
+    for (file, text) in [("a.yaml", &*manifest), ("a.yaml.orig", &*manifest), ("nested/b.json", &*manifest), ("values.yaml", "a: 1")] {
+        std::fs::write(directory.path().join(file), text).unwrap();
+    }
+    for (recursive, count) in [(false, 1), (true, 2)] {
+        let objects = super::input::from_files(&[directory.path().to_owned()], recursive, None);
+        assert_eq!(objects.unwrap().len(), count);
     }
 }

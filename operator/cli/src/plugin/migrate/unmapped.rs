@@ -2,14 +2,13 @@
 
 use serde_json::Value as Json;
 
-use super::fields::{Report, is_empty};
+use super::fields::Report;
+use crate::plugin::generated::is_empty;
 
 const BACKOFF: &str = "a failed run is retried without limit, and the delay doubles up to one hour. Adjust \
     spec.retryInterval.";
 const JOB_POD: &str = "a Workspace cannot change this part of a Pod. Use the chart's values, or an admission \
     policy for the Pods of Jobs.";
-const SECRET_METADATA: &str =
-    "an adopted Secret retains its metadata, but Ashlar adds none. Set it with kubectl.";
 const VOLUMES: &str =
     "a Workspace cannot mount volumes. Pass Secret and ConfigMap keys in spec.credentialFiles.";
 
@@ -35,11 +34,6 @@ const ADVICE: &[(&str, &str)] = &[
         "cliConfigSecretRef",
         "a Workspace has no CLI configuration. Put registry tokens in spec.moduleCredentials, and provider mirrors \
          in the chart's values.",
-    ),
-    (
-        "dependsOn",
-        "Workspaces are not ordered. Read the other Workspace's outputs Secret in spec.variablesFrom, which waits \
-         until it exists.",
     ),
     (
         "destroy",
@@ -129,11 +123,6 @@ const ADVICE: &[(&str, &str)] = &[
         "the Workspace only plans, so it can run while this object is suspended. Set spec.suspend to stop it.",
     ),
     (
-        "tfVarsFiles",
-        "only terraform.tfvars and *.auto.tfvars are loaded, so these values are missing. Rename the files, or \
-         put them in a ConfigMap for spec.variablesFrom with the format TFVars.",
-    ),
-    (
         "tfstate",
         "a run waits for the lock and never breaks one that Terraform holds. Release a stale lock before the handover.",
     ),
@@ -146,13 +135,7 @@ const ADVICE: &[(&str, &str)] = &[
         "webhooks",
         "Ashlar calls no webhooks, so these checks no longer block a plan. Write them as a PlanPolicy.",
     ),
-    ("writeOutputsToSecret.annotations", SECRET_METADATA),
-    ("writeOutputsToSecret.labels", SECRET_METADATA),
-    (
-        "writeOutputsToSecret.outputs",
-        "the Secret receives every output, including sensitive ones, under its own name. Remove or rename outputs \
-         in the module.",
-    ),
+    ("writeOutputsToSecret.annotations", "an adopted Secret retains its annotations, but Ashlar adds none. Set them with kubectl."),
 ];
 
 /// Whether a Workspace already behaves as this value requests.

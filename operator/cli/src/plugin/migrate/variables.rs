@@ -1,8 +1,9 @@
-//! Maps `values`, `vars` and `varsFrom`. In tofu-controller, each takes precedence over the previous one.
+//! Maps `values`, `vars`, `varsFrom` and `tfVarsFiles`. In tofu-controller, each takes precedence over the previous one.
 
 use serde_json::{Value as Json, json};
 
-use super::fields::{Fields, Report, compact};
+use super::fields::{Fields, Report};
+use crate::plugin::generated::{compact, relative_path};
 
 #[derive(Default)]
 pub(super) struct Variables {
@@ -51,6 +52,20 @@ pub(super) fn map(spec: &mut Fields, report: &mut Report) -> Variables {
         add_reference(reference, &mut variables, report);
     }
     variables
+}
+
+/// Returns `spec.variableFiles`. tofu-controller resolves these paths from the root of the source.
+pub(super) fn files(spec: &mut Fields, root_module: &str, variables: &Variables, report: &mut Report) -> Vec<String> {
+    let files = spec.strings("tfVarsFiles", report);
+    let has_other_values = !variables.named.is_empty() || !variables.from.is_empty();
+    if has_other_values && !files.is_empty() {
+        report.note(
+            "spec.tfVarsFiles",
+            "mapped, but the files no longer override spec.variables and spec.variablesFrom. Remove from \
+             those any variable that a file also sets.",
+        );
+    }
+    files.iter().map(|file| relative_path(root_module, file)).collect()
 }
 
 fn add_reference(mut reference: Fields, variables: &mut Variables, report: &mut Report) {

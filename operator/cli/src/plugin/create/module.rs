@@ -1,0 +1,118 @@
+//! Reads the dialect, backend and required variables of a root module from the files that Git tracks.
+
+use std::{collections::BTreeSet, fs};
+
+use anyhow::{bail, ensure};
+use ashlar_config::{Files, backend_type, is_config, parse_values_file, read_root};
+use ashlar_diag::{Diags, Severity, Sources};
+use ashlar_value::Dialect;
+
+use super::checkout::Checkout;
+use crate::local::inputs::read_config;
+
+const LOCK_FILE: &str = ".terraform.lock.hcl";
+
+pub(super) struct RootModule {
+    pub(super) dialect: Dialect,
+    /// Type of the backend, or `cloud`.
+    pub(super) backend: Option<String>,
+    /// Names of the arguments in the backend block.
+    pub(super) backend_arguments: BTreeSet<String>,
+    /// Local names of the providers that the module requires or configures.
+    pub(super) providers: BTreeSet<String>,
+    required_variables: Vec<String>,
+}
+
+impl RootModule {
+    pub(super) fn read(checkout: &Checkout, dialect: Option<Dialect>, notes: &mut Vec<String>) -> anyhow::Result<Self> {
+        ensure!(
+            !checkout.tracked.contains("terragrunt.hcl") || checkout.tracked.iter().any(|file| !file.contains('/') && is_config(file, Dialect::OpenTofu)),
+            "Ashlar does not read terragrunt.hcl. Pass the directory of the module that it refers to."
+        );
+        let mut files = read_config(&checkout.directory, Dialect::OpenTofu)?;
+        files.retain(|(name, _)| checkout.tracked.contains(&**name));
+        let dialect = dialect.unwrap_or_else(|| detect_dialect(checkout, &files));
+        files.retain(|(name, _)| is_config(name, dialect));
+        ensure!(
+            !files.is_empty(),
+            "Git tracks no .tf files in {}. Pass the directory of the root module, and commit its \
+             files.",
+            checkout.directory.display()
+        );
+        notes.extend(untracked_inputs(checkout, dialect)?);
+        let mut sources = Sources::new();
+        let (module, diags) = read_root(&files, dialect, &mut sources);
+        check(&diags, &sources)?;
+        if module.encryption.is_some() {
+            notes.push("The module has an encryption block. Ashlar cannot read a state that OpenTofu encrypted.".to_owned());
+        }
+        // Only this dialect retains the arguments.
+        let arguments = read_root(&files, Dialect::OpenTofu, &mut Sources::new()).0.backend_arguments;
+        let required = module.variables.values().filter(|variable| variable.default.is_none());
+        let configured = module.providers.keys().map(|provider| provider.name.to_string());
+        Ok(Self {
+            dialect,
+            backend: backend_type(&files, dialect),
+            backend_arguments: arguments.iter().map(|argument| argument.name.name.to_string()).collect(),
+            providers: module.required_providers.keys().map(ToString::to_string).chain(configured).collect(),
+            required_variables: required.map(|variable| variable.name.to_string()).collect(),
+        })
+    }
+
+    /// The required variables that neither these files nor the automatic ones set.
+    pub(super) fn unset_variables(&self, checkout: &Checkout, files: &[String]) -> anyhow::Result<Vec<String>> {
+        let automatic = checkout.tracked.iter().filter(|file| is_automatic(file));
+        let assigned = assigned_names(checkout, automatic.chain(files))?;
+        Ok(self.required_variables.iter().filter(|name| !assigned.contains(*name)).cloned().collect())
+    }
+}
+
+fn detect_dialect(checkout: &Checkout, files: &Files) -> Dialect {
+    let is_valid = |dialect| !read_root(files, dialect, &mut Sources::new()).1.has_errors();
+    let is_opentofu = files.iter().any(|(name, _)| !is_config(name, Dialect::Terraform))
+        || checkout.read(LOCK_FILE).is_ok_and(|text| text.contains("\"registry.opentofu.org/"))
+        || checkout.tracked.iter().any(|file| file.trim_start_matches("../") == ".opentofu-version")
+        || (!is_valid(Dialect::Terraform) && is_valid(Dialect::OpenTofu));
+    if is_opentofu { Dialect::OpenTofu } else { Dialect::Terraform }
+}
+
+/// Names the files that Terraform would load here, but that the operator does not receive.
+fn untracked_inputs(checkout: &Checkout, dialect: Dialect) -> anyhow::Result<Option<String>> {
+    let mut names: Vec<_> = fs::read_dir(&checkout.directory)?
+        .filter_map(|entry| entry.ok()?.file_name().into_string().ok())
+        .filter(|name| is_config(name, dialect) || is_automatic(name) || name == LOCK_FILE)
+        .filter(|name| !checkout.tracked.contains(name))
+        .collect();
+    names.sort();
+    Ok((!names.is_empty()).then(|| {
+        format!("Git does not track {}, so the operator's plan can differ from yours. Commit each file, or \
+             pass secret values with --vars-from.", names.join(", "))
+    }))
+}
+
+/// Whether Terraform loads this variable file without `-var-file`.
+pub(super) fn is_automatic(file: &str) -> bool {
+    let name = file.trim_end_matches(".json");
+    !name.contains('/') && (name == "terraform.tfvars" || name.ends_with(".auto.tfvars"))
+}
+
+/// The names that these variable files or backend files assign.
+pub(super) fn assigned_names<'a>(checkout: &Checkout, files: impl IntoIterator<Item = &'a String>) -> anyhow::Result<BTreeSet<String>> {
+    let (mut names, mut sources) = (BTreeSet::new(), Sources::new());
+    for file in files {
+        let (values, diags) = parse_values_file(file.as_str(), checkout.read(file)?, &mut sources);
+        check(&diags, &sources)?;
+        names.extend(values.keys().map(ToString::to_string));
+    }
+    Ok(names)
+}
+
+/// Reports the first error without its detail and source line, which can contain a credential.
+fn check(diags: &Diags, sources: &Sources) -> anyhow::Result<()> {
+    let Some(error) = diags.into_iter().find(|diag| diag.severity == Severity::Error) else {
+        return Ok(());
+    };
+    let range = error.subject.and_then(|span| sources.resolve(span));
+    let location = range.map(|range| format!("{}:{}: ", range.file, range.start.line));
+    bail!("{}{}. Correct the file, and run the command again.", location.unwrap_or_default(), error.summary)
+}

@@ -1,0 +1,58 @@
+//! Builds, validates and prints the manifests that commands generate.
+
+use std::sync::LazyLock;
+
+use ashlar_api::{Workspace, escape_controls, to_yaml};
+use serde_json::Value as Json;
+
+use super::output::document;
+use crate::manifest::{self, schema};
+
+/// Escaping a character for the terminal can change an unquoted YAML string, so such a manifest is printed as JSON.
+pub(super) fn render(object: &Json) -> String {
+    let yaml = to_yaml(object);
+    format!("---\n{}", document(object, escape_controls(&yaml) == yaml))
+}
+
+pub(super) fn workspace_violations(workspace: &Json) -> Vec<String> {
+    static SCHEMA: LazyLock<Json> = LazyLock::new(schema::custom::<Workspace>);
+    manifest::violations(workspace, &SCHEMA)
+}
+
+/// The path that leads from a directory to a file. Both are relative to the root of a source, which `..` cannot leave.
+pub(super) fn relative_path(directory: &str, file: &str) -> String {
+    let (directory, file) = (segments(directory), segments(file));
+    let shared = directory.iter().zip(&file).take_while(|(a, b)| a == b).count();
+    let mut path = vec![".."; directory.len() - shared];
+    path.extend(&file[shared..]);
+    path.join("/")
+}
+
+fn segments(path: &str) -> Vec<&str> {
+    let mut segments = Vec::new();
+    for segment in path.split('/') {
+        match segment {
+            "" | "." => {}
+            ".." => { segments.pop(); }
+            name => segments.push(name),
+        }
+    }
+    segments
+}
+
+/// Whether a value is false, or an empty string, list or object.
+pub(super) fn is_empty(value: &Json) -> bool {
+    match value {
+        Json::Null | Json::Bool(false) => true,
+        Json::String(text) => text.is_empty(),
+        Json::Array(items) => items.is_empty(),
+        Json::Object(entries) => entries.is_empty(),
+        Json::Bool(true) | Json::Number(_) => false,
+    }
+}
+
+/// An object with the entries that are not empty.
+pub(super) fn compact<const N: usize>(entries: [(&str, Json); N]) -> Json {
+    let entries = entries.into_iter().filter(|(_, value)| !is_empty(value));
+    entries.collect()
+}

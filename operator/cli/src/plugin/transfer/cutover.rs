@@ -1,0 +1,201 @@
+//! `kubectl ashlar cutover`: copies the state from the module's backend, and lets the Workspace manage it.
+
+use anyhow::{Context, ensure};
+use ashlar_api::{AUTHOR, Mode, OperationPhase, OperationType, ReplicaPhase, Standing, Workspace, escape_message, to_yaml};
+use kube::{Api, Client, ResourceExt, api::{Patch, PatchParams}};
+use serde_json::{Value as Json, json};
+
+use super::{Transfer, TransferArgs, has_state};
+use crate::{plugin::{cluster::{self, FIELD_MANAGER, current_user, needs_role}, names}, ui::Printer};
+
+/// Each tool, with the label or annotation and the field manager that it leaves on its objects.
+const SPEC_OWNERS: [(&str, &str, &str); 3] = [
+    ("Flux", "kustomize.toolkit.fluxcd.io/name", "kustomize-controller"),
+    ("Argo CD", "argocd.argoproj.io/tracking-id", "argocd-controller"),
+    ("Helm", "meta.helm.sh/release-name", "helm-controller"),
+];
+
+#[derive(clap::Args)]
+pub(in crate::plugin) struct Args {
+    /// Name of the Workspace.
+    #[arg(value_parser = names::parse)]
+    name: String,
+    /// Keep writing each saved state to the backend, for its readers and for recovery. Needs s3, gcs or azurerm.
+    #[arg(long)]
+    replica: bool,
+    /// Allow an unencrypted replica of a state that `spec.state.encryption` encrypts.
+    #[arg(long, requires = "replica")]
+    allow_plaintext: bool,
+    #[command(flatten)]
+    transfer: TransferArgs,
+}
+
+pub(in crate::plugin) async fn run(client: Client, args: &Args, printer: &Printer) -> anyhow::Result<()> {
+    let (client, name) = (&client, &args.name);
+    let transfer = Transfer { client, ty: OperationType::Cutover, args: &args.transfer, printer };
+    let is_idle = |workspace: &Workspace| !cluster::is_working(workspace);
+    let workspace = cluster::wait_until(client, name, args.transfer.timeout, printer, is_idle).await?;
+    ensure!(is_idle(&workspace), "Workspace {name:?} has not finished planning. Repeat the command later. {}", cluster::describe(&workspace));
+    let edit = spec_edit(&workspace, args.replica, args.allow_plaintext)?;
+    let owner = spec_owner(&workspace);
+    if let (Some(edit), None) = (&edit, owner) {
+        patch(client, &workspace, edit, true).await.context("Nothing was changed, because you cannot update the Workspace")?;
+    }
+    copy_once(&transfer, &workspace).await?;
+    match (&edit, owner) {
+        (Some(edit), Some(owner)) => {
+            printer.note(&format!("{owner} manages this Workspace. Stop applying with Terraform now, and commit this edit to \
+             the manifest:"));
+            printer.result(&to_yaml(edit));
+            return Ok(());
+        }
+        (Some(edit), None) => {
+            patch(client, &workspace, edit, false).await.context("The state was copied, but the Workspace was not updated (repeat the command)")?;
+            printer.result(&format!("workspace.ashlar.dev/{name} patched\n"));
+            printer.note(&format!("If you saved the manifest, make the same edit there: {edit}"));
+        }
+        (None, _) => {}
+    }
+    report(&transfer, name).await
+}
+
+async fn copy_once(transfer: &Transfer<'_>, workspace: &Workspace) -> anyhow::Result<()> {
+    let (name, is_plan_only) = (workspace.name_any(), workspace.spec.mode == Mode::PlanOnly);
+    if has_state(workspace) {
+        let is_copy = transfer.find(workspace, |phase| matches!(phase, OperationPhase::Running | OperationPhase::Succeeded)).await?.is_some();
+        ensure!(
+            is_copy || !is_plan_only,
+            "Workspace {name:?} already has a state in its Secret, which a cut-over never replaces. To \
+             manage that state, review the plan, and set spec.mode to Manage."
+        );
+    } else {
+        ensure!(
+            workspace.spec.backend().is_some(),
+            "Workspace {name:?} has no spec.state.backend. Set it to {{}}, or to the settings that you \
+             pass to `terraform init`."
+        );
+    }
+    let plan = workspace.status.as_ref().and_then(|status| status.plan.as_ref());
+    match plan {
+        _ if !is_plan_only => {}
+        Some(plan) if plan.operation.is_some() || plan.standing != Standing::Pending => {}
+        Some(plan) => transfer.warn(workspace, &format!("The latest plan has changes ({}). After the cut-over, spec.approval decides whether they \
+             are applied.", plan.summary.text))?,
+        None => transfer.warn(workspace, &format!("No plan shows that the configuration matches the state. {}", cluster::describe(workspace)))?,
+    }
+    if has_state(workspace) {
+        transfer.printer.note("The Workspace already has its state.");
+        return Ok(());
+    }
+    transfer.copy(workspace).await
+}
+
+/// The merge patch that completes the cut-over, if one is needed.
+fn spec_edit(workspace: &Workspace, replica: bool, allow_plaintext: bool) -> anyhow::Result<Option<Json>> {
+    let (spec, mut edit) = (&workspace.spec, Json::Null);
+    if spec.mode == Mode::PlanOnly {
+        edit["spec"]["mode"] = json!("Manage");
+    }
+    if replica && spec.replica().is_none() {
+        let backend = workspace.status.as_ref().and_then(|status| status.backend.as_ref());
+        ensure!(
+            backend.is_none_or(|backend| is_object_store(&backend.location)),
+            "Only an s3, gcs or azurerm backend can be the replica. Omit --replica, or first set another \
+             location in spec.state.replica."
+        );
+        edit["spec"]["state"]["replica"] = json!({});
+    }
+    if replica && !spec.replica().is_some_and(|replica| replica.allow_plaintext) {
+        let encryption = spec.state.as_ref().and_then(|state| state.encryption.as_ref());
+        ensure!(
+            allow_plaintext || encryption.is_none_or(|encryption| encryption.decrypt),
+            "The Workspace encrypts its state, but a replica is in Terraform's unencrypted format. Pass \
+             --allow-plaintext, or omit --replica."
+        );
+        if allow_plaintext {
+            edit["spec"]["state"]["replica"]["allowPlaintext"] = json!(true);
+        }
+    }
+    Ok(Some(edit).filter(|edit| !edit.is_null()))
+}
+
+fn is_object_store(location: &str) -> bool {
+    ["s3://", "gs://", "azurerm://"].iter().any(|scheme| location.starts_with(scheme))
+}
+
+/// The tool that would revert an edit to the spec.
+fn spec_owner(workspace: &Workspace) -> Option<&'static str> {
+    let tool = SPEC_OWNERS.into_iter().find(|(_, key, manager)| {
+        workspace.labels().contains_key(*key)
+            || workspace.annotations().contains_key(*key)
+            || workspace.managed_fields().iter().any(|entry| entry.manager.as_deref() == Some(*manager))
+    });
+    let has_controller = workspace.owner_references().iter().any(|owner| owner.controller == Some(true));
+    tool.map(|(name, ..)| name).or(has_controller.then_some("Another controller"))
+}
+
+async fn patch(client: &Client, workspace: &Workspace, edit: &Json, dry_run: bool) -> anyhow::Result<()> {
+    let mut patch = edit.clone();
+    // The UID is immutable, so the patch fails if the Workspace was replaced in the meantime.
+    patch["metadata"]["uid"] = json!(workspace.uid());
+    if workspace.annotations().contains_key(AUTHOR) {
+        patch["metadata"]["annotations"][AUTHOR] = json!(current_user(client).await?.username);
+    }
+    let params = PatchParams { dry_run, field_manager: Some(FIELD_MANAGER.to_owned()), ..PatchParams::default() };
+    Api::<Workspace>::default_namespaced(client.clone())
+        .patch(&workspace.name_any(), &params, &Patch::Merge(patch))
+        .await
+        .map(drop)
+        .map_err(needs_role("editor"))
+}
+
+/// Waits for the first plan and the first write to the replica, and prints their results.
+async fn report(transfer: &Transfer<'_>, name: &str) -> anyhow::Result<()> {
+    let Transfer { client, args, printer, .. } = *transfer;
+    let replica = |workspace: &Workspace| workspace.status.as_ref()?.replica.clone();
+    let workspace = cluster::wait_until(client, name, args.timeout, printer, |workspace| {
+        !cluster::is_working(workspace) && replica(workspace).is_none_or(|replica| replica.phase != ReplicaPhase::Pending)
+    }).await?;
+    printer.note(&format!("Workspace status: {}", escape_message(&cluster::describe(&workspace))));
+    if let Some(replica) = replica(&workspace) {
+        printer.note(&format!("Replica: {:?}: {}", replica.phase, escape_message(&replica.message)));
+    }
+    printer.note("The Secret now holds the state of record. Stop applying this module with Terraform.");
+    if workspace.spec.replica().is_none() {
+        printer.note("Warning: the backend is no longer updated, so stacks that read it get outdated outputs. To \
+             update an s3, gcs or azurerm backend, repeat the command with --replica.");
+    }
+    Ok(())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn workspace(metadata: Json, mut spec: Json) -> Workspace {
+        spec["source"] = json!({});
+        serde_json::from_value(json!({"metadata": metadata, "spec": spec})).unwrap()
+    }
+
+    #[test]
+    fn the_edit_contains_only_missing_settings() {
+        let edit = |spec, replica, plaintext| spec_edit(&workspace(json!({}), spec), replica, plaintext);
+        assert_eq!(edit(json!({"mode": "PlanOnly"}), false, false).unwrap(), Some(json!({"spec": {"mode": "Manage"}})));
+        assert_eq!(edit(json!({"mode": "Observe", "state": {"replica": {}}}), true, false).unwrap(), None);
+        let encrypted = json!({"state": {"encryption": {"secretRef": {"name": "keys"}, "activeKey": "a"}}});
+        assert!(edit(encrypted.clone(), true, false).is_err());
+        assert_eq!(edit(encrypted, true, true).unwrap(), Some(json!({"spec": {"state": {"replica": {"allowPlaintext": true}}}})));
+    }
+
+    #[test]
+    fn tools_that_own_the_spec_are_recognized() {
+        for (metadata, expected) in [
+            (json!({"labels": {"kustomize.toolkit.fluxcd.io/name": "a"}}), Some("Flux")),
+            (json!({"managedFields": [{"manager": "argocd-controller"}]}), Some("Argo CD")),
+            (json!({"annotations": {"meta.helm.sh/release-name": "a"}}), Some("Helm")),
+            (json!({"managedFields": [{"manager": "kubectl"}]}), None),
+        ] {
+            assert_eq!(spec_owner(&workspace(metadata, json!({}))), expected);
+        }
+    }
+}
