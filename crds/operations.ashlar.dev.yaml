@@ -100,7 +100,7 @@ spec:
                 minimum: 0.0
                 type: integer
               type:
-                description: "`ForceUnlock` releases the state lock, and `Cancel` stops the run in progress. The other types edit the state with a plan that is subject to approval: `StateMove`, `StateRemove`, `Import`, `Taint`, `Untaint`, `RestoreState` (from the history) and `Resolve` (an uncertain change)."
+                description: "`ForceUnlock` releases the state lock, and `Cancel` stops the run in progress. The other types edit the state with a plan that is subject to approval: `StateMove`, `StateRemove`, `Import`, `Taint`, `Untaint`, `RestoreState` (from the history), `Resolve` (an uncertain change), `Cutover` (from the module's backend) and `Recover` (from the replica)."
                 enum:
                 - ForceUnlock
                 - Cancel
@@ -111,6 +111,8 @@ spec:
                 - Untaint
                 - RestoreState
                 - Resolve
+                - Cutover
+                - Recover
                 type: string
               workspace:
                 description: Name of the Workspace, in the same namespace.

@@ -183,7 +183,7 @@ spec:
                       With `Enabled` (the default), a plan needs approval under every policy if it
                       undoes a state edit, repeats cancelled changes, or follows new credentials that
                       find none of a provider's objects. `Disabled` leaves such plans to `policy`. It does
-                      not affect rejections or PlanPolicies.
+                      not affect rejections, recoveries or PlanPolicies.
                     enum:
                     - Enabled
                     - Disabled
@@ -883,7 +883,7 @@ spec:
                   shareWith:
                     description: >-
                       Namespaces whose Workspaces may depend on this one and read all of its outputs,
-                      including sensitive ones.
+                      including sensitive ones, with `outputRef` or `terraform_remote_state`.
                     items:
                       maxLength: 63
                       minLength: 1
@@ -892,6 +892,11 @@ spec:
                     maxItems: 64
                     type: array
                     x-kubernetes-list-type: set
+                  typeKeys:
+                    description: >-
+                      If true, each output that is not a string also gets the key `NAME__type`, which
+                      tofu-controller needs to read it. Defaults to false.
+                    type: boolean
                 type: object
               plan:
                 default:
@@ -1325,6 +1330,32 @@ spec:
                   Settings for the Terraform state, which is stored in a Secret in the
                   Workspace's namespace.
                 properties:
+                  backend:
+                    description: >-
+                      Gives access to the state in the root module's `backend` block; `{}` suffices
+                      for a complete block. Until the Secret has a state, `PlanOnly` plans against that
+                      state without locking or writing it, and other modes wait for `kubectl ashlar
+                      cutover`.
+                    properties:
+                      config:
+                        additionalProperties:
+                          type: string
+                        description: >-
+                          Backend arguments, like `-backend-config=NAME=VALUE`. They take precedence over
+                          `configFiles`. Credentials belong in `spec.env`.
+                        type: object
+                      configFiles:
+                        description: >-
+                          Files with backend arguments, relative to the root module, like
+                          `-backend-config=FILE`. Later entries take precedence.
+                        items:
+                          maxLength: 1024
+                          minLength: 1
+                          type: string
+                        maxItems: 16
+                        type: array
+                        x-kubernetes-list-type: atomic
+                    type: object
                   encryption:
                     description: >-
                       Encrypts the state, its journal and its history. Terraform cannot read an
@@ -1372,6 +1403,33 @@ spec:
                   ignoreExternal:
                     description: "If true, the first apply may start from an empty state even if the operator finds evidence of a state elsewhere: a `backend` or `cloud` block, a state file in the source, another state Secret for this name or these settings, or the annotation `ashlar.dev/has-state` from a backup. Set it only if the resources do not exist yet. Defaults to false."
                     type: boolean
+                  replica:
+                    description: >-
+                      Writes each saved state to object storage in Terraform's format, except in
+                      `PlanOnly` mode. `{}` selects the location of the module's backend. Another writer's
+                      state or lock there holds applies.
+                    properties:
+                      allowPlaintext:
+                        description: >-
+                          If true, the replica is written even with `spec.state.encryption`, whose keys
+                          do not protect it. Defaults to false.
+                        type: boolean
+                      config:
+                        additionalProperties:
+                          type: string
+                        description: >-
+                          Backend arguments of the replica, like `-backend-config=NAME=VALUE`. Without
+                          `type`, they override the arguments of the module's backend. Credentials belong in
+                          `spec.env`.
+                        type: object
+                      type:
+                        description: "Backend type of the replica: `s3`, `gcs` or `azurerm`. If set, only `config` describes the location. If omitted, the module's backend is used."
+                        enum:
+                        - s3
+                        - gcs
+                        - azurerm
+                        type: string
+                    type: object
                   secretSuffix:
                     description: >-
                       Suffix of the state Secret's name, `tfstate-<terraformWorkspace>-<suffix>`,
@@ -1417,6 +1475,18 @@ spec:
                   rule: >-
                     self.matches('^([0-9]+([.][0-9]+)?(ms|s|m|h))+$') && duration(self) >=
                     duration('10s') && duration(self) <= duration('8760h')
+              variableFiles:
+                description: >-
+                  Variable files in the source, relative to the root module, like `-var-file`.
+                  Later entries take precedence. They rank below `variablesFrom`, and above
+                  `terraform.tfvars` and `*.auto.tfvars`.
+                items:
+                  maxLength: 1024
+                  minLength: 1
+                  type: string
+                maxItems: 32
+                type: array
+                x-kubernetes-list-type: atomic
               variables:
                 description: >-
                   Values of the root module's input variables. They take precedence over
@@ -1746,6 +1816,31 @@ spec:
                 - authors
                 - specHash
                 type: object
+              backend:
+                description: >-
+                  State in the module's backend that the latest plan used. Present only in
+                  `PlanOnly` mode, until the cut-over.
+                properties:
+                  lineage:
+                    description: Unique ID that was assigned when the state was created.
+                    type: string
+                  location:
+                    description: Location of the state, such as `s3://bucket/key`.
+                    type: string
+                  resourceCount:
+                    description: Number of resource instances in the state.
+                    format: int64
+                    type: integer
+                  serial:
+                    description: Version number of the state.
+                    format: int64
+                    type: integer
+                required:
+                - lineage
+                - location
+                - resourceCount
+                - serial
+                type: object
               cancellation:
                 description: "`Cancel` Operation that is stopping the run. Deleting the Operation does not withdraw it."
                 properties:
@@ -1764,7 +1859,8 @@ spec:
                   Current conditions. `Ready` summarizes the Workspace. `Reconciling` (working or
                   retrying), `Stalled` (needs a fix from you) and `AwaitingApproval` are present
                   only while true. `SourceReady`, `Planned` and `Applied` report the result of each
-                  stage, and `Drifted` that of the last drift check.
+                  stage, `Drifted` that of the last drift check, and `Replicated` that of writing
+                  the replica.
                 items:
                   description: >-
                     Condition contains details for one aspect of the current state of this API
@@ -1894,7 +1990,7 @@ spec:
                         type: string
                       type: array
                     reason:
-                      description: "Origin of the hold: `ApprovalRejected`, `Cancelled`, `StateEdited`, `StateAdopted` or `ObjectsMissing`."
+                      description: "Origin of the hold: `ApprovalRejected`, `Cancelled`, `StateEdited`, `StateAdopted`, `StateRecovered` or `ObjectsMissing`."
                       type: string
                     since:
                       description: Time at which the hold began.
@@ -2467,6 +2563,48 @@ spec:
                   type: string
                 maxItems: 64
                 type: array
+              replica:
+                description: >-
+                  Status of `spec.state.replica`. Absent in `PlanOnly` mode, and while there is
+                  no state to write.
+                properties:
+                  checkedFor:
+                    description: >-
+                      Hashes of the settings, inputs and requests for which the replica was last
+                      checked. For internal use.
+                    type: string
+                  lineage:
+                    description: Lineage of the last state that was replicated.
+                    type: string
+                  location:
+                    description: Location of the replica, such as `s3://bucket/key`. Absent until it is known.
+                    type: string
+                  message:
+                    description: The problem and its remedy. Absent if there is none.
+                    type: string
+                  nextCheckAt:
+                    description: >-
+                      Time of the next attempt. If absent, the replica is checked with the next drift
+                      check or apply.
+                    format: date-time
+                    type: string
+                  phase:
+                    description: "`Current`, `Pending` (about to be written), `Unreachable`, `Locked` (by another tool), `Conflict` (it has another writer's state) or `Invalid` (the settings are wrong). `Locked` and `Conflict` hold applies."
+                    enum:
+                    - Current
+                    - Pending
+                    - Unreachable
+                    - Locked
+                    - Conflict
+                    - Invalid
+                    type: string
+                  serial:
+                    description: Serial number of the last state that was replicated.
+                    format: int64
+                    type: integer
+                required:
+                - phase
+                type: object
               requesters:
                 description: >-
                   Users whose Operations have edited the state since the infrastructure was last

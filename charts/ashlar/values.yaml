@@ -7,7 +7,7 @@ podDisruptionBudget: true
 
 # Operator image.
 image:
-  # Image repository. No image is published, so set this to the repository of your own build.
+  # Image repository. A published chart defaults to its release's image. In a checkout, set this to the repository of your own build.
   repository: ashlar
   # Image tag. If empty, the chart's `appVersion` is used.
   tag: ""
@@ -316,7 +316,7 @@ work:
   # Size limit of the emptyDir for working directories. The kubelet evicts the Pod if it is exceeded.
   sizeLimit: 3Gi
   # Maximum total size of the files that one plan writes, such as `archive_file` outputs, in MiB (at most 256). They
-  # are stored with the plan.
+  # are stored with the plan. A quarter of this size limits the files that are kept after an apply.
   planFilesMiB: 64
 
 # Logging.

@@ -33,12 +33,12 @@ rules:
   # Each type of Operation needs its own verb.
   - apiGroups: [ashlar.dev]
     resources: [workspaces]
-    verbs: [cancel, import, resolve, state-move, state-remove, taint, untaint]
+    verbs: [cancel, cutover, import, resolve, state-move, state-remove, taint, untaint]
   {{- end }}
   {{- if eq $role "state-admin" }}
   - apiGroups: [ashlar.dev]
     resources: [workspaces]
-    verbs: [force-unlock, restore-state]
+    verbs: [force-unlock, recover, restore-state]
   {{- else if eq $role "editor" }}
   - apiGroups: [ashlar.dev]
     resources: [workspaces]

@@ -53,7 +53,10 @@ fn a_repository_is_adopted_recovered_and_protected_from_terraform() -> Result<()
     approve(&user, &commit_release(&user, "v2")?)?;
     ensure_up_to_date(&user, &second)?;
     user.run("cd stacks/reader && terraform init && terraform apply -auto-approve")?;
-    assert_eq!(user.run("terraform -chdir=stacks/reader output -raw image")?, second);
+    assert_eq!(
+        user.run("terraform -chdir=stacks/reader output -raw image")?,
+        second
+    );
 
     installation.replace_cluster()?;
     recover(&user)?;
@@ -73,7 +76,11 @@ fn plan_without_migrating(user: &Checkout<'_>) -> Result<()> {
     ensure!(plan.contains("No changes"), "{plan}");
     assert_eq!(APP.get()?["status"]["backend"]["resourceCount"], 2);
     assert_eq!(kubectl(&format!("get {STATE_SECRET} --ignore-not-found"))?, "");
-    assert_eq!(call_aws(user, COUNT_WRITES)?, writes, "the trial wrote to the bucket");
+    assert_eq!(
+        call_aws(user, COUNT_WRITES)?,
+        writes,
+        "the trial wrote to the bucket"
+    );
     Ok(())
 }
 
@@ -92,15 +99,24 @@ fn recover(user: &Checkout<'_>) -> Result<()> {
 /// Terraform runs between the plan and its approval, so only the check before the apply can notice it.
 fn ensure_terraform_apply_is_detected(user: &Checkout<'_>) -> Result<()> {
     let plan = commit_release(user, "v3")?;
-    user.run(&format!("{TERRAFORM} apply -auto-approve {VAR_FILE} -var=release=hotfix"))?;
-    let (stored, writes) = (get(STATE_SECRET)?["data"]["tfstate"].take(), call_aws(user, COUNT_WRITES)?);
+    user.run(&format!(
+        "{TERRAFORM} apply -auto-approve {VAR_FILE} -var=release=hotfix"
+    ))?;
+    let (stored, writes) = (
+        get(STATE_SECRET)?["data"]["tfstate"].take(),
+        call_aws(user, COUNT_WRITES)?,
+    );
     ensure!(stored.is_string(), "the Secret has no state");
     approve(user, &plan)?;
     let message = APP.wait_for_reason("Ready", "ReplicaConflict")?;
     ensure!(message.contains("s3://states/prod/app.tfstate"), "{message}");
     let image = user.run(&format!("{TERRAFORM} output -raw image"))?;
     ensure!(image.ends_with(":hotfix"), "{image}");
-    assert_eq!(call_aws(user, COUNT_WRITES)?, writes, "the replica was overwritten");
+    assert_eq!(
+        call_aws(user, COUNT_WRITES)?,
+        writes,
+        "the replica was overwritten"
+    );
     assert_eq!(get(STATE_SECRET)?["data"]["tfstate"], stored);
     Ok(())
 }
@@ -113,19 +129,27 @@ fn ensure_up_to_date(user: &Checkout<'_>, image: &str) -> Result<()> {
     for field in ["lineage", "serial"] {
         assert_eq!(replica[field], status["state"][field], "{field}");
     }
-    user.run(&format!("{TERRAFORM} plan -detailed-exitcode {VAR_FILE}")).map(drop)
+    user.run(&format!("{TERRAFORM} plan -detailed-exitcode {VAR_FILE}"))
+        .map(drop)
 }
 
 /// Returns the plan for the commit.
 fn commit_release(user: &Checkout<'_>, release: &str) -> Result<Value> {
-    fs::write(user.path("envs/prod.tfvars"), format!("environment = \"prod\"\nrelease = \"{release}\"\n"))?;
+    fs::write(
+        user.path("envs/prod.tfvars"),
+        format!("environment = \"prod\"\nrelease = \"{release}\"\n"),
+    )?;
     user.push()?;
     user.run("kubectl ashlar reconcile app")?;
     APP.pending_plan()
 }
 
 fn approve(user: &Checkout<'_>, plan: &Value) -> Result<()> {
-    user.run(&format!("kubectl ashlar approve app --digest {} --yes", plan["digest"])).map(drop)
+    user.run(&format!(
+        "kubectl ashlar approve app --digest {} --yes",
+        plan["digest"]
+    ))
+    .map(drop)
 }
 
 /// Runs Python code in which `client` connects to a service of moto.

@@ -28,9 +28,16 @@ impl<'a> Checkout<'a> {
             moto,
         };
         process::output(git().args(["clone", &publish(name)?]).arg(checkout.path("")))?;
-        process::output(git().env("GIT_DIR", &checkout.remote).args(["config", "receive.denyCurrentBranch", "ignore"]))?;
+        process::output(git().env("GIT_DIR", &checkout.remote).args([
+            "config",
+            "receive.denyCurrentBranch",
+            "ignore",
+        ]))?;
         fs::write(checkout.path(".gitignore"), ".terraform/\n*.tfstate*\n")?;
-        for (program, path) in [("kubectl-ashlar", "ASHLAR_BIN"), ("terraform", "ASHLAR_TERRAFORM")] {
+        for (program, path) in [
+            ("kubectl-ashlar", "ASHLAR_BIN"),
+            ("terraform", "ASHLAR_TERRAFORM"),
+        ] {
             symlink(variable(path)?, checkout.home.path().join(program))?;
         }
         Ok(checkout)
@@ -48,7 +55,10 @@ impl<'a> Checkout<'a> {
             .env_clear()
             .envs(self.moto.env())
             .env("HOME", self.home.path())
-            .env("PATH", format!("{}:{}", self.home.path().display(), variable("PATH")?))
+            .env(
+                "PATH",
+                format!("{}:{}", self.home.path().display(), variable("PATH")?),
+            )
             .env("KUBECONFIG", variable("KUBECONFIG")?)
             .env("PYTHONPATH", variable("ASHLAR_MOTO")?)
             .env("CHECKPOINT_DISABLE", "1")
@@ -56,7 +66,11 @@ impl<'a> Checkout<'a> {
             .env("TF_INPUT", "0")
             .output()?;
         let [stdout, stderr] = [&output.stdout, &output.stderr].map(|bytes| String::from_utf8_lossy(bytes));
-        ensure!(output.status.success(), "{line}: {}\n{stdout}{stderr}", output.status);
+        ensure!(
+            output.status.success(),
+            "{line}: {}\n{stdout}{stderr}",
+            output.status
+        );
         Ok(stdout.into_owned())
     }
 

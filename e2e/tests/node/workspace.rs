@@ -84,13 +84,16 @@ impl Workspace {
     pub(crate) fn wait_for_reason(&self, kind: &str, expected: &str) -> Result<String> {
         wait_for(expected, || {
             let object = self.get()?;
-            Ok((reason(&object, kind).as_deref() == Some(expected)).then(|| message(&object, kind).to_owned()))
+            Ok((reason(&object, kind).as_deref() == Some(expected))
+                .then(|| message(&object, kind).to_owned()))
         })
     }
 
     /// Waits until the Workspace is Ready and its replica is current, and returns the status.
     pub(crate) fn wait_until_replicated(&self) -> Result<Value> {
-        self.wait("the replica", |object| is_true(object, "Ready") && is_true(object, "Replicated"))
+        self.wait("the replica", |object| {
+            is_true(object, "Ready") && is_true(object, "Replicated")
+        })
     }
 
     /// The value of a string output.

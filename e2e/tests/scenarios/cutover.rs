@@ -35,9 +35,15 @@ fn a_trial_only_reads_and_its_plan_is_never_applied() -> Result<()> {
 
     stack.objects.delete(LOCK);
     stack.request("author", "copy", "Cutover")?;
-    stack.team.wait_held("After adopting another tool's state, it would delete", 1)?;
+    stack
+        .team
+        .wait_held("After adopting another tool's state, it would delete", 1)?;
     let requests = stack.objects.requests();
-    assert!(requests.iter().all(|(method, _)| method == "GET" || method == "HEAD"));
+    assert!(
+        requests
+            .iter()
+            .all(|(method, _)| method == "GET" || method == "HEAD")
+    );
     Ok(())
 }
 
@@ -49,7 +55,10 @@ fn a_cutover_copies_only_the_approved_version_of_an_unlocked_state() -> Result<(
     stack.create(json!({"mode": "PlanOnly"}))?;
     stack.request("author", "copy", "Cutover")?;
     let first = namespace.pending(APP, "")?;
-    assert!(bob.plugin("plan app")?.contains("s3://states/app.tfstate at serial 7"));
+    assert!(
+        bob.plugin("plan app")?
+            .contains("s3://states/app.tfstate at serial 7")
+    );
     stack.lock();
     bob.plugin(&format!("approve app --digest {first} --yes"))?;
     stack.wait_operation("copy", "dana@laptop")?;

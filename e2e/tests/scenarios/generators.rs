@@ -37,7 +37,8 @@ terraform {{
 
 fn create_credentials(team: &Team) -> Result<()> {
     let keys = json!({"AWS_ACCESS_KEY_ID": "CANARY-ID", "AWS_SECRET_ACCESS_KEY": "CANARY-KEY"});
-    let secret = json!({"apiVersion": "v1", "kind": "Secret", "metadata": {"name": "aws"}, "stringData": keys});
+    let secret =
+        json!({"apiVersion": "v1", "kind": "Secret", "metadata": {"name": "aws"}, "stringData": keys});
     team.namespace.apply(&secret.to_string())
 }
 
@@ -76,16 +77,29 @@ fn an_onboarded_team_creates_a_workspace_and_cuts_over() -> Result<()> {
         "onboard {name} --role-prefix ashlar-{name} --secret aws --outputs out --editor user:dana --approver user:dana"
     ))?)?;
     let account = format!("system:serviceaccount:{name}:terraform");
-    assert_fails(team.user(&account).kubectl(&format!("get secret {STATE_SECRET}"), ""), "forbidden");
+    assert_fails(
+        team.user(&account)
+            .kubectl(&format!("get secret {STATE_SECRET}"), ""),
+        "forbidden",
+    );
 
-    hosts.commit("infra", &[("app/main.tf", &existing_stack(&server, "prod")), ("envs/prod.tfvars", "size = 3")])?;
+    hosts.commit(
+        "infra",
+        &[
+            ("app/main.tf", &existing_stack(&server, "prod")),
+            ("envs/prod.tfvars", "size = 3"),
+        ],
+    )?;
     let options = "app --var-file envs/prod.tfvars --backend-config key=prod --env-from aws --service-account terraform";
     assert_fails(create(&team, &hosts, options), "create it first");
     create_credentials(&team)?;
     dana.kubectl("apply -f -", &create(&team, &hosts, options)?)?;
     assert_eq!(dana.plugin("plan app")?, "No changes.\n");
 
-    assert_fails(team.user("bob").plugin("cutover app --yes"), "Nothing was changed");
+    assert_fails(
+        team.user("bob").plugin("cutover app --yes"),
+        "Nothing was changed",
+    );
     assert_fails(dana.kubectl("ashlar cutover app", "no\n"), "was withdrawn");
     assert_eq!(namespace.kubectl(&["get", "operations", "-o", "name"])?, "");
     assert!(namespace.get("secret", STATE_SECRET)?.is_none());
@@ -113,17 +127,37 @@ fn a_cutover_waits_for_an_approver_and_leaves_the_spec_to_git() -> Result<()> {
     let mut spec = inline_spec(&server, "prod");
     spec["mode"] = json!("PlanOnly");
     namespace.apply_workspace(APP, &spec)?;
-    namespace.kubectl(&["label", "workspace", APP, "kustomize.toolkit.fluxcd.io/name=infra"])?;
+    namespace.kubectl(&[
+        "label",
+        "workspace",
+        APP,
+        "kustomize.toolkit.fluxcd.io/name=infra",
+    ])?;
     namespace.wait_reason(APP, "NoChanges")?;
     assert_fails(author.plugin("cutover app --timeout 0s"), "Repeat this command");
     let digest = namespace.pending(APP, "")?;
-    assert_fails(author.plugin("cutover app --yes --timeout 0s"), "Another user must approve");
+    assert_fails(
+        author.plugin("cutover app --yes --timeout 0s"),
+        "Another user must approve",
+    );
     team.user("bob").approve(&digest)?;
     let printed = author.plugin("cutover app --replica")?;
-    assert!(printed.contains("mode: Manage") && printed.contains("replica:"), "{printed}");
-    assert_eq!(namespace.wait_reason(APP, "NoChanges")?["spec"]["mode"], "PlanOnly");
+    assert!(
+        printed.contains("mode: Manage") && printed.contains("replica:"),
+        "{printed}"
+    );
+    assert_eq!(
+        namespace.wait_reason(APP, "NoChanges")?["spec"]["mode"],
+        "PlanOnly"
+    );
     assert!(namespace.get("secret", STATE_SECRET)?.is_some());
-    assert_eq!(namespace.kubectl(&["get", "operations", "-o", "name"])?.lines().count(), 1);
+    assert_eq!(
+        namespace
+            .kubectl(&["get", "operations", "-o", "name"])?
+            .lines()
+            .count(),
+        1
+    );
     Ok(())
 }
 
@@ -138,7 +172,8 @@ fn recovering_a_namespace_follows_dependencies_and_replaces_no_state() -> Result
         spec["state"]["replica"] = json!({});
         if name == APP {
             spec["approval"] = json!({"policy": "Auto"});
-            spec["variables"][0] = json!({"name": "size", "valueFrom": {"outputRef": {"name": "network", "output": "size"}}});
+            spec["variables"][0] =
+                json!({"name": "size", "valueFrom": {"outputRef": {"name": "network", "output": "size"}}});
         }
         namespace.apply_workspace(name, &spec)?;
     }

@@ -230,12 +230,12 @@ fn restoring_an_earlier_state_does_not_duplicate_objects() -> Result<()> {
 #[test]
 fn another_account_does_not_recreate_everything() -> Result<()> {
     let file = r#"resource "local_file" "note" {
-  filename = "note.txt"
+  filename = "main.tf"
   content  = "discarded"
 }"#;
     let app = Unattended::start("account", &(pots("a b") + file), json!({}))?;
     let other = app.namespace().world.path().join("other");
-    // A discarded file is missing in every plan.
+    // A file that replaces the source is missing in every plan.
     assert_eq!(ready(&app.rotate("")?), "Applied");
     app.push(&pots("a b"))?;
 

@@ -31,7 +31,11 @@ fn spec(module: &str) -> Value {
 
 #[track_caller]
 fn assert_converged(workspace: &Value) {
-    assert_eq!(reason(workspace, "Ready").as_deref(), Some("NoChanges"), "{workspace:#}");
+    assert_eq!(
+        reason(workspace, "Ready").as_deref(),
+        Some("NoChanges"),
+        "{workspace:#}"
+    );
 }
 
 #[test]
@@ -39,7 +43,10 @@ fn files_survive_a_restart_and_end_with_their_resource() -> Result<()> {
     let namespace = Namespace::new(&Bench::open()?, "kept")?;
     let operator = Operator::start(&namespace, &[])?;
     let apply = |module: &str| {
-        namespace.apply_workspace("w", &spec(&format!("resource \"terraform_data\" \"a\" {{}}\n{module}")))?;
+        namespace.apply_workspace(
+            "w",
+            &spec(&format!("resource \"terraform_data\" \"a\" {{}}\n{module}")),
+        )?;
         namespace.wait_reason("w", "Applied")
     };
     apply(FILES)?;
@@ -58,7 +65,10 @@ fn a_failed_job_keeps_its_files_until_the_workspace_is_deleted() -> Result<()> {
     let values = ["jobs.mode=optional", "allowLocalExec=true"].map(str::to_owned);
     let namespace = Namespace::with_values(&Bench::open()?, "kept-job", &values)?;
     let _operator = Operator::start(&namespace, &[])?;
-    for (command, expected) in [("touch marker; false", "ApplyFailed"), ("test -f marker", "Applied")] {
+    for (command, expected) in [
+        ("touch marker; false", "ApplyFailed"),
+        ("test -f marker", "Applied"),
+    ] {
         let mut spec = spec(&with_command(command));
         spec["execution"] = json!({"mode": "Job"});
         namespace.apply_workspace("w", &spec)?;

@@ -163,7 +163,10 @@ fn tofu_controller_objects_are_adopted_without_changes() -> Result<()> {
     let _exclusive = Flux::lock();
     let _flux = Flux::start(&namespace)?;
     let _cleanup = DeleteRepositories(&namespace);
-    hosts.commit("infra", &[("live/main.tf", MODULE), ("envs/prod.tfvars", "prefix = \"b\"")])?;
+    hosts.commit(
+        "infra",
+        &[("live/main.tf", MODULE), ("envs/prod.tfvars", "prefix = \"b\"")],
+    )?;
     let url = format!("http://{}/git/infra.git", hosts.address("http"));
     let repository = json!({
         "apiVersion": "source.toolkit.fluxcd.io/v1", "kind": "GitRepository", "metadata": {"name": "infra"},

@@ -10,7 +10,9 @@ use serde_json::{Value, json};
 use crate::backend_server::BackendServer;
 
 fn module(kind: &str, arguments: &str) -> String {
-    format!("terraform {{\nbackend {kind:?} {{\n{arguments}\n}}\n}}\nresource \"terraform_data\" \"a\" {{}}\n")
+    format!(
+        "terraform {{\nbackend {kind:?} {{\n{arguments}\n}}\n}}\nresource \"terraform_data\" \"a\" {{}}\n"
+    )
 }
 
 fn trial(module: &str, config: &Value) -> Value {
@@ -19,12 +21,17 @@ fn trial(module: &str, config: &Value) -> Value {
 
 fn wait_backend(namespace: &Namespace, name: &str) -> Result<Value> {
     let status = namespace.wait_for(name, "Planned", "True")?["status"].take();
-    assert!(!status.to_string().contains("CANARY") && !status.to_string().contains("Unused backend"), "{status}");
+    assert!(
+        !status.to_string().contains("CANARY") && !status.to_string().contains("Unused backend"),
+        "{status}"
+    );
     Ok(status["backend"].clone())
 }
 
 fn wait_error(namespace: &Namespace, name: &str, expected: &str) -> Result<()> {
-    namespace.wait(name, expected, |workspace| message(workspace, "Ready").contains(expected).then_some(()))
+    namespace.wait(name, expected, |workspace| {
+        message(workspace, "Ready").contains(expected).then_some(())
+    })
 }
 
 #[test]
@@ -38,10 +45,16 @@ fn the_block_causes_a_warning_only_while_a_migration_may_be_needed() -> Result<(
         namespace.apply_workspace(name, &spec)?;
         assert_eq!(warns(namespace.wait_for(name, "Planned", "True")?), !ignores);
     }
-    namespace.patch("app", &json!({"spec": {"mode": "Manage", "approval": {"policy": "Auto"}}}))?;
+    namespace.patch(
+        "app",
+        &json!({"spec": {"mode": "Manage", "approval": {"policy": "Auto"}}}),
+    )?;
     assert!(!warns(namespace.wait_reason("app", "Applied")?));
     let source = json!({"inline": {"files": {"b.tf": "resource \"terraform_data\" \"b\" {}"}}});
-    namespace.patch("app", &json!({"spec": {"state": null, "source": source, "approval": {"policy": "Manual"}}}))?;
+    namespace.patch(
+        "app",
+        &json!({"spec": {"state": null, "source": source, "approval": {"policy": "Manual"}}}),
+    )?;
     assert!(!warns(namespace.wait_reason("app", "AwaitingApproval")?));
     Ok(())
 }
@@ -49,15 +62,33 @@ fn the_block_causes_a_warning_only_while_a_migration_may_be_needed() -> Result<(
 #[test]
 fn the_kubernetes_backend_is_read_with_the_permissions_of_the_workspace() -> Result<()> {
     let bench = Bench::open()?;
-    let namespace = Namespace::with_values(&bench, "secret-backend", &["identity.serviceAccounts=optional".to_owned()])?;
+    let namespace = Namespace::with_values(
+        &bench,
+        "secret-backend",
+        &["identity.serviceAccounts=optional".to_owned()],
+    )?;
     namespace.kubectl(&["create", "serviceaccount", "infra"])?;
-    namespace.kubectl(&["annotate", "serviceaccount", "infra", "ashlar.dev/allow-workspaces=true"])?;
+    namespace.kubectl(&[
+        "annotate",
+        "serviceaccount",
+        "infra",
+        "ashlar.dev/allow-workspaces=true",
+    ])?;
     let _operator = Operator::start(&namespace, &[])?;
-    let arguments = format!("secret_suffix = \"old\"\nnamespace = {:?}\nconfig_path = {:?}", namespace.name, bench.kubeconfig);
+    let arguments = format!(
+        "secret_suffix = \"old\"\nnamespace = {:?}\nconfig_path = {:?}",
+        namespace.name, bench.kubeconfig
+    );
     let (module, directory) = (module("kubernetes", &arguments), tempfile::tempdir()?);
     fs::write(directory.path().join("main.tf"), &module)?;
     for arguments in [&["init"][..], &["apply", "-auto-approve"]] {
-        process::output(bench.terraform().env("CHECKPOINT_DISABLE", "1").args(arguments).current_dir(&directory))?;
+        process::output(
+            bench
+                .terraform()
+                .env("CHECKPOINT_DISABLE", "1")
+                .args(arguments)
+                .current_dir(&directory),
+        )?;
     }
 
     let mut spec = trial(&module, &json!({}));
@@ -70,7 +101,10 @@ fn the_kubernetes_backend_is_read_with_the_permissions_of_the_workspace() -> Res
     wait_error(&namespace, "foreign", "only in its own namespace")?;
 
     let source = json!({"inline": {"files": {"main.tf": "output \"a\" { value = 1 }"}}});
-    namespace.apply_workspace("owner", &json!({"source": source, "approval": {"policy": "Auto"}}))?;
+    namespace.apply_workspace(
+        "owner",
+        &json!({"source": source, "approval": {"policy": "Auto"}}),
+    )?;
     namespace.wait_reason("owner", "Applied")?;
     namespace.apply_workspace("copy", &trial(&module, &json!({"secret_suffix": "owner"})))?;
     wait_error(&namespace, "copy", "belongs to Workspace \"owner\"")
@@ -83,10 +117,17 @@ fn remote_backends_are_read_with_the_credentials_of_the_workspace() -> Result<()
         "extraEnv[1].name=AWS_SECRET_ACCESS_KEY,extraEnv[1].value=CANARY-operator",
     ];
     let namespace = Namespace::with_values(&Bench::open()?, "module-backend", &values.map(str::to_owned))?;
-    let (_operator, objects, server) = (Operator::start(&namespace, &[])?, ObjectServer::start()?, BackendServer::start()?);
+    let (_operator, objects, server) = (
+        Operator::start(&namespace, &[])?,
+        ObjectServer::start()?,
+        BackendServer::start()?,
+    );
     // The state is larger than `terraform_remote_state` allows.
     let state = json!({"version": 4, "serial": 7, "lineage": "l", "outputs": {"a": {"value": "a", "type": "string"}}, "resources": []});
-    objects.put("bucket/app", format!("{state}{}", " ".repeat(9 << 20)).into_bytes());
+    objects.put(
+        "bucket/app",
+        format!("{state}{}", " ".repeat(9 << 20)).into_bytes(),
+    );
     let config = json!({
         "bucket": "bucket", "key": "app", "region": "us-east-1", "use_path_style": "true", "profile": "",
         "endpoints": format!("{{ s3 = {0:?}, sts = {0:?} }}", objects.url()),
@@ -103,6 +144,11 @@ fn remote_backends_are_read_with_the_credentials_of_the_workspace() -> Result<()
     let arguments = format!("address = \"{address}?CANARY\"\nlock_address = {address:?}");
     namespace.apply_workspace("http", &trial(&module("http", &arguments), &json!({})))?;
     assert_eq!(wait_backend(&namespace, "http")?["location"], address);
-    assert!(server.take_requests().lines().all(|line| line.starts_with("GET ")));
+    assert!(
+        server
+            .take_requests()
+            .lines()
+            .all(|line| line.starts_with("GET "))
+    );
     Ok(())
 }

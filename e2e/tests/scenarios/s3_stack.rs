@@ -36,7 +36,10 @@ impl Stack {
     pub(crate) fn start(prefix: &str, values: &[&str]) -> Result<Self> {
         let team = Team::new(prefix, values)?;
         team.grant("admin", "state-admin")?;
-        Ok(Self { team, objects: ObjectServer::start()? })
+        Ok(Self {
+            team,
+            objects: ObjectServer::start()?,
+        })
     }
 
     pub(crate) fn namespace(&self) -> &Namespace {
@@ -62,13 +65,17 @@ impl Stack {
     }
 
     pub(crate) fn resize(&self, size: usize, reason: &str) -> Result<Value> {
-        self.edit(json!({"variables": [{"name": "size", "hcl": size.to_string()}]}), reason)
+        self.edit(
+            json!({"variables": [{"name": "size", "hcl": size.to_string()}]}),
+            reason,
+        )
     }
 
     /// Stores the state that another tool would after applying the module with this size.
     pub(crate) fn put_state(&self, lineage: &str, serial: u64, size: usize) {
         let instances = (0..size).map(|index| {
-            let attributes = json!({"id": format!("id-{index}"), "input": null, "output": null, "triggers_replace": null});
+            let attributes =
+                json!({"id": format!("id-{index}"), "input": null, "output": null, "triggers_replace": null});
             json!({"index_key": index, "schema_version": 0, "attributes": attributes})
         });
         let state = json!({
@@ -88,7 +95,9 @@ impl Stack {
     }
 
     pub(crate) fn object(&self) -> Result<Value> {
-        Ok(serde_json::from_slice(&self.objects.get(STATE).context("no object")?)?)
+        Ok(serde_json::from_slice(
+            &self.objects.get(STATE).context("no object")?,
+        )?)
     }
 
     pub(crate) fn request(&self, user: &str, name: &str, ty: &str) -> Result<String> {
@@ -96,12 +105,15 @@ impl Stack {
             "apiVersion": "ashlar.dev/v1alpha1", "kind": "Operation", "metadata": {"name": name},
             "spec": {"workspace": APP, "type": ty, "requester": user},
         });
-        self.team.user(user).kubectl("create -f -", &operation.to_string())
+        self.team
+            .user(user)
+            .kubectl("create -f -", &operation.to_string())
     }
 
     /// Waits until the phase or message of an Operation contains `text`.
     pub(crate) fn wait_operation(&self, name: &str, text: &str) -> Result<()> {
-        let status = || anyhow::Ok(self.namespace().get("operation", name)?.unwrap_or_default()["status"].to_string());
+        let status =
+            || anyhow::Ok(self.namespace().get("operation", name)?.unwrap_or_default()["status"].to_string());
         eventually(text, || Ok(status()?.contains(text))).with_context(|| status().unwrap_or_default())
     }
 
@@ -116,7 +128,10 @@ impl Stack {
     pub(crate) fn assert_replicated(&self, size: usize) -> Result<()> {
         let state = self.wait_replica("Replicated")?["status"]["state"].take();
         let object = self.object()?;
-        assert_eq!((&object["lineage"], &object["serial"]), (&state["lineage"], &state["serial"]));
+        assert_eq!(
+            (&object["lineage"], &object["serial"]),
+            (&state["lineage"], &state["serial"])
+        );
         assert_eq!(object["outputs"]["size"]["value"], size);
         Ok(())
     }

@@ -21,7 +21,10 @@ fn spec(module: &str, mut spec: Value) -> Value {
 
 /// Reads the state during the plan, and again during the apply.
 fn reader(producer: &Namespace, mode: &str) -> Value {
-    let arguments = format!("backend = \"kubernetes\"\nconfig = {{ secret_suffix = \"network\", namespace = {:?} }}", producer.name);
+    let arguments = format!(
+        "backend = \"kubernetes\"\nconfig = {{ secret_suffix = \"network\", namespace = {:?} }}",
+        producer.name
+    );
     let module = r#"
         data "terraform_remote_state" "early" {
           ARGUMENTS
@@ -34,25 +37,46 @@ fn reader(producer: &Namespace, mode: &str) -> Value {
         locals { outputs = data.terraform_remote_state.late.outputs }
         output "checks" { value = [local.outputs.zones == toset(["a"]), issensitive(local.outputs.token)] }
     "#;
-    spec(&module.replace("ARGUMENTS", &arguments), json!({"serviceAccountName": "infra", "execution": {"mode": mode}, "deletionPolicy": "Destroy"}))
+    spec(
+        &module.replace("ARGUMENTS", &arguments),
+        json!({"serviceAccountName": "infra", "execution": {"mode": mode}, "deletionPolicy": "Destroy"}),
+    )
 }
 
 fn wait_denied(namespace: &Namespace, name: &str, expected: &str) -> Result<()> {
     let workspace = namespace.wait_reason(name, "PlanFailed")?;
-    assert!(message(&workspace, "Ready").contains(expected), "{}", workspace["status"]);
+    assert!(
+        message(&workspace, "Ready").contains(expected),
+        "{}",
+        workspace["status"]
+    );
     Ok(())
 }
 
 fn check_consent(mode: &str) -> Result<()> {
     let bench = Bench::open()?;
     let producer = Namespace::without_release(&bench, "producer")?;
-    let values = ["jobs.mode=optional".to_owned(), "identity.serviceAccounts=optional".to_owned(), format!("watchNamespaces[1]={}", producer.name)];
+    let values = [
+        "jobs.mode=optional".to_owned(),
+        "identity.serviceAccounts=optional".to_owned(),
+        format!("watchNamespaces[1]={}", producer.name),
+    ];
     let consumer = Namespace::with_values(&bench, "consumer", &values)?;
     consumer.kubectl(&["create", "serviceaccount", "infra"])?;
-    consumer.kubectl(&["annotate", "serviceaccount", "infra", "ashlar.dev/allow-workspaces=true"])?;
+    consumer.kubectl(&[
+        "annotate",
+        "serviceaccount",
+        "infra",
+        "ashlar.dev/allow-workspaces=true",
+    ])?;
     let _operator = Operator::start(&consumer, &[])?;
-    let share = |owner: &Namespace, reader: &str| owner.patch("network", &json!({"spec": {"outputs": {"shareWith": [reader]}}}));
-    for (name, owner, denial) in [("remote", &producer, "spec.outputs.shareWith"), ("local", &consumer, ":infra\" cannot")] {
+    let share = |owner: &Namespace, reader: &str| {
+        owner.patch("network", &json!({"spec": {"outputs": {"shareWith": [reader]}}}))
+    };
+    for (name, owner, denial) in [
+        ("remote", &producer, "spec.outputs.shareWith"),
+        ("local", &consumer, ":infra\" cannot"),
+    ] {
         owner.apply_workspace("network", &spec(NETWORK, json!({})))?;
         owner.wait_reason("network", "Applied")?;
         // Only the owner of a state can share it.

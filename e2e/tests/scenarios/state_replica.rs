@@ -39,8 +39,13 @@ fn the_replica_follows_every_save_and_catches_up_after_an_outage() -> Result<()>
     eventually("the replica is written again", || Ok(stack.object().is_ok()))?;
 
     stack.edit(json!({"suspend": true}), "Suspended")?;
-    stack.team.user("author").plugin("taint app terraform_data.a[0]")?;
-    eventually("the edit is replicated", || Ok(stack.object()?.to_string().contains("tainted")))?;
+    stack
+        .team
+        .user("author")
+        .plugin("taint app terraform_data.a[0]")?;
+    eventually("the edit is replicated", || {
+        Ok(stack.object()?.to_string().contains("tainted"))
+    })?;
     stack.edit(json!({"suspend": false, "deletionPolicy": "Destroy"}), "Applied")?;
     namespace.kubectl(&["delete", "workspace", APP, "--timeout=120s"])?;
     assert_eq!(stack.object()?["resources"], json!([]));
@@ -63,7 +68,11 @@ resource "terraform_data" "last" {
     stack.create(spec)?;
     let digest = namespace.pending(APP, "")?;
     namespace.approve(APP, &digest)?;
-    eventually("the first resource is replicated", || Ok(stack.object().is_ok_and(|state| state["resources"][0]["name"] == "a")))?;
+    eventually("the first resource is replicated", || {
+        Ok(stack
+            .object()
+            .is_ok_and(|state| state["resources"][0]["name"] == "a"))
+    })?;
     std::fs::write(signal, "")?;
     namespace.pending(APP, &digest)?;
     let status = stack.wait_replica("Replicated")?["status"].take();
@@ -90,9 +99,14 @@ fn another_writer_holds_the_apply_until_a_user_chooses_a_state() -> Result<()> {
     stack.put_state("other", 1, 4);
     namespace.request(APP, "1")?;
     stack.wait_replica("ReplicaConflict")?;
-    assert_fails(stack.request("author", "recover", "Recover"), "needs the verb recover");
+    assert_fails(
+        stack.request("author", "recover", "Recover"),
+        "needs the verb recover",
+    );
     stack.request("admin", "recover", "Recover")?;
-    stack.team.wait_held("After a recovery by admin, it would delete", 3)?;
+    stack
+        .team
+        .wait_held("After a recovery by admin, it would delete", 3)?;
     stack.assert_replicated(4)?;
 
     // Other changes than those of the first plan need approval too, and the approval outlasts a lock.

@@ -158,11 +158,21 @@ fn poll(timeout: Duration, reached: impl Fn() -> Result<bool>) -> Result<bool> {
 }
 
 /// Creates the inputs and the examples, and waits until they are ready.
-fn create_examples<'a>(namespace: &'a Namespace, hosts: &Hosts, objects: &ObjectServer) -> Result<Vec<Example<'a>>> {
+fn create_examples<'a>(
+    namespace: &'a Namespace,
+    hosts: &Hosts,
+    objects: &ObjectServer,
+) -> Result<Vec<Example<'a>>> {
     let (api, git) = (namespace.api(), hosts.address("http"));
     let call = format!("module \"child\" {{\n  source = \"git::http://{git}/git/child.git\"\n}}\n");
     hosts.commit("child", &[("main.tf", "output \"a\" { value = 1 }\n")])?;
-    hosts.commit("root", &[("deploy/main.tf", &format!("{RESOURCES}{call}")), ("deploy/prod.tfvars", "\n")])?;
+    hosts.commit(
+        "root",
+        &[
+            ("deploy/main.tf", &format!("{RESOURCES}{call}")),
+            ("deploy/prod.tfvars", "\n"),
+        ],
+    )?;
     hosts.push("root:stable", &[("main.tf", RESOURCES)])?;
     let state = json!({"version": 4, "terraform_version": "1.15.5", "lineage": "trial", "serial": 1});
     objects.put("states/trial", state.to_string().into());

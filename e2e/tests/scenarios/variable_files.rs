@@ -35,7 +35,10 @@ fn a_commit_changes_only_the_environment_that_lists_the_file() -> Result<()> {
         &[
             ("app/main.tf", MODULE),
             ("app/z.auto.tfvars", "b = \"auto\""),
-            ("common.tfvars.json", r#"{"a": "common", "b": "common", "c": "common"}"#),
+            (
+                "common.tfvars.json",
+                r#"{"a": "common", "b": "common", "c": "common"}"#,
+            ),
             ("app/envs/prod.tfvars", "a = \"prod\""),
             ("app/envs/dev.tfvars", "a = \"dev\""),
         ],
@@ -51,21 +54,34 @@ fn a_commit_changes_only_the_environment_that_lists_the_file() -> Result<()> {
     let invalid = namespace.wait_reason("prod", "InvalidConfiguration")?;
     let unused = r#""envs/dev.tfvars", "envs/prod.tfvars", "../common.tfvars.json""#;
     assert!(message(&invalid, "Ready").contains(unused), "{invalid:#}");
-    assert!(invalid["status"]["warnings"].to_string().contains("TF_CLI_ARGS_plan"));
+    assert!(
+        invalid["status"]["warnings"]
+            .to_string()
+            .contains("TF_CLI_ARGS_plan")
+    );
 
     spec["variableFiles"] = json!(["../common.tfvars.json", "envs/prod.tfvars"]);
     namespace.apply_workspace("prod", &spec)?;
     let first = namespace.pending("prod", "")?;
     let commit = |path, text| reconcile(&namespace, "prod", &hosts.commit("infra", &[(path, text)])?);
-    assert_eq!(commit("app/envs/dev.tfvars", "a = 1")?["status"]["plan"]["digest"], first);
+    assert_eq!(
+        commit("app/envs/dev.tfvars", "a = 1")?["status"]["plan"]["digest"],
+        first
+    );
     commit("app/envs/prod.tfvars", "a = \"edited\"")?;
     namespace.approve("prod", &namespace.pending("prod", &first)?)?;
-    assert_eq!(output(&namespace.wait_reason("prod", "Applied")?, "it")?, "edited common map");
+    assert_eq!(
+        output(&namespace.wait_reason("prod", "Applied")?, "it")?,
+        "edited common map"
+    );
 
     std::fs::remove_file(hosts.path("work/infra/app/envs/prod.tfvars"))?;
     namespace.request("prod", &hosts.commit("infra", &[])?)?;
     let failed = namespace.wait_reason("prod", "SourceFailed")?;
-    assert!(message(&failed, "Ready").contains("app/envs/prod.tfvars"), "{failed:#}");
+    assert!(
+        message(&failed, "Ready").contains("app/envs/prod.tfvars"),
+        "{failed:#}"
+    );
     Ok(())
 }
 
@@ -85,7 +101,12 @@ provider "kiln" { dir = var.directory }
 resource "kiln_pot" "a" { name = "a" }
 resource "terraform_data" "a" { input = var.password }
 "#;
-    let source = |values: &str| config_map("code", &json!({"main.tf": module, "prod.tfvars": values, "dev.tfvars": "{"}));
+    let source = |values: &str| {
+        config_map(
+            "code",
+            &json!({"main.tf": module, "prod.tfvars": values, "dev.tfvars": "{"}),
+        )
+    };
     namespace.apply(&source("password = \"hunter22"))?;
     let spec = json!({
         "source": {"configMapRef": {"name": "code"}},
@@ -95,14 +116,22 @@ resource "terraform_data" "a" { input = var.password }
     });
     namespace.apply_workspace("w", &spec)?;
     let invalid = namespace.wait_reason("w", "InvalidConfiguration")?;
-    assert!(message(&invalid, "Ready").contains("prod.tfvars is not valid"), "{invalid:#}");
+    assert!(
+        message(&invalid, "Ready").contains("prod.tfvars is not valid"),
+        "{invalid:#}"
+    );
 
     let directory = namespace.world.path().display().to_string();
-    namespace.apply(&source(&format!("password = \"hunter22\"\ndirectory = {directory:?}")))?;
+    namespace.apply(&source(&format!(
+        "password = \"hunter22\"\ndirectory = {directory:?}"
+    )))?;
     namespace.wait_reason("w", "Applied")?;
     assert_eq!(namespace.world.pots()?.len(), 1);
     let visible = namespace.kubectl(&["get", "workspaces.ashlar.dev,plans,runs,events", "--output=json"])?;
-    assert!(!visible.contains("hunter22") && !visible.contains(&directory), "{visible}");
+    assert!(
+        !visible.contains("hunter22") && !visible.contains(&directory),
+        "{visible}"
+    );
     assert!(!std::fs::read_to_string(operator.log())?.contains("hunter22"));
 
     namespace.patch("w", &json!({"spec": {"variableFiles": ["absent.tfvars"]}}))?;

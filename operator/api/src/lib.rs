@@ -52,7 +52,9 @@ pub use approval::{
     Approval, ApprovalDecision, ApprovalPolicy, ApprovalRequirement, ApprovalState, ApprovalStatus, Approver,
     AuthorshipStatus, IgnoredApproval, PlanApproval, PlanApprovalSpec,
 };
-pub use backend::{BackendSettings, BackendStatus, ReplicaPhase, ReplicaSettings, ReplicaStatus, ReplicaType};
+pub use backend::{
+    BackendSettings, BackendStatus, ReplicaPhase, ReplicaSettings, ReplicaStatus, ReplicaType,
+};
 pub use credentials::{CredentialFile, ServiceAccountToken};
 pub use definition::{crds, to_yaml};
 pub use dependency::{Dependency, OutputRef, PublishedOutput, WorkspaceKey};

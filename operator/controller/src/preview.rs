@@ -20,7 +20,11 @@ use crate::{
         objects::{ReferencedObjects, input_references},
         variables::OnError,
     },
-    run::{fetch::{collect::read_auto_tfvars, variable_files}, plan::options::plan_options, variables},
+    run::{
+        fetch::{collect::read_auto_tfvars, variable_files},
+        plan::options::plan_options,
+        variables,
+    },
 };
 
 /// The inputs with which the controller would plan a Workspace.
@@ -127,7 +131,9 @@ impl Preview {
         let files = read_config_files(root, "", self.options.dialect).map_err(unreadable)?;
         let mut tfvars = read_auto_tfvars(root).map_err(unreadable)?;
         let listed = variable_files::read(self.source_directory(root), &self.root, &self.variable_files);
-        tfvars.extend(listed.map_err(|error| Diag::error("Failed to read a variable file", error.to_string()))?);
+        tfvars.extend(
+            listed.map_err(|error| Diag::error("Failed to read a variable file", error.to_string()))?,
+        );
         variables::parse(&files, self.options.dialect, &self.inputs.variables, tfvars)
     }
 
@@ -139,7 +145,10 @@ impl Preview {
 
     fn source_directory<'a>(&self, root: &'a Path) -> &'a Path {
         let depth = self.root.split('/').filter(|name| *name != ".").count();
-        let top = root.ancestors().nth(depth).filter(|top| !top.as_os_str().is_empty());
+        let top = root
+            .ancestors()
+            .nth(depth)
+            .filter(|top| !top.as_os_str().is_empty());
         top.unwrap_or(Path::new("."))
     }
 

@@ -67,6 +67,7 @@ kinds! {
     // Command arguments.
     TargetingInEffect => "Resource targeting is in effect",
     MissingMoveSource => "Invalid source address",
+    MissingVariable => "No value for required variable",
 }
 
 impl DiagKind {

@@ -225,6 +225,7 @@ impl<'a> RunContext<'a> {
         let mut plugins = Plugins::new(selected.binaries, options, schemas, host, Arc::new(states))
             .with_file_digest(Arc::new(move |path| installer.digests().sha256(path)))
             .with_private_inputs(private_inputs.unwrap_or_default())
+            .with_dialect(tree.root().dialect)
             .with_sidecars(selected.sidecars, settings.turns.clone());
         if let Some(ProviderReuse { pool, tenant, anchor }) = settings.warm.clone() {
             // A pooled process outlives the run, so it must also protect its executable from eviction.

@@ -8,6 +8,7 @@ mod daemon;
 mod images;
 mod isolation;
 mod kubelet;
+mod lifecycle;
 
 use std::ffi::OsString;
 use std::path::{Path, PathBuf};
@@ -15,7 +16,6 @@ use std::process::Command;
 use std::{env, fs};
 
 use anyhow::{Context, Result, bail, ensure};
-use ashlar_xtask::cluster::Cluster;
 use ashlar_xtask::tools::{self, Group, Tools};
 use ashlar_xtask::{layout, process};
 
@@ -154,13 +154,12 @@ fn run_isolated(args: &Args, tools: &Tools) -> Result<()> {
     let mut registry = start_registry(tools)?;
     kubelet::start_containerd()?;
     images::load(&args.ashlar)?;
-    let cluster = Cluster::up_for_node(Path::new("/var/lib/cluster"), tools)?;
-    kubelet::start(&cluster, tools)?;
+    let cluster = lifecycle::NodeCluster::start(tools)?;
     registry.wait_until(|| Path::new(REGISTRY).join("ca.crt").exists())?;
 
     let (program, arguments) = args.command.split_first().context("no command was given")?;
     let mut command = Command::new(program);
-    let status = tools
+    let child = tools
         .set(&mut command)
         .args(arguments)
         .env("KUBECONFIG", cluster.kubeconfig())
@@ -168,8 +167,10 @@ fn run_isolated(args: &Args, tools: &Tools) -> Result<()> {
         .env("ASHLAR_NODE_ADDRESS", ADDRESS)
         .env("ASHLAR_NODE_REGISTRY", REGISTRY)
         .env("TMPDIR", isolation::TEMPORARY)
-        .status()
+        .env("ASHLAR_NODE_RESET", lifecycle::RESET_FILE)
+        .spawn()
         .with_context(|| format!("cannot start {}", program.display()))?;
+    let status = cluster.serve(child, tools)?;
     ensure!(status.success(), "the command failed ({status})");
     Ok(())
 }

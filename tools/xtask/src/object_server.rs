@@ -110,14 +110,23 @@ impl Store {
     fn answer(&mut self, request: Request) -> Response {
         self.requests.push((request.method.clone(), request.path.clone()));
         let current = self.objects.get(&request.path).map(|bytes| etag(bytes));
-        let matches = |condition: &str| current.as_deref().is_some_and(|etag| [etag, "*"].contains(&condition));
+        let matches = |condition: &str| {
+            current
+                .as_deref()
+                .is_some_and(|etag| [etag, "*"].contains(&condition))
+        };
         let is_read = matches!(request.method.as_str(), "GET" | "HEAD");
-        let is_changed = request.if_match.as_deref().is_some_and(|condition| !matches(condition));
+        let is_changed = request
+            .if_match
+            .as_deref()
+            .is_some_and(|condition| !matches(condition));
         let is_excluded = request.if_none_match.as_deref().is_some_and(matches);
         let (status, body) = match request.method.as_str() {
             _ if self.is_unavailable => return error("503 Service Unavailable", "ServiceUnavailable"),
             _ if current.is_none() && (is_read || is_changed) => return error("404 Not Found", "NoSuchKey"),
-            _ if is_changed || (is_excluded && !is_read) => return error("412 Precondition Failed", "PreconditionFailed"),
+            _ if is_changed || (is_excluded && !is_read) => {
+                return error("412 Precondition Failed", "PreconditionFailed");
+            }
             _ if is_excluded => ("304 Not Modified", Vec::new()),
             _ if is_read => ("200 OK", self.objects[&request.path].clone()),
             "PUT" => {
@@ -159,7 +168,9 @@ fn serve(mut client: TcpStream, store: &Mutex<Store>) -> Result<()> {
     let Response { status, etag, body } = lock(store).answer(request);
     let etag = etag.map(|etag| format!("ETag: {etag}\r\n")).unwrap_or_default();
     let length = body.len();
-    let mut response = format!("HTTP/1.1 {status}\r\n{etag}Content-Length: {length}\r\nConnection: close\r\n\r\n").into_bytes();
+    let mut response =
+        format!("HTTP/1.1 {status}\r\n{etag}Content-Length: {length}\r\nConnection: close\r\n\r\n")
+            .into_bytes();
     if has_body {
         response.extend(body);
     }
@@ -169,16 +180,25 @@ fn serve(mut client: TcpStream, store: &Mutex<Store>) -> Result<()> {
 fn read_request(client: &TcpStream) -> Result<Request> {
     let (mut reader, mut head) = (BufReader::new(client), Vec::new());
     while !head.ends_with(b"\r\n\r\n") {
-        ensure!(reader.read_until(b'\n', &mut head)? > 0, "the request is incomplete");
+        ensure!(
+            reader.read_until(b'\n', &mut head)? > 0,
+            "the request is incomplete"
+        );
     }
     let mut headers = [httparse::EMPTY_HEADER; 64];
     let mut parsed = httparse::Request::new(&mut headers);
     parsed.parse(&head)?;
     let header = |name: &str| {
-        let found = parsed.headers.iter().find(|header| header.name.eq_ignore_ascii_case(name))?;
+        let found = parsed
+            .headers
+            .iter()
+            .find(|header| header.name.eq_ignore_ascii_case(name))?;
         Some(String::from_utf8_lossy(found.value).into_owned())
     };
-    ensure!(header("transfer-encoding").is_none(), "chunked requests are not supported");
+    ensure!(
+        header("transfer-encoding").is_none(),
+        "chunked requests are not supported"
+    );
     let mut body = vec![0; header("content-length").map_or(Ok(0), |length| length.parse::<usize>())?];
     reader.read_exact(&mut body)?;
     Ok(Request {
@@ -211,9 +231,17 @@ mod tests {
     fn send(server: &ObjectServer, method: &str, header: &str, body: &str) -> String {
         let mut stream = TcpStream::connect(server.address()).unwrap();
         let length = body.len();
-        write!(stream, "{method} /states/env%3A/a?x-id=1 HTTP/1.1\r\n{header}\r\nContent-Length: {length}\r\n\r\n{body}").unwrap();
+        write!(
+            stream,
+            "{method} /states/env%3A/a?x-id=1 HTTP/1.1\r\n{header}\r\nContent-Length: {length}\r\n\r\n{body}"
+        )
+        .unwrap();
         let response = std::io::read_to_string(stream).unwrap();
-        format!("{} {}", &response[9..12], response.split_once("\r\n\r\n").unwrap().1)
+        format!(
+            "{} {}",
+            &response[9..12],
+            response.split_once("\r\n\r\n").unwrap().1
+        )
     }
 
     #[test]

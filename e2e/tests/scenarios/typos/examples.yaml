@@ -90,6 +90,7 @@ spec:
     - {name: password, valueFrom: {secretKeyRef: {name: inputs, key: password}}}
     - {name: region, valueFrom: {configMapKeyRef: {name: settings, key: region}}}
     - {name: network, valueFrom: {outputRef: {name: base, namespace: $NAMESPACE, output: network}}}
+  variableFiles: [production.tfvars]
   variablesFrom:
     - {kind: ConfigMap, name: settings, key: more.tfvars, format: TFVars}
   env:

@@ -59,7 +59,9 @@ pub(super) fn sites(value: &Value, path: &str, pointer: &str) -> Vec<Site> {
             }
         }
         Value::Object(members) => {
-            let is_map = [".matchLabels", ".files", ".config"].iter().any(|map| path.ends_with(map));
+            let is_map = [".matchLabels", ".files", ".config"]
+                .iter()
+                .any(|map| path.ends_with(map));
             for (key, member) in members {
                 let path = format!("{path}.{}", if is_map { "*" } else { key.as_str() });
                 found.extend(is_map.then(|| site(&path, key, None)));

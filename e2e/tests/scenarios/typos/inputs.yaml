@@ -45,6 +45,7 @@ apiVersion: v1
 kind: ConfigMap
 metadata: {name: module}
 data:
+  production.tfvars: "size = 2"
   main.tf: |
     terraform {
       required_providers {

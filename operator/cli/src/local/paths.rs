@@ -9,7 +9,7 @@ use std::{
 
 /// The directory with the selected workspace, Terraform's backend record, and installed modules and providers. It is
 /// either absolute or relative to the root module.
-pub(super) fn data_dir() -> PathBuf {
+pub(crate) fn data_dir() -> PathBuf {
     resolve(&std::env::var_os("TF_DATA_DIR").unwrap_or_default())
 }
 

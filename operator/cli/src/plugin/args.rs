@@ -3,8 +3,8 @@
 use clap::{Parser, Subcommand};
 
 use super::{
-    connection::ConnectionArgs, decide, drift, edit, graph, logs, operation, output::ListArgs, output_values,
-    plan, policy, create, onboard, transfer,
+    connection::ConnectionArgs, create, decide, drift, edit, graph, logs, onboard, operation,
+    output::ListArgs, output_values, plan, policy, transfer,
 };
 
 /// Work with Ashlar Workspaces in a cluster.

@@ -81,18 +81,28 @@ pub(super) fn ready(status: &WorkspaceStatus) -> Option<&Condition> {
 
 /// `Ready`, if it describes the current spec.
 pub(super) fn current_ready(workspace: &Workspace) -> Option<&Condition> {
-    ready(workspace.status.as_ref()?).filter(|ready| ready.observed_generation == workspace.metadata.generation)
+    ready(workspace.status.as_ref()?)
+        .filter(|ready| ready.observed_generation == workspace.metadata.generation)
 }
 
 /// Whether the operator has yet to process the spec, or is working towards a plan.
 pub(super) fn is_working(workspace: &Workspace) -> bool {
     current_ready(workspace).is_none_or(|ready| {
-        matches!(Reason::parse(&ready.reason), Some(Reason::Progressing | Reason::Fetching | Reason::Planning))
+        matches!(
+            Reason::parse(&ready.reason),
+            Some(Reason::Progressing | Reason::Fetching | Reason::Planning)
+        )
     })
 }
 
 /// Returns the Workspace when it satisfies `is_done`, or at the timeout.
-pub(super) async fn wait_until(client: &Client, name: &str, timeout: Duration, printer: &Printer, is_done: impl Fn(&Workspace) -> bool) -> anyhow::Result<Workspace> {
+pub(super) async fn wait_until(
+    client: &Client,
+    name: &str,
+    timeout: Duration,
+    printer: &Printer,
+    is_done: impl Fn(&Workspace) -> bool,
+) -> anyhow::Result<Workspace> {
     let (start, mut is_reported) = (Instant::now(), false);
     loop {
         let workspace = workspace(client, name).await?;

@@ -39,7 +39,12 @@ pub(super) async fn candidates(words: &[OsString], printer: &Printer) {
             let names = tokio::time::timeout(LOOKUP_TIMEOUT, lookup(before, arg.get_id() == "namespace"));
             names.await.ok().flatten().unwrap_or_default()
         }
-        Some(arg) if matches!(arg.get_id().as_str(), "filenames" | "plan" | "kubeconfig" | "directory" | "var_file" | "backend_config") => {
+        Some(arg)
+            if matches!(
+                arg.get_id().as_str(),
+                "filenames" | "plan" | "kubeconfig" | "directory" | "var_file" | "backend_config"
+            ) =>
+        {
             return printer.result(FILES);
         }
         Some(arg) => arg

@@ -11,7 +11,9 @@ use kube::{
 };
 
 use super::{
-    cluster::{self, FIELD_MANAGER, POLL_INTERVAL, api_error, current_user, describe, metadata_for, needs_role},
+    cluster::{
+        self, FIELD_MANAGER, POLL_INTERVAL, api_error, current_user, describe, metadata_for, needs_role,
+    },
     names, plan,
 };
 use crate::ui::Printer;
@@ -93,22 +95,40 @@ pub(super) enum Offer {
 }
 
 /// Shows the plan, and approves it if the user may and wants to.
-pub(super) async fn offer(client: &Client, workspace: &Workspace, plan: &PlanStatus, yes: bool, printer: &Printer) -> anyhow::Result<Offer> {
+pub(super) async fn offer(
+    client: &Client,
+    workspace: &Workspace,
+    plan: &PlanStatus,
+    yes: bool,
+    printer: &Printer,
+) -> anyhow::Result<Offer> {
     if !yes || plan.diff.is_some() {
         let diff = plan::read_diff(client, &workspace.name_any(), plan).await?;
         printer.result(&plan::review_text(workspace, &diff));
     }
     plan::print_context(workspace, plan, printer);
-    let object = new_decision(client, workspace, ApprovalDecision::Approve, &plan.digest, Some(plan)).await?;
+    let object = new_decision(
+        client,
+        workspace,
+        ApprovalDecision::Approve,
+        &plan.digest,
+        Some(plan),
+    )
+    .await?;
     if let Err(error) = create(client, &object, true).await {
-        printer.note(&escape_line(&format!("Another user must approve the plan. {error:#}")));
+        printer.note(&escape_line(&format!(
+            "Another user must approve the plan. {error:#}"
+        )));
         return Ok(Offer::NeedsAnotherUser);
     }
     if !yes && ask(QUESTION, printer)? != Some(true) {
         return Ok(Offer::Declined);
     }
     let created = create(client, &object, false).await?;
-    printer.result(&format!("planapproval.ashlar.dev/{} created\n", created.name_any()));
+    printer.result(&format!(
+        "planapproval.ashlar.dev/{} created\n",
+        created.name_any()
+    ));
     // The Operation can still succeed, with another approver or a new plan.
     if let Err(error) = await_effect(client, &created, plan).await {
         printer.note(&escape_line(&format!("{error:#}")));
@@ -116,7 +136,13 @@ pub(super) async fn offer(client: &Client, workspace: &Workspace, plan: &PlanSta
     Ok(Offer::Approved)
 }
 
-async fn new_decision(client: &Client, workspace: &Workspace, decision: ApprovalDecision, digest: &str, plan: Option<&PlanStatus>) -> anyhow::Result<PlanApproval> {
+async fn new_decision(
+    client: &Client,
+    workspace: &Workspace,
+    decision: ApprovalDecision,
+    digest: &str,
+    plan: Option<&PlanStatus>,
+) -> anyhow::Result<PlanApproval> {
     let user = current_user(client).await?;
     let spec = PlanApprovalSpec {
         workspace: workspace.name_any(),
@@ -144,7 +170,8 @@ async fn new_decision(client: &Client, workspace: &Workspace, decision: Approval
 fn pending_plan<'a>(workspace: &'a Workspace, args: &Args) -> anyhow::Result<&'a PlanStatus> {
     let plan = plan::current(workspace)?;
     ensure!(
-        plan.standing == Standing::Pending && (workspace.spec.mode != Mode::PlanOnly || plan.operation.is_some()),
+        plan.standing == Standing::Pending
+            && (workspace.spec.mode != Mode::PlanOnly || plan.operation.is_some()),
         "Workspace {:?} has no plan that awaits approval. {}",
         args.name,
         describe(workspace)
@@ -208,7 +235,9 @@ async fn review(
 pub(super) fn ask(question: &str, printer: &Printer) -> anyhow::Result<Option<bool>> {
     printer.note(&format!("\n{question} Only 'yes' is accepted."));
     let mut answer = String::new();
-    let length = std::io::stdin().read_line(&mut answer).context("Failed to read the answer")?;
+    let length = std::io::stdin()
+        .read_line(&mut answer)
+        .context("Failed to read the answer")?;
     Ok((length > 0).then(|| answer.trim() == "yes"))
 }
 

@@ -33,7 +33,9 @@ fn segments(path: &str) -> Vec<&str> {
     for segment in path.split('/') {
         match segment {
             "" | "." => {}
-            ".." => { segments.pop(); }
+            ".." => {
+                segments.pop();
+            }
             name => segments.push(name),
         }
     }

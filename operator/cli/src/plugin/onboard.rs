@@ -4,11 +4,19 @@ use anyhow::ensure;
 use ashlar_api::ALLOW_WORKSPACES;
 use serde_json::{Value as Json, json};
 
-use super::{generated::{compact, render}, names};
+use super::{
+    generated::{compact, render},
+    names,
+};
 use crate::ui::Printer;
 
 const RBAC: &str = "rbac.authorization.k8s.io";
-const FLUX_SOURCES: [&str; 4] = ["buckets", "externalartifacts", "gitrepositories", "ocirepositories"];
+const FLUX_SOURCES: [&str; 4] = [
+    "buckets",
+    "externalartifacts",
+    "gitrepositories",
+    "ocirepositories",
+];
 
 #[derive(clap::Args)]
 pub(super) struct Args {
@@ -61,18 +69,35 @@ fn parse_subject(text: &str) -> Result<Json, &'static str> {
 }
 
 pub(super) fn run(args: &Args, namespace: Option<&str>, printer: &Printer) -> anyhow::Result<()> {
-    ensure!(namespace.is_none_or(|name| name == args.team), "--namespace differs from the team's namespace {:?}. Remove the option.", args.team);
+    ensure!(
+        namespace.is_none_or(|name| name == args.team),
+        "--namespace differs from the team's namespace {:?}. Remove the option.",
+        args.team
+    );
     printer.result(&objects(args).iter().map(render).collect::<String>());
     let account = &args.service_account;
-    printer.note(&format!("After you apply these objects, pass --service-account {account} to `kubectl ashlar \
-             create`."));
-    printer.note(&format!("  - The chart value identity.serviceAccounts must be optional or required, and \
-             identity.allowedNames, if set, must list {account}."));
+    printer.note(&format!(
+        "After you apply these objects, pass --service-account {account} to `kubectl ashlar \
+             create`."
+    ));
+    printer.note(&format!(
+        "  - The chart value identity.serviceAccounts must be optional or required, and \
+             identity.allowedNames, if set, must list {account}."
+    ));
     for (is_missing, note) in [
-        (args.secret.is_empty(), "The account can read no credentials. Pass --secret for each Secret that a Workspace refers \
-             to."),
-        (args.editor.is_empty(), "These objects let no user edit Workspaces. Pass --editor."),
-        (args.approver.is_empty(), "These objects let no user approve plans. Pass --approver."),
+        (
+            args.secret.is_empty(),
+            "The account can read no credentials. Pass --secret for each Secret that a Workspace refers \
+             to.",
+        ),
+        (
+            args.editor.is_empty(),
+            "These objects let no user edit Workspaces. Pass --editor.",
+        ),
+        (
+            args.approver.is_empty(),
+            "These objects let no user approve plans. Pass --approver.",
+        ),
     ] {
         if is_missing {
             printer.note(&format!("  - {note}"));
@@ -104,7 +129,12 @@ fn objects(args: &Args) -> Vec<Json> {
         json!({"apiVersion": version, "kind": "Role", "metadata": metadata(&role), "rules": rules(args)}),
         binding(&role, "Role", &role, &[subject]),
     ]);
-    for (role, subjects) in [("editor", &args.editor), ("approver", &args.approver), ("plan-viewer", &args.viewer), ("state-admin", &args.state_admin)] {
+    for (role, subjects) in [
+        ("editor", &args.editor),
+        ("approver", &args.approver),
+        ("plan-viewer", &args.viewer),
+        ("state-admin", &args.state_admin),
+    ] {
         if !subjects.is_empty() {
             let role = format!("{}-{role}", args.role_prefix);
             objects.push(binding(&role, "ClusterRole", &role, subjects));
@@ -116,9 +146,17 @@ fn objects(args: &Args) -> Vec<Json> {
 /// Secrets are readable only by name, because the namespace also contains the states.
 fn rules(args: &Args) -> Vec<Json> {
     let rule = |group: &str, resources: &[&str], verbs: &[&str], names: &[String]| {
-        compact([("apiGroups", json!([group])), ("resources", json!(resources)), ("verbs", json!(verbs)), ("resourceNames", json!(names))])
+        compact([
+            ("apiGroups", json!([group])),
+            ("resources", json!(resources)),
+            ("verbs", json!(verbs)),
+            ("resourceNames", json!(names)),
+        ])
     };
-    let mut rules = vec![rule("", &["configmaps"], &["get"], &[]), rule("source.toolkit.fluxcd.io", &FLUX_SOURCES, &["get"], &[])];
+    let mut rules = vec![
+        rule("", &["configmaps"], &["get"], &[]),
+        rule("source.toolkit.fluxcd.io", &FLUX_SOURCES, &["get"], &[]),
+    ];
     if !args.secret.is_empty() {
         rules.push(rule("", &["secrets"], &["get"], &args.secret));
     }
@@ -137,7 +175,10 @@ mod tests {
     #[test]
     fn a_subject_needs_a_kind_and_a_name() {
         assert_eq!(parse_subject("group:oidc:sre").unwrap()["name"], "oidc:sre");
-        assert_eq!(parse_subject("serviceaccount:ci:deploy").unwrap()["namespace"], "ci");
+        assert_eq!(
+            parse_subject("serviceaccount:ci:deploy").unwrap()["namespace"],
+            "ci"
+        );
         for text in ["sre", "oidc:sre", "user:", "serviceaccount:deploy"] {
             assert!(parse_subject(text).is_err(), "{text}");
         }

@@ -4,14 +4,18 @@ use std::time::{Duration, Instant};
 
 use anyhow::{Context, bail};
 use ashlar_addr::{ResourceInstance, Target};
-use ashlar_api::{Operation, OperationPhase, OperationSpec, OperationType, Workspace, escape_line, escape_message};
+use ashlar_api::{
+    Operation, OperationPhase, OperationSpec, OperationType, Workspace, escape_line, escape_message,
+};
 use ashlar_controller::state_slot;
 use ashlar_store::kube::force_unlock;
 use kube::{Api, Client, Resource, ResourceExt, api::PostParams};
 
 use super::{
     adopt,
-    cluster::{self, FIELD_MANAGER, POLL_INTERVAL, api_error, current_user, metadata_for, needs_role, parse_timeout},
+    cluster::{
+        self, FIELD_MANAGER, POLL_INTERVAL, api_error, current_user, metadata_for, needs_role, parse_timeout,
+    },
     names,
     output::align,
     state::{self, to_error},

@@ -437,6 +437,16 @@ fn terraform_plan_files_are_recognized_and_rejected() {
 }
 
 #[test]
+fn the_version_flag_identifies_the_build() {
+    let expected = format!(
+        "ashlar {} ({})\n",
+        env!("CARGO_PKG_VERSION"),
+        env!("ASHLAR_BUILD")
+    );
+    assert_eq!(run_ok(project(MODULE).path(), &["--version"]), expected);
+}
+
+#[test]
 fn version_lists_the_locked_providers() {
     let temp = project(MODULE);
     let dir = temp.path();

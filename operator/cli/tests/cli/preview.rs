@@ -97,6 +97,28 @@ fn quickstart_manifest_is_planned_with_real_providers() {
 }
 
 #[test]
+fn variable_files_are_suggested_and_read() {
+    let project = Project::new(&workspace(FLUX));
+    project.write(
+        "src/envs/prod/main.tf",
+        "variable \"a\" {}\noutput \"a\" { value = var.a }\n",
+    );
+    project.write("src/envs/prod.tfvars", "a = \"listed\"");
+    let arguments = "-f w.yaml --source-dir src";
+    assert_contains(
+        &project.plan(arguments, 1),
+        &["spec.variableFiles", "\"../prod.tfvars\""],
+    );
+    for (name, status, expected) in [
+        ("../prod.tfvars", 0, "\"listed\""),
+        ("../../../w.yaml", 1, "spec.variableFiles"),
+    ] {
+        project.write("w.yaml", &workspace(&format!("{FLUX}  variableFiles: [{name}]")));
+        assert_contains(&project.plan(arguments, status), &[expected]);
+    }
+}
+
+#[test]
 fn variables_follow_the_operators_precedence() {
     let declare = |name| {
         format!("variable {name} {{ default = \"default\" }}\noutput {name} {{ value = var.{name} }}\n")

@@ -32,7 +32,10 @@ impl ModuleBuilder {
             return self.error(summary, detail, block.header());
         }
         self.module.backend = Some(block.header());
-        self.backend = block.labels.first().map(|label| (label.name.to_string(), block.body.clone()));
+        self.backend = block
+            .labels
+            .first()
+            .map(|label| (label.name.to_string(), block.body.clone()));
         let (arguments, errors) = backend_arguments(block);
         self.module.backend_faults = errors;
         self.module

@@ -1,6 +1,9 @@
 //! Evaluates the root module's `backend` block together with its partial configuration.
 
-use std::{collections::{BTreeMap, HashMap}, sync::Arc};
+use std::{
+    collections::{BTreeMap, HashMap},
+    sync::Arc,
+};
 
 use ashlar_diag::{Diag, Diags, Sources};
 use ashlar_eval::{evaluate_constant, only_arguments};
@@ -9,11 +12,19 @@ use ashlar_syntax::{Body, Expr, parse_file};
 use ashlar_value::{Dialect, Value};
 
 use super::{early::EarlyScope, root_constants};
-use crate::{inputs::Input, model::Module, module::{Files, build_module}};
+use crate::{
+    inputs::Input,
+    model::Module,
+    module::{Files, build_module},
+};
 
 /// The type of the root module's backend, such as `s3`, or `cloud` for a `cloud` block. Errors in the files are ignored.
 pub fn backend_type(root_files: &Files, dialect: Dialect) -> Option<String> {
-    Some(BackendBlock::read(root_files, dialect, &mut Sources::new()).0?.kind)
+    Some(
+        BackendBlock::read(root_files, dialect, &mut Sources::new())
+            .0?
+            .kind,
+    )
 }
 
 /// A `backend` block. Each added file or value replaces whole arguments, as `-backend-config` does.
@@ -31,7 +42,11 @@ enum Argument {
 impl BackendBlock {
     /// Finds the block that applies after overrides. A `cloud` block is returned without its arguments.
     pub fn read(root_files: &Files, dialect: Dialect, sources: &mut Sources) -> (Option<Self>, Diags) {
-        let files = root_files.iter().filter(|(name, _)| !name.contains('/')).cloned().collect();
+        let files = root_files
+            .iter()
+            .filter(|(name, _)| !name.contains('/'))
+            .cloned()
+            .collect();
         let builder = build_module(files, Files::new(), dialect, sources, &mut HashMap::new());
         let (module, mut diags) = (builder.module, builder.diags);
         let (kind, body) = match (module.cloud, builder.backend) {
@@ -39,7 +54,11 @@ impl BackendBlock {
             (None, Some(backend)) => backend,
             (None, None) => return (None, diags),
         };
-        let mut block = Self { kind, module, arguments: BTreeMap::new() };
+        let mut block = Self {
+            kind,
+            module,
+            arguments: BTreeMap::new(),
+        };
         diags.extend(block.add_body(body));
         (Some(block), diags)
     }
@@ -69,10 +88,18 @@ impl BackendBlock {
 
     fn add_body(&mut self, mut body: Body) -> Diags {
         // These are the only nested blocks that a backend has. Ashlar uses neither.
-        body.blocks.retain(|block| !matches!((&*self.kind, &*block.kind.name), ("kubernetes", "exec") | ("remote", "workspaces")));
+        body.blocks.retain(|block| {
+            !matches!(
+                (&*self.kind, &*block.kind.name),
+                ("kubernetes", "exec") | ("remote", "workspaces")
+            )
+        });
         let (attributes, diags) = only_arguments(body);
         for attribute in attributes {
-            self.arguments.insert(attribute.name.name, Argument::Expression(Box::new(attribute.expr)));
+            self.arguments.insert(
+                attribute.name.name,
+                Argument::Expression(Box::new(attribute.expr)),
+            );
         }
         diags
     }
@@ -113,8 +140,12 @@ fn known_value(name: &str, expr: &Expr, scope: &EarlyScope<'_>) -> Result<Value,
         return Err(diags);
     }
     if !value.is_wholly_known() {
-        let detail = format!("The argument {name:?} must be known before planning. Set a valid value for each variable that it uses.");
-        return Err(Diag::error("Unknown backend argument", detail).at(expr.span).into());
+        let detail = format!(
+            "The argument {name:?} must be known before planning. Set a valid value for each variable that it uses."
+        );
+        return Err(Diag::error("Unknown backend argument", detail)
+            .at(expr.span)
+            .into());
     }
     Ok(value)
 }
@@ -129,11 +160,19 @@ mod tests {
         for (name, text, dialect, expected) in [
             ("child/override.tf.json", gcs, Dialect::Terraform, Some("s3")),
             ("a_override.tf.json", gcs, Dialect::Terraform, Some("gcs")),
-            ("override.tf", "terraform {\n cloud {}\n}", Dialect::Terraform, Some("cloud")),
+            (
+                "override.tf",
+                "terraform {\n cloud {}\n}",
+                Dialect::Terraform,
+                Some("cloud"),
+            ),
             ("main.tofu", "", Dialect::Terraform, Some("s3")),
             ("main.tofu", "", Dialect::OpenTofu, None),
         ] {
-            let files = vec![("main.tf".into(), "terraform {\n backend \"s3\" {}\n}".into()), (name.into(), text.into())];
+            let files = vec![
+                ("main.tf".into(), "terraform {\n backend \"s3\" {}\n}".into()),
+                (name.into(), text.into()),
+            ];
             assert_eq!(backend_type(&files, dialect).as_deref(), expected, "{name}");
         }
     }

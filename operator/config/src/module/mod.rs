@@ -38,7 +38,13 @@ pub(crate) fn read_module(
 }
 
 /// Like [`read_module`], for callers that also need the blocks that a [`Module`] omits.
-pub(crate) fn build_module(files: Files, queries: Files, dialect: Dialect, sources: &mut Sources, file_ids: &mut HashMap<Arc<str>, FileId>) -> ModuleBuilder {
+pub(crate) fn build_module(
+    files: Files,
+    queries: Files,
+    dialect: Dialect,
+    sources: &mut Sources,
+    file_ids: &mut HashMap<Arc<str>, FileId>,
+) -> ModuleBuilder {
     let mut files: Vec<_> = files
         .into_iter()
         .filter(|(name, _)| is_config(name, dialect))

@@ -11,7 +11,7 @@ use kube::{Api, Client, ResourceExt};
 use serde_json::json;
 
 use super::index::ObjectKey;
-use crate::model::{message::api_error, origin::repository};
+use crate::model::{message::api_error, origin::repository, sharing::shares_with};
 
 /// The search of indirect dependencies reads at most this many Workspaces.
 const MAX_SEARCHED: usize = 500;
@@ -61,15 +61,6 @@ pub(crate) fn watch_key(key: &WorkspaceKey) -> ObjectKey {
 /// The index key for any new Workspace in the namespace, which could take over a deleted Workspace's state.
 pub(crate) fn new_workspace_key(namespace: &str) -> ObjectKey {
     ObjectKey::new("Workspace", namespace, "")
-}
-
-pub(crate) fn shares_with(workspace: &Workspace, namespace: &str) -> bool {
-    let mut namespaces = workspace
-        .spec
-        .outputs
-        .iter()
-        .flat_map(|outputs| &outputs.share_with);
-    namespaces.any(|shared| shared == namespace)
 }
 
 /// Returns `None` also if the Workspace cannot be decoded, or is in a namespace that the operator does not watch.

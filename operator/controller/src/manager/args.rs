@@ -318,6 +318,7 @@ pub struct ProcessArgs {
     #[arg(long, env = "ASHLAR_PROVIDER_FILE_MIB", default_value_t = 0)]
     pub provider_file_mib: u32,
     /// Maximum total size, in MiB, of the files that a plan writes to its working directory. They are stored with the plan.
+    /// A quarter of this size limits the files that are kept after an apply.
     #[arg(long, env = "ASHLAR_PLAN_FILES_MIB", default_value_t = 64, value_parser = clap::value_parser!(u32).range(1..=256))]
     pub plan_files_mib: u32,
     /// Maximum total number of provider processes and threads. Effective only with --provider-uid. 0 means no limit.

@@ -110,23 +110,31 @@ impl Bundle {
 
     /// The content of a file whose path is relative to the root module.
     pub(crate) fn relative_file(&self, path: &str) -> Option<&[u8]> {
-        self.files.get(&source_path(&self.root, path)?).map(|bytes| &**bytes)
+        self.files
+            .get(&source_path(&self.root, path)?)
+            .map(|bytes| &**bytes)
     }
 
     /// The files of `spec.variableFiles`, in increasing precedence.
     pub(crate) fn listed_tfvars(&self) -> Files {
         let names = self.variable_files.iter();
-        names.filter_map(|name| Some(text_file(name, self.relative_file(name)?))).collect()
+        names
+            .filter_map(|name| Some(text_file(name, self.relative_file(name)?)))
+            .collect()
     }
 
     /// The automatically loaded variable files and then the listed ones, in increasing precedence.
-    pub(crate) fn auto_tfvars(&self) -> Files {
+    pub(crate) fn tfvars_files(&self) -> Files {
         let files = self.files_in(&self.root);
         let mut files: Vec<_> = files
             .filter_map(|(name, bytes)| Some((auto_tfvars_order(name)?, text_file(name, bytes))))
             .collect();
         files.sort();
-        files.into_iter().map(|(_, file)| file).chain(self.listed_tfvars()).collect()
+        files
+            .into_iter()
+            .map(|(_, file)| file)
+            .chain(self.listed_tfvars())
+            .collect()
     }
 
     fn files_in(&self, directory: &str) -> impl Iterator<Item = (&str, &[u8])> {
@@ -150,7 +158,10 @@ impl Bundle {
             .executables
             .iter()
             .map(|path| (&b"\0executable"[..], path.as_bytes()));
-        let listed = self.variable_files.iter().map(|name| (&b"\0variables"[..], name.as_bytes()));
+        let listed = self
+            .variable_files
+            .iter()
+            .map(|name| (&b"\0variables"[..], name.as_bytes()));
         self.parts_without_modes().chain(executables).chain(listed)
     }
 
@@ -226,7 +237,7 @@ mod tests {
             files: names.map(|name| (name.to_owned(), Arc::default())).into(),
             ..Bundle::default()
         };
-        let found: Vec<_> = bundle.auto_tfvars().into_iter().map(|(name, _)| name).collect();
+        let found: Vec<_> = bundle.tfvars_files().into_iter().map(|(name, _)| name).collect();
         let want = [
             "terraform.tfvars",
             "terraform.tfvars.json",

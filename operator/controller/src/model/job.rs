@@ -1,7 +1,8 @@
 //! The Secret through which the operator and a Job communicate.
 //!
 //! A Workspace has at most one, and it exists from the start of a run until its result is in the status. Neither side needs the
-//! other to be running. A Job can outlive an operator upgrade, so the keys and their formats must remain readable.
+//! other to be running, except to read shared outputs.
+//! A Job can outlive an operator upgrade, so the keys and their formats must remain readable.
 
 use ashlar_api::ServiceAccountToken;
 use k8s_openapi::{ByteString, api::core::v1::Secret};
@@ -32,7 +33,10 @@ pub(crate) mod key {
     pub(crate) const CANCELLED: &str = "cancelled";
     /// The Workspace is gone, so the Job deletes the Secret when it ends.
     pub(crate) const ORPHANED: &str = "orphaned";
-    /// The only key that the Job writes.
+    /// The Job's latest `OutputsQuery`, and the operator's `OutputsResponse`.
+    pub(crate) const OUTPUTS_QUERY: &str = "outputs-query";
+    pub(crate) const OUTPUTS_RESPONSE: &str = "outputs-response";
+    /// The Job's progress and result.
     pub(crate) const REPORT: &str = "report";
 }
 

@@ -20,7 +20,7 @@ pub(crate) fn of(spec: &WorkspaceSpec) -> String {
     });
     let path = source.path.as_deref().unwrap_or_default().split('/');
     let configs = spec.providers.iter().flat_map(|providers| &providers.config_refs);
-    hash(&json!({
+    let mut settings = json!({
         "inline": source.inline,
         "configMap": source.config_map_ref.as_ref().map(|map| &map.name),
         "flux": source.source_ref.as_ref().map(|flux| (flux.kind.as_str(), &flux.name)),
@@ -32,7 +32,13 @@ pub(crate) fn of(spec: &WorkspaceSpec) -> String {
         "variablesFrom": spec.variables_from,
         "env": sorted(spec.env.iter().map(|variable| json!(variable))),
         "providerConfigs": sorted(configs.map(|config| json!(config))),
-    }))
+    });
+    // Added only when set, so that stored hashes stay valid.
+    if !spec.variable_files.is_empty() {
+        let files = spec.variable_files.iter();
+        settings["variableFiles"] = files.map(|name| ashlar_config::source::clean(name)).collect();
+    }
+    hash(&settings)
 }
 
 /// A Git URL without the endings that servers ignore.

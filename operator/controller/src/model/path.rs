@@ -15,6 +15,13 @@ pub(crate) fn relative_to<'a>(path: &'a str, directory: &str) -> Option<&'a str>
         .or((path == directory).then_some("."))
 }
 
+/// Resolves the name of a file relative to `directory`. Returns `None` unless it is a valid path inside the source.
+pub(crate) fn source_path(directory: &str, name: &str) -> Option<String> {
+    let is_valid = !name.is_empty() && !name.starts_with('/') && !name.contains(char::is_control);
+    let path = ashlar_config::source::clean(&format!("{directory}/{name}"));
+    (is_valid && path != "." && !escapes(&path)).then_some(path)
+}
+
 /// Whether a normalized path leaves the directory in which it starts.
 pub(crate) fn escapes(path: &str) -> bool {
     path == ".." || path.starts_with("../")

@@ -6,8 +6,8 @@
 use std::time::Duration;
 
 use ashlar_api::{
-    BackendSettings, ReplicaSettings, DeletionPolicy, Dialect, DriftIgnore, Mode, PlanKind, PlanSettings, RunApproval, StateStatus,
-    WorkspaceSpec, WorkspaceStatus,
+    BackendSettings, DeletionPolicy, Dialect, DriftIgnore, Mode, PlanKind, PlanSettings, ReplicaSettings,
+    RunApproval, StateStatus, WorkspaceSpec, WorkspaceStatus,
 };
 use ashlar_policy::Rules;
 use ashlar_store::{StateOwner, kube::Keyring};
@@ -381,6 +381,9 @@ pub(crate) struct RunSettings {
     pub(crate) destroys_on_deletion: bool,
     /// Whether to look for a state stored elsewhere before the first resources are created.
     pub(crate) check_external_state: bool,
+    /// `spec.state.ignoreExternal`.
+    #[serde(default)]
+    pub(crate) ignore_external: bool,
     /// `spec.history.plans`.
     pub(crate) retained_plans: usize,
     /// `spec.history.states`.
@@ -418,6 +421,7 @@ impl RunSettings {
             plan: spec.plan.clone(),
             service_account: spec.service_account_name.clone(),
             ignored_drift: spec.drift_detection.clone().unwrap_or_default().ignore,
+            ignore_external,
             check_external_state: spec.mode == Mode::Manage && !ignore_external,
             retained_plans: limits.plans.try_into().unwrap_or(0),
             retained_states: limits.states.try_into().unwrap_or(0),

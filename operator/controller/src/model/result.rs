@@ -1,16 +1,16 @@
 //! What a run reports to the reconciler. A result contains no sensitive values.
 
 use ashlar_api::{
-    BackendStatus, Basis, ChangeSet, DriftStatus, LockStatus, OutputStatus, PlanStatus, ProviderVersion, Reason,
-    SourceStatus, StateStatus, UncertainChange,
+    BackendStatus, Basis, ChangeSet, DriftStatus, LockStatus, OutputStatus, PlanStatus, ProviderVersion,
+    Reason, SourceStatus, StateStatus, UncertainChange,
 };
 use ashlar_diag::Diags;
 use ashlar_store::kube::Holder;
 use serde::{Deserialize, Serialize};
 
 use super::{
-    message::format_errors, moves::Move, replica::ReplicaReport, request::FormatVersion, source::FetchRequest,
-    workspace_ref::WorkspaceRef,
+    message::format_errors, moves::Move, replica::ReplicaReport, request::FormatVersion,
+    source::FetchRequest, workspace_ref::WorkspaceRef,
 };
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]

@@ -3,15 +3,26 @@
 use std::{collections::BTreeMap, sync::Arc};
 
 use ashlar_api::{OutputStatus, Workspace};
-use ashlar_store::{Recovered, kube::{Payload, Slot}};
+use ashlar_store::{
+    Recovered,
+    kube::{Payload, Slot},
+};
 use ashlar_value::{Marks, Type, Value, json};
 use serde::{Deserialize, Serialize};
 use serde_bytes::ByteBuf;
 
-use super::{state::state_identity, state_record::StateRecord, withheld::{self, NamedSecret}};
+use super::{
+    state::state_identity,
+    state_record::StateRecord,
+    withheld::{self, NamedSecret},
+};
 
 pub(crate) fn shares_with(workspace: &Workspace, namespace: &str) -> bool {
-    let mut namespaces = workspace.spec.outputs.iter().flat_map(|outputs| &outputs.share_with);
+    let mut namespaces = workspace
+        .spec
+        .outputs
+        .iter()
+        .flat_map(|outputs| &outputs.share_with);
     namespaces.any(|shared| shared == namespace)
 }
 
@@ -35,8 +46,13 @@ impl StateName {
     /// Returns `None` if no Secret can have this name.
     pub(crate) fn slot(&self) -> Option<Slot> {
         let is_label = (1..=63).contains(&self.namespace.len())
-            && self.namespace.bytes().all(|byte| matches!(byte, b'a'..=b'z' | b'0'..=b'9' | b'-'));
-        Slot::new(&self.namespace, &self.workspace, &self.suffix, BTreeMap::new()).ok().filter(|_| is_label)
+            && self
+                .namespace
+                .bytes()
+                .all(|byte| matches!(byte, b'a'..=b'z' | b'0'..=b'9' | b'-'));
+        Slot::new(&self.namespace, &self.workspace, &self.suffix, BTreeMap::new())
+            .ok()
+            .filter(|_| is_label)
     }
 }
 
@@ -53,12 +69,20 @@ impl StateOutputs {
     /// `reported` is `status.outputs` of the state's Workspace.
     pub(crate) fn of(stored: &Recovered, reported: &[OutputStatus]) -> Result<Self, String> {
         let positions = withheld::with_reported(StateRecord::read(stored).baseline.withheld, reported);
-        let mut result = Self { outputs: BTreeMap::new(), withheld: Vec::new() };
+        let mut result = Self {
+            outputs: BTreeMap::new(),
+            withheld: Vec::new(),
+        };
         for (name, output) in &stored.state.outputs {
-            let encoded = json::encode(&output.value, &Type::Dynamic).map_err(|_| format!("Failed to encode the output {name:?}."))?;
-            result.outputs.insert(name.to_string(), (encoded.into(), output.sensitive));
+            let encoded = json::encode(&output.value, &Type::Dynamic)
+                .map_err(|_| format!("Failed to encode the output {name:?}."))?;
+            result
+                .outputs
+                .insert(name.to_string(), (encoded.into(), output.sensitive));
             if let Some(positions) = positions.get(&**name) {
-                result.withheld.extend(withheld::secrets(&output.value, positions));
+                result
+                    .withheld
+                    .extend(withheld::secrets(&output.value, positions));
             }
         }
         Ok(result)
@@ -67,8 +91,12 @@ impl StateOutputs {
     /// The values, with their sensitive marks.
     pub(crate) fn values(&self) -> Result<BTreeMap<Arc<str>, Value>, String> {
         let values = self.outputs.iter().map(|(name, (encoded, sensitive))| {
-            let value = json::decode(encoded, &Type::Dynamic).map_err(|_| format!("Failed to decode the output {name:?}."))?;
-            Ok((name.as_str().into(), value.with_marks(if *sensitive { Marks::SENSITIVE } else { Marks::NONE })))
+            let value = json::decode(encoded, &Type::Dynamic)
+                .map_err(|_| format!("Failed to decode the output {name:?}."))?;
+            Ok((
+                name.as_str().into(),
+                value.with_marks(if *sensitive { Marks::SENSITIVE } else { Marks::NONE }),
+            ))
         });
         values.collect()
     }
@@ -96,7 +124,11 @@ mod tests {
     #[test]
     fn a_namespace_cannot_change_the_path_of_a_request() {
         for (namespace, is_valid) in [("team-1", true), ("", false), ("a/../b", false), ("a?b", false)] {
-            let name = StateName { namespace: namespace.to_owned(), workspace: "default".to_owned(), suffix: "app".to_owned() };
+            let name = StateName {
+                namespace: namespace.to_owned(),
+                workspace: "default".to_owned(),
+                suffix: "app".to_owned(),
+            };
             assert_eq!(name.slot().is_some(), is_valid, "{namespace}");
         }
     }

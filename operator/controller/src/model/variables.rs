@@ -45,7 +45,7 @@ pub(crate) enum Syntax {
 pub(crate) enum Precedence {
     /// A `TF_VAR_` entry of `spec.env`.
     Environment,
-    /// An automatically loaded file of the root module.
+    /// An automatically loaded file of the root module, or an entry of `spec.variableFiles`.
     File(usize),
     VariablesFrom(usize),
     Variables,

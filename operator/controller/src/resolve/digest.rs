@@ -90,7 +90,11 @@ fn digest(
             .map(|rule| json!(rule).to_string()),
     );
     parts.extend(preserved.iter().map(|rule| (&b"preserve"[..], rule.as_bytes())));
-    parts.extend(spec.variable_files.iter().map(|name| (&b"variable file"[..], name.as_bytes())));
+    parts.extend(
+        spec.variable_files
+            .iter()
+            .map(|name| (&b"variable file"[..], name.as_bytes())),
+    );
     parts.push((b"files", b""));
     match files {
         SourceFiles::Inline(bundle) => parts.extend(

@@ -42,7 +42,9 @@ pub(crate) fn bundle(spec: &WorkspaceSpec, objects: &ReferencedObjects) -> Resul
     }
     for name in &spec.variable_files {
         let path = variable_file_path(".", name)?;
-        let bytes = files.get(&path).ok_or_else(|| missing_variable_file(name, &path))?;
+        let bytes = files
+            .get(&path)
+            .ok_or_else(|| missing_variable_file(name, &path))?;
         if let Some(map) = &spec.source.config_map_ref {
             objects.utf8(InputKind::ConfigMap, &map.name, &path, bytes)?;
         }

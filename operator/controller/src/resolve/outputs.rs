@@ -4,18 +4,15 @@ use std::collections::BTreeMap;
 
 use ashlar_api::{OutputRef, Workspace, WorkspaceKey, WorkspaceSpec};
 use ashlar_state::OutputState;
-use ashlar_store::{Recovered, kube::peek};
+use ashlar_store::kube::peek;
 use kube::Client;
 
-use crate::{
-    cluster::dependencies::shares_with,
-    model::{
-        message::format_errors,
-        state::state_identity,
-        state_record::StateRecord,
-        withheld::{self, NamedSecret},
-        workspace_ref::WorkspaceRef,
-    },
+use crate::model::{
+    message::format_errors,
+    sharing::{is_current, shares_with},
+    state_record::StateRecord,
+    withheld::{self, NamedSecret},
+    workspace_ref::WorkspaceRef,
 };
 
 /// The outputs of each dependency whose state is readable, or else why it is not.
@@ -47,6 +44,17 @@ pub(crate) async fn read(
         };
         let read = match read.await {
             // Report an error, or an optional reference would silently fall back to the variable's default.
+            Ok(_)
+                if producer
+                    .status
+                    .as_ref()
+                    .is_some_and(|status| status.backend.is_some()) =>
+            {
+                Err(
+                    "Its state is still in its backend. Run `kubectl ashlar cutover` for it first."
+                        .to_owned(),
+                )
+            }
             Ok(stored) if !is_current(producer, &stored) => {
                 Err("Its state is missing, or is not the one in its status.".to_owned())
             }
@@ -76,12 +84,4 @@ pub(crate) async fn read(
         outputs.insert(key, read);
     }
     (outputs, secrets)
-}
-
-fn is_current(producer: &Workspace, stored: &Recovered) -> bool {
-    let (expected, found) = (
-        producer.status.as_ref().and_then(|status| status.state.as_ref()),
-        state_identity(stored),
-    );
-    expected.is_none_or(|expected| expected.lineage == found.lineage && expected.serial <= found.serial)
 }

@@ -221,7 +221,10 @@ fn remote_location(
 fn selector(spec: &WorkspaceSpec, location: &SourceLocation) -> Vec<u8> {
     let listed = ListedFiles::of(spec);
     if let SourceLocation::Inline(bundle) = location {
-        let backend = listed.backend.iter().map(|name| (&b"\0backend"[..], name.as_bytes()));
+        let backend = listed
+            .backend
+            .iter()
+            .map(|name| (&b"\0backend"[..], name.as_bytes()));
         return canonical(
             bundle
                 .parts()

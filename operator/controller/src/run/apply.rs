@@ -14,9 +14,11 @@ use jiff::SignedDuration;
 use tokio::sync::Notify;
 
 use super::{
+    backend_warning::without_migration_advice,
     external_state,
     handle::RunHandle,
     hooks::RunHooks,
+    kept_files::{self, AppliedDirectory},
     lock::{LockedState, result_with_state},
     output_guard::{GuardedStore, OutputGuard, providers},
     outputs,
@@ -94,7 +96,11 @@ async fn run_admitted(
 }
 
 /// Returns the report of a replica that holds the apply. Fails if the Workspace has no state, but a backend may have one.
-async fn check_backends(session: &RunSession, locked: &LockedState, params: &ApplyParams) -> Result<Option<ReplicaReport>, RunError> {
+async fn check_backends(
+    session: &RunSession,
+    locked: &LockedState,
+    params: &ApplyParams,
+) -> Result<Option<ReplicaReport>, RunError> {
     let settings = &session.settings;
     if settings.replica.is_none() && !(settings.requires_vacancy() && is_absent(&locked.stored)) {
         return Ok(None);
@@ -177,16 +183,15 @@ async fn apply(
     external_state::check(session, &locked.slot, &locked.stored, &plan, &bundle).await?;
     let inputs = require_inputs(&params.inputs, Reason::ApplyFailed)?;
     let ephemeral = match params.inputs {
-        Inputs::Complete(_) => {
-            variables::ephemeral(&plan, &inputs.variables, bundle.auto_tfvars()).map_err(|diags| {
+        Inputs::Complete(_) => variables::ephemeral(&plan, &inputs.variables, bundle.tfvars_files())
+            .map_err(|diags| {
                 RunError::failed(
                     Reason::ApplyFailed,
                     inputs.redactor.errors(&diags, &Sources::new()),
                 )
-            })?
-        }
+            })?,
         Inputs::Remaining(_) => {
-            variables::remaining_ephemeral(&plan, &inputs.variables, bundle.auto_tfvars())
+            variables::remaining_ephemeral(&plan, &inputs.variables, bundle.tfvars_files())
         }
     };
     let workdir_name = match written {
@@ -258,7 +263,7 @@ async fn apply(
             error = abort_when_overdue(&handle.stop) => Err(error),
         }
     });
-    let outcome;
+    let mut outcome;
     (outcome, *report) = match Replica::open(session, &bundle, inputs, &credentials) {
         Some(Ok(replica)) => {
             let (outcome, report) = run_blocking(replica.follow(&locked.store, &saved, work));
@@ -267,6 +272,15 @@ async fn apply(
         unusable => (run_blocking(work), unusable.and_then(Result::err)),
     };
     watchdog.abort();
+    if let Ok(outcome) = &mut outcome {
+        let directory = AppliedDirectory {
+            workdir: &workdir,
+            bundle: &bundle,
+            initial: &files,
+            restored: &notes.restored,
+        };
+        kept_files::keep(session, directory, &inputs.redactor, outcome).await;
+    }
     conclude(session, &locked.stored, outcome?, inputs, &guard)
 }
 
@@ -306,6 +320,7 @@ fn conclude(
         Some(_) => "The Job's Pod was terminated during the apply.".to_owned(),
         None => "The operator shut down during the apply.".to_owned(),
     });
+    let diags = without_migration_advice(diags);
     let stop_cause = timeout.or(shutdown);
     let redactor = inputs.redactor.with_engine(redact);
     session

@@ -7,7 +7,10 @@ use ashlar_runner::SystemHost;
 use ashlar_store::CompletedOperation;
 
 use super::{
-    lock::LockedState, output_guard::after_restore, session::RunSession, state_ops::resolve_intents,
+    lock::LockedState,
+    output_guard::after_restore,
+    session::RunSession,
+    state_ops::resolve_intents,
     stored_edit::StoredEdit,
     transfer::{copy, ledger::Ledger},
 };
@@ -44,7 +47,11 @@ pub(super) async fn run(session: &RunSession, params: &OperationApplyParams) -> 
 }
 
 /// A copy is also verified before the confirmation, so that waiting for the backend's lock records no Runs.
-async fn confirm(session: &RunSession, locked: &LockedState, params: &OperationApplyParams) -> Result<(), RunError> {
+async fn confirm(
+    session: &RunSession,
+    locked: &LockedState,
+    params: &OperationApplyParams,
+) -> Result<(), RunError> {
     if params.backend.is_some()
         && let Err(error @ RunError::Failed { .. }) = load_verified(session, locked, params).await
     {
@@ -63,7 +70,8 @@ async fn load_verified(
         message,
     };
     let edit = StoredEdit::load(session, &params.digest).await;
-    let edit = edit.map_err(|diags| superseded(format_errors(&diags)))?
+    let edit = edit
+        .map_err(|diags| superseded(format_errors(&diags)))?
         .filter(|edit| edit.digest(session, &params.operation, &locked.stored) == params.digest)
         .ok_or_else(|| {
             superseded("The plan is no longer stored, or the state changed after it was created.".to_owned())
@@ -102,7 +110,10 @@ async fn write(
     }
     // `begin` continues if archiving fails, but a recovery must not discard the only copy of a state.
     if params.operation.spec.ty == OperationType::Recover {
-        locked.store.archive(&locked.stored.state, session.settings.retained_states).await?;
+        locked
+            .store
+            .archive(&locked.stored.state, session.settings.retained_states)
+            .await?;
     }
     let requester = Some(&*params.operation.spec.requester);
     locked
@@ -122,7 +133,9 @@ async fn write(
         Some(version) => {
             let mut ledger = Ledger::parse(store.replica_record().await);
             ledger.add(version);
-            store.save_copy(&bytes, resolved.len(), completed, ledger.encode()).await?;
+            store
+                .save_copy(&bytes, resolved.len(), completed, ledger.encode())
+                .await?;
         }
         None => store.save_operation(&bytes, resolved.len(), completed).await?,
     }

@@ -49,8 +49,11 @@ pub(super) async fn check(
     );
     let dialect = engine_dialect(session.settings.dialect);
     let backend = backend_type(&bundle.root_files(dialect), dialect);
-    if session.settings.backend.is_none() && matches!(backend.as_deref(), Some("s3" | "gcs" | "azurerm" | "http")) {
-        message += " To copy the state without an export, set spec.state.backend and run `kubectl ashlar cutover`.";
+    if session.settings.backend.is_none()
+        && matches!(backend.as_deref(), Some("s3" | "gcs" | "azurerm" | "http"))
+    {
+        message +=
+            " To copy the state without an export, set spec.state.backend and run `kubectl ashlar cutover`.";
     }
     Err(RunError::failed(Reason::StateElsewhere, message))
 }

@@ -4,6 +4,8 @@
 
 mod apply;
 mod apply_operation;
+mod backend;
+mod backend_warning;
 pub(crate) mod credentials;
 pub(crate) mod env;
 mod expressions;
@@ -11,6 +13,7 @@ mod external_state;
 pub(crate) mod fetch;
 pub(crate) mod handle;
 mod hooks;
+pub(crate) mod kept_files;
 mod lock;
 mod log_line;
 mod marker;
@@ -18,7 +21,7 @@ mod output_guard;
 mod outputs;
 pub(crate) mod plan;
 pub(crate) mod queue;
-mod remote_states;
+pub(crate) mod remote_states;
 mod session;
 mod state_ops;
 mod stored_edit;
@@ -64,7 +67,9 @@ pub(crate) async fn execute(env: RunEnv, request: RunRequest, handle: Arc<RunHan
         RunAction::ApplyOperation(params) => Box::pin(apply_operation::run(&session, &params)).await,
         RunAction::Reencrypt => Box::pin(state_ops::reencrypt(&session)).await,
         RunAction::StoreHolds => Box::pin(state_ops::store_holds(&session)).await,
-        RunAction::Replicate { backend, is_current } => Box::pin(transfer::replicate::run(&session, &backend, is_current)).await,
+        RunAction::Replicate { backend, is_current } => {
+            Box::pin(transfer::replicate::run(&session, &backend, is_current)).await
+        }
         RunAction::Settle { addresses } => Box::pin(state_ops::settle(&session, &addresses)).await,
         RunAction::Finalize {
             delete_state,

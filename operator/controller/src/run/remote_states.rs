@@ -75,7 +75,12 @@ impl RemoteStates {
         Arc::new(Self {
             reader: workspace.clone(),
             client: session.client().clone(),
-            job: session.env.shared.account_client.is_some().then(|| session.handle.clone()),
+            job: session
+                .env
+                .shared
+                .account_client
+                .is_some()
+                .then(|| session.handle.clone()),
             states: SecretStates::OfNamespace(session.tenant_client(), workspace.namespace.clone()),
             moved: workspace.relocation.as_ref().map(|relocation| MovedStates {
                 client: session.client().clone(),
@@ -139,7 +144,12 @@ impl MovedStates {
     }
 }
 
-fn not_shared(StateName { namespace, suffix, .. }: &StateName, reader: &str) -> String {
+fn not_shared(
+    StateName {
+        namespace, suffix, ..
+    }: &StateName,
+    reader: &str,
+) -> String {
     format!(
         "The state {suffix:?} in namespace {namespace:?} does not exist, or is not shared with this Workspace's \
          own namespace. Add {reader:?} to spec.outputs.shareWith of the state's Workspace, which permits \
@@ -154,11 +164,20 @@ impl RemoteStateReader for RemoteStates {
         place: &RemoteStateLocation,
         workspace: &str,
     ) -> Result<Option<BTreeMap<Arc<str>, Value>>, String> {
-        let RemoteStateLocation::Kubernetes { namespace, suffix, access } = place else {
+        let RemoteStateLocation::Kubernetes {
+            namespace,
+            suffix,
+            access,
+        } = place
+        else {
             return self.states.outputs(place, workspace).await;
         };
         let own = &self.reader.namespace;
-        let name = StateName { namespace: namespace.as_ref().unwrap_or(own).clone(), workspace: workspace.to_owned(), suffix: suffix.clone() };
+        let name = StateName {
+            namespace: namespace.as_ref().unwrap_or(own).clone(),
+            workspace: workspace.to_owned(),
+            suffix: suffix.clone(),
+        };
         let last_known = self.last_known.outputs(&name);
         let found = match self.read(place, workspace).await {
             Ok(Some(stored)) => StateOutputs::of(&stored, &[])?,

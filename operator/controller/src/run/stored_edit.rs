@@ -43,7 +43,9 @@ impl StoredEdit {
             (b"state", &self.state),
         ]);
         let copied = self.copied.iter();
-        parts.extend(canonical(copied.map(|version| (version.location.as_bytes(), version.hash.as_bytes()))));
+        parts.extend(canonical(
+            copied.map(|version| (version.location.as_bytes(), version.hash.as_bytes())),
+        ));
         format!(
             "sha256:{}",
             hex::encode(Sha256::digest(session.env.keys.keyed_hash(&parts)))

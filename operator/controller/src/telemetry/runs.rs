@@ -120,7 +120,8 @@ impl RunMetrics {
             RunKind::Fetch(_)
             | RunKind::Settle
             | RunKind::Reencrypt
-            | RunKind::StoreHolds | RunKind::Replicate
+            | RunKind::StoreHolds
+            | RunKind::Replicate
             | RunKind::Finalize => return,
         };
         kind.results

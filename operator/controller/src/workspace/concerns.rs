@@ -102,9 +102,9 @@ fn describe(hold: &Hold, changes: &ChangeSet) -> String {
         Some(Reason::StateAdopted) => format!(
             "After adopting another tool's state, it would {list}. Check that the source and variables are those that the tool used."
         ),
-        Some(Reason::StateRecovered) => format!(
-            "After a recovery{user}, it would {list}. Check that the replica had the latest changes."
-        ),
+        Some(Reason::StateRecovered) => {
+            format!("After a recovery{user}, it would {list}. Check that the replica had the latest changes.")
+        }
         Some(Reason::ObjectsMissing) => format!(
             "A provider found none of its objects after its inputs changed, so the plan would {list}. Check the account, \
              region and credentials."

@@ -100,7 +100,8 @@ pub(super) fn replica_notice(old: &WorkspaceStatus, new: &WorkspaceStatus) -> Op
     } else if replica::has_problem(after) {
         Some(Notice::warning(condition.reason, condition.message))
     } else {
-        (condition.reason == Reason::Replicated && before.is_some_and(replica::has_problem)).then(|| Notice::normal(condition.reason, condition.message))
+        (condition.reason == Reason::Replicated && before.is_some_and(replica::has_problem))
+            .then(|| Notice::normal(condition.reason, condition.message))
     }
 }
 

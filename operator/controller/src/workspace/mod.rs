@@ -194,7 +194,9 @@ async fn reconcile_decoded(context: &Context, mut workspace: Workspace) -> Resul
         ActionOutcome::SkipStatus => None,
         ActionOutcome::PublishStatus => status::publish(context, &observed, &decision).await?,
     };
-    if retry.is_none() && let Some(run) = background(&observed.observation, &decision) {
+    if retry.is_none()
+        && let Some(run) = background(&observed.observation, &decision)
+    {
         act(context, &observed, &run).await?;
     }
     markers::update(context, &observed, &decision).await?;

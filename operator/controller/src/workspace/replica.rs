@@ -5,7 +5,9 @@
 
 use std::time::Duration;
 
-use ashlar_api::{FLUX_REQUESTED_AT, REQUESTED_AT, Reason, ReplicaPhase, ReplicaStatus, Workspace, WorkspaceStatus};
+use ashlar_api::{
+    FLUX_REQUESTED_AT, REQUESTED_AT, Reason, ReplicaPhase, ReplicaStatus, Workspace, WorkspaceStatus,
+};
 use ashlar_store::kube::WorkspaceKeys;
 use jiff::Timestamp;
 use kube::ResourceExt;
@@ -26,9 +28,18 @@ use crate::{
 /// The value of `status.replica.checkedFor` after a check that starts now, if there is a replica.
 ///
 /// It has two hashes. The first covers the settings, whose change voids earlier results. The second only causes a check.
-pub(super) fn check_token(workspace: &Workspace, inputs: Option<&str>, keys: &WorkspaceKeys) -> Option<String> {
+pub(super) fn check_token(
+    workspace: &Workspace,
+    inputs: Option<&str>,
+    keys: &WorkspaceKeys,
+) -> Option<String> {
     let spec = &workspace.spec;
-    let settings = json!(["replica", spec.replica()?, spec.backend(), RunSettings::of(spec).is_encrypted]);
+    let settings = json!([
+        "replica",
+        spec.replica()?,
+        spec.backend(),
+        RunSettings::of(spec).is_encrypted
+    ]);
     let requests = [REQUESTED_AT, FLUX_REQUESTED_AT].map(|key| workspace.annotations().get(key));
     let occasion = json!(["replica check", workspace.metadata.generation, inputs, requests]);
     let [settings, occasion] = [settings, occasion].map(|part| keys.keyed_hash(part.to_string().as_bytes()));
@@ -39,9 +50,17 @@ pub(super) fn settings_hash(token: &str) -> &str {
     token.split('.').next().unwrap_or_default()
 }
 
-pub(super) fn merge_result(status: &mut WorkspaceStatus, run: &RunInfo, result: &RunResult, retry: Duration, now: Timestamp) {
+pub(super) fn merge_result(
+    status: &mut WorkspaceStatus,
+    run: &RunInfo,
+    result: &RunResult,
+    retry: Duration,
+    now: Timestamp,
+) {
     let report = match (&result.outcome, run.kind) {
-        (Err(RunError::Failed { message, .. }), RunKind::Replicate) => Some(ReplicaReport::problem(ReplicaPhase::Unreachable, message)),
+        (Err(RunError::Failed { message, .. }), RunKind::Replicate) => {
+            Some(ReplicaReport::problem(ReplicaPhase::Unreachable, message))
+        }
         _ => result.replica.clone(),
     };
     if let Some((report, token)) = report.zip(run.annotations.replica_check.as_ref()) {
@@ -56,10 +75,19 @@ pub(super) fn merge_result(status: &mut WorkspaceStatus, run: &RunInfo, result: 
     }
 }
 
-fn merge_report(replica: &mut ReplicaStatus, report: ReplicaReport, token: &str, retry: Duration, now: Timestamp) {
+fn merge_report(
+    replica: &mut ReplicaStatus,
+    report: ReplicaReport,
+    token: &str,
+    retry: Duration,
+    now: Timestamp,
+) {
     let location = truncate(&report.location);
     if !location.is_empty() && location != replica.location {
-        *replica = ReplicaStatus { location, ..ReplicaStatus::default() };
+        *replica = ReplicaStatus {
+            location,
+            ..ReplicaStatus::default()
+        };
     }
     // An outage does not undo another writer's changes.
     let is_inconclusive = matches!(report.phase, ReplicaPhase::Unreachable | ReplicaPhase::Pending);
@@ -79,7 +107,12 @@ pub(super) fn after_recovery(status: &mut WorkspaceStatus) {
 }
 
 /// Compares the status with the state. `has_access` is whether a run could be given the configuration and credentials.
-pub(super) fn observe(status: &mut Option<ReplicaStatus>, observed: &Observation, token: Option<&str>, has_access: bool) -> ObservedReplica {
+pub(super) fn observe(
+    status: &mut Option<ReplicaStatus>,
+    observed: &Observation,
+    token: Option<&str>,
+    has_access: bool,
+) -> ObservedReplica {
     let Some(token) = token.filter(|_| !observed.is_read_only()) else {
         *status = None;
         return ObservedReplica::default();
@@ -90,7 +123,11 @@ pub(super) fn observe(status: &mut Option<ReplicaStatus>, observed: &Observation
         return ObservedReplica::default();
     }
     // A lock can also hold the first apply.
-    if state.is_absent() && status.as_ref().is_none_or(|replica| !replica.phase.holds_applies()) {
+    if state.is_absent()
+        && status
+            .as_ref()
+            .is_none_or(|replica| !replica.phase.holds_applies())
+    {
         *status = None;
         return ObservedReplica::default();
     }
@@ -104,7 +141,8 @@ pub(super) fn observe(status: &mut Option<ReplicaStatus>, observed: &Observation
     }
     if replica.phase == ReplicaPhase::Pending && !has_access && !awaits_fetch(observed) {
         replica.phase = ReplicaPhase::Unreachable;
-        replica.message = "The state is replicated when the Workspace's source and inputs are available.".to_owned();
+        replica.message =
+            "The state is replicated when the Workspace's source and inputs are available.".to_owned();
         replica.checked_for = settings_hash(token).to_owned();
     }
     let is_untried = replica.phase == ReplicaPhase::Pending || replica.checked_for != token;
@@ -114,7 +152,9 @@ pub(super) fn observe(status: &mut Option<ReplicaStatus>, observed: &Observation
     };
     let unlocked_at = observed.lock.as_ref().map(|wait| wait.until);
     ObservedReplica {
-        check_at: due.filter(|_| has_access).map(|due| due.max(unlocked_at.unwrap_or(due))),
+        check_at: due
+            .filter(|_| has_access)
+            .map(|due| due.max(unlocked_at.unwrap_or(due))),
         has_untried_write: has_access && is_untried && replica.phase != ReplicaPhase::Current,
         hold: replica.phase.holds_applies().then(|| condition(replica)),
     }
@@ -135,10 +175,20 @@ pub(super) fn condition(replica: &ReplicaStatus) -> Obstacle {
     let (reason, message) = match replica.phase {
         ReplicaPhase::Current => (
             Reason::Replicated,
-            format!("{} has serial {} of the state.", replica.location, replica.serial.unwrap_or_default()),
+            format!(
+                "{} has serial {} of the state.",
+                replica.location,
+                replica.serial.unwrap_or_default()
+            ),
         ),
-        ReplicaPhase::Pending => (Reason::ReplicaPending, "The latest state is not replicated yet.".to_owned()),
-        ReplicaPhase::Unreachable => (Reason::ReplicaUnreachable, format!("The replica may be outdated. {problem}")),
+        ReplicaPhase::Pending => (
+            Reason::ReplicaPending,
+            "The latest state is not replicated yet.".to_owned(),
+        ),
+        ReplicaPhase::Unreachable => (
+            Reason::ReplicaUnreachable,
+            format!("The replica may be outdated. {problem}"),
+        ),
         ReplicaPhase::Locked => (Reason::ReplicaLocked, problem),
         ReplicaPhase::Conflict => (Reason::ReplicaConflict, problem),
         ReplicaPhase::Invalid => (Reason::InvalidConfiguration, problem),

@@ -1,6 +1,8 @@
 //! Builds the run request for a decision. Pure.
 
-use ashlar_api::{ApprovalMethod, OperationType, PlanKind, PlanSettings, ReplicaPhase, RunApproval, Standing, Workspace};
+use ashlar_api::{
+    ApprovalMethod, OperationType, PlanKind, PlanSettings, ReplicaPhase, RunApproval, Standing, Workspace,
+};
 use serde_json::json;
 use sha2::{Digest, Sha256};
 
@@ -51,8 +53,16 @@ pub(super) fn run_request(observed: &Observed, decision: &Decision) -> Option<Ru
         _ => None,
     };
     // This run does not handle reconcile requests. The Workspace's next regular plan does.
-    if operation.is_some() || matches!(decision, Decision::Reencrypt | Decision::StoreHolds | Decision::Replicate) {
-        annotations = HandledAnnotations { replica_check: annotations.replica_check, ..HandledAnnotations::default() };
+    if operation.is_some()
+        || matches!(
+            decision,
+            Decision::Reencrypt | Decision::StoreHolds | Decision::Replicate
+        )
+    {
+        annotations = HandledAnnotations {
+            replica_check: annotations.replica_check,
+            ..HandledAnnotations::default()
+        };
         history.record.providers.clone_from(&observed.status.providers);
     }
     if let Some(operation) = operation {
@@ -61,9 +71,7 @@ pub(super) fn run_request(observed: &Observed, decision: &Decision) -> Option<Ru
             ..PlanSettings::default()
         };
         // The state may be missing or outdated. The digest binds the plan to whichever state was found.
-        history
-            .expected_state
-            .take_if(|_| operation.ty.restores_state());
+        history.expected_state.take_if(|_| operation.ty.restores_state());
         // The replaced state may have changes that exist nowhere else.
         if operation.ty == OperationType::Recover {
             settings.retained_states = settings.retained_states.max(1);
@@ -77,7 +85,9 @@ pub(super) fn run_request(observed: &Observed, decision: &Decision) -> Option<Ru
             let replica = replica.map(|token| (&b"\0replica"[..], settings_hash(token).as_bytes()));
             let values_hash = params.inputs.get().ok().map(|inputs| {
                 observed.keys.keyed_hash(&canonical(
-                    value_parts(&inputs.variables).chain(inputs.env_parts()).chain(replica),
+                    value_parts(&inputs.variables)
+                        .chain(inputs.env_parts())
+                        .chain(replica),
                 ))
             });
             let approved = Precondition::Approved {

@@ -11,6 +11,7 @@ use crate::{
         workspace_ref::{RETAINED_INPUTS, WorkspaceRef},
     },
     resolve::retained::RetainedInputs,
+    run::kept_files,
 };
 
 /// Updates the stored copy. A failure is only logged, because the copy is needed only if the originals are deleted.
@@ -45,6 +46,9 @@ async fn try_update(context: &Context, observed: &Observed) -> Result<(), Diags>
         (wanted, Ok(stored)) if wanted == stored => {}
         (Some(bytes), _) => store.save(RETAINED_INPUTS, &bytes).await?,
         (None, _) => store.remove(RETAINED_INPUTS).await?,
+    }
+    if destroys {
+        store.disown(&kept_files::entry_name(store.keys())).await?;
     }
     match &observation.last_applied {
         Some(digest) if destroys => store.disown(digest).await,

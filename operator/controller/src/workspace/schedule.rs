@@ -89,7 +89,10 @@ pub(super) fn requeue_after(observed: &Observation, decision: &Decision, schedul
         Freshness::Outdated => source.retry_at,
         Freshness::PollAt(time) => source.retry_at.max(Some(time)),
     });
-    let background = [observed.store_holds_at, observed.replica.check_at].into_iter().flatten().filter(|time| *time > observed.now);
+    let background = [observed.store_holds_at, observed.replica.check_at]
+        .into_iter()
+        .flatten()
+        .filter(|time| *time > observed.now);
     let deadlines = next_fetch
         .into_iter()
         .chain(observed.verdict.recheck_at)

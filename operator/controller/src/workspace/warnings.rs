@@ -51,6 +51,17 @@ pub(super) fn find(spec: &WorkspaceSpec, status: &WorkspaceStatus, facts: &Facts
     {
         warnings.extend(tiny_sizes("requests", &resources.requests));
     }
+    let arguments = spec
+        .env
+        .iter()
+        .filter(|variable| variable.name.starts_with("TF_CLI_ARGS"));
+    warnings.extend(arguments.map(|variable| {
+        format!(
+            "spec.env sets {}, which Ashlar ignores. Use spec.variableFiles for -var-file, spec.variables for -var, \
+             spec.state.backend for -backend-config, and spec.plan for other options.",
+            variable.name
+        )
+    }));
     warnings.extend(dependencies(spec, facts));
     warnings.extend(status.outputs.iter().filter(|output| output.withheld).map(|output| {
         format!(

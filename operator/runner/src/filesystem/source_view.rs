@@ -13,6 +13,7 @@ const SEARCH: &str = "\0search ";
 const DIRECTORY: &str = "\0directory ";
 const ENTRY: &str = "\0entry ";
 const SUBMODULE: &str = "\0submodule ";
+const UNUSED: &str = "\0unused ";
 
 /// The characters that have a special meaning in a `fileset` pattern.
 const GLOB_SYNTAX: [char; 7] = ['*', '?', '[', ']', '{', '}', '\\'];
@@ -30,7 +31,7 @@ pub struct SourceView {
     omitted: BTreeMap<String, Omission>,
 }
 
-/// Why no run can receive a part of a source.
+/// Why a run does not receive a part of a source.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Omission {
@@ -38,6 +39,8 @@ pub enum Omission {
     Entry,
     /// A Git submodule that was not fetched.
     Submodule,
+    /// A file that the configuration does not appear to use, such as the variables of another environment.
+    Unused,
 }
 
 impl SourceView {
@@ -109,6 +112,7 @@ impl SourceView {
         let omitted = self.omitted.iter().map(|(path, cause)| match cause {
             Omission::Entry => format!("{ENTRY}{path}"),
             Omission::Submodule => format!("{SUBMODULE}{path}"),
+            Omission::Unused => format!("{UNUSED}{path}"),
         });
         let paths = self.paths.iter().cloned();
         paths
@@ -123,7 +127,8 @@ impl SourceView {
         encoded.iter().any(|entry| entry.as_os_str() == HEADER)
     }
 
-    pub(crate) fn decode(encoded: &[PathBuf]) -> Option<Self> {
+    /// Reverses [`Self::encode`]. Returns `None` if the entries are not an encoded view.
+    pub fn decode(encoded: &[PathBuf]) -> Option<Self> {
         let mut view = Self::is_encoded(encoded).then(Self::default)?;
         for entry in encoded.iter().filter_map(|entry| entry.to_str()) {
             if let Some(pattern) = entry.strip_prefix(SEARCH) {
@@ -134,6 +139,8 @@ impl SourceView {
                 view.omit(path, Omission::Entry);
             } else if let Some(path) = entry.strip_prefix(SUBMODULE) {
                 view.omit(path, Omission::Submodule);
+            } else if let Some(path) = entry.strip_prefix(UNUSED) {
+                view.omit(path, Omission::Unused);
             } else if entry != HEADER {
                 view.add_path(entry);
             }
@@ -142,7 +149,7 @@ impl SourceView {
     }
 
     /// Fails if `path`, which is missing from the run's files, might exist in the source.
-    pub(crate) fn check_absent(&self, path: &str) -> Result<(), &'static str> {
+    pub fn check_absent(&self, path: &str) -> Result<(), &'static str> {
         let omitted = self.omitted.iter().find(|(omitted, _)| is_within(path, omitted));
         check_received(omitted.map(|(_, cause)| *cause), self.contains(path))
     }
@@ -167,7 +174,7 @@ fn check_received(omitted: Option<Omission>, is_selected: bool) -> Result<(), &'
              spec.source.git.recurseSubmodules to true, or use a path or pattern that excludes the submodule.",
         ),
         None if is_selected => Ok(()),
-        None => Err(NOT_SELECTED),
+        None | Some(Omission::Unused) => Err(NOT_SELECTED),
     }
 }
 
@@ -206,7 +213,7 @@ fn could_match(pattern: &str, path: &str, cause: Omission) -> bool {
         }
     }
     // A submodule is a directory, so it is not a match itself.
-    cause == Omission::Entry || segments.next().is_some()
+    cause != Omission::Submodule || segments.next().is_some()
 }
 
 #[cfg(test)]

@@ -1,6 +1,10 @@
 //! Connects to state backends with the credentials and the address policy of one run.
 
-use std::{collections::BTreeMap, ffi::OsString, sync::{Arc, OnceLock}};
+use std::{
+    collections::BTreeMap,
+    ffi::OsString,
+    sync::{Arc, OnceLock},
+};
 
 use ashlar_addr::Provider;
 use ashlar_funcs::FunctionContext;
@@ -25,7 +29,12 @@ pub struct BackendAccess {
 
 impl BackendAccess {
     /// Uses only `files`, `variables` and the credentials in `settings`, never those of this process.
-    pub fn confined(settings: &Settings, files: Arc<dyn FunctionContext>, variables: Vec<(OsString, OsString)>, limits: Limits) -> Self {
+    pub fn confined(
+        settings: &Settings,
+        files: Arc<dyn FunctionContext>,
+        variables: Vec<(OsString, OsString)>,
+        limits: Limits,
+    ) -> Self {
         let credentials = settings.credentials.as_ref();
         Self {
             environment: RunEnvironment {
@@ -33,7 +42,9 @@ impl BackendAccess {
                 credentials: credentials.map(|files| files.directory.clone()),
                 ..RunEnvironment::confined(files)
             },
-            providers: credentials.map(|files| files.providers.clone()).unwrap_or_default(),
+            providers: credentials
+                .map(|files| files.providers.clone())
+                .unwrap_or_default(),
             // One address policy covers all connections that a configuration makes this process open.
             egress: settings.provisioners.reach.clone(),
             limits,
@@ -43,7 +54,9 @@ impl BackendAccess {
 
     /// The client for all backends.
     pub fn client(&self) -> Result<&BackendClient, FetchError> {
-        let client = self.client.get_or_init(|| BackendClient::new(self.limits.clone(), self.egress.clone()));
+        let client = self
+            .client
+            .get_or_init(|| BackendClient::new(self.limits.clone(), self.egress.clone()));
         client.as_ref().map_err(Clone::clone)
     }
 
@@ -57,13 +70,22 @@ impl BackendAccess {
             "http" => (&[], &["TF_HTTP_"]),
             _ => (&[], &[]),
         };
-        let is_relevant = |name: &OsString| prefixes.iter().any(|prefix| name.to_string_lossy().starts_with(prefix));
-        let addresses = names.iter().flat_map(|name| REGISTRIES.map(|host| format!("{host}/hashicorp/{name}")));
+        let is_relevant = |name: &OsString| {
+            prefixes
+                .iter()
+                .any(|prefix| name.to_string_lossy().starts_with(prefix))
+        };
+        let addresses = names
+            .iter()
+            .flat_map(|name| REGISTRIES.map(|host| format!("{host}/hashicorp/{name}")));
         let provider = std::iter::once(BUILTIN.to_owned())
             .chain(addresses)
             .filter_map(|address| self.providers.get(&address.parse().ok()?))
             .find(|inputs| inputs.env.iter().any(|(name, _)| is_relevant(name)));
-        RunEnvironment { provider: provider.cloned(), ..self.environment.clone() }
+        RunEnvironment {
+            provider: provider.cloned(),
+            ..self.environment.clone()
+        }
     }
 }
 
@@ -87,17 +109,32 @@ pub(super) mod tests {
         let configurations = [
             (BUILTIN, "AWS_REGION", "s3"),
             ("registry.terraform.io/hashicorp/aws", "AWS_PROFILE", ""),
-            ("registry.opentofu.org/hashicorp/google-beta", "GOOGLE_CREDENTIALS", "gcs"),
-            ("registry.terraform.io/hashicorp/azurerm", "ARM_ACCESS_KEY", "azurerm"),
+            (
+                "registry.opentofu.org/hashicorp/google-beta",
+                "GOOGLE_CREDENTIALS",
+                "gcs",
+            ),
+            (
+                "registry.terraform.io/hashicorp/azurerm",
+                "ARM_ACCESS_KEY",
+                "azurerm",
+            ),
             ("registry.terraform.io/other/azurerm", "ARM_SAS_TOKEN", ""),
         ];
         for (address, variable, _) in configurations {
-            let inputs = PrivateInputs { env: vec![(variable.into(), "set".into())], directory: "unused".into() };
+            let inputs = PrivateInputs {
+                env: vec![(variable.into(), "set".into())],
+                directory: "unused".into(),
+            };
             access.providers.insert(address.parse().unwrap(), inputs);
         }
         for kind in ["s3", "gcs", "azurerm", "http"] {
             for (_, variable, reader) in configurations {
-                assert_eq!(access.environment(kind).variable(variable).is_some(), kind == reader, "{kind} {variable}");
+                assert_eq!(
+                    access.environment(kind).variable(variable).is_some(),
+                    kind == reader,
+                    "{kind} {variable}"
+                );
             }
         }
     }

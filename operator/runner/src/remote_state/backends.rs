@@ -23,7 +23,8 @@ impl Backends {
         if files.is_confined() {
             (limits.package_bytes, limits.time) = (MAX_STATE_BYTES as u64, CONFINED_TIMEOUT);
         }
-        let mut access = BackendAccess::confined(settings, Arc::new(files.clone()), variables.to_vec(), limits);
+        let mut access =
+            BackendAccess::confined(settings, Arc::new(files.clone()), variables.to_vec(), limits);
         // The CLI also uses the user's variables and home directory.
         access.environment.is_confined = files.is_confined();
         access.environment.inherits = settings.inherit_environment;
@@ -31,16 +32,22 @@ impl Backends {
         Self { files, access }
     }
 
-    pub(super) async fn read_object(&self, backend: &ObjectBackend, workspace: &str) -> Result<Outputs, String> {
+    pub(super) async fn read_object(
+        &self,
+        backend: &ObjectBackend,
+        workspace: &str,
+    ) -> Result<Outputs, String> {
         let environment = self.access.environment(backend.kind());
         let object = self.client()?.read_object(backend, workspace, &environment).await;
         // Terraform treats an empty object as a missing state.
-        self.decode(object.map(|object| Some(object?.bytes).filter(|bytes| !bytes.is_empty()))).await
+        self.decode(object.map(|object| Some(object?.bytes).filter(|bytes| !bytes.is_empty())))
+            .await
     }
 
     pub(super) async fn read_http(&self, backend: &HttpBackend, workspace: &str) -> Result<Outputs, String> {
         let environment = self.access.environment("http");
-        self.decode(self.client()?.read_http(backend, workspace, &environment).await).await
+        self.decode(self.client()?.read_http(backend, workspace, &environment).await)
+            .await
     }
 
     fn client(&self) -> Result<&BackendClient, String> {

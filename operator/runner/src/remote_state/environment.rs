@@ -42,7 +42,15 @@ fn lookup<'a>(variables: &'a [(OsString, OsString)], name: &str) -> Option<&'a O
 impl RunEnvironment {
     /// An environment with only these files.
     pub(super) fn confined(files: Arc<dyn FunctionContext>) -> Self {
-        Self { files, is_confined: true, home: None, variables: Vec::new(), inherits: false, credentials: None, provider: None }
+        Self {
+            files,
+            is_confined: true,
+            home: None,
+            variables: Vec::new(),
+            inherits: false,
+            credentials: None,
+            provider: None,
+        }
     }
 
     /// Returns the directory from which a credential file may be read. `variable` supplied the path; `None` means that
@@ -128,8 +136,8 @@ mod tests {
         }
         RunEnvironment {
             files: Arc::new(files(&root.join("source"), true)),
- is_confined: true,
- home: None,
+            is_confined: true,
+            home: None,
             variables: vec![("A".into(), "run".into()), ("B".into(), "run".into())],
             inherits: false,
             credentials: Some(root.join("own")),

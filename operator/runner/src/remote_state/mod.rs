@@ -7,7 +7,7 @@ mod environment;
 use std::{collections::BTreeMap, path::Path, sync::Arc};
 
 use ashlar_funcs::{FileError, FunctionContext};
-use ashlar_port::{ObjectBackend, S3Storage, RemoteStateLocation, RemoteStateReader};
+use ashlar_port::{ObjectBackend, RemoteStateLocation, RemoteStateReader, S3Storage};
 use ashlar_provider::SecretListener;
 use ashlar_value::{Mark, Value};
 use async_trait::async_trait;
@@ -73,9 +73,9 @@ impl RemoteStates {
                     .unwrap_or_else(|_| Err("Reading the state was interrupted.".to_owned()))
             }
             RemoteStateLocation::S3(backend) => {
-let backend = ObjectBackend::S3(Box::new(S3Storage::from((**backend).clone())));
-self.backends.read_object(&backend, workspace).await
-}
+                let backend = ObjectBackend::S3(Box::new(S3Storage::from((**backend).clone())));
+                self.backends.read_object(&backend, workspace).await
+            }
             RemoteStateLocation::Http(backend) => self.backends.read_http(backend, workspace).await,
             RemoteStateLocation::Kubernetes { .. } => match &self.cluster {
                 Some(cluster) => cluster.outputs(location, workspace).await,
@@ -131,11 +131,13 @@ self.backends.read_object(&backend, workspace).await
 #[async_trait]
 impl RemoteStateReader for RemoteStates {
     async fn outputs(&self, location: &RemoteStateLocation, workspace: &str) -> Result<Outputs, String> {
-        self.read_for_run(Location::Basic(location.clone()), workspace).await
+        self.read_for_run(Location::Basic(location.clone()), workspace)
+            .await
     }
 
     async fn object_outputs(&self, backend: &ObjectBackend, workspace: &str) -> Result<Outputs, String> {
-        self.read_for_run(Location::Object(backend.clone()), workspace).await
+        self.read_for_run(Location::Object(backend.clone()), workspace)
+            .await
     }
 }
 

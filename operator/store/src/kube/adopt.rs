@@ -213,7 +213,13 @@ impl Adoption<'_> {
         let mut annotations = vec![
             (OWNER, owner.map(|owner| serde_json::json!(owner).to_string())),
             (RECORD, record),
-            store.replica_annotation(source.replica_record()).await?,
+            store
+                .replica_annotation(super::state::decrypt_annotation(
+                    &self.source.slot,
+                    source.secret(),
+                    super::names::REPLICA,
+                ))
+                .await?,
             (RECEIPT, Some(receipt(&self.source.slot, source.secret()))),
         ];
         for key in [STARTED_PLAN, OPERATIONS] {

@@ -42,7 +42,7 @@ pub use key::{OperatorKey, WorkspaceKeys};
 pub use key_copy::KeyCopy;
 pub use lease::force::{UnlockOutcome, force_unlock};
 pub use lease::{Holder, Lock, LockAttempt, acquire, acquire_for_cli, is_unlocked, lock_exists, lock_holder};
-pub use names::Slot;
+pub use names::{MAX_STATE_BYTES, Slot};
 pub use payload::Payload;
 pub use plans::PlanStore;
 pub use presence::Presence;

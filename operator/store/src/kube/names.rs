@@ -17,7 +17,7 @@ use sha2::{Digest, Sha256};
 use super::encryption::Keyring;
 
 /// The size limit of a decompressed state.
-pub(super) const MAX_STATE_BYTES: u64 = 256 * 1024 * 1024;
+pub const MAX_STATE_BYTES: u64 = 256 * 1024 * 1024;
 
 /// The fencing number of the object's last writer.
 pub(super) const FENCE: &str = "ashlar.dev/fence";

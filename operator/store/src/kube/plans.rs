@@ -160,6 +160,14 @@ impl PlanStore {
         self.read(digest).await.or_diags(READ_FAILED)
     }
 
+    /// Like [`Self::load`], but returns `None` for a plan that is corrupt or cannot be decrypted.
+    pub async fn load_if_intact(&self, digest: &str) -> Result<Option<Vec<u8>>, Diags> {
+        match self.read(digest).await {
+            Err(error) if error.is_unreadable() => Ok(None),
+            result => result.or_diags(READ_FAILED),
+        }
+    }
+
     async fn read(&self, digest: &str) -> StoreResult<Option<Vec<u8>>> {
         let name = self.name(digest);
         let object = self.describe(&name);

@@ -219,7 +219,13 @@ impl KubeStore {
     }
 
     /// Like [`Self::save_operation`], but also replaces the replica record in the same write.
-    pub async fn save_copy(&self, state: &[u8], covered: usize, operation: CompletedOperation, replica_record: String) -> Result<(), Diags> {
+    pub async fn save_copy(
+        &self,
+        state: &[u8],
+        covered: usize,
+        operation: CompletedOperation,
+        replica_record: String,
+    ) -> Result<(), Diags> {
         let completed = self.operations_annotation(operation).await;
         let replica = self.replica_annotation(Some(replica_record)).await?;
         self.save_with(state, covered, &[completed, replica]).await
@@ -249,8 +255,15 @@ impl KubeStore {
         self.set_annotations(&[replica]).await
     }
 
-    pub(super) async fn replica_annotation(&self, record: Option<String>) -> Result<(&'static str, Option<String>), Diags> {
-        self.state.lock().await.replica_annotation(record).map_err(save_error)
+    pub(super) async fn replica_annotation(
+        &self,
+        record: Option<String>,
+    ) -> Result<(&'static str, Option<String>), Diags> {
+        self.state
+            .lock()
+            .await
+            .replica_annotation(record)
+            .map_err(save_error)
     }
 
     /// Like [`RunStore::save`], but replaces the record in the same write.

@@ -119,7 +119,10 @@ impl StateSecret {
     }
 
     /// The edit that stores a replica record with the active key, or removes it.
-    pub(super) fn replica_annotation(&self, record: Option<String>) -> StoreResult<(&'static str, Option<String>)> {
+    pub(super) fn replica_annotation(
+        &self,
+        record: Option<String>,
+    ) -> StoreResult<(&'static str, Option<String>)> {
         let value = record.map(|text| encrypt_annotation(&self.slot, text));
         Ok((REPLICA, value.transpose()?))
     }
@@ -306,12 +309,15 @@ fn checkpoint_annotation(slot: &Slot, saved: &Checkpoint) -> StoreResult<String>
     encrypt_annotation(slot, format!("{} {}", saved.covered, saved.state))
 }
 
-fn decrypt_annotation(slot: &Slot, secret: &Secret, key: &str) -> Option<String> {
+pub(super) fn decrypt_annotation(slot: &Slot, secret: &Secret, key: &str) -> Option<String> {
     let text = annotation(secret, key)?;
     let Ok(encrypted) = hex::decode(text) else {
         return Some(text.to_owned());
     };
-    let decrypted = slot.keyring().decrypt(Content::Annotation, key, &encrypted).ok()?;
+    let decrypted = slot
+        .keyring()
+        .decrypt(Content::Annotation, key, &encrypted)
+        .ok()?;
     String::from_utf8(decrypted.into()).ok()
 }
 

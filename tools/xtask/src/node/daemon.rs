@@ -1,4 +1,4 @@
-//! A server of the node. It runs until the PID namespace ends.
+//! A server of the node. It runs until it is killed or the PID namespace ends.
 
 use std::fs::File;
 use std::path::PathBuf;
@@ -27,6 +27,11 @@ impl Daemon {
             .stderr(file);
         let child = command.spawn().with_context(|| format!("cannot start {name}"))?;
         Ok(Self { name, child, log })
+    }
+
+    pub(super) fn kill(mut self) -> Result<()> {
+        self.child.kill()?;
+        Ok(self.child.wait().map(drop)?)
     }
 
     /// Polls `ready`. If the server exits or times out first, the error quotes its log.

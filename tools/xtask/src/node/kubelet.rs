@@ -63,7 +63,7 @@ conf_dir = "/run/cni-config"
 }
 
 /// Starts the kubelet and the scheduler, and waits until the node accepts Pods.
-pub(super) fn start(cluster: &Cluster, tools: &Tools) -> Result<()> {
+pub(super) fn start(cluster: &Cluster, tools: &Tools) -> Result<[Daemon; 2]> {
     let config = json!({
         "apiVersion": "kubelet.config.k8s.io/v1beta1",
         "kind": "KubeletConfiguration",
@@ -89,7 +89,7 @@ pub(super) fn start(cluster: &Cluster, tools: &Tools) -> Result<()> {
         Ok(command)
     };
     let flags = ["--leader-elect=false", "--secure-port=0"];
-    Daemon::start("kube-scheduler", component("ASHLAR_KUBE_SCHEDULER")?.args(flags))?;
+    let scheduler = Daemon::start("kube-scheduler", component("ASHLAR_KUBE_SCHEDULER")?.args(flags))?;
     let flags = [
         "--config=/run/kubelet.json",
         "--hostname-override=node",
@@ -101,5 +101,6 @@ pub(super) fn start(cluster: &Cluster, tools: &Tools) -> Result<()> {
     let mut status = cluster.kubectl();
     status.args(["get", "node", "node", "--output"]);
     status.arg(r#"jsonpath={.status.conditions[?(@.type=="Ready")].status}{.spec.taints}"#);
-    kubelet.wait_until(|| process::output(&mut status).is_ok_and(|text| text == "True"))
+    kubelet.wait_until(|| process::output(&mut status).is_ok_and(|text| text == "True"))?;
+    Ok([kubelet, scheduler])
 }

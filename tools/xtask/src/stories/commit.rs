@@ -95,7 +95,13 @@ impl Commit {
             copies_secret: false,
             list_path: ListPath::Unused,
             list: BTreeSet::from([LIST_KEYS[0].to_owned()]),
-            tfvars: [(VariableFile::Common, "blue"), (VariableFile::Dev, "green"), (VariableFile::Prod, "gold")].map(|(file, value)| (file, value.to_owned())).into(),
+            tfvars: [
+                (VariableFile::Common, "blue"),
+                (VariableFile::Dev, "green"),
+                (VariableFile::Prod, "gold"),
+            ]
+            .map(|(file, value)| (file, value.to_owned()))
+            .into(),
             comments: 0,
             readme: 0,
         }
@@ -134,12 +140,11 @@ impl Commit {
     }
 
     pub(super) fn desired(&self, variable: &str, files: &[VariableFile]) -> Desired {
-        let from_file = files.last().map_or(DEFAULT_VALUE, |file| self.tfvars[file].as_str());
+        let from_file = files
+            .last()
+            .map_or(DEFAULT_VALUE, |file| self.tfvars[file].as_str());
         let mut desired = self.pots.clone();
-        for value in desired
-            .values_mut()
-            .flat_map(Values::values_mut)
-        {
+        for value in desired.values_mut().flat_map(Values::values_mut) {
             match value.as_str() {
                 "var" => variable.clone_into(value),
                 "file" => from_file.clone_into(value),
@@ -166,11 +171,17 @@ impl Commit {
             ("app/main.tf", self.module()),
             ("shared/list.json", json!(self.list).to_string()),
             ("README.md", format!("Revision {}\n", self.readme)),
-            ("app/defaults.auto.tfvars", format!("from_file = \"{DEFAULT_VALUE}\"\n")),
+            (
+                "app/defaults.auto.tfvars",
+                format!("from_file = \"{DEFAULT_VALUE}\"\n"),
+            ),
         ];
         for (file, value) in &self.tfvars {
             // The spec also sets `value`, and takes precedence.
-            files.push((file.path(), format!("from_file = \"{value}\"\nvalue = \"overridden\"\n")));
+            files.push((
+                file.path(),
+                format!("from_file = \"{value}\"\nvalue = \"overridden\"\n"),
+            ));
         }
         if self.list_path == ListPath::Variable {
             files.push(("app/terraform.tfvars", format!("list = \"{LIST_FILE}\"\n")));
@@ -240,7 +251,8 @@ impl VariableFile {
 
     pub(super) fn path_from_module(self) -> String {
         let path = self.path();
-        path.strip_prefix("app/").map_or_else(|| format!("../{path}"), str::to_owned)
+        path.strip_prefix("app/")
+            .map_or_else(|| format!("../{path}"), str::to_owned)
     }
 }
 

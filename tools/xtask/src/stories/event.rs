@@ -324,7 +324,9 @@ pub(super) enum Run {
 impl Event {
     /// Whether it creates an Operation that edits the state.
     pub(super) fn is_edit_operation(&self) -> bool {
-        use Event::{Import, Recover, ResolveAbsent, ResolveImport, Restore, StateMove, StateRemove, Taint, Untaint};
+        use Event::{
+            Import, Recover, ResolveAbsent, ResolveImport, Restore, StateMove, StateRemove, Taint, Untaint,
+        };
         matches!(
             self,
             StateMove { .. }

@@ -36,7 +36,11 @@ pub(super) const RULES: [(usize, &str, Check); 19] = [
     (2, "The gate has no gaps", gate::check),
     (3, "A rejection lasts", holds::check_rejections),
     (4, "A cancellation lasts", holds::check_cancellations),
-    (5, "A state edit is not undone by itself", holds::check_state_edits),
+    (
+        5,
+        "A state edit is not undone by itself",
+        holds::check_state_edits,
+    ),
     (6, "Wrong credentials lose nothing", holds::check_credentials),
     (7, "Reported drift stays", drift::check_reported),
     (8, "Ignored drift stays", drift::check_ignored),

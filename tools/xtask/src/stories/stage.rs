@@ -289,7 +289,8 @@ impl<'a> Stage<'a> {
 /// Whether the event writes an object that the operator watches.
 fn is_watched(event: &Event, old: &Setup, next: &Setup) -> bool {
     use Event::{
-        Approve, ApproveInSpec, DeleteOperations, ForceUnlock, Reconcile, Reject, RejectPrevious, Wait, WaitReplica,
+        Approve, ApproveInSpec, DeleteOperations, ForceUnlock, Reconcile, Reject, RejectPrevious, Wait,
+        WaitReplica,
     };
     (&old.spec, old.policy, old.credentials) != (&next.spec, next.policy, next.credentials)
         || event.is_edit_operation()

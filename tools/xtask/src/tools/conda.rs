@@ -81,7 +81,12 @@ pub(super) const PROMETHEUS: Packages = Packages::new("prometheus", &["prometheu
 pub(super) const CARGO_DENY: Packages = Packages::new("cargo-deny", &["cargo-deny==0.19.0"]);
 pub(super) const LINTERS: Packages = Packages::new(
     "linters",
-    &["ruff==0.16.9", "selene==0.29.0", "shellcheck==0.11.0"],
+    &[
+        "actionlint==1.7.12",
+        "ruff==0.16.9",
+        "selene==0.29.0",
+        "shellcheck==0.11.0",
+    ],
 );
 
 impl KubernetesPackage {

@@ -62,7 +62,7 @@ pub enum Group {
     Node,
     /// A plugin mirror with only the providers of the quickstart. It does not need Go.
     Quickstart,
-    /// ruff, mypy, shellcheck and selene.
+    /// actionlint, ruff, mypy, shellcheck and selene.
     Linters,
 }
 
@@ -167,6 +167,7 @@ impl Group {
                 files.insert("ASHLAR_RECORDER", go::build(&go::RECORDER)?.join("recorder"));
             }
             Group::Linters => {
+                files.insert("ASHLAR_ACTIONLINT", conda::LINTERS.program("actionlint")?);
                 files.insert("ASHLAR_RUFF", conda::LINTERS.program("ruff")?);
                 files.insert("ASHLAR_SHELLCHECK", conda::LINTERS.program("shellcheck")?);
                 files.insert("ASHLAR_SELENE", conda::LINTERS.program("selene")?);

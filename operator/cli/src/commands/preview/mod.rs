@@ -76,10 +76,11 @@ pub(crate) async fn run(args: &PlanArgs, printer: &Printer) -> anyhow::Result<Ex
         !files.is_empty(),
         "The root module has no configuration files. Check spec.source.path and spec.dialect."
     );
+    let unresolved_root = workdir.join(spec.source.path.as_deref().unwrap_or_default());
     let request = PlanRequest {
         files,
         modules,
-        inputs: preview.variables(&root).map_err(printer.reporter())?,
+        inputs: preview.variables(&unresolved_root).map_err(printer.reporter())?,
         sources: Sources::new(),
         env: preview.env(),
         options: preview.options().clone(),
@@ -91,13 +92,14 @@ pub(crate) async fn run(args: &PlanArgs, printer: &Printer) -> anyhow::Result<Ex
         generate: None,
     };
     let settings = settings(&args.run.root, scratch.path(), scratch.path(), printer)?;
-    let outcome = plan_with_public_env(
+    let mut outcome = plan_with_public_env(
         &settings,
         request,
         &*progress::reporter(printer),
         &preview.public_env(),
     )
     .await;
+    preview.suggest_variable_files(&unresolved_root, &mut outcome.diags);
     Ok(report(outcome, preview, &root, args, printer))
 }
 

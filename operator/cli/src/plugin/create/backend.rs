@@ -5,7 +5,11 @@ use std::collections::BTreeMap;
 use anyhow::{bail, ensure};
 use serde_json::{Value as Json, json};
 
-use super::{checkout::Checkout, credentials::embeds_credentials, module::{RootModule, assigned_names}};
+use super::{
+    checkout::Checkout,
+    credentials::embeds_credentials,
+    module::{RootModule, assigned_names},
+};
 use crate::plugin::generated::compact;
 
 /// The arguments of one type of backend.
@@ -72,7 +76,9 @@ const BACKENDS: &[Arguments] = &[
 ];
 
 fn arguments(module: &RootModule) -> Option<&'static Arguments> {
-    BACKENDS.iter().find(|arguments| module.backend.as_deref() == Some(arguments.backend))
+    BACKENDS
+        .iter()
+        .find(|arguments| module.backend.as_deref() == Some(arguments.backend))
 }
 
 /// Whether the operator can read a state from the module's backend.
@@ -82,17 +88,26 @@ pub(super) fn is_readable(module: &RootModule) -> bool {
 
 /// Whether the backend block locates a state without further settings.
 pub(super) fn is_complete(module: &RootModule) -> bool {
-    arguments(module).is_some_and(|arguments| arguments.required.iter().all(|name| module.backend_arguments.contains(*name)))
+    arguments(module).is_some_and(|arguments| {
+        arguments
+            .required
+            .iter()
+            .all(|name| module.backend_arguments.contains(*name))
+    })
 }
 
 impl Arguments {
     fn check_public(&self, name: &str, value: &str, position: usize) -> anyhow::Result<()> {
         if let Some((_, variable)) = self.credentials.iter().find(|(argument, _)| *argument == name) {
-            bail!("--backend-config: {name} is a credential. Store it in a Secret under the key {variable}, \
-             and pass --env-from SECRET.");
+            bail!(
+                "--backend-config: {name} is a credential. Store it in a Secret under the key {variable}, \
+             and pass --env-from SECRET."
+            );
         }
         ensure!(
-            self.required.contains(&name) || self.public.split(' ').any(|public| public == name) || matches!(value, "true" | "false"),
+            self.required.contains(&name)
+                || self.public.split(' ').any(|public| public == name)
+                || matches!(value, "true" | "false"),
             "--backend-config number {position} is not a known public setting of the {} backend. Check \
              its name. Pass credentials with --env-from, and other settings in a file.",
             self.backend
@@ -115,12 +130,18 @@ pub(super) struct Backend {
 }
 
 impl Backend {
-    pub(super) fn from_options(checkout: &Checkout, module: &RootModule, options: &[String]) -> anyhow::Result<Self> {
+    pub(super) fn from_options(
+        checkout: &Checkout,
+        module: &RootModule,
+        options: &[String],
+    ) -> anyhow::Result<Self> {
         let mut backend = Self::default();
         for (index, option) in options.iter().enumerate() {
             let Some(arguments) = arguments(module) else {
-                bail!("--backend-config needs a committed backend block of the type s3, gcs, azurerm, http or \
-             kubernetes.");
+                bail!(
+                    "--backend-config needs a committed backend block of the type s3, gcs, azurerm, http or \
+             kubernetes."
+                );
             };
             if let Some((name, value)) = option.split_once('=') {
                 arguments.check_public(name.trim(), value, index + 1)?;
@@ -142,12 +163,21 @@ impl Backend {
 
     /// The values of the settings that select one state among others.
     pub(super) fn location_settings(&self) -> impl Iterator<Item = &String> {
-        let is_location = |name: &str| name == "prefix" || BACKENDS.iter().any(|backend| backend.required.contains(&name));
-        self.settings.iter().filter(move |(name, _)| is_location(name)).map(|(_, value)| value)
+        let is_location =
+            |name: &str| name == "prefix" || BACKENDS.iter().any(|backend| backend.required.contains(&name));
+        self.settings
+            .iter()
+            .filter(move |(name, _)| is_location(name))
+            .map(|(_, value)| value)
     }
 
     /// Returns `spec.state`.
-    pub(super) fn state(&self, checkout: &Checkout, module: &RootModule, notes: &mut Vec<String>) -> anyhow::Result<Json> {
+    pub(super) fn state(
+        &self,
+        checkout: &Checkout,
+        module: &RootModule,
+        notes: &mut Vec<String>,
+    ) -> anyhow::Result<Json> {
         let Some(arguments) = arguments(module) else {
             notes.push(format!(
                 "The operator cannot read the {} backend, so the Workspace starts with an empty state. If \
@@ -159,15 +189,31 @@ impl Backend {
         };
         let mut names = assigned_names(checkout, &self.files)?;
         names.extend(self.settings.keys().chain(&module.backend_arguments).cloned());
-        let missing = Vec::from_iter(arguments.required.iter().copied().filter(|name| !names.contains(*name)));
+        let missing = Vec::from_iter(
+            arguments
+                .required
+                .iter()
+                .copied()
+                .filter(|name| !names.contains(*name)),
+        );
         if !missing.is_empty() {
-            notes.push(format!("The {} backend lacks these settings: {}. Pass --backend-config, as for `terraform init`.", arguments.backend, missing.join(", ")));
+            notes.push(format!(
+                "The {} backend lacks these settings: {}. Pass --backend-config, as for `terraform init`.",
+                arguments.backend,
+                missing.join(", ")
+            ));
         }
         if names.contains("profile") {
-            notes.push("The backend names an AWS profile. Supply its file in spec.credentialFiles, or pass \
-             `--backend-config profile=`.".to_owned());
+            notes.push(
+                "The backend names an AWS profile. Supply its file in spec.credentialFiles, or pass \
+             `--backend-config profile=`."
+                    .to_owned(),
+            );
         }
-        let backend = compact([("configFiles", json!(self.files)), ("config", json!(self.settings))]);
+        let backend = compact([
+            ("configFiles", json!(self.files)),
+            ("config", json!(self.settings)),
+        ]);
         Ok(json!({"backend": backend}))
     }
 }

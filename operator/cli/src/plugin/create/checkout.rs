@@ -1,6 +1,11 @@
 //! Inspects a Git checkout with the user's `git`. It neither changes the checkout nor contacts a remote.
 
-use std::{collections::BTreeSet, fs, path::{Path, PathBuf}, process::Command};
+use std::{
+    collections::BTreeSet,
+    fs,
+    path::{Path, PathBuf},
+    process::Command,
+};
 
 use anyhow::{Context, ensure};
 
@@ -19,18 +24,33 @@ pub(super) struct Checkout {
 impl Checkout {
     pub(super) fn open(directory: &Path) -> anyhow::Result<Self> {
         let shown = directory.display();
-        ensure!(directory.is_dir(), "{shown} is not a directory. Pass the directory of the root module.");
+        ensure!(
+            directory.is_dir(),
+            "{shown} is not a directory. Pass the directory of the root module."
+        );
         let directory = directory.canonicalize()?;
         let root = git(&directory, &["rev-parse", "--show-toplevel"])?.with_context(|| {
-            format!("The directory {shown} is not in a usable Git checkout (check `git status`). The operator \
-             fetches the module from Git, so commit and push it first.")
+            format!(
+                "The directory {shown} is not in a usable Git checkout (check `git status`). The operator \
+             fetches the module from Git, so commit and push it first."
+            )
         })?;
         let root = Path::new(&root).canonicalize()?;
         let path = directory.strip_prefix(&root).ok().and_then(Path::to_str);
-        let path = path.with_context(|| format!("The directory {shown} has no UTF-8 path inside the checkout."))?.to_owned();
+        let path = path
+            .with_context(|| format!("The directory {shown} has no UTF-8 path inside the checkout."))?
+            .to_owned();
         let files = git(&root, &["ls-files", "-z"])?.unwrap_or_default();
-        let tracked = files.split_terminator('\0').map(|file| relative_path(&path, file)).collect();
-        Ok(Self { root, directory, path, tracked })
+        let tracked = files
+            .split_terminator('\0')
+            .map(|file| relative_path(&path, file))
+            .collect();
+        Ok(Self {
+            root,
+            directory,
+            path,
+            tracked,
+        })
     }
 
     /// Returns the output, or `None` if the command fails or prints nothing.
@@ -51,10 +71,16 @@ impl Checkout {
         let candidates = [self.directory.join(file), Path::new(".").join(file)];
         // An argument that names no file may be a credential.
         let found = candidates.iter().find(|path| path.is_file()).with_context(|| {
-            format!("A file in {option} was not found. Paths are relative to {}.", self.directory.display())
+            format!(
+                "A file in {option} was not found. Paths are relative to {}.",
+                self.directory.display()
+            )
         })?;
         // The file itself may be a link, which the Workspace should follow at each revision.
-        let resolved = found.with_file_name("").canonicalize()?.join(found.file_name().unwrap_or_default());
+        let resolved = found
+            .with_file_name("")
+            .canonicalize()?
+            .join(found.file_name().unwrap_or_default());
         let inside = resolved.strip_prefix(&self.root).ok().and_then(Path::to_str);
         inside
             .map(|path| relative_path(&self.path, path))
@@ -75,6 +101,8 @@ fn git(directory: &Path, arguments: &[&str]) -> anyhow::Result<Option<String>> {
         .current_dir(directory)
         .output()
         .context("Failed to run git, which must be on your PATH")?;
-    let text = String::from_utf8_lossy(&output.stdout).trim_end_matches('\n').to_owned();
+    let text = String::from_utf8_lossy(&output.stdout)
+        .trim_end_matches('\n')
+        .to_owned();
     Ok(Some(text).filter(|text| output.status.success() && !text.is_empty()))
 }

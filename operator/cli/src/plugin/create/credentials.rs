@@ -11,7 +11,11 @@ use super::module::RootModule;
 use crate::plugin::{cluster::api_error, generated::compact, names};
 
 /// The provider, the backend, and the prefix of their environment variables.
-const CLOUDS: [(&str, &str, &str); 3] = [("aws", "s3", "AWS_"), ("google", "gcs", "GOOGLE_"), ("azurerm", "azurerm", "ARM_")];
+const CLOUDS: [(&str, &str, &str); 3] = [
+    ("aws", "s3", "AWS_"),
+    ("google", "gcs", "GOOGLE_"),
+    ("azurerm", "azurerm", "ARM_"),
+];
 /// A variable is treated as a credential if a word of its name ends with one of these.
 const SECRET_WORDS: &str = "AUTH CERTIFICATE CREDENTIALS KEY KEYFILE PASS PASSPHRASE PASSWD PASSWORD PAT PWD SECRET \
              TOKEN";
@@ -43,13 +47,23 @@ pub(super) struct CredentialArgs {
 
 impl CredentialArgs {
     /// Adds the keys to each `--env-from` that lists none.
-    pub(super) async fn read_keys(&mut self, client: impl Future<Output = anyhow::Result<Client>>) -> anyhow::Result<()> {
-        let incomplete = Vec::from_iter(self.env_from.iter_mut().filter(|option| names::parse(option).is_ok()));
+    pub(super) async fn read_keys(
+        &mut self,
+        client: impl Future<Output = anyhow::Result<Client>>,
+    ) -> anyhow::Result<()> {
+        let incomplete = Vec::from_iter(
+            self.env_from
+                .iter_mut()
+                .filter(|option| names::parse(option).is_ok()),
+        );
         if incomplete.is_empty() {
             return Ok(());
         }
         let client = client.await?;
-        let (api, namespace) = (Api::<Secret>::default_namespaced(client.clone()), client.default_namespace());
+        let (api, namespace) = (
+            Api::<Secret>::default_namespaced(client.clone()),
+            client.default_namespace(),
+        );
         for name in incomplete {
             let secret = api.get(name).await.map_err(api_error).with_context(|| {
                 format!("Failed to read the keys of Secret \"{namespace}/{name}\" (create it first, or list them: \
@@ -65,7 +79,9 @@ impl CredentialArgs {
     pub(super) fn env(&self) -> anyhow::Result<BTreeMap<String, Json>> {
         let mut env = BTreeMap::new();
         for option in &self.env_from {
-            let parts = option.split_once(':').filter(|(name, _)| names::parse(name).is_ok());
+            let parts = option
+                .split_once(':')
+                .filter(|(name, _)| names::parse(name).is_ok());
             let (secret, keys) = parts.context("--env-from expects SECRET or SECRET:KEY,KEY.")?;
             for key in keys.split(',') {
                 ensure!(
@@ -102,10 +118,13 @@ impl CredentialArgs {
 
     /// Returns `spec.providers`.
     pub(super) fn providers(&self) -> Json {
-        let references = self.provider_config.iter().map(|option| match option.split_once('/') {
-            Some((kind, name)) => json!({"kind": kind, "name": name}),
-            None => json!({"name": option}),
-        });
+        let references = self
+            .provider_config
+            .iter()
+            .map(|option| match option.split_once('/') {
+                Some((kind, name)) => json!({"kind": kind, "name": name}),
+                None => json!({"name": option}),
+            });
         compact([("configRefs", references.collect())])
     }
 
@@ -113,7 +132,9 @@ impl CredentialArgs {
     pub(super) fn missing(&self, module: &RootModule, env: &BTreeMap<String, Json>) -> Vec<String> {
         let is_supplied = |prefix: &str| {
             !self.provider_config.is_empty()
-                || env.keys().any(|name| name.starts_with(prefix) && (is_secret_name(name) || name == "AWS_ROLE_ARN"))
+                || env
+                    .keys()
+                    .any(|name| name.starts_with(prefix) && (is_secret_name(name) || name == "AWS_ROLE_ARN"))
         };
         CLOUDS.into_iter()
             .filter(|(provider, backend, _)| module.providers.contains(*provider) || module.backend.as_deref() == Some(*backend))
@@ -125,15 +146,24 @@ impl CredentialArgs {
 }
 
 fn is_variable_name(name: &str) -> bool {
-    name.starts_with(|first: char| !first.is_ascii_digit()) && name.bytes().all(|byte| byte.is_ascii_alphanumeric() || byte == b'_')
+    name.starts_with(|first: char| !first.is_ascii_digit())
+        && name
+            .bytes()
+            .all(|byte| byte.is_ascii_alphanumeric() || byte == b'_')
 }
 
 fn is_secret_name(name: &str) -> bool {
-    name.to_ascii_uppercase().split('_').any(|word| SECRET_WORDS.split(' ').any(|secret| word.ends_with(secret)))
+    name.to_ascii_uppercase()
+        .split('_')
+        .any(|word| SECRET_WORDS.split(' ').any(|secret| word.ends_with(secret)))
 }
 
 /// Whether a value has a URL with a user, query or fragment, a private key, or the external ID of an AWS role.
 pub(super) fn embeds_credentials(value: &str) -> bool {
-    value.split_once(':').is_some_and(|(_, rest)| rest.contains(['@', '?', '#']))
-        || ["PRIVATE KEY", "external_id"].iter().any(|marker| value.contains(marker))
+    value
+        .split_once(':')
+        .is_some_and(|(_, rest)| rest.contains(['@', '?', '#']))
+        || ["PRIVATE KEY", "external_id"]
+            .iter()
+            .any(|marker| value.contains(marker))
 }

@@ -21,7 +21,10 @@ use kube::{Client, Resource};
 use serde_json::{Value as Json, json};
 
 use self::{checkout::Checkout, environment::Environment, module::RootModule};
-use super::{generated::{compact, render, workspace_violations}, names};
+use super::{
+    generated::{compact, render, workspace_violations},
+    names,
+};
 use crate::{manifest::bullets, ui::Printer};
 
 #[derive(clap::Args)]
@@ -54,8 +57,10 @@ pub(super) async fn run(
     printer.result(&render(&workspace));
     let name = workspace["metadata"]["name"].as_str().unwrap_or_default();
     let scope = namespace.map(|name| format!("-n {name} ")).unwrap_or_default();
-    printer.note(&format!("Workspace {name} only plans. After you apply the manifest, run: kubectl ashlar plan \
-             {scope}{name}"));
+    printer.note(&format!(
+        "Workspace {name} only plans. After you apply the manifest, run: kubectl ashlar plan \
+             {scope}{name}"
+    ));
     for note in notes {
         printer.note(&escape_line(&format!("  - {note}")));
     }
@@ -79,7 +84,10 @@ fn generate(args: &Args, namespace: Option<&str>) -> anyhow::Result<(Json, Vec<S
             true => "Pass --var-file or --vars-from, or add spec.variables.",
             false => "The Secrets in --vars-from must have these keys.",
         };
-        notes.push(format!("No file sets these required variables: {}. {advice}", unset.join(", ")));
+        notes.push(format!(
+            "No file sets these required variables: {}. {advice}",
+            unset.join(", ")
+        ));
     }
     let state = environment.backend.state(&checkout, &module, &mut notes)?;
     notes.extend(credentials.missing(&module, &env));
@@ -89,7 +97,10 @@ fn generate(args: &Args, namespace: Option<&str>) -> anyhow::Result<(Json, Vec<S
         Some(name) => name.clone(),
         None => environment.default_name(url, &checkout.path)?,
     };
-    let variables_from = credentials.vars_from.iter().map(|name| json!({"kind": "Secret", "name": name}));
+    let variables_from = credentials
+        .vars_from
+        .iter()
+        .map(|name| json!({"kind": "Secret", "name": name}));
     let spec = compact([
         ("mode", json!("PlanOnly")),
         ("dialect", json!(module.dialect.name())),
@@ -108,6 +119,10 @@ fn generate(args: &Args, namespace: Option<&str>) -> anyhow::Result<(Json, Vec<S
         "apiVersion": Workspace::api_version(&()), "kind": "Workspace", "metadata": metadata, "spec": spec,
     });
     let violations = workspace_violations(&workspace);
-    ensure!(violations.is_empty(), "The Workspace would be invalid:{}", bullets(&violations));
+    ensure!(
+        violations.is_empty(),
+        "The Workspace would be invalid:{}",
+        bullets(&violations)
+    );
     Ok((workspace, notes))
 }

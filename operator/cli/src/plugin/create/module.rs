@@ -24,9 +24,17 @@ pub(super) struct RootModule {
 }
 
 impl RootModule {
-    pub(super) fn read(checkout: &Checkout, dialect: Option<Dialect>, notes: &mut Vec<String>) -> anyhow::Result<Self> {
+    pub(super) fn read(
+        checkout: &Checkout,
+        dialect: Option<Dialect>,
+        notes: &mut Vec<String>,
+    ) -> anyhow::Result<Self> {
         ensure!(
-            !checkout.tracked.contains("terragrunt.hcl") || checkout.tracked.iter().any(|file| !file.contains('/') && is_config(file, Dialect::OpenTofu)),
+            !checkout.tracked.contains("terragrunt.hcl")
+                || checkout
+                    .tracked
+                    .iter()
+                    .any(|file| !file.contains('/') && is_config(file, Dialect::OpenTofu)),
             "Ashlar does not read terragrunt.hcl. Pass the directory of the module that it refers to."
         );
         let mut files = read_config(&checkout.directory, Dialect::OpenTofu)?;
@@ -44,36 +52,70 @@ impl RootModule {
         let (module, diags) = read_root(&files, dialect, &mut sources);
         check(&diags, &sources)?;
         if module.encryption.is_some() {
-            notes.push("The module has an encryption block. Ashlar cannot read a state that OpenTofu encrypted.".to_owned());
+            notes.push(
+                "The module has an encryption block. Ashlar cannot read a state that OpenTofu encrypted."
+                    .to_owned(),
+            );
         }
         // Only this dialect retains the arguments.
-        let arguments = read_root(&files, Dialect::OpenTofu, &mut Sources::new()).0.backend_arguments;
-        let required = module.variables.values().filter(|variable| variable.default.is_none());
+        let arguments = read_root(&files, Dialect::OpenTofu, &mut Sources::new())
+            .0
+            .backend_arguments;
+        let required = module
+            .variables
+            .values()
+            .filter(|variable| variable.default.is_none());
         let configured = module.providers.keys().map(|provider| provider.name.to_string());
         Ok(Self {
             dialect,
             backend: backend_type(&files, dialect),
-            backend_arguments: arguments.iter().map(|argument| argument.name.name.to_string()).collect(),
-            providers: module.required_providers.keys().map(ToString::to_string).chain(configured).collect(),
+            backend_arguments: arguments
+                .iter()
+                .map(|argument| argument.name.name.to_string())
+                .collect(),
+            providers: module
+                .required_providers
+                .keys()
+                .map(ToString::to_string)
+                .chain(configured)
+                .collect(),
             required_variables: required.map(|variable| variable.name.to_string()).collect(),
         })
     }
 
     /// The required variables that neither these files nor the automatic ones set.
-    pub(super) fn unset_variables(&self, checkout: &Checkout, files: &[String]) -> anyhow::Result<Vec<String>> {
+    pub(super) fn unset_variables(
+        &self,
+        checkout: &Checkout,
+        files: &[String],
+    ) -> anyhow::Result<Vec<String>> {
         let automatic = checkout.tracked.iter().filter(|file| is_automatic(file));
         let assigned = assigned_names(checkout, automatic.chain(files))?;
-        Ok(self.required_variables.iter().filter(|name| !assigned.contains(*name)).cloned().collect())
+        Ok(self
+            .required_variables
+            .iter()
+            .filter(|name| !assigned.contains(*name))
+            .cloned()
+            .collect())
     }
 }
 
 fn detect_dialect(checkout: &Checkout, files: &Files) -> Dialect {
     let is_valid = |dialect| !read_root(files, dialect, &mut Sources::new()).1.has_errors();
     let is_opentofu = files.iter().any(|(name, _)| !is_config(name, Dialect::Terraform))
-        || checkout.read(LOCK_FILE).is_ok_and(|text| text.contains("\"registry.opentofu.org/"))
-        || checkout.tracked.iter().any(|file| file.trim_start_matches("../") == ".opentofu-version")
+        || checkout
+            .read(LOCK_FILE)
+            .is_ok_and(|text| text.contains("\"registry.opentofu.org/"))
+        || checkout
+            .tracked
+            .iter()
+            .any(|file| file.trim_start_matches("../") == ".opentofu-version")
         || (!is_valid(Dialect::Terraform) && is_valid(Dialect::OpenTofu));
-    if is_opentofu { Dialect::OpenTofu } else { Dialect::Terraform }
+    if is_opentofu {
+        Dialect::OpenTofu
+    } else {
+        Dialect::Terraform
+    }
 }
 
 /// Names the files that Terraform would load here, but that the operator does not receive.
@@ -85,8 +127,11 @@ fn untracked_inputs(checkout: &Checkout, dialect: Dialect) -> anyhow::Result<Opt
         .collect();
     names.sort();
     Ok((!names.is_empty()).then(|| {
-        format!("Git does not track {}, so the operator's plan can differ from yours. Commit each file, or \
-             pass secret values with --vars-from.", names.join(", "))
+        format!(
+            "Git does not track {}, so the operator's plan can differ from yours. Commit each file, or \
+             pass secret values with --vars-from.",
+            names.join(", ")
+        )
     }))
 }
 
@@ -97,7 +142,10 @@ pub(super) fn is_automatic(file: &str) -> bool {
 }
 
 /// The names that these variable files or backend files assign.
-pub(super) fn assigned_names<'a>(checkout: &Checkout, files: impl IntoIterator<Item = &'a String>) -> anyhow::Result<BTreeSet<String>> {
+pub(super) fn assigned_names<'a>(
+    checkout: &Checkout,
+    files: impl IntoIterator<Item = &'a String>,
+) -> anyhow::Result<BTreeSet<String>> {
     let (mut names, mut sources) = (BTreeSet::new(), Sources::new());
     for file in files {
         let (values, diags) = parse_values_file(file.as_str(), checkout.read(file)?, &mut sources);
@@ -114,5 +162,9 @@ fn check(diags: &Diags, sources: &Sources) -> anyhow::Result<()> {
     };
     let range = error.subject.and_then(|span| sources.resolve(span));
     let location = range.map(|range| format!("{}:{}: ", range.file, range.start.line));
-    bail!("{}{}. Correct the file, and run the command again.", location.unwrap_or_default(), error.summary)
+    bail!(
+        "{}{}. Correct the file, and run the command again.",
+        location.unwrap_or_default(),
+        error.summary
+    )
 }

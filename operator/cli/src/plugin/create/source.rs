@@ -23,7 +23,11 @@ pub(super) struct SourceArgs {
     git_secret: Option<String>,
 }
 
-pub(super) fn describe(checkout: &Checkout, args: &SourceArgs, notes: &mut Vec<String>) -> anyhow::Result<Json> {
+pub(super) fn describe(
+    checkout: &Checkout,
+    args: &SourceArgs,
+    notes: &mut Vec<String>,
+) -> anyhow::Result<Json> {
     let head = checkout.git(&["symbolic-ref", "--quiet", "HEAD"]);
     let local = head.as_deref().and_then(|name| name.strip_prefix("refs/heads/"));
     let setting = |name: &str| checkout.config(&format!("branch.{}.{name}", local?));
@@ -33,24 +37,37 @@ pub(super) fn describe(checkout: &Checkout, args: &SourceArgs, notes: &mut Vec<S
     let remote = match (&args.remote, &remotes[..]) {
         (Some(name), _) => known(name),
         (None, [only]) => Some(*only),
-        (None, _) => upstream_remote.as_deref().and_then(known).or_else(|| known("origin")),
+        (None, _) => upstream_remote
+            .as_deref()
+            .and_then(known)
+            .or_else(|| known("origin")),
     };
     let url = repository_url(checkout, args, remote, notes)?;
 
     let upstream = setting("merge").filter(|_| upstream_remote.as_deref() == remote);
-    let upstream = upstream.as_deref().and_then(|name| name.strip_prefix("refs/heads/"));
+    let upstream = upstream
+        .as_deref()
+        .and_then(|name| name.strip_prefix("refs/heads/"));
     let reference = if let Some(branch) = args.branch.as_deref().or(upstream).or(local) {
         notes.extend(remote.and_then(|remote| unpushed(checkout, remote, branch)));
         json!({"branch": branch})
     } else {
-        notes.push("No branch is checked out, so the Workspace is pinned to this commit. Pass --branch to \
-             follow a branch.".to_owned());
-        let commit = checkout.git(&["rev-parse", "HEAD"]).context("The checkout has no commit.")?;
+        notes.push(
+            "No branch is checked out, so the Workspace is pinned to this commit. Pass --branch to \
+             follow a branch."
+                .to_owned(),
+        );
+        let commit = checkout
+            .git(&["rev-parse", "HEAD"])
+            .context("The checkout has no commit.")?;
         json!({"commit": commit})
     };
     if checkout.root.join(".gitmodules").exists() {
-        notes.push("The repository has submodules. If the module uses them, set \
-             spec.source.git.recurseSubmodules.".to_owned());
+        notes.push(
+            "The repository has submodules. If the module uses them, set \
+             spec.source.git.recurseSubmodules."
+                .to_owned(),
+        );
     }
     let git = compact([
         ("url", json!(url)),
@@ -60,19 +77,30 @@ pub(super) fn describe(checkout: &Checkout, args: &SourceArgs, notes: &mut Vec<S
     Ok(compact([("git", git), ("path", json!(checkout.path))]))
 }
 
-fn repository_url(checkout: &Checkout, args: &SourceArgs, remote: Option<&str>, notes: &mut Vec<String>) -> anyhow::Result<String> {
+fn repository_url(
+    checkout: &Checkout,
+    args: &SourceArgs,
+    remote: Option<&str>,
+    notes: &mut Vec<String>,
+) -> anyhow::Result<String> {
     let url = match (&args.url, remote) {
         (Some(url), _) => public_url(url),
         (None, Some(remote)) => {
             // `insteadOf` expands abbreviations, but also redirects complete URLs in ways that suit only this machine.
             let written = checkout.config(&format!("remote.{remote}.url"));
             let complete = written.filter(|url| url.contains("://") || url.contains('@'));
-            complete.or_else(|| checkout.git(&["remote", "get-url", "--", remote])).and_then(|url| public_url(&url))
+            complete
+                .or_else(|| checkout.git(&["remote", "get-url", "--", remote]))
+                .and_then(|url| public_url(&url))
         }
-        (None, None) => bail!("Failed to select a Git remote. Pass --remote with a name from `git remote`, or --url."),
+        (None, None) => {
+            bail!("Failed to select a Git remote. Pass --remote with a name from `git remote`, or --url.")
+        }
     };
-    let url = url.context("The operator cannot fetch the repository's URL. Pass --url with an https://, http:// or \
-             ssh:// URL that has no credentials.")?;
+    let url = url.context(
+        "The operator cannot fetch the repository's URL. Pass --url with an https://, http:// or \
+             ssh:// URL that has no credentials.",
+    )?;
     if args.git_secret.is_none() {
         notes.push(match url.starts_with("ssh://") {
             true => "SSH needs credentials. Pass --git-secret with a Secret that has the keys identity and \
@@ -86,11 +114,18 @@ fn repository_url(checkout: &Checkout, args: &SourceArgs, remote: Option<&str>, 
 
 fn unpushed(checkout: &Checkout, remote: &str, branch: &str) -> Option<String> {
     let reference = format!("refs/remotes/{remote}/{branch}");
-    if checkout.git(&["rev-parse", "--verify", "--quiet", &reference]).is_none() {
-        return Some(format!("The checkout has no record of {remote}/{branch}. Make sure that the branch is pushed."));
+    if checkout
+        .git(&["rev-parse", "--verify", "--quiet", &reference])
+        .is_none()
+    {
+        return Some(format!(
+            "The checkout has no record of {remote}/{branch}. Make sure that the branch is pushed."
+        ));
     }
     checkout.git(&["diff", "--name-only", &reference, "--"])?;
-    Some(format!("The checkout differs from {remote}/{branch}. The operator plans only pushed commits."))
+    Some(format!(
+        "The checkout differs from {remote}/{branch}. The operator plans only pushed commits."
+    ))
 }
 
 /// Removes the password, the query and an HTTP username, which is often a token. Returns `None` if the URL is
@@ -125,11 +160,20 @@ mod tests {
     #[test]
     fn urls_lose_their_credentials_or_are_rejected() {
         for (url, expected) in [
-            ("https://git.test:8443/a/b.git", Some("https://git.test:8443/a/b.git")),
+            (
+                "https://git.test:8443/a/b.git",
+                Some("https://git.test:8443/a/b.git"),
+            ),
             ("HTTPS://TOKEN@git.test/a", Some("https://git.test/a")),
-            ("http://me:TO@KEN@git.test/a?token=TOKEN#x", Some("http://git.test/a")),
+            (
+                "http://me:TO@KEN@git.test/a?token=TOKEN#x",
+                Some("http://git.test/a"),
+            ),
             ("git@git.test:a/b.git", Some("ssh://git@git.test/a/b.git")),
-            ("ssh://git:TOKEN@git.test:2222/a", Some("ssh://git@git.test:2222/a")),
+            (
+                "ssh://git:TOKEN@git.test:2222/a",
+                Some("ssh://git@git.test:2222/a"),
+            ),
             ("https://me:TO/KEN@git.test/a", None),
             ("https://git.test?token=TO/KEN", None),
             ("me:TOKEN@git.test:a", None),

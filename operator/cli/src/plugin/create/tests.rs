@@ -10,7 +10,10 @@ const CANARY: &str = "CANARY";
 const MODULE: &str = "variable \"size\" {}\nterraform {\n  backend \"s3\" { bucket = \"states\" }\n}\n";
 const PROD: [(&str, &str); 2] = [
     ("envs/prod.tfvars", "size = 3"),
-    ("envs/prod.s3.tfbackend", "key = \"prod\"\nsecret_key = \"CANARY\""),
+    (
+        "envs/prod.s3.tfbackend",
+        "key = \"prod\"\nsecret_key = \"CANARY\"",
+    ),
 ];
 
 #[derive(Parser)]
@@ -60,7 +63,9 @@ impl Repository {
     /// Returns the Workspace, or null, and the messages. Neither may contain a credential.
     fn create(&self, options: &str) -> (Json, String) {
         let directory = self.0.path().join("stacks/network");
-        let words = ["create", directory.to_str().unwrap()].into_iter().chain(options.split_whitespace());
+        let words = ["create", directory.to_str().unwrap()]
+            .into_iter()
+            .chain(options.split_whitespace());
         let result = match super::generate(&CommandLine::try_parse_from(words).unwrap().args, Some("team")) {
             Ok((workspace, notes)) => (workspace, notes.join("\n")),
             Err(error) => (Json::Null, format!("{error:#}")),
@@ -79,16 +84,24 @@ impl Repository {
     #[track_caller]
     fn assert_fails(&self, options: &str, error: &str) {
         let (workspace, messages) = self.create(options);
-        assert!(workspace.is_null() && messages.contains(error), "{options}: {messages}");
+        assert!(
+            workspace.is_null() && messages.contains(error),
+            "{options}: {messages}"
+        );
     }
 }
 
 #[test]
 fn a_single_environment_is_detected() {
     let repository = Repository::new(&PROD);
-    repository.push(&[("example.tfvars", ""), ("child/main.tf", ""), ("child/envs/a.tfvars", "")]);
+    repository.push(&[
+        ("example.tfvars", ""),
+        ("child/main.tf", ""),
+        ("child/envs/a.tfvars", ""),
+    ]);
     let (workspace, notes) = repository.create("--git-secret git --env-from aws:AWS_ACCESS_KEY_ID");
-    let git = json!({"url": "https://git.test/infra.git", "ref": {"branch": "main"}, "secretRef": {"name": "git"}});
+    let git =
+        json!({"url": "https://git.test/infra.git", "ref": {"branch": "main"}, "secretRef": {"name": "git"}});
     let key = json!({"secretKeyRef": {"name": "aws", "key": "AWS_ACCESS_KEY_ID"}});
     let spec = json!({
         "mode": "PlanOnly", "dialect": "Terraform", "source": {"git": git, "path": "stacks/network"},
@@ -96,7 +109,10 @@ fn a_single_environment_is_detected() {
         "env": [{"name": "AWS_ACCESS_KEY_ID", "valueFrom": key}],
     });
     assert_eq!(workspace["spec"], spec, "{notes}");
-    assert_eq!(workspace["metadata"], json!({"name": "network-prod", "namespace": "team"}));
+    assert_eq!(
+        workspace["metadata"],
+        json!({"name": "network-prod", "namespace": "team"})
+    );
     assert!(notes.lines().all(|note| note.starts_with("Using ")), "{notes}");
 }
 
@@ -108,12 +124,18 @@ fn the_user_chooses_among_environments() {
     repository.assert_fails("", "--var-file envs/prod.tfvars");
     repository.push(&[("envs/dev.tfvars", "size = 1")]);
     repository.assert_fails("", "--var-file envs/dev.tfvars");
-    repository.assert_fails("--var-file envs/dev.tfvars", "--backend-config envs/prod.s3.tfbackend");
+    repository.assert_fails(
+        "--var-file envs/dev.tfvars",
+        "--backend-config envs/prod.s3.tfbackend",
+    );
     let (workspace, _) = repository.create("--var-file envs/dev.tfvars --backend-config key=dev.tfstate");
     assert_eq!(workspace["metadata"]["name"], "network-dev");
     repository.write(".terraform/environment", "blue");
     repository.assert_fails("--no-detect", "--terraform-workspace");
-    assert_eq!(repository.spec("--no-detect --terraform-workspace green", "")["terraformWorkspace"], "green");
+    assert_eq!(
+        repository.spec("--no-detect --terraform-workspace green", "")["terraformWorkspace"],
+        "green"
+    );
     repository.assert_fails("--no-detect --terraform-workspace A_B", "spec.terraformWorkspace");
 }
 
@@ -122,11 +144,20 @@ fn credentials_are_rejected_without_being_repeated() {
     let repository = Repository::new(&[]);
     for (options, error) in [
         ("--backend-config secret_key=CANARY", "AWS_SECRET_ACCESS_KEY"),
-        ("--backend-config key=a --backend-config secretkey=CANARY", "number 2"),
+        (
+            "--backend-config key=a --backend-config secretkey=CANARY",
+            "number 2",
+        ),
         ("--backend-config CANARY==", "number 1"),
         ("--backend-config CANARY", "was not found"),
-        ("--backend-config endpoint=https://s3.test?sig=CANARY", "--env-from"),
-        ("--backend-config endpoints={s3=\"https://CANARY@s3.test\"}", "--env-from"),
+        (
+            "--backend-config endpoint=https://s3.test?sig=CANARY",
+            "--env-from",
+        ),
+        (
+            "--backend-config endpoints={s3=\"https://CANARY@s3.test\"}",
+            "--env-from",
+        ),
         ("--env PGPASSWORD=CANARY", "--env-from"),
         ("--env HTTPS_PROXY=me:CANARY@proxy.test", "--env-from"),
         ("--env-from aws:TOKEN=CANARY", "names of environment variables"),
@@ -144,13 +175,23 @@ fn missing_inputs_are_named() {
     let repository = Repository::new(&[]);
     repository.write("terraform.tfvars", "size = \"CANARY\"");
     repository.write("main.tf", &format!("{MODULE}\n"));
-    for note in ["variables: size.", "settings: key.", "credentials for aws", "--git-secret", "not track terraform.tfvars", "differs from origin/main"] {
+    for note in [
+        "variables: size.",
+        "settings: key.",
+        "credentials for aws",
+        "--git-secret",
+        "not track terraform.tfvars",
+        "differs from origin/main",
+    ] {
         assert_eq!(repository.spec("", note)["state"], json!({"backend": {}}));
     }
     repository.assert_fails("--var-file terraform.tfvars", "does not track the file");
     repository.push(&[("main.tofu", "terraform {\n  backend \"consul\" {}\n}\n")]);
     let spec = repository.spec("", "cannot read the consul backend");
-    assert_eq!((&spec["state"], &spec["dialect"]), (&Json::Null, &json!("OpenTofu")));
+    assert_eq!(
+        (&spec["state"], &spec["dialect"]),
+        (&Json::Null, &json!("OpenTofu"))
+    );
 }
 
 #[test]
@@ -161,18 +202,33 @@ fn options_keep_their_order() {
          --backend-config envs/prod.s3.tfbackend --backend-config use_lockfile=true",
         "",
     );
-    assert_eq!(spec["variableFiles"], json!(["envs/prod.tfvars", "../../shared.tfvars"]));
-    assert_eq!(spec["state"]["backend"]["config"], json!({"use_lockfile": "true"}));
+    assert_eq!(
+        spec["variableFiles"],
+        json!(["envs/prod.tfvars", "../../shared.tfvars"])
+    );
+    assert_eq!(
+        spec["state"]["backend"]["config"],
+        json!({"use_lockfile": "true"})
+    );
 }
 
 #[test]
 fn identities_are_referenced() {
     let repository = Repository::new(&[]);
-    let spec = repository.spec("--service-account tf --aws-role arn:aws:iam::1:role/a --provider-config \
-             ClusterProviderConfig/dns", "");
-    assert_eq!(spec["env"], json!([{"name": "AWS_ROLE_ARN", "value": "arn:aws:iam::1:role/a"}]));
+    let spec = repository.spec(
+        "--service-account tf --aws-role arn:aws:iam::1:role/a --provider-config \
+             ClusterProviderConfig/dns",
+        "",
+    );
+    assert_eq!(
+        spec["env"],
+        json!([{"name": "AWS_ROLE_ARN", "value": "arn:aws:iam::1:role/a"}])
+    );
     assert_eq!(spec["credentialFiles"][0]["env"], "AWS_WEB_IDENTITY_TOKEN_FILE");
-    assert_eq!(spec["providers"]["configRefs"], json!([{"kind": "ClusterProviderConfig", "name": "dns"}]));
+    assert_eq!(
+        spec["providers"]["configRefs"],
+        json!([{"kind": "ClusterProviderConfig", "name": "dns"}])
+    );
 }
 
 #[test]

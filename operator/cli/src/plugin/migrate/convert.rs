@@ -11,7 +11,8 @@ use kube::Resource;
 use serde_json::{Value as Json, json};
 
 use super::{
-    dependencies, fields::{Fields, Report},
+    dependencies,
+    fields::{Fields, Report},
     input, metadata, runner_pod, state, variables,
 };
 use crate::plugin::generated::{compact, workspace_violations};
@@ -73,7 +74,10 @@ pub(super) fn convert(object: &Json, dialect: Dialect) -> Result<Migration, Vec<
         ("variables", json!(variables.named)),
         ("variablesFrom", json!(variables.from)),
         ("variableFiles", json!(variable_files)),
-        ("dependsOn", dependencies::depends_on(&mut spec, namespace, &mut report)),
+        (
+            "dependsOn",
+            dependencies::depends_on(&mut spec, namespace, &mut report),
+        ),
         ("outputs", dependencies::outputs(&mut spec, &mut report)),
         ("env", json!(pod.env)),
         ("execution", pod.execution),

@@ -8,14 +8,23 @@ use crate::plugin::generated::compact;
 pub(super) fn depends_on(spec: &mut Fields, own_namespace: Option<&str>, report: &mut Report) -> Json {
     let entries = spec.objects("dependsOn", report).into_iter().map(|mut entry| {
         let name = entry.required("name", report);
-        let namespace = entry.string("namespace", report).filter(|namespace| Some(namespace.as_str()) != own_namespace);
+        let namespace = entry
+            .string("namespace", report)
+            .filter(|namespace| Some(namespace.as_str()) != own_namespace);
         let consent = match namespace {
-            Some(_) => " Its spec.outputs.shareWith must list this namespace, which can then read all of its \
-             outputs.",
+            Some(_) => {
+                " Its spec.outputs.shareWith must list this namespace, which can then read all of its \
+             outputs."
+            }
             None => "",
         };
-        report.note(&entry.path, format!("mapped, so convert {name} too. A PlanOnly Workspace without changes counts as \
-             ready.{consent}"));
+        report.note(
+            &entry.path,
+            format!(
+                "mapped, so convert {name} too. A PlanOnly Workspace without changes counts as \
+             ready.{consent}"
+            ),
+        );
         entry.finish(report);
         compact([("name", json!(name)), ("namespace", json!(namespace))])
     });
@@ -40,15 +49,27 @@ pub(super) fn outputs(spec: &mut Fields, report: &mut Report) -> Json {
     for pattern in &patterns {
         let (name, key) = pattern.split_once(':').unwrap_or((pattern, pattern));
         if name.is_empty() || key.is_empty() || key.contains(':') {
-            report.error(&outputs.path_of("outputs"), "expected entries of the form OUTPUT or OUTPUT:KEY.");
+            report.error(
+                &outputs.path_of("outputs"),
+                "expected entries of the form OUTPUT or OUTPUT:KEY.",
+            );
         }
         // In tofu-controller, the last entry for a key wins.
         selected.retain(|(_, other)| *other != key);
         selected.push((name, key));
     }
-    let include = selected.into_iter().map(|(name, key)| compact([("name", json!(name)), ("key", json!((key != name).then_some(key)))]));
+    let include = selected.into_iter().map(|(name, key)| {
+        compact([
+            ("name", json!(name)),
+            ("key", json!((key != name).then_some(key))),
+        ])
+    });
     let labels = outputs.object("labels", report).map(Fields::into_remaining);
     outputs.finish(report);
     // Without type keys, the remaining Terraform objects would read every output as a string.
-    compact([("include", include.collect()), ("labels", json!(labels)), ("typeKeys", json!(true))])
+    compact([
+        ("include", include.collect()),
+        ("labels", json!(labels)),
+        ("typeKeys", json!(true)),
+    ])
 }

@@ -1,6 +1,9 @@
 //! Reads `Terraform` objects from the cluster or from manifests.
 
-use std::{fs, path::{Path, PathBuf}};
+use std::{
+    fs,
+    path::{Path, PathBuf},
+};
 
 use anyhow::{Context, bail, ensure};
 use kube::{Client, api::ListParams, core::Request};
@@ -19,7 +22,11 @@ pub(super) fn is_supported(api_version: &str) -> bool {
 }
 
 /// `namespace` applies to the objects that have none.
-pub(super) fn from_files(paths: &[PathBuf], recursive: bool, namespace: Option<&str>) -> anyhow::Result<Vec<Json>> {
+pub(super) fn from_files(
+    paths: &[PathBuf],
+    recursive: bool,
+    namespace: Option<&str>,
+) -> anyhow::Result<Vec<Json>> {
     let mut files = Vec::new();
     for path in paths {
         if path != Path::new("-") && path.is_dir() {
@@ -59,7 +66,12 @@ fn manifests_in(directory: &Path, recursive: bool) -> anyhow::Result<Vec<PathBuf
         }
         if recursive && entry.file_type().with_context(context)?.is_dir() {
             files.extend(manifests_in(&path, true)?);
-        } else if [".yaml", ".yml", ".json"].iter().any(|suffix| name.ends_with(suffix)) && path.is_file() && manifest::read_file(&path)?.1.contains(GROUP) {
+        } else if [".yaml", ".yml", ".json"]
+            .iter()
+            .any(|suffix| name.ends_with(suffix))
+            && path.is_file()
+            && manifest::read_file(&path)?.1.contains(GROUP)
+        {
             files.push(path);
         }
     }

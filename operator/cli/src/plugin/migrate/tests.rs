@@ -249,7 +249,10 @@ fn variable_files_become_relative_to_the_root_module() {
         "path": "./live/net/", "vars": [{"name": "a", "value": 1}],
         "tfVarsFiles": ["./live/net/a.tfvars", "/live/network/b.tfvars", "../c.tfvars"],
     }));
-    assert_eq!(migration.workspace["spec"]["variableFiles"], json!(["a.tfvars", "../network/b.tfvars", "../../c.tfvars"]));
+    assert_eq!(
+        migration.workspace["spec"]["variableFiles"],
+        json!(["a.tfvars", "../network/b.tfvars", "../../c.tfvars"])
+    );
     assert_note(&migration, "spec.tfVarsFiles", "no longer override");
 }
 
@@ -257,7 +260,10 @@ fn variable_files_become_relative_to_the_root_module() {
 fn dependencies_are_mapped() {
     let other = json!({"name": "dns", "namespace": "platform"});
     let migration = migrate(json!({"dependsOn": [{"name": "vpc", "namespace": "team"}, other]}));
-    assert_eq!(migration.workspace["spec"]["dependsOn"], json!([{"name": "vpc"}, other]));
+    assert_eq!(
+        migration.workspace["spec"]["dependsOn"],
+        json!([{"name": "vpc"}, other])
+    );
     assert_note(&migration, "spec.dependsOn[0]", "convert vpc too");
     assert_note(&migration, "spec.dependsOn[1]", "shareWith");
 }
@@ -268,9 +274,20 @@ fn readers_of_the_outputs_secret_find_the_same_keys() {
         "name": "out", "outputs": ["id", "old:ZONES", "zones:ZONES"], "labels": {"a": "b"}, "annotations": {"c": "d"},
     }}));
     let include = json!([{"name": "id"}, {"name": "zones", "key": "ZONES"}]);
-    assert_eq!(migration.workspace["spec"]["outputs"], json!({"include": include, "labels": {"a": "b"}, "typeKeys": true}));
-    assert_note(&migration, "spec.writeOutputsToSecret.name", "secretRef.name to out");
-    assert_note(&migration, "spec.writeOutputsToSecret.annotations", "with kubectl");
+    assert_eq!(
+        migration.workspace["spec"]["outputs"],
+        json!({"include": include, "labels": {"a": "b"}, "typeKeys": true})
+    );
+    assert_note(
+        &migration,
+        "spec.writeOutputsToSecret.name",
+        "secretRef.name to out",
+    );
+    assert_note(
+        &migration,
+        "spec.writeOutputsToSecret.annotations",
+        "with kubectl",
+    );
 }
 
 #[test]
@@ -278,7 +295,12 @@ fn directories_are_searched_for_manifests() {
     let directory = tempfile::tempdir().unwrap();
     std::fs::create_dir(directory.path().join("nested")).unwrap();
     let manifest = object(json!({})).to_string();
-    for (file, text) in [("a.yaml", &*manifest), ("a.yaml.orig", &*manifest), ("nested/b.json", &*manifest), ("values.yaml", "a: 1")] {
+    for (file, text) in [
+        ("a.yaml", &*manifest),
+        ("a.yaml.orig", &*manifest),
+        ("nested/b.json", &*manifest),
+        ("values.yaml", "a: 1"),
+    ] {
         std::fs::write(directory.path().join(file), text).unwrap();
     }
     for (recursive, count) in [(false, 1), (true, 2)] {

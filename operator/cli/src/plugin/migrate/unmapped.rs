@@ -135,7 +135,10 @@ const ADVICE: &[(&str, &str)] = &[
         "webhooks",
         "Ashlar calls no webhooks, so these checks no longer block a plan. Write them as a PlanPolicy.",
     ),
-    ("writeOutputsToSecret.annotations", "an adopted Secret retains its annotations, but Ashlar adds none. Set them with kubectl."),
+    (
+        "writeOutputsToSecret.annotations",
+        "an adopted Secret retains its annotations, but Ashlar adds none. Set them with kubectl.",
+    ),
 ];
 
 /// Whether a Workspace already behaves as this value requests.

@@ -55,7 +55,12 @@ pub(super) fn map(spec: &mut Fields, report: &mut Report) -> Variables {
 }
 
 /// Returns `spec.variableFiles`. tofu-controller resolves these paths from the root of the source.
-pub(super) fn files(spec: &mut Fields, root_module: &str, variables: &Variables, report: &mut Report) -> Vec<String> {
+pub(super) fn files(
+    spec: &mut Fields,
+    root_module: &str,
+    variables: &Variables,
+    report: &mut Report,
+) -> Vec<String> {
     let files = spec.strings("tfVarsFiles", report);
     let has_other_values = !variables.named.is_empty() || !variables.from.is_empty();
     if has_other_values && !files.is_empty() {
@@ -65,7 +70,10 @@ pub(super) fn files(spec: &mut Fields, root_module: &str, variables: &Variables,
              those any variable that a file also sets.",
         );
     }
-    files.iter().map(|file| relative_path(root_module, file)).collect()
+    files
+        .iter()
+        .map(|file| relative_path(root_module, file))
+        .collect()
 }
 
 fn add_reference(mut reference: Fields, variables: &mut Variables, report: &mut Report) {

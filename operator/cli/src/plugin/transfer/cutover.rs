@@ -1,12 +1,23 @@
 //! `kubectl ashlar cutover`: copies the state from the module's backend, and lets the Workspace manage it.
 
 use anyhow::{Context, ensure};
-use ashlar_api::{AUTHOR, Mode, OperationPhase, OperationType, ReplicaPhase, Standing, Workspace, escape_message, to_yaml};
-use kube::{Api, Client, ResourceExt, api::{Patch, PatchParams}};
+use ashlar_api::{
+    AUTHOR, Mode, OperationPhase, OperationType, ReplicaPhase, Standing, Workspace, escape_message, to_yaml,
+};
+use kube::{
+    Api, Client, ResourceExt,
+    api::{Patch, PatchParams},
+};
 use serde_json::{Value as Json, json};
 
 use super::{Transfer, TransferArgs, has_state};
-use crate::{plugin::{cluster::{self, FIELD_MANAGER, current_user, needs_role}, names}, ui::Printer};
+use crate::{
+    plugin::{
+        cluster::{self, FIELD_MANAGER, current_user, needs_role},
+        names,
+    },
+    ui::Printer,
+};
 
 /// Each tool, with the label or annotation and the field manager that it leaves on its objects.
 const SPEC_OWNERS: [(&str, &str, &str); 3] = [
@@ -32,27 +43,44 @@ pub(in crate::plugin) struct Args {
 
 pub(in crate::plugin) async fn run(client: Client, args: &Args, printer: &Printer) -> anyhow::Result<()> {
     let (client, name) = (&client, &args.name);
-    let transfer = Transfer { client, ty: OperationType::Cutover, args: &args.transfer, printer };
+    let transfer = Transfer {
+        client,
+        ty: OperationType::Cutover,
+        args: &args.transfer,
+        printer,
+    };
     let is_idle = |workspace: &Workspace| !cluster::is_working(workspace);
     let workspace = cluster::wait_until(client, name, args.transfer.timeout, printer, is_idle).await?;
-    ensure!(is_idle(&workspace), "Workspace {name:?} has not finished planning. Repeat the command later. {}", cluster::describe(&workspace));
+    ensure!(
+        is_idle(&workspace),
+        "Workspace {name:?} has not finished planning. Repeat the command later. {}",
+        cluster::describe(&workspace)
+    );
     let edit = spec_edit(&workspace, args.replica, args.allow_plaintext)?;
     let owner = spec_owner(&workspace);
     if let (Some(edit), None) = (&edit, owner) {
-        patch(client, &workspace, edit, true).await.context("Nothing was changed, because you cannot update the Workspace")?;
+        patch(client, &workspace, edit, true)
+            .await
+            .context("Nothing was changed, because you cannot update the Workspace")?;
     }
     copy_once(&transfer, &workspace).await?;
     match (&edit, owner) {
         (Some(edit), Some(owner)) => {
-            printer.note(&format!("{owner} manages this Workspace. Stop applying with Terraform now, and commit this edit to \
-             the manifest:"));
+            printer.note(&format!(
+                "{owner} manages this Workspace. Stop applying with Terraform now, and commit this edit to \
+             the manifest:"
+            ));
             printer.result(&to_yaml(edit));
             return Ok(());
         }
         (Some(edit), None) => {
-            patch(client, &workspace, edit, false).await.context("The state was copied, but the Workspace was not updated (repeat the command)")?;
+            patch(client, &workspace, edit, false)
+                .await
+                .context("The state was copied, but the Workspace was not updated (repeat the command)")?;
             printer.result(&format!("workspace.ashlar.dev/{name} patched\n"));
-            printer.note(&format!("If you saved the manifest, make the same edit there: {edit}"));
+            printer.note(&format!(
+                "If you saved the manifest, make the same edit there: {edit}"
+            ));
         }
         (None, _) => {}
     }
@@ -62,7 +90,12 @@ pub(in crate::plugin) async fn run(client: Client, args: &Args, printer: &Printe
 async fn copy_once(transfer: &Transfer<'_>, workspace: &Workspace) -> anyhow::Result<()> {
     let (name, is_plan_only) = (workspace.name_any(), workspace.spec.mode == Mode::PlanOnly);
     if has_state(workspace) {
-        let is_copy = transfer.find(workspace, |phase| matches!(phase, OperationPhase::Running | OperationPhase::Succeeded)).await?.is_some();
+        let is_copy = transfer
+            .find(workspace, |phase| {
+                matches!(phase, OperationPhase::Running | OperationPhase::Succeeded)
+            })
+            .await?
+            .is_some();
         ensure!(
             is_copy || !is_plan_only,
             "Workspace {name:?} already has a state in its Secret, which a cut-over never replaces. To \
@@ -79,9 +112,21 @@ async fn copy_once(transfer: &Transfer<'_>, workspace: &Workspace) -> anyhow::Re
     match plan {
         _ if !is_plan_only => {}
         Some(plan) if plan.operation.is_some() || plan.standing != Standing::Pending => {}
-        Some(plan) => transfer.warn(workspace, &format!("The latest plan has changes ({}). After the cut-over, spec.approval decides whether they \
-             are applied.", plan.summary.text))?,
-        None => transfer.warn(workspace, &format!("No plan shows that the configuration matches the state. {}", cluster::describe(workspace)))?,
+        Some(plan) => transfer.warn(
+            workspace,
+            &format!(
+                "The latest plan has changes ({}). After the cut-over, spec.approval decides whether they \
+             are applied.",
+                plan.summary.text
+            ),
+        )?,
+        None => transfer.warn(
+            workspace,
+            &format!(
+                "No plan shows that the configuration matches the state. {}",
+                cluster::describe(workspace)
+            ),
+        )?,
     }
     if has_state(workspace) {
         transfer.printer.note("The Workspace already has its state.");
@@ -97,7 +142,10 @@ fn spec_edit(workspace: &Workspace, replica: bool, allow_plaintext: bool) -> any
         edit["spec"]["mode"] = json!("Manage");
     }
     if replica && spec.replica().is_none() {
-        let backend = workspace.status.as_ref().and_then(|status| status.backend.as_ref());
+        let backend = workspace
+            .status
+            .as_ref()
+            .and_then(|status| status.backend.as_ref());
         ensure!(
             backend.is_none_or(|backend| is_object_store(&backend.location)),
             "Only an s3, gcs or azurerm backend can be the replica. Omit --replica, or first set another \
@@ -120,7 +168,9 @@ fn spec_edit(workspace: &Workspace, replica: bool, allow_plaintext: bool) -> any
 }
 
 fn is_object_store(location: &str) -> bool {
-    ["s3://", "gs://", "azurerm://"].iter().any(|scheme| location.starts_with(scheme))
+    ["s3://", "gs://", "azurerm://"]
+        .iter()
+        .any(|scheme| location.starts_with(scheme))
 }
 
 /// The tool that would revert an edit to the spec.
@@ -128,10 +178,17 @@ fn spec_owner(workspace: &Workspace) -> Option<&'static str> {
     let tool = SPEC_OWNERS.into_iter().find(|(_, key, manager)| {
         workspace.labels().contains_key(*key)
             || workspace.annotations().contains_key(*key)
-            || workspace.managed_fields().iter().any(|entry| entry.manager.as_deref() == Some(*manager))
+            || workspace
+                .managed_fields()
+                .iter()
+                .any(|entry| entry.manager.as_deref() == Some(*manager))
     });
-    let has_controller = workspace.owner_references().iter().any(|owner| owner.controller == Some(true));
-    tool.map(|(name, ..)| name).or(has_controller.then_some("Another controller"))
+    let has_controller = workspace
+        .owner_references()
+        .iter()
+        .any(|owner| owner.controller == Some(true));
+    tool.map(|(name, ..)| name)
+        .or(has_controller.then_some("Another controller"))
 }
 
 async fn patch(client: &Client, workspace: &Workspace, edit: &Json, dry_run: bool) -> anyhow::Result<()> {
@@ -141,7 +198,11 @@ async fn patch(client: &Client, workspace: &Workspace, edit: &Json, dry_run: boo
     if workspace.annotations().contains_key(AUTHOR) {
         patch["metadata"]["annotations"][AUTHOR] = json!(current_user(client).await?.username);
     }
-    let params = PatchParams { dry_run, field_manager: Some(FIELD_MANAGER.to_owned()), ..PatchParams::default() };
+    let params = PatchParams {
+        dry_run,
+        field_manager: Some(FIELD_MANAGER.to_owned()),
+        ..PatchParams::default()
+    };
     Api::<Workspace>::default_namespaced(client.clone())
         .patch(&workspace.name_any(), &params, &Patch::Merge(patch))
         .await
@@ -151,19 +212,35 @@ async fn patch(client: &Client, workspace: &Workspace, edit: &Json, dry_run: boo
 
 /// Waits for the first plan and the first write to the replica, and prints their results.
 async fn report(transfer: &Transfer<'_>, name: &str) -> anyhow::Result<()> {
-    let Transfer { client, args, printer, .. } = *transfer;
+    let Transfer {
+        client,
+        args,
+        printer,
+        ..
+    } = *transfer;
     let replica = |workspace: &Workspace| workspace.status.as_ref()?.replica.clone();
     let workspace = cluster::wait_until(client, name, args.timeout, printer, |workspace| {
-        !cluster::is_working(workspace) && replica(workspace).is_none_or(|replica| replica.phase != ReplicaPhase::Pending)
-    }).await?;
-    printer.note(&format!("Workspace status: {}", escape_message(&cluster::describe(&workspace))));
+        !cluster::is_working(workspace)
+            && replica(workspace).is_none_or(|replica| replica.phase != ReplicaPhase::Pending)
+    })
+    .await?;
+    printer.note(&format!(
+        "Workspace status: {}",
+        escape_message(&cluster::describe(&workspace))
+    ));
     if let Some(replica) = replica(&workspace) {
-        printer.note(&format!("Replica: {:?}: {}", replica.phase, escape_message(&replica.message)));
+        printer.note(&format!(
+            "Replica: {:?}: {}",
+            replica.phase,
+            escape_message(&replica.message)
+        ));
     }
     printer.note("The Secret now holds the state of record. Stop applying this module with Terraform.");
     if workspace.spec.replica().is_none() {
-        printer.note("Warning: the backend is no longer updated, so stacks that read it get outdated outputs. To \
-             update an s3, gcs or azurerm backend, repeat the command with --replica.");
+        printer.note(
+            "Warning: the backend is no longer updated, so stacks that read it get outdated outputs. To \
+             update an s3, gcs or azurerm backend, repeat the command with --replica.",
+        );
     }
     Ok(())
 }
@@ -180,19 +257,37 @@ mod tests {
     #[test]
     fn the_edit_contains_only_missing_settings() {
         let edit = |spec, replica, plaintext| spec_edit(&workspace(json!({}), spec), replica, plaintext);
-        assert_eq!(edit(json!({"mode": "PlanOnly"}), false, false).unwrap(), Some(json!({"spec": {"mode": "Manage"}})));
-        assert_eq!(edit(json!({"mode": "Observe", "state": {"replica": {}}}), true, false).unwrap(), None);
+        assert_eq!(
+            edit(json!({"mode": "PlanOnly"}), false, false).unwrap(),
+            Some(json!({"spec": {"mode": "Manage"}}))
+        );
+        assert_eq!(
+            edit(json!({"mode": "Observe", "state": {"replica": {}}}), true, false).unwrap(),
+            None
+        );
         let encrypted = json!({"state": {"encryption": {"secretRef": {"name": "keys"}, "activeKey": "a"}}});
         assert!(edit(encrypted.clone(), true, false).is_err());
-        assert_eq!(edit(encrypted, true, true).unwrap(), Some(json!({"spec": {"state": {"replica": {"allowPlaintext": true}}}})));
+        assert_eq!(
+            edit(encrypted, true, true).unwrap(),
+            Some(json!({"spec": {"state": {"replica": {"allowPlaintext": true}}}}))
+        );
     }
 
     #[test]
     fn tools_that_own_the_spec_are_recognized() {
         for (metadata, expected) in [
-            (json!({"labels": {"kustomize.toolkit.fluxcd.io/name": "a"}}), Some("Flux")),
-            (json!({"managedFields": [{"manager": "argocd-controller"}]}), Some("Argo CD")),
-            (json!({"annotations": {"meta.helm.sh/release-name": "a"}}), Some("Helm")),
+            (
+                json!({"labels": {"kustomize.toolkit.fluxcd.io/name": "a"}}),
+                Some("Flux"),
+            ),
+            (
+                json!({"managedFields": [{"manager": "argocd-controller"}]}),
+                Some("Argo CD"),
+            ),
+            (
+                json!({"annotations": {"meta.helm.sh/release-name": "a"}}),
+                Some("Helm"),
+            ),
             (json!({"managedFields": [{"manager": "kubectl"}]}), None),
         ] {
             assert_eq!(spec_owner(&workspace(metadata, json!({}))), expected);

@@ -7,10 +7,20 @@ pub(super) mod recover;
 use std::time::{Duration, Instant};
 
 use anyhow::{Context, bail, ensure};
-use ashlar_api::{ApprovalPolicy, Operation, OperationPhase, OperationSpec, OperationType, Standing, WORKSPACE_LABEL, Workspace, escape_message};
-use kube::{Api, Client, ResourceExt, api::{DeleteParams, ListParams}};
+use ashlar_api::{
+    ApprovalPolicy, Operation, OperationPhase, OperationSpec, OperationType, Standing, WORKSPACE_LABEL,
+    Workspace, escape_message,
+};
+use kube::{
+    Api, Client, ResourceExt,
+    api::{DeleteParams, ListParams},
+};
 
-use super::{cluster::{self, POLL_INTERVAL, api_error, parse_timeout}, decide::{self, Offer}, operation};
+use super::{
+    cluster::{self, POLL_INTERVAL, api_error, parse_timeout},
+    decide::{self, Offer},
+    operation,
+};
 use crate::ui::Printer;
 
 #[derive(clap::Args)]
@@ -37,28 +47,52 @@ impl Transfer<'_> {
     /// Waits until the status describes the current spec.
     async fn workspace(&self, name: &str) -> anyhow::Result<Workspace> {
         let is_observed = |workspace: &Workspace| cluster::current_ready(workspace).is_some();
-        let workspace = cluster::wait_until(self.client, name, self.args.timeout, self.printer, is_observed).await?;
-        ensure!(is_observed(&workspace), "The operator has not processed Workspace {name:?}. Check that it is running and watches \
-             this namespace.");
+        let workspace =
+            cluster::wait_until(self.client, name, self.args.timeout, self.printer, is_observed).await?;
+        ensure!(
+            is_observed(&workspace),
+            "The operator has not processed Workspace {name:?}. Check that it is running and watches \
+             this namespace."
+        );
         Ok(workspace)
     }
 
     /// Finds an Operation of this type that the plugin created for the Workspace.
-    async fn find(&self, workspace: &Workspace, has_phase: fn(OperationPhase) -> bool) -> anyhow::Result<Option<String>> {
-        let params = ListParams::default().labels(&format!("{WORKSPACE_LABEL}={}", workspace.uid().unwrap_or_default()));
+    async fn find(
+        &self,
+        workspace: &Workspace,
+        has_phase: fn(OperationPhase) -> bool,
+    ) -> anyhow::Result<Option<String>> {
+        let params = ListParams::default().labels(&format!(
+            "{WORKSPACE_LABEL}={}",
+            workspace.uid().unwrap_or_default()
+        ));
         let objects = cluster::list::<Operation>(self.client, false, &params).await?;
-        Ok(objects.iter()
+        Ok(objects
+            .iter()
             .filter_map(|object| cluster::decode::<Operation>(object))
-            .filter(|operation| operation.spec.ty == self.ty && operation.spec.workspace == workspace.name_any())
-            .find(|operation| has_phase(operation.status.as_ref().map_or(OperationPhase::Pending, |status| status.phase)))
+            .filter(|operation| {
+                operation.spec.ty == self.ty && operation.spec.workspace == workspace.name_any()
+            })
+            .find(|operation| {
+                has_phase(
+                    operation
+                        .status
+                        .as_ref()
+                        .map_or(OperationPhase::Pending, |status| status.phase),
+                )
+            })
             .map(|operation| operation.name_any()))
     }
 
     /// Prints a warning, and asks for confirmation if no approval may follow.
     fn warn(&self, workspace: &Workspace, warning: &str) -> anyhow::Result<()> {
-        self.printer.note(&format!("Warning: {}", escape_message(warning)));
+        self.printer
+            .note(&format!("Warning: {}", escape_message(warning)));
         ensure!(
-            self.args.yes || workspace.spec.approval.policy == ApprovalPolicy::Manual || decide::ask("Do you want to continue?", self.printer)? == Some(true),
+            self.args.yes
+                || workspace.spec.approval.policy == ApprovalPolicy::Manual
+                || decide::ask("Do you want to continue?", self.printer)? == Some(true),
             "Nothing was changed. In a script, use --yes."
         );
         Ok(())
@@ -70,12 +104,22 @@ impl Transfer<'_> {
         let (name, verb) = match &unfinished {
             Some(name) => (name.clone(), "continued"),
             None => {
-                let spec = OperationSpec { ty: self.ty, comment: self.args.comment.clone(), ..OperationSpec::default() };
+                let spec = OperationSpec {
+                    ty: self.ty,
+                    comment: self.args.comment.clone(),
+                    ..OperationSpec::default()
+                };
                 let created = operation::create(self.client, workspace, spec).await?;
-                (created.context("The namespace is being deleted, so no Operation can be created.")?.name_any(), "created")
+                (
+                    created
+                        .context("The namespace is being deleted, so no Operation can be created.")?
+                        .name_any(),
+                    "created",
+                )
             }
         };
-        self.printer.result(&format!("operation.ashlar.dev/{name} {verb}\n"));
+        self.printer
+            .result(&format!("operation.ashlar.dev/{name} {verb}\n"));
         self.follow(&name, unfinished.is_none()).await
     }
 
@@ -88,20 +132,36 @@ impl Transfer<'_> {
         );
         let (mut start, mut offered, mut shown) = (Instant::now(), None, String::new());
         loop {
-            let operation = api.get(name).await.map_err(api_error).context("Failed to read the Operation")?;
+            let operation = api
+                .get(name)
+                .await
+                .map_err(api_error)
+                .context("Failed to read the Operation")?;
             let status = operation.status.unwrap_or_default();
             match status.phase {
-                OperationPhase::Failed | OperationPhase::Skipped => bail!("The state was not copied. {}", status.message),
+                OperationPhase::Failed | OperationPhase::Skipped => {
+                    bail!("The state was not copied. {}", status.message)
+                }
                 OperationPhase::AwaitingApproval if offered != status.digest => {
-                    match self.offer(&operation.spec.workspace, name, status.digest.as_deref()).await? {
+                    match self
+                        .offer(&operation.spec.workspace, name, status.digest.as_deref())
+                        .await?
+                    {
                         None => {}
                         // An Operation that waits would block the Workspace's other plans.
                         Some(Offer::Declined) if is_new => {
-                            api.delete(name, &DeleteParams::default()).await.map_err(api_error).context("Failed to withdraw the Operation")?;
-                            bail!("The plan was not approved, so the Operation was withdrawn. In a script, use --yes.");
+                            api.delete(name, &DeleteParams::default())
+                                .await
+                                .map_err(api_error)
+                                .context("Failed to withdraw the Operation")?;
+                            bail!(
+                                "The plan was not approved, so the Operation was withdrawn. In a script, use --yes."
+                            );
                         }
                         Some(Offer::Declined) => bail!("The plan was not approved. {advice}"),
-                        Some(Offer::Approved | Offer::NeedsAnotherUser) => (start, offered) = (Instant::now(), status.digest),
+                        Some(Offer::Approved | Offer::NeedsAnotherUser) => {
+                            (start, offered) = (Instant::now(), status.digest)
+                        }
                     }
                 }
                 _ if status.message != shown => {
@@ -113,26 +173,42 @@ impl Transfer<'_> {
             if status.phase == OperationPhase::Succeeded {
                 return Ok(());
             }
-            ensure!(start.elapsed() < self.args.timeout, "The Operation has not finished. {advice}");
+            ensure!(
+                start.elapsed() < self.args.timeout,
+                "The Operation has not finished. {advice}"
+            );
             tokio::time::sleep(POLL_INTERVAL).await;
         }
     }
 
     /// Returns `None` until the Workspace's status shows this plan. No other plan is ever approved.
-    async fn offer(&self, workspace: &str, operation: &str, digest: Option<&str>) -> anyhow::Result<Option<Offer>> {
+    async fn offer(
+        &self,
+        workspace: &str,
+        operation: &str,
+        digest: Option<&str>,
+    ) -> anyhow::Result<Option<Offer>> {
         let workspace = cluster::workspace(self.client, workspace).await?;
         let plan = workspace.status.as_ref().and_then(|status| status.plan.as_ref());
         let Some(plan) = plan.filter(|plan| {
             plan.standing == Standing::Pending
                 && Some(plan.digest.as_str()) == digest
-                && plan.operation.as_ref().is_some_and(|planned| planned.name == operation)
+                && plan
+                    .operation
+                    .as_ref()
+                    .is_some_and(|planned| planned.name == operation)
         }) else {
             return Ok(None);
         };
-        decide::offer(self.client, &workspace, plan, self.args.yes, self.printer).await.map(Some)
+        decide::offer(self.client, &workspace, plan, self.args.yes, self.printer)
+            .await
+            .map(Some)
     }
 }
 
 fn has_state(workspace: &Workspace) -> bool {
-    workspace.status.as_ref().is_some_and(|status| status.state.is_some())
+    workspace
+        .status
+        .as_ref()
+        .is_some_and(|status| status.state.is_some())
 }

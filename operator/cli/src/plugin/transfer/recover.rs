@@ -5,7 +5,10 @@ use ashlar_api::{OperationType, Workspace, WorkspaceKey, escape_message};
 use kube::{Client, ResourceExt};
 
 use super::{Transfer, TransferArgs, has_state};
-use crate::{plugin::{cluster, names}, ui::Printer};
+use crate::{
+    plugin::{cluster, names},
+    ui::Printer,
+};
 
 #[derive(clap::Args)]
 pub(in crate::plugin) struct Args {
@@ -20,7 +23,12 @@ pub(in crate::plugin) struct Args {
 }
 
 pub(in crate::plugin) async fn run(client: Client, args: &Args, printer: &Printer) -> anyhow::Result<()> {
-    let transfer = Transfer { client: &client, ty: OperationType::Recover, args: &args.transfer, printer };
+    let transfer = Transfer {
+        client: &client,
+        ty: OperationType::Recover,
+        args: &args.transfer,
+        printer,
+    };
     let mut failed = Vec::new();
     for name in dependencies_first(select(&client, args).await?, client.default_namespace()) {
         if let Err(error) = recover(&transfer, &name, !args.all).await {
@@ -36,8 +44,14 @@ async fn select(client: &Client, args: &Args) -> anyhow::Result<Vec<Workspace>> 
     let mut workspaces = Vec::new();
     if args.all {
         workspaces = cluster::workspaces(client, false).await?;
-        workspaces.retain(|workspace| workspace.spec.replica().is_some() && workspace.metadata.deletion_timestamp.is_none());
-        ensure!(!workspaces.is_empty(), "No Workspace in namespace {:?} has spec.state.replica. Apply the manifests first.", client.default_namespace());
+        workspaces.retain(|workspace| {
+            workspace.spec.replica().is_some() && workspace.metadata.deletion_timestamp.is_none()
+        });
+        ensure!(
+            !workspaces.is_empty(),
+            "No Workspace in namespace {:?} has spec.state.replica. Apply the manifests first.",
+            client.default_namespace()
+        );
     }
     for name in &args.name {
         let workspace = cluster::workspace(client, name).await?;
@@ -55,15 +69,24 @@ async fn recover(transfer: &Transfer<'_>, name: &str, may_replace: bool) -> anyh
     let workspace = transfer.workspace(name).await?;
     if has_state(&workspace) {
         if !may_replace {
-            transfer.printer.note(&format!("Workspace {name} is skipped, because its status records a state. To replace that state, \
-             name the Workspace."));
+            transfer.printer.note(&format!(
+                "Workspace {name} is skipped, because its status records a state. To replace that state, \
+             name the Workspace."
+            ));
             return Ok(());
         }
-        transfer.warn(&workspace, &format!("The replica will replace the state of Workspace {name}. Resources that the replica lacks \
-             will no longer be managed."))?;
+        transfer.warn(
+            &workspace,
+            &format!(
+                "The replica will replace the state of Workspace {name}. Resources that the replica lacks \
+             will no longer be managed."
+            ),
+        )?;
     }
     transfer.copy(&workspace).await?;
-    transfer.printer.result(&format!("workspace.ashlar.dev/{name} recovered\n"));
+    transfer
+        .printer
+        .result(&format!("workspace.ashlar.dev/{name} recovered\n"));
     transfer.printer.note(&format!(
         "If the next plan has changes, it needs approval. Review it with: kubectl ashlar plan -n {} \
              {name}",
@@ -77,7 +100,12 @@ fn dependencies_first(mut remaining: Vec<Workspace>, namespace: &str) -> Vec<Str
     let mut names = Vec::new();
     while let Some(first) = remaining.first() {
         let is_independent = |workspace: &&Workspace| {
-            let is_remaining = |key: &WorkspaceKey| key.namespace == namespace && remaining.iter().any(|other| other.metadata.name.as_ref() == Some(&key.name));
+            let is_remaining = |key: &WorkspaceKey| {
+                key.namespace == namespace
+                    && remaining
+                        .iter()
+                        .any(|other| other.metadata.name.as_ref() == Some(&key.name))
+            };
             !workspace.spec.dependencies(namespace).iter().any(is_remaining)
         };
         // The operator reports cycles.
@@ -96,11 +124,19 @@ mod tests {
 
     #[test]
     fn dependencies_come_first_and_cycles_end() {
-        let edges = [("app", "net"), ("app", "net"), ("loop", "loop"), ("net", "absent")];
+        let edges = [
+            ("app", "net"),
+            ("app", "net"),
+            ("loop", "loop"),
+            ("net", "absent"),
+        ];
         let workspaces = edges.map(|(name, dependency)| {
             let spec = json!({"source": {}, "dependsOn": [{"name": dependency}]});
             Workspace::new(name, serde_json::from_value(spec).unwrap())
         });
-        assert_eq!(dependencies_first(workspaces.into(), "team"), ["net", "app", "loop"]);
+        assert_eq!(
+            dependencies_first(workspaces.into(), "team"),
+            ["net", "app", "loop"]
+        );
     }
 }

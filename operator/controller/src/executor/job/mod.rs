@@ -8,6 +8,7 @@ pub(super) mod launch;
 mod manifest;
 mod progress;
 mod resources;
+mod shared_outputs;
 
 use std::sync::Arc;
 
@@ -55,6 +56,7 @@ impl JobExecutor {
         if run.result().is_some() {
             return Ok(Some(run));
         }
+        shared_outputs::respond(&self.client, &secret).await?;
         let has_started = job::entry(&secret, key::REPORT).is_some();
         let (pods, creation) = self.job_pods(namespace, &info.job_name(), has_started).await?;
         let Some(error) = progress::failure(

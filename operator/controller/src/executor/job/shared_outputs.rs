@@ -5,7 +5,12 @@ use k8s_openapi::api::core::v1::Secret;
 use kube::{Api, Client, Resource, ResourceExt, api::Patch};
 
 use crate::{
-    model::{field_manager::patch_params, job::{self, key}, message::format_errors, sharing::{OutputsQuery, OutputsResponse}},
+    model::{
+        field_manager::patch_params,
+        job::{self, key},
+        message::format_errors,
+        sharing::{OutputsQuery, OutputsResponse},
+    },
     run::remote_states::shared,
 };
 
@@ -14,17 +19,26 @@ pub(super) async fn respond(client: &Client, secret: &Secret) -> kube::Result<()
     let Some(OutputsQuery { id, state }) = job::decode(secret, key::OUTPUTS_QUERY) else {
         return Ok(());
     };
-    if job::decode::<OutputsResponse>(secret, key::OUTPUTS_RESPONSE).is_some_and(|response| response.id == id) {
+    if job::decode::<OutputsResponse>(secret, key::OUTPUTS_RESPONSE).is_some_and(|response| response.id == id)
+    {
         return Ok(());
     }
     let namespace = secret.namespace().unwrap_or_default();
     let outputs = Box::pin(async {
-        let Some(outputs) = shared::read(client, &namespace, &state).await? else { return Ok(None) };
+        let Some(outputs) = shared::read(client, &namespace, &state).await? else {
+            return Ok(None);
+        };
         let owner = secret.owner_ref(&()).unwrap_or_default();
         let payload = Payload::write(client, &namespace, owner, &job::encode(&outputs).0).await;
         payload.map(Some).map_err(|diags| format_errors(&diags))
     });
-    let response = OutputsResponse { id, outputs: outputs.await };
+    let response = OutputsResponse {
+        id,
+        outputs: outputs.await,
+    };
     let patch = Patch::Merge(job::patch(secret, key::OUTPUTS_RESPONSE, &response));
-    Api::<Secret>::namespaced(client.clone(), &namespace).patch(&secret.name_any(), &patch_params(), &patch).await.map(drop)
+    Api::<Secret>::namespaced(client.clone(), &namespace)
+        .patch(&secret.name_any(), &patch_params(), &patch)
+        .await
+        .map(drop)
 }

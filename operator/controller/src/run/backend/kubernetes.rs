@@ -21,13 +21,18 @@ pub(super) struct SecretBackend {
 }
 
 impl SecretBackend {
-    pub(super) fn new(session: &RunSession, arguments: &Arguments, environment: &dyn BackendEnvironment) -> Result<Self, String> {
+    pub(super) fn new(
+        session: &RunSession,
+        arguments: &Arguments,
+        environment: &dyn BackendEnvironment,
+    ) -> Result<Self, String> {
         let workspace = &session.workspace;
         let text = |name: &str| {
             let value = convert(arguments.values.get(name)?, &Type::String).ok()?;
             Some(value.as_str()?.to_string()).filter(|text| !text.is_empty())
         };
-        let suffix = text("secret_suffix").ok_or("The kubernetes backend has no secret_suffix. Set it in spec.state.backend.config.")?;
+        let suffix = text("secret_suffix")
+            .ok_or("The kubernetes backend has no secret_suffix. Set it in spec.state.backend.config.")?;
         let namespace = text("namespace").or_else(|| environment.variable("KUBE_NAMESPACE"));
         let namespace = namespace.as_deref().unwrap_or("default");
         if namespace != workspace.namespace {
@@ -36,14 +41,29 @@ impl SecretBackend {
                  Create the Workspace there, or remove the field and copy the state with `ashlar state push`."
             ));
         }
-        let slot = Slot::new(namespace, &workspace.terraform_workspace, &suffix, Default::default()).map_err(|diags| format_errors(&diags))?;
+        let slot = Slot::new(
+            namespace,
+            &workspace.terraform_workspace,
+            &suffix,
+            Default::default(),
+        )
+        .map_err(|diags| format_errors(&diags))?;
         let is_own = workspace.slot().is_ok_and(|own| own == slot);
         let (slot, secret_client) = if is_own {
-            (session.slot().map_err(|diags| format_errors(&diags))?, session.client().clone())
+            (
+                session.slot().map_err(|diags| format_errors(&diags))?,
+                session.client().clone(),
+            )
         } else {
             (slot, session.tenant_client())
         };
-        Ok(Self { slot, is_own, workspace_name: workspace.name.clone(), secret_client, lease_client: session.client().clone() })
+        Ok(Self {
+            slot,
+            is_own,
+            workspace_name: workspace.name.clone(),
+            secret_client,
+            lease_client: session.client().clone(),
+        })
     }
 
     pub(super) fn describe(&self) -> String {
@@ -51,15 +71,19 @@ impl SecretBackend {
     }
 
     pub(super) async fn read(&self) -> Result<Option<Vec<u8>>, BackendError> {
-        let pulled = pull(&self.secret_client, &self.slot).await.map_err(|diags| unavailable(&diags))?;
+        let pulled = pull(&self.secret_client, &self.slot)
+            .await
+            .map_err(|diags| unavailable(&diags))?;
         match pulled.recovered.owner {
             // With a copy, two Workspaces would manage the same resources.
-            Some(owner) if !self.is_own && owner.name != self.workspace_name => Err(BackendError::Invalid(format!(
-                "The state belongs to Workspace {:?}. To use that state, replace spec.state.backend with \
+            Some(owner) if !self.is_own && owner.name != self.workspace_name => {
+                Err(BackendError::Invalid(format!(
+                    "The state belongs to Workspace {:?}. To use that state, replace spec.state.backend with \
                  spec.state.secretSuffix: {:?}.",
-                owner.name,
-                self.slot.suffix()
-            ))),
+                    owner.name,
+                    self.slot.suffix()
+                )))
+            }
             _ => Ok(pulled.bytes),
         }
     }
@@ -69,7 +93,9 @@ impl SecretBackend {
         if self.is_own {
             return Ok(None);
         }
-        let holder = lock_holder(&self.lease_client, &self.slot).await.map_err(|diags| unavailable(&diags))?;
+        let holder = lock_holder(&self.lease_client, &self.slot)
+            .await
+            .map_err(|diags| unavailable(&diags))?;
         Ok(holder.map(|holder| BackendLock::parse(&serde_json::to_vec(&holder.info).unwrap_or_default())))
     }
 }

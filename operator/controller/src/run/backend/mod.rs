@@ -16,9 +16,16 @@ use ashlar_store::kube::MAX_STATE_BYTES;
 use ashlar_value::Value;
 
 pub(super) use self::error::BackendError;
-use self::{arguments::{Arguments, ModuleBackend}, kubernetes::SecretBackend};
+use self::{
+    arguments::{Arguments, ModuleBackend},
+    kubernetes::SecretBackend,
+};
 use super::{credentials::Credentials, fetch::files::EarlyFiles, session::RunSession};
-use crate::model::{bundle::{Bundle, engine_dialect}, inputs::RunInputs, message::{Redactor, truncate}};
+use crate::model::{
+    bundle::{Bundle, engine_dialect},
+    inputs::RunInputs,
+    message::{Redactor, truncate},
+};
 
 /// The time limit for one read or write, which must suffice for the largest state.
 const TIMEOUT: Duration = Duration::from_secs(300);
@@ -48,24 +55,44 @@ pub(super) struct ExternalObject {
 
 impl ExternalState {
     /// The state in the module's backend.
-    pub(super) fn backend(session: &RunSession, bundle: &Bundle, inputs: &RunInputs, credentials: &Credentials) -> Result<Self, BackendError> {
+    pub(super) fn backend(
+        session: &RunSession,
+        bundle: &Bundle,
+        inputs: &RunInputs,
+        credentials: &Credentials,
+    ) -> Result<Self, BackendError> {
         ModuleBackend::of(session, bundle, inputs)
             .backend()
             .and_then(|arguments| Self::new(session, bundle, inputs, credentials, &arguments))
-            .map_err(|error| BackendError::Invalid(error).for_status("Cannot use spec.state.backend.", &inputs.redactor))
+            .map_err(|error| {
+                BackendError::Invalid(error).for_status("Cannot use spec.state.backend.", &inputs.redactor)
+            })
     }
 
     /// The state at the location of `spec.state.replica`.
-    pub(super) fn replica(session: &RunSession, bundle: &Bundle, inputs: &RunInputs, credentials: &Credentials) -> Result<Self, BackendError> {
+    pub(super) fn replica(
+        session: &RunSession,
+        bundle: &Bundle,
+        inputs: &RunInputs,
+        credentials: &Credentials,
+    ) -> Result<Self, BackendError> {
         let settings = session.settings.replica.as_ref();
         settings
             .ok_or_else(|| "The field is not set.".to_owned())
             .and_then(|settings| ModuleBackend::of(session, bundle, inputs).replica(settings))
             .and_then(|arguments| Self::new(session, bundle, inputs, credentials, &arguments))
-            .map_err(|error| BackendError::Invalid(error).for_status("Cannot use spec.state.replica.", &inputs.redactor))
+            .map_err(|error| {
+                BackendError::Invalid(error).for_status("Cannot use spec.state.replica.", &inputs.redactor)
+            })
     }
 
-    fn new(session: &RunSession, bundle: &Bundle, inputs: &RunInputs, credentials: &Credentials, arguments: &Arguments) -> Result<Self, String> {
+    fn new(
+        session: &RunSession,
+        bundle: &Bundle,
+        inputs: &RunInputs,
+        credentials: &Credentials,
+        arguments: &Arguments,
+    ) -> Result<Self, String> {
         let mut settings = session.env.shared.runner.clone();
         settings.credentials = credentials.files();
         let mut redactor = arguments.redactor(&inputs.redactor);
@@ -74,12 +101,24 @@ impl ExternalState {
         }
         let mut limits = Limits::default();
         (limits.package_bytes, limits.time) = (MAX_STATE_BYTES, TIMEOUT);
-        let access = BackendAccess::confined(&settings, Arc::new(EarlyFiles::of(bundle)), credentials.env(inputs), limits);
+        let access = BackendAccess::confined(
+            &settings,
+            Arc::new(EarlyFiles::of(bundle)),
+            credentials.env(inputs),
+            limits,
+        );
         let environment = access.environment(&arguments.kind);
-        let target = Target::new(session, arguments, &environment).map_err(|error| redactor.redact(&error))?;
+        let target =
+            Target::new(session, arguments, &environment).map_err(|error| redactor.redact(&error))?;
         let workspace = session.workspace.terraform_workspace.clone();
         let location = truncate(&target.describe(&workspace, &environment, &redactor));
-        Ok(Self { target, location, workspace, access, redactor })
+        Ok(Self {
+            target,
+            location,
+            workspace,
+            access,
+            redactor,
+        })
     }
 
     /// Names the state, without secrets.
@@ -94,12 +133,23 @@ impl ExternalState {
             Ok(match &self.target {
                 Target::Object(backend) => {
                     let environment = self.access.environment(backend.kind());
-                    let object = self.access.client()?.read_object(backend, &self.workspace, &environment).await?;
-                    object.map(|object| ExternalObject { bytes: object.bytes, version: Some(object.version) })
+                    let object = self
+                        .access
+                        .client()?
+                        .read_object(backend, &self.workspace, &environment)
+                        .await?;
+                    object.map(|object| ExternalObject {
+                        bytes: object.bytes,
+                        version: Some(object.version),
+                    })
                 }
                 Target::Http(backend) => {
                     let environment = self.access.environment("http");
-                    self.access.client()?.read_http(backend, &self.workspace, &environment).await?.map(unversioned)
+                    self.access
+                        .client()?
+                        .read_http(backend, &self.workspace, &environment)
+                        .await?
+                        .map(unversioned)
                 }
                 Target::Secret(backend) => backend.read().await?.map(unversioned),
             })
@@ -113,25 +163,41 @@ impl ExternalState {
             match &self.target {
                 Target::Object(backend) => {
                     let environment = self.access.environment(backend.kind());
-                    Ok(self.access.client()?.read_lock(backend, &self.workspace, &environment).await?)
+                    Ok(self
+                        .access
+                        .client()?
+                        .read_lock(backend, &self.workspace, &environment)
+                        .await?)
                 }
                 Target::Http(_) => Ok(None),
                 Target::Secret(backend) => backend.lock().await,
             }
         });
-        let holder = read.await.map_err(|error| self.failure("read the lock of", error))?;
+        let holder = read
+            .await
+            .map_err(|error| self.failure("read the lock of", error))?;
         Ok(holder.map(|holder| self.redactor.redact(&holder.to_string())))
     }
 
     /// Replaces `expected`, or creates the object if that is `None`. It does not check the lock.
-    pub(super) async fn write(&self, bytes: &[u8], expected: Option<&ExternalObject>) -> Result<WriteOutcome, BackendError> {
+    pub(super) async fn write(
+        &self,
+        bytes: &[u8],
+        expected: Option<&ExternalObject>,
+    ) -> Result<WriteOutcome, BackendError> {
         let write = Box::pin(async {
             let Target::Object(backend) = &self.target else {
-                return Err(BackendError::Invalid("Ashlar only reads this type of backend.".to_owned()));
+                return Err(BackendError::Invalid(
+                    "Ashlar only reads this type of backend.".to_owned(),
+                ));
             };
             let environment = self.access.environment(backend.kind());
             let version = expected.and_then(|object| object.version.as_ref());
-            Ok(self.access.client()?.write_object(backend, &self.workspace, &environment, bytes, version).await?)
+            Ok(self
+                .access
+                .client()?
+                .write_object(backend, &self.workspace, &environment, bytes, version)
+                .await?)
         });
         write.await.map_err(|error| self.failure("write", error))
     }
@@ -142,9 +208,17 @@ impl ExternalState {
 }
 
 impl Target {
-    fn new(session: &RunSession, arguments: &Arguments, environment: &dyn BackendEnvironment) -> Result<Self, String> {
+    fn new(
+        session: &RunSession,
+        arguments: &Arguments,
+        environment: &dyn BackendEnvironment,
+    ) -> Result<Self, String> {
         if arguments.kind == "kubernetes" {
-            return Ok(Self::Secret(Box::new(SecretBackend::new(session, arguments, environment)?)));
+            return Ok(Self::Secret(Box::new(SecretBackend::new(
+                session,
+                arguments,
+                environment,
+            )?)));
         }
         let values = Value::object_of(arguments.values.clone());
         let location = decode_backend(&arguments.kind, &values, engine_dialect(session.settings.dialect));

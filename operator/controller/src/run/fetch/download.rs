@@ -136,13 +136,18 @@ impl RootPackage {
     }
 
     /// Reads the configuration files and the automatic and `listed` variable files of the root module in `path`.
-    pub(super) fn read_root(&self, path: &str, listed: &[String], dialect: Dialect) -> Result<(Files, Files), FetchError> {
+    pub(super) fn read_root(
+        &self,
+        path: &str,
+        listed: &[String],
+        dialect: Dialect,
+    ) -> Result<(Files, Files), FetchError> {
         // The CRD rejects such paths too, but file access must not depend on admission.
         if Path::new(path).is_absolute() || escapes(path) {
             return Err(FetchError::PathEscapes(path.to_owned()));
         }
         let content = match self {
-            Self::Inline(bundle) => return Ok((bundle.root_files(dialect), bundle.auto_tfvars())),
+            Self::Inline(bundle) => return Ok((bundle.root_files(dialect), bundle.tfvars_files())),
             Self::Cached(content) => content,
         };
         let (directory, revision) = (content.folder.join(path), content.revision.clone());
@@ -177,7 +182,10 @@ mod tests {
         let package = RootPackage::Inline(Arc::new(Bundle::of_texts(
             [("main.tf".to_owned(), String::new())].into(),
         )));
-        assert_eq!(package.read_root(".", &[], Dialect::Terraform).unwrap().0.len(), 1);
+        assert_eq!(
+            package.read_root(".", &[], Dialect::Terraform).unwrap().0.len(),
+            1
+        );
         for path in ["..", "../x", "/etc"] {
             let result = package.read_root(path, &[], Dialect::Terraform);
             assert!(matches!(result, Err(FetchError::PathEscapes(_))), "{path}");

@@ -1,6 +1,10 @@
 //! Loads the module tree of a downloaded source, collects the files of its runs, and computes their digest.
 
-use std::{cell::LazyCell, collections::{BTreeMap, BTreeSet}, sync::Arc};
+use std::{
+    cell::LazyCell,
+    collections::{BTreeMap, BTreeSet},
+    sync::Arc,
+};
 
 use ashlar_addr::Module;
 use ashlar_api::ModulePin;
@@ -181,7 +185,9 @@ pub(super) fn load_blocking(
     if let (RootPackage::Cached(content), Ok(values)) = (package, &variables)
         && lacks_variable(&tree, values)
     {
-        bundle.other_files.extend(variable_files::find(&content.folder, root));
+        bundle
+            .other_files
+            .extend(variable_files::find(&content.folder, root));
     }
     bundle.modules = Some(ModuleLocations {
         folders: module_directories(&tree),

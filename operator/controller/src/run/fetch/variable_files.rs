@@ -66,12 +66,17 @@ pub(crate) fn suggest(
     listed: &[String],
     paths: impl FnOnce() -> BTreeSet<String>,
 ) {
-    let Some(diag) = diags.since(0).find(|diag| diag.kind() == Some(DiagKind::MissingVariable)) else {
+    let Some(diag) = diags
+        .since(0)
+        .find(|diag| diag.kind() == Some(DiagKind::MissingVariable))
+    else {
         return;
     };
     let listed = BTreeSet::from_iter(listed.iter().filter_map(|name| source_path(root, name)));
     let paths = paths();
-    let unused = paths.difference(&listed).filter(|path| is_optional_variable_file(path));
+    let unused = paths
+        .difference(&listed)
+        .filter(|path| is_optional_variable_file(path));
     let mut unused = Vec::from_iter(unused.map(|path| format!("{:?}", from_root(root, path))));
     if unused.is_empty() {
         return;
@@ -92,8 +97,16 @@ pub(crate) fn suggest(
 fn from_root(root: &str, path: &str) -> String {
     let root = Vec::from_iter(root.split('/').filter(|name| *name != "."));
     let names = Vec::from_iter(path.split('/'));
-    let common = root.iter().zip(&names).take_while(|(one, other)| one == other).count();
-    format!("{}{}", "../".repeat(root.len() - common), names[common..].join("/"))
+    let common = root
+        .iter()
+        .zip(&names)
+        .take_while(|(one, other)| one == other)
+        .count();
+    format!(
+        "{}{}",
+        "../".repeat(root.len() - common),
+        names[common..].join("/")
+    )
 }
 
 #[cfg(test)]
@@ -104,16 +117,29 @@ mod tests {
 
     #[test]
     fn unused_files_are_suggested_nearest_first() {
-        let paths = ["envs/a.tfvars", "s/app/b.tfvars", "s/app/c.tfvars", "s/app/main.tf"];
+        let paths = [
+            "envs/a.tfvars",
+            "s/app/b.tfvars",
+            "s/app/c.tfvars",
+            "s/app/main.tf",
+        ];
         let mut diags = Diags::from(Diag::error(DiagKind::MissingVariable, ""));
-        suggest(&mut diags, "s/app", &["c.tfvars".to_owned()], || paths.map(str::to_owned).into());
+        suggest(&mut diags, "s/app", &["c.tfvars".to_owned()], || {
+            paths.map(str::to_owned).into()
+        });
         let detail = &diags.iter().next().unwrap().detail;
-        assert!(detail.ends_with(r#": "b.tfvars", "../../envs/a.tfvars"."#), "{detail}");
+        assert!(
+            detail.ends_with(r#": "b.tfvars", "../../envs/a.tfvars"."#),
+            "{detail}"
+        );
     }
 
     #[test]
     fn a_link_out_of_the_source_is_not_read() {
-        let (top, outside) = (tempfile::tempdir().unwrap(), tempfile::NamedTempFile::new().unwrap());
+        let (top, outside) = (
+            tempfile::tempdir().unwrap(),
+            tempfile::NamedTempFile::new().unwrap(),
+        );
         std::os::unix::fs::symlink(outside.path(), top.path().join("a.tfvars")).unwrap();
         let error = read(top.path(), ".", &["a.tfvars".to_owned()]).unwrap_err();
         assert!(error.to_string().contains("has no file"), "{error}");

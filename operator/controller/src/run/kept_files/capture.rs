@@ -22,9 +22,14 @@ pub(in crate::run) struct AppliedDirectory<'a> {
 
 impl AppliedDirectory<'_> {
     /// Returns up to `limit` bytes of files, and warnings about the others. `named` lists the paths that resources refer to. Blocks.
-    pub(super) fn capture(&self, named: impl FnOnce() -> BTreeSet<String>, limit: u64) -> (Changes, Vec<String>) {
+    pub(super) fn capture(
+        &self,
+        named: impl FnOnce() -> BTreeSet<String>,
+        limit: u64,
+    ) -> (Changes, Vec<String>) {
         let source = SourcePaths::of(self.bundle);
-        let may_keep = |path: &str| !source.is_lock_file(path) && (source.is_free(path) || self.restored.contains(path));
+        let may_keep =
+            |path: &str| !source.is_lock_file(path) && (source.is_free(path) || self.restored.contains(path));
         let problem = match self.workdir.changes(self.initial, limit) {
             Ok(changes) => {
                 let rejected = changes.new_contents(self.initial).find(|path| !may_keep(path));
@@ -44,7 +49,12 @@ impl AppliedDirectory<'_> {
         named.retain(|path| may_keep(path) && (self.restored.contains(path) || !self.initial.contains(path)));
         let candidates = named.iter().chain(self.restored.difference(&named));
         let files = self.workdir.read_files(candidates, limit, MAX_FILES);
-        (files, vec![format!("{problem} A resource whose file is missing is planned again.")])
+        (
+            files,
+            vec![format!(
+                "{problem} A resource whose file is missing is planned again."
+            )],
+        )
     }
 }
 
@@ -71,7 +81,12 @@ mod tests {
     use crate::run::workdir::Workdirs;
 
     fn bundle(paths: &[&str]) -> Bundle {
-        Bundle::of_texts(paths.iter().map(|path| ((*path).to_owned(), "source".to_owned())).collect())
+        Bundle::of_texts(
+            paths
+                .iter()
+                .map(|path| ((*path).to_owned(), "source".to_owned()))
+                .collect(),
+        )
     }
 
     /// Writes files of these sizes, with a limit of 100 bytes. Size 0 deletes a file. A resource refers to `named`.

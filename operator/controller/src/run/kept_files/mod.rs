@@ -62,7 +62,10 @@ pub(super) async fn restore(
         return Ok(KeptFiles::default());
     }
     let mut kept = load(session).await.map_err(|diags| {
-        let message = format!("Failed to load the files of earlier applies. {}", format_errors(&diags));
+        let message = format!(
+            "Failed to load the files of earlier applies. {}",
+            format_errors(&diags)
+        );
         RunError::failed(Reason::PlanFailed, message)
     })?;
     let (paths, mut named) = (SourcePaths::of(bundle), None::<BTreeSet<String>>);
@@ -83,7 +86,11 @@ pub(super) async fn keep(
     outcome: &mut ApplyOutcome,
 ) {
     // A run that could store no results may have lost its lock.
-    let Some(state) = outcome.state.as_ref().filter(|_| outcome.kept != Persistence::Nowhere) else {
+    let Some(state) = outcome
+        .state
+        .as_ref()
+        .filter(|_| outcome.kept != Persistence::Nowhere)
+    else {
         return;
     };
     let mut kept = KeptFiles::default();
@@ -104,7 +111,9 @@ pub(super) async fn keep(
 }
 
 fn has_resources(state: &State) -> bool {
-    state.objects().any(|(address, ..)| address.resource.resource.mode == Mode::Managed)
+    state
+        .objects()
+        .any(|(address, ..)| address.resource.resource.mode == Mode::Managed)
 }
 
 async fn load(session: &RunSession) -> Result<KeptFiles, Diags> {

@@ -37,7 +37,10 @@ impl<'a> SourcePaths<'a> {
     /// Whether the source is known to have no file at `path`.
     pub(super) fn is_free(&self, path: &str) -> bool {
         !self.bundle.files.contains_key(path)
-            && self.view.as_ref().is_none_or(|view| view.check_absent(path).is_ok())
+            && self
+                .view
+                .as_ref()
+                .is_none_or(|view| view.check_absent(path).is_ok())
     }
 }
 

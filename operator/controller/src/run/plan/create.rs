@@ -21,6 +21,7 @@ use crate::{
         result::RunError,
     },
     run::{
+        backend_warning::without_migration_advice,
         external_state,
         fetch::variable_files,
         hooks::{Preserved, RunHooks},
@@ -145,6 +146,12 @@ pub(super) async fn create(
     variable_files::suggest(&mut diags, &bundle.root, &bundle.variable_files, || {
         bundle.files.keys().chain(&bundle.other_files).cloned().collect()
     });
+    if !stored.state.lineage.is_empty()
+        || session.settings.ignore_external
+        || session.settings.backend.is_some()
+    {
+        diags = without_migration_advice(diags);
+    }
     if bundle.is_reduced {
         diags.push(Diag::warning(
             "Some files of the source are not available",

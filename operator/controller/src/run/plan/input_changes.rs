@@ -16,7 +16,7 @@ use crate::{
         inputs::{RunInputs, Setting},
         message::{Redactor, truncate_to},
     },
-    run::session::RunSession,
+    run::{session::RunSession, variables::listed_ephemeral},
 };
 
 const MAX_TEXT_BYTES: usize = 16 << 10;
@@ -42,13 +42,14 @@ pub(super) fn of_plan(session: &RunSession, inputs: &RunInputs, created: &Create
         };
         general.extend(masker.leaves(&format!("var.{name}"), &value.clone().with_marks(marks)));
     }
+    let listed = listed_ephemeral(plan, &created.bundle);
     for name in &plan.given_again {
         // A variables file can set any variable.
         let values = inputs
             .variables
             .iter()
             .filter(|(key, _)| **key == **name || key.starts_with('\0'));
-        let texts = Vec::from_iter(values.map(|(_, value)| &value.text));
+        let texts = Vec::from_iter(values.map(|(_, value)| &value.text).chain(listed.get(name)));
         general.insert(format!("var.{name}"), masker.hidden(&json!(texts).to_string()));
     }
     for (field, setting) in &inputs.settings {

@@ -89,7 +89,10 @@ async fn run_admitted(session: &RunSession, params: PlanParams) -> Result<RunRes
         run_until(session, deadline, record(session, &mut state, &params, explained))
     };
     let outcome = outcome.await;
-    Ok(RunResult { backend, ..state.finish(outcome).await })
+    Ok(RunResult {
+        backend,
+        ..state.finish(outcome).await
+    })
 }
 
 /// The plan that awaits approval, if it is retained instead of `created`.

@@ -96,7 +96,7 @@ fn from_bundle(
     state: &State,
 ) -> Result<Prepared, Invalid> {
     let files = bundle.config_files(dialect);
-    let variables = variables::parse(&files, dialect, &inputs.variables, bundle.auto_tfvars());
+    let variables = variables::parse(&files, dialect, &inputs.variables, bundle.tfvars_files());
     let mut sources = Sources::new();
     let mut library = InMemoryResolver {
         files: &files,
@@ -155,8 +155,8 @@ async fn from_stored_plan(
                        missing. Restore the inputs.";
         return Err(RunError::failed(Reason::InvalidConfiguration, message));
     };
-    let mut variables = variables::remaining_ephemeral(&plan, &inputs.variables, bundle.auto_tfvars());
-    let mut current = variables::available(&plan, inputs, bundle.auto_tfvars());
+    let mut variables = variables::remaining_ephemeral(&plan, &inputs.variables, bundle.tfvars_files());
+    let mut current = variables::available(&plan, inputs, bundle.tfvars_files());
     let (laid, dialect) = (ModuleLocations::of_plan(&plan), plan.options.dialect);
     let input = |value| Input {
         value: InputValue::Value(value, None),

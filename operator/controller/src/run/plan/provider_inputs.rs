@@ -8,11 +8,14 @@ use ashlar_value::{Mark, Value, ops::OpError};
 use serde_json::json;
 
 use crate::{
-    model::inputs::{CREDENTIALS_VERSION, RunInputs},
-    run::session::RunSession,
+    model::{
+        bundle::Bundle,
+        inputs::{CREDENTIALS_VERSION, RunInputs},
+    },
+    run::{session::RunSession, variables::listed_ephemeral},
 };
 
-/// The objects of these providers are files in the working directory, which every run discards.
+/// The objects of these providers are files in the working directory, so they belong to no account.
 const FILE_PROVIDERS: [&str; 2] = ["hashicorp/local", "hashicorp/archive"];
 
 /// Replaces the hash after a limited plan has used new inputs without finding an object. It may have created objects in the
@@ -24,6 +27,7 @@ pub(super) fn hashes(
     session: &RunSession,
     inputs: &RunInputs,
     plan: &Plan,
+    bundle: &Bundle,
     arguments: BTreeMap<ProviderConfig, Value>,
 ) -> BTreeMap<String, String> {
     let keys = &session.env.keys;
@@ -40,7 +44,10 @@ pub(super) fn hashes(
         .variables
         .iter()
         .filter(|(name, _)| plan.given_again.contains(name.as_str()) || name.starts_with('\0'));
-    let ephemeral = json!(Vec::from_iter(ephemeral.map(|(_, value)| &value.text)));
+    let listed = listed_ephemeral(plan, bundle);
+    let ephemeral = json!(Vec::from_iter(
+        ephemeral.map(|(_, value)| &value.text).chain(listed.values())
+    ));
     let hash = |(config, arguments): (ProviderConfig, Value)| {
         let provider = config.provider.to_string();
         let own = Vec::from_iter(inputs.providers.iter().filter(|own| own.provider == provider));

@@ -33,6 +33,7 @@ use crate::{
         workspace_ref::RETAINED_INPUTS,
     },
     run::{
+        kept_files,
         lock::LockedState,
         outputs,
         session::{RunSession, require_inputs},
@@ -129,6 +130,7 @@ pub(super) async fn record(
         encoded,
         bundle,
         written,
+        restored,
         preserved,
         exposure,
         tree,
@@ -163,6 +165,7 @@ pub(super) async fn record(
             baseline: Some(baseline),
             binding,
             inputs: applied_inputs,
+            restored,
             exposure,
         };
         stored_plan::save(session, &digest, encoded, bundle, written, notes)
@@ -235,8 +238,12 @@ async fn interrupted_plan(
 ) -> Option<String> {
     let digest = session.history.interrupted.as_ref()?;
     let approved = stored_plan::load(session, digest).await.ok()??;
-    let has_same_files = approved.written.unwrap_or_default().fingerprint() == created.written.fingerprint()
-        && canonical(approved.bundle.parts()) == canonical(created.bundle.parts());
+    let approved_files = approved.written.unwrap_or_default();
+    let has_same_files =
+        created
+            .written
+            .continues(&created.restored, &approved_files, &approved.notes.restored)
+            && canonical(approved.bundle.parts()) == canonical(created.bundle.parts());
     let has_same_inputs = approved
         .notes
         .binding
@@ -322,7 +329,11 @@ pub(super) async fn prune_plans(session: &RunSession, state: &Recovered, pending
         .chain(&state.begun)
         .chain(&session.history.interrupted)
         .chain(pending);
-    let needed: Vec<&str> = needed.map(String::as_str).chain([RETAINED_INPUTS]).collect();
+    let files = kept_files::entry_name(&session.env.keys);
+    let needed: Vec<&str> = needed
+        .map(String::as_str)
+        .chain([RETAINED_INPUTS, files.as_str()])
+        .collect();
     if let Err(diags) = session.plans(session.client()).retain(&needed).await {
         tracing::warn!(error = format_errors(&diags), "failed to delete superseded plans");
     }

@@ -57,7 +57,14 @@ fn decode(object: &Object, own_namespace: &str) -> Option<(StateName, Outputs)> 
     let outputs = value.mark_paths(&marks).attr("outputs")?;
     let entries = outputs.as_entries()?.iter();
     let entries = entries.map(|(name, output)| (name.clone(), output.clone().with_marks(outputs.marks())));
-    Some((StateName { namespace, workspace, suffix }, entries.collect()))
+    Some((
+        StateName {
+            namespace,
+            workspace,
+            suffix,
+        },
+        entries.collect(),
+    ))
 }
 
 #[cfg(test)]
@@ -99,7 +106,11 @@ mod tests {
 
     #[test]
     fn the_newest_outputs_of_the_same_state_are_returned_with_their_marks() {
-        let name = |namespace: &str, workspace: &str, suffix: &str| StateName { namespace: namespace.to_owned(), workspace: workspace.to_owned(), suffix: suffix.to_owned() };
+        let name = |namespace: &str, workspace: &str, suffix: &str| StateName {
+            namespace: namespace.to_owned(),
+            workspace: workspace.to_owned(),
+            suffix: suffix.to_owned(),
+        };
         let mut known = LastKnown::default();
         for (backend, id) in [("kubernetes", "old"), ("kubernetes", "new"), ("local", "other")] {
             known.add(&state(backend, id), "team");

@@ -25,18 +25,35 @@ const RESPONSE_TIMEOUT: Duration = Duration::from_secs(300);
 const POLL_INTERVAL: Duration = Duration::from_millis(250);
 
 /// Reads with the operator's client, for a Workspace in `reader_namespace`.
-pub(crate) async fn read(operator: &Client, reader_namespace: &str, name: &StateName) -> Result<Option<StateOutputs>, String> {
+pub(crate) async fn read(
+    operator: &Client,
+    reader_namespace: &str,
+    name: &StateName,
+) -> Result<Option<StateOutputs>, String> {
     let Some(slot) = name.slot() else { return Ok(None) };
     let producer = match owner(operator, &slot).await {
         Ok(Some(owner)) if shares_with(&owner, reader_namespace) => owner,
         Ok(_) | Err(kube::Error::SerdeError(_)) => return Ok(None),
         // The operator does not watch that namespace.
         Err(kube::Error::Api(status)) if status.code == 403 => return Ok(None),
-        Err(error) => return Err(format!("Failed to find the Workspace of the state: {}.", api_error(&error))),
+        Err(error) => {
+            return Err(format!(
+                "Failed to find the Workspace of the state: {}.",
+                api_error(&error)
+            ));
+        }
     };
-    let place = RemoteStateLocation::Kubernetes { namespace: None, suffix: name.suffix.clone(), access: ClusterAccess::default() };
+    let place = RemoteStateLocation::Kubernetes {
+        namespace: None,
+        suffix: name.suffix.clone(),
+        access: ClusterAccess::default(),
+    };
     let states = SecretStates::OfNamespace(operator.clone(), name.namespace.clone());
-    let subject = format!("The state of Workspace {}/{}", name.namespace, producer.name_any());
+    let subject = format!(
+        "The state of Workspace {}/{}",
+        name.namespace,
+        producer.name_any()
+    );
     // The cause is omitted, because it can describe other parts of the state.
     let stored = states.read(&place, &name.workspace).await.map_err(|_| {
         format!("{subject} is unreadable, or too large for terraform_remote_state. Check that Workspace, or use valueFrom.outputRef.")
@@ -46,9 +63,15 @@ pub(crate) async fn read(operator: &Client, reader_namespace: &str, name: &State
         return Ok(None);
     };
     if !is_current(&producer, &stored) {
-        return Err(format!("{subject} is not the one in its status. Check that Workspace."));
+        return Err(format!(
+            "{subject} is not the one in its status. Check that Workspace."
+        ));
     }
-    StateOutputs::of(&stored, producer.status.as_ref().map_or(&[], |status| &status.outputs)).map(Some)
+    StateOutputs::of(
+        &stored,
+        producer.status.as_ref().map_or(&[], |status| &status.outputs),
+    )
+    .map(Some)
 }
 
 /// The Workspace that owns a state and still uses it. Any Workspace can name a state, but only this one can share it.
@@ -58,27 +81,55 @@ async fn owner(client: &Client, slot: &Slot) -> kube::Result<Option<Workspace>> 
     let Some(owner) = secret.and_then(|secret| StateEntry::from_metadata(&secret.metadata)?.owner) else {
         return Ok(None);
     };
-    let workspace = Api::<Workspace>::namespaced(client.clone(), slot.namespace()).get_opt(&owner.name).await?;
+    let workspace = Api::<Workspace>::namespaced(client.clone(), slot.namespace())
+        .get_opt(&owner.name)
+        .await?;
     Ok(workspace.filter(|workspace| WorkspaceRef::of(workspace).slot().is_ok_and(|used| used == *slot)))
 }
 
 /// Asks the operator to call [`read`]. The runner reads one state at a time, so a Job has at most one open query.
-pub(super) async fn request(client: &Client, reader: &WorkspaceRef, name: &StateName) -> Result<Option<StateOutputs>, String> {
+pub(super) async fn request(
+    client: &Client,
+    reader: &WorkspaceRef,
+    name: &StateName,
+) -> Result<Option<StateOutputs>, String> {
     let response = timeout(RESPONSE_TIMEOUT, exchange(client, reader, name))
         .await
         .map_err(|_| "The operator did not respond to the Job's request for shared outputs. Check that it is running.")?
         .map_err(|error| format!("Failed to request shared outputs from the operator: {}.", api_error(&error)))?;
-    let Some(payload) = response.outputs? else { return Ok(None) };
-    let bytes = payload.read(client, &reader.namespace).await.map_err(|diags| format_errors(&diags))?;
-    rmp_serde::from_slice(&bytes).map(Some).map_err(|_| "Failed to decode the shared outputs.".to_owned())
+    let Some(payload) = response.outputs? else {
+        return Ok(None);
+    };
+    let bytes = payload
+        .read(client, &reader.namespace)
+        .await
+        .map_err(|diags| format_errors(&diags))?;
+    rmp_serde::from_slice(&bytes)
+        .map(Some)
+        .map_err(|_| "Failed to decode the shared outputs.".to_owned())
 }
 
-async fn exchange(client: &Client, reader: &WorkspaceRef, state: &StateName) -> kube::Result<OutputsResponse> {
-    let (api, name) = (Api::<Secret>::namespaced(client.clone(), &reader.namespace), job::secret_name(&reader.name));
+async fn exchange(
+    client: &Client,
+    reader: &WorkspaceRef,
+    state: &StateName,
+) -> kube::Result<OutputsResponse> {
+    let (api, name) = (
+        Api::<Secret>::namespaced(client.clone(), &reader.namespace),
+        job::secret_name(&reader.name),
+    );
     let secret = api.get(&name).await?;
     // Each query changes the Secret, so its version is a unique ID.
-    let query = OutputsQuery { id: secret.resource_version().unwrap_or_default(), state: state.clone() };
-    api.patch(&name, &patch_params(), &Patch::Merge(job::patch(&secret, key::OUTPUTS_QUERY, &query))).await?;
+    let query = OutputsQuery {
+        id: secret.resource_version().unwrap_or_default(),
+        state: state.clone(),
+    };
+    api.patch(
+        &name,
+        &patch_params(),
+        &Patch::Merge(job::patch(&secret, key::OUTPUTS_QUERY, &query)),
+    )
+    .await?;
     loop {
         sleep(POLL_INTERVAL).await;
         let response = job::decode::<OutputsResponse>(&api.get(&name).await?, key::OUTPUTS_RESPONSE);

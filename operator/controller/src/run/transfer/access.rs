@@ -38,22 +38,38 @@ pub(super) struct Access<'a> {
 }
 
 impl<'a> Access<'a> {
-    pub(super) async fn open(session: &'a RunSession, configuration: &Configuration, inputs: &'a RunInputs) -> Result<Self, RunError> {
+    pub(super) async fn open(
+        session: &'a RunSession,
+        configuration: &Configuration,
+        inputs: &'a RunInputs,
+    ) -> Result<Self, RunError> {
         let bundle = match configuration {
             Configuration::Current(SourceFiles::Inline(bundle)) => bundle.clone(),
             Configuration::Current(SourceFiles::Fetched(request, fetched)) => {
                 let loaded = Box::pin(fetch::load_fetched(session, request, fetched)).await;
-                loaded.map_err(|error| RunError::failed(Reason::SourceFailed, format!("Failed to load the source: {error}")))?
+                loaded.map_err(|error| {
+                    RunError::failed(
+                        Reason::SourceFailed,
+                        format!("Failed to load the source: {error}"),
+                    )
+                })?
             }
             Configuration::LastApplied(digest) => {
                 let stored = stored_plan::load(session, digest).await;
                 let stored = stored.map_err(RunError::with_reason(Reason::BackendFailed))?;
                 let missing = "The backend cannot be located, because the inputs and the last applied plan are missing. Restore the inputs.";
-                stored.ok_or_else(|| RunError::failed(Reason::BackendFailed, missing))?.bundle
+                stored
+                    .ok_or_else(|| RunError::failed(Reason::BackendFailed, missing))?
+                    .bundle
             }
         };
         let credentials = session.credentials(inputs, Reason::BackendFailed).await?;
-        Ok(Self { session, inputs, bundle, credentials })
+        Ok(Self {
+            session,
+            inputs,
+            bundle,
+            credentials,
+        })
     }
 
     pub(super) fn backend(&self) -> Result<ExternalState, RunError> {
@@ -73,10 +89,15 @@ impl<'a> Access<'a> {
     /// Whether the location has anything but an empty state.
     pub(super) async fn is_occupied(&self, external: &ExternalState) -> Result<bool, RunError> {
         let object = self.read(external).await?;
-        Ok(object.is_some_and(|object| !ashlar_state::read(&object.bytes).is_ok_and(|state| state.is_empty())))
+        Ok(object
+            .is_some_and(|object| !ashlar_state::read(&object.bytes).is_ok_and(|state| state.is_empty())))
     }
 
-    pub(super) async fn wait<T>(&self, external: &ExternalState, request: impl Future<Output = Result<T, BackendError>>) -> Result<T, RunError> {
+    pub(super) async fn wait<T>(
+        &self,
+        external: &ExternalState,
+        request: impl Future<Output = Result<T, BackendError>>,
+    ) -> Result<T, RunError> {
         let stop = &self.session.handle.stop;
         match bounded(stop, TRANSFER_TIMEOUT, external.location(), request).await {
             Err(_) if stop.is_set() => Err(RunError::Abandoned),
@@ -93,7 +114,12 @@ fn run_error(error: BackendError) -> RunError {
 }
 
 /// Abandons `request` after `limit`, or shortly after the run is stopped.
-pub(super) async fn bounded<T>(stop: &StopFlag, limit: Duration, location: &str, request: impl Future<Output = Result<T, BackendError>>) -> Result<T, BackendError> {
+pub(super) async fn bounded<T>(
+    stop: &StopFlag,
+    limit: Duration,
+    location: &str,
+    request: impl Future<Output = Result<T, BackendError>>,
+) -> Result<T, BackendError> {
     let expiry = async {
         if until_stopped(stop, sleep(limit)).await.is_none() {
             sleep(STOP_GRACE).await;

@@ -18,17 +18,21 @@ use crate::{
 };
 
 /// Explains why an Operation of this type cannot be carried out, whatever the backend contains.
-pub(in crate::run) fn obstacle(session: &RunSession, ty: OperationType, own: &Recovered) -> Option<&'static str> {
+pub(in crate::run) fn obstacle(
+    session: &RunSession,
+    ty: OperationType,
+    own: &Recovered,
+) -> Option<&'static str> {
     match ty {
         OperationType::Cutover if !is_absent(own) => Some(
             "The Workspace already has a state, which a cut-over never replaces. To replace it with its replica, run `kubectl ashlar recover`.",
         ),
-        OperationType::Cutover if session.settings.backend.is_none() => Some(
-            "spec.state.backend is not set. Set it to {} to use the backend block of the root module.",
-        ),
-        OperationType::Recover if session.settings.replica.is_none() => Some(
-            "spec.state.replica is not set. Set it to the location to recover from.",
-        ),
+        OperationType::Cutover if session.settings.backend.is_none() => {
+            Some("spec.state.backend is not set. Set it to {} to use the backend block of the root module.")
+        }
+        OperationType::Recover if session.settings.replica.is_none() => {
+            Some("spec.state.replica is not set. Set it to the location to recover from.")
+        }
         _ => None,
     }
 }
@@ -40,7 +44,11 @@ fn source(access: &Access<'_>, ty: OperationType) -> Result<ExternalState, RunEr
     }
 }
 
-pub(in crate::run) async fn read(session: &RunSession, params: &OperationPlanParams, backend: &BackendParams) -> Result<(State, Version), RunError> {
+pub(in crate::run) async fn read(
+    session: &RunSession,
+    params: &OperationPlanParams,
+    backend: &BackendParams,
+) -> Result<(State, Version), RunError> {
     let ty = params.operation.spec.ty;
     let access = Access::open(session, &backend.configuration, &backend.inputs).await?;
     let source = source(&access, ty)?;
@@ -66,7 +74,11 @@ pub(in crate::run) async fn read(session: &RunSession, params: &OperationPlanPar
 }
 
 /// Fails if the source is locked, or no longer has the `planned` version.
-pub(in crate::run) async fn verify(session: &RunSession, params: &OperationApplyParams, planned: Option<&Version>) -> Result<(), RunError> {
+pub(in crate::run) async fn verify(
+    session: &RunSession,
+    params: &OperationApplyParams,
+    planned: Option<&Version>,
+) -> Result<(), RunError> {
     let Some(backend) = &params.backend else {
         return Ok(());
     };

@@ -34,7 +34,9 @@ pub(in crate::run) struct Ledger {
 
 impl Ledger {
     pub(in crate::run) fn parse(record: Option<String>) -> Self {
-        record.and_then(|text| serde_json::from_str(&text).ok()).unwrap_or_default()
+        record
+            .and_then(|text| serde_json::from_str(&text).ok())
+            .unwrap_or_default()
     }
 
     pub(in crate::run) fn encode(&self) -> String {
@@ -65,10 +67,18 @@ pub(super) fn loss(found: &[u8], own: &State) -> Option<String> {
     };
     let (is_redundant, lineage) = match state.lineage == own.lineage {
         // An empty state of this lineage is the result of `terraform destroy`, and no placeholder.
-        true => (state.serial <= own.serial && same_content(&state, own), "the same"),
+        true => (
+            state.serial <= own.serial && same_content(&state, own),
+            "the same",
+        ),
         false => (state.is_empty(), "another"),
     };
-    (!is_redundant).then(|| format!("another writer's state (serial {}, {lineage} lineage)", state.serial))
+    (!is_redundant).then(|| {
+        format!(
+            "another writer's state (serial {}, {lineage} lineage)",
+            state.serial
+        )
+    })
 }
 
 #[cfg(test)]
@@ -85,13 +95,18 @@ mod tests {
     #[test]
     fn only_placeholders_and_copies_of_the_own_state_are_expendable() {
         let own = ashlar_state::read(&file("own", 5, Some("x"))).unwrap();
-        let encrypted = json!({"serial": 1, "lineage": "other", "encrypted_data": "AA==", "encryption_version": "v0"});
+        let encrypted =
+            json!({"serial": 1, "lineage": "other", "encrypted_data": "AA==", "encryption_version": "v0"});
         for (case, found, is_lost) in [
             ("no content", Vec::new(), false),
             ("terraform init", file("other", 1, None), false),
             ("the source of a state push", file("own", 4, Some("x")), false),
             ("terraform apply", file("own", 6, Some("y")), true),
-            ("terraform apply on an outdated replica", file("own", 3, Some("y")), true),
+            (
+                "terraform apply on an outdated replica",
+                file("own", 3, Some("y")),
+                true,
+            ),
             ("a higher serial", file("own", 6, Some("x")), true),
             ("terraform destroy", file("own", 6, None), true),
             ("another stack", file("other", 5, Some("x")), true),
@@ -104,7 +119,10 @@ mod tests {
 
     #[test]
     fn failed_writes_displace_neither_the_stored_version_nor_another_location() {
-        let (copied, stored) = (Version::of("backend", b"copied"), Version::of("replica", b"stored"));
+        let (copied, stored) = (
+            Version::of("backend", b"copied"),
+            Version::of("replica", b"stored"),
+        );
         let mut ledger = Ledger::default();
         ledger.add(copied.clone());
         for attempt in 0..100 {

@@ -21,7 +21,10 @@ use super::{
     ledger::{Ledger, Version, loss},
 };
 use crate::{
-    model::{bundle::Bundle, inputs::RunInputs, message::format_errors, replica::ReplicaReport, state::api_int, workspace_ref::WorkspaceRef},
+    model::{
+        bundle::Bundle, inputs::RunInputs, message::format_errors, replica::ReplicaReport, state::api_int,
+        workspace_ref::WorkspaceRef,
+    },
     run::{
         backend::{BackendError, ExternalObject, ExternalState},
         credentials::Credentials,
@@ -50,10 +53,23 @@ pub(super) struct Contents {
 
 impl<'a> Replica<'a> {
     /// Returns `None` if the run has no replica to maintain.
-    pub(in crate::run) fn open(session: &'a RunSession, bundle: &Bundle, inputs: &RunInputs, credentials: &'a Credentials) -> Option<Result<Self, ReplicaReport>> {
-        session.settings.replica.as_ref().filter(|_| !session.history.is_read_only)?;
+    pub(in crate::run) fn open(
+        session: &'a RunSession,
+        bundle: &Bundle,
+        inputs: &RunInputs,
+        credentials: &'a Credentials,
+    ) -> Option<Result<Self, ReplicaReport>> {
+        session
+            .settings
+            .replica
+            .as_ref()
+            .filter(|_| !session.history.is_read_only)?;
         let external = ExternalState::replica(session, bundle, inputs, credentials);
-        Some(external.map(|external| Self { session, external }).map_err(backend_problem))
+        Some(
+            external
+                .map(|external| Self { session, external })
+                .map_err(backend_problem),
+        )
     }
 
     pub(super) async fn read(&self) -> Result<Contents, ReplicaReport> {
@@ -67,7 +83,11 @@ impl<'a> Replica<'a> {
     }
 
     /// Returns the object that `own` or a later state may replace, and a ledger that includes it.
-    pub(in crate::run) async fn check(&self, store: &KubeStore, own: &State) -> Result<(Option<ExternalObject>, Ledger), ReplicaReport> {
+    pub(in crate::run) async fn check(
+        &self,
+        store: &KubeStore,
+        own: &State,
+    ) -> Result<(Option<ExternalObject>, Ledger), ReplicaReport> {
         let Contents { object, lock } = self.read().await?;
         let location = self.external.location();
         let mut ledger = Ledger::parse(store.replica_record().await);
@@ -95,11 +115,16 @@ impl<'a> Replica<'a> {
 
     /// Writes the state that was saved last.
     pub(super) async fn update(&self, store: &KubeStore) -> ReplicaReport {
-        Box::pin(self.try_update(store)).await.unwrap_or_else(|problem| problem)
+        Box::pin(self.try_update(store))
+            .await
+            .unwrap_or_else(|problem| problem)
     }
 
     async fn try_update(&self, store: &KubeStore) -> Result<ReplicaReport, ReplicaReport> {
-        let bytes = store.state_file().await.map_err(|diags| self.store_problem(&diags))?;
+        let bytes = store
+            .state_file()
+            .await
+            .map_err(|diags| self.store_problem(&diags))?;
         let Some(bytes) = bytes.filter(|bytes| !bytes.is_empty()) else {
             let none = State::default();
             return self.check(store, &none).await.map(|_| self.current(&none));
@@ -122,7 +147,12 @@ impl<'a> Replica<'a> {
     }
 
     /// Runs `apply`, and meanwhile replicates the states that it announces through `saved`. The apply never waits for that.
-    pub(in crate::run) async fn follow<T>(&self, store: &KubeStore, saved: &Notify, apply: impl Future<Output = T>) -> (T, ReplicaReport) {
+    pub(in crate::run) async fn follow<T>(
+        &self,
+        store: &KubeStore,
+        saved: &Notify,
+        apply: impl Future<Output = T>,
+    ) -> (T, ReplicaReport) {
         let ended = StopFlag::new();
         let apply = async {
             let result = apply.await;
@@ -150,7 +180,12 @@ impl<'a> Replica<'a> {
 
     fn require_plaintext(&self) -> Result<(), ReplicaReport> {
         let settings = &self.session.settings;
-        if !settings.is_encrypted || settings.replica.as_ref().is_some_and(|replica| replica.allow_plaintext) {
+        if !settings.is_encrypted
+            || settings
+                .replica
+                .as_ref()
+                .is_some_and(|replica| replica.allow_plaintext)
+        {
             return Ok(());
         }
         let message = "The state is not replicated, because spec.state.encryption would not protect the replica. To write it in \
@@ -163,7 +198,11 @@ impl<'a> Replica<'a> {
         saved.map_err(|diags| self.store_problem(&diags))
     }
 
-    async fn wait<T>(&self, limit: Duration, request: impl Future<Output = Result<T, BackendError>>) -> Result<T, ReplicaReport> {
+    async fn wait<T>(
+        &self,
+        limit: Duration,
+        request: impl Future<Output = Result<T, BackendError>>,
+    ) -> Result<T, ReplicaReport> {
         let stop = &self.session.handle.stop;
         let result = bounded(stop, limit, self.external.location(), request).await;
         result.map_err(|error| match stop.is_set() {

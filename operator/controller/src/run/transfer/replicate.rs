@@ -16,10 +16,16 @@ use crate::{
     run::{lock::LockedState, session::RunSession},
 };
 
-pub(in crate::run) async fn run(session: &RunSession, params: &BackendParams, is_current: bool) -> Result<RunResult, RunError> {
+pub(in crate::run) async fn run(
+    session: &RunSession,
+    params: &BackendParams,
+    is_current: bool,
+) -> Result<RunResult, RunError> {
     let _permit = session.admit().await.map_err(|_| RunError::Abandoned)?;
     let opening = Box::pin(Access::open(session, &params.configuration, &params.inputs));
-    let access = until_stopped(&session.handle.stop, opening).await.ok_or(RunError::Abandoned)??;
+    let access = until_stopped(&session.handle.stop, opening)
+        .await
+        .ok_or(RunError::Abandoned)??;
     let replica = match Replica::open(session, &access.bundle, &params.inputs, &access.credentials) {
         Some(Ok(replica)) => Some(Box::pin(update(session, &replica, is_current)).await?),
         Some(Err(problem)) => Some(problem),
@@ -32,10 +38,17 @@ pub(in crate::run) async fn run(session: &RunSession, params: &BackendParams, is
 }
 
 /// Neither an outage nor a routine check locks the state.
-async fn update(session: &RunSession, replica: &Replica<'_>, is_current: bool) -> Result<ReplicaReport, RunError> {
+async fn update(
+    session: &RunSession,
+    replica: &Replica<'_>,
+    is_current: bool,
+) -> Result<ReplicaReport, RunError> {
     match replica.read().await {
         Err(problem) => return Ok(problem),
-        Ok(Contents { object: Some(object), lock: Ok(None) }) if is_current => {
+        Ok(Contents {
+            object: Some(object),
+            lock: Ok(None),
+        }) if is_current => {
             if let Ok(slot) = session.slot()
                 && let Ok(own) = pull(session.cached_client(), &slot).await
                 && own.bytes.as_ref() == Some(&object.bytes)

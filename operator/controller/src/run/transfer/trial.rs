@@ -15,7 +15,11 @@ use crate::{
 };
 
 /// Returns the state to plan against instead of `own`, if this plan is a trial. That state is never saved.
-pub(in crate::run) async fn read(session: &RunSession, own: &Recovered, params: &PlanParams) -> Result<Option<(Recovered, BackendStatus)>, RunError> {
+pub(in crate::run) async fn read(
+    session: &RunSession,
+    own: &Recovered,
+    params: &PlanParams,
+) -> Result<Option<(Recovered, BackendStatus)>, RunError> {
     if !session.settings.allows_trial() || !is_absent(own) {
         return Ok(None);
     }

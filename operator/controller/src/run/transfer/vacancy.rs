@@ -15,7 +15,12 @@ use crate::{
 };
 
 /// Also fails if a location cannot be read. `spec.state.ignoreExternal` does not disable this check.
-pub(in crate::run) async fn check(session: &RunSession, own: &Recovered, configuration: &Configuration, inputs: &Inputs) -> Result<(), RunError> {
+pub(in crate::run) async fn check(
+    session: &RunSession,
+    own: &Recovered,
+    configuration: &Configuration,
+    inputs: &Inputs,
+) -> Result<(), RunError> {
     if !session.settings.requires_vacancy() || !is_absent(own) {
         return Ok(());
     }
@@ -25,11 +30,15 @@ pub(in crate::run) async fn check(session: &RunSession, own: &Recovered, configu
         Ok(None) => Ok(()),
         Ok(Some(found)) => Err(RunError::failed(
             Reason::StateElsewhere,
-            format!("Nothing is planned or applied, because existing resources could be created again: this Workspace has no state, but {found}"),
+            format!(
+                "Nothing is planned or applied, because existing resources could be created again: this Workspace has no state, but {found}"
+            ),
         )),
         Err(RunError::Failed { reason, message }) => Err(RunError::failed(
             reason,
-            format!("This Workspace has no state, and waits until it can check whether its backend or replica has one. {message}"),
+            format!(
+                "This Workspace has no state, and waits until it can check whether its backend or replica has one. {message}"
+            ),
         )),
         Err(error) => Err(error),
     }
@@ -44,9 +53,16 @@ async fn find(session: &RunSession, access: &Access<'_>) -> Result<Option<String
     if session.settings.replica.is_some() {
         let replica = access.replica()?;
         if access.is_occupied(&replica).await? {
-            let mut text = format!("its replica {} has one. To recover it, run {}.", replica.location(), command("recover"));
+            let mut text = format!(
+                "its replica {} has one. To recover it, run {}.",
+                replica.location(),
+                command("recover")
+            );
             if matches!(&backend, Some(Ok(backend)) if backend.location() == replica.location()) {
-                text += &format!(" If Terraform has managed it until now, run {} instead.", command("cutover"));
+                text += &format!(
+                    " If Terraform has managed it until now, run {} instead.",
+                    command("cutover")
+                );
             }
             return Ok(Some(text));
         }
@@ -55,6 +71,10 @@ async fn find(session: &RunSession, access: &Access<'_>) -> Result<Option<String
         return Ok(None);
     };
     Ok(access.is_occupied(&backend).await?.then(|| {
-        format!("its backend {} has one. To take it over, run {}.", backend.location(), command("cutover"))
+        format!(
+            "its backend {} has one. To take it over, run {}.",
+            backend.location(),
+            command("cutover")
+        )
     }))
 }

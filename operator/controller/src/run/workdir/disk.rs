@@ -133,7 +133,12 @@ pub(super) fn scan(top: &Path, initial: &Snapshot, limit: u64) -> Result<Scan, S
 }
 
 /// Reads the files and links at `paths`, and skips those that are unreadable or no longer fit.
-pub(super) fn read_files<'a>(top: &Path, paths: impl Iterator<Item = &'a String>, limit: u64, count: usize) -> Changes {
+pub(super) fn read_files<'a>(
+    top: &Path,
+    paths: impl Iterator<Item = &'a String>,
+    limit: u64,
+    count: usize,
+) -> Changes {
     let Ok(top) = File::open(top) else {
         return Changes::default();
     };

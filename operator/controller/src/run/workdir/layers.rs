@@ -11,7 +11,12 @@ impl Snapshot {
 
     /// The changes that create the entries at `paths`.
     pub(crate) fn select(&self, paths: &BTreeSet<String>) -> Changes {
-        Changes(paths.iter().map(|path| (path.clone(), self.0.get(path).cloned())).collect())
+        Changes(
+            paths
+                .iter()
+                .map(|path| (path.clone(), self.0.get(path).cloned()))
+                .collect(),
+        )
     }
 
     /// Those of `files` that replace nothing in this snapshot, with the directories that they need.
@@ -55,22 +60,30 @@ impl Changes {
 
     /// Drops deletions and directories.
     pub(crate) fn into_files(mut self) -> Self {
-        self.0.retain(|_, entry| !matches!(entry, None | Some(Entry::Directory)));
+        self.0
+            .retain(|_, entry| !matches!(entry, None | Some(Entry::Directory)));
         self
     }
 
     /// The paths that `later` does not change again.
     pub(crate) fn untouched_by(&self, later: &Self) -> BTreeSet<String> {
-        self.0.keys().filter(|path| !later.0.contains_key(*path)).cloned().collect()
+        self.0
+            .keys()
+            .filter(|path| !later.0.contains_key(*path))
+            .cloned()
+            .collect()
     }
 
     /// The files and links that differ from `initial` in more than their mode.
     pub(crate) fn new_contents<'a>(&'a self, initial: &'a Snapshot) -> impl Iterator<Item = &'a str> {
-        let changed = self.0.iter().filter(|(path, entry)| match (entry, initial.0.get(*path)) {
-            (None | Some(Entry::Directory), _) => false,
-            (Some(Entry::File { content, .. }), Some(Entry::File { content: old, .. })) => content != old,
-            _ => true,
-        });
+        let changed = self
+            .0
+            .iter()
+            .filter(|(path, entry)| match (entry, initial.0.get(*path)) {
+                (None | Some(Entry::Directory), _) => false,
+                (Some(Entry::File { content, .. }), Some(Entry::File { content: old, .. })) => content != old,
+                _ => true,
+            });
         changed.map(|(path, _)| path.as_str())
     }
 
@@ -83,7 +96,9 @@ impl Changes {
         approved: &Self,
         approved_restored: &BTreeSet<String>,
     ) -> bool {
-        let is_approved = |(path, entry): (&String, &Option<Entry>)| restored.contains(path) || approved.0.get(path) == Some(entry);
+        let is_approved = |(path, entry): (&String, &Option<Entry>)| {
+            restored.contains(path) || approved.0.get(path) == Some(entry)
+        };
         let is_present = |path: &String| self.0.contains_key(path) || approved_restored.contains(path);
         self.0.iter().all(is_approved) && approved.0.keys().all(is_present)
     }

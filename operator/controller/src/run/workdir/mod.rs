@@ -121,7 +121,12 @@ impl Workdir {
     }
 
     /// Reads the first `count` files at `paths` that fit into `limit` bytes. Blocks.
-    pub(crate) fn read_files<'a>(&self, paths: impl Iterator<Item = &'a String>, limit: u64, count: usize) -> Changes {
+    pub(crate) fn read_files<'a>(
+        &self,
+        paths: impl Iterator<Item = &'a String>,
+        limit: u64,
+        count: usize,
+    ) -> Changes {
         disk::read_files(&self.path, paths, limit, count)
     }
 }

@@ -59,8 +59,12 @@ pub(super) fn background(observed: &Observation, decision: &Decision) -> Option<
         Decision::Idle(Idle::Gone | Idle::Draining) | Decision::Wait(Wait::Lock(_)) => false,
         decision => matches!(decision, Decision::Idle(_) | Decision::Wait(_)),
     };
-    let runs = [(observed.store_holds_at, Decision::StoreHolds), (observed.replica.check_at, Decision::Replicate)];
-    runs.into_iter().find_map(|(due, run)| (is_resting && due? <= observed.now).then_some(run))
+    let runs = [
+        (observed.store_holds_at, Decision::StoreHolds),
+        (observed.replica.check_at, Decision::Replicate),
+    ];
+    runs.into_iter()
+        .find_map(|(due, run)| (is_resting && due? <= observed.now).then_some(run))
 }
 
 fn next_step(observed: &Observation) -> Decision {
@@ -158,7 +162,11 @@ fn supervise(observed: &Observation, run: RunKind) -> Decision {
                 && observed.mode.changes_infrastructure()
                 && !observed.deletion_protection
         }
-        RunKind::Settle | RunKind::Reencrypt | RunKind::StoreHolds | RunKind::Replicate | RunKind::Finalize => true,
+        RunKind::Settle
+        | RunKind::Reencrypt
+        | RunKind::StoreHolds
+        | RunKind::Replicate
+        | RunKind::Finalize => true,
     };
     let is_cancelled = observed.is_cancelled && matches!(run, RunKind::Plan(..) | RunKind::Apply(_));
     // An outdated fetch may be waiting for an unresponsive server, and must not delay a destroy.
@@ -166,7 +174,12 @@ fn supervise(observed: &Observation, run: RunKind) -> Decision {
         && observed.is_run_outdated
         && (observed.deleting || observed.mode == Mode::Destroy);
     let delays_edit = run == RunKind::Replicate && observed.is_run_outdated;
-    if observed.draining || is_cancelled || delays_destroy || delays_edit || (observed.deleting && !serves_deletion) {
+    if observed.draining
+        || is_cancelled
+        || delays_destroy
+        || delays_edit
+        || (observed.deleting && !serves_deletion)
+    {
         Decision::Cancel(run)
     } else {
         Decision::Watch(run)

@@ -22,7 +22,8 @@ pub(super) fn object(run: &RunInfo, plan: Option<&PlanStatus>, report: RunReport
         RunKind::Fetch(_)
         | RunKind::Settle
         | RunKind::Reencrypt
-        | RunKind::StoreHolds | RunKind::Replicate
+        | RunKind::StoreHolds
+        | RunKind::Replicate
         | RunKind::Finalize => return None,
     };
     let spec = RunSpec {

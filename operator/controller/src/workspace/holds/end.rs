@@ -105,7 +105,11 @@ fn applied(status: &mut WorkspaceStatus, digest: &str) {
 }
 
 fn shrink(status: &mut WorkspaceStatus, remaining: impl Fn(&ChangeSet) -> ChangeSet) {
-    let held = status.holds.iter_mut().filter(|hold| !recovery::is_recovery(hold)).map(|hold| &mut hold.changes);
+    let held = status
+        .holds
+        .iter_mut()
+        .filter(|hold| !recovery::is_recovery(hold))
+        .map(|hold| &mut hold.changes);
     for changes in held.chain(status.unapplied_plans.iter_mut().map(|plan| &mut plan.changes)) {
         *changes = remaining(changes);
     }

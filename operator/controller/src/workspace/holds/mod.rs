@@ -90,10 +90,9 @@ pub(super) fn of_pending_plan<'a>(
         return Vec::new();
     };
     let has_safeguards = spec.approval.safeguards.unwrap_or_default() == Safeguards::Enabled;
-    let enforced = status
-        .holds
-        .iter()
-        .filter(|hold| has_safeguards || recovery::is_recovery(hold) || hold.reason == Reason::ApprovalRejected.as_str());
+    let enforced = status.holds.iter().filter(|hold| {
+        has_safeguards || recovery::is_recovery(hold) || hold.reason == Reason::ApprovalRejected.as_str()
+    });
     enforced
         .map(|hold| (hold, change_set::intersection(&hold.changes, &planned)))
         .filter(|(_, shared)| !shared.is_empty())

@@ -26,6 +26,8 @@ pub(super) fn end(status: &mut WorkspaceStatus) {
         return;
     };
     for hold in status.holds.iter_mut().filter(|hold| is_recovery(hold)) {
-        hold.changes.retain(|action, _| plan.kind == PlanKind::Refresh && ![REFRESH, FORGET, OUTPUT].contains(&action.as_str()));
+        hold.changes.retain(|action, _| {
+            plan.kind == PlanKind::Refresh && ![REFRESH, FORGET, OUTPUT].contains(&action.as_str())
+        });
     }
 }

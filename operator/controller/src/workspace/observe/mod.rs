@@ -9,8 +9,8 @@ use std::{
 };
 
 use ashlar_api::{
-    Approval, ApprovalPolicy, DeletionPolicy, DriftMode, Mode, Operation, PlanKind,
-    PlanStatus, Reason, Standing, UPGRADE_PROVIDERS, Workspace, WorkspaceSpec, WorkspaceStatus,
+    Approval, ApprovalPolicy, DeletionPolicy, DriftMode, Mode, Operation, PlanKind, PlanStatus, Reason,
+    Standing, UPGRADE_PROVIDERS, Workspace, WorkspaceSpec, WorkspaceStatus,
 };
 use ashlar_policy::Rules;
 use ashlar_state::OutputState;
@@ -24,7 +24,9 @@ use super::{
     concerns, continuation, delays, drift, freshness, holds,
     memo::Memo,
     neighbors::Neighbors,
-    observation::{Failure, Gate, Observation, ObservedOperation, ObservedPlan, ObservedReplica, ObservedState},
+    observation::{
+        Failure, Gate, Observation, ObservedOperation, ObservedPlan, ObservedReplica, ObservedState,
+    },
     operations::queue::{Queue, is_for},
     ordering::{self, SourceCheck},
     read::{Contents, Snapshot, has_finalizer},
@@ -386,8 +388,14 @@ pub(super) fn observe(snapshot: Snapshot<'_>) -> Observed {
     observation.requested |= failed_before_restart(&observation, &memo);
     annotations.replica_check = replica::check_token(&workspace, observation.inputs_digest(), &keys);
     let has_files = observation.inputs_digest().is_some() || observation.last_applied.is_some();
-    observation.replica = replica::observe(&mut status.replica, &observation, annotations.replica_check.as_deref(), has_files && run_inputs.is_some());
-    let publishes = publishes_outputs(&observation) && !backend::delays_outputs(spec, &status, &observation.state);
+    observation.replica = replica::observe(
+        &mut status.replica,
+        &observation,
+        annotations.replica_check.as_deref(),
+        has_files && run_inputs.is_some(),
+    );
+    let publishes =
+        publishes_outputs(&observation) && !backend::delays_outputs(spec, &status, &observation.state);
     Observed {
         outputs: stored.outputs.filter(|_| publishes),
         withheld_outputs: stored.withheld_outputs,

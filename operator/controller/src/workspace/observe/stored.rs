@@ -16,7 +16,9 @@ use crate::{
         request::RunKind,
         result::{Outcome, RunError},
         run_state::Run,
-        state::{api_int, entry_count, has_managed_resources, has_provider_objects, state_identity, state_status},
+        state::{
+            api_int, entry_count, has_managed_resources, has_provider_objects, state_identity, state_status,
+        },
         state_conflict::{self, Conflict},
         state_record::StateRecord,
         withheld,

@@ -93,7 +93,8 @@ impl Queue {
     /// Whether a `Recover` Operation has just replaced the state.
     pub(in crate::workspace) fn has_recovered(&self) -> bool {
         let mut concluded = self.concluded.iter();
-        concluded.any(|(operation, (phase, _))| operation.spec.ty == OperationType::Recover && *phase == Succeeded)
+        concluded
+            .any(|(operation, (phase, _))| operation.spec.ty == OperationType::Recover && *phase == Succeeded)
     }
 
     pub(in crate::workspace) fn current(&self) -> Option<&Operation> {

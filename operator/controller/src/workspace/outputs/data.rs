@@ -24,7 +24,9 @@ pub(super) fn check(spec: &Outputs, outputs: &BTreeMap<Arc<str>, OutputState>) -
     }
     for (key, _) in type_entries(spec, outputs) {
         if selected(spec, outputs).iter().any(|(other, _)| *other == key) {
-            return Err(format!("spec.outputs.typeKeys needs the key {key}, which an output uses. Choose another key in spec.outputs.include."));
+            return Err(format!(
+                "spec.outputs.typeKeys needs the key {key}, which an output uses. Choose another key in spec.outputs.include."
+            ));
         }
     }
     Ok(())
@@ -36,25 +38,50 @@ pub(super) fn entries(
     outputs: &BTreeMap<Arc<str>, OutputState>,
     with_sensitive: bool,
 ) -> BTreeMap<String, String> {
-    let visible = selected(spec, outputs).into_iter().filter(|(_, output)| with_sensitive || !output.sensitive);
-    visible.filter_map(|(key, output)| Some((key.to_owned(), text(&output.value)?))).collect()
+    let visible = selected(spec, outputs)
+        .into_iter()
+        .filter(|(_, output)| with_sensitive || !output.sensitive);
+    visible
+        .filter_map(|(key, output)| Some((key.to_owned(), text(&output.value)?)))
+        .collect()
 }
 
-pub(super) fn secret_entries(spec: &Outputs, outputs: &BTreeMap<Arc<str>, OutputState>) -> BTreeMap<String, String> {
-    type_entries(spec, outputs).into_iter().chain(entries(spec, outputs, true)).collect()
+pub(super) fn secret_entries(
+    spec: &Outputs,
+    outputs: &BTreeMap<Arc<str>, OutputState>,
+) -> BTreeMap<String, String> {
+    type_entries(spec, outputs)
+        .into_iter()
+        .chain(entries(spec, outputs, true))
+        .collect()
 }
 
 /// tofu-controller reads a value as a string unless the key `KEY__type` has its type.
 fn type_entries(spec: &Outputs, outputs: &BTreeMap<Arc<str>, OutputState>) -> Vec<(String, String)> {
-    let typed = selected(spec, outputs).into_iter().filter(|(_, output)| spec.type_keys && output.value.as_str().is_none());
-    typed.map(|(key, output)| (format!("{key}__type"), json::type_to_text(&output.value.ty()))).collect()
+    let typed = selected(spec, outputs)
+        .into_iter()
+        .filter(|(_, output)| spec.type_keys && output.value.as_str().is_none());
+    typed
+        .map(|(key, output)| (format!("{key}__type"), json::type_to_text(&output.value.ty())))
+        .collect()
 }
 
 /// The selected outputs that exist, with their keys.
-fn selected<'a>(spec: &'a Outputs, outputs: &'a BTreeMap<Arc<str>, OutputState>) -> Vec<(&'a str, &'a OutputState)> {
+fn selected<'a>(
+    spec: &'a Outputs,
+    outputs: &'a BTreeMap<Arc<str>, OutputState>,
+) -> Vec<(&'a str, &'a OutputState)> {
     match &*spec.include {
         [] => outputs.iter().map(|(name, output)| (&**name, output)).collect(),
-        entries => entries.iter().filter_map(|entry| Some((entry.key.as_deref().unwrap_or(&entry.name), outputs.get(&*entry.name)?))).collect(),
+        entries => entries
+            .iter()
+            .filter_map(|entry| {
+                Some((
+                    entry.key.as_deref().unwrap_or(&entry.name),
+                    outputs.get(&*entry.name)?,
+                ))
+            })
+            .collect(),
     }
 }
 
@@ -106,8 +133,19 @@ mod tests {
 
     #[test]
     fn type_keys_describe_the_values_that_are_not_strings() {
-        let values = [("id", Value::string("a")), ("ports", Value::tuple(vec![Value::number(1)]))];
-        let outputs = BTreeMap::from(values.map(|(name, value)| (name.into(), OutputState { value, sensitive: false })));
+        let values = [
+            ("id", Value::string("a")),
+            ("ports", Value::tuple(vec![Value::number(1)])),
+        ];
+        let outputs = BTreeMap::from(values.map(|(name, value)| {
+            (
+                name.into(),
+                OutputState {
+                    value,
+                    sensitive: false,
+                },
+            )
+        }));
         let spec = serde_json::json!({"include": [{"name": "id"}, {"name": "ports", "key": "p"}, {"name": "absent"}]});
         let mut spec: Outputs = serde_json::from_value(spec).unwrap();
         assert_eq!(secret_entries(&spec, &outputs).len(), 2);
@@ -116,7 +154,11 @@ mod tests {
         assert_eq!(serde_json::json!(secret_entries(&spec, &outputs)), expected);
         assert_eq!(check(&spec, &outputs), Ok(()));
         spec.include[0].key = Some("p__type".to_owned());
-        assert!(check(&spec, &outputs).unwrap_err().contains("needs the key p__type"));
+        assert!(
+            check(&spec, &outputs)
+                .unwrap_err()
+                .contains("needs the key p__type")
+        );
     }
 
     #[test]

@@ -48,19 +48,32 @@ fn only_a_lock_or_an_unresolved_conflict_holds_an_apply() {
         (&[Pending], false),
     ] {
         let decision = next(phases, TOKEN, |observed| observed.gate = Gate::Auto);
-        assert_eq!(matches!(decision, Decision::Wait(Wait::Replica(_))), is_held, "{phases:?}");
+        assert_eq!(
+            matches!(decision, Decision::Wait(Wait::Replica(_))),
+            is_held,
+            "{phases:?}"
+        );
         assert_eq!(matches!(decision, Decision::Apply { .. }), !is_held, "{phases:?}");
     }
 }
 
 #[test]
 fn a_save_a_request_or_the_retry_interval_starts_a_run() {
-    assert_ne!(next(&[Current], TOKEN, |observed| observed.now += RETRY), Decision::Replicate);
-    assert_eq!(next(&[Current], TOKEN, |observed| observed.state.serial += 1), Decision::Replicate);
+    assert_ne!(
+        next(&[Current], TOKEN, |observed| observed.now += RETRY),
+        Decision::Replicate
+    );
+    assert_eq!(
+        next(&[Current], TOKEN, |observed| observed.state.serial += 1),
+        Decision::Replicate
+    );
     for phase in [Unreachable, Locked, Conflict, Invalid] {
         assert_ne!(next(&[phase], TOKEN, |_| {}), Decision::Replicate);
         assert_eq!(next(&[phase], "settings.other", |_| {}), Decision::Replicate);
-        assert_eq!(next(&[phase], TOKEN, |observed| observed.now += RETRY), Decision::Replicate);
+        assert_eq!(
+            next(&[phase], TOKEN, |observed| observed.now += RETRY),
+            Decision::Replicate
+        );
     }
 }
 
@@ -75,7 +88,10 @@ fn a_state_that_the_workspace_does_not_manage_is_not_replicated() {
     for edit in edits {
         let mut observed = pending();
         edit(&mut observed);
-        assert_eq!(observe(&mut None, &observed, Some(TOKEN), true), ObservedReplica::default());
+        assert_eq!(
+            observe(&mut None, &observed, Some(TOKEN), true),
+            ObservedReplica::default()
+        );
     }
 }
 
@@ -83,7 +99,10 @@ fn a_state_that_the_workspace_does_not_manage_is_not_replicated() {
 fn new_settings_void_the_last_result() {
     let mut status = reported(&[Current]);
     observe(&mut status, &pending(), Some("other.occasion"), true);
-    assert_eq!(status.map(|status| (status.phase, status.serial)), Some((Pending, None)));
+    assert_eq!(
+        status.map(|status| (status.phase, status.serial)),
+        Some((Pending, None))
+    );
 }
 
 #[test]
@@ -91,14 +110,20 @@ fn a_write_that_lacked_its_inputs_starts_when_they_return() {
     let (mut status, observed) = (reported(&[Pending]), pending());
     assert_eq!(observe(&mut status, &observed, Some(TOKEN), false).check_at, None);
     assert_eq!(status.as_ref().unwrap().phase, Unreachable);
-    assert_eq!(observe(&mut status, &observed, Some(TOKEN), true).check_at, Some(observed.now));
+    assert_eq!(
+        observe(&mut status, &observed, Some(TOKEN), true).check_at,
+        Some(observed.now)
+    );
 }
 
 #[test]
 fn a_deletion_tries_an_outdated_replica_once() {
     let delete = |observed: &mut Observation| observed.deleting = true;
     let finalize = Decision::Finalize { delete_state: false };
-    assert_eq!(next(&[Unreachable], "settings.deleted", delete), Decision::Replicate);
+    assert_eq!(
+        next(&[Unreachable], "settings.deleted", delete),
+        Decision::Replicate
+    );
     assert_eq!(next(&[Unreachable], TOKEN, delete), finalize);
     assert_eq!(next(&[Current], "settings.deleted", delete), finalize);
 }

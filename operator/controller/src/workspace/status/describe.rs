@@ -84,9 +84,14 @@ fn describe_work(conditions: &mut Conditions<'_>, decision: &Decision, status: &
             Reason::Applying,
             &*format!("Applying the plan ({}).", changes(status)),
         ),
-        Some(RunKind::Settle | RunKind::Reencrypt | RunKind::StoreHolds | RunKind::Replicate | RunKind::Finalize) | None => {
-            (Reason::Progressing, "Updating the stored state.")
-        }
+        Some(
+            RunKind::Settle
+            | RunKind::Reencrypt
+            | RunKind::StoreHolds
+            | RunKind::Replicate
+            | RunKind::Finalize,
+        )
+        | None => (Reason::Progressing, "Updating the stored state."),
     };
     if matches!(reason, Reason::Planning | Reason::Applying) {
         conditions.remove(&[AWAITING_APPROVAL]);
@@ -244,7 +249,11 @@ fn describe_source(conditions: &mut Conditions<'_>, observed: &Observation, stat
 
 fn describe_plan(conditions: &mut Conditions<'_>, status: &WorkspaceStatus) {
     if let Some((reason, message)) = last_failure(status)
-        && (is_permanent(reason) || matches!(reason, Reason::PlanFailed | Reason::SourceFailed | Reason::BackendFailed))
+        && (is_permanent(reason)
+            || matches!(
+                reason,
+                Reason::PlanFailed | Reason::SourceFailed | Reason::BackendFailed
+            ))
     {
         return conditions.set(PLANNED, False, reason, message);
     }

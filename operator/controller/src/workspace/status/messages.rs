@@ -23,7 +23,10 @@ pub(super) fn with_limits(message: &str, status: &WorkspaceStatus) -> String {
     let mut message = message.to_owned();
     let Some(plan) = &status.plan else { return message };
     if let Some(backend) = status.backend.as_ref().filter(|_| plan.operation.is_none()) {
-        message += &format!(" The state was read from {}; `kubectl ashlar cutover` takes it over.", backend.location);
+        message += &format!(
+            " The state was read from {}; `kubectl ashlar cutover` takes it over.",
+            backend.location
+        );
     }
     if !plan.invokes.is_empty() {
         message += " This plan only invokes the actions in spec.plan.invoke; other changes are planned next.";

@@ -249,7 +249,8 @@ fn report_progress(status: &mut WorkspaceStatus, run: &Run, cancelled: bool, rep
         | RunKind::Fetch(_)
         | RunKind::Settle
         | RunKind::Reencrypt
-        | RunKind::StoreHolds | RunKind::Replicate
+        | RunKind::StoreHolds
+        | RunKind::Replicate
         | RunKind::Finalize => return,
         RunKind::Plan(..) => (RunPhase::Planning, "OperationTypePlan"),
         RunKind::Apply(_) => (RunPhase::Applying, "OperationTypeApply"),

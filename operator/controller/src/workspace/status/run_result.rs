@@ -30,7 +30,10 @@ pub(in crate::workspace) fn merge_result(
     now: Timestamp,
 ) {
     // The decision handles the result of finalizing. A failure of a background run must not replace another backoff.
-    if matches!(run.kind, RunKind::Finalize | RunKind::StoreHolds | RunKind::Replicate) {
+    if matches!(
+        run.kind,
+        RunKind::Finalize | RunKind::StoreHolds | RunKind::Replicate
+    ) {
         return;
     }
     // A result never hides a conflict, and never replaces a newer state that another replica has reported.
@@ -208,7 +211,8 @@ impl Merge<'_> {
                     .clone_from(&self.run.annotations.settled);
                 self.status.last_failure = None;
             }
-            Outcome::Fetched { .. } | Outcome::HoldsStored | Outcome::ReplicaChecked | Outcome::Finalized => {}
+            Outcome::Fetched { .. } | Outcome::HoldsStored | Outcome::ReplicaChecked | Outcome::Finalized => {
+            }
         }
     }
 
@@ -307,9 +311,14 @@ impl Merge<'_> {
         // Even a permanent failure is retried eventually, in case it was misclassified.
         let delay = if is_permanent(reason) {
             MAX_BACKOFF
-        } else if self.run.kind == RunKind::Apply(PlanKind::Operation) && matches!(reason, Reason::BackendLocked | Reason::PlanFailed) {
+        } else if self.run.kind == RunKind::Apply(PlanKind::Operation)
+            && matches!(reason, Reason::BackendLocked | Reason::PlanFailed)
+        {
             // The source of a copy is locked or has changed, which is normal, and a user is waiting for the Operation.
-            let prompt = Schedule { retry: Duration::from_secs(1), ..self.schedule };
+            let prompt = Schedule {
+                retry: Duration::from_secs(1),
+                ..self.schedule
+            };
             prompt.backoff(self.status.failures).min(self.schedule.retry)
         } else {
             self.schedule.backoff(self.status.failures)

@@ -116,7 +116,10 @@ impl Inventory {
     /// Follows an event that changes an object directly.
     pub(super) fn change_outside(&mut self, event: &Event, subject: &Subject, setup: &Setup) {
         match (event, subject) {
-            (Event::OutsideChange { attribute, value, .. } | Event::ForeignApply { attribute, value, .. }, Subject::Object(id)) => {
+            (
+                Event::OutsideChange { attribute, value, .. } | Event::ForeignApply { attribute, value, .. },
+                Subject::Object(id),
+            ) => {
                 if let Some((_, values)) = self.objects.get_mut(id) {
                     values.insert(attribute.clone(), value.clone());
                 }

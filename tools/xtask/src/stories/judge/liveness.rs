@@ -113,7 +113,10 @@ fn is_due(plan: &Plan, setup: &Setup, is_pending: bool) -> bool {
 
 impl Obstacles {
     fn may_hold(&self, plan: &Plan) -> bool {
-        self.may_hold_any || self.is_cancelled || self.is_recovered || !self.addresses.is_disjoint(&plan.addresses())
+        self.may_hold_any
+            || self.is_cancelled
+            || self.is_recovered
+            || !self.addresses.is_disjoint(&plan.addresses())
     }
 
     /// Whether the plan certainly ends the holds on the changes that it lacks.

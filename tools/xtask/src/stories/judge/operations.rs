@@ -38,9 +38,9 @@ pub(super) fn check(timeline: &Timeline<'_>, verdict: &mut Verdict) {
                 _ => {}
             },
             Fact::Edited(edit) => {
-verdict.is_exercised = true;
-may_be_held |= edit.event == Event::Recover;
-}
+                verdict.is_exercised = true;
+                may_be_held |= edit.event == Event::Recover;
+            }
             Fact::Settled(_) => {
                 requested.take_if(|_| step.view.edit_succeeded.is_some());
                 if step.view.is_paused || setup.is_operator_down || is_locked {
@@ -89,7 +89,9 @@ fn is_undisturbed(timeline: &Timeline<'_>, requested: usize, step: usize) -> boo
             && (&setup.head, setup.provider_inputs()) == (&first.head, first.provider_inputs())
     };
     let imports = matches!(steps[0].line.event, Event::Import { .. } | Event::ResolveImport);
-    let can_recover = |setup: &Setup| setup.spec.has_replica && !setup.bucket.is_down && !setup.bucket.is_locked && !setup.is_git_down;
+    let can_recover = |setup: &Setup| {
+        setup.spec.has_replica && !setup.bucket.is_down && !setup.bucket.is_locked && !setup.is_git_down
+    };
     let recovers = steps[0].line.event == Event::Recover;
     let is_stopped = |step: &Step| {
         matches!(
@@ -99,7 +101,10 @@ fn is_undisturbed(timeline: &Timeline<'_>, requested: usize, step: usize) -> boo
     };
     !steps.iter().any(is_stopped)
         && timeline.setups[requested..=step].iter().all(|setup| {
-            setup.spec.mode != Mode::PlanOnly && !setup.is_operator_down && (!imports || can_import(setup)) && (!recovers || can_recover(setup))
+            setup.spec.mode != Mode::PlanOnly
+                && !setup.is_operator_down
+                && (!imports || can_import(setup))
+                && (!recovers || can_recover(setup))
         })
 }
 

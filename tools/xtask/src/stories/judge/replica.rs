@@ -32,7 +32,8 @@ pub(super) fn standings(timeline: &Timeline<'_>) -> Vec<Standing> {
             (Fact::Edited(edit), _) if edit.event == Event::Recover => now = Standing::default(),
             (Fact::Settled(is_free), event) => {
                 // A check needs the source, and `wait-replica` does not repeat a failed fetch.
-                let is_requested = *event == Event::Reconcile || (*event == Event::WaitReplica && !has_git_failed(timeline, step));
+                let is_requested = *event == Event::Reconcile
+                    || (*event == Event::WaitReplica && !has_git_failed(timeline, step));
                 if is_free && (is_requested || !setup.spec.has_replica) {
                     now.may_seem_foreign &= setup.bucket.is_down && setup.spec.has_replica;
                     (now.may_seem_locked, now.may_lag) = (false, false);
@@ -66,9 +67,15 @@ pub(super) fn check_currency(timeline: &Timeline<'_>, verdict: &mut Verdict) {
             let is_current = replica.content == ReplicaContent::Current;
             let is_kept = standings[step].may_lag || (is_current && replica.is_reported_current);
             verdict.require(is_kept, step, "the replica did not catch up", &replica.reason);
-            let is_known = replica.content == ReplicaContent::Outdated || record.line.event == Event::Reconcile;
+            let is_known =
+                replica.content == ReplicaContent::Outdated || record.line.event == Event::Reconcile;
             let is_hidden = is_known && !is_current && replica.is_reported_current;
-            verdict.require(!is_hidden, step, "a replica that differs was reported as current", "");
+            verdict.require(
+                !is_hidden,
+                step,
+                "a replica that differs was reported as current",
+                "",
+            );
         }
     }
 }
@@ -78,7 +85,11 @@ pub(super) fn check_other_writers(timeline: &Timeline<'_>, verdict: &mut Verdict
     for (step, setup, fact) in timeline.facts() {
         let (replica, is_foreign) = (&steps[step].view.replica, standings[step].is_foreign);
         match fact {
-            Fact::Started(apply) if setup.spec.has_replica && !setup.bucket.is_down && (is_foreign || setup.bucket.is_locked) => {
+            Fact::Started(apply)
+                if setup.spec.has_replica
+                    && !setup.bucket.is_down
+                    && (is_foreign || setup.bucket.is_locked) =>
+            {
                 verdict.require(false, step, "an apply ignored another writer", apply);
             }
             Fact::Settled(_) => {
@@ -90,7 +101,10 @@ pub(super) fn check_other_writers(timeline: &Timeline<'_>, verdict: &mut Verdict
                     verdict.require(!replica.is_written, step, "a locked replica was written", "");
                 }
                 // A run keeps the settings with which it started.
-                if replica.is_written && !is_replicating(setup) && !steps[step.saturating_sub(1)].view.is_paused {
+                if replica.is_written
+                    && !is_replicating(setup)
+                    && !steps[step.saturating_sub(1)].view.is_paused
+                {
                     verdict.require(false, step, "a replica was written against the spec", "");
                 }
             }
@@ -112,7 +126,12 @@ pub(super) fn check_recovery(timeline: &Timeline<'_>, verdict: &mut Verdict) {
             }
             (Fact::Started(apply), Some(since)) => {
                 let is_approved = apply.approvals.iter().any(|approval| approval.step > since);
-                verdict.require(is_approved, step, "the first apply after a recovery lacked approval", apply);
+                verdict.require(
+                    is_approved,
+                    step,
+                    "the first apply after a recovery lacked approval",
+                    apply,
+                );
             }
             (Fact::Ended(apply), _) if !apply.has_failed => recovered = None,
             _ => {}
@@ -135,38 +154,79 @@ mod tests {
         breaks(22, summary, &format!("{ENABLED}; {applied}, reported"));
         let outage = format!("{ENABLED}; replica-down; {applied}");
         breaks(22, "a replica that differs was reported as current", &outage);
-        keeps(22, &format!("{outage}, reported; replica-up; wait-replica: replicated"));
-        breaks(22, summary, &format!("{outage}, reported; replica-up; wait-replica"));
+        keeps(
+            22,
+            &format!("{outage}, reported; replica-up; wait-replica: replicated"),
+        );
+        breaks(
+            22,
+            summary,
+            &format!("{outage}, reported; replica-up; wait-replica"),
+        );
     }
 
     #[test]
     fn only_another_writer_holds_an_apply() {
-        breaks(11, WAITING, &format!("{ENABLED}; replica-down; add d; reconcile: plan"));
+        breaks(
+            11,
+            WAITING,
+            &format!("{ENABLED}; replica-down; add d; reconcile: plan"),
+        );
         let unlocked = format!("{ENABLED}; foreign-lock; add d; reconcile: plan; foreign-unlock");
         keeps(11, &unlocked);
         breaks(11, WAITING, &format!("{unlocked}; wait-replica"));
-        keeps(11, &format!("{FOREIGN}; reconcile: plan; replica-down; reconcile: plan"));
-        breaks(11, WAITING, &format!("{FOREIGN}; delete-replica; reconcile: plan"));
+        keeps(
+            11,
+            &format!("{FOREIGN}; reconcile: plan; replica-down; reconcile: plan"),
+        );
+        breaks(
+            11,
+            WAITING,
+            &format!("{FOREIGN}; delete-replica; reconcile: plan"),
+        );
     }
 
     #[test]
     fn another_writer_is_respected() {
         let ignored = "an apply ignored another writer";
         breaks(23, ignored, &format!("{FOREIGN}; reconcile: plan, update a"));
-        breaks(23, ignored, &format!("{ENABLED}; foreign-lock; add d; reconcile: plan, create d"));
+        breaks(
+            23,
+            ignored,
+            &format!("{ENABLED}; foreign-lock; add d; reconcile: plan, create d"),
+        );
         keeps(23, &format!("{FOREIGN}; replica-down; reconcile: plan, update a"));
-        keeps(23, &format!("{FOREIGN}; delete-replica; reconcile: plan, update a, replicated"));
+        keeps(
+            23,
+            &format!("{FOREIGN}; delete-replica; reconcile: plan, update a, replicated"),
+        );
         keeps(23, &format!("{FOREIGN}; recover: edited, replicated"));
-        breaks(23, "the state of another writer was overwritten", &format!("{FOREIGN}; reconcile: replicated"));
-        breaks(23, "a locked replica was written", &format!("foreign-lock; {ENABLED}"));
-        breaks(23, "a replica was written against the spec", &format!("mode plan-only; {ENABLED}"));
+        breaks(
+            23,
+            "the state of another writer was overwritten",
+            &format!("{FOREIGN}; reconcile: replicated"),
+        );
+        breaks(
+            23,
+            "a locked replica was written",
+            &format!("foreign-lock; {ENABLED}"),
+        );
+        breaks(
+            23,
+            "a replica was written against the spec",
+            &format!("mode plan-only; {ENABLED}"),
+        );
     }
 
     #[test]
     fn only_the_first_apply_after_a_recovery_needs_approval() {
         let recovered = format!("safeguards disabled; {FOREIGN}; recover: edited, plan");
         keeps(11, &recovered);
-        breaks(24, "the first apply after a recovery lacked approval", &format!("{recovered}, update a"));
+        breaks(
+            24,
+            "the first apply after a recovery lacked approval",
+            &format!("{recovered}, update a"),
+        );
         let next = format!("{recovered}; approve [update a]: update a; add d; reconcile: plan");
         keeps(24, &format!("{next}, create d"));
         breaks(11, WAITING, &next);

@@ -7,8 +7,8 @@ use super::{Verdict, judge};
 use crate::stories::commit::{Commit, Desired, Evaluated, Values};
 use crate::stories::event::{Account, Event, Line};
 use crate::stories::history::{
-    Action, Call, Change, Ending, History, Instance, Publication, ReplicaContent, Review, SecretCopy, Step, Subject, View,
-    addresses_of,
+    Action, Call, Change, Ending, History, Instance, Publication, ReplicaContent, Review, SecretCopy, Step,
+    Subject, View, addresses_of,
 };
 use crate::stories::setup::Setup;
 
@@ -118,7 +118,12 @@ impl Script {
                 address,
                 attribute,
                 value,
-            } | Event::ForeignApply { address, attribute, value } => {
+            }
+            | Event::ForeignApply {
+                address,
+                attribute,
+                value,
+            } => {
                 let (_, values) = objects.get_mut(&state[address].id).unwrap();
                 values.insert(attribute.clone(), value.clone());
                 return Subject::Object(state[address].id.clone());

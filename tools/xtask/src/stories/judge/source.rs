@@ -163,8 +163,7 @@ pub(super) fn check_files(timeline: &Timeline<'_>, verdict: &mut Verdict) {
                     verdict.require(is_recent(plan, setup, oldest), plan.step, summary, "");
                 }
                 let candidates = || setup.commits().skip(oldest);
-                let is_exact =
-                    candidates().any(|commit| setup.desired_at(commit) == plan.desired);
+                let is_exact = candidates().any(|commit| setup.desired_at(commit) == plan.desired);
                 if candidates().any(Commit::reads_list) && is_recent(plan, setup, oldest) {
                     verdict.require(
                         is_exact,
@@ -216,13 +215,28 @@ mod tests {
 
     #[test]
     fn only_the_listed_variable_files_count() {
-        let listed = "freeze; change a glaze file; variable-files common prod: plan; reconcile: plan, pending first";
-        keeps(10, &format!("{listed}; tfvars prod red; reconcile: plan, pending second"));
+        let listed =
+            "freeze; change a glaze file; variable-files common prod: plan; reconcile: plan, pending first";
+        keeps(
+            10,
+            &format!("{listed}; tfvars prod red; reconcile: plan, pending second"),
+        );
         let summary = "a plan did not use the values of its variable files";
-        breaks(10, summary, &format!("{listed}; tfvars prod red; reconcile: plan 1"));
-        keeps(10, &format!("{listed}; tfvars dev red; reconcile: plan, pending first"));
+        breaks(
+            10,
+            summary,
+            &format!("{listed}; tfvars prod red; reconcile: plan 1"),
+        );
+        keeps(
+            10,
+            &format!("{listed}; tfvars dev red; reconcile: plan, pending first"),
+        );
         let summary = "a commit to an unrelated file changed the digest";
-        breaks(10, summary, &format!("{listed}; tfvars dev red; reconcile: plan, pending second"));
+        breaks(
+            10,
+            summary,
+            &format!("{listed}; tfvars dev red; reconcile: plan, pending second"),
+        );
     }
 
     #[test]

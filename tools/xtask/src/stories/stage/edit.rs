@@ -55,7 +55,9 @@ impl Stage<'_> {
             }
             // The operator could replace any other content before the copy.
             Event::Recover => match self.bucket.state()? {
-                Some(state) if self.now.has_conflict() => (json!({"type": "Recover"}), Subject::State(instances(&state))),
+                Some(state) if self.now.has_conflict() => {
+                    (json!({"type": "Recover"}), Subject::State(instances(&state)))
+                }
                 _ => return Ok(None),
             },
             Event::ResolveImport | Event::ResolveAbsent if !self.now.view.is_paused => {

@@ -66,7 +66,8 @@ impl Stage<'_> {
         self.plans.extend(digest.map(|_| plan.clone()));
         self.now.view.reason = reason(&self.status).to_owned();
         self.now.view.is_delayed = matches!(reason(&self.status), "AwaitingWindow" | "Frozen");
-        self.now.view.is_ready = condition(&self.status, "Ready").is_some_and(|ready| ready["status"] == "True");
+        self.now.view.is_ready =
+            condition(&self.status, "Ready").is_some_and(|ready| ready["status"] == "True");
         self.now.has_uncertain_change = self.uncertain_creation().is_some();
         let secret = self
             .api

@@ -71,7 +71,9 @@ impl Bucket {
     pub(super) fn take_writes(&mut self) -> bool {
         let requests = self.server.requests().split_off(self.requests);
         self.requests += requests.len();
-        requests.iter().any(|(method, _)| !matches!(method.as_str(), "GET" | "HEAD"))
+        requests
+            .iter()
+            .any(|(method, _)| !matches!(method.as_str(), "GET" | "HEAD"))
     }
 
     pub(super) fn state(&self) -> Result<Option<Value>> {
@@ -85,7 +87,9 @@ impl Bucket {
         Ok(match self.state()? {
             None => ReplicaContent::Absent,
             state if state == self.foreign => ReplicaContent::Foreign,
-            Some(state) if fields.iter().all(|field| state[field] == stored[field]) => ReplicaContent::Current,
+            Some(state) if fields.iter().all(|field| state[field] == stored[field]) => {
+                ReplicaContent::Current
+            }
             Some(_) => ReplicaContent::Outdated,
         })
     }
@@ -97,7 +101,12 @@ impl Stage<'_> {
         let Some(mut state) = self.bucket.state()?.filter(|_| self.edit.is_none()) else {
             return Ok(None);
         };
-        let Event::ForeignApply { address, attribute, value } = event else {
+        let Event::ForeignApply {
+            address,
+            attribute,
+            value,
+        } = event
+        else {
             self.bucket.server.delete(STATE);
             return Ok(Some(Subject::None));
         };

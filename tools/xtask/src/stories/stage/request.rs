@@ -33,7 +33,9 @@ impl Stage<'_> {
                 let due = json!({"status": {"nextRunAt": "2000-01-01T00:00:00Z"}});
                 done(self.api.patch(&format!("{}/status", self.workspace()), &due))
             }
-            Event::WaitReplica if self.status["replica"]["nextCheckAt"].is_string() && !self.now.view.is_paused => {
+            Event::WaitReplica
+                if self.status["replica"]["nextCheckAt"].is_string() && !self.now.view.is_paused =>
+            {
                 let due = json!({"status": {"replica": {"nextCheckAt": "2000-01-01T00:00:00Z"}}});
                 done(self.api.patch(&format!("{}/status", self.workspace()), &due))
             }
@@ -199,7 +201,12 @@ impl Stage<'_> {
                 address,
                 attribute,
                 value,
-            } | Event::ForeignApply { address, attribute, value } => {
+            }
+            | Event::ForeignApply {
+                address,
+                attribute,
+                value,
+            } => {
                 let (mut attributes, id) = find(address).filter(|(old, _)| old[attribute] != **value)?;
                 attributes[attribute] = json!(value);
                 Some(world.put(&id, &attributes).map(|()| id))

@@ -15,12 +15,19 @@ use crate::{
 /// The files that `listed` excludes and that the configuration does not use.
 pub(in crate::run::fetch) fn unused(bundle: &Bundle, listed: &ListedFiles, uses: &Uses) -> BTreeSet<String> {
     let root = &*bundle.root;
-    let mut excluded = bundle.files.keys().filter(|path| listed.excludes(root, path)).peekable();
+    let mut excluded = bundle
+        .files
+        .keys()
+        .filter(|path| listed.excludes(root, path))
+        .peekable();
     if excluded.peek().is_none() || uses.is_incomplete || has_reading_command(bundle, uses) {
         return BTreeSet::new();
     }
     let used = used_paths(root, uses);
-    excluded.filter(|path| !used.overlaps(path, Omission::Entry)).cloned().collect()
+    excluded
+        .filter(|path| !used.overlaps(path, Omission::Entry))
+        .cloned()
+        .collect()
 }
 
 fn used_paths(root: &str, uses: &Uses) -> SourceView {
@@ -53,7 +60,10 @@ fn has_reading_command(bundle: &Bundle, uses: &Uses) -> bool {
         }
         names.extend(words(&command.text.text).iter().map(|word| file_name(&word.path)));
     }
-    let mut scripts = bundle.files.iter().filter(|(path, _)| names.contains(&file_name(path)));
+    let mut scripts = bundle
+        .files
+        .iter()
+        .filter(|(path, _)| names.contains(&file_name(path)));
     scripts.any(|(_, content)| std::str::from_utf8(content).is_ok_and(has_extension))
 }
 

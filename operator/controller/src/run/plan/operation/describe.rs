@@ -6,8 +6,8 @@ use std::fmt::Write;
 
 use ashlar_addr::ResourceInstance;
 use ashlar_api::{
-    Basis, ChangeCause, ChangeSet, ChangeStatus, OperationRef, OperationSpec, OperationType, PlanKind, PlanStatus,
-    PlanSummary, Standing,
+    Basis, ChangeCause, ChangeSet, ChangeStatus, OperationRef, OperationSpec, OperationType, PlanKind,
+    PlanStatus, PlanSummary, Standing,
 };
 use ashlar_state::State;
 use jiff::Timestamp;
@@ -166,9 +166,16 @@ pub(super) fn heading(StateOperation { name, spec, .. }: &StateOperation, resolv
 
 /// Describes the source of a copied state, and the state that it replaces.
 pub(super) fn origin(location: &str, before: &State, copied: &State) -> String {
-    let mut text = format!("The whole state, including its outputs, is copied from {location} at serial {}.\n", copied.serial);
+    let mut text = format!(
+        "The whole state, including its outputs, is copied from {location} at serial {}.\n",
+        copied.serial
+    );
     if !before.lineage.is_empty() {
-        let _ = writeln!(text, "It replaces the Workspace's state at serial {}, which is archived.", before.serial);
+        let _ = writeln!(
+            text,
+            "It replaces the Workspace's state at serial {}, which is archived.",
+            before.serial
+        );
         if before.lineage != copied.lineage {
             text += "Warning: the copy has another lineage, so it may belong to another stack.\n";
         } else if before.serial > copied.serial {

@@ -100,9 +100,12 @@ async fn plan(
 
     let basis = plan_basis(&params.inputs_digest, stored);
     let mut status = describe::status(params, &changes, &edit.resolves, digest, basis);
-    let mut rendered = import_diff.unwrap_or_else(|| describe::diff(operation.spec.ty, &changes, &stored.state, &state));
+    let mut rendered =
+        import_diff.unwrap_or_else(|| describe::diff(operation.spec.ty, &changes, &stored.state, &state));
     if let Some(version) = &edit.copied {
-        rendered.text.insert_str(0, &describe::origin(&version.location, &stored.state, &state));
+        rendered
+            .text
+            .insert_str(0, &describe::origin(&version.location, &stored.state, &state));
     }
     rendered
         .text

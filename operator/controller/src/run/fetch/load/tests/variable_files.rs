@@ -58,7 +58,11 @@ fn an_unlisted_file_stays_if_the_configuration_may_read_it() {
     ] {
         for root in [".", "app"] {
             let source = source(root, &format!("data \"a_b\" \"d\" {{ {argument} }}"));
-            assert_eq!(is_covered(&source, "envs/dev.tfvars"), expected, "{root} {argument}");
+            assert_eq!(
+                is_covered(&source, "envs/dev.tfvars"),
+                expected,
+                "{root} {argument}"
+            );
         }
     }
 }
@@ -66,12 +70,18 @@ fn an_unlisted_file_stays_if_the_configuration_may_read_it() {
 #[test]
 fn a_listed_file_outside_the_module_selects_further_paths() {
     let mut source = Source::new(&[
-        ("app/main.tf", "variable \"list\" {}\noutput \"x\" { value = file(var.list) }"),
+        (
+            "app/main.tf",
+            "variable \"list\" {}\noutput \"x\" { value = file(var.list) }",
+        ),
         ("envs/prod.tfvars", "list = \"../teams.json\""),
         ("envs/prod.hcl", ""),
         ("envs/dev.tfvars", ""),
     ]);
     source.listed.variables = vec!["../envs/prod.tfvars".to_owned()];
     source.listed.backend = vec!["../envs/prod.hcl".to_owned()];
-    assert_eq!(source.selected(Ok(&[])), "envs/prod.hcl envs/prod.tfvars teams.json");
+    assert_eq!(
+        source.selected(Ok(&[])),
+        "envs/prod.hcl envs/prod.tfvars teams.json"
+    );
 }
