@@ -54,7 +54,7 @@ fn the_replica_follows_every_save_and_catches_up_after_an_outage() -> Result<()>
 
 #[test]
 fn an_apply_is_replicated_while_it_runs_and_after_it_fails() -> Result<()> {
-    let stack = Stack::start("replica-apply", &[])?;
+    let stack = Stack::start("replica-apply", &["allowLocalExec=true"])?;
     let namespace = stack.namespace();
     let module = r#"
 resource "terraform_data" "last" {
@@ -162,6 +162,13 @@ fn an_encrypted_state_is_replicated_only_on_request() -> Result<()> {
     let record = secret["metadata"]["annotations"]["ashlar.dev/replica"].as_str();
     assert!(record.is_some_and(|record| !record.contains("hash")));
 
-    stack.edit(json!({"state": {"replica": {"allowPlaintext": true}}}), "Applied")?;
+    // The encrypted record moves with the state, so the outdated replica is no conflict.
+    namespace.kubectl(&["delete", "workspace", APP, "--timeout=120s"])?;
+    let state = json!({"secretSuffix": "new", "encryption": encryption, "replica": {"allowPlaintext": true}});
+    stack.create(json!({"state": state}))?;
+    namespace.wait_reason(APP, "StateElsewhere")?;
+    let source = format!("{}/{SECRET}", namespace.name);
+    let adopt = format!("state adopt app --from {source} --as-group=system:masters");
+    stack.team.user("admin").plugin(&adopt)?;
     stack.assert_replicated(2)
 }

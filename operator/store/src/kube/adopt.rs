@@ -22,12 +22,12 @@ use super::{
     history::History,
     journal,
     lease::{Lock, LockAttempt, acquire_for_cli},
-    names::{OPERATIONS, OWNER, RECORD, STARTED_PLAN, Slot, short_hash},
+    names::{OPERATIONS, OWNER, RECORD, REPLICA, STARTED_PLAN, Slot, short_hash},
     read::pull,
     request::{OrDiags, StoreResult, list_names, remove},
     run::KubeStore,
     state,
-    stored_keys::{key_reference, state_metadata},
+    stored_keys::{key_reference, state_metadata, with_stored_keys},
 };
 use crate::{LockInfo, PulledState, Recovered, StateOwner, recovery::digest};
 
@@ -173,6 +173,14 @@ impl Adoption<'_> {
         }
     }
 
+    /// Tries the same keys as [`Self::read_source`].
+    async fn replica_record(&self, source: &GuardedSecret) -> Option<String> {
+        let secret = source.secret();
+        annotation(secret, REPLICA)?;
+        let keyed = with_stored_keys(self.client, &self.source.slot, Some(&secret.metadata)).await;
+        state::decrypt_annotation(keyed.as_deref().unwrap_or(self.target), secret, REPLICA)
+    }
+
     async fn copy(
         &self,
         pulled: PulledState,
@@ -210,16 +218,11 @@ impl Adoption<'_> {
             uid: owner.uid.clone(),
         });
         let record = (self.merge_records)(recovered.record.as_deref(), existing.record.as_deref());
+        let replica = self.replica_record(source).await;
         let mut annotations = vec![
             (OWNER, owner.map(|owner| serde_json::json!(owner).to_string())),
             (RECORD, record),
-            store
-                .replica_annotation(super::state::decrypt_annotation(
-                    &self.source.slot,
-                    source.secret(),
-                    super::names::REPLICA,
-                ))
-                .await?,
+            store.replica_annotation(replica).await?,
             (RECEIPT, Some(receipt(&self.source.slot, source.secret()))),
         ];
         for key in [STARTED_PLAN, OPERATIONS] {
