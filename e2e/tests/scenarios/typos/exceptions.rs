@@ -88,6 +88,11 @@ pub(super) const EXCEPTIONS: &[(&[&str], Exception, &str)] = &[
         "only a provider or another system knows the valid values",
     ),
     (
+        &["backend.config.*=key"],
+        NamedAs("is required"),
+        "a missing argument is reported before an unknown one",
+    ),
+    (
         &["replica.config."],
         Unchecked,
         "any key is a valid destination; the Replicated condition reports an unknown argument or bucket",
