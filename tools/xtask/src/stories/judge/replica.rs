@@ -14,6 +14,8 @@ pub(super) struct Standing {
     may_seem_foreign: bool,
     may_seem_locked: bool,
     may_lag: bool,
+    /// The CLI has edited the state Secret, which does not wake the operator.
+    has_unseen_edit: bool,
 }
 
 impl Standing {
@@ -29,6 +31,7 @@ pub(super) fn standings(timeline: &Timeline<'_>) -> Vec<Standing> {
         match (fact, &timeline.history.steps[step].line.event) {
             (Fact::Event(_), Event::ForeignApply { .. }) => now.is_foreign = true,
             (Fact::Event(_), Event::DeleteReplica) => (now.is_foreign, now.may_lag) = (false, true),
+            (Fact::Event(_), Event::CliRemove { .. }) => now.has_unseen_edit = true,
             (Fact::Edited(edit), _) if edit.event == Event::Recover => now = Standing::default(),
             (Fact::Settled(is_free), event) => {
                 // A check needs the source, and `wait-replica` does not repeat a failed fetch.
@@ -36,7 +39,7 @@ pub(super) fn standings(timeline: &Timeline<'_>) -> Vec<Standing> {
                     || (*event == Event::WaitReplica && !has_git_failed(timeline, step));
                 if is_free && (is_requested || !setup.spec.has_replica) {
                     now.may_seem_foreign &= setup.bucket.is_down && setup.spec.has_replica;
-                    (now.may_seem_locked, now.may_lag) = (false, false);
+                    (now.may_seem_locked, now.may_lag, now.has_unseen_edit) = (false, false, false);
                 }
                 now.may_seem_foreign |= setup.spec.has_replica && now.is_foreign;
                 now.may_seem_locked |= setup.spec.has_replica && setup.bucket.is_locked;
@@ -61,7 +64,7 @@ fn is_replicating(setup: &Setup) -> bool {
 pub(super) fn check_currency(timeline: &Timeline<'_>, verdict: &mut Verdict) {
     let standings = standings(timeline);
     for (step, setup, fact) in timeline.facts() {
-        if matches!(fact, Fact::Settled(true)) && is_replicating(setup) {
+        if matches!(fact, Fact::Settled(true)) && is_replicating(setup) && !standings[step].has_unseen_edit {
             let record = &timeline.history.steps[step];
             let replica = &record.view.replica;
             let is_current = replica.content == ReplicaContent::Current;
@@ -152,6 +155,9 @@ mod tests {
         let summary = "the replica did not catch up";
         let applied = "add d; reconcile: plan, create d, outdated";
         breaks(22, summary, &format!("{ENABLED}; {applied}, reported"));
+        let edited = format!("{ENABLED}; cli-remove a: outdated");
+        keeps(22, &edited);
+        breaks(22, summary, &format!("{edited}; reconcile: plan"));
         let outage = format!("{ENABLED}; replica-down; {applied}");
         breaks(22, "a replica that differs was reported as current", &outage);
         keeps(
