@@ -56,6 +56,8 @@ fn validate(bench: &Bench, yaml: &str) -> Result<()> {
             Some(version) if version.starts_with("source.toolkit.fluxcd.io/") => continue,
             // The tests do not install kustomize-controller's CRD.
             Some(version) if version.starts_with("kustomize.toolkit.fluxcd.io/") => continue,
+            // The tests do not install Argo CD's CRDs.
+            Some(version) if version.starts_with("argoproj.io/") => continue,
             // Kustomize's own file is not an API object.
             Some(version) if version.starts_with("kustomize.config.k8s.io/") => continue,
             Some(_) => {
@@ -104,6 +106,26 @@ fn yaml_blocks_are_valid() -> Result<()> {
         }
     }
     assert!(checked > 0);
+    Ok(())
+}
+
+#[test]
+fn the_index_links_to_every_page() -> Result<()> {
+    let docs = layout::root().join("docs");
+    let index = fs::read_to_string(docs.join("README.md"))?;
+    for path in files(&docs, "md")? {
+        let name = path.strip_prefix(&docs)?.display().to_string();
+        let is_listed = name == "README.md" || index.contains(&format!("]({name})"));
+        assert!(is_listed, "docs/README.md has no link to {name}");
+    }
+    Ok(())
+}
+
+/// Terraform installs such a module, so users search the list of differences for the error.
+#[test]
+fn the_rejection_of_unencrypted_registry_modules_is_documented() -> Result<()> {
+    let page = fs::read_to_string(layout::root().join("docs/compatibility.md"))?;
+    assert!(page.contains("`git::http://`") && page.contains("The URL must use HTTPS"));
     Ok(())
 }
 
