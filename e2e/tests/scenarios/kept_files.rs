@@ -67,7 +67,7 @@ fn a_failed_job_keeps_its_files_until_the_workspace_is_deleted() -> Result<()> {
     let _operator = Operator::start(&namespace, &[])?;
     for (command, expected) in [
         ("touch marker; false", "ApplyFailed"),
-        ("test -f marker", "Applied"),
+        ("test ! -e marker && test -f out/key", "Applied"),
     ] {
         let mut spec = spec(&with_command(command));
         spec["execution"] = json!({"mode": "Job"});
@@ -86,7 +86,12 @@ fn a_failed_job_keeps_its_files_until_the_workspace_is_deleted() -> Result<()> {
 fn an_exceeded_limit_or_a_damaged_copy_only_warns() -> Result<()> {
     let namespace = Namespace::new(&Bench::open()?, "kept-limit")?;
     let _operator = Operator::start(&namespace, &["--allow-local-exec", "--plan-files-mib", "1"])?;
-    namespace.apply_workspace("w", &spec(&with_command("seq 100000 > large")))?;
+    let reference = r#"resource "random_id" "it" {
+      byte_length = 1
+      prefix      = "large"
+    }"#;
+    let module = format!("{reference}{}", with_command("seq 100000 > large"));
+    namespace.apply_workspace("w", &spec(&module))?;
     namespace.wait_reason("w", "Applied")?;
     let warnings = |workspace: &Value| workspace["status"]["plan"]["warnings"].to_string();
     let workspace = reconcile(&namespace, "w", "large")?;

@@ -74,6 +74,7 @@ mod strict_cluster;
 mod succession;
 mod team;
 mod terraform;
+mod tutorial;
 mod typos;
 mod unattended;
 mod variable_files;

@@ -1,5 +1,7 @@
 //! Keeps the CRD files and the manual consistent with the API types. `UPDATE_EXPECT=1` rewrites generated files.
 
+use std::collections::BTreeMap;
+
 use ashlar_api::{Reason, crds};
 use expect_test::expect_file;
 use serde_json::Value;
@@ -33,8 +35,11 @@ fn type_name(schema: &Value) -> String {
     }
 }
 
-/// Appends a table row for each field of `schema` and its nested fields.
-fn write_rows(schema: &Value, prefix: &str, page: &mut String) {
+/// The first field with each nested schema, as Markdown.
+type Described = BTreeMap<String, String>;
+
+/// Appends a table row for each field of `schema`, and for the nested fields that are not described yet.
+fn write_rows(schema: &Value, prefix: &str, page: &mut String, described: &mut Described) {
     for (name, field) in properties(schema) {
         let mut kind = type_name(field);
         if let Some(limit) = field.get("maxItems") {
@@ -50,11 +55,20 @@ fn write_rows(schema: &Value, prefix: &str, page: &mut String) {
             .as_str()
             .unwrap_or_default()
             .replace('|', "\\|");
+        let nested = field.get("items").unwrap_or(field);
+        let key = format!("{}{}", nested["properties"], nested["required"]);
+        if let Some(first) = described.get(&key) {
+            *page += &format!("| `{prefix}{name}` | {kind} | {description} Same fields as {first}. |\n");
+            continue;
+        }
+        if name != "conditions" && properties(nested).count() > 1 {
+            described.insert(key, format!("`{prefix}{name}`"));
+        }
         *page += &format!("| `{prefix}{name}` | {kind} | {description} |\n");
-        write_rows(field, &format!("{prefix}{name}."), page);
+        write_rows(field, &format!("{prefix}{name}."), page, described);
         // Kubernetes documents the fields of a condition.
         if name != "conditions" {
-            write_rows(&field["items"], &format!("{prefix}{name}[]."), page);
+            write_rows(&field["items"], &format!("{prefix}{name}[]."), page, described);
         }
     }
 }
@@ -71,26 +85,43 @@ fn crd_yaml_is_current() {
     }
 }
 
-#[test]
-fn field_reference_is_current() {
-    let crd: Value = serde_saphyr::from_multiple(&crds()).unwrap().remove(0);
+fn workspace_page(crd: &Value, described: &mut Described) -> String {
     let mut page = HEADER.to_owned();
     for (name, schema) in properties(&crd["spec"]["versions"][0]["schema"]["openAPIV3Schema"]) {
         page += &format!("\n## {name}\n\n| Field | Type | Description |\n|---|---|---|\n");
-        write_rows(schema, "", &mut page);
+        write_rows(schema, "", &mut page, described);
     }
+    page
+}
+
+/// Adds a link to the fields that have none, so that other kinds can refer to them.
+fn qualify(described: &mut Described, kind: &str, target: &str) {
+    for field in described.values_mut().filter(|field| field.starts_with('`')) {
+        *field = format!("[{kind}]({target}) {field}");
+    }
+}
+
+#[test]
+fn field_reference_is_current() {
+    let crd: Value = serde_saphyr::from_multiple(&crds()).unwrap().remove(0);
+    let page = workspace_page(&crd, &mut Described::new());
     expect_file![format!("{ROOT}/docs/workspace-fields.md")].assert_eq(&page);
 }
 
 #[test]
 fn reference_of_other_kinds_is_current() {
     let mut page = OTHER_KINDS_HEADER.to_owned();
-    for crd in &serde_saphyr::from_multiple::<Value>(&crds()).unwrap()[1..] {
+    let crds = serde_saphyr::from_multiple::<Value>(&crds()).unwrap();
+    let mut described = Described::new();
+    workspace_page(&crds[0], &mut described);
+    qualify(&mut described, "Workspace", "workspace-fields.md");
+    for crd in &crds[1..] {
         let kind = crd["spec"]["names"]["kind"].as_str().unwrap();
         page += &format!("\n## {kind}\n\n| Field | Type | Description |\n|---|---|---|\n");
         for (name, schema) in properties(&crd["spec"]["versions"][0]["schema"]["openAPIV3Schema"]) {
-            write_rows(schema, &format!("{name}."), &mut page);
+            write_rows(schema, &format!("{name}."), &mut page, &mut described);
         }
+        qualify(&mut described, kind, &format!("#{}", kind.to_lowercase()));
     }
     expect_file![format!("{ROOT}/docs/approval-fields.md")].assert_eq(&page);
 }

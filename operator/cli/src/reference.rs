@@ -19,7 +19,10 @@ const PLUGIN_INTRODUCTION: &str = "\
 <!-- Generated. To update: UPDATE_EXPECT=1 cargo test -p ashlar-cli --lib reference -->
 
 This page lists every command and option of `kubectl ashlar`. See [Installation](installation.md#kubectl-plugin) to set it up.
+Unless a command describes it, `<NAME>` is the name of the Workspace.
 ";
+/// The introduction replaces this row.
+const WORKSPACE_ROW: &str = "| `<NAME>` | Name of the Workspace. |\n";
 const TABLE_HEADER: &str = "\n| Argument | Description |\n|---|---|\n";
 /// An option that is identical in this many commands is described once, under "Shared options".
 const SHARED_THRESHOLD: usize = 3;
@@ -92,8 +95,9 @@ fn section(command: &Command, shared_rows: &BTreeMap<String, usize>) -> String {
         let usage = command.clone().render_usage().to_string();
         text += &format!("Usage: `{}`\n", usage.trim_start_matches("Usage: "));
     }
-    let (shared, own): (Vec<_>, Vec<_>) =
-        own_arguments(command).partition(|arg| shared_rows.contains_key(&row(arg)));
+    let (shared, own): (Vec<_>, Vec<_>) = own_arguments(command)
+        .filter(|arg| row(arg) != WORKSPACE_ROW)
+        .partition(|arg| shared_rows.contains_key(&row(arg)));
     if !own.is_empty() {
         text += TABLE_HEADER;
         text.extend(own.into_iter().map(row));

@@ -13,6 +13,7 @@ pub(crate) mod ignored_drift;
 pub(crate) mod impersonation;
 pub(crate) mod inputs;
 pub(crate) mod job;
+pub(crate) mod kept_files;
 pub(crate) mod kubeconfig;
 pub(crate) mod listed_files;
 pub(crate) mod measurements;

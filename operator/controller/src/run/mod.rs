@@ -13,7 +13,7 @@ mod external_state;
 pub(crate) mod fetch;
 pub(crate) mod handle;
 mod hooks;
-pub(crate) mod kept_files;
+mod kept_files;
 mod lock;
 mod log_line;
 mod marker;

@@ -7,11 +7,11 @@ use ashlar_store::kube::PlanStore;
 use super::{context::Context, error::ReconcileError, observe::Observed};
 use crate::{
     model::{
+        kept_files,
         message::format_errors,
         workspace_ref::{RETAINED_INPUTS, WorkspaceRef},
     },
     resolve::retained::RetainedInputs,
-    run::kept_files,
 };
 
 /// Updates the stored copy. A failure is only logged, because the copy is needed only if the originals are deleted.

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use super::paths::SourcePaths;
 use crate::{
     model::bundle::Bundle,
-    run::workdir::{Changes, ScanError, Snapshot, Workdir},
+    run::workdir::{Changes, Snapshot, Workdir},
 };
 
 const MAX_FILES: usize = 10_000;
@@ -21,46 +21,33 @@ pub(in crate::run) struct AppliedDirectory<'a> {
 }
 
 impl AppliedDirectory<'_> {
-    /// Returns up to `limit` bytes of files, and warnings about the others. `named` lists the paths that resources refer to. Blocks.
-    pub(super) fn capture(
-        &self,
-        named: impl FnOnce() -> BTreeSet<String>,
-        limit: u64,
-    ) -> (Changes, Vec<String>) {
+    /// Returns up to `limit` bytes of the `named` files, and warnings about the rest of them. Blocks.
+    ///
+    /// Other files are discarded, because commands such as `git clone` fail if they find their earlier output.
+    pub(super) fn capture(&self, named: &BTreeSet<String>, limit: u64) -> (Changes, Vec<String>) {
         let source = SourcePaths::of(self.bundle);
-        let may_keep =
-            |path: &str| !source.is_lock_file(path) && (source.is_free(path) || self.restored.contains(path));
-        let problem = match self.workdir.changes(self.initial, limit) {
-            Ok(changes) => {
-                let rejected = changes.new_contents(self.initial).find(|path| !may_keep(path));
-                let warning = rejected.map(rejection);
-                let mut files = self.initial.select(self.restored).then(changes).into_files();
-                files.retain(may_keep);
-                if files.bytes() <= limit && files.len() <= MAX_FILES {
-                    return (files, Vec::from_iter(warning));
-                }
-                excess(limit)
-            }
-            Err(ScanError::TooLarge { .. } | ScanError::TooMany) => excess(limit),
-            Err(error) => format!("The working directory could not be stored, because {error}."),
-        };
-        // Do not keep an arbitrary part of a new build directory, which a script could mistake for a complete one.
-        let mut named = named();
-        named.retain(|path| may_keep(path) && (self.restored.contains(path) || !self.initial.contains(path)));
-        let candidates = named.iter().chain(self.restored.difference(&named));
-        let files = self.workdir.read_files(candidates, limit, MAX_FILES);
+        let (mut allowed, taken): (Vec<_>, Vec<_>) = named.iter().partition(|path| {
+            !source.is_lock_file(path) && (source.is_free(path) || self.restored.contains(*path))
+        });
+        allowed.retain(|path| self.restored.contains(*path) || !self.initial.contains(path));
+        // A new file must not displace an earlier one.
+        allowed.sort_by_key(|path| !self.restored.contains(*path));
+        let (files, is_complete) = self.workdir.read_files(allowed.into_iter(), limit, MAX_FILES);
+        let (taken, _) = self.workdir.read_files(taken.into_iter(), limit, MAX_FILES);
+        let rejected = taken.new_contents(self.initial).next().map(rejection);
         (
             files,
-            vec![format!(
-                "{problem} A resource whose file is missing is planned again."
-            )],
+            rejected
+                .into_iter()
+                .chain((!is_complete).then(|| excess(limit)))
+                .collect(),
         )
     }
 }
 
 fn excess(limit: u64) -> String {
     format!(
-        "They exceed {} KiB or {MAX_FILES} files. Write temporary files to $TMPDIR, or ask an administrator to raise \
+        "They exceed {} KiB or {MAX_FILES} files. A resource whose file is missing is planned again. Ask an administrator to raise \
          work.planFilesMiB (--plan-files-mib).",
         limit >> 10
     )
@@ -89,7 +76,7 @@ mod tests {
         )
     }
 
-    /// Writes files of these sizes, with a limit of 100 bytes. Size 0 deletes a file. A resource refers to `named`.
+    /// Writes files of these sizes, with a limit of 100 bytes. Size 0 deletes a file. Resources refer to all but `scratch`.
     fn apply(kept: Changes, writes: &[(&str, usize)]) -> (Changes, Vec<String>) {
         let (base, bundle) = (tempfile::tempdir().unwrap(), bundle(&["main.tf"]));
         let kept = Snapshot::of(&bundle).additions(kept);
@@ -111,7 +98,9 @@ mod tests {
             initial: &initial,
             restored: &restored,
         };
-        directory.capture(|| ["named".to_owned(), "main.tf".to_owned()].into(), 100)
+        let written = writes.iter().map(|(path, _)| (*path).to_owned());
+        let named = written.chain(restored.clone()).chain(["main.tf".to_owned()]);
+        directory.capture(&named.filter(|path| path != "scratch").collect(), 100)
     }
 
     fn names(files: &Changes) -> String {
@@ -121,7 +110,7 @@ mod tests {
     #[test]
     fn files_are_kept_until_an_apply_deletes_them() {
         let (first, _) = apply(Changes::default(), &[("out/a", 1), ("b", 1)]);
-        let (second, warnings) = apply(first, &[("c", 1), ("b", 0)]);
+        let (second, warnings) = apply(first, &[("c", 1), ("b", 0), ("scratch", 200)]);
         assert_eq!((&*names(&second), warnings.len()), ("c out/a", 0));
         assert!(apply(second, &[("c", 0), ("out/a", 0)]).0.is_empty());
     }
@@ -138,10 +127,10 @@ mod tests {
     }
 
     #[test]
-    fn named_and_earlier_files_survive_an_excess() {
+    fn small_and_earlier_files_survive_an_excess() {
         for size in [60, 200] {
             let (first, _) = apply(Changes::default(), &[("earlier", 50)]);
-            let (files, warnings) = apply(first, &[("build/large", size), ("build/small", 1), ("named", 1)]);
+            let (files, warnings) = apply(first, &[("build/large", size), ("named", 1)]);
             assert_eq!(names(&files), "earlier named");
             assert!(warnings[0].contains("work.planFilesMiB"));
         }

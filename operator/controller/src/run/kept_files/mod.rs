@@ -13,7 +13,6 @@ use ashlar_api::Reason;
 use ashlar_diag::{Diag, Diags};
 use ashlar_runner::{ApplyOutcome, Persistence};
 use ashlar_state::State;
-use ashlar_store::kube::WorkspaceKeys;
 use serde::{Deserialize, Serialize};
 
 pub(super) use self::capture::AppliedDirectory;
@@ -24,6 +23,7 @@ use super::{
 };
 use crate::model::{
     bundle::Bundle,
+    kept_files::entry_name,
     message::{Redactor, format_errors},
     result::RunError,
 };
@@ -44,11 +44,6 @@ impl KeptFiles {
     pub(super) fn warnings(&self) -> impl Iterator<Item = Diag> {
         self.warnings.iter().map(|text| Diag::warning(NOT_KEPT, text))
     }
-}
-
-/// The name of the entry in the plan store. After the operator's key is replaced, the earlier entry is pruned and never read.
-pub(crate) fn entry_name(keys: &WorkspaceKeys) -> String {
-    format!("files {}", keys.keyed_hash(b"kept files"))
 }
 
 /// The files to add to `source` for a plan, with their directories.
@@ -96,8 +91,8 @@ pub(super) async fn keep(
     let mut kept = KeptFiles::default();
     if has_resources(state) {
         let limit = session.env.shared.plan_files_limit / LIMIT_DIVISOR;
-        let named = || named_in(state, &directory.bundle.root, Some(directory.workdir.path()));
-        let (files, warnings) = tokio::task::block_in_place(|| directory.capture(named, limit));
+        let named = named_in(state, &directory.bundle.root, Some(directory.workdir.path()));
+        let (files, warnings) = tokio::task::block_in_place(|| directory.capture(&named, limit));
         let redactor = redactor.with_engine(outcome.redact.clone());
         let warnings = warnings.iter().map(|text| redactor.redact(text)).collect();
         kept = KeptFiles { files, warnings };

@@ -25,6 +25,7 @@ use crate::{
         baseline::Baseline,
         binding,
         hash::canonical,
+        kept_files,
         message::format_errors,
         request::{Configuration, PlanParams},
         result::{Outcome, PlanContents, RunError},
@@ -33,7 +34,6 @@ use crate::{
         workspace_ref::RETAINED_INPUTS,
     },
     run::{
-        kept_files,
         lock::LockedState,
         outputs,
         session::{RunSession, require_inputs},

@@ -132,25 +132,28 @@ pub(super) fn scan(top: &Path, initial: &Snapshot, limit: u64) -> Result<Scan, S
     })
 }
 
-/// Reads the files and links at `paths`, and skips those that are unreadable or no longer fit.
+/// Reads the files and links at `paths`, and skips those that are unreadable or no longer fit. Also returns whether all fit.
 pub(super) fn read_files<'a>(
     top: &Path,
     paths: impl Iterator<Item = &'a String>,
     limit: u64,
     count: usize,
-) -> Changes {
+) -> (Changes, bool) {
     let Ok(top) = File::open(top) else {
-        return Changes::default();
+        return (Changes::default(), true);
     };
-    let mut remaining = limit;
-    let files = paths.filter_map(|path| {
+    let (mut remaining, mut all_fit) = (limit, true);
+    let mut files = paths.filter_map(|path| {
         let (parent, name) = path.rsplit_once('/').unwrap_or(("", path));
         let directory = open_beneath(&top, Path::new(parent)).ok()?;
         let entry = read(&directory, name, remaining + 1).ok()??;
+        all_fit &= entry.size() <= remaining;
         remaining = remaining.checked_sub(entry.size())?;
         (entry != Entry::Directory).then(|| (path.clone(), Some(entry)))
     });
-    Changes(files.take(count).collect())
+    let kept = Changes(files.by_ref().take(count).collect());
+    let has_more = files.next().is_some();
+    (kept, all_fit && !has_more)
 }
 
 /// Reads one entry, and at most `longest` bytes of a file. Sockets and pipes have no content to store and give `None`.

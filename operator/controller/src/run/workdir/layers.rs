@@ -9,16 +9,6 @@ impl Snapshot {
         self.0.contains_key(path)
     }
 
-    /// The changes that create the entries at `paths`.
-    pub(crate) fn select(&self, paths: &BTreeSet<String>) -> Changes {
-        Changes(
-            paths
-                .iter()
-                .map(|path| (path.clone(), self.0.get(path).cloned()))
-                .collect(),
-        )
-    }
-
     /// Those of `files` that replace nothing in this snapshot, with the directories that they need.
     pub(crate) fn additions(&self, files: Changes) -> Changes {
         let mut added = BTreeMap::<String, Option<Entry>>::new();
@@ -40,14 +30,6 @@ impl Snapshot {
 }
 
 impl Changes {
-    pub(crate) fn len(&self) -> usize {
-        self.0.len()
-    }
-
-    pub(crate) fn bytes(&self) -> u64 {
-        self.0.values().flatten().map(Entry::size).sum()
-    }
-
     pub(crate) fn retain(&mut self, mut is_wanted: impl FnMut(&str) -> bool) {
         self.0.retain(|path, _| is_wanted(path));
     }
@@ -82,7 +64,7 @@ impl Changes {
             .filter(|(path, entry)| match (entry, initial.0.get(*path)) {
                 (None | Some(Entry::Directory), _) => false,
                 (Some(Entry::File { content, .. }), Some(Entry::File { content: old, .. })) => content != old,
-                _ => true,
+                (Some(link), old) => Some(link) != old,
             });
         changed.map(|(path, _)| path.as_str())
     }

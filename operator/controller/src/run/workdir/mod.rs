@@ -120,13 +120,13 @@ impl Workdir {
         disk::scan(&self.path, initial, limit).map(|scan| scan.changes)
     }
 
-    /// Reads the first `count` files at `paths` that fit into `limit` bytes. Blocks.
+    /// Reads the first `count` files at `paths` that fit into `limit` bytes, and returns whether that is all of them. Blocks.
     pub(crate) fn read_files<'a>(
         &self,
         paths: impl Iterator<Item = &'a String>,
         limit: u64,
         count: usize,
-    ) -> Changes {
+    ) -> (Changes, bool) {
         disk::read_files(&self.path, paths, limit, count)
     }
 }
