@@ -92,3 +92,17 @@ fn jobs_copy_and_replicate_a_state() -> Result<()> {
     assert!(stack.resize(2, "Applied")?["status"]["lastJob"].is_string());
     stack.assert_replicated(2)
 }
+
+#[test]
+fn creations_after_a_cutover_need_approval() -> Result<()> {
+    let stack = Stack::start("cutover-stale", &[])?;
+    stack.put_state("first", 7, 1);
+    stack.create(json!({"mode": "PlanOnly", "approval": {"policy": "Auto"}}))?;
+    stack.request("author", "copy", "Cutover")?;
+    stack.wait_operation("copy", "Succeeded")?;
+    stack.put_state("first", 8, 2);
+    stack.resize(2, "PlanOnly")?;
+    let held = stack.edit(json!({"mode": "Manage"}), "AwaitingApproval")?;
+    assert_eq!(held["status"]["state"]["resourceCount"], 1);
+    Ok(())
+}

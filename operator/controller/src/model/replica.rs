@@ -12,6 +12,8 @@ pub(crate) struct ReplicaReport {
     pub(crate) message: String,
     /// The lineage and serial of the Workspace's state, if the replica now has that state.
     pub(crate) version: Option<(String, i64)>,
+    /// Whether the run found no conflict before an invalid setting prevented the write.
+    pub(crate) is_checked: bool,
 }
 
 impl ReplicaReport {

@@ -89,8 +89,12 @@ fn merge_report(
             ..ReplicaStatus::default()
         };
     }
-    // An outage does not undo another writer's changes.
-    let is_inconclusive = matches!(report.phase, ReplicaPhase::Unreachable | ReplicaPhase::Pending);
+    // An outage or an invalid setting does not undo another writer's changes.
+    let is_inconclusive = !report.is_checked
+        && matches!(
+            report.phase,
+            ReplicaPhase::Unreachable | ReplicaPhase::Pending | ReplicaPhase::Invalid
+        );
     if !(is_inconclusive && replica.phase == ReplicaPhase::Conflict) {
         (replica.phase, replica.message) = (report.phase, truncate(&report.message));
     }

@@ -33,6 +33,11 @@ pub(in crate::run) fn obstacle(
         OperationType::Recover if session.settings.replica.is_none() => {
             Some("spec.state.replica is not set. Set it to the location to recover from.")
         }
+        OperationType::Recover if session.history.is_read_only && own.owner.is_none() && !is_absent(own) => {
+            Some(
+                "Another tool may be managing this state Secret. Stop that tool, and set spec.mode to Manage first.",
+            )
+        }
         _ => None,
     }
 }

@@ -190,7 +190,10 @@ impl<'a> Replica<'a> {
         }
         let message = "The state is not replicated, because spec.state.encryption would not protect the replica. To write it in \
                        plain text, set spec.state.replica.allowPlaintext to true.";
-        Err(self.problem(ReplicaPhase::Invalid, message.to_owned()))
+        Err(ReplicaReport {
+            is_checked: true,
+            ..self.problem(ReplicaPhase::Invalid, message.to_owned())
+        })
     }
 
     async fn save(&self, store: &KubeStore, ledger: &Ledger) -> Result<(), ReplicaReport> {

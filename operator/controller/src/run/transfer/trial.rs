@@ -32,6 +32,10 @@ pub(in crate::run) async fn read(
         state: decode(location, &object.bytes)?,
         ..Recovered::default()
     };
+    // Terraform leaves an empty state at any location that it reads, including a mistyped one.
+    if found.state.is_empty() {
+        return Err(missing(location));
+    }
     let identity = state_identity(&found);
     let status = BackendStatus {
         location: truncate(location),

@@ -30,7 +30,13 @@ pub(in crate::workspace) fn hold_operation(
         .unwrap_or_default();
     let user = Some(&*operation.requester);
     let hold = match operation.ty {
-        OperationType::Cutover => begin::new(Reason::StateAdopted, user, &change_set::all(&[DELETE]), now),
+        // The former pipeline can still create objects after the copy.
+        OperationType::Cutover => begin::new(
+            Reason::StateAdopted,
+            user,
+            &change_set::all(&[CREATE, DELETE]),
+            now,
+        ),
         OperationType::Recover => recovery::hold(user, now),
         _ => begin::new(Reason::StateEdited, user, &changes, now),
     };

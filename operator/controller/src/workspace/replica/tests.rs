@@ -42,6 +42,7 @@ fn only_a_lock_or_an_unresolved_conflict_holds_an_apply() {
         (&[Locked][..], true),
         (&[Conflict], true),
         (&[Conflict, Unreachable], true),
+        (&[Conflict, Invalid], true),
         (&[Conflict, Current], false),
         (&[Locked, Unreachable], false),
         (&[Invalid], false),
@@ -64,7 +65,11 @@ fn a_save_a_request_or_the_retry_interval_starts_a_run() {
         Decision::Replicate
     );
     assert_eq!(
-        next(&[Current], TOKEN, |observed| observed.state.serial += 1),
+        next(&[Current], TOKEN, |observed| {
+            // Otherwise a plan for the new state comes first.
+            observed.suspended = true;
+            observed.state.serial += 1;
+        }),
         Decision::Replicate
     );
     for phase in [Unreachable, Locked, Conflict, Invalid] {
