@@ -44,7 +44,7 @@ concurrency:
   plan: 8
   # Maximum number of concurrent applies per replica.
   apply: 8
-  # Maximum number of concurrent source downloads per replica.
+  # Maximum number of concurrent source downloads, and of state replica checks, per operator replica.
   fetch: 4
 
 # Limits on the evaluation of each plan and apply. See docs/security.md.

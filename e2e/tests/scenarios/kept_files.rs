@@ -61,6 +61,30 @@ fn files_survive_a_restart_and_end_with_their_resource() -> Result<()> {
 }
 
 #[test]
+fn an_archive_keeps_the_packages_that_a_provisioner_installed() -> Result<()> {
+    let namespace = Namespace::new(&Bench::open()?, "kept-packages")?;
+    let _operator = Operator::start(&namespace, &["--allow-local-exec"])?;
+    let mut spec = spec(
+        r#"
+resource "terraform_data" "install" {
+  provisioner "local-exec" { command = "mkdir src/lib && echo package > src/lib/a.py" }
+}
+data "archive_file" "fn" {
+  type        = "zip"
+  source_dir  = "${path.module}/src"
+  output_path = "${path.module}/fn.zip"
+  depends_on  = [terraform_data.install]
+}
+resource "terraform_data" "function" { input = data.archive_file.fn.output_md5 }"#,
+    );
+    spec["source"]["inline"]["files"]["src/index.py"] = json!("code");
+    namespace.apply_workspace("w", &spec)?;
+    namespace.wait_reason("w", "Applied")?;
+    assert_converged(&reconcile(&namespace, "w", "again")?);
+    Ok(())
+}
+
+#[test]
 fn a_failed_job_keeps_its_files_until_the_workspace_is_deleted() -> Result<()> {
     let values = ["jobs.mode=optional", "allowLocalExec=true"].map(str::to_owned);
     let namespace = Namespace::with_values(&Bench::open()?, "kept-job", &values)?;

@@ -99,6 +99,12 @@ fn the_kubernetes_backend_is_read_with_the_permissions_of_the_workspace() -> Res
     wait_error(&namespace, "account", ":infra\" cannot")?;
     namespace.apply_workspace("foreign", &trial(&module, &json!({"namespace": "another-team"})))?;
     wait_error(&namespace, "foreign", "only in its own namespace")?;
+    let context = format!("{arguments}\nconfig_context = \"prod\"");
+    let in_context = |config: Value| trial(&self::module("kubernetes", &context), &config);
+    namespace.apply_workspace("context", &in_context(json!({})))?;
+    wait_error(&namespace, "context", "only in its own cluster")?;
+    namespace.apply_workspace("confirmed", &in_context(json!({"config_context": ""})))?;
+    assert_eq!(wait_backend(&namespace, "confirmed")?["resourceCount"], 1);
 
     let source = json!({"inline": {"files": {"main.tf": "output \"a\" { value = 1 }"}}});
     namespace.apply_workspace(

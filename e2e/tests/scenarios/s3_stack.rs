@@ -11,10 +11,11 @@ pub(crate) const STATE: &str = "states/app.tfstate";
 pub(crate) const LOCK: &str = "states/app.tfstate.tflock";
 pub(crate) const SECRET: &str = "tfstate-default-app";
 
-const MODULE: &str = r#"
+const BACKEND: &str = r#"
 terraform {
   backend "s3" {
     bucket         = "states"
+    key            = "KEY"
     region         = "eu-west-1"
     endpoints      = { s3 = "URL" }
     use_path_style = true
@@ -22,10 +23,20 @@ terraform {
     max_retries    = 0
   }
 }
+"#;
+const RESOURCES: &str = r#"
 variable "size" { default = 1 }
 resource "terraform_data" "a" { count = var.size }
 output "size" { value = var.size }
 "#;
+
+/// The value of `spec.env`.
+pub(crate) fn credentials() -> Value {
+    json!([
+        {"name": "AWS_ACCESS_KEY_ID", "value": "test-access-key"},
+        {"name": "AWS_SECRET_ACCESS_KEY", "value": "test-secret-key"},
+    ])
+}
 
 pub(crate) struct Stack {
     pub(crate) team: Team,
@@ -46,13 +57,14 @@ impl Stack {
         &self.team.namespace
     }
 
+    pub(crate) fn backend_block(&self, key: &str) -> String {
+        BACKEND.replace("URL", &self.objects.url()).replace("KEY", key)
+    }
+
     /// Creates the Workspace with these further fields.
     pub(crate) fn create(&self, mut spec: Value) -> Result<()> {
-        spec["source"]["inline"]["files"]["main.tf"] = json!(MODULE.replace("URL", &self.objects.url()));
-        spec["env"] = json!([
-            {"name": "AWS_ACCESS_KEY_ID", "value": "test-access-key"},
-            {"name": "AWS_SECRET_ACCESS_KEY", "value": "test-secret-key"},
-        ]);
+        spec["source"]["inline"]["files"]["main.tf"] = json!(self.backend_block("overridden") + RESOURCES);
+        spec["env"] = credentials();
         spec["state"]["backend"] = json!({"config": {"key": "app.tfstate"}});
         spec["retryInterval"] = json!("2s");
         self.namespace().apply_workspace(APP, &spec)

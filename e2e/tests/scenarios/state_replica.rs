@@ -5,7 +5,7 @@ use ashlar_e2e::{eventually, message};
 use serde_json::{Value, json};
 
 use crate::{
-    s3_stack::{LOCK, SECRET, STATE, Stack},
+    s3_stack::{LOCK, SECRET, STATE, Stack, credentials},
     team::{APP, assert_fails},
 };
 
@@ -103,6 +103,9 @@ fn another_writer_holds_the_apply_until_a_user_chooses_a_state() -> Result<()> {
         stack.request("author", "recover", "Recover"),
         "needs the verb recover",
     );
+    stack.request("admin", "other-stack", "Recover")?;
+    stack.wait_operation("other-stack", "probably belongs to another stack")?;
+    stack.put_state(own["lineage"].as_str().unwrap_or_default(), 60, 4);
     stack.request("admin", "recover", "Recover")?;
     stack
         .team
@@ -117,6 +120,44 @@ fn another_writer_holds_the_apply_until_a_user_chooses_a_state() -> Result<()> {
     stack.objects.delete(LOCK);
     assert!(namespace.wait_reason(APP, "Applied")?["status"]["holds"].is_null());
     stack.assert_replicated(5)
+}
+
+#[test]
+fn a_destroy_without_inputs_leaves_the_former_location_and_warns() -> Result<()> {
+    let stack = Stack::start("replica-moved", &[])?;
+    let namespace = stack.namespace();
+    let set_key = |key: &str| {
+        let module = format!(
+            "{}\nresource \"terraform_data\" \"a\" {{}}",
+            stack.backend_block(key)
+        );
+        let data = json!({"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": "module"}, "data": {"main.tf": module}});
+        stack
+            .team
+            .user("author")
+            .kubectl("apply --as-group=system:masters -f -", &data.to_string())?;
+        eventually(key, || Ok(stack.objects.get(&format!("states/{key}")).is_some()))
+    };
+    let mut spec = replicated();
+    spec["source"] = json!({"configMapRef": {"name": "module"}});
+    spec["deletionPolicy"] = json!("Destroy");
+    spec["env"] = credentials();
+    namespace.apply_workspace(APP, &spec)?;
+    set_key("app.tfstate")?;
+    namespace.wait_reason(APP, "Applied")?;
+    set_key("moved.tfstate")?;
+    namespace.wait(APP, "the replica has moved", |workspace| {
+        (workspace["status"]["replica"]["location"] == "s3://states/moved.tfstate").then_some(())
+    })?;
+    let former = stack.object()?;
+    namespace.kubectl(&["delete", "configmap", "module"])?;
+    namespace.kubectl(&["delete", "workspace", APP, "--timeout=120s"])?;
+    assert_eq!(stack.object()?, former);
+    eventually("the deletion warns", || {
+        Ok(namespace
+            .kubectl(&["get", "events"])?
+            .contains("its replica was not updated"))
+    })
 }
 
 #[test]

@@ -14,7 +14,7 @@ data "archive_file" "fn" {
 }
 resource "local_file" "upload" {
   source   = abspath(data.archive_file.fn.output_path)
-  filename = "${path.module}/uploaded.zip"
+  filename = "${path.module}/uploaded-${data.archive_file.fn.output_md5}.zip"
 }
 output "planned" { value = filesha256(data.archive_file.fn.output_path) }
 output "uploaded" { value = local_file.upload.content_sha256 }

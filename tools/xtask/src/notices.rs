@@ -31,7 +31,8 @@ Ashlar is licensed under Apache-2.0. It includes the following work of others.
   business. Permission to use, copy, modify, and distribute this software is freely granted, provided that this
   notice is preserved.
 - The order of rounding in log, pow and number parsing, which reproduces that of Go's math and math/big
-  packages (BSD-3-Clause), copyright The Go Authors.
+  packages, and the constants with which base64gzip reproduces the output of its compress/flate package
+  (BSD-3-Clause), copyright The Go Authors.
 - Names and field numbers from the definitions of the Terraform plugin protocol and of go-plugin
   (MPL-2.0, https://mozilla.org/MPL/2.0/). Ashlar's declarations are in the proto directory of its source.
 - In the CRDs and their reference pages, field descriptions from the Kubernetes API (Apache-2.0),

@@ -37,6 +37,7 @@ const PROGRESS_INTERVAL: Duration = Duration::from_secs(3);
 /// Each kind of run has its own limit, so that long applies do not delay plans.
 pub(crate) struct ConcurrencyLimits {
     pub(crate) fetch: Arc<FairQueue>,
+    pub(crate) replicate: Arc<FairQueue>,
     pub(crate) plan: Arc<FairQueue>,
     pub(crate) apply: Arc<FairQueue>,
 }
@@ -151,8 +152,9 @@ impl InProcessExecutor {
 
     fn queue(&self, kind: RunKind) -> Arc<FairQueue> {
         match kind {
-            // These runs only wait for other servers, whose outages must not use up the slots of plans.
-            RunKind::Fetch(_) | RunKind::Replicate => self.limits.fetch.clone(),
+            RunKind::Fetch(_) => self.limits.fetch.clone(),
+            // The outage of an object store must not use up the slots of other runs.
+            RunKind::Replicate => self.limits.replicate.clone(),
             RunKind::Plan(..)
             | RunKind::Settle
             | RunKind::Reencrypt

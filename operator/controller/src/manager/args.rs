@@ -53,7 +53,7 @@ pub struct OperatorArgs {
     /// of this time and are killed when it expires. Unfinished changes are reported as uncertain.
     #[arg(long, env = "ASHLAR_PROVIDER_GRACE", default_value_t = 300)]
     pub provider_grace: u32,
-    /// Maximum number of concurrent source downloads.
+    /// Maximum number of concurrent source downloads, and of state replica checks.
     #[arg(long, env = "ASHLAR_CONCURRENCY_FETCH", default_value_t = 4, value_parser = clap::value_parser!(u16).range(1..=1000))]
     pub concurrency_fetch: u16,
     /// Source download settings.

@@ -270,6 +270,7 @@ fn executor(
     let slots = |lane, count: u16| FairQueue::with_metrics(count.into(), Some(metrics.queue(lane)));
     let limits = ConcurrencyLimits {
         fetch: slots("fetch", args.concurrency_fetch),
+        replicate: slots("replicate", args.concurrency_fetch),
         plan: slots("plan", args.concurrency_plan),
         apply: slots("apply", args.concurrency_apply),
     };

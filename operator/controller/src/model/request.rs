@@ -398,6 +398,9 @@ pub(crate) struct RunSettings {
     pub(crate) backend: Option<BackendSettings>,
     #[serde(default)]
     pub(crate) replica: Option<ReplicaSettings>,
+    /// Where the replica is known to be. Set only if the run uses an earlier configuration, which may name a former location.
+    #[serde(default)]
+    pub(crate) replica_location: Option<String>,
 }
 
 impl RunSettings {
@@ -429,6 +432,7 @@ impl RunSettings {
             is_encrypted: encryption.is_some_and(|encryption| encryption.active_key.is_some()),
             backend: spec.backend().cloned(),
             replica: spec.replica().cloned(),
+            replica_location: None,
         }
     }
 

@@ -125,6 +125,9 @@ fn in_source(bundle: &Bundle, dialect: Dialect, slot: &Slot) -> Option<String> {
     ))
 }
 
+/// The arguments with which a kubernetes backend selects a cluster.
+pub(super) const CLUSTER_ARGUMENTS: [&str; 3] = ["host", "config_context", "config_context_cluster"];
+
 /// The `secret_suffix` of a kubernetes backend that names this namespace and no particular cluster.
 fn suffix_in_namespace(root: &Module, namespace: &str) -> Option<String> {
     let argument = |name: &str| {
@@ -138,9 +141,7 @@ fn suffix_in_namespace(root: &Module, namespace: &str) -> Option<String> {
             .as_str()
             .map(ToString::to_string)
     };
-    let names_cluster = ["host", "config_context", "config_context_cluster"]
-        .into_iter()
-        .any(|name| argument(name).is_some());
+    let names_cluster = CLUSTER_ARGUMENTS.into_iter().any(|name| argument(name).is_some());
     let named = match argument("namespace") {
         Some(_) => text("namespace")?,
         None => "default".to_owned(),

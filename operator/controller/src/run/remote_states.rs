@@ -153,7 +153,7 @@ fn not_shared(
     format!(
         "The state {suffix:?} in namespace {namespace:?} does not exist, or is not shared with this Workspace's \
          own namespace. Add {reader:?} to spec.outputs.shareWith of the state's Workspace, which permits \
-         terraform_remote_state and valueFrom.outputRef."
+         terraform_remote_state and valueFrom.outputRef. Until that Workspace manages the state, only outputRef works."
     )
 }
 

@@ -26,7 +26,7 @@ const OPEN_LABELS: [&str; 5] = ["namespace", "name", "type", "status", "version"
 
 fn exposition() -> String {
     let metrics = Metrics::default();
-    for lane in ["fetch", "plan", "apply"] {
+    for lane in ["fetch", "replicate", "plan", "apply"] {
         metrics.queue(lane);
     }
     let time = Timestamp::UNIX_EPOCH;

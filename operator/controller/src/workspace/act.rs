@@ -9,7 +9,7 @@ use super::{
     decision::{Decision, Idle},
     elsewhere,
     error::ReconcileError,
-    events::retention_notice,
+    events::{outdated_replica_notice, retention_notice},
     key_copy,
     observe::Observed,
     request::run_request,
@@ -59,7 +59,11 @@ pub(super) async fn act(
             {
                 tracing::warn!(error, "failed to delete the PlanApprovals of a deleted Workspace");
             }
-            if let Some(notice) = retention_notice(&observed.observation) {
+            let notices = [
+                retention_notice(&observed.observation),
+                outdated_replica_notice(&observed.status),
+            ];
+            for notice in notices.into_iter().flatten() {
                 context.events.publish(workspace, notice).await;
             }
             forget(context, workspace).await

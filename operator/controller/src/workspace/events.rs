@@ -105,6 +105,16 @@ pub(super) fn replica_notice(old: &WorkspaceStatus, new: &WorkspaceStatus) -> Op
     }
 }
 
+/// The event for a Workspace that is deleted before its replica has the latest state.
+pub(super) fn outdated_replica_notice(status: &WorkspaceStatus) -> Option<Notice> {
+    let condition = replica::condition(status.replica.as_ref()?);
+    let message = format!(
+        "The Workspace is deleted, but its replica was not updated. {}",
+        condition.message
+    );
+    (condition.reason != Reason::Replicated).then(|| Notice::warning(condition.reason, message))
+}
+
 /// The event for the `Warn` rules that match a new plan, or newly match the same plan.
 pub(super) fn warning_notice(old: &WorkspaceStatus, new: &WorkspaceStatus) -> Option<Notice> {
     let plan = new.plan.as_ref()?;

@@ -90,6 +90,8 @@ pub(super) struct ObservedReplica {
     pub(super) check_at: Option<Timestamp>,
     /// Whether it may be outdated, and no run has tried to write it for the current spec and inputs.
     pub(super) has_untried_write: bool,
+    /// Whether the last attempt to reach it failed.
+    pub(super) is_unreachable: bool,
     /// Set if it has another writer's state or lock.
     pub(super) hold: Option<Obstacle>,
 }

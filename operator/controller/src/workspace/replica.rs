@@ -160,6 +160,7 @@ pub(super) fn observe(
             .filter(|_| has_access)
             .map(|due| due.max(unlocked_at.unwrap_or(due))),
         has_untried_write: has_access && is_untried && replica.phase != ReplicaPhase::Current,
+        is_unreachable: replica.phase == ReplicaPhase::Unreachable,
         hold: replica.phase.holds_applies().then(|| condition(replica)),
     }
 }

@@ -114,6 +114,14 @@ pub(super) fn run_request(observed: &Observed, decision: &Decision) -> Option<Ru
         | RunAction::Finalize { .. } => None,
     }
     .unzip();
+    if uses_earlier_configuration(observed, &action) {
+        let location = observed
+            .status
+            .replica
+            .as_ref()
+            .map(|replica| replica.location.clone());
+        settings.replica_location = location.filter(|location| !location.is_empty());
+    }
     let reference = observed.reference.clone();
     let (cause, revision) = (
         cause(observed, decision),
@@ -327,6 +335,14 @@ fn action(observed: &Observed, decision: &Decision) -> Option<RunAction> {
         },
         _ => return None,
     })
+}
+
+fn uses_earlier_configuration(observed: &Observed, action: &RunAction) -> bool {
+    let resolution = observed.resolution.as_ref();
+    let current = resolution.and_then(|resolution| resolution.current.as_ref().ok());
+    current.is_none_or(
+        |current| matches!(action, RunAction::Apply(params) if params.inputs_digest != current.status.digest),
+    )
 }
 
 fn backend_params(observed: &Observed) -> Option<BackendParams> {

@@ -16,6 +16,21 @@ use crate::settings::Settings;
 
 const BUILTIN: &str = "terraform.io/builtin/terraform";
 const REGISTRIES: [&str; 2] = ["registry.terraform.io", "registry.opentofu.org"];
+/// Each backend, the providers of its cloud, and the prefixes of its variables.
+const BACKENDS: [(&str, &[&str], &[&str]); 4] = [
+    ("s3", &["aws"], &["AWS_"]),
+    ("gcs", &["google", "google-beta"], &["GOOGLE_"]),
+    ("azurerm", &["azurerm"], &["ARM_", "AZURE_"]),
+    ("http", &[], &["TF_HTTP_"]),
+];
+
+/// The address of the built-in provider, and then those of the named providers.
+fn addresses(names: &[&str]) -> impl Iterator<Item = String> {
+    let published = names
+        .iter()
+        .flat_map(|name| REGISTRIES.map(|host| format!("{host}/hashicorp/{name}")));
+    std::iter::once(BUILTIN.to_owned()).chain(published)
+}
 
 /// The client and the credentials with which a run reaches the `s3`, `gcs`, `azurerm` and `http` backends.
 pub struct BackendAccess {
@@ -52,6 +67,14 @@ impl BackendAccess {
         }
     }
 
+    /// Whether a backend can take its credentials from the configuration of the provider at `address`.
+    pub fn uses_provider(address: &str) -> bool {
+        BACKENDS
+            .iter()
+            .flat_map(|(_, names, _)| addresses(names))
+            .any(|known| known == address)
+    }
+
     /// The client for all backends.
     pub fn client(&self) -> Result<&BackendClient, FetchError> {
         let client = self
@@ -63,23 +86,16 @@ impl BackendAccess {
     /// The variables and files for a backend of type `kind`. They include the configuration of the built-in provider,
     /// or else that of the same cloud's provider, if it sets one of the backend's variables.
     pub fn environment(&self, kind: &str) -> impl BackendEnvironment + use<> {
-        let (names, prefixes): (&[&str], &[&str]) = match kind {
-            "s3" => (&["aws"], &["AWS_"]),
-            "gcs" => (&["google", "google-beta"], &["GOOGLE_"]),
-            "azurerm" => (&["azurerm"], &["ARM_", "AZURE_"]),
-            "http" => (&[], &["TF_HTTP_"]),
-            _ => (&[], &[]),
-        };
+        let (_, names, prefixes) = BACKENDS
+            .into_iter()
+            .find(|(name, ..)| *name == kind)
+            .unwrap_or_default();
         let is_relevant = |name: &OsString| {
             prefixes
                 .iter()
                 .any(|prefix| name.to_string_lossy().starts_with(prefix))
         };
-        let addresses = names
-            .iter()
-            .flat_map(|name| REGISTRIES.map(|host| format!("{host}/hashicorp/{name}")));
-        let provider = std::iter::once(BUILTIN.to_owned())
-            .chain(addresses)
+        let provider = addresses(names)
             .filter_map(|address| self.providers.get(&address.parse().ok()?))
             .find(|inputs| inputs.env.iter().any(|(name, _)| is_relevant(name)));
         RunEnvironment {

@@ -1,7 +1,7 @@
 //! `kubectl ashlar recover`: copies the replicas of Workspaces into their state Secrets.
 
 use anyhow::ensure;
-use ashlar_api::{OperationType, Workspace, WorkspaceKey, escape_message};
+use ashlar_api::{Mode, OperationType, Workspace, WorkspaceKey, escape_message};
 use kube::{Client, ResourceExt};
 
 use super::{Transfer, TransferArgs, has_state};
@@ -65,10 +65,18 @@ async fn select(client: &Client, args: &Args) -> anyhow::Result<Vec<Workspace>> 
     Ok(workspaces)
 }
 
-async fn recover(transfer: &Transfer<'_>, name: &str, may_replace: bool) -> anyhow::Result<()> {
+async fn recover(transfer: &Transfer<'_>, name: &str, is_named: bool) -> anyhow::Result<()> {
     let workspace = transfer.workspace(name).await?;
+    let is_trial = workspace.spec.mode == Mode::PlanOnly && workspace.spec.backend().is_some();
+    if is_trial && !is_named {
+        transfer.printer.note(&format!(
+            "Workspace {name} is skipped, because it only plans against its backend. To take that state over, use \
+             `kubectl ashlar cutover`."
+        ));
+        return Ok(());
+    }
     if has_state(&workspace) {
-        if !may_replace {
+        if !is_named {
             transfer.printer.note(&format!(
                 "Workspace {name} is skipped, because its status records a state. To replace that state, \
              name the Workspace."

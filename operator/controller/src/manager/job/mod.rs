@@ -72,6 +72,7 @@ pub async fn run_job(mut args: OperatorArgs) -> anyhow::Result<()> {
     let notify = changed.clone();
     let limits = ConcurrencyLimits {
         fetch: FairQueue::new(1),
+        replicate: FairQueue::new(1),
         plan: FairQueue::new(1),
         apply: FairQueue::new(1),
     };

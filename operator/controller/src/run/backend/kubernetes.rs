@@ -1,6 +1,7 @@
 //! Reads the module's `kubernetes` backend, in the Workspace's own cluster and namespace.
 //!
-//! Arguments such as `config_path`, `token` and `exec` describe how a workstation connects, so they are ignored.
+//! Arguments such as `config_path`, `token` and `exec` describe how a workstation connects, so they are ignored. One that selects
+//! a cluster is an error, because this cluster may have another environment's state under the same name.
 
 use ashlar_diag::Diags;
 use ashlar_sources::{BackendEnvironment, BackendLock};
@@ -9,7 +10,10 @@ use ashlar_value::{Type, convert::convert};
 use kube::Client;
 
 use super::{arguments::Arguments, error::BackendError};
-use crate::{model::message::format_errors, run::session::RunSession};
+use crate::{
+    model::message::format_errors,
+    run::{external_state::CLUSTER_ARGUMENTS, session::RunSession},
+};
 
 pub(super) struct SecretBackend {
     slot: Slot,
@@ -39,6 +43,12 @@ impl SecretBackend {
             return Err(format!(
                 "The kubernetes backend is in namespace {namespace:?}, but a Workspace reads it only in its own namespace. \
                  Create the Workspace there, or remove the field and copy the state with `ashlar state push`."
+            ));
+        }
+        if let Some(name) = CLUSTER_ARGUMENTS.into_iter().find(|name| text(name).is_some()) {
+            return Err(format!(
+                "The kubernetes backend selects a cluster with {name}, but a Workspace reads it only in its own cluster. If that \
+                 is the same cluster, set {name} to \"\" in spec.state.backend.config. Otherwise use `ashlar state push`."
             ));
         }
         let slot = Slot::new(

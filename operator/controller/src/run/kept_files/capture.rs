@@ -9,6 +9,8 @@ use crate::{
 };
 
 const MAX_FILES: usize = 10_000;
+/// Bounds the search of named directories, which also finds subdirectories and the files of the source.
+const MAX_LISTED: usize = 100_000;
 
 /// The working directory of an apply.
 pub(in crate::run) struct AppliedDirectory<'a> {
@@ -21,17 +23,23 @@ pub(in crate::run) struct AppliedDirectory<'a> {
 }
 
 impl AppliedDirectory<'_> {
-    /// Returns up to `limit` bytes of the `named` files, and warnings about the rest of them. Blocks.
+    /// Returns up to `limit` bytes of the `named` files and directories, and warnings about the rest of them. Blocks.
     ///
     /// Other files are discarded, because commands such as `git clone` fail if they find their earlier output.
     pub(super) fn capture(&self, named: &BTreeSet<String>, limit: u64) -> (Changes, Vec<String>) {
         let source = SourcePaths::of(self.bundle);
-        let (mut allowed, taken): (Vec<_>, Vec<_>) = named.iter().partition(|path| {
+        let directories = named.iter().filter(|path| source.is_kept_whole(path));
+        let mut contents = self.workdir.list_below(directories, MAX_LISTED);
+        let is_listed = contents.len() < MAX_LISTED;
+        contents.retain(|path| {
+            !named.contains(path) && (self.restored.contains(path) || !self.initial.contains(path))
+        });
+        let (mut allowed, taken): (Vec<_>, Vec<_>) = named.iter().chain(&contents).partition(|path| {
             !source.is_lock_file(path) && (source.is_free(path) || self.restored.contains(*path))
         });
         allowed.retain(|path| self.restored.contains(*path) || !self.initial.contains(path));
-        // A new file must not displace an earlier one.
-        allowed.sort_by_key(|path| !self.restored.contains(*path));
+        // A large directory must not displace a named file, and a new file must not displace an earlier one.
+        allowed.sort_by_key(|path| (!named.contains(*path), !self.restored.contains(*path)));
         let (files, is_complete) = self.workdir.read_files(allowed.into_iter(), limit, MAX_FILES);
         let (taken, _) = self.workdir.read_files(taken.into_iter(), limit, MAX_FILES);
         let rejected = taken.new_contents(self.initial).next().map(rejection);
@@ -39,7 +47,7 @@ impl AppliedDirectory<'_> {
             files,
             rejected
                 .into_iter()
-                .chain((!is_complete).then(|| excess(limit)))
+                .chain((!is_complete || !is_listed).then(|| excess(limit)))
                 .collect(),
         )
     }
@@ -76,7 +84,8 @@ mod tests {
         )
     }
 
-    /// Writes files of these sizes, with a limit of 100 bytes. Size 0 deletes a file. Resources refer to all but `scratch`.
+    /// Writes files of these sizes, with a limit of 100 bytes. Size 0 deletes a file. Resources refer to the root module and to
+    /// `build`, and to all files but `scratch` and those in `build`.
     fn apply(kept: Changes, writes: &[(&str, usize)]) -> (Changes, Vec<String>) {
         let (base, bundle) = (tempfile::tempdir().unwrap(), bundle(&["main.tf"]));
         let kept = Snapshot::of(&bundle).additions(kept);
@@ -99,8 +108,11 @@ mod tests {
             restored: &restored,
         };
         let written = writes.iter().map(|(path, _)| (*path).to_owned());
-        let named = written.chain(restored.clone()).chain(["main.tf".to_owned()]);
-        directory.capture(&named.filter(|path| path != "scratch").collect(), 100)
+        let named = written
+            .chain(restored.clone())
+            .chain(["main.tf", ".", "build"].map(str::to_owned));
+        let named = named.filter(|path| path != "scratch" && !path.starts_with("build/"));
+        directory.capture(&named.collect(), 100)
     }
 
     fn names(files: &Changes) -> String {
@@ -113,6 +125,13 @@ mod tests {
         let (second, warnings) = apply(first, &[("c", 1), ("b", 0), ("scratch", 200)]);
         assert_eq!((&*names(&second), warnings.len()), ("c out/a", 0));
         assert!(apply(second, &[("c", 0), ("out/a", 0)]).0.is_empty());
+    }
+
+    #[test]
+    fn a_named_directory_is_kept_with_its_contents() {
+        let (first, warnings) = apply(Changes::default(), &[("build/lib/a", 1), ("scratch", 1)]);
+        assert_eq!((&*names(&first), warnings.len()), ("build/lib/a", 0));
+        assert_eq!(names(&apply(first, &[("build/b", 1)]).0), "build/b build/lib/a");
     }
 
     #[test]

@@ -67,7 +67,12 @@ pub(super) async fn restore(
     // A resource that was removed from the configuration no longer selects its path, but still has to delete its file.
     kept.files.retain(|path| {
         let list = || named_in(state, &bundle.root, None);
-        !paths.is_lock_file(path) && (paths.is_free(path) || named.get_or_insert_with(list).contains(path))
+        let parents = path.match_indices('/').map(|(end, _)| &path[..end]);
+        let mut names = parents
+            .filter(|parent| paths.is_kept_whole(parent))
+            .chain([&path[..]]);
+        !paths.is_lock_file(path)
+            && (paths.is_free(path) || names.any(|name| named.get_or_insert_with(list).contains(name)))
     });
     kept.files = source.additions(kept.files);
     Ok(kept)

@@ -34,6 +34,11 @@ impl<'a> SourcePaths<'a> {
         Path::new(path).starts_with(&self.lock_file)
     }
 
+    /// Whether naming a directory keeps its contents. The root module and its parents also contain unrelated files.
+    pub(super) fn is_kept_whole(&self, path: &str) -> bool {
+        !prefix(&self.bundle.root).starts_with(&prefix(path))
+    }
+
     /// Whether the source is known to have no file at `path`.
     pub(super) fn is_free(&self, path: &str) -> bool {
         !self.bundle.files.contains_key(path)

@@ -185,6 +185,7 @@ pub(super) async fn record(
             .filter(|_| matches!(params.configuration, Configuration::Current(_)) && !params.scope.deleting),
         &schemas,
         inputs,
+        &session.settings,
         &params.rules,
     ));
     warnings.extend(plan_warnings(&plan).chain(diags));

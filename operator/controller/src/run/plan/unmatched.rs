@@ -7,12 +7,10 @@ use ashlar_config::Tree;
 use ashlar_diag::Diag;
 use ashlar_plan::{Mode, Plan, Schemas};
 use ashlar_policy::{NameKind, RuleName, Rules};
+use ashlar_runner::BackendAccess;
 use ashlar_value::schema::Block;
 
-use crate::model::{inputs::RunInputs, variables::Precedence};
-
-/// `terraform_remote_state` uses the configuration of this provider for the `s3` backend.
-const AWS: &str = "registry.terraform.io/hashicorp/aws";
+use crate::model::{inputs::RunInputs, request::RunSettings, variables::Precedence};
 
 /// `tree` is absent if the plan is for the last applied configuration, which the spec no longer describes.
 pub(super) fn warnings(
@@ -20,26 +18,28 @@ pub(super) fn warnings(
     tree: Option<&Tree>,
     schemas: &Schemas,
     inputs: &RunInputs,
+    settings: &RunSettings,
     rules: &Rules,
 ) -> Vec<Diag> {
     let Some(tree) = tree else { return Vec::new() };
-    let mut warnings = providers(tree, schemas, inputs);
+    let has_backend = settings.backend.is_some() || settings.replica.is_some();
+    let mut warnings = providers(tree, schemas, inputs, has_backend);
     warnings.extend(variables(tree, inputs));
     warnings.extend(addresses(plan, tree));
     warnings.extend(rule_names(schemas, &planned_types(plan, schemas), rules));
     warnings
 }
 
-fn providers(tree: &Tree, schemas: &Schemas, inputs: &RunInputs) -> Vec<Diag> {
+fn providers(tree: &Tree, schemas: &Schemas, inputs: &RunInputs, has_backend: bool) -> Vec<Diag> {
     let used = BTreeSet::from_iter(schemas.keys().map(Provider::to_string));
     let mut resources = tree
         .members
         .values()
         .flat_map(|member| member.module.resources.keys());
-    let reads_states = resources.any(|resource| &*resource.kind == "terraform_remote_state");
+    let reads_states = has_backend || resources.any(|resource| &*resource.kind == "terraform_remote_state");
     let configured = inputs.providers.iter().enumerate();
     let configured = configured
-        .filter(|(_, config)| !reads_states || config.provider != AWS)
+        .filter(|(_, config)| !reads_states || !BackendAccess::uses_provider(&config.provider))
         .map(|(index, config)| (format!("configRefs[{index}]"), &config.provider));
     // Without the field, the Workspace gets every sidecar that is on offer.
     let is_selected = inputs.settings.contains_key("providers.sidecars");
@@ -198,6 +198,8 @@ mod tests {
     use super::*;
     use crate::model::inputs::ProviderInputs;
 
+    const AWS: &str = "registry.terraform.io/hashicorp/aws";
+
     fn load(text: &str) -> Tree {
         let files = [("main.tf".into(), text.into())];
         load_module(
@@ -219,15 +221,21 @@ mod tests {
             files: Vec::new(),
         };
         let inputs = RunInputs {
-            providers: ["forge.test/studio/kiln", "registry.terraform.io/studio/kiln", AWS]
-                .map(config)
-                .into(),
+            providers: [
+                "forge.test/studio/kiln",
+                "registry.terraform.io/studio/kiln",
+                AWS,
+                "registry.opentofu.org/hashicorp/google",
+            ]
+            .map(config)
+            .into(),
             sidecars: ["registry.terraform.io/hashicorp/random".to_owned()].into(),
             ..RunInputs::default()
         };
-        assert_eq!(providers(&load(""), &schemas, &inputs).len(), 2);
+        assert_eq!(providers(&load(""), &schemas, &inputs, false).len(), 3);
+        assert_eq!(providers(&load(""), &schemas, &inputs, true).len(), 1);
         let tree = load(r#"data "terraform_remote_state" "a" { backend = "s3" }"#);
-        let warnings = providers(&tree, &schemas, &inputs);
+        let warnings = providers(&tree, &schemas, &inputs, false);
         assert_eq!(
             Vec::from_iter(warnings.iter().map(|warning| &*warning.detail)),
             [

@@ -12,7 +12,7 @@ use crate::{
     model::{
         request::{BackendParams, OperationApplyParams, OperationPlanParams},
         result::RunError,
-        state::is_absent,
+        state::{has_managed_resources, is_absent},
     },
     run::{backend::ExternalState, session::RunSession},
 };
@@ -53,6 +53,7 @@ pub(in crate::run) async fn read(
     session: &RunSession,
     params: &OperationPlanParams,
     backend: &BackendParams,
+    own: &Recovered,
 ) -> Result<(State, Version), RunError> {
     let ty = params.operation.spec.ty;
     let access = Access::open(session, &backend.configuration, &backend.inputs).await?;
@@ -71,9 +72,18 @@ pub(in crate::run) async fn read(
     }
     let object = access.read(&source).await?.ok_or_else(|| missing(location))?;
     let state = decode(location, &object.bytes)?;
+    let is_expected = params.lineage.as_ref() == Some(&state.lineage);
     // Terraform leaves an empty state at any location that it reads, including a mistyped one.
-    if state.is_empty() && params.lineage.as_ref() != Some(&state.lineage) {
+    if state.is_empty() && !is_expected {
         return Err(missing(location));
+    }
+    // The history offers only versions of the current lineage, so this replacement could not be undone.
+    if has_managed_resources(own) && state.lineage != own.state.lineage && !is_expected {
+        let message = format!(
+            "{location} has a state with another lineage, which probably belongs to another stack. Correct spec.state.replica. \
+             To replace the Workspace's state anyway, save it with `ashlar state pull`, and use `ashlar state push --force`."
+        );
+        return Err(RunError::failed(Reason::BackendFailed, message));
     }
     Ok((state, Version::of(location, &object.bytes)))
 }

@@ -22,7 +22,11 @@ use super::{
 };
 use crate::{
     model::{
-        bundle::Bundle, inputs::RunInputs, message::format_errors, replica::ReplicaReport, state::api_int,
+        bundle::Bundle,
+        inputs::RunInputs,
+        message::{format_errors, truncate},
+        replica::ReplicaReport,
+        state::api_int,
         workspace_ref::WorkspaceRef,
     },
     run::{
@@ -65,11 +69,10 @@ impl<'a> Replica<'a> {
             .as_ref()
             .filter(|_| !session.history.is_read_only)?;
         let external = ExternalState::replica(session, bundle, inputs, credentials);
-        Some(
-            external
-                .map(|external| Self { session, external })
-                .map_err(backend_problem),
-        )
+        Some(external.map_err(backend_problem).and_then(|external| {
+            require_known_location(session, external.location())?;
+            Ok(Self { session, external })
+        }))
     }
 
     pub(super) async fn read(&self) -> Result<Contents, ReplicaReport> {
@@ -225,8 +228,9 @@ impl<'a> Replica<'a> {
     fn conflict(&self, found: &str) -> ReplicaReport {
         let WorkspaceRef { namespace, name, .. } = &self.session.workspace;
         let message = format!(
-            "The replica {} has {found}. It is not overwritten, and applies wait. To continue from the replica, run \
-             `kubectl ashlar recover -n {namespace} {name}`. To keep the Workspace's state instead, move the object away.",
+            "The replica {} has {found}. It is not overwritten, and applies wait. If it belongs to another stack, correct \
+             spec.state.replica. To continue from it, run `kubectl ashlar recover -n {namespace} {name}`. To keep the \
+             Workspace's state instead, move the object away.",
             self.external.location()
         );
         self.problem(ReplicaPhase::Conflict, message)
@@ -245,6 +249,20 @@ impl<'a> Replica<'a> {
             location: self.external.location().to_owned(),
             ..report
         }
+    }
+}
+
+/// Keeps an earlier configuration from checking or writing a location that the replica has left.
+fn require_known_location(session: &RunSession, location: &str) -> Result<(), ReplicaReport> {
+    match &session.settings.replica_location {
+        Some(known) if *known != truncate(location) => Err(ReplicaReport::problem(
+            ReplicaPhase::Invalid,
+            format!(
+                "{known} is not updated, because the Workspace's inputs are unavailable and the last applied configuration \
+                 names {location}. Restore the inputs."
+            ),
+        )),
+        _ => Ok(()),
     }
 }
 

@@ -132,6 +132,36 @@ pub(super) fn scan(top: &Path, initial: &Snapshot, limit: u64) -> Result<Scan, S
     })
 }
 
+/// Lists up to `count` entries below those of `paths` that are directories, and skips unreadable ones.
+pub(super) fn list_below<'a>(
+    top: &Path,
+    paths: impl Iterator<Item = &'a String>,
+    count: usize,
+) -> BTreeSet<String> {
+    let mut found = BTreeSet::new();
+    let Ok(top) = File::open(top) else { return found };
+    let mut pending = Vec::from_iter(paths.cloned());
+    while let Some(parent) = pending.pop() {
+        let Ok(directory) = open_beneath(&top, Path::new(&parent)) else {
+            continue;
+        };
+        let names = entry_names(&directory)
+            .into_iter()
+            .flatten()
+            .map_while(Result::ok);
+        for name in names
+            .filter_map(|name| name.into_string().ok())
+            .take(count - found.len())
+        {
+            let path = format!("{parent}/{name}");
+            if path.len() <= MAX_PATH && found.insert(path.clone()) {
+                pending.push(path);
+            }
+        }
+    }
+    found
+}
+
 /// Reads the files and links at `paths`, and skips those that are unreadable or no longer fit. Also returns whether all fit.
 pub(super) fn read_files<'a>(
     top: &Path,

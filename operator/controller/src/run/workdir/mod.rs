@@ -9,7 +9,7 @@ mod layers;
 mod snapshot;
 
 use std::{
-    collections::BTreeMap,
+    collections::{BTreeMap, BTreeSet},
     fs, io,
     num::NonZeroU32,
     path::{Path, PathBuf},
@@ -128,6 +128,15 @@ impl Workdir {
         count: usize,
     ) -> (Changes, bool) {
         disk::read_files(&self.path, paths, limit, count)
+    }
+
+    /// Lists up to `count` entries below those of `paths` that are directories. Blocks.
+    pub(crate) fn list_below<'a>(
+        &self,
+        paths: impl Iterator<Item = &'a String>,
+        count: usize,
+    ) -> BTreeSet<String> {
+        disk::list_below(&self.path, paths, count)
     }
 }
 

@@ -173,17 +173,34 @@ fn supervise(observed: &Observation, run: RunKind) -> Decision {
     let delays_destroy = matches!(run, RunKind::Fetch(_))
         && observed.is_run_outdated
         && (observed.deleting || observed.mode == Mode::Destroy);
-    let delays_edit = run == RunKind::Replicate && observed.is_run_outdated;
+    let delays_work = run == RunKind::Replicate && (observed.is_run_outdated || awaits_other_run(observed));
     if observed.draining
         || is_cancelled
         || delays_destroy
-        || delays_edit
+        || delays_work
         || (observed.deleting && !serves_deletion)
     {
         Decision::Cancel(run)
     } else {
         Decision::Watch(run)
     }
+}
+
+/// Whether another run would start if no replica check were active.
+///
+/// A poll or drift check counts only during an outage. Otherwise a short interval could prevent every write.
+fn awaits_other_run(observed: &Observation) -> bool {
+    let without_run = Observation {
+        run: None,
+        ..observed.clone()
+    };
+    let next = match observed.replica.is_unreachable {
+        true => next_step(&without_run),
+        false => decide_under_lock(&without_run),
+    };
+    // A deletion waits for one attempt to write the replica.
+    next.run_kind()
+        .is_some_and(|kind| !matches!(kind, RunKind::Replicate | RunKind::Finalize))
 }
 
 fn settle(observed: &Observation) -> Option<Decision> {

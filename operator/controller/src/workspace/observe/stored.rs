@@ -149,7 +149,7 @@ fn is_result_of_latest_operation(status: &WorkspaceStatus, stored: &Recovered) -
         let operations = plan.operation.as_ref().zip(stored.operations.first());
         operations.is_some_and(|(planned, completed)| planned.name == completed.name)
             && stored.begun.as_ref() == Some(&plan.digest)
-            && !status.spent_plans.contains(&plan.digest)
+            && plan.standing == Standing::Pending
     })
 }
 

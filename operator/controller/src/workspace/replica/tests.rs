@@ -83,6 +83,30 @@ fn a_save_a_request_or_the_retry_interval_starts_a_run() {
 }
 
 #[test]
+fn a_check_yields_to_an_approval_and_during_an_outage_to_a_drift_check() {
+    let run = RunKind::Replicate;
+    let is_cancelled = |phase, edit: fn(&mut Observation)| {
+        let decision = next(&[phase], TOKEN, |observed| {
+            observed.run = Some(run);
+            edit(observed);
+        });
+        assert!(matches!(decision, Decision::Watch(_) | Decision::Cancel(_)));
+        decision == Decision::Cancel(run)
+    };
+    for phase in [Pending, Unreachable, Conflict] {
+        assert!(!is_cancelled(phase, |_| {}));
+        assert_eq!(
+            is_cancelled(phase, |observed| observed.gate = Gate::Auto),
+            phase != Conflict
+        );
+        assert_eq!(
+            is_cancelled(phase, |observed| observed.due = Some(observed.now)),
+            phase == Unreachable
+        );
+    }
+}
+
+#[test]
 fn a_state_that_the_workspace_does_not_manage_is_not_replicated() {
     let edits: [fn(&mut Observation); 4] = [
         |observed| observed.mode = Mode::PlanOnly,

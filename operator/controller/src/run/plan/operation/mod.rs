@@ -73,7 +73,7 @@ async fn plan(
             Source::Imported(state)
         }
         (None, Some(backend)) => {
-            let read = copy::read(session, params, backend).await;
+            let read = copy::read(session, params, backend, stored).await;
             let (state, version) = read.map_err(|error| Error::of_read(session, error))?;
             copied = Some(version);
             Source::Replacement(state)
