@@ -1,7 +1,6 @@
-//! Finds one type that several types can be converted to. The results match go-cty's `convert.Unify`.
+//! Type unification: finds a common type for several types, such as the arms of a conditional.
 //!
-//! A compound type is treated as a constructor applied to member types. The set of constructors in the input selects a
-//! strategy: unify members by position, pool all members into one collection, or pick one of the input types.
+//! Types of the same kind are unified through their members. Most other combinations resolve to one of the inputs.
 
 use std::{
     cmp::Ordering,
@@ -11,6 +10,85 @@ use std::{
 use super::plan::{Safety, member_types, plan};
 use crate::Type;
 
+/// Returns the common type of `types`, if there is one. Repeated types have no effect, but order can matter.
+pub(super) fn unify(types: &[Type], safety: Safety) -> Option<Type> {
+    use Constructor::{Dynamic, List, Map, Object, Set, Tuple};
+
+    let (first, rest) = types.split_first()?;
+    if rest.iter().all(|ty| ty == first) {
+        return Some(first.clone());
+    }
+    // `by_preference` is at least quadratic, so it must receive only distinct types.
+    let mut seen = HashSet::new();
+    let types: Vec<&Type> = types.iter().filter(|ty| seen.insert(*ty)).collect();
+    let mut kinds: Vec<Constructor> = types.iter().copied().map(constructor).collect();
+    kinds.sort_unstable();
+    kinds.dedup();
+
+    let preferred = || {
+        let mut candidates = by_preference(&types).into_iter();
+        candidates.find(|to| all_convert(&types, to, safety)).cloned()
+    };
+    match kinds.as_slice() {
+        [List | Tuple | Map | Object | Set, Dynamic] => Some(Type::Dynamic),
+        [List] => unify_as_collection(&types, Type::list, safety),
+        [Set] => unify_as_collection(&types, Type::set, safety),
+        [Map] => unify_as_collection(&types, Type::map, safety),
+        [Tuple] => unify_structural(&types, Type::list, safety),
+        [Object] => unify_structural(&types, Type::map, safety),
+        [List, Tuple] => unify_mixed(&types, Type::list, safety).or_else(preferred),
+        [Map, Object] => unify_mixed(&types, Type::map, safety).or_else(preferred),
+        _ if kinds.contains(&Tuple) && kinds.contains(&Object) => None,
+        _ => preferred(),
+    }
+}
+
+/// Unifies the members of all types into the element type of one `collection`.
+fn unify_as_collection(types: &[&Type], collection: fn(Type) -> Type, safety: Safety) -> Option<Type> {
+    let elements: Vec<Type> = types.iter().copied().flat_map(members).collect();
+    let common = collection(unify(&elements, safety)?);
+    all_convert(types, &common, safety).then_some(common)
+}
+
+/// Unifies only tuples, or only objects, member by member. Falls back to a `collection` if the layouts differ or an
+/// input does not convert to the result, but not if corresponding members have no common type.
+fn unify_structural(types: &[&Type], collection: fn(Type) -> Type, safety: Safety) -> Option<Type> {
+    let (first, rest) = types.split_first()?;
+    if rest.iter().all(|ty| same_layout(first, ty)) {
+        let rows: Vec<_> = types.iter().copied().map(member_types).collect();
+        let unify_column = |index: usize| {
+            let column: Vec<Type> = rows.iter().map(|row| row[index].clone()).collect();
+            unify(&column, safety)
+        };
+        let unified: Option<Vec<Type>> = (0..rows.first()?.len()).map(unify_column).collect();
+        let common = with_members(first, unified?);
+        if all_convert(types, &common, safety) {
+            return Some(common);
+        }
+    }
+    unify_as_collection(types, collection, safety)
+}
+
+/// Unifies lists with tuples, or maps with objects. The tuples or objects are first unified into one `collection`,
+/// which replaces each of them in the input order.
+fn unify_mixed(types: &[&Type], collection: fn(Type) -> Type, safety: Safety) -> Option<Type> {
+    let structural: Vec<&Type> = types.iter().copied().filter(|ty| !ty.is_collection()).collect();
+    let replacement = unify_as_collection(&structural, collection, safety)?;
+    let collections: Vec<Type> = types
+        .iter()
+        .map(|&ty| if ty.is_collection() { ty } else { &replacement })
+        .cloned()
+        .collect();
+    unify(&collections, safety)
+}
+
+fn all_convert(types: &[&Type], to: &Type, safety: Safety) -> bool {
+    types
+        .iter()
+        .all(|&from| from == to || plan(from, to, safety).is_some())
+}
+
+/// The outermost kind of a type. The slice patterns in [`unify`] depend on the order of the variants.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Constructor {
     Primitive,
@@ -39,7 +117,7 @@ fn members(ty: &Type) -> Vec<Type> {
 }
 
 /// A tuple or object type with the layout of `ty` and other member types.
-fn with_members(ty: &Type, members: impl Iterator<Item = Type>) -> Type {
+fn with_members(ty: &Type, members: Vec<Type>) -> Type {
     match ty {
         Type::Object(object) => {
             Type::object(object.attrs().iter().map(|attr| attr.name.clone()).zip(members))
@@ -48,102 +126,15 @@ fn with_members(ty: &Type, members: impl Iterator<Item = Type>) -> Type {
     }
 }
 
-/// Returns the common type, or `None` if there is none or `types` is empty.
-pub(super) fn unify(types: &[Type], safety: Safety) -> Option<Type> {
-    use Constructor::{Dynamic, List, Map, Object, Set, Tuple};
-    let first = types.first()?;
-    if types.iter().all(|ty| ty == first) {
-        return Some(first.clone());
-    }
-    let mut seen = HashSet::new();
-    let inputs = Inputs {
-        types: types.iter().filter(|ty| seen.insert(*ty)).collect(),
-        safety,
-    };
-    let constructors: BTreeSet<_> = types.iter().map(constructor).collect();
-    match Vec::from_iter(constructors).as_slice() {
-        [List | Tuple | Map | Object | Set, Dynamic] => Some(Type::Dynamic),
-        [List | Map | Set] => inputs.pool(),
-        [Tuple | Object] => inputs.align(),
-        [List, Tuple] | [Map, Object] => inputs.pool_structures_first().or_else(|| inputs.pick()),
-        mixed if mixed.contains(&Tuple) && mixed.contains(&Object) => None,
-        _ => inputs.pick(),
-    }
-}
-
-/// Distinct types, in order of first appearance.
-struct Inputs<'t> {
-    types: Vec<&'t Type>,
-    safety: Safety,
-}
-
-impl Inputs<'_> {
-    fn all_convert_to(&self, target: &Type) -> bool {
-        self.types
-            .iter()
-            .all(|ty| *ty == target || plan(ty, target, self.safety).is_some())
-    }
-
-    /// The most general input type that all others convert to.
-    fn pick(&self) -> Option<Type> {
-        by_preference(&self.types)
-            .into_iter()
-            .find(|target| self.all_convert_to(target))
-            .cloned()
-    }
-
-    /// A collection whose element type covers every member of every input.
-    fn pool(&self) -> Option<Type> {
-        let all: Vec<Type> = self.types.iter().copied().flat_map(members).collect();
-        let element = unify(&all, self.safety)?;
-        let target = match self.types.first()? {
-            Type::Map(_) | Type::Object(_) => Type::map(element),
-            Type::Set(_) => Type::set(element),
-            _ => Type::list(element),
-        };
-        self.all_convert_to(&target).then_some(target)
-    }
-
-    /// Pools the tuples or objects, then unifies the result with the collections.
-    fn pool_structures_first(&self) -> Option<Type> {
-        let types = self
-            .types
-            .iter()
-            .copied()
-            .filter(|ty| !ty.is_collection())
-            .collect();
-        let pooled = Inputs {
-            types,
-            safety: self.safety,
+/// Whether the types have the same rank and, for tuples and objects, the same length or attribute names.
+fn same_layout(a: &Type, b: &Type) -> bool {
+    match (a, b) {
+        (Type::Tuple(a), Type::Tuple(b)) => a.len() == b.len(),
+        (Type::Object(a), Type::Object(b)) => {
+            let [a, b] = [a, b].map(|object| object.attrs().iter().map(|attr| &attr.name));
+            a.eq(b)
         }
-        .pool()?;
-        let collections = self
-            .types
-            .iter()
-            .map(|ty| if ty.is_collection() { *ty } else { &pooled });
-        unify(&Vec::from_iter(collections.cloned()), self.safety)
-    }
-
-    /// Unifies corresponding members if all inputs have the same layout, and pools them otherwise.
-    fn align(&self) -> Option<Type> {
-        let rows: Vec<_> = self.types.iter().copied().map(members).collect();
-        let mut layouts = self
-            .types
-            .iter()
-            .zip(&rows)
-            .map(|(ty, row)| with_members(ty, row.iter().map(|_| Type::Dynamic)));
-        let layout = layouts.next()?;
-        if layouts.all(|other| other == layout) {
-            let column = |index: usize| Vec::from_iter(rows.iter().map(|row| row[index].clone()));
-            let unified: Option<Vec<_>> = (0..rows.first()?.len())
-                .map(|index| unify(&column(index), self.safety))
-                .collect();
-            let target = with_members(&layout, unified?.into_iter());
-            if self.all_convert_to(&target) {
-                return Some(target);
-            }
-        }
-        self.pool()
+        _ => rank(a) == rank(b),
     }
 }
 
@@ -203,15 +194,7 @@ fn generality(a: &Type, b: &Type) -> Ordering {
     if family_a != family_b {
         return (*a != Type::Dynamic).cmp(&(*b != Type::Dynamic));
     }
-    let same_layout = match (a, b) {
-        (Type::Tuple(a), Type::Tuple(b)) => a.len() == b.len(),
-        (Type::Object(a), Type::Object(b)) => {
-            let [a, b] = [a, b].map(|object| object.attrs().iter().map(|attr| &attr.name));
-            a.eq(b)
-        }
-        _ => rank_a == rank_b,
-    };
-    if !same_layout {
+    if !same_layout(a, b) {
         return rank_a.cmp(&rank_b);
     }
     // The members that differ must agree on the direction.
