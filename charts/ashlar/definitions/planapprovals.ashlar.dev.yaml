@@ -75,9 +75,9 @@ spec:
                 type: array
               inputs:
                 description: >-
-                  The Workspace's `status.plan.basis.inputs`. It matters only for a plan without
-                  `status.plan.basis.references`, whose approval then stops counting when any input
-                  changes.
+                  Copy of the Workspace's `status.plan.basis.inputs`. Used only if
+                  `status.plan.basis.references` is absent. A change to any input then invalidates
+                  this approval.
                 maxLength: 128
                 type: string
               workspace:

@@ -427,8 +427,8 @@ spec:
                             rule: self.matches(r'^([^*"\[\]]|\[([0-9]+|"([^"\\]|\\.)*")\])*(\[?\*|\["[^"]*\*)?$')
                         attributes:
                           description: >-
-                            Attributes to ignore, as `status.plan.drift` names them, including those nested
-                            in them. If empty, all drift is ignored, including a deletion.
+                            Attributes to ignore, named as in `status.plan.drift`. Nested attributes are
+                            ignored too. An empty list ignores all drift, even a deletion.
                           items:
                             maxLength: 256
                             minLength: 1
@@ -2589,7 +2589,7 @@ spec:
                     format: date-time
                     type: string
                   phase:
-                    description: "`Current`, `Pending` (about to be written), `Unreachable`, `Locked` (by another tool), `Conflict` (it has another writer's state) or `Invalid` (the settings are wrong). `Locked` and `Conflict` hold applies."
+                    description: "`Current`, `Pending` (about to be written), `Unreachable`, `Locked` (by another tool), `Conflict` (has another writer's state) or `Invalid` (wrong settings). Applies wait while it is `Locked` or `Conflict`."
                     enum:
                     - Current
                     - Pending

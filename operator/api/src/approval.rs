@@ -117,8 +117,8 @@ pub struct PlanApprovalSpec {
     /// Digest of the plan, from the Workspace's `status.plan.digest`.
     #[schemars(length(max = 71), regex(pattern = r"^sha256:[0-9a-f]{64}$"))]
     pub digest: String,
-    /// The Workspace's `status.plan.basis.inputs`. It matters only for a plan without `status.plan.basis.references`,
-    /// whose approval then stops counting when any input changes.
+    /// Copy of the Workspace's `status.plan.basis.inputs`. Used only if `status.plan.basis.references` is absent. A
+    /// change to any input then invalidates this approval.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schemars(length(max = 128))]
     pub inputs: Option<String>,

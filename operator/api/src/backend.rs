@@ -81,8 +81,8 @@ pub struct BackendStatus {
 #[derive(KubeSchema, Clone, Debug, Default, Deserialize, Serialize, PartialEq)]
 #[serde(rename_all = "camelCase")]
 pub struct ReplicaStatus {
-    /// `Current`, `Pending` (about to be written), `Unreachable`, `Locked` (by another tool), `Conflict` (it has another
-    /// writer's state) or `Invalid` (the settings are wrong). `Locked` and `Conflict` hold applies.
+    /// `Current`, `Pending` (about to be written), `Unreachable`, `Locked` (by another tool), `Conflict` (has another
+    /// writer's state) or `Invalid` (wrong settings). Applies wait while it is `Locked` or `Conflict`.
     pub phase: ReplicaPhase,
     /// Location of the replica, such as `s3://bucket/key`. Absent until it is known.
     #[serde(default, skip_serializing_if = "String::is_empty")]

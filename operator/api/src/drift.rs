@@ -39,8 +39,8 @@ pub struct DriftIgnore {
     #[schemars(length(min = 1, max = 1024))]
     #[x_kube(validation = rules::address_pattern())]
     pub address: String,
-    /// Attributes to ignore, as `status.plan.drift` names them, including those nested in them. If empty, all drift is
-    /// ignored, including a deletion.
+    /// Attributes to ignore, named as in `status.plan.drift`. Nested attributes are ignored too. An empty list ignores
+    /// all drift, even a deletion.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(length(max = 64), inner(length(min = 1, max = 256)))]
     #[x_kube(validation = rules::attribute_paths())]

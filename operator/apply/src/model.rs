@@ -26,7 +26,7 @@ pub struct Inputs<'a> {
     pub provisioners: &'a dyn Provisioners,
     /// Files, time and randomness for functions. `plantimestamp` must return the plan's timestamp.
     pub caps: &'a dyn FunctionContext,
-    /// Time and randomness for the engine.
+    /// The engine's clock and source of randomness.
     pub outside: &'a dyn HostServices,
     /// Receives progress events.
     pub progress: &'a dyn Progress,

@@ -54,8 +54,8 @@ kinds! {
     OutputPreconditionFailed => "Module output value precondition failed",
     PreconditionFailed => "Resource precondition failed",
     PostconditionFailed => "Resource postcondition failed",
-    // Configuration. The summary of a cycle continues with the names of its members.
-    Cycle => "Cycle: ",
+    // Configuration.
+    Cycle => "Cycle: ", // Only a prefix: the names of the cycle's members follow it.
     DeprecatedValue => "Deprecated value used",
     InvalidCount => "Invalid count argument",
     InvalidForEach => "Invalid for_each argument",

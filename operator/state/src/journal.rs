@@ -93,7 +93,8 @@ pub fn uncertain_changes(state: &State, records: &[Record]) -> Result<Vec<Intent
             Subject::Object(address, deposed) => {
                 state.object(address, *deposed) == replayed.object(address, *deposed)
             }
-            // A state does not record actions, so only a pending one is uncertain.
+            // The state does not record actions, so there is nothing to compare. An action is uncertain only if its
+            // intent is pending.
             Subject::Action(_) => true,
         };
         if seen.insert(&intent.subject) && (!matches_state || pending.contains(intent)) {

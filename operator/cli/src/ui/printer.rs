@@ -132,7 +132,7 @@ impl Printer {
         }
     }
 
-    /// The style of results.
+    /// Whether text on standard output is coloured or plain.
     pub(crate) fn style(&self) -> Style {
         self.out
     }

@@ -50,7 +50,7 @@ pub(crate) const IMPORT: Shape = Shape {
 };
 
 pub(super) fn moved(block: &mut Reader<'_>) {
-    let endpoint = |expr: &Expr| address::endpoint(&static_expr::traversal(expr)?);
+    let endpoint = |expr: &Expr| address::parse_endpoint(&static_expr::traversal(expr)?);
     let [Some(from), Some(to)] = ["from", "to"].map(|name| block.parse(name, endpoint)) else {
         return;
     };
@@ -235,7 +235,7 @@ fn static_target(to: &Expr) -> Result<ResourceInstance, Diags> {
             traversal.steps.extend_from_slice(steps);
         }
     }
-    let target = address::endpoint(&traversal)?;
+    let target = address::parse_endpoint(&traversal)?;
     let detail = "Expected the address of a resource instance, such as TYPE.NAME or module.NAME.TYPE.NAME.";
     let (resource, key) = target
         .resource

@@ -104,8 +104,8 @@ impl BackendBlock {
         diags
     }
 
-    /// Returns the known values of the arguments that are not null, with their marks. Terraform allows only constants,
-    /// so only OpenTofu uses the variables, the name of the workspace and the files.
+    /// Evaluates the arguments. The values keep their marks, null values are omitted, and an unknown value is an error.
+    /// Only OpenTofu expressions can use `variables`, `workspace` and `files`; Terraform requires constants.
     pub fn evaluate(
         &self,
         variables: &BTreeMap<Arc<str>, Input>,

@@ -39,7 +39,7 @@ pub fn import_address(traversal: &Traversal) -> Result<(ModuleSteps, Resource, I
         module,
         resource,
         span,
-    } = endpoint(traversal)?;
+    } = parse_endpoint(traversal)?;
     let detail = "The import target is a module. Specify a resource instance instead.";
     let (resource, key) =
         resource.ok_or_else(|| Diag::error("Invalid import 'to' expression", detail).at(span))?;
@@ -47,7 +47,7 @@ pub fn import_address(traversal: &Traversal) -> Result<(ModuleSteps, Resource, I
 }
 
 /// Parses the address of a module, a resource, or an instance of either.
-pub(crate) fn endpoint(traversal: &Traversal) -> Result<Endpoint, Diag> {
+pub(crate) fn parse_endpoint(traversal: &Traversal) -> Result<Endpoint, Diag> {
     let (parts, span) = (tokenize(traversal), traversal.span());
     let (module, rest) = split_calls(&parts)?;
     let (mode, rest) = match rest {

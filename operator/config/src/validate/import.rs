@@ -101,7 +101,7 @@ impl<'t> Validator<'t> {
 }
 
 fn constant_key(to: &Expr) -> Result<InstanceKey, Diag> {
-    let target = address::endpoint(&static_expr::traversal(to)?)?;
+    let target = address::parse_endpoint(&static_expr::traversal(to)?)?;
     Ok(target.resource.map_or(InstanceKey::None, |(_, key)| key))
 }
 

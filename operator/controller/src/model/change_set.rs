@@ -148,7 +148,8 @@ pub(crate) fn bounded(changes: &ChangeSet, max_bytes: usize) -> ChangeSet {
     changes
 }
 
-/// Replaces siblings with a pattern for their parent. If there are no siblings, it replaces every address.
+/// Replaces each group of addresses that share a parent with one pattern: `a.b[0]` and `a.b[1]` become `a.b[*`. If no
+/// two addresses share a parent, replaces each address with the pattern for its parent.
 fn generalize(addresses: &BTreeSet<String>) -> BTreeSet<String> {
     let mut by_parent = BTreeMap::<_, Vec<_>>::new();
     for address in addresses {

@@ -114,7 +114,8 @@ pub(crate) fn days_in_month(year: i64, month: i64) -> i64 {
     first_of_month(year, month).days_in_month().into()
 }
 
-/// The first day of a month from 1 to 12, moved to the cycle that starts in year 0.
+/// Returns the first day of `month` (1 to 12) in the year `year` modulo 400. That year has the same calendar, and is
+/// within jiff's range.
 fn first_of_month(year: i64, month: i64) -> Date {
     Date::new(year.rem_euclid(CYCLE_YEARS) as i16, month as i8, 1).unwrap_or_default()
 }

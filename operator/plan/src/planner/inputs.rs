@@ -32,9 +32,9 @@ pub struct Inputs<'a> {
     pub variables: BTreeMap<Arc<str>, Value>,
     /// The source ranges of the variable values that come from files.
     pub places: BTreeMap<Arc<str>, Span>,
-    /// The errors of variables with invalid values. Their dependents are not planned.
+    /// The errors for each variable whose value is invalid. Objects that depend on such a variable are not planned.
     pub refused: BTreeMap<Arc<str>, Diags>,
-    /// The ephemeral variables that must be supplied again for apply.
+    /// The names of the ephemeral variables that must be supplied again for apply.
     pub given_again: BTreeSet<Arc<str>>,
     /// The stored state.
     pub state: State,
@@ -46,7 +46,7 @@ pub struct Inputs<'a> {
     pub providers: &'a dyn Providers,
     /// Versions and digests of the providers in use.
     pub pins: Vec<ProviderPin>,
-    /// Files, time and randomness for functions.
+    /// Gives built-in functions access to files, time and randomness.
     pub caps: &'a dyn FunctionContext,
     /// The clock and the source of randomness.
     pub outside: &'a dyn HostServices,

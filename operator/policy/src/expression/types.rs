@@ -8,7 +8,7 @@ pub(super) const ACTIONS: &[&str] = &[
 const CAUSES: &[&str] = &["Configuration", "Drift", "Missing", "Request", "StateEdit"];
 const MODES: &[&str] = &["managed", "data", "action"];
 
-/// What a string in a rule names.
+/// The kind of object that a string in a rule refers to, such as a resource type or a namespace.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 #[non_exhaustive]
 pub enum NameKind {

@@ -36,7 +36,7 @@ impl Environment {
 pub struct LaunchOptions {
     /// The command that sets up the sandbox and executes the program.
     pub launcher: Launcher,
-    /// The sandbox mode.
+    /// How strictly the process is sandboxed.
     pub fence: SandboxMode,
     /// The user and resource limits.
     pub bounds: ProcessLimits,

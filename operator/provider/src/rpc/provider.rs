@@ -195,7 +195,8 @@ impl Provider for Plugin {
     async fn close(&self) {
         match &self.attached {
             None => {
-                // Waiting starts rely on this run until the process has exited.
+                // Hold the memory admission until the process has exited, so that providers that wait to start still
+                // see that this run is about to free memory.
                 let _admission = self.take_admission();
                 self.client.close().await;
             }

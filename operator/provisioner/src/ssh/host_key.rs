@@ -22,7 +22,8 @@ pub(crate) struct HostKeyVerifier {
 }
 
 impl HostKeyVerifier {
-    /// Whether the certificate is for the trusted key, or is a valid certificate for this host that the key signed.
+    /// Accepts a certificate in two cases: its public key is `trusted`, or `trusted` signed it and it is a valid host
+    /// certificate for this host.
     fn accepts_certificate(&self, trusted: &PublicKey, presented: &Certificate, now: u64) -> bool {
         if presented.public_key() == trusted.key_data() {
             return true;

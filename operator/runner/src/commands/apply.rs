@@ -39,7 +39,8 @@ pub struct ApplyRequest<'a> {
     pub folder: PathBuf,
     /// Confines functions and providers to this directory, which contains `folder`. `None` selects a local run.
     pub confines: Option<PathBuf>,
-    /// The parts of the source that `confines` contains. See [`RunFiles::held`](crate::RunFiles::held).
+    /// The parts of the source that are present in the `confines` directory. Empty means the whole source.
+    /// [`RunFiles::held`](crate::RunFiles::held) describes the format.
     pub held: Vec<PathBuf>,
     /// Stores the journal and the state. The caller must hold the state's lock.
     pub store: &'a dyn RunStore,
@@ -53,7 +54,7 @@ pub struct ApplyRequest<'a> {
 pub struct ApplyOutcome {
     /// The new state, or `None` if the apply did not start.
     pub state: Option<State>,
-    /// Where the results were persisted.
+    /// Whether the results are in the saved state, only in the journal, or complete in neither.
     pub kept: Persistence,
     /// The source files that the diagnostics refer to.
     pub sources: Sources,

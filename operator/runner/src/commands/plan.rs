@@ -46,7 +46,8 @@ pub struct PlanRequest {
     pub folder: PathBuf,
     /// Confines functions and providers to this directory, which contains `folder`. `None` selects a local run.
     pub confines: Option<PathBuf>,
-    /// The parts of the source that `confines` contains. See [`RunFiles::held`](crate::RunFiles::held).
+    /// The parts of the source that are present in the `confines` directory. Empty means the whole source.
+    /// [`RunFiles::held`](crate::RunFiles::held) describes the format.
     pub held: Vec<PathBuf>,
     /// Whether to ignore the provider versions in the lock file.
     pub upgrade: bool,

@@ -115,7 +115,8 @@ impl FileResults {
         let Phase::Plan(calls) = &self.phase else {
             return results;
         };
-        // A confined plan is stored with its files, and an unsaved one is never applied.
+        // Only a saved local plan needs `local_files`, which detects files that change before the apply. A confined
+        // plan is stored with its files, and an unsaved plan is never applied.
         let planned_at = (is_stored && !files.is_confined()).then(file_time_boundary);
         let mut sites = BTreeMap::new();
         for (call, (span, is_sensitive)) in std::mem::take(&mut *calls.lock()) {

@@ -38,8 +38,9 @@ pub struct RunFiles {
     pub folder: PathBuf,
     /// Confines all reads to this directory, which contains `folder`. `None` in a local run.
     pub confines: Option<PathBuf>,
-    /// The parts of the source that `confines` contains: an encoded [`SourceView`](crate::SourceView), or a list of
-    /// directories outside which access fails with an ordinary error. Empty for the whole source.
+    /// The parts of the source that are present in the `confines` directory. Empty means the whole source. Otherwise
+    /// this is an encoded [`SourceView`](crate::SourceView), or a list of directories outside which access fails with
+    /// an ordinary error.
     pub held: Vec<PathBuf>,
     /// The directory that `~` expands to.
     pub home: Option<PathBuf>,

@@ -27,17 +27,17 @@ struct State {
 }
 
 /// Counts as a large plan until it is dropped.
-pub(crate) struct LargePlan(Arc<LargePlans>);
+pub(crate) struct LargePlanPermit(Arc<LargePlans>);
 
 impl LargePlans {
     /// Blocks the thread until the plan may continue or is cancelled. Returns `None` if that takes too long.
-    pub(crate) fn admit(self: &Arc<Self>, stop: &StopFlag) -> Option<LargePlan> {
+    pub(crate) fn admit(self: &Arc<Self>, stop: &StopFlag) -> Option<LargePlanPermit> {
         let deadline = Instant::now() + MAX_WAIT;
         while Instant::now() < deadline {
             let mut state = self.0.lock();
             if stop.is_set() || state.admits(container_memory_percent(), Instant::now()) {
                 (state.active, state.last_admitted) = (state.active + 1, Some(Instant::now()));
-                return Some(LargePlan(self.clone()));
+                return Some(LargePlanPermit(self.clone()));
             }
             drop(state);
             std::thread::sleep(POLL_INTERVAL);
@@ -53,7 +53,7 @@ impl State {
     }
 }
 
-impl Drop for LargePlan {
+impl Drop for LargePlanPermit {
     fn drop(&mut self) {
         self.0.0.lock().active -= 1;
     }

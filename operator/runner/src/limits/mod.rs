@@ -16,7 +16,7 @@ use ashlar_funcs::{
 use ashlar_port::StopFlag;
 use ashlar_syntax::enclosing_block;
 
-use self::large_plans::{LargePlan, LargePlans};
+use self::large_plans::{LargePlanPermit, LargePlans};
 
 /// The stack size of a thread that runs plans and applies, in bytes. In an unoptimized build, the deepest expression that
 /// the parser accepts needs nearly all of Tokio's default of 2 MiB.
@@ -82,7 +82,7 @@ struct SystemMonitor {
     stop: StopFlag,
     grace: Duration,
     /// `None` except in a plan. An apply never waits for admission, because it must record the operations in progress.
-    admission: Option<OnceLock<Option<LargePlan>>>,
+    admission: Option<OnceLock<Option<LargePlanPermit>>>,
 }
 
 impl RunMonitor for SystemMonitor {

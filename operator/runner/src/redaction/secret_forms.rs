@@ -33,7 +33,9 @@ const SETTINGS: [&str; 19] = [
     "zone",
 ];
 
-/// Longer secrets, such as private keys, get only their base64 form. Their lines reveal the other encodings.
+/// The longest secret whose JSON-escaped, percent-encoded and embedded base64 forms are generated. A longer secret,
+/// such as a private key, gets only its plain base64 form. Its lines are redacted individually, which also covers
+/// escaped text.
 const MAX_ESCAPED_BYTES: usize = 256;
 const MAX_BASE64_BYTES: usize = 16 << 10;
 /// A shorter secret leaves too few characters that do not depend on the text around it.

@@ -35,7 +35,7 @@ pub struct Settings {
     pub writable: Vec<PathBuf>,
     /// Files with credentials that only this run can read.
     pub credentials: Option<CredentialFiles>,
-    /// The sandbox mode of providers.
+    /// How strictly provider processes are sandboxed.
     pub fence: SandboxMode,
     /// The resource limits and user of provider processes.
     pub bounds: ProcessLimits,

@@ -13,7 +13,7 @@ pub(crate) struct AddressCache<'a> {
     pub(crate) providers: HashMap<String, ProviderConfig, RandomState>,
     kinds: HashMap<String, Arc<str>, RandomState>,
     resources: HashMap<String, ConfigResource, RandomState>,
-    lists: HashMap<&'a str, Arc<[ConfigResource]>, RandomState>,
+    dependency_lists: HashMap<&'a str, Arc<[ConfigResource]>, RandomState>,
 }
 
 /// Why a list of dependencies cannot be read.
@@ -39,7 +39,7 @@ impl<'a> AddressCache<'a> {
             Dependencies::Unparsed(json) => json.get(),
             Dependencies::Parsed(addresses) => return Ok(addresses.into()),
         };
-        if let Some(known) = self.lists.get(json) {
+        if let Some(known) = self.dependency_lists.get(json) {
             return Ok(known.clone());
         }
         let texts: Vec<String> = serde_json::from_str(json).map_err(|_| DependencyError::NotStrings)?;
@@ -47,7 +47,7 @@ impl<'a> AddressCache<'a> {
         let addresses: Arc<[_]> = addresses
             .collect::<Option<_>>()
             .ok_or(DependencyError::InvalidAddress)?;
-        self.lists.insert(json, addresses.clone());
+        self.dependency_lists.insert(json, addresses.clone());
         Ok(addresses)
     }
 

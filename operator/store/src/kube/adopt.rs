@@ -90,7 +90,7 @@ pub async fn is_adopted_from(
     namespace: &str,
     secret: &str,
 ) -> Result<bool, Diags> {
-    let receipt = stored_receipt(client, target).await?;
+    let receipt = read_adopted_from(client, target).await?;
     Ok(receipt.is_some_and(|receipt| receipt.starts_with(&format!("{namespace}/{secret} "))))
 }
 
@@ -139,7 +139,7 @@ impl Adoption<'_> {
                 path(slot)
             )));
         }
-        if stored_receipt(client, self.target).await? != Some(receipt(slot, secret.secret())) {
+        if read_adopted_from(client, self.target).await? != Some(receipt(slot, secret.secret())) {
             if let Some(other) =
                 annotation(secret.secret(), ADOPTED_BY).filter(|other| *other != path(self.target))
             {
@@ -260,7 +260,7 @@ fn receipt(slot: &Slot, source: &Secret) -> String {
     format!("{} {version}", path(slot))
 }
 
-async fn stored_receipt(client: &Client, target: &Slot) -> Result<Option<String>, Diags> {
+async fn read_adopted_from(client: &Client, target: &Slot) -> Result<Option<String>, Diags> {
     let metadata = state_metadata(client, target).await.or_diags(SUMMARY)?;
     Ok(metadata.and_then(|metadata| metadata.annotations?.remove(RECEIPT)))
 }

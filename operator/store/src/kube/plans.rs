@@ -26,7 +26,8 @@ const READ_FAILED: &str = "Failed to read plan";
 const KEY: &str = "manifest";
 /// On manifests: the UID of the Workspace.
 const PLANS_OF: &str = "ashlar.dev/plans-of";
-/// On chunks: the same UID. Earlier releases would mistake a chunk with the other label for a manifest.
+/// The label on chunks, whose value is the UID of the Workspace. Chunks cannot use `PLANS_OF`, because earlier releases
+/// treat every Secret with that label as a manifest.
 const CHUNKS_OF: &str = "ashlar.dev/plan-chunks-of";
 
 /// The plans of one workspace.

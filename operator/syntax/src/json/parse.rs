@@ -194,7 +194,7 @@ impl Parser<'_> {
         let (error, recovery) = errors::invalid_delimiter(position, found);
         self.advance(match recovery {
             Recovery::SkipToken => 1,
-            Recovery::SkipContainer => self.remaining_length(container),
+            Recovery::SkipContainer => self.tokens_through_closer(container),
         });
         // Terraform reports most of these errors at the token where parsing resumes.
         State::Abandon(error.at(match (position, found) {
@@ -205,7 +205,7 @@ impl Parser<'_> {
     }
 
     /// Counts the tokens through the first closing bracket that leaves no skipped bracket of its kind open.
-    fn remaining_length(&self, container: &Container) -> usize {
+    fn tokens_through_closer(&self, container: &Container) -> usize {
         let (opener, closer) = container.brackets();
         let mut balance = 0;
         let last = self.tokens.iter().position(|token| {

@@ -16,7 +16,7 @@ struct ListSyntax {
     /// Whether line breaks separate items.
     newlines: Newlines,
     /// Whether an invalid separator is consumed, and reported even during recovery.
-    strict: bool,
+    consumes_invalid_separator: bool,
     missing_separator: Message<'static>,
     /// The summary for input that ends inside the list.
     unterminated: &'static str,
@@ -25,14 +25,14 @@ struct ListSyntax {
 const TUPLE: ListSyntax = ListSyntax {
     closer: Kind::CloseBracket,
     newlines: Newlines::Ignored,
-    strict: false,
+    consumes_invalid_separator: false,
     missing_separator: ("Missing item separator", "Expected a comma between elements."),
     unterminated: "Unterminated tuple constructor expression",
 };
 const OBJECT: ListSyntax = ListSyntax {
     closer: Kind::CloseBrace,
     newlines: Newlines::Significant,
-    strict: false,
+    consumes_invalid_separator: false,
     missing_separator: (
         "Missing attribute separator",
         "Expected a comma or a line break between attributes.",
@@ -42,7 +42,7 @@ const OBJECT: ListSyntax = ListSyntax {
 const ARGUMENTS: ListSyntax = ListSyntax {
     closer: Kind::CloseParen,
     newlines: Newlines::Ignored,
-    strict: true,
+    consumes_invalid_separator: true,
     missing_separator: (
         "Missing argument separator",
         "Expected a comma between function arguments.",
@@ -99,7 +99,7 @@ impl Parser<'_> {
             Kind::End => (open, None, (syntax.unterminated, UNEXPECTED_END)),
             _ => (self.next_span(), Some(open), message),
         };
-        if !syntax.strict {
+        if !syntax.consumes_invalid_separator {
             return self.reject(at, from, message);
         }
         self.report(at, from, message);

@@ -15,7 +15,8 @@ use crate::local::inputs;
 pub(crate) enum Scope {
     /// An error in any file stops the command.
     AllFiles,
-    /// For commands that load the whole configuration later, and report its errors then.
+    /// Parses only the files that may contain a `backend` or `cloud` block, or all files if those have errors. For
+    /// commands that load the whole configuration later and report its errors then.
     BackendFiles,
 }
 

@@ -103,7 +103,9 @@ fn select_inputs(observed: &Observation) -> Result<(String, PlanFrom), Wait> {
     };
     match (&observed.inputs, fallback) {
         (None, _) => Err(Wait::Unreadable("The inputs have not been read.".to_owned())),
-        (Some(inputs), Some(digest)) if is_gone(inputs) || source::is_lost(observed, &digest) => {
+        (Some(inputs), Some(digest))
+            if is_gone(inputs) || source::is_revision_unavailable(observed, &digest) =>
+        {
             Ok((digest, PlanFrom::LastApplied))
         }
         (Some(Ok(digest)), _) => Ok((digest.clone(), PlanFrom::Spec)),

@@ -56,7 +56,7 @@ pub(super) fn is_unavailable(observed: &Observation) -> bool {
 
 /// Whether a destroy plan failed to load the fetched revision. Remains true while the fallback plan is valid or awaits a
 /// retry. `fallback` is that plan's input digest.
-pub(super) fn is_lost(observed: &Observation, fallback: &str) -> bool {
+pub(super) fn is_revision_unavailable(observed: &Observation, fallback: &str) -> bool {
     let failed = observed.failure.as_ref().is_some_and(|failure| {
         failure.reason == Reason::SourceFailed
             || (failure.inputs.as_deref() == Some(fallback) && failure.until > observed.now)

@@ -98,7 +98,9 @@ impl FormCall<'_> {
         }
     }
 
-    /// Evaluates an argument of `try` or `can`. Returns its errors, unless a changed file may have caused them.
+    /// Evaluates an argument of `try` or `can`. The inner `Err` has the errors that those functions may catch. If the
+    /// argument fails and it read a file that changed after planning, its errors must not be caught: they are added to
+    /// `diags`, and the outer `Err` is returned.
     fn attempt(&self, arg: &LazyArg<'_>, diags: &mut Diags) -> Result<Result<Value, Diags>, FormError> {
         let changed = self.eval.file_calls.changed.get();
         let mut errors = Diags::new();

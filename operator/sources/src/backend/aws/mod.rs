@@ -133,7 +133,8 @@ impl S3Object {
             // The upload may still complete, so any digest could become wrong.
             Err(error) if error.is_transient() => {}
             Ok(false) | Err(_) => {
-                // The state is readable without a digest, and the caller needs the result of the upload.
+                // Ignore a failure to restore the digest: the state is readable without one, and the error would hide
+                // the result of the upload.
                 let _ = table.restore_digest().await;
             }
         }

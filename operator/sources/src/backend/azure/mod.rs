@@ -151,7 +151,8 @@ impl AzureBlob {
     }
 }
 
-/// Only the lease counts: it may lack a record, and a record remains after a lease is broken.
+/// Returns the lock if the blob is leased. Terraform's lock metadata only describes the holder: it can be missing from
+/// a leased blob, and it remains after a lease is broken.
 fn lease_holder(headers: &HeaderMap) -> Option<BackendLock> {
     let record = headers
         .get("x-ms-meta-terraformlockid")

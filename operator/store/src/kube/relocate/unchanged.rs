@@ -164,7 +164,8 @@ async fn load_state(client: &Client, from: &Slot, original: &Secret, value: &[u8
     Ok(compress(&joined.bytes.unwrap_or_default()))
 }
 
-/// Copies the chunks, or Terraform's further parts, that match a label selector.
+/// Copies the Secrets that match `selector` and belong to a state: Ashlar's chunks, journals and key copies, and the
+/// `-part-N` Secrets of a state that Terraform split.
 async fn copy_parts(client: &Client, from: &Slot, to: &Slot, selector: &str) -> StoreResult<()> {
     for metadata in listing::list(client, from.namespace(), selector).await? {
         let name = held::name(&metadata);
