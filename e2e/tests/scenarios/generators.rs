@@ -74,12 +74,16 @@ fn an_onboarded_team_creates_a_workspace_and_cuts_over() -> Result<()> {
     let (hosts, server) = (Hosts::start(&namespace.bench)?, ObjectServer::start()?);
     let name = &namespace.name;
     namespace.apply(&dana.plugin(&format!(
-        "onboard {name} --role-prefix ashlar-{name} --secret aws --outputs out --editor user:dana --approver user:dana"
+        "onboard {name} --role-prefix ashlar-{name} --secret aws --output-secret app:out --editor user:dana --approver user:dana"
     ))?)?;
     let account = format!("system:serviceaccount:{name}:terraform");
     assert_fails(
         team.user(&account)
             .kubectl(&format!("get secret {STATE_SECRET}"), ""),
+        "forbidden",
+    );
+    assert_fails(
+        team.user(&account).kubectl("create secret generic other", ""),
         "forbidden",
     );
 
@@ -114,7 +118,8 @@ fn an_onboarded_team_creates_a_workspace_and_cuts_over() -> Result<()> {
     assert_eq!(workspace["spec"]["mode"], "Manage");
     assert_eq!(workspace["status"]["state"]["lineage"], "prod");
     assert_eq!(workspace["status"]["replica"]["phase"], "Current");
-    assert!(namespace.get("secret", "out")?.is_some());
+    let outputs = namespace.get("secret", "out")?.unwrap_or_default();
+    assert_eq!(outputs["data"]["size"], "Mw==", "expected 3 in Base64");
     assert_eq!(dana.plugin("cutover app --replica")?, "");
     Ok(())
 }

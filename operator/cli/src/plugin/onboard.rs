@@ -11,6 +11,8 @@ use super::{
 use crate::ui::Printer;
 
 const RBAC: &str = "rbac.authorization.k8s.io";
+/// Lets the named Workspace adopt an existing object for its outputs.
+const OUTPUTS_OF: &str = "ashlar.dev/outputs-of";
 const FLUX_SOURCES: [&str; 4] = [
     "buckets",
     "externalartifacts",
@@ -32,11 +34,12 @@ pub(super) struct Args {
     /// Secret that the ServiceAccount may read. Repeat for several.
     #[arg(long, value_name = "NAME", value_parser = names::parse)]
     secret: Vec<String>,
-    /// Outputs Secret or ConfigMap that the ServiceAccount may write. Repeat for several.
-    ///
-    /// RBAC cannot limit creation by name, so the account may then create any Secret or ConfigMap in the namespace.
+    /// Print an empty Secret for a Workspace's outputs. Repeat for several.
+    #[arg(long, value_name = "WORKSPACE:SECRET", value_parser = OutputSecret::parse)]
+    output_secret: Vec<OutputSecret>,
+    /// Outputs ConfigMap. Also permits creating any ConfigMap. Repeat for several.
     #[arg(long, value_name = "NAME", value_parser = names::parse)]
-    outputs: Vec<String>,
+    output_configmap: Vec<String>,
     /// Subject that may edit Workspaces: `group:NAME`, `user:NAME` or `serviceaccount:NAMESPACE:NAME`. Repeat for several.
     #[arg(long, value_name = "SUBJECT", value_parser = parse_subject)]
     editor: Vec<Json>,
@@ -52,6 +55,22 @@ pub(super) struct Args {
     /// Prefix of the chart's ClusterRoles, as in `ashlar-editor`. It differs with another release name or `watchNamespaces`.
     #[arg(long, value_name = "PREFIX", default_value = "ashlar", value_parser = names::parse)]
     role_prefix: String,
+}
+
+#[derive(Clone)]
+struct OutputSecret {
+    workspace: String,
+    name: String,
+}
+
+impl OutputSecret {
+    fn parse(text: &str) -> Result<Self, &'static str> {
+        let (workspace, name) = text.split_once(':').ok_or("expected WORKSPACE:SECRET")?;
+        Ok(Self {
+            workspace: names::parse(workspace)?,
+            name: names::parse(name)?,
+        })
+    }
 }
 
 fn parse_subject(text: &str) -> Result<Json, &'static str> {
@@ -84,11 +103,16 @@ pub(super) fn run(args: &Args, namespace: Option<&str>, printer: &Printer) -> an
         "  - The chart value identity.serviceAccounts must be optional or required, and \
              identity.allowedNames, if set, must list {account}."
     ));
-    for (is_missing, note) in [
+    for (applies, note) in [
         (
             args.secret.is_empty(),
             "The account can read no credentials. Pass --secret for each Secret that a Workspace refers \
              to.",
+        ),
+        (
+            !args.output_secret.is_empty(),
+            "An outputs Secret is empty until its Workspace has outputs. The account cannot create Secrets, so \
+             apply these objects again if the Secret or its Workspace is deleted.",
         ),
         (
             args.editor.is_empty(),
@@ -99,7 +123,7 @@ pub(super) fn run(args: &Args, namespace: Option<&str>, printer: &Printer) -> an
             "These objects let no user approve plans. Pass --approver.",
         ),
     ] {
-        if is_missing {
+        if applies {
             printer.note(&format!("  - {note}"));
         }
     }
@@ -129,6 +153,13 @@ fn objects(args: &Args) -> Vec<Json> {
         json!({"apiVersion": version, "kind": "Role", "metadata": metadata(&role), "rules": rules(args)}),
         binding(&role, "Role", &role, &[subject]),
     ]);
+    // Without `data`, applying the Secret again does not remove the outputs.
+    objects.extend(args.output_secret.iter().map(|secret| {
+        json!({
+            "apiVersion": "v1", "kind": "Secret",
+            "metadata": {"name": secret.name, "namespace": namespace, "annotations": {OUTPUTS_OF: secret.workspace}},
+        })
+    }));
     for (role, subjects) in [
         ("editor", &args.editor),
         ("approver", &args.approver),
@@ -143,7 +174,8 @@ fn objects(args: &Args) -> Vec<Json> {
     objects
 }
 
-/// Secrets are readable only by name, because the namespace also contains the states.
+/// Secrets are readable only by name, because the namespace also contains the states. They cannot be created:
+/// RBAC does not limit creation by name or type, so the account could obtain the token of any other account.
 fn rules(args: &Args) -> Vec<Json> {
     let rule = |group: &str, resources: &[&str], verbs: &[&str], names: &[String]| {
         compact([
@@ -160,17 +192,61 @@ fn rules(args: &Args) -> Vec<Json> {
     if !args.secret.is_empty() {
         rules.push(rule("", &["secrets"], &["get"], &args.secret));
     }
-    if !args.outputs.is_empty() {
-        let kinds = ["configmaps", "secrets"];
-        rules.push(rule("", &kinds, &["create"], &[]));
-        rules.push(rule("", &kinds, &["get", "update", "delete"], &args.outputs));
+    if !args.output_secret.is_empty() {
+        let names = Vec::from_iter(args.output_secret.iter().map(|secret| secret.name.clone()));
+        rules.push(rule("", &["secrets"], &["get", "update"], &names));
+    }
+    if !args.output_configmap.is_empty() {
+        rules.push(rule("", &["configmaps"], &["create"], &[]));
+        rules.push(rule("", &["configmaps"], &["update"], &args.output_configmap));
     }
     rules
 }
 
 #[cfg(test)]
 mod tests {
-    use super::parse_subject;
+    use clap::Parser;
+
+    use super::*;
+
+    #[derive(Parser)]
+    struct CommandLine {
+        #[command(flatten)]
+        args: Args,
+    }
+
+    fn parse(option: &str, value: &str) -> Result<Args, clap::Error> {
+        CommandLine::try_parse_from(["onboard", "team", option, value]).map(|line| line.args)
+    }
+
+    #[test]
+    fn an_outputs_secret_is_printed_and_cannot_be_created_or_deleted() {
+        let args = parse("--output-secret", "app:out").unwrap();
+        let rule = json!({
+            "apiGroups": [""], "resources": ["secrets"], "verbs": ["get", "update"], "resourceNames": ["out"],
+        });
+        assert_eq!(rules(&args)[2..], [rule]);
+        let metadata = json!({"name": "out", "namespace": "team", "annotations": {OUTPUTS_OF: "app"}});
+        assert!(
+            objects(&args).contains(&json!({"apiVersion": "v1", "kind": "Secret", "metadata": metadata}))
+        );
+        for value in ["out", "app:", ":out"] {
+            assert!(parse("--output-secret", value).is_err(), "{value}");
+        }
+    }
+
+    #[test]
+    fn an_outputs_configmap_grants_nothing_on_secrets() {
+        let granted = json!(rules(&parse("--output-configmap", "out").unwrap())).to_string();
+        assert!(
+            granted.contains("create") && granted.contains("update"),
+            "{granted}"
+        );
+        assert!(
+            !granted.contains("secrets") && !granted.contains("delete"),
+            "{granted}"
+        );
+    }
 
     #[test]
     fn a_subject_needs_a_kind_and_a_name() {

@@ -8,7 +8,7 @@ use serde_json::{Value as Json, json};
 use super::{
     checkout::Checkout,
     credentials::embeds_credentials,
-    module::{RootModule, assigned_names},
+    module::{Assignments, RootModule, assignments},
 };
 use crate::plugin::generated::compact;
 
@@ -70,10 +70,13 @@ const BACKENDS: &[Arguments] = &[
     Arguments {
         backend: "kubernetes",
         required: &["secret_suffix"],
-        public: "config_context config_path labels namespace",
+        public: "config_context config_context_cluster config_path host labels namespace",
         credentials: &[],
     },
 ];
+
+/// The operator rejects a `kubernetes` backend that selects a cluster with one of these.
+const CLUSTER_ARGUMENTS: [&str; 3] = ["host", "config_context", "config_context_cluster"];
 
 fn arguments(module: &RootModule) -> Option<&'static Arguments> {
     BACKENDS
@@ -92,7 +95,16 @@ pub(super) fn is_complete(module: &RootModule) -> bool {
         arguments
             .required
             .iter()
-            .all(|name| module.backend_arguments.contains(*name))
+            .all(|name| module.backend_arguments.contains_key(*name))
+    })
+}
+
+/// Whether a file sets an argument that locates a state in the module's backend.
+pub(super) fn selects_state(module: &RootModule, assigned: &Assignments) -> bool {
+    arguments(module).is_some_and(|arguments| {
+        assigned
+            .keys()
+            .any(|name| name == "prefix" || arguments.required.contains(&name.as_str()))
     })
 }
 
@@ -119,6 +131,21 @@ impl Arguments {
              SECRET."
         );
         Ok(())
+    }
+}
+
+/// The parts of the Workspace, other than `spec.state`, that a backend depends on.
+pub(super) struct Supplied<'a> {
+    pub(super) namespace: Option<&'a str>,
+    /// The entries of `spec.env`, by name.
+    pub(super) env: &'a BTreeMap<String, Json>,
+    pub(super) has_provider_config: bool,
+}
+
+impl Supplied<'_> {
+    /// A provider configuration is not read, so it is assumed to set the variable.
+    fn may_set(&self, variable: &str) -> bool {
+        self.has_provider_config || self.env.contains_key(variable)
     }
 }
 
@@ -149,8 +176,8 @@ impl Backend {
             } else {
                 let file = checkout.locate("--backend-config", option)?;
                 // The last option wins in Terraform, whereas a Workspace's settings override all of its files.
-                let overridden = assigned_names(checkout, [&file])?;
-                backend.settings.retain(|name, _| !overridden.contains(name));
+                let overridden = assignments(checkout, [&file])?;
+                backend.settings.retain(|name, _| !overridden.contains_key(name));
                 backend.files.push(file);
             }
         }
@@ -172,30 +199,55 @@ impl Backend {
     }
 
     /// Returns `spec.state`.
-    pub(super) fn state(
+    pub(super) fn state(&self, module: &RootModule, notes: &mut Vec<String>) -> Json {
+        if !is_readable(module) {
+            notes.push(format!(
+                "The operator cannot read the {} backend, so the Workspace starts with an empty state. If \
+                 the resources exist, copy their state with `ashlar state push` before you set spec.mode to \
+                 Manage.",
+                module.backend.as_deref().unwrap_or("local")
+            ));
+            return Json::Null;
+        }
+        let backend = compact([
+            ("configFiles", json!(self.files)),
+            ("config", json!(self.settings)),
+        ]);
+        json!({"backend": backend})
+    }
+
+    /// One line for each thing that the operator still needs to read the state.
+    pub(super) fn missing(
         &self,
         checkout: &Checkout,
         module: &RootModule,
-        notes: &mut Vec<String>,
-    ) -> anyhow::Result<Json> {
+        supplied: &Supplied,
+    ) -> anyhow::Result<Vec<String>> {
         let Some(arguments) = arguments(module) else {
-            notes.push(format!(
-                "The operator cannot read the {} backend, so the Workspace starts with an empty state. If \
-             the resources exist, copy their state with `ashlar state push` before you set spec.mode to \
-             Manage.",
-                module.backend.as_deref().unwrap_or("local")
-            ));
-            return Ok(Json::Null);
+            return Ok(Vec::new());
         };
-        let mut names = assigned_names(checkout, &self.files)?;
-        names.extend(self.settings.keys().chain(&module.backend_arguments).cloned());
-        let missing = Vec::from_iter(
-            arguments
-                .required
+        let mut values = module.backend_arguments.clone();
+        values.extend(assignments(checkout, &self.files)?);
+        values.extend(
+            self.settings
                 .iter()
-                .copied()
-                .filter(|name| !names.contains(*name)),
+                .map(|(name, value)| (name.clone(), Some(value.clone()))),
         );
+        // An empty value removes the argument.
+        values.retain(|_, value| value.as_deref() != Some(""));
+
+        let mut missing = arguments.required.to_vec();
+        if arguments.backend == "s3"
+            && !supplied.may_set("AWS_REGION")
+            && !supplied.may_set("AWS_DEFAULT_REGION")
+        {
+            missing.push("region");
+        }
+        if supplied.env.contains_key("TF_HTTP_ADDRESS") {
+            missing.retain(|name| *name != "address");
+        }
+        missing.retain(|name| !values.contains_key(*name));
+        let mut notes = Vec::new();
         if !missing.is_empty() {
             notes.push(format!(
                 "The {} backend lacks these settings: {}. Pass --backend-config, as for `terraform init`.",
@@ -203,17 +255,63 @@ impl Backend {
                 missing.join(", ")
             ));
         }
-        if names.contains("profile") {
-            notes.push(
+        match arguments.backend {
+            "s3" if values.contains_key("profile") => notes.push(
                 "The backend names an AWS profile. Supply its file in spec.credentialFiles, or pass \
-             `--backend-config profile=`."
+                 `--backend-config profile=`."
                     .to_owned(),
-            );
+            ),
+            "http" if !has_http_credentials(&values, supplied) => notes.push(
+                "The http backend has no credentials. If its server needs them, pass --env-from with a Secret \
+                 of TF_HTTP_USERNAME and TF_HTTP_PASSWORD."
+                    .to_owned(),
+            ),
+            "kubernetes" => {
+                notes.extend(namespace_note(&values, supplied));
+                notes.extend(cluster_note(&values));
+            }
+            _ => {}
         }
-        let backend = compact([
-            ("configFiles", json!(self.files)),
-            ("config", json!(self.settings)),
-        ]);
-        Ok(json!({"backend": backend}))
+        Ok(notes)
     }
+}
+
+fn has_http_credentials(values: &Assignments, supplied: &Supplied) -> bool {
+    let is_set = |name: &str, variable: &str| values.contains_key(name) || supplied.may_set(variable);
+    let address = values.get("address").and_then(Option::as_deref);
+    (is_set("username", "TF_HTTP_USERNAME") && is_set("password", "TF_HTTP_PASSWORD"))
+        || values.contains_key("headers")
+        || address.is_some_and(embeds_credentials)
+}
+
+fn namespace_note(values: &Assignments, supplied: &Supplied) -> Option<String> {
+    let namespace = match (values.get("namespace"), supplied.env.get("KUBE_NAMESPACE")) {
+        (Some(argument), _) => argument.as_deref(),
+        (None, Some(variable)) => variable["value"].as_str(),
+        (None, None) => Some("default"),
+    };
+    let problem = match namespace.zip(supplied.namespace) {
+        Some((backend, workspace)) if backend == workspace => return None,
+        Some(_) => "is",
+        None => "may be",
+    };
+    Some(format!(
+        "The kubernetes backend {problem} in another namespace than the Workspace, which the operator rejects. \
+         Pass --namespace with the backend's namespace, which is `default` unless the backend sets one."
+    ))
+}
+
+fn cluster_note(values: &Assignments) -> Option<String> {
+    let options: Vec<_> = CLUSTER_ARGUMENTS
+        .into_iter()
+        .filter(|name| values.contains_key(*name))
+        .map(|name| format!("--backend-config {name}="))
+        .collect();
+    (!options.is_empty()).then(|| {
+        format!(
+            "The kubernetes backend selects a cluster, which the operator rejects. If the state is in the \
+             Workspace's cluster, confirm that with `{}`.",
+            options.join(" ")
+        )
+    })
 }

@@ -36,7 +36,7 @@ pub(super) struct CredentialArgs {
     pub(super) vars_from: Vec<String>,
     /// Name of a ProviderConfig, or `ClusterProviderConfig/NAME`. Repeat for several.
     #[arg(long, value_name = "NAME")]
-    provider_config: Vec<String>,
+    pub(super) provider_config: Vec<String>,
     /// ServiceAccount that the Workspace acts as.
     #[arg(long, value_name = "NAME", value_parser = names::parse)]
     pub(super) service_account: Option<String>,

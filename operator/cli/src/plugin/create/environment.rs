@@ -9,14 +9,12 @@ use ashlar_value::Dialect;
 use super::{
     backend::{self, Backend},
     checkout::Checkout,
-    module::{RootModule, is_automatic},
+    module::{RootModule, assignments, is_automatic},
+    name::words,
 };
 use crate::{local::paths::data_dir, manifest::bullets};
 
-/// Words in a path that do not distinguish one Workspace from another.
-const GENERIC_WORDS: &str = "azurerm backend backends common conf config default env environments envs gcs git hcl json \
-    stacks terraform tfbackend tfstate tfvars vars";
-const MAX_NAME_LENGTH: usize = 63;
+const MAX_LISTED_FILES: usize = 5;
 
 #[derive(clap::Args)]
 #[command(next_help_heading = "Environment options")]
@@ -30,7 +28,7 @@ pub(super) struct EnvironmentArgs {
     /// Terraform workspace. Required if the checkout has selected one other than `default`.
     #[arg(long, value_name = "NAME")]
     terraform_workspace: Option<String>,
-    /// Do not look for variable files and backend files. Only those that you name are used.
+    /// Do not look for variable files and backend files.
     #[arg(long)]
     no_detect: bool,
 }
@@ -66,9 +64,52 @@ impl Environment {
             );
         }
         if !args.no_detect {
+            environment.note_outside_files(checkout, module, notes);
             environment.detect_files(checkout, module, notes)?;
         }
         Ok(environment)
+    }
+
+    /// Files outside the module's directory may belong to another module, so they are named but never selected.
+    fn note_outside_files(&self, checkout: &Checkout, module: &RootModule, notes: &mut Vec<String>) {
+        let (mut variables, mut backends) = (Vec::new(), Vec::new());
+        for file in candidates(&checkout.tracked)
+            .into_iter()
+            .filter(|file| is_outside(file))
+        {
+            // An invalid file of another stack is not an error of this one.
+            let assigned = assignments(checkout, [&file]).unwrap_or_default();
+            if is_backend_file(&file) && backend::selects_state(module, &assigned) {
+                backends.push(file);
+            } else if is_variable_file(&file) && assigned.keys().any(|name| module.variables.contains(name)) {
+                variables.push(file);
+            }
+        }
+        for (is_unselected, files, subject, option) in [
+            (
+                self.variable_files.is_empty(),
+                variables,
+                "its variables",
+                "--var-file",
+            ),
+            (
+                self.backend.is_empty(),
+                backends,
+                "the location of a state",
+                "--backend-config",
+            ),
+        ] {
+            if is_unselected && !files.is_empty() {
+                let mut listed = files[..files.len().min(MAX_LISTED_FILES)].join(", ");
+                if files.len() > MAX_LISTED_FILES {
+                    listed = format!("{listed} and {} more", files.len() - MAX_LISTED_FILES);
+                }
+                notes.push(format!(
+                    "Unused files outside the module set {subject}: {listed}. Pass {option} for each one \
+                     that this stack uses."
+                ));
+            }
+        }
     }
 
     fn detect_files(
@@ -79,6 +120,7 @@ impl Environment {
     ) -> anyhow::Result<()> {
         let (mut backends, variables): (Vec<_>, Vec<_>) = candidates(&checkout.tracked)
             .into_iter()
+            .filter(|file| !is_outside(file))
             .partition(|file| is_backend_file(file));
         if !backend::is_readable(module) {
             backends.clear();
@@ -128,42 +170,6 @@ impl Environment {
         }
         Ok(())
     }
-
-    /// Includes the environment, so that the manifest for one does not replace the Workspace of another.
-    pub(super) fn default_name(&self, url: &str, path: &str) -> anyhow::Result<String> {
-        let mut name = Vec::from_iter(words(path));
-        if name.is_empty() {
-            name.extend(words(
-                url.trim_end_matches('/').rsplit('/').next().unwrap_or_default(),
-            ));
-        }
-        let mut selectors = Vec::from_iter(
-            self.variable_files
-                .iter()
-                .chain(&self.backend.files)
-                .chain(&self.terraform_workspace),
-        );
-        selectors.extend(self.backend.location_settings());
-        for selector in selectors {
-            for word in words(selector.trim_end_matches(".s3.tfbackend")) {
-                if !name.contains(&word) {
-                    name.push(word);
-                }
-            }
-        }
-        let name = name.join("-");
-        ensure!(
-            (1..=MAX_NAME_LENGTH).contains(&name.len()),
-            "Failed to derive a short name for the Workspace. Pass --name."
-        );
-        Ok(name)
-    }
-}
-
-fn words(text: &str) -> impl Iterator<Item = String> {
-    text.split(|character: char| !character.is_ascii_alphanumeric())
-        .map(str::to_ascii_lowercase)
-        .filter(|word| !word.is_empty() && GENERIC_WORDS.split(' ').all(|generic| generic != word))
 }
 
 fn selected_workspace(checkout: &Checkout) -> Option<String> {
@@ -175,20 +181,35 @@ fn selected_workspace(checkout: &Checkout) -> Option<String> {
     Some(name.trim().to_owned()).filter(|name| !name.is_empty() && name != "default")
 }
 
-/// The variable files and backend files in the root module's directory tree, except those of other modules and of tests.
+/// The variable files and backend files in the repository, except those of other modules and of tests.
 fn candidates(tracked: &BTreeSet<String>) -> Vec<String> {
-    let inside = tracked.iter().filter(|file| !file.starts_with("../"));
-    let modules: BTreeSet<&Path> = inside
-        .clone()
+    // A module in a parent directory does not own everything below it.
+    let modules: BTreeSet<&Path> = tracked
+        .iter()
         .filter(|file| is_config(file, Dialect::OpenTofu) || file.ends_with(".tftest.hcl"))
         .filter_map(|file| Some(Path::new(file.rsplit_once('/')?.0)))
+        .filter(|directory| !directory.ends_with(".."))
         .collect();
-    inside
-        .filter(|file| is_backend_file(file) || file.trim_end_matches(".json").ends_with(".tfvars"))
-        .filter(|file| !is_automatic(file) && !words(file).any(|word| matches!(&*word, "example" | "sample")))
+    let is_example = |file: &str| {
+        words(file)
+            .iter()
+            .any(|word| matches!(word.as_str(), "example" | "sample"))
+    };
+    tracked
+        .iter()
+        .filter(|file| is_backend_file(file) || is_variable_file(file))
+        .filter(|file| !is_automatic(file) && !is_example(file))
         .filter(|file| !Path::new(file).ancestors().any(|parent| modules.contains(parent)))
         .cloned()
         .collect()
+}
+
+fn is_outside(file: &str) -> bool {
+    file.starts_with("../")
+}
+
+fn is_variable_file(file: &str) -> bool {
+    file.trim_end_matches(".json").ends_with(".tfvars")
 }
 
 fn is_backend_file(file: &str) -> bool {

@@ -8,6 +8,7 @@ mod checkout;
 mod credentials;
 mod environment;
 mod module;
+mod name;
 mod source;
 #[cfg(test)]
 mod tests;
@@ -32,7 +33,7 @@ pub(super) struct Args {
     /// Directory of the root module.
     #[arg(value_name = "DIR", default_value = ".")]
     directory: PathBuf,
-    /// Name of the Workspace. By default, it is derived from the directory and the environment, as in `network-prod`.
+    /// Name of the Workspace. Defaults to the directory and the environment, as in `network-prod`.
     #[arg(long, value_parser = names::parse)]
     name: Option<String>,
     /// Language dialect: terraform or opentofu. By default, it is detected from the configuration and the lock file.
@@ -89,13 +90,19 @@ fn generate(args: &Args, namespace: Option<&str>) -> anyhow::Result<(Json, Vec<S
             unset.join(", ")
         ));
     }
-    let state = environment.backend.state(&checkout, &module, &mut notes)?;
+    let state = environment.backend.state(&module, &mut notes);
+    let supplied = backend::Supplied {
+        namespace,
+        env: &env,
+        has_provider_config: !credentials.provider_config.is_empty(),
+    };
+    notes.extend(environment.backend.missing(&checkout, &module, &supplied)?);
     notes.extend(credentials.missing(&module, &env));
 
     let url = source["git"]["url"].as_str().unwrap_or_default();
     let name = match &args.name {
         Some(name) => name.clone(),
-        None => environment.default_name(url, &checkout.path)?,
+        None => name::derive(&checkout, url, &environment)?,
     };
     let variables_from = credentials
         .vars_from

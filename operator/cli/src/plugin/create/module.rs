@@ -1,25 +1,33 @@
 //! Reads the dialect, backend and required variables of a root module from the files that Git tracks.
 
-use std::{collections::BTreeSet, fs};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    fs,
+};
 
 use anyhow::{bail, ensure};
-use ashlar_config::{Files, backend_type, is_config, parse_values_file, read_root};
+use ashlar_config::{Files, InputValue, backend_type, is_config, parse_values_file, read_root};
 use ashlar_diag::{Diags, Severity, Sources};
-use ashlar_value::Dialect;
+use ashlar_eval::evaluate_constant;
+use ashlar_value::{Dialect, Value};
 
 use super::checkout::Checkout;
 use crate::local::inputs::read_config;
 
 const LOCK_FILE: &str = ".terraform.lock.hcl";
 
+/// Values by name. Null is an empty string, and any other value that is not a constant string is `None`.
+/// They can be credentials, so they are never printed.
+pub(super) type Assignments = BTreeMap<String, Option<String>>;
+
 pub(super) struct RootModule {
     pub(super) dialect: Dialect,
     /// Type of the backend, or `cloud`.
     pub(super) backend: Option<String>,
-    /// Names of the arguments in the backend block.
-    pub(super) backend_arguments: BTreeSet<String>,
+    pub(super) backend_arguments: Assignments,
     /// Local names of the providers that the module requires or configures.
     pub(super) providers: BTreeSet<String>,
+    pub(super) variables: BTreeSet<String>,
     required_variables: Vec<String>,
 }
 
@@ -71,13 +79,24 @@ impl RootModule {
             backend: backend_type(&files, dialect),
             backend_arguments: arguments
                 .iter()
-                .map(|argument| argument.name.name.to_string())
+                .map(|argument| {
+                    let (value, diags) = evaluate_constant(&argument.expr);
+                    (
+                        argument.name.name.to_string(),
+                        text_of(&value).filter(|_| !diags.has_errors()),
+                    )
+                })
                 .collect(),
             providers: module
                 .required_providers
                 .keys()
                 .map(ToString::to_string)
                 .chain(configured)
+                .collect(),
+            variables: module
+                .variables
+                .values()
+                .map(|variable| variable.name.to_string())
                 .collect(),
             required_variables: required.map(|variable| variable.name.to_string()).collect(),
         })
@@ -90,11 +109,11 @@ impl RootModule {
         files: &[String],
     ) -> anyhow::Result<Vec<String>> {
         let automatic = checkout.tracked.iter().filter(|file| is_automatic(file));
-        let assigned = assigned_names(checkout, automatic.chain(files))?;
+        let assigned = assignments(checkout, automatic.chain(files))?;
         Ok(self
             .required_variables
             .iter()
-            .filter(|name| !assigned.contains(*name))
+            .filter(|name| !assigned.contains_key(*name))
             .cloned()
             .collect())
     }
@@ -141,18 +160,31 @@ pub(super) fn is_automatic(file: &str) -> bool {
     !name.contains('/') && (name == "terraform.tfvars" || name.ends_with(".auto.tfvars"))
 }
 
-/// The names that these variable files or backend files assign.
-pub(super) fn assigned_names<'a>(
+/// The values that these variable files or backend files assign. Later files take precedence.
+pub(super) fn assignments<'a>(
     checkout: &Checkout,
     files: impl IntoIterator<Item = &'a String>,
-) -> anyhow::Result<BTreeSet<String>> {
-    let (mut names, mut sources) = (BTreeSet::new(), Sources::new());
+) -> anyhow::Result<Assignments> {
+    let (mut assigned, mut sources) = (Assignments::new(), Sources::new());
     for file in files {
-        let (values, diags) = parse_values_file(file.as_str(), checkout.read(file)?, &mut sources);
+        let (inputs, diags) = parse_values_file(file.as_str(), checkout.read(file)?, &mut sources);
         check(&diags, &sources)?;
-        names.extend(values.keys().map(ToString::to_string));
+        for (name, input) in inputs {
+            let text = match &input.value {
+                InputValue::Value(value, _) => text_of(value),
+                InputValue::Text(text) => Some(text.to_string()),
+            };
+            assigned.insert(name.to_string(), text);
+        }
     }
-    Ok(names)
+    Ok(assigned)
+}
+
+fn text_of(value: &Value) -> Option<String> {
+    if value.is_null() {
+        return Some(String::new());
+    }
+    value.as_str().map(ToString::to_string)
 }
 
 /// Reports the first error without its detail and source line, which can contain a credential.

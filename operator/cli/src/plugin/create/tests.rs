@@ -12,7 +12,7 @@ const PROD: [(&str, &str); 2] = [
     ("envs/prod.tfvars", "size = 3"),
     (
         "envs/prod.s3.tfbackend",
-        "key = \"prod\"\nsecret_key = \"CANARY\"",
+        "key = \"prod\"\nregion = \"eu-west-1\"\nsecret_key = \"CANARY\"",
     ),
 ];
 
@@ -62,7 +62,11 @@ impl Repository {
 
     /// Returns the Workspace, or null, and the messages. Neither may contain a credential.
     fn create(&self, options: &str) -> (Json, String) {
-        let directory = self.0.path().join("stacks/network");
+        self.create_in("stacks/network", options)
+    }
+
+    fn create_in(&self, directory: &str, options: &str) -> (Json, String) {
+        let directory = self.0.path().join(directory);
         let words = ["create", directory.to_str().unwrap()]
             .into_iter()
             .chain(options.split_whitespace());
@@ -79,6 +83,20 @@ impl Repository {
         let (workspace, messages) = self.create(options);
         assert!(!workspace.is_null() && messages.contains(note), "{messages}");
         workspace["spec"].clone()
+    }
+
+    #[track_caller]
+    fn assert_no_note(&self, options: &str, note: &str) {
+        let (workspace, messages) = self.create(options);
+        assert!(
+            !workspace.is_null() && !messages.contains(note),
+            "{options}: {messages}"
+        );
+    }
+
+    fn set_backend(&self, kind: &str, arguments: &str) {
+        let module = format!("terraform {{\n  backend \"{kind}\" {{\n{arguments}\n}}\n}}\n");
+        self.push(&[("main.tf", module.as_str())]);
     }
 
     #[track_caller]
@@ -177,7 +195,7 @@ fn missing_inputs_are_named() {
     repository.write("main.tf", &format!("{MODULE}\n"));
     for note in [
         "variables: size.",
-        "settings: key.",
+        "settings: key, region.",
         "credentials for aws",
         "--git-secret",
         "not track terraform.tfvars",
@@ -191,6 +209,113 @@ fn missing_inputs_are_named() {
     assert_eq!(
         (&spec["state"], &spec["dialect"]),
         (&Json::Null, &json!("OpenTofu"))
+    );
+}
+
+#[test]
+fn different_modules_get_different_names() {
+    let modules = [
+        (".", "infra"),
+        ("terraform", "infra-terraform"),
+        ("envs/prod/backend", "prod-backend"),
+        ("envs/prod/common", "prod-common"),
+        ("aws/network", "aws-network"),
+        ("azurerm/network", "azurerm-network"),
+        ("common/network", "common-network"),
+        ("envs/dns", "envs-dns"),
+        ("stacks/dns", "stacks-dns"),
+    ];
+    let repository = Repository::new(&[]);
+    for (directory, _) in modules {
+        repository.write(&format!("../../{directory}/main.tf"), MODULE);
+    }
+    repository.push(&[]);
+    for (directory, name) in modules {
+        let (workspace, messages) = repository.create_in(directory, "");
+        assert_eq!(workspace["metadata"]["name"], name, "{messages}");
+    }
+}
+
+#[test]
+fn different_variable_files_get_different_names() {
+    let files = [
+        ("common.tfvars", "network-common"),
+        ("default.tfvars", "network-default"),
+        ("envs/eu-1.tfvars", "network-eu-1"),
+        ("envs/eu-1-1.tfvars", "network-eu-1-1"),
+        ("envs/prod/terraform.tfvars", "network-prod"),
+        ("envs/prod/config.tfvars", "network-prod-config"),
+    ];
+    let repository = Repository::new(&files.map(|(file, _)| (file, "size = 1")));
+    for (file, name) in files {
+        let (workspace, messages) = repository.create(&format!("--var-file {file}"));
+        assert_eq!(workspace["metadata"]["name"], name, "{messages}");
+    }
+}
+
+#[test]
+fn files_outside_the_module_are_named() {
+    let repository = Repository::new(&[
+        ("terraform.tfvars", "size = 1"),
+        ("../../envs/prod.tfvars", "size = 3"),
+        ("../../envs/prod.tfbackend", "key = \"CANARY\""),
+        ("../../envs/invalid.tfvars", "size = CANARY"),
+        ("../../envs/unrelated.tfvars", "zone = 1"),
+        ("../dns/main.tf", ""),
+        ("../dns/prod.tfvars", "size = 2"),
+    ]);
+    let spec = repository.spec("", "variables: ../../envs/prod.tfvars. Pass --var-file");
+    assert!(spec["variableFiles"].is_null());
+    repository.spec("", "state: ../../envs/prod.tfbackend. Pass --backend-config");
+    repository.assert_no_note("--no-detect", "outside");
+    repository.assert_no_note(
+        "--var-file ../../envs/prod.tfvars --backend-config key=prod",
+        "outside",
+    );
+}
+
+#[test]
+fn an_s3_backend_needs_a_region_and_no_profile() {
+    let repository = Repository::new(&[]);
+    repository.set_backend("s3", "bucket = \"a\"\nkey = \"b\"\nprofile = \"CANARY\"");
+    repository.spec("", "settings: region.");
+    repository.assert_no_note("--backend-config region=eu-west-1", "lacks");
+    repository.assert_no_note("--env AWS_DEFAULT_REGION=eu-west-1", "lacks");
+    repository.spec("", "AWS profile");
+    repository.assert_no_note("--backend-config profile=", "AWS profile");
+}
+
+#[test]
+fn an_http_backend_needs_an_address_and_credentials() {
+    let repository = Repository::new(&[]);
+    repository.set_backend("http", "username = \"CANARY\"");
+    repository.spec("", "settings: address.");
+    repository.spec("", "TF_HTTP_PASSWORD");
+    repository.assert_no_note(
+        "--env-from state:TF_HTTP_ADDRESS,TF_HTTP_PASSWORD",
+        "http backend",
+    );
+}
+
+#[test]
+fn a_kubernetes_backend_must_be_in_the_workspaces_namespace_and_cluster() {
+    let repository = Repository::new(&[]);
+    repository.set_backend("kubernetes", "secret_suffix = \"a\"");
+    repository.spec("", "is in another namespace");
+    repository.spec("--env-from kube:KUBE_NAMESPACE", "may be in another namespace");
+    repository.assert_no_note("--env KUBE_NAMESPACE=team", "kubernetes backend");
+
+    repository.set_backend(
+        "kubernetes",
+        "secret_suffix = \"a\"\nnamespace = \"team\"\nhost = \"CANARY\"\nconfig_context = \"\"\n\
+         config_context_cluster = \"CANARY\"",
+    );
+    let options = "--backend-config host= --backend-config config_context_cluster=";
+    repository.spec("", &format!("`{options}`"));
+    repository.assert_no_note(options, "kubernetes backend");
+    assert_eq!(
+        repository.spec(options, "")["state"]["backend"]["config"],
+        json!({"host": "", "config_context_cluster": ""})
     );
 }
 

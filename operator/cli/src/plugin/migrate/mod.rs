@@ -23,6 +23,12 @@ use self::convert::{Migration, convert};
 use super::{generated::render, names};
 use crate::ui::Printer;
 
+/// tofu-controller requires a dependency to be ready and, if it has the same source, to be at that source's revision.
+const NEXT_STEPS: &str = "The Terraform objects are unchanged. Suspend each one before you set its Workspace's \
+    spec.mode to Manage, or both controllers will apply. Before you suspend one, remove it from the dependsOn of \
+    the remaining Terraform objects: they stop if it is not ready, or at the next revision of a source that they \
+    share with it. See docs/migration.md for the steps.";
+
 #[derive(clap::Args)]
 pub(super) struct Args {
     /// Names of Terraform objects. By default, all in the namespace are included.
@@ -89,11 +95,7 @@ pub(super) async fn run(
         }
     }
     if !states.is_empty() {
-        note(
-            "The Terraform objects are unchanged. Suspend each one before you set its Workspace's spec.mode to \
-             Manage, or both controllers will apply. Before you delete one, remove it from the dependsOn of \
-             the remaining Terraform objects. See docs/migration.md for the steps.",
-        );
+        note(NEXT_STEPS);
     }
     anyhow::ensure!(
         failures == 0,
