@@ -13,7 +13,7 @@ use super::{
     destroy::{objects_to_destroy, plan_removals},
     imports,
     inputs::Inputs,
-    moves::{Moves, validate::DeclaredInstances},
+    moves::Moves,
     removed::{RemovedBlocks, forget_warning},
     walk::{PlanScope, PlanWalk, results::WalkResults},
 };
@@ -189,10 +189,7 @@ impl<'w> WalkRunner<'w> {
         let mut results = self.walk(engine, graph, self.state, scope).await;
         // A run that invokes actions expands too few resources to validate moves.
         if self.inputs.options.invoke.is_empty() {
-            into_result(self.moves.validate(&DeclaredInstances {
-                values: &engine.values,
-                resources: &results.expansions,
-            }))?;
+            into_result(self.moves.validate(&engine.values, &results.expansions))?;
         }
         if !results.diags.has_errors() {
             results.diags.extend(self.moves.blocked());

@@ -8,7 +8,7 @@
 mod convert;
 mod imports;
 mod pattern;
-pub(crate) mod validate;
+mod validate;
 
 use std::{
     borrow::Cow,
@@ -41,10 +41,37 @@ pub(crate) struct Statement {
     span: Span,
 }
 
+impl Statement {
+    /// Whether this move must run after `earlier`.
+    fn waits_for(&self, earlier: &Self) -> bool {
+        let is_nested = match self.from.containment(&earlier.to) {
+            Some(Ordering::Equal) => return true,
+            Some(_) if self.from.same_call(&earlier.to) => return true,
+            Some(_) => true,
+            None => self.to.is_inside(&earlier.to) || earlier.from.is_inside(&self.from),
+        };
+        // The moves in a module match both its old and its new key, so they wait for a key change. If the key change
+        // also waited for them, they would form a cycle.
+        is_nested && !(self.is_key_change() && self.depth() < earlier.depth())
+    }
+
+    /// Whether the move is between two module instances that differ only in their keys.
+    fn is_key_change(&self) -> bool {
+        self.from.is_instance() && self.from.same_call(&self.to)
+    }
+
+    /// The nesting depth of the declaring module.
+    fn depth(&self) -> usize {
+        self.from.declared.0.len()
+    }
+}
+
 /// The move statements and their results.
 #[derive(Debug, Default)]
 pub(crate) struct Moves {
     statements: Vec<Statement>,
+    /// The indexes of each group of statements that wait for each other. The groups and their members are sorted.
+    cycles: Vec<Vec<usize>>,
     /// Maps each new address to the previous one.
     pub(crate) from: BTreeMap<ResourceInstance, ResourceInstance>,
     /// See [`Self::span_of`].
@@ -67,11 +94,15 @@ pub(crate) async fn apply(
     }));
     statements.extend(automatic);
 
-    let mut moves = Moves::default();
+    let graph = dependency_graph(&statements);
+    let mut moves = Moves {
+        cycles: graph.cycles(),
+        ..Moves::default()
+    };
     let mut errors = Diags::new();
     let mut converter = Converter::new(schemas, providers);
-    // Validation reports cycles.
-    for index in graph(&statements).order().unwrap_or_default() {
+    // A cycle prevents all moves. Validation reports it after the walk.
+    for index in graph.order().unwrap_or_default() {
         let statement = &statements[index];
         for transfer in moves.transfers(statement, state) {
             errors.extend(
@@ -118,6 +149,24 @@ fn automatic_statement(tree: &Tree, address: &AbsResource, stored: &ResourceStat
         provider: Some(config.provider_config.clone()),
         span,
     })
+}
+
+/// Links the index of each statement to the indexes of the statements that must run before it.
+fn dependency_graph(statements: &[Statement]) -> Graph<usize> {
+    let mut graph = Graph::new();
+    // Adding all nodes before any edge makes statements without dependencies or dependents run in list order.
+    for index in 0..statements.len() {
+        graph.add(index);
+    }
+    for (index, statement) in statements.iter().enumerate() {
+        for (dependency, earlier) in statements.iter().enumerate() {
+            if statement.waits_for(earlier) {
+                // The graph ignores a statement's dependency on itself.
+                graph.link(index, dependency);
+            }
+        }
+    }
+    graph
 }
 
 /// One change of the state, with its source and destination.
@@ -269,33 +318,4 @@ fn keys(state: &State, resource: &AbsResource) -> Vec<InstanceKey> {
     stored
         .map(|stored| stored.instances.keys().cloned().collect())
         .unwrap_or_default()
-}
-
-/// The execution order of chained and nested statements, by index.
-fn graph(statements: &[Statement]) -> Graph<usize> {
-    let mut graph = Graph::new();
-    for (index, statement) in statements.iter().enumerate() {
-        graph.add(index);
-        for earlier in (0..statements.len()).filter(|other| comes_after(statement, &statements[*other])) {
-            graph.depend(index, earlier);
-        }
-    }
-    graph
-}
-
-/// Returns whether `one` must run after `other`. The order must match that of Terraform's `move_execute.go`.
-fn comes_after(one: &Statement, other: &Statement) -> bool {
-    // A move that only changes a module's key contains that module's own moves at both ends. Waiting for them
-    // would form a cycle.
-    let rekeys_parent = || {
-        one.from.is_instance()
-            && one.from.same_call(&one.to)
-            && one.to.declared.0.len() < other.to.declared.0.len()
-    };
-    let inside = |inner: &MovePattern, outer: &MovePattern| inner.containment(outer) == Some(Ordering::Less);
-    match one.from.containment(&other.to) {
-        Some(Ordering::Equal) => true,
-        Some(_) => one.from.same_call(&other.to) || !rekeys_parent(),
-        None => (inside(&one.to, &other.to) || inside(&other.from, &one.from)) && !rekeys_parent(),
-    }
 }

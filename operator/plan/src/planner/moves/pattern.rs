@@ -37,18 +37,6 @@ pub(crate) enum MoveAddress {
     Instance(ResourceInstance),
 }
 
-impl MoveAddress {
-    /// The kind of address, for messages.
-    pub(crate) fn noun(&self) -> &'static str {
-        match self {
-            MoveAddress::Call(..) => "module call",
-            MoveAddress::Module(_) => "module instance",
-            MoveAddress::Resource(_) => "resource",
-            MoveAddress::Instance(_) => "resource instance",
-        }
-    }
-}
-
 impl fmt::Display for MoveAddress {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
@@ -185,6 +173,11 @@ impl MovePattern {
         )
     }
 
+    /// Returns the address relative to the declaring module.
+    pub(crate) fn relative(&self) -> MoveAddress {
+        self.within(&ModuleInstance::root())
+    }
+
     /// Returns whether the endpoint is the resource or one of its instances.
     pub(crate) fn selects(&self, resource: &AbsResource) -> bool {
         self.resource() == Some(&resource.resource)
@@ -195,6 +188,11 @@ impl MovePattern {
     pub(crate) fn containment(&self, other: &Self) -> Option<Ordering> {
         self.overlaps(&other.pattern)
             .then(|| other.pattern.len().cmp(&self.pattern.len()))
+    }
+
+    /// Returns whether `other` matches a proper prefix of this endpoint.
+    pub(crate) fn is_inside(&self, other: &Self) -> bool {
+        self.containment(other) == Some(Ordering::Less)
     }
 
     /// Returns whether both endpoints name the same module call, ignoring keys.

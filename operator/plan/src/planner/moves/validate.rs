@@ -7,38 +7,17 @@ use std::collections::{BTreeMap, HashMap};
 use ashlar_addr::AbsResource;
 use ashlar_diag::{Diag, Diags};
 
-use super::{Moves, Statement, graph, pattern::MoveAddress};
+use super::{Moves, Statement, pattern::MoveAddress};
 use crate::runtime::{Expansion, Values};
-
-/// The module and resource instances that the configuration declares.
-pub(crate) struct DeclaredInstances<'d, 'a> {
-    pub(crate) values: &'d Values<'a>,
-    pub(crate) resources: &'d HashMap<AbsResource, Expansion>,
-}
-
-impl DeclaredInstances<'_, '_> {
-    fn has(&self, subject: &MoveAddress) -> bool {
-        match subject {
-            MoveAddress::Module(module) => self.values.instance(module).is_some(),
-            MoveAddress::Call(module, name) => self
-                .values
-                .instance(module)
-                .is_some_and(|caller| caller.has_expanded(name)),
-            MoveAddress::Resource(resource) => self.resources.contains_key(resource),
-            MoveAddress::Instance(instance) => self
-                .resources
-                .get(&instance.resource)
-                .is_some_and(|expansion| expansion.contains(&instance.key)),
-        }
-    }
-}
 
 impl Moves {
     /// Reports moves that conflict with the configuration or with each other.
-    pub(crate) fn validate(&self, declared: &DeclaredInstances<'_, '_>) -> Diags {
+    ///
+    /// `values` holds the module instances that the walk expanded, and `resources` holds the resource instances.
+    pub(crate) fn validate(&self, values: &Values<'_>, resources: &HashMap<AbsResource, Expansion>) -> Diags {
         let mut moves = Vec::new();
         for Statement { from, to, span, .. } in &self.statements {
-            let modules = declared.values.instances(&from.declared);
+            let modules = values.instances(&from.declared);
             moves.extend(
                 modules
                     .iter()
@@ -57,63 +36,75 @@ impl Moves {
                     .into_iter()
                     .filter_map(|side| owners.get(&(side, &ends[side])).copied())
                     .filter(|owner| *owner != ends);
-                errors_of(ends, conflicting, declared)
+                errors_of(ends, conflicting, is_expanded(&ends[0], values, resources))
                     .into_iter()
                     .map(|error| error.at(*span))
             })
             .collect();
         if errors.is_empty() {
-            self.cycle_errors()
+            self.cycles.iter().map(|cycle| self.cycle_error(cycle)).collect()
         } else {
             errors
         }
     }
 
-    fn cycle_errors(&self) -> Diags {
-        let error = |group: Vec<usize>| {
-            let named = group.iter().filter_map(|index| self.statements.get(*index));
-            let root = ashlar_addr::ModuleInstance::root();
-            let lines: Vec<String> = named
-                .map(|statement| {
-                    let (from, to) = (statement.from.within(&root), statement.to.within(&root));
-                    format!("\n  - {from} to {to}")
-                })
-                .collect();
-            let detail = format!(
-                "These moved blocks form a cycle:{}\n\nRemove one of them so that the chain has a final address.",
-                lines.concat()
-            );
-            let first = group.iter().min().and_then(|index| self.statements.get(*index));
-            Diag {
-                context: first.map(|statement| statement.span),
-                ..Diag::error("Cyclic dependency in move statements", detail)
-            }
-        };
-        graph(&self.statements).cycles().into_iter().map(error).collect()
+    /// The error for one group of statements that wait for each other.
+    fn cycle_error(&self, cycle: &[usize]) -> Diag {
+        let lines: Vec<String> = cycle
+            .iter()
+            .map(|index| &self.statements[*index])
+            .map(|Statement { from, to, .. }| format!("\n  - {} to {}", from.relative(), to.relative()))
+            .collect();
+        let detail = format!(
+            "These moves depend on each other, so none of them can run first:{}\n\nRemove one of the \
+             moved blocks to break the cycle.",
+            lines.concat()
+        );
+        Diag {
+            context: cycle.first().map(|index| self.statements[*index].span),
+            ..Diag::error("Cyclic dependency in move statements", detail)
+        }
+    }
+}
+
+/// Whether the walk expanded the address. A whole resource or module call counts even if it has no instances.
+fn is_expanded(
+    address: &MoveAddress,
+    values: &Values<'_>,
+    resources: &HashMap<AbsResource, Expansion>,
+) -> bool {
+    match address {
+        MoveAddress::Call(caller, name) => values
+            .instance(caller)
+            .is_some_and(|caller| caller.has_expanded(name)),
+        MoveAddress::Module(module) => values.instance(module).is_some(),
+        MoveAddress::Resource(resource) => resources.contains_key(resource),
+        MoveAddress::Instance(instance) => resources
+            .get(&instance.resource)
+            .is_some_and(|expansion| expansion.contains(&instance.key)),
     }
 }
 
 fn errors_of<'m>(
     [from, to]: &[MoveAddress; 2],
     conflicting: impl Iterator<Item = &'m [MoveAddress; 2]>,
-    declared: &DeclaredInstances<'_, '_>,
+    source_exists: bool,
 ) -> Vec<Diag> {
     if from == to {
         let detail = format!("The source and destination are both {from}. Remove the moved block.");
         return vec![Diag::error("Redundant move statement", detail)];
     }
-    let still_declared = declared.has(from).then(|| {
+    let still_declared = source_exists.then(|| {
         let detail = format!(
-            "Cannot move {from}: the configuration still declares that {}. Rename it to {to}, or \
-    remove the moved block.",
-            from.noun()
+            "Cannot move {from} to {to}: the configuration still declares the source. Rename its block to \
+             match the destination, or remove the moved block."
         );
         Diag::error("Moved object still exists", detail)
     });
     let conflicts = conflicting.map(|[other_from, other_to]| {
         let detail = format!(
             "The move from {from} to {to} conflicts with the move from {other_from} to \
-    {other_to}. Remove one of the moved blocks."
+             {other_to}. Remove one of the moved blocks."
         );
         Diag::error("Ambiguous move statements", detail)
     });
