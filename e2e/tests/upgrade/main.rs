@@ -122,3 +122,8 @@ fn upgrade_v7_bound_plans_and_recorded_inputs_keep_their_effect() -> Result<()> 
 fn upgrade_v8_dependencies_markers_and_key_copies_keep_their_effect() -> Result<()> {
     run("v8/fleet", operator::fleet::check)
 }
+
+#[test]
+fn upgrade_v9_replicas_recoveries_and_kept_files_keep_their_effect() -> Result<()> {
+    run("v9/replica", operator::replica::check)
+}

@@ -50,6 +50,8 @@ enum Case {
     Reviews,
     /// Dependencies, former owners, evidence of an earlier state, the copy of a state's keys, and the purpose of a history entry.
     Fleet,
+    /// Replicas with their ledgers, the hold after a recovery, kept files, and a plan with variable files.
+    Replica,
 }
 
 fn main() -> Result<()> {
@@ -76,6 +78,7 @@ fn main() -> Result<()> {
             Case::Holds => operator::holds::record,
             Case::Reviews => operator::reviews::record,
             Case::Fleet => operator::fleet::record,
+            Case::Replica => operator::replica::record,
         };
         record(&build, draft.path()).with_context(|| format!("failed to record {}", name.get_name()))?;
         fs::rename(draft.path(), output)?;

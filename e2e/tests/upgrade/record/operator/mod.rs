@@ -5,6 +5,7 @@ pub(crate) mod holds;
 mod interruptions;
 mod jobs;
 mod plans;
+pub(crate) mod replica;
 pub(crate) mod reviews;
 mod states;
 

@@ -1,0 +1,72 @@
+//! Outdated replicas are overwritten, a recovery still holds changes, and kept files are not planned again.
+
+use std::path::Path;
+
+use anyhow::{Context, Result};
+use ashlar_xtask::object_server::ObjectServer;
+use serde_json::{Value, json};
+
+use super::holds::check_held;
+use crate::{
+    restore::restore,
+    support::{Build, installation::Installation, interface::crd, read},
+    upgrade::Upgrade,
+};
+
+/// The replicas of these Workspaces have an earlier state, which only the ledger identifies as Ashlar's own.
+const OUTDATED: [&str; 2] = ["plain", "encrypted"];
+
+pub(crate) fn check(build: &Build, fixture: &Path) -> Result<()> {
+    let cluster = Installation::without_chart(build)?;
+    cluster.install_crd(&crd(build)?)?;
+    cluster.install_chart(&[])?;
+    let upgrade = Upgrade::open(&cluster, fixture, restore(&cluster, fixture)?)?;
+    let server = ObjectServer::start()?;
+    server.set_unavailable(true);
+    cluster.patch_object("configmap", "endpoint", &json!({"data": {"url": server.url()}}))?;
+    let digest = upgrade.recorded_digest("pending")?;
+    cluster.approve_digest("pending", &digest)?;
+    let _operator = cluster.start_operator()?;
+
+    check_replicas(&upgrade, &server, fixture)?;
+    check_held(&upgrade, "recovered", "StateRecovered")?;
+    upgrade.check_no_changes("kept")?;
+    // This apply keeps only the files that the recorded plan lists as restored.
+    upgrade.check_stored_plan_applied("pending")?;
+    let status = upgrade.replan("pending", "Ready")?;
+    assert_eq!(status["plan"]["standing"], "Empty");
+    Ok(())
+}
+
+fn check_replicas(upgrade: &Upgrade, server: &ObjectServer, fixture: &Path) -> Result<()> {
+    let cluster = upgrade.cluster;
+    // During the outage, only the recorded status has the replica's serial. Another hash of the settings would discard it.
+    for name in OUTDATED {
+        let object = read(&fixture.join(format!("{name}.json")))?;
+        server.put(&format!("states/{name}"), object.into_bytes());
+        let recorded = upgrade.recorded_status(name)?["replica"].take();
+        cluster.annotate(name, "ashlar.dev/requestedAt", "outage")?;
+        let workspace = cluster.wait(name, "the replica is checked again", |workspace| {
+            let replica = &workspace["status"]["replica"];
+            replica["phase"] == "Unreachable" && replica["checkedFor"] != recorded["checkedFor"]
+        })?;
+        assert_eq!(
+            workspace["status"]["replica"]["serial"], recorded["serial"],
+            "{name}"
+        );
+    }
+    server.set_unavailable(false);
+    for name in OUTDATED {
+        cluster.annotate(name, "ashlar.dev/requestedAt", "available")?;
+        let workspace = cluster.wait(name, "the replica is read", |workspace| {
+            let phase = workspace["status"]["replica"]["phase"].as_str();
+            matches!(phase, Some("Current" | "Conflict"))
+        })?;
+        let replica = &workspace["status"]["replica"];
+        assert_eq!(replica["phase"], "Current", "{replica:#}");
+        let object = server.get(&format!("states/{name}"));
+        let state: Value = serde_json::from_slice(&object.context("the replica does not exist")?)?;
+        assert_eq!(state["outputs"]["release"]["value"], "second", "{name}");
+    }
+    Ok(())
+}
