@@ -76,8 +76,7 @@ spec:
               inputs:
                 description: >-
                   Copy of the Workspace's `status.plan.basis.inputs`. Used only if
-                  `status.plan.basis.references` is absent. A change to any input then invalidates
-                  this approval.
+                  `status.plan.basis.references` is absent. A change to any input then invalidates this approval.
                 maxLength: 128
                 type: string
               workspace:
