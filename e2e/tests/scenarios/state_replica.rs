@@ -182,6 +182,12 @@ fn a_lost_secret_or_workspace_is_recovered_without_changes() -> Result<()> {
     stack.create(replicated())?;
     recover("workspace", "StateElsewhere")?;
     assert_eq!(stack.object()?["resources"], resources);
+
+    namespace.kubectl(&["delete", "secret", SECRET])?;
+    stack.put_state("rebuilt", 1, 1);
+    namespace.request(APP, "2")?;
+    recover("lineage", "Unreadable")?;
+    assert_eq!(stack.object()?["lineage"], "rebuilt");
     Ok(())
 }
 

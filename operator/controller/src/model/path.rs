@@ -9,6 +9,11 @@ pub(crate) fn prefix(directory: &str) -> String {
     }
 }
 
+/// The directories above `path`, except the top directory.
+pub(crate) fn parents(path: &str) -> impl Iterator<Item = &str> {
+    path.match_indices('/').map(|(end, _)| &path[..end])
+}
+
 /// The part of `path` below `directory`, or `None` if it is elsewhere.
 pub(crate) fn relative_to<'a>(path: &'a str, directory: &str) -> Option<&'a str> {
     path.strip_prefix(&*prefix(directory))

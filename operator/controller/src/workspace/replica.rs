@@ -82,6 +82,10 @@ fn merge_report(
     retry: Duration,
     now: Timestamp,
 ) {
+    // A check that was stopped is due again, and has not shown that a problem has ended.
+    if report.phase == ReplicaPhase::Pending && has_problem(replica) {
+        return;
+    }
     let location = truncate(&report.location);
     if !location.is_empty() && location != replica.location {
         *replica = ReplicaStatus {
@@ -90,12 +94,15 @@ fn merge_report(
         };
     }
     // An outage or an invalid setting does not undo another writer's changes.
-    let is_inconclusive = !report.is_checked
-        && matches!(
-            report.phase,
-            ReplicaPhase::Unreachable | ReplicaPhase::Pending | ReplicaPhase::Invalid
-        );
-    if !(is_inconclusive && replica.phase == ReplicaPhase::Conflict) {
+    let is_inconclusive =
+        !report.is_checked && matches!(report.phase, ReplicaPhase::Unreachable | ReplicaPhase::Invalid);
+    if is_inconclusive && replica.phase == ReplicaPhase::Conflict {
+        replica.message = truncate(&format!(
+            "The replica had another writer's state. Applies wait until it can be checked again, or spec.state.replica is \
+             removed. {}",
+            report.message
+        ));
+    } else {
         (replica.phase, replica.message) = (report.phase, truncate(&report.message));
     }
     if report.version.is_some() {

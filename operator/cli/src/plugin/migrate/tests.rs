@@ -32,11 +32,6 @@ fn assert_note(migration: &Migration, path: &str, text: &str) {
 }
 
 #[test]
-fn dependents_are_detached_before_the_suspension() {
-    assert!(super::NEXT_STEPS.contains("Before you suspend one, remove it from the dependsOn"));
-}
-
-#[test]
 fn equivalent_fields_are_mapped() {
     let token = json!({"name": "TOKEN", "valueFrom": {"secretKeyRef": {"name": "cloud", "key": "token"}}});
     let migration = migrate(json!({

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use super::paths::SourcePaths;
 use crate::{
-    model::bundle::Bundle,
+    model::{bundle::Bundle, path::parents},
     run::workdir::{Changes, Snapshot, Workdir},
 };
 
@@ -25,12 +25,15 @@ pub(in crate::run) struct AppliedDirectory<'a> {
 impl AppliedDirectory<'_> {
     /// Returns up to `limit` bytes of the `named` files and directories, and warnings about the rest of them. Blocks.
     ///
-    /// Other files are discarded, because commands such as `git clone` fail if they find their earlier output.
+    /// Other files and Git clones are discarded, because commands such as `git clone` fail if they find their earlier output.
     pub(super) fn capture(&self, named: &BTreeSet<String>, limit: u64) -> (Changes, Vec<String>) {
         let source = SourcePaths::of(self.bundle);
         let directories = named.iter().filter(|path| source.is_kept_whole(path));
         let mut contents = self.workdir.list_below(directories, MAX_LISTED);
         let is_listed = contents.len() < MAX_LISTED;
+        let clones = contents.iter().filter_map(|path| path.strip_suffix("/.git"));
+        let clones = BTreeSet::from_iter(clones.map(str::to_owned));
+        contents.retain(|path| !parents(path).any(|parent| clones.contains(parent)));
         contents.retain(|path| {
             !named.contains(path) && (self.restored.contains(path) || !self.initial.contains(path))
         });
@@ -132,6 +135,8 @@ mod tests {
         let (first, warnings) = apply(Changes::default(), &[("build/lib/a", 1), ("scratch", 1)]);
         assert_eq!((&*names(&first), warnings.len()), ("build/lib/a", 0));
         assert_eq!(names(&apply(first, &[("build/b", 1)]).0), "build/b build/lib/a");
+        let cloned = [("build/a", 1), ("build/clone/.git/HEAD", 1), ("build/clone/b", 1)];
+        assert_eq!(names(&apply(Changes::default(), &cloned).0), "build/a");
     }
 
     #[test]
@@ -147,9 +152,9 @@ mod tests {
 
     #[test]
     fn small_and_earlier_files_survive_an_excess() {
-        for size in [60, 200] {
+        for large in [("a", 60), ("a", 200), ("build/a", 50)] {
             let (first, _) = apply(Changes::default(), &[("earlier", 50)]);
-            let (files, warnings) = apply(first, &[("build/large", size), ("named", 1)]);
+            let (files, warnings) = apply(first, &[large, ("named", 1)]);
             assert_eq!(names(&files), "earlier named");
             assert!(warnings[0].contains("work.planFilesMiB"));
         }

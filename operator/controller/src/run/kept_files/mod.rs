@@ -25,6 +25,7 @@ use crate::model::{
     bundle::Bundle,
     kept_files::entry_name,
     message::{Redactor, format_errors},
+    path::parents,
     result::RunError,
 };
 
@@ -67,10 +68,9 @@ pub(super) async fn restore(
     // A resource that was removed from the configuration no longer selects its path, but still has to delete its file.
     kept.files.retain(|path| {
         let list = || named_in(state, &bundle.root, None);
-        let parents = path.match_indices('/').map(|(end, _)| &path[..end]);
-        let mut names = parents
+        let mut names = parents(path)
             .filter(|parent| paths.is_kept_whole(parent))
-            .chain([&path[..]]);
+            .chain([path]);
         !paths.is_lock_file(path)
             && (paths.is_free(path) || names.any(|name| named.get_or_insert_with(list).contains(name)))
     });

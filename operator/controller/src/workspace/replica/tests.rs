@@ -83,6 +83,13 @@ fn a_save_a_request_or_the_retry_interval_starts_a_run() {
 }
 
 #[test]
+fn a_stopped_check_does_not_hide_a_problem() {
+    for phase in [Unreachable, Locked, Conflict, Invalid] {
+        assert_eq!(reported(&[phase, Pending]), reported(&[phase]));
+    }
+}
+
+#[test]
 fn a_check_yields_to_an_approval_and_during_an_outage_to_a_drift_check() {
     let run = RunKind::Replicate;
     let is_cancelled = |phase, edit: fn(&mut Observation)| {

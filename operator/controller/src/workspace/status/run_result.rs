@@ -36,9 +36,14 @@ pub(in crate::workspace) fn merge_result(
     ) {
         return;
     }
-    // A result never hides a conflict, and never replaces a newer state that another replica has reported.
+    // A recovery can change the lineage. No other result hides a conflict, or replaces a newer state that another
+    // replica has reported.
+    let is_pending_edit = status.plan.as_ref().is_some_and(|plan| {
+        plan.standing == Standing::Pending
+            && matches!(&result.outcome, Ok(Outcome::StateEdited { digest, .. }) if *digest == plan.digest)
+    });
     if let Some(state) = &result.state
-        && expected(status).is_none_or(|known| divergence(known, state).is_none())
+        && (is_pending_edit || expected(status).is_none_or(|known| divergence(known, state).is_none()))
     {
         status.state = Some(state.clone());
     }
