@@ -100,9 +100,35 @@ fn creations_after_a_cutover_need_approval() -> Result<()> {
     stack.create(json!({"mode": "PlanOnly", "approval": {"policy": "Auto"}}))?;
     stack.request("author", "copy", "Cutover")?;
     stack.wait_operation("copy", "Succeeded")?;
-    stack.put_state("first", 8, 2);
     stack.resize(2, "PlanOnly")?;
     let held = stack.edit(json!({"mode": "Manage"}), "AwaitingApproval")?;
     assert_eq!(held["status"]["state"]["resourceCount"], 1);
+    Ok(())
+}
+
+#[test]
+fn a_stack_that_returned_to_terraform_is_not_adopted_with_its_outdated_secret() -> Result<()> {
+    let stack = Stack::start("cutover-again", &[])?;
+    let namespace = stack.namespace();
+    stack.put_state("first", 7, 1);
+    let auto = json!({"policy": "Auto"});
+    stack.create(json!({"approval": auto}))?;
+    stack.request("author", "copy", "Cutover")?;
+    stack.wait_operation("copy", "Succeeded")?;
+    namespace.wait_reason(APP, "NoChanges")?;
+    namespace.kubectl(&["delete", "workspace", APP, "--timeout=120s"])?;
+
+    stack.put_state("first", 8, 2);
+    let variables = json!([{"name": "size", "hcl": "2"}]);
+    stack.create(json!({"mode": "PlanOnly", "approval": auto, "variables": variables}))?;
+    let stopped = namespace.wait_reason(APP, "BackendFailed")?;
+    assert!(message(&stopped, "Ready").contains("has changes (serial 8)"));
+    stack.edit(json!({"mode": "Manage"}), "BackendFailed")?;
+    stack.edit(json!({"state": {"replica": {}}}), "ReplicaConflict")?;
+    stack.request("admin", "recover", "Recover")?;
+    assert_eq!(
+        namespace.wait_reason(APP, "NoChanges")?["status"]["state"]["resourceCount"],
+        2
+    );
     Ok(())
 }

@@ -79,6 +79,10 @@ pub(crate) async fn read(
                 Ok(stored.state.outputs)
             }
             Err(_) if key.namespace != namespace => Err("Its state cannot be read.".to_owned()),
+            Err(diags) if !is_shared && spec.service_account_name.is_some() => Err(format!(
+                "If the ServiceAccount may not read its state, add {namespace:?} to its spec.outputs.shareWith. {}",
+                format_errors(&diags)
+            )),
             Err(diags) => Err(format_errors(&diags)),
         };
         outputs.insert(key, read);

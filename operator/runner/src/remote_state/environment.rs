@@ -111,9 +111,10 @@ impl BackendEnvironment for RunEnvironment {
             }
             String::from_utf8(bytes).map_err(|_| "it is not UTF-8 text".to_owned())
         };
+        let origin = variable.map(|name| format!(" in {name}")).unwrap_or_default();
         self.read_bytes(path, variable)
             .and_then(|bytes| bytes.map(decode).transpose())
-            .map_err(|cause| format!("Cannot read the file {path:?}: {cause}."))
+            .map_err(|cause| format!("Cannot read the file {path:?}{origin}: {cause}."))
     }
 
     fn has_home(&self) -> bool {
@@ -193,6 +194,7 @@ mod tests {
             for variable in [None, Some("A")] {
                 let error = environment.read_file(&absolute(path), variable).unwrap_err();
                 assert!(error.starts_with("Cannot read the file"), "{path}: {error}");
+                assert_eq!(error.contains(" in A: "), variable.is_some(), "{error}");
             }
         }
     }

@@ -66,7 +66,7 @@ impl CredentialArgs {
         );
         for name in incomplete {
             let secret = api.get(name).await.map_err(api_error).with_context(|| {
-                format!("Failed to read the keys of Secret \"{namespace}/{name}\" (create it first, or list them: \
+                format!("Failed to read the keys of Secret \"{namespace}/{name}\" (create it, or list them without reading it: \
              --env-from {name}:KEY,KEY)")
             })?;
             let keys = Vec::from_iter(secret.data.unwrap_or_default().into_keys());

@@ -99,7 +99,8 @@ async fn copy_once(transfer: &Transfer<'_>, workspace: &Workspace) -> anyhow::Re
         ensure!(
             is_copy || !is_plan_only,
             "Workspace {name:?} already has a state in its Secret, which a cut-over never replaces. To \
-             manage that state, review the plan, and set spec.mode to Manage."
+             manage that state, review the plan, and set spec.mode to Manage. Workspace status: {}",
+            cluster::describe(workspace)
         );
     } else {
         ensure!(
@@ -229,11 +230,8 @@ async fn report(transfer: &Transfer<'_>, name: &str) -> anyhow::Result<()> {
         escape_message(&cluster::describe(&workspace))
     ));
     if let Some(replica) = replica(&workspace) {
-        printer.note(&format!(
-            "Replica: {:?}: {}",
-            replica.phase,
-            escape_message(&replica.message)
-        ));
+        let line = format!("Replica status: {:?}. {}", replica.phase, replica.message);
+        printer.note(&escape_message(line.trim_end()));
     }
     printer.note("The Secret now holds the state of record. Stop applying this module with Terraform.");
     if workspace.spec.replica().is_none() {

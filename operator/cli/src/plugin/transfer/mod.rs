@@ -125,9 +125,13 @@ impl Transfer<'_> {
 
     async fn follow(&self, name: &str, is_new: bool) -> anyhow::Result<()> {
         let api = Api::<Operation>::default_namespaced(self.client.clone());
+        // Repeating a recovery that has finished in the meantime would start another one.
+        let next = match self.ty {
+            OperationType::Cutover => "Repeat this command to continue",
+            _ => "It continues without this command. Follow it with `kubectl get operations`",
+        };
         let advice = format!(
-            "Repeat this command to continue, or withdraw the Operation with: kubectl delete operation \
-             -n {} {name}",
+            "{next}, or withdraw the Operation with: kubectl delete operation -n {} {name}",
             self.client.default_namespace()
         );
         let (mut start, mut offered, mut shown) = (Instant::now(), None, String::new());

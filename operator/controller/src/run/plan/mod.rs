@@ -41,7 +41,7 @@ use self::{
 use super::{
     session::{RunSession, run_blocking},
     stored_plan,
-    transfer::{trial, vacancy},
+    transfer::{superseded, trial, vacancy},
 };
 use crate::model::{
     request::PlanParams,
@@ -60,6 +60,8 @@ async fn run_admitted(session: &RunSession, params: PlanParams) -> Result<RunRes
     let outcome = async {
         let deadline = Instant::now() + session.timeout;
         let work = vacancy::check(session, state.stored(), &params.configuration, &params.inputs);
+        run_until(session, deadline, Box::pin(work))?;
+        let work = superseded::check(session, state.stored(), &params);
         run_until(session, deadline, Box::pin(work))?;
         let work = Box::pin(trial::read(session, state.stored(), &params));
         let external;

@@ -26,6 +26,8 @@ use crate::{
 
 /// The time limit of a transfer that a run cannot do without.
 pub(super) const TRANSFER_TIMEOUT: Duration = Duration::from_secs(120);
+/// How long an unresponsive backend can delay a run that only checks it.
+pub(super) const CHECK_TIMEOUT: Duration = Duration::from_secs(20);
 /// Lets a stopped apply replicate its last save, and still release the state lock before its process is killed.
 const STOP_GRACE: Duration = Duration::from_secs(3);
 

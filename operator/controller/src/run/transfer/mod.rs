@@ -8,5 +8,6 @@ pub(super) mod copy;
 pub(super) mod ledger;
 pub(super) mod replica;
 pub(super) mod replicate;
+pub(super) mod superseded;
 pub(super) mod trial;
 pub(super) mod vacancy;

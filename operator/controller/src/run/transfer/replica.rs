@@ -17,7 +17,7 @@ use tokio::{
 };
 
 use super::{
-    access::{TRANSFER_TIMEOUT, bounded},
+    access::{CHECK_TIMEOUT, TRANSFER_TIMEOUT, bounded},
     ledger::{Ledger, Version, loss},
 };
 use crate::{
@@ -36,8 +36,6 @@ use crate::{
     },
 };
 
-/// How long an unresponsive replica can delay an apply.
-const CHECK_TIMEOUT: Duration = Duration::from_secs(20);
 /// Cloud Storage accepts one write per second to an object.
 const MIN_PAUSE: Duration = Duration::from_secs(1);
 const PAUSE_AFTER_PROBLEM: Duration = Duration::from_secs(30);
