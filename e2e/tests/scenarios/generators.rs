@@ -95,7 +95,7 @@ fn an_onboarded_team_creates_a_workspace_and_cuts_over() -> Result<()> {
         ],
     )?;
     let options = "app --var-file envs/prod.tfvars --backend-config key=prod --env-from aws --service-account terraform";
-    assert_fails(create(&team, &hosts, options), "create it first");
+    assert_fails(create(&team, &hosts, options), "create it, or list them");
     create_credentials(&team)?;
     dana.kubectl("apply -f -", &create(&team, &hosts, options)?)?;
     assert_eq!(dana.plugin("plan app")?, "No changes.\n");

@@ -59,11 +59,7 @@ pub(super) async fn act(
             {
                 tracing::warn!(error, "failed to delete the PlanApprovals of a deleted Workspace");
             }
-            let notices = [
-                retention_notice(&observed.observation),
-                outdated_replica_notice(&observed.status),
-            ];
-            for notice in notices.into_iter().flatten() {
+            if let Some(notice) = retention_notice(&observed.observation) {
                 context.events.publish(workspace, notice).await;
             }
             forget(context, workspace).await
@@ -78,9 +74,15 @@ pub(super) async fn act(
         | Decision::Settle(_)
         | Decision::Reencrypt
         | Decision::StoreHolds
-        | Decision::Replicate
-        | Decision::Finalize { .. } => {
+        | Decision::Replicate => {
             start(context, observed, decision).await?;
+            ActionOutcome::SkipStatus
+        }
+        Decision::Finalize { .. } => {
+            start(context, observed, decision).await?;
+            if let Some(notice) = outdated_replica_notice(&observed.status) {
+                context.events.publish(workspace, notice).await;
+            }
             ActionOutcome::SkipStatus
         }
     })

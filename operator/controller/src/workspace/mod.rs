@@ -62,7 +62,7 @@ pub(crate) use self::operations::orphans::report_orphaned_operation;
 use self::{
     act::{ActionOutcome, act},
     context::Context,
-    decide::{background, decide},
+    decide::{background, decide, preempts_replica_check},
     decision::{Decision, Wait},
     error::ReconcileError,
     memo::Memo,
@@ -73,6 +73,7 @@ use self::{
 };
 use crate::{
     model::{
+        request::RunKind,
         run_state::{Run, RunState},
         workspace_ref::WorkspaceRef,
     },
@@ -177,6 +178,21 @@ async fn reconcile_decoded(context: &Context, mut workspace: Workspace) -> Resul
     }
     let now = Timestamp::now();
     let memo = context.memos.update(&workspace, run.as_ref(), now);
+    let is_check = |run: &&Run| run.info.kind == RunKind::Replicate && run.result().is_none();
+    if let Some(check) = run.as_ref().filter(is_check) {
+        // A snapshot with an active run has no inputs or approvals, so this one omits the run.
+        let snapshot = read_snapshot(
+            context,
+            Uncached::Nothing,
+            workspace.clone(),
+            None,
+            memo.clone(),
+            now,
+        );
+        if preempts_replica_check(&observe(Box::pin(snapshot).await).observation) {
+            context.executor.cancel(&check.info).await?;
+        }
+    }
     let mut observed = read_and_observe(context, workspace, run, memo, now).await;
     observed.observation.outputs_error = outputs::publish(context, &observed).await.err();
     let decision = decide(&observed.observation);

@@ -67,6 +67,19 @@ pub(super) fn background(observed: &Observation, decision: &Decision) -> Option<
         .find_map(|(due, run)| (is_resting && due? <= observed.now).then_some(run))
 }
 
+/// Whether an active replica check delays another run. `observed` is the Workspace without that check.
+///
+/// A poll or drift check counts only during an outage. Otherwise a short interval could prevent every write.
+pub(super) fn preempts_replica_check(observed: &Observation) -> bool {
+    let next = match observed.replica.is_unreachable {
+        true => next_step(observed),
+        false => decide_under_lock(observed),
+    };
+    // A deletion waits for one attempt to write the replica.
+    next.run_kind()
+        .is_some_and(|kind| !matches!(kind, RunKind::Replicate | RunKind::Finalize))
+}
+
 fn next_step(observed: &Observation) -> Decision {
     if let Some(run) = observed.run {
         return supervise(observed, run);
@@ -173,34 +186,17 @@ fn supervise(observed: &Observation, run: RunKind) -> Decision {
     let delays_destroy = matches!(run, RunKind::Fetch(_))
         && observed.is_run_outdated
         && (observed.deleting || observed.mode == Mode::Destroy);
-    let delays_work = run == RunKind::Replicate && (observed.is_run_outdated || awaits_other_run(observed));
+    let delays_edit = run == RunKind::Replicate && observed.is_run_outdated;
     if observed.draining
         || is_cancelled
         || delays_destroy
-        || delays_work
+        || delays_edit
         || (observed.deleting && !serves_deletion)
     {
         Decision::Cancel(run)
     } else {
         Decision::Watch(run)
     }
-}
-
-/// Whether another run would start if no replica check were active.
-///
-/// A poll or drift check counts only during an outage. Otherwise a short interval could prevent every write.
-fn awaits_other_run(observed: &Observation) -> bool {
-    let without_run = Observation {
-        run: None,
-        ..observed.clone()
-    };
-    let next = match observed.replica.is_unreachable {
-        true => next_step(&without_run),
-        false => decide_under_lock(&without_run),
-    };
-    // A deletion waits for one attempt to write the replica.
-    next.run_kind()
-        .is_some_and(|kind| !matches!(kind, RunKind::Replicate | RunKind::Finalize))
 }
 
 fn settle(observed: &Observation) -> Option<Decision> {

@@ -7,7 +7,7 @@ use ashlar_api::{
 
 use super::*;
 use crate::workspace::{
-    decide::{background, decide, tests::pending},
+    decide::{background, decide, preempts_replica_check, tests::pending},
     decision::{Decision, Wait},
     observation::Gate,
 };
@@ -91,14 +91,11 @@ fn a_stopped_check_does_not_hide_a_problem() {
 
 #[test]
 fn a_check_yields_to_an_approval_and_during_an_outage_to_a_drift_check() {
-    let run = RunKind::Replicate;
     let is_cancelled = |phase, edit: fn(&mut Observation)| {
-        let decision = next(&[phase], TOKEN, |observed| {
-            observed.run = Some(run);
-            edit(observed);
-        });
-        assert!(matches!(decision, Decision::Watch(_) | Decision::Cancel(_)));
-        decision == Decision::Cancel(run)
+        let mut observed = pending();
+        edit(&mut observed);
+        observed.replica = observe(&mut reported(&[phase]), &observed, Some(TOKEN), true);
+        preempts_replica_check(&observed)
     };
     for phase in [Pending, Unreachable, Conflict] {
         assert!(!is_cancelled(phase, |_| {}));

@@ -137,3 +137,19 @@ async fn the_approval_state_shows_how_the_latest_plan_passed_the_gate() {
         .await;
     assert_eq!(state(&failed), ApprovalState::Approved);
 }
+
+#[tokio::test]
+async fn an_approval_cancels_a_check_of_the_replica() {
+    let fixture = Fixture::applied().await;
+    let replica = json!({"type": "s3", "config": {"bucket": "b", "key": "k"}});
+    fixture.edit(json!({"state": {"replica": replica}, "env": [{"name": "A", "value": "new"}]}));
+    fixture.reconcile().await;
+    fixture.finish_plan("sha256:bb", Standing::Pending).await;
+    assert_eq!(fixture.run_kind(), Some(RunKind::Replicate));
+    assert!(!fixture.run().cancelled);
+    fixture.review("bob", json!({"spec": {"digest": "sha256:bb"}}));
+    fixture.reconcile().await;
+    assert!(fixture.run().cancelled);
+    fixture.finish(Err(RunError::Abandoned)).await;
+    assert_eq!(fixture.run_kind(), Some(RunKind::Apply(PlanKind::Apply)));
+}
