@@ -68,6 +68,7 @@ fn a_cutover_copies_only_the_approved_version_of_an_unlocked_state() -> Result<(
     assert!(namespace.get("secret", SECRET)?.is_none());
     bob.plugin(&format!("approve app --digest {second} --yes"))?;
     stack.wait_operation("copy", "Succeeded")?;
+    namespace.wait_reason(APP, "NoChanges")?;
     let status = stack.edit(json!({"mode": "Manage"}), "NoChanges")?["status"].take();
     assert_eq!(status["state"]["lineage"], "first");
     assert!(status["backend"].is_null() && status["holds"].is_null());

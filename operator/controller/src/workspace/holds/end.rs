@@ -37,6 +37,12 @@ pub(super) fn merge_result(status: &mut WorkspaceStatus, run: &Run, now: Timesta
 fn planned(status: &mut WorkspaceStatus, contents: &PlanContents, now: Timestamp) {
     let Some(plan) = &status.plan else { return };
     let (digest, is_pending) = (plan.digest.clone(), plan.standing == Standing::Pending);
+    // A cut-over is often planned before the switch to `Manage`, which does not repeat an empty plan.
+    if plan.kind == PlanKind::Apply && !is_pending && contents.is_exhaustive {
+        status
+            .holds
+            .retain(|hold| hold.reason != Reason::StateAdopted.as_str());
+    }
     let changes = change_set::bounded(&contents.changes, MAX_BYTES);
     status.unapplied_plans.retain(|earlier| earlier.digest != digest);
     for earlier in &mut status.unapplied_plans {
