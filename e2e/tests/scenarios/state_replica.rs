@@ -126,31 +126,23 @@ fn another_writer_holds_the_apply_until_a_user_chooses_a_state() -> Result<()> {
 fn a_destroy_without_inputs_leaves_the_former_location_and_warns() -> Result<()> {
     let stack = Stack::start("replica-moved", &[])?;
     let namespace = stack.namespace();
-    let set_key = |key: &str| {
-        let module = format!(
-            "{}\nresource \"terraform_data\" \"a\" {{}}",
-            stack.backend_block(key)
-        );
-        let data = json!({"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": "module"}, "data": {"main.tf": module}});
-        stack
-            .team
-            .user("author")
-            .kubectl("apply --as-group=system:masters -f -", &data.to_string())?;
-        eventually(key, || Ok(stack.objects.get(&format!("states/{key}")).is_some()))
+    let source = |key: &str| {
+        let module = stack.backend_block(key) + "resource \"terraform_data\" \"a\" {}";
+        json!({"inline": {"files": {"main.tf": module}}})
     };
     let mut spec = replicated();
-    spec["source"] = json!({"configMapRef": {"name": "module"}});
+    spec["source"] = source("app.tfstate");
     spec["deletionPolicy"] = json!("Destroy");
     spec["env"] = credentials();
     namespace.apply_workspace(APP, &spec)?;
-    set_key("app.tfstate")?;
-    namespace.wait_reason(APP, "Applied")?;
-    set_key("moved.tfstate")?;
+    stack.wait_replica("Replicated")?;
+    stack.edit(json!({"source": source("moved.tfstate")}), "NoChanges")?;
     namespace.wait(APP, "the replica has moved", |workspace| {
         (workspace["status"]["replica"]["location"] == "s3://states/moved.tfstate").then_some(())
     })?;
     let former = stack.object()?;
-    namespace.kubectl(&["delete", "configmap", "module"])?;
+    let missing = json!({"inline": null, "configMapRef": {"name": "missing"}});
+    stack.edit(json!({"source": missing}), "InputMissing")?;
     namespace.kubectl(&["delete", "workspace", APP, "--timeout=120s"])?;
     assert_eq!(stack.object()?, former);
     eventually("the deletion warns", || {

@@ -174,7 +174,8 @@ fn create_examples<'a>(
         ],
     )?;
     hosts.push("root:stable", &[("main.tf", RESOURCES)])?;
-    let state = json!({"version": 4, "terraform_version": "1.15.5", "lineage": "trial", "serial": 1});
+    let outputs = json!({"a": {"value": "a", "type": "string"}});
+    let state = json!({"version": 4, "lineage": "trial", "serial": 1, "outputs": outputs});
     objects.put("states/trial", state.to_string().into());
     let user = namespace.kubectl(&["auth", "whoami", "-o=jsonpath={.status.userInfo.username}"])?;
     let fill = |text: &str| {
