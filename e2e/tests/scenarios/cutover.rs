@@ -99,9 +99,9 @@ fn creations_after_a_cutover_need_approval() -> Result<()> {
     let stack = Stack::start("cutover-stale", &[])?;
     stack.put_state("first", 7, 1);
     stack.create(json!({"mode": "PlanOnly", "approval": {"policy": "Auto"}}))?;
+    stack.resize(2, "PlanOnly")?;
     stack.request("author", "copy", "Cutover")?;
     stack.wait_operation("copy", "Succeeded")?;
-    stack.resize(2, "PlanOnly")?;
     let held = stack.edit(json!({"mode": "Manage"}), "AwaitingApproval")?;
     assert_eq!(held["status"]["state"]["resourceCount"], 1);
     Ok(())

@@ -33,6 +33,7 @@ data:
     terraform {
       backend "s3" {}
     }
+    output "a" { value = "a" }
   prod.tfbackend: |
     bucket         = "states"
     region         = "eu-west-1"
