@@ -46,6 +46,8 @@ concurrency:
   apply: 8
   # Maximum number of concurrent source downloads, and of state replica checks, per operator replica.
   fetch: 4
+  # Maximum number of concurrent previews of pull requests per replica, in addition to `concurrency.plan`.
+  preview: 4
 
 # Limits on the evaluation of each plan and apply. See docs/security.md.
 evaluation:
@@ -91,7 +93,7 @@ caBundle:
 sources:
   # CIDR ranges to exempt from the address block list, such as `127.0.0.0/8`. Downloads from loopback, unspecified,
   # link-local, multicast and cloud metadata addresses are blocked. All other addresses are allowed, including
-  # cluster-internal ones: use a NetworkPolicy to restrict them.
+  # cluster-internal ones: use a NetworkPolicy to restrict them. The same list applies to Repositories and Notifiers.
   permittedNetworks: []
   # Allow `spec.source.sourceRef` to refer to another namespace. Any Workspace author can then read every Flux source.
   # For a namespace outside `watchNamespaces`, also grant the operator get, list and watch on its Flux sources.
@@ -263,20 +265,50 @@ notifications:
   # are posted.
   address: ""
 
+# Requirements for previews of pull requests, which plan code that has not been reviewed.
+previews:
+  # Preview only Workspaces that set `serviceAccountName` or `configRefs` in `spec.pullRequests`. If false, the previews
+  # of other Workspaces use the Workspace's credentials.
+  requireOwnIdentity: false
+  # Never execute a preview in the operator's Pod. Requires a `jobs.mode` other than `disabled`.
+  requireJobs: false
+
+# Endpoint for the webhooks of Git hosts. Without it, the operator finds pushes and pull requests by polling.
+webhooks:
+  # Serve `POST /hooks/NAMESPACE/REPOSITORY` on every replica, and create a Service for it.
+  enabled: false
+  # Port of the container and the Service, which serve plain HTTP. It must differ from `health.port` and `metrics.port`.
+  port: 9292
+  # Ingress that routes only the prefix `/hooks/` to the Service.
+  ingress:
+    # Create the Ingress. Requires `webhooks.enabled`.
+    enabled: false
+    # Name of the IngressClass. If empty, the cluster's default is used.
+    className: ""
+    # Host name, such as `ashlar.example.com`. If empty, the Ingress matches every host.
+    host: ""
+    # Annotations for the Ingress.
+    annotations: {}
+    # Secret in the release's namespace with the TLS certificate. If empty, the Ingress has no TLS settings. GitLab sends
+    # the webhook's secret in a header, so use TLS with it.
+    tlsSecretName: ""
+
 # NetworkPolicy for the operator's Pods, including their providers. It does not select Jobs.
 networkPolicy:
-  # Create the NetworkPolicy. It denies all ingress except to `metrics.port`.
+  # Create the NetworkPolicy. It denies all ingress except to `metrics.port` and, if enabled, `webhooks.port`.
   enabled: false
   # Peers that may connect to `metrics.port`, as in the `from` field of an ingress rule. If empty, all.
   metricsFrom: []
+  # Peers that may connect to `webhooks.port`, such as the ingress controller's Pods. If empty, all.
+  webhooksFrom: []
   # Addresses of the API server's endpoints, such as `[10.0.0.1/32]`. If set, egress is limited to them, DNS and
   # `networkPolicy.egress`. If empty, egress is not restricted unless `networkPolicy.cilium` is true.
   apiServerCIDRs: []
   # Allow the API server with a CiliumNetworkPolicy, and limit other egress to DNS and `networkPolicy.egress`. Use it
   # with Cilium, which by default does not match nodes against `networkPolicy.apiServerCIDRs`.
   cilium: false
-  # Additional egress rules for sources, registries, provider APIs and the trace collector. Requires
-  # `networkPolicy.apiServerCIDRs` or `networkPolicy.cilium`.
+  # Additional egress rules for sources, registries, provider APIs, Git hosts, notifications and the trace collector.
+  # Requires `networkPolicy.apiServerCIDRs` or `networkPolicy.cilium`.
   egress: []
 
 # Health endpoints.
@@ -336,9 +368,10 @@ serviceAccount:
 
 # Permissions of the operator and its users.
 rbac:
-  # Create the roles and bindings that the operator needs, and the viewer, plan-viewer, editor and approver ClusterRoles.
+  # Create the roles and bindings that the operator needs, and the viewer, plan-viewer, editor, integrator, approver
+  # and state-admin ClusterRoles.
   create: true
-  # Add the viewer role to the built-in `view` role, and the editor role to `edit` and `admin`.
+  # Add the viewer role to the built-in `view` role, and the editor and integrator roles to `edit` and `admin`.
   aggregate: true
 
 # An identity for each Workspace. See docs/identity.md.

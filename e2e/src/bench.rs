@@ -116,6 +116,9 @@ impl Bench {
             "crd/providerconfigs.ashlar.dev",
             "crd/clusterproviderconfigs.ashlar.dev",
             "crd/operations.ashlar.dev",
+            "crd/repositories.ashlar.dev",
+            "crd/pullrequests.ashlar.dev",
+            "crd/notifiers.ashlar.dev",
             "--timeout=60s",
         ])?;
         Ok(())

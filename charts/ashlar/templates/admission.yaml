@@ -141,12 +141,14 @@ spec:
   validations:
     - expression: >-
         (request.operation == 'CREATE'
-          ? object.spec.approval.policy == 'Manual' && !has(object.spec.approval.approvedPlan)
+          ? object.spec.approval.policy == 'Manual' && !has(object.spec.approval.approvedPlan) &&
+            !has(object.spec.approval.pullRequestReviews)
           : object.spec.approval == oldObject.spec.approval) ||
         authorizer.requestResource.check('approve').allowed()
       message: >-
-        only users with the approve verb on workspaces may change spec.approval, or create a Workspace with approvedPlan
-        or a policy other than Manual; ask a user with the role {{ $name }}-approver to run kubectl ashlar approve
+        only users with the approve verb on workspaces may change spec.approval, or create a Workspace with approvedPlan,
+        pullRequestReviews or a policy other than Manual; ask a user with the role {{ $name }}-approver to run
+        kubectl ashlar approve
       reason: Forbidden
 ---
 {{ include "ashlar.admissionBinding" (dict "name" (print $name "-restrict-approval") "root" .) }}

@@ -1,5 +1,6 @@
 {{- $values := include "ashlar.values" . | fromJson -}}
 {{- $healthPort := int $values.health.port -}}
+{{- $webhooks := include "ashlar.webhooks" . | fromJson -}}
 {{- $network := include "ashlar.network" $values | fromYaml -}}
 {{- $extra := dict "env" .Values.extraEnv "volumeMounts" .Values.extraVolumeMounts -}}
 {{- include "ashlar.addNetwork" (list $extra $network) -}}
@@ -195,6 +196,21 @@ spec:
               value: {{ .Values.concurrency.apply | quote }}
             - name: ASHLAR_CONCURRENCY_FETCH
               value: {{ .Values.concurrency.fetch | quote }}
+            - name: ASHLAR_CONCURRENCY_PREVIEW
+              value: {{ .Values.concurrency.preview | default 4 | quote }}
+            {{- with $values.previews }}
+            {{- if .requireOwnIdentity }}
+            - name: ASHLAR_PREVIEWS_REQUIRE_IDENTITY
+              value: "true"
+            {{- end }}
+            {{- if .requireJobs }}
+            {{- if eq (include "ashlar.jobMode" $) "disabled" }}
+            {{- fail "previews.requireJobs needs Jobs: set jobs.mode to optional, default or required" }}
+            {{- end }}
+            - name: ASHLAR_PREVIEWS_REQUIRE_JOBS
+              value: "true"
+            {{- end }}
+            {{- end }}
             {{- with .Values.evaluation }}
             {{- with .maxInstances }}
             - name: ASHLAR_MAX_INSTANCES
@@ -275,6 +291,10 @@ spec:
             - name: ASHLAR_HEALTH_ADDRESS
               value: {{ printf "[::]:%d" $healthPort | quote }}
             {{- end }}
+            {{- if $webhooks.enabled }}
+            - name: ASHLAR_WEBHOOK_ADDRESS
+              value: {{ printf "[::]:%d" (int $webhooks.port) | quote }}
+            {{- end }}
             - name: ASHLAR_ADMISSION_POLICY
               value: {{ include "ashlar.clusterName" . }}-identity
             - name: ASHLAR_REQUIRE_POLICY_ACCESS
@@ -300,7 +320,7 @@ spec:
             {{- with $extra.env }}
             {{- toYaml . | nindent 12 }}
             {{- end }}
-          {{- if or .Values.metrics.port $healthPort }}
+          {{- if or .Values.metrics.port $healthPort $webhooks.enabled }}
           ports:
             {{- if .Values.metrics.port }}
             - name: metrics
@@ -309,6 +329,10 @@ spec:
             {{- if and $healthPort (ne $healthPort (int .Values.metrics.port)) }}
             - name: health
               containerPort: {{ $healthPort }}
+            {{- end }}
+            {{- if $webhooks.enabled }}
+            - name: webhooks
+              containerPort: {{ int $webhooks.port }}
             {{- end }}
           {{- end }}
           {{- with include "ashlar.probes" $values | trim }}

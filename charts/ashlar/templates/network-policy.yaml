@@ -5,6 +5,7 @@
 {{- $podLabels := index . 2 }}
 {{- $policy := $root.Values.networkPolicy | default dict }}
 {{- if $policy.enabled }}
+{{- $webhooks := include "ashlar.webhooks" $root | fromJson }}
 {{- $restrictsEgress := or $policy.apiServerCIDRs $policy.cilium }}
 {{- if and $policy.egress (not $restrictsEgress) }}
 {{- fail "networkPolicy.egress would block the API server: set networkPolicy.apiServerCIDRs or networkPolicy.cilium" }}
@@ -18,14 +19,24 @@ spec:
     matchLabels:
       {{- toYaml $podLabels | nindent 6 }}
   policyTypes: [Ingress{{ if $restrictsEgress }}, Egress{{ end }}]
-  {{- if $root.Values.metrics.port }}
+  {{- if or $root.Values.metrics.port $webhooks.enabled }}
   ingress:
+    {{- if $root.Values.metrics.port }}
     - ports:
         - {protocol: TCP, port: {{ int $root.Values.metrics.port }}}
       {{- with $policy.metricsFrom }}
       from:
         {{- toYaml . | nindent 8 }}
       {{- end }}
+    {{- end }}
+    {{- if $webhooks.enabled }}
+    - ports:
+        - {protocol: TCP, port: {{ int $webhooks.port }}}
+      {{- with $policy.webhooksFrom }}
+      from:
+        {{- toYaml . | nindent 8 }}
+      {{- end }}
+    {{- end }}
   {{- end }}
   {{- if $restrictsEgress }}
   egress:

@@ -1,6 +1,6 @@
 {{- $values := include "ashlar.values" . | fromJson }}
 {{- if and .Values.rbac.create $values.clusterResources }}
-{{- range $role := list "viewer" "plan-viewer" "editor" "approver" "state-admin" }}
+{{- range $role := list "viewer" "plan-viewer" "editor" "integrator" "approver" "state-admin" }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
@@ -10,18 +10,18 @@ metadata:
     {{- include "ashlar.labels" $ | nindent 4 }}
     {{- if and $values.rbac.aggregate (eq $role "viewer") }}
     rbac.authorization.k8s.io/aggregate-to-view: "true"
-    {{- else if and $values.rbac.aggregate (eq $role "editor") }}
+    {{- else if and $values.rbac.aggregate (has $role (list "editor" "integrator")) }}
     rbac.authorization.k8s.io/aggregate-to-edit: "true"
     rbac.authorization.k8s.io/aggregate-to-admin: "true"
     {{- end }}
 rules:
   - apiGroups: [ashlar.dev]
-    resources: [workspaces, runs, planapprovals, planpolicies, operations]
+    resources: [workspaces, runs, planapprovals, planpolicies, operations, repositories, pullrequests, notifiers]
     verbs: [get, list, watch]
   - apiGroups: ["", events.k8s.io]
     resources: [events]
     verbs: [get, list, watch]
-  {{- if ne $role "viewer" }}
+  {{- if not (has $role (list "viewer" "integrator")) }}
   - apiGroups: [ashlar.dev]
     resources: [plans]
     verbs: [get, list, watch]
@@ -43,14 +43,21 @@ rules:
   - apiGroups: [ashlar.dev]
     resources: [workspaces]
     verbs: [create, update, patch, delete, deletecollection]
+  {{- else if eq $role "integrator" }}
+  # The operator reads the Secrets that these objects name with its own permissions. Grant this role only to users who may
+  # read the namespace's Secrets.
+  - apiGroups: [ashlar.dev]
+    resources: [repositories, notifiers]
+    verbs: [create, update, patch, delete, deletecollection]
   {{- else if eq $role "approver" }}
   # Without delete, an approver cannot remove another's rejection.
   - apiGroups: [ashlar.dev]
-    resources: [planapprovals]
+    resources: [planapprovals, operations]
     verbs: [create]
+  # Each type of Operation needs its own verb, so an approver can create only the type Preview.
   - apiGroups: [ashlar.dev]
     resources: [workspaces]
-    verbs: [approve]
+    verbs: [approve, preview]
   {{- end }}
 {{- end }}
 {{- end }}

@@ -7,7 +7,7 @@ use ashlar_xtask::{layout, process};
 use serde_json::Value;
 
 /// Renders the chart without its CRDs, and returns the cluster-scoped objects.
-fn cluster_objects(namespace: &str, values: &str) -> Result<Vec<Value>> {
+pub(super) fn cluster_objects(namespace: &str, values: &str) -> Result<Vec<Value>> {
     cluster_objects_with_apis(namespace, values, &[])
 }
 
@@ -36,7 +36,7 @@ pub(super) fn cluster_objects_with_apis(namespace: &str, values: &str, apis: &[&
 }
 
 #[test]
-fn only_the_viewer_and_editor_are_aggregated() -> Result<()> {
+fn only_the_viewer_editor_and_integrator_are_aggregated() -> Result<()> {
     let aggregated = |values| -> Result<Vec<String>> {
         let mut found = Vec::new();
         for object in cluster_objects("a", values)? {
@@ -54,7 +54,13 @@ fn only_the_viewer_and_editor_are_aggregated() -> Result<()> {
     };
     assert_eq!(
         aggregated("rbac.create=true")?,
-        ["ashlar-viewer view", "ashlar-editor admin", "ashlar-editor edit"]
+        [
+            "ashlar-viewer view",
+            "ashlar-editor admin",
+            "ashlar-editor edit",
+            "ashlar-integrator admin",
+            "ashlar-integrator edit"
+        ]
     );
     assert_eq!(aggregated("rbac.aggregate=false")?, [""; 0]);
     Ok(())
@@ -64,7 +70,7 @@ fn only_the_viewer_and_editor_are_aggregated() -> Result<()> {
 fn namespaced_releases_do_not_conflict() -> Result<()> {
     let values = "watchNamespaces={a},approvals.restrictSpec=true";
     let (first, second) = (cluster_objects("a", values)?, cluster_objects("b", values)?);
-    assert_eq!(first.len(), 26);
+    assert_eq!(first.len(), 27);
     assert!(
         first
             .iter()

@@ -4,6 +4,7 @@ mod approvals;
 mod authors;
 mod clusters;
 mod gitops;
+mod integrations;
 mod monitoring;
 mod network;
 mod reference;

@@ -12,8 +12,9 @@ use crate::{Deployment, RELEASED_VALUES};
 const ALERT_TESTS: &str = include_str!("alert-tests.yaml");
 const ENABLED: &str = "metrics: {port: 8080, serviceMonitor: {enabled: true, interval: 1m, labels: {release: p}}, \
     prometheusRule: {enabled: true}, dashboard: {enabled: true}}\nnetworkPolicy: {enabled: true}";
-const KINDS: [&str; 6] = [
+const KINDS: [&str; 7] = [
     "Service",
+    "Ingress",
     "ServiceMonitor",
     "PrometheusRule",
     "ConfigMap",
@@ -22,7 +23,7 @@ const KINDS: [&str; 6] = [
 ];
 
 /// The objects of [`KINDS`], by kind. An upgrade with reused values must render the same ones.
-fn render(values: &str) -> Result<BTreeMap<String, Value>> {
+pub(super) fn render(values: &str) -> Result<BTreeMap<String, Value>> {
     let directory = tempfile::tempdir()?;
     let directory = directory.path();
     let chart = layout::root().join("charts/ashlar");

@@ -96,7 +96,8 @@ impl Installation {
                 r#"patch {name} --type=merge --patch={{"metadata":{{"finalizers":null}}}}"#
             ))?;
         }
-        kubectl("delete workspaces,operations,planapprovals,secrets,leases --all --timeout=1m").map(drop)
+        let kinds = "workspaces,operations,planapprovals,repositories,pullrequests,notifiers,secrets,leases";
+        kubectl(&format!("delete {kinds} --all --timeout=1m")).map(drop)
     }
 }
 

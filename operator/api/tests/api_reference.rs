@@ -57,7 +57,9 @@ fn write_rows(schema: &Value, prefix: &str, page: &mut String, described: &mut D
             .replace('|', "\\|");
         let nested = field.get("items").unwrap_or(field);
         let key = format!("{}{}", nested["properties"], nested["required"]);
-        if let Some(first) = described.get(&key) {
+        // Readers look for these fields under `variables`, although it comes later on the page.
+        let later = (prefix == "pullRequests." && name == "variables").then_some("`variables`");
+        if let Some(first) = later.or(described.get(&key).map(String::as_str)) {
             *page += &format!("| `{prefix}{name}` | {kind} | {description} Same fields as {first}. |\n");
             continue;
         }

@@ -11,6 +11,8 @@ use serde_json::{Value, json};
 use crate::{layout, process, tools};
 
 const NAME: &str = "ashlar";
+/// Operators on one host cannot share the Pod's fixed ports.
+const FREE_PORT: &str = "127.0.0.1:0";
 
 /// A release named `ashlar`, in one namespace of one control plane.
 #[derive(Clone, Debug)]
@@ -59,6 +61,7 @@ impl Release {
             let name = variable["name"].as_str().context("a variable has no name")?;
             let field = variable["valueFrom"]["fieldRef"]["fieldPath"].as_str();
             match (variable["value"].as_str(), field) {
+                (Some(_), None) if name == "ASHLAR_WEBHOOK_ADDRESS" => command.env(name, FREE_PORT),
                 (Some(value), None) => command.env(name, value),
                 (None, Some("metadata.namespace")) => command.env(name, &self.namespace),
                 (None, Some("metadata.name")) => command.env(name, format!("{NAME}-pod")),
@@ -66,8 +69,7 @@ impl Release {
             };
         }
         command
-            // Operators on one host cannot share the Pod's fixed port.
-            .env("ASHLAR_HEALTH_ADDRESS", "127.0.0.1:0")
+            .env("ASHLAR_HEALTH_ADDRESS", FREE_PORT)
             .env("ASHLAR_CACHE_DIR", folder.join("c"))
             .env("ASHLAR_SOURCE_CACHE_DIR", folder.join("s"))
             .env("ASHLAR_WORK_DIR", folder.join("w"))

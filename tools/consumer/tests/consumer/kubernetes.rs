@@ -11,11 +11,14 @@ fn the_crds_are_generated() {
     let crds = ashlar_api::crds();
     for plural in [
         "clusterproviderconfigs",
+        "notifiers",
         "operations",
         "planapprovals",
         "planpolicies",
         "plans",
         "providerconfigs",
+        "pullrequests",
+        "repositories",
         "runs",
         "workspaces",
     ] {

@@ -16,16 +16,19 @@ pub const NAME: &str = "strict";
 pub(super) const RETRY_DELAY: Duration = Duration::from_millis(100);
 const MAX_ATTEMPTS: u32 = 30;
 
-const HARD: [(&str, &str); 15] = [
+const HARD: [(&str, &str); 18] = [
     ("secrets", "100k"),
     ("configmaps", "100k"),
     ("pods", "100k"),
     ("count/jobs.batch", "100k"),
     ("count/leases.coordination.k8s.io", "100k"),
+    ("count/notifiers.ashlar.dev", "100k"),
     ("count/operations.ashlar.dev", "100k"),
     ("count/planapprovals.ashlar.dev", "100k"),
     ("count/plans.ashlar.dev", "100k"),
     ("count/providerconfigs.ashlar.dev", "100k"),
+    ("count/pullrequests.ashlar.dev", "100k"),
+    ("count/repositories.ashlar.dev", "100k"),
     ("count/runs.ashlar.dev", "100k"),
     ("count/workspaces.ashlar.dev", "100k"),
     ("requests.cpu", "10k"),
