@@ -4,6 +4,7 @@
 //! revision is not downloaded again.
 
 pub mod content_store;
+mod index;
 
 use std::{
     collections::BTreeSet,
@@ -14,14 +15,19 @@ use std::{
 };
 
 use parking_lot::Mutex;
-use serde::{Deserialize, Serialize};
 
-use self::content_store::{ContentStore, StagingDir, disk_usage};
+use self::{
+    content_store::{ContentStore, StagingDir, disk_usage},
+    index::IndexEntry,
+};
 use crate::{
     error::{FetchError, Result, quoted, storage_error},
     hash::is_sha256_digest,
     limits::Limits,
-    tree::digest::digest_of_files,
+    tree::{
+        digest::digest_of_files,
+        substitutions::{Substitutions, TreeDir},
+    },
 };
 
 /// A downloaded, immutable directory of regular files. It cannot be evicted from the cache while this value exists.
@@ -33,6 +39,8 @@ pub struct Content {
     pub digest: String,
     /// The source's identifier for this content, such as a commit ID or a manifest digest.
     pub revision: String,
+    /// Empty if the content was found by its digest, which does not cover the substitutions.
+    pub(crate) substitutions: Arc<Substitutions>,
     /// Holds the lock that prevents eviction.
     _in_use: Arc<File>,
 }
@@ -47,16 +55,9 @@ pub(crate) struct Cache {
     verified: Arc<Mutex<BTreeSet<String>>>,
 }
 
-/// The content that a source had at one revision.
-#[derive(Serialize, Deserialize)]
-struct IndexEntry {
-    digest: String,
-    revision: String,
-}
-
 /// The temporary directory of one download. It is removed on drop.
 pub(crate) struct Staging {
-    pub(crate) tree_dir: PathBuf,
+    pub(crate) tree_dir: TreeDir,
     root: StagingDir,
 }
 
@@ -96,7 +97,10 @@ impl Cache {
             let root = self.store.staging_dir()?;
             let dir = root.path().join("tree");
             fs::create_dir(&dir)?;
-            Ok(Staging { tree_dir: dir, root })
+            Ok(Staging {
+                tree_dir: TreeDir::from(&dir),
+                root,
+            })
         };
         attempt().map_err(|error: io::Error| self.access_error(&error))
     }
@@ -109,13 +113,13 @@ impl Cache {
             if target.is_dir() && digest_of_files(&target).is_ok_and(|actual| actual == digest) {
                 return Ok(in_use);
             }
-            let size = disk_usage(&staging.tree_dir)?;
+            let size = disk_usage(&staging.tree_dir.path)?;
             if target.is_dir() {
                 // The existing entry is corrupt. Moving it does not affect files that are already open.
                 let trash = staging.scratch().join("damaged");
                 fs::rename(&target, trash)?;
             }
-            match fs::rename(&staging.tree_dir, &target) {
+            match fs::rename(&staging.tree_dir.path, &target) {
                 // A concurrent download inserted the same content first.
                 Err(_) if target.is_dir() => {}
                 renamed => renamed?,
@@ -130,6 +134,7 @@ impl Cache {
             folder: target,
             digest: digest.to_owned(),
             revision: revision.to_owned(),
+            substitutions: staging.tree_dir.substitutions(),
             _in_use: Arc::new(in_use),
         })
     }
@@ -158,27 +163,9 @@ impl Cache {
             folder: dir,
             digest: digest.to_owned(),
             revision: revision.to_owned(),
+            substitutions: Arc::default(),
             _in_use: Arc::new(in_use),
         }))
-    }
-
-    /// Records the content of a source at one revision.
-    pub(crate) fn write_index(&self, key: &[&str], content: &Content) -> Result<()> {
-        let entry = IndexEntry {
-            digest: content.digest.clone(),
-            revision: content.revision.clone(),
-        };
-        let written = self.store.write_index(key, &entry);
-        written.map_err(|error| self.access_error(&error))
-    }
-
-    /// Returns the content recorded for a source, if it is still cached.
-    pub(crate) fn read_index(&self, key: &[&str]) -> Result<Option<Content>> {
-        match self.store.read_index::<IndexEntry>(key) {
-            Some(entry) if digest_hex(&entry.digest).is_some() => self.find(&entry.digest, &entry.revision),
-            // An invalid index entry causes a new download.
-            _ => Ok(None),
-        }
     }
 
     fn entry_path(&self, digest: &str) -> Result<PathBuf> {

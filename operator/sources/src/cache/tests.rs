@@ -136,7 +136,7 @@ fn only_abandoned_staging_directories_are_removed() {
         File::open(dir).unwrap().set_modified(before).unwrap();
     }
     insert(&cache, "x");
-    assert!(!old.exists() && active.tree_dir.exists());
+    assert!(!old.exists() && active.tree_dir.path.exists());
     let scratch = active.scratch().to_owned();
     drop(active);
     assert!(!scratch.exists());
@@ -169,4 +169,33 @@ fn a_verified_entry_that_is_evicted_before_the_lock_is_missing() {
     let dir = cache.find(&digest, "x").unwrap().unwrap().folder;
     fs::remove_dir_all(&dir).unwrap();
     assert!(cache.lock_and_verify(dir, &digest, "x").unwrap().is_none());
+}
+
+#[test]
+fn an_index_entry_is_found_only_with_its_substitutions() {
+    let root = tempfile::tempdir().unwrap();
+    let cache = cache(root.path(), u64::MAX);
+    let staging = cache.staging().unwrap();
+    let deadline = Instant::now() + Duration::from_secs(60);
+    let mut tree = TreeBuilder::new(&staging.tree_dir, &Limits::default(), deadline);
+    tree.add_file("sub/a", false, &mut &b"x"[..]).unwrap();
+    tree.add_link("dangling", "nothing").unwrap();
+    let linked = cache.insert(&staging, &tree.finish().unwrap(), "x").unwrap();
+    let plain = insert(&cache, "x");
+    assert_eq!(linked.folder, plain.folder);
+    cache.write_index(&["linked"], &linked).unwrap();
+    cache.write_index(&["plain"], &plain).unwrap();
+    let link_count = |key: &str| {
+        let content = cache.read_index(&[key]).unwrap();
+        content.map(|content| content.substitutions.links.len())
+    };
+    assert_eq!((link_count("linked"), link_count("plain")), (Some(1), Some(0)));
+
+    let released = serde_json::json!({"digest": plain.digest, "revision": "x"});
+    cache.store.write_index(&["released"], &released).unwrap();
+    assert_eq!(link_count("released"), None);
+
+    // Evict the attachment. The content is in use, so it remains.
+    cache.store.evict_for(0, 0).unwrap();
+    assert_eq!((link_count("linked"), link_count("plain")), (None, Some(0)));
 }

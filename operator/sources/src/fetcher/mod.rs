@@ -8,6 +8,7 @@ use crate::{
     auth::{CredentialScope, Credentials},
     cache::{Cache, Content},
     context::{FetchContext, run_blocking},
+    derive::{self, Merged},
     egress::EgressPolicy,
     error::Result,
     flux,
@@ -99,6 +100,38 @@ impl Fetcher {
     /// `revision` is the revision that the Flux source reports.
     pub async fn artifact(&self, url: &str, digest: &str, revision: &str) -> Result<Content> {
         flux::fetch(&self.context(), url, digest, revision).await
+    }
+
+    /// Merges `head` into `target` as `git merge` does, given the files of their merge base. The result has the
+    /// revision of `head`.
+    ///
+    /// The arguments should come from [`Self::git`]. In content from [`Self::cached`], links count as ordinary files.
+    /// Some merges that Git completes are reported as conflicts; see [`Merged::conflicts`].
+    pub async fn merge(&self, ancestor: &Content, target: &Content, head: &Content) -> Result<Merged> {
+        let (ancestor, target, head) = (ancestor.clone(), target.clone(), head.clone());
+        run_blocking(&self.context(), move |context| {
+            derive::merge(&context, &ancestor, &target, &head)
+        })
+        .await
+    }
+
+    /// Selects the files that Flux's source-controller would put into the artifact of a GitRepository with this
+    /// checkout, `spec.ignore` and `spec.sparseCheckout`. The result has the revision of `checkout`.
+    ///
+    /// `checkout` should come from [`Self::git`] or [`Self::merge`]. In content from [`Self::cached`], links count as
+    /// ordinary files. Like Flux, this method fails if a sparse checkout path does not exist.
+    pub async fn as_flux_artifact(
+        &self,
+        checkout: &Content,
+        ignore: Option<&str>,
+        sparse_checkout: &[String],
+    ) -> Result<Content> {
+        let (checkout, sparse_checkout) = (checkout.clone(), sparse_checkout.to_vec());
+        let ignore = ignore.unwrap_or_default().to_owned();
+        run_blocking(&self.context(), move |context| {
+            derive::flux_artifact(&context, &checkout, &ignore, &sparse_checkout)
+        })
+        .await
     }
 
     /// Looks up cached content without contacting its source. The digest must come from trusted storage, because this

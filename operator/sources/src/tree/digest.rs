@@ -7,9 +7,9 @@ use sha2::{Digest, Sha256};
 use super::join_path;
 
 #[derive(Clone, PartialEq, Eq)]
-pub(super) struct FileEntry {
-    pub(super) digest: String,
-    pub(super) executable: bool,
+pub(crate) struct FileEntry {
+    pub(crate) digest: String,
+    pub(crate) executable: bool,
 }
 
 /// Hashes one line per file: its SHA-256, its executable bit and its path.
@@ -24,9 +24,14 @@ pub(super) fn tree_digest(files: &BTreeMap<String, FileEntry>) -> String {
 
 /// Computes the digest of a directory as a [`Pin`](crate::Pin) records it. Links and special files are errors.
 pub fn digest_of_files(dir: &Path) -> io::Result<String> {
+    Ok(tree_digest(&list_files(dir)?))
+}
+
+/// Hashes each file below `dir`, and returns the files by relative path.
+pub(crate) fn list_files(dir: &Path) -> io::Result<BTreeMap<String, FileEntry>> {
     let mut files = BTreeMap::new();
     collect_files(dir, "", &mut files)?;
-    Ok(tree_digest(&files))
+    Ok(files)
 }
 
 fn collect_files(dir: &Path, prefix: &str, files: &mut BTreeMap<String, FileEntry>) -> io::Result<()> {

@@ -15,6 +15,7 @@ impl TreeBuilder {
     /// Replaces links with copies of their targets, and returns the tree digest.
     pub(crate) fn finish(mut self) -> Result<String> {
         let mut pending = std::mem::take(&mut self.links);
+        self.substitutions.links.clone_from(&pending);
         // A link can point to another link, or to a directory with links, so this takes several passes. Dangling links
         // are dropped, because reading them would fail anyway.
         let mut wait_for_links = true;
@@ -31,6 +32,7 @@ impl TreeBuilder {
             }
             wait_for_links = pending.len() < before;
         }
+        self.dir.set_substitutions(self.substitutions);
         Ok(tree_digest(&self.files))
     }
 
@@ -96,11 +98,11 @@ impl TreeBuilder {
             quoted(path)
         );
         let (dir, name) = path.rsplit_once('/').unwrap_or(("", path));
-        self.omit(dir, name, &message)
+        self.write_marker(dir, name, &message)
     }
 
     fn copy_file(&mut self, from: &str, to: &str, executable: bool) -> Result<()> {
-        let mut content = fs::File::open(self.dir.join(from))
+        let mut content = fs::File::open(self.dir.path.join(from))
             .map_err(|error| FetchError::local("Failed to unpack the package", &error))?;
         self.add_file(to, executable, &mut content)
     }

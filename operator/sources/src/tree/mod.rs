@@ -7,13 +7,14 @@ pub(crate) mod digest;
 pub(crate) mod gitmodules;
 mod links;
 pub(crate) mod omitted;
+pub(crate) mod substitutions;
 
 use std::{
     collections::{BTreeMap, BTreeSet},
     fs,
     io::{self, Read, Write},
     os::unix::fs::{OpenOptionsExt, PermissionsExt},
-    path::{Path, PathBuf},
+    path::Path,
     time::Instant,
 };
 
@@ -22,6 +23,7 @@ use sha2::{Digest, Sha256};
 use self::{
     digest::FileEntry,
     omitted::{OMITTED_MARKER, OMITTED_NAMES_DIR},
+    substitutions::{Substitutions, TreeDir},
 };
 use crate::{
     error::{FetchError, Result, corrupt_package, quoted},
@@ -36,7 +38,7 @@ const MAX_AVERAGE_PATH_BYTES: usize = 512;
 
 /// Builds a directory tree and computes its digest.
 pub(crate) struct TreeBuilder {
-    dir: PathBuf,
+    dir: TreeDir,
     pub(crate) limits: Limits,
     deadline: Instant,
     files: BTreeMap<String, FileEntry>,
@@ -44,6 +46,7 @@ pub(crate) struct TreeBuilder {
     links: BTreeMap<String, String>,
     /// The symbolic links that could not be resolved safely.
     omitted_links: BTreeSet<String>,
+    substitutions: Substitutions,
     entries: usize,
     /// The remaining budget for all paths and link targets.
     name_bytes_remaining: usize,
@@ -52,15 +55,16 @@ pub(crate) struct TreeBuilder {
 
 impl TreeBuilder {
     /// `dir` must exist and be empty.
-    pub(crate) fn new(dir: &Path, limits: &Limits, deadline: Instant) -> Self {
+    pub(crate) fn new(dir: impl Into<TreeDir>, limits: &Limits, deadline: Instant) -> Self {
         Self {
-            dir: dir.to_owned(),
+            dir: dir.into(),
             limits: limits.clone(),
             deadline,
             files: BTreeMap::new(),
             dirs: BTreeSet::new(),
             links: BTreeMap::new(),
             omitted_links: BTreeSet::new(),
+            substitutions: Substitutions::default(),
             entries: 0,
             name_bytes_remaining: limits
                 .files
@@ -95,7 +99,7 @@ impl TreeBuilder {
         }
         self.count_entry()?;
         self.reserve_path(&path)?;
-        let target = self.dir.join(&path);
+        let target = self.dir.path.join(&path);
         let unwritable = |error: io::Error| FetchError::local("Failed to unpack the package", &error);
         let mut output = fs::OpenOptions::new()
             .write(true)
@@ -158,6 +162,16 @@ impl TreeBuilder {
 
     /// Records that the entry `name` of `dir` is left out. The first message for a directory is retained.
     pub(crate) fn omit(&mut self, dir: &str, name: &str, message: &str) -> Result<()> {
+        let is_storable = name.len() <= MAX_NAME_BYTES && !name.contains(['\0', '/']);
+        let path = join_path(dir, if is_storable { name } else { "" });
+        self.substitutions
+            .omitted
+            .entry(path)
+            .or_insert_with(|| message.to_owned());
+        self.write_marker(dir, name, message)
+    }
+
+    fn write_marker(&mut self, dir: &str, name: &str, message: &str) -> Result<()> {
         let marker = self.normalize(&format!("./{dir}/{OMITTED_MARKER}"))?;
         // A name that a file system cannot store is not recorded.
         if !name.contains(['\0', '/'])
@@ -168,7 +182,9 @@ impl TreeBuilder {
         if self.files.contains_key(&marker) {
             return self.count_entry();
         }
-        self.add_file(&marker, false, &mut message.as_bytes())
+        self.add_file(&marker, false, &mut message.as_bytes())?;
+        self.substitutions.markers.insert(marker);
+        Ok(())
     }
 
     /// Omits a path that has a control character, and returns whether it did.
@@ -316,7 +332,7 @@ impl TreeBuilder {
                     "The package contains {path} both as a directory and as a file or link."
                 )));
             }
-            fs::create_dir(self.dir.join(dir)).map_err(|error| creation_failed(dir, &error))?;
+            fs::create_dir(self.dir.path.join(dir)).map_err(|error| creation_failed(dir, &error))?;
             self.dirs.insert(dir.to_owned());
         }
         Ok(())
@@ -342,6 +358,12 @@ pub(crate) fn join_path(dir: &str, name: &str) -> String {
     } else {
         format!("{dir}/{name}")
     }
+}
+
+/// The directories that contain a path in the tree, outermost first and without the root.
+pub(crate) fn parents(path: &str) -> impl Iterator<Item = &str> {
+    path.match_indices('/')
+        .filter_map(move |(end, _)| path.get(..end))
 }
 
 #[cfg(test)]

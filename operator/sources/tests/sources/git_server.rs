@@ -3,15 +3,30 @@
 use std::{
     fs,
     io::Write,
+    os::unix::fs::{PermissionsExt, symlink},
     path::{Path, PathBuf},
-    process::{Command, Stdio},
+    process::{Command, Output, Stdio},
 };
+
+use ashlar_sources::{Content, Credentials, Fetcher, GitSource, Reference};
 
 use crate::server::{MockResponse, RecordedRequest, Server, answer};
 
 /// A repository with a working tree.
 pub(crate) struct Work {
     pub(crate) dir: PathBuf,
+}
+
+/// A change to a working tree.
+#[derive(Clone, Copy, Debug)]
+pub(crate) enum Edit<'a> {
+    /// Writes text to a path.
+    Put(&'a str, &'a str),
+    /// Creates a symbolic link at a path, with a target.
+    Link(&'a str, &'a str),
+    Executable(&'a str),
+    Remove(&'a str),
+    Rename(&'a str, &'a str),
 }
 
 impl Work {
@@ -24,7 +39,14 @@ impl Work {
     }
 
     pub(crate) fn git(&self, arguments: &[&str]) -> String {
-        let output = Command::new("git")
+        let output = self.try_git(arguments);
+        let stderr = String::from_utf8_lossy(&output.stderr).into_owned();
+        assert!(output.status.success(), "git {arguments:?}: {stderr}");
+        String::from_utf8(output.stdout).unwrap().trim().to_owned()
+    }
+
+    pub(crate) fn try_git(&self, arguments: &[&str]) -> Output {
+        Command::new("git")
             .args([
                 "-c",
                 "user.name=x",
@@ -37,10 +59,7 @@ impl Work {
             .current_dir(&self.dir)
             .env("GIT_CONFIG_GLOBAL", "/dev/null")
             .output()
-            .unwrap();
-        let stderr = String::from_utf8_lossy(&output.stderr).into_owned();
-        assert!(output.status.success(), "git {arguments:?}: {stderr}");
-        String::from_utf8(output.stdout).unwrap().trim().to_owned()
+            .unwrap()
     }
 
     pub(crate) fn write(&self, name: &str, text: &str) {
@@ -49,12 +68,39 @@ impl Work {
         fs::write(path, text).unwrap();
     }
 
+    /// Commits the edits and returns the commit ID.
+    pub(crate) fn commit_edits(&self, edits: &[Edit<'_>]) -> String {
+        let with_parents = |name: &str| {
+            let path = self.dir.join(name);
+            fs::create_dir_all(path.parent().unwrap()).unwrap();
+            path
+        };
+        for edit in edits {
+            match *edit {
+                Edit::Put(name, text) => self.write(name, text),
+                Edit::Link(name, target) => symlink(target, with_parents(name)).unwrap(),
+                Edit::Executable(name) => {
+                    fs::set_permissions(self.dir.join(name), fs::Permissions::from_mode(0o755)).unwrap();
+                }
+                Edit::Remove(name) => fs::remove_file(self.dir.join(name)).unwrap(),
+                Edit::Rename(from, to) => fs::rename(self.dir.join(from), with_parents(to)).unwrap(),
+            }
+        }
+        self.commit()
+    }
+
     /// Commits all files and returns the commit ID.
     pub(crate) fn commit(&self) -> String {
         self.git(&["add", "--all"]);
         self.git(&["commit", "--quiet", "--allow-empty", "--message", "x"]);
         self.git(&["rev-parse", "HEAD"])
     }
+}
+
+/// Downloads the tip of a branch.
+pub(crate) async fn download(fetcher: &Fetcher, url: &str, branch: &str) -> Content {
+    let source = GitSource::new(url, Reference::Branch(branch.to_owned()));
+    fetcher.git(&source, &Credentials::default()).await.unwrap()
 }
 
 /// Serves the repositories in `root`. If `account` is set, requests must authenticate with that `USER:PASSWORD`.

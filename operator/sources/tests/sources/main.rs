@@ -9,10 +9,12 @@
 mod artifact;
 mod backends;
 mod buckets;
+mod flux_filter;
 mod git;
 mod git_server;
 mod github_app;
 mod hostile;
+mod merge;
 mod modules;
 mod oci;
 mod pack;

@@ -1,0 +1,82 @@
+//! Records how an unpacked tree differs from its package, so that the package's own entries can be recovered.
+//!
+//! The record is stored outside the tree. A package with a link and a package with a copy in its place have the same
+//! digest, and therefore share one cache entry.
+
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    path::{Path, PathBuf},
+    sync::Arc,
+};
+
+use parking_lot::Mutex;
+use serde::{Deserialize, Serialize};
+
+use super::parents;
+use crate::hash::hash_parts;
+
+/// The entries of a package that were replaced or omitted, by path.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) struct Substitutions {
+    /// The target of each symbolic link, including dangling and unsafe ones.
+    pub(crate) links: BTreeMap<String, String>,
+    /// The error message of each entry with an invalid name. The name is empty if a file system cannot store it.
+    pub(crate) omitted: BTreeMap<String, String>,
+    /// The marker files that were added for omitted entries and unsafe links.
+    pub(super) markers: BTreeSet<String>,
+}
+
+impl Substitutions {
+    /// Whether an unpacked file is a marker, or was copied from the target of a link.
+    pub(crate) fn is_generated(&self, path: &str) -> bool {
+        self.markers.contains(path)
+            || self.links.contains_key(path)
+            || parents(path).any(|dir| self.links.contains_key(dir))
+    }
+
+    /// A hash that identifies the package together with its tree digest.
+    pub(crate) fn digest(&self) -> String {
+        let links = self
+            .links
+            .iter()
+            .flat_map(|(path, target)| ["link", path.as_str(), target.as_str()]);
+        let omitted = self
+            .omitted
+            .iter()
+            .flat_map(|(path, message)| ["omitted", path.as_str(), message.as_str()]);
+        let markers = self.markers.iter().flat_map(|path| ["marker", path.as_str()]);
+        hash_parts(&links.chain(omitted).chain(markers).collect::<Vec<_>>())
+    }
+}
+
+/// The directory of a tree. The builder reports its substitutions to every clone when it finishes.
+#[derive(Clone)]
+pub(crate) struct TreeDir {
+    pub(crate) path: PathBuf,
+    substitutions: Arc<Mutex<Arc<Substitutions>>>,
+}
+
+impl TreeDir {
+    pub(crate) fn substitutions(&self) -> Arc<Substitutions> {
+        self.substitutions.lock().clone()
+    }
+
+    pub(super) fn set_substitutions(&self, substitutions: Substitutions) {
+        *self.substitutions.lock() = Arc::new(substitutions);
+    }
+}
+
+impl<P: AsRef<Path> + ?Sized> From<&P> for TreeDir {
+    fn from(path: &P) -> Self {
+        Self {
+            path: path.as_ref().to_owned(),
+            substitutions: Arc::default(),
+        }
+    }
+}
+
+impl From<&TreeDir> for TreeDir {
+    fn from(dir: &TreeDir) -> Self {
+        dir.clone()
+    }
+}
