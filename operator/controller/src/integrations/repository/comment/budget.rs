@@ -1,0 +1,69 @@
+//! Divides the size limit among the parts of a comment.
+
+/// The space for a sentence that reports an omission.
+pub(super) const NOTICE_BYTES: usize = 100;
+
+/// Renders each part within an equal share of `budget`. What a small part does not use goes to the larger ones.
+pub(super) fn share<T>(
+    parts: &[T],
+    mut budget: usize,
+    size: impl Fn(&T) -> usize,
+    render: impl Fn(&T, usize) -> String,
+) -> Vec<String> {
+    let mut order = Vec::from_iter(0..parts.len());
+    order.sort_by_cached_key(|index| size(&parts[*index]));
+    let mut texts = vec![String::new(); parts.len()];
+    for (done, index) in order.into_iter().enumerate() {
+        texts[index] = render(&parts[index], budget / (parts.len() - done));
+        budget = budget.saturating_sub(texts[index].len());
+    }
+    texts
+}
+
+/// A list or table that can be shortened. It is not shown if it has no items.
+pub(super) struct Section {
+    heading: &'static str,
+    /// The most important first. Each ends with a line feed.
+    items: Vec<String>,
+}
+
+impl Section {
+    pub(super) fn new(heading: &'static str, items: impl IntoIterator<Item = String>) -> Self {
+        Self {
+            heading,
+            items: items.into_iter().collect(),
+        }
+    }
+
+    pub(super) fn text(text: String) -> Self {
+        Self::new("", [text])
+    }
+
+    pub(super) fn size(&self) -> usize {
+        1 + self.heading.len() + self.items.iter().map(String::len).sum::<usize>()
+    }
+
+    /// Returns at most `budget` bytes, which start with an empty line.
+    pub(super) fn render(&self, budget: usize) -> String {
+        if self.items.is_empty() {
+            return String::new();
+        }
+        let mut text = format!("\n{}", self.heading);
+        if self.size() <= budget {
+            text.extend(self.items.iter().map(String::as_str));
+            return text;
+        }
+        if text.len() + NOTICE_BYTES > budget {
+            return String::new();
+        }
+        let mut omitted = 0_usize;
+        for item in &self.items {
+            if text.len() + item.len() + NOTICE_BYTES <= budget {
+                text += item;
+            } else {
+                omitted += 1;
+            }
+        }
+        format!("{text}\n_Omitted for size: {omitted} more._\n")
+    }
+}

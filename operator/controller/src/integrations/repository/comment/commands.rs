@@ -1,0 +1,77 @@
+//! The `kubectl ashlar` commands that a comment suggests.
+
+use ashlar_api::{MergePhase, PreviewPhase, WorkspacePreview};
+
+use super::{budget::Section, markdown::plain_name};
+
+/// With longer names, a command selects all affected Workspaces instead of listing them.
+const MAX_NAMES_BYTES: usize = 60;
+
+pub(super) struct Commands {
+    namespace: String,
+    number: i64,
+}
+
+impl Commands {
+    pub(super) fn new(namespace: &str, number: i64) -> Self {
+        Self {
+            namespace: plain_name(namespace),
+            number,
+        }
+    }
+
+    /// The command that shows one Workspace's preview, as a code span.
+    pub(super) fn plan(&self, entry: &WorkspacePreview) -> String {
+        format!("`{}`", self.for_previews("plan", &[entry]))
+    }
+
+    pub(super) fn before_merge(&self, entries: &[&WorkspacePreview]) -> Section {
+        let select = |phases: &[PreviewPhase]| {
+            Vec::from_iter(
+                entries
+                    .iter()
+                    .copied()
+                    .filter(|entry| phases.contains(&entry.phase)),
+            )
+        };
+        let plans = select(&[PreviewPhase::Planned, PreviewPhase::Denied]);
+        let approvable = select(&[PreviewPhase::Planned]);
+        let plan = self.for_previews("plan", &plans);
+        let text = match approvable.is_empty() {
+            true => format!("```shell\n{plan}\n```\n"),
+            false => format!(
+                "```shell\n{plan}\n{}\n```\n\nAn approval counts after the merge if the plan is still the same.\n",
+                self.for_previews("approve", &approvable)
+            ),
+        };
+        Section::new("#### Review\n\n", (!plans.is_empty()).then_some(text))
+    }
+
+    /// After the merge, users approve the Workspace's own plan.
+    pub(super) fn after_merge(&self, entries: &[&WorkspacePreview]) -> Section {
+        let waiting = Vec::from_iter(entries.iter().filter(|entry| {
+            entry.outcome.as_ref().map(|outcome| outcome.phase) == Some(MergePhase::AwaitingApproval)
+        }));
+        let name = match waiting.as_slice() {
+            [entry] => plain_name(&entry.name),
+            _ => "NAME".to_owned(),
+        };
+        let target = format!("{name} -n {}", self.namespace);
+        let text = format!("```shell\nkubectl ashlar plan {target}\nkubectl ashlar approve {target}\n```\n");
+        Section::new(
+            "#### Review the plan after the merge\n\n",
+            (!waiting.is_empty()).then_some(text),
+        )
+    }
+
+    fn for_previews(&self, verb: &str, entries: &[&WorkspacePreview]) -> String {
+        let mut names = String::from_iter(entries.iter().map(|entry| plain_name(&entry.name) + " "));
+        if entries.len() > 1 && names.len() > MAX_NAMES_BYTES {
+            names.clear();
+        }
+        format!(
+            "kubectl ashlar {verb} {names}-n {} --pull-request {}",
+            self.namespace, self.number
+        )
+    }
+}

@@ -1,0 +1,79 @@
+//! The part of a comment that reports what the Workspaces did after the merge.
+
+use ashlar_api::{MergePhase, WorkspacePreview};
+
+use super::{
+    budget::Section,
+    markdown::{name, prose, row, short_hash},
+};
+
+pub(super) fn title(entries: &[&WorkspacePreview], merge_commit: Option<&str>) -> String {
+    let phases = Vec::from_iter(entries.iter().filter_map(|entry| phase(entry)));
+    let headline = match phases.iter().copied().min_by_key(|phase| urgency(*phase)) {
+        None => "merged without a plan to apply",
+        Some(MergePhase::Failed) => "failed after the merge",
+        Some(MergePhase::Blocked) => "merged, but the apply is blocked",
+        Some(MergePhase::AwaitingApproval) => "merged, and the apply needs approval",
+        Some(MergePhase::InProgress) => "merged, and the apply is in progress",
+        Some(MergePhase::NotApplied) if phases.contains(&MergePhase::Applied) => "merged and partly applied",
+        Some(MergePhase::NotApplied) => "merged, but not applied",
+        Some(MergePhase::Applied) => "merged and applied",
+        Some(MergePhase::UpToDate) => "merged, with nothing to apply",
+    };
+    match merge_commit {
+        Some(commit) => format!(
+            "### Ashlar: {headline}\n\nMerged as commit {}.\n",
+            short_hash(commit)
+        ),
+        None => format!("### Ashlar: {headline}\n"),
+    }
+}
+
+pub(super) fn outcomes(entries: &[&WorkspacePreview]) -> Section {
+    let mut followed = Vec::from_iter(entries.iter().filter_map(|entry| Some((phase(entry)?, entry))));
+    followed.sort_by_key(|(phase, _)| urgency(*phase));
+    let rows = followed.into_iter().map(|(phase, entry)| {
+        let (label, details) = match &entry.outcome {
+            Some(outcome) => (label(phase), prose(&outcome.message)),
+            None => (
+                "Waiting",
+                "The Workspace has not fetched the merge yet.".to_owned(),
+            ),
+        };
+        row(&[name(&entry.name), label.to_owned(), details])
+    });
+    Section::new("| Workspace | Outcome | Details |\n|---|---|---|\n", rows)
+}
+
+/// A Workspace with a plan has no outcome until it has fetched the merge.
+fn phase(entry: &WorkspacePreview) -> Option<MergePhase> {
+    match &entry.outcome {
+        Some(outcome) => Some(outcome.phase),
+        None => entry.plan.is_some().then_some(MergePhase::InProgress),
+    }
+}
+
+/// Lower numbers are more urgent.
+fn urgency(phase: MergePhase) -> u8 {
+    match phase {
+        MergePhase::Failed => 0,
+        MergePhase::Blocked => 1,
+        MergePhase::AwaitingApproval => 2,
+        MergePhase::InProgress => 3,
+        MergePhase::NotApplied => 4,
+        MergePhase::Applied => 5,
+        MergePhase::UpToDate => 6,
+    }
+}
+
+fn label(phase: MergePhase) -> &'static str {
+    match phase {
+        MergePhase::Failed => "**Failed**",
+        MergePhase::Blocked => "**Blocked**",
+        MergePhase::AwaitingApproval => "**Needs approval**",
+        MergePhase::InProgress => "In progress",
+        MergePhase::NotApplied => "Not applied",
+        MergePhase::Applied => "Applied",
+        MergePhase::UpToDate => "Up to date",
+    }
+}

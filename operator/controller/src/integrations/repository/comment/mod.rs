@@ -1,0 +1,100 @@
+//! Renders a pull request's comment, as Markdown for GitHub, GitLab and Gitea, and the text of its commit status. Pure.
+//!
+//! Everyone who can push a branch controls the strings in a status and a diff, so each passes through `markdown`.
+
+mod blocks;
+mod budget;
+mod commands;
+mod diffs;
+mod markdown;
+mod merge;
+mod sections;
+mod tally;
+
+use std::collections::BTreeMap;
+
+use ashlar_api::{PlanDiff, PullRequestState, PullRequestStatus};
+
+pub(super) use self::tally::summarize;
+use self::{budget::Section, commands::Commands};
+
+/// GitHub accepts 65,536 characters, and the other hosts more.
+const MAX_BYTES: usize = 60_000;
+
+/// The facts in a comment.
+pub(super) struct Report<'a> {
+    /// The HTML comment with which the text starts.
+    pub(super) marker: &'a str,
+    pub(super) namespace: &'a str,
+    pub(super) number: i64,
+    pub(super) status: &'a PullRequestStatus,
+    /// Whether the comment shows diffs and error messages.
+    pub(super) is_detailed: bool,
+    /// The diffs by Workspace name. An entry can be missing.
+    pub(super) diffs: &'a BTreeMap<String, PlanDiff>,
+    /// Unaffected Workspaces that depend on an affected one whose outputs change.
+    pub(super) dependents: &'a [String],
+}
+
+/// Returns at most 60,000 bytes. Diffs get only the space that the summary leaves.
+pub(super) fn render(report: &Report<'_>) -> String {
+    let Report { marker, status, .. } = report;
+    let entries = tally::affected(&status.workspaces);
+    let commit = markdown::short_hash(&status.head_commit);
+    let namespace = markdown::name(report.namespace);
+    let commands = Commands::new(report.namespace, report.number);
+    let scope = format!(
+        "Preview of commit {commit} for {} of {} in namespace {namespace}.",
+        entries.len(),
+        markdown::count(status.workspaces.len(), "Workspace")
+    );
+    let (mut summary, next_steps) = match status.state {
+        PullRequestState::Closed => {
+            return format!(
+                "{marker}\n\n### Ashlar: closed without a merge\n\n\
+                 This pull request was closed at commit {commit}. Its approvals in namespace {namespace} were withdrawn.\n"
+            );
+        }
+        _ if entries.is_empty() => {
+            return format!(
+                "{marker}\n\n**Ashlar:** commit {commit} affects no Workspace in namespace {namespace}.\n"
+            );
+        }
+        PullRequestState::Open => {
+            let title = format!("### Ashlar: {}\n\n{scope}\n", tally::headline(&entries));
+            (vec![Section::text(title)], commands.before_merge(&entries))
+        }
+        PullRequestState::Merged => {
+            let summary = vec![
+                Section::text(merge::title(&entries, status.merge_commit.as_deref())),
+                merge::outcomes(&entries),
+                Section::text(format!("### Before the merge\n\n{scope}\n")),
+            ];
+            (summary, commands.after_merge(&entries))
+        }
+    };
+    summary.extend([
+        sections::destructions(&entries),
+        sections::rules(&entries),
+        sections::workspaces(&entries),
+        match report.is_detailed {
+            true => sections::errors(&entries),
+            false => sections::failures(&entries, &commands),
+        },
+        sections::notes(&entries),
+        sections::dependents(report.dependents),
+        next_steps,
+    ]);
+
+    let mut text = format!("{marker}\n");
+    let available = MAX_BYTES.saturating_sub(text.len() + budget::NOTICE_BYTES);
+    text.extend(budget::share(&summary, available, Section::size, Section::render));
+    if report.is_detailed {
+        let available = MAX_BYTES.saturating_sub(text.len());
+        text += &diffs::render(&entries, report.diffs, &commands, available);
+    }
+    text
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,313 @@
+//! Typical comments and commit statuses.
+
+use ashlar_api::{
+    MergeOutcome, MergePhase, PlanReview, PreviewPhase, PreviewResult, PullRequestState, RuleEffect,
+    RuleResult, WorkspacePreview,
+};
+use expect_test::expect;
+use serde_json::json;
+
+use super::{super::summarize, Fixture, entry, planned};
+
+const DIFF: &str = r#"This plan uses the following symbols:
+  ~ update in-place
+  - destroy
+
+Ashlar will perform the following actions:
+
+  # kiln_pot.a will be updated in-place
+  ~ resource "kiln_pot" "a" {
+      ~ size = 1 -> 2
+    }
+
+  # kiln_pot.b will be destroyed
+  - resource "kiln_pot" "b" {
+      - size = 1 -> null
+    }
+
+Plan: 0 to add, 1 to change, 1 to destroy.
+"#;
+
+fn denied() -> WorkspacePreview {
+    WorkspacePreview {
+        phase: PreviewPhase::Denied,
+        destructions: vec!["aws_db_instance.main".to_owned()],
+        rules: vec![RuleResult {
+            policy: Some("prod".to_owned()),
+            rule: "data".to_owned(),
+            effect: RuleEffect::Deny,
+            inconclusive: false,
+            message: "Rule prod/data matches aws_db_instance.main: Databases must stay.".to_owned(),
+        }],
+        ..planned("db", "+0 ~0 -2", 2)
+    }
+}
+
+fn failed() -> WorkspacePreview {
+    WorkspacePreview {
+        reason: Some("InvalidConfiguration".to_owned()),
+        message: Some("Unsupported argument (main.tf line 3)".to_owned()),
+        ..entry("dns", PreviewPhase::Failed)
+    }
+}
+
+#[test]
+fn a_summary_leads_with_destructions_and_omits_diagnostics() {
+    let mut app = planned("app", "+1 ~2 -0", 0);
+    app.plan.as_mut().unwrap().outputs = 1;
+    app.notes = vec!["The branch conflicts with main.".to_owned()];
+    let waiting = WorkspacePreview {
+        message: Some("An apply is in progress.".to_owned()),
+        ..entry("cache", PreviewPhase::Waiting)
+    };
+    let mut fixture = Fixture::new([
+        app,
+        waiting,
+        denied(),
+        failed(),
+        entry("web", PreviewPhase::Unaffected),
+    ]);
+    fixture.dependents = vec!["web".to_owned()];
+    expect![[r#"
+        <!-- ashlar:team/infra -->
+
+        ### Ashlar: 1 Workspace denied, 1 failed, 1 with changes, 1 waiting; 2 resources to destroy
+
+        Preview of commit `0123456789ab` for 4 of 5 Workspaces in namespace `team`.
+
+        #### Destructions
+
+        - `db` destroys or replaces **2 resources**
+          - `aws_db_instance.main`
+          - and 1 more
+
+        #### Policy rules
+
+        - `db` **is denied**: Rule `prod/data` matches `aws_db_instance.main`: Databases must stay.
+
+        #### Workspaces
+
+        | Workspace | Result | Changes | Digest |
+        |---|---|---|---|
+        | `db` | **Denied** | `+0 ~0 -2` | `ab12ab12ab12` |
+        | `dns` | **Failed** |  |  |
+        | `app` | Planned | `+1 ~2 -0`, 1 output | `ab12ab12ab12` |
+        | `cache` | Waiting |  |  |
+
+        #### Errors
+
+        - `dns` failed with `InvalidConfiguration`. To see the error, run `kubectl ashlar plan dns -n team --pull-request 12`.
+
+        #### Notes
+
+        - `app`: The branch conflicts with main.
+        - `cache`: An apply is in progress.
+
+        Workspaces that are possibly affected, because they depend on changed outputs: `web`.
+
+        #### Review
+
+        ```shell
+        kubectl ashlar plan db app -n team --pull-request 12
+        kubectl ashlar approve app -n team --pull-request 12
+        ```
+
+        An approval counts after the merge if the plan is still the same.
+    "#]]
+    .assert_eq(&fixture.render());
+}
+
+#[test]
+fn a_detailed_comment_adds_errors_and_diffs() {
+    let review: PlanReview = serde_json::from_value(json!({
+        "inputs": [{"name": "var.size", "after": "2"}],
+        "provisioners": [{
+            "type": "local-exec", "on_destroy": true, "location": "main.tf line 2",
+            "addresses": ["kiln_pot.b"], "arguments": ["command = \"drain\""],
+        }],
+        "actions": ["action.kiln_fire.a"],
+    }))
+    .unwrap();
+    let mut app = planned("app", "+0 ~1 -1", 1);
+    app.destructions = vec!["kiln_pot.b".to_owned()];
+    let mut fixture = Fixture::new([app, failed(), planned("web", "+1 ~0 -0", 0)]);
+    fixture.add_diff("app", &review, DIFF);
+    expect![[r#"
+        <!-- ashlar:team/infra -->
+
+        ### Ashlar: 1 Workspace failed, 2 with changes; 1 resource to destroy
+
+        Preview of commit `0123456789ab` for 3 of 3 Workspaces in namespace `team`.
+
+        #### Destructions
+
+        - `app` destroys or replaces **1 resource**
+          - `kiln_pot.b`
+
+        #### Workspaces
+
+        | Workspace | Result | Changes | Digest |
+        |---|---|---|---|
+        | `dns` | **Failed** |  |  |
+        | `app` | Planned | `+0 ~1 -1` | `ab12ab12ab12` |
+        | `web` | Planned | `+1 ~0 -0` | `ab12ab12ab12` |
+
+        #### Errors
+
+        `dns` failed with `InvalidConfiguration`.
+
+        ```text
+        Unsupported argument (main.tf line 3)
+        ```
+
+        #### Review
+
+        ```shell
+        kubectl ashlar plan app web -n team --pull-request 12
+        kubectl ashlar approve app web -n team --pull-request 12
+        ```
+
+        An approval counts after the merge if the plan is still the same.
+
+        <details><summary>Diff of <code>app</code></summary>
+
+        ```diff
+        Ashlar will perform the following actions:
+
+          # kiln_pot.b will be destroyed
+        -   resource "kiln_pot" "b" {
+        -       size = 1 -> null
+            }
+
+          # kiln_pot.a will be updated in-place
+        !   resource "kiln_pot" "a" {
+        !       size = 1 -> 2
+            }
+
+        Plan: 0 to add, 1 to change, 1 to destroy.
+
+        Provisioner local-exec (main.tf line 2) runs before destroying:
+          kiln_pot.b
+          | command = "drain"
+
+        Action action.kiln_fire.a is invoked.
+        ```
+
+        </details>
+
+        _No diff is shown for 1 Workspace._
+    "#]]
+    .assert_eq(&fixture.render());
+}
+
+#[test]
+fn outcomes_precede_the_reviewed_summary() {
+    let merged = |name: &str, phase, message: &str| WorkspacePreview {
+        outcome: Some(MergeOutcome {
+            phase,
+            message: message.to_owned(),
+        }),
+        ..planned(name, "+1 ~0 -0", 0)
+    };
+    let mut fixture = Fixture::new([
+        merged("app", MergePhase::Applied, "The reviewed plan was applied."),
+        planned("db", "+1 ~0 -0", 0),
+        merged("web", MergePhase::AwaitingApproval, "The plan has changed."),
+    ]);
+    fixture.status.state = PullRequestState::Merged;
+    fixture.status.merge_commit = Some("f".repeat(40));
+    expect![[r#"
+        <!-- ashlar:team/infra -->
+
+        ### Ashlar: merged, and the apply needs approval
+
+        Merged as commit `ffffffffffff`.
+
+        | Workspace | Outcome | Details |
+        |---|---|---|
+        | `web` | **Needs approval** | The plan has changed. |
+        | `db` | Waiting | The Workspace has not fetched the merge yet. |
+        | `app` | Applied | The reviewed plan was applied. |
+
+        ### Before the merge
+
+        Preview of commit `0123456789ab` for 3 of 3 Workspaces in namespace `team`.
+
+        #### Workspaces
+
+        | Workspace | Result | Changes | Digest |
+        |---|---|---|---|
+        | `app` | Planned | `+1 ~0 -0` | `ab12ab12ab12` |
+        | `db` | Planned | `+1 ~0 -0` | `ab12ab12ab12` |
+        | `web` | Planned | `+1 ~0 -0` | `ab12ab12ab12` |
+
+        #### Review the plan after the merge
+
+        ```shell
+        kubectl ashlar plan web -n team
+        kubectl ashlar approve web -n team
+        ```
+    "#]]
+    .assert_eq(&fixture.render());
+}
+
+#[test]
+fn a_closed_pull_request_reports_the_withdrawal() {
+    let mut fixture = Fixture::new([denied()]);
+    fixture.status.state = PullRequestState::Closed;
+    expect![[r#"
+        <!-- ashlar:team/infra -->
+
+        ### Ashlar: closed without a merge
+
+        This pull request was closed at commit `0123456789ab`. Its approvals in namespace `team` were withdrawn.
+    "#]]
+    .assert_eq(&fixture.render());
+}
+
+#[test]
+fn no_affected_workspace_takes_one_line() {
+    expect![[r#"
+        <!-- ashlar:team/infra -->
+
+        **Ashlar:** commit `0123456789ab` affects no Workspace in namespace `team`.
+    "#]]
+    .assert_eq(&Fixture::new([entry("app", PreviewPhase::Unaffected)]).render());
+}
+
+#[test]
+fn the_most_urgent_phase_decides_the_result() {
+    use PreviewResult::{Failed, Pending, Succeeded};
+    let app = |phase| entry("app", phase);
+    for (entries, result, message) in [
+        (vec![], Succeeded, "No Workspace is affected"),
+        (
+            vec![app(PreviewPhase::Unaffected)],
+            Succeeded,
+            "No Workspace is affected",
+        ),
+        (
+            vec![app(PreviewPhase::Skipped)],
+            Succeeded,
+            "1 Workspace skipped (app)",
+        ),
+        (
+            vec![app(PreviewPhase::Waiting)],
+            Pending,
+            "1 Workspace waiting (app)",
+        ),
+        (
+            vec![app(PreviewPhase::Pending); 100],
+            Pending,
+            "100 Workspaces pending",
+        ),
+        (vec![failed()], Failed, "1 Workspace failed (dns)"),
+        (
+            vec![app(PreviewPhase::Pending), denied()],
+            Failed,
+            "1 Workspace denied (db), 1 pending (app); 2 resources to destroy",
+        ),
+    ] {
+        assert_eq!(summarize(&entries), (result, message.to_owned()));
+    }
+}

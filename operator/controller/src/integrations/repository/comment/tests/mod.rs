@@ -1,0 +1,74 @@
+//! Fixtures for the tests of whole comments.
+
+mod examples;
+mod limits;
+mod untrusted;
+
+use std::collections::BTreeMap;
+
+use ashlar_api::{PlanDiff, PlanReview, PreviewPhase, PreviewPlan, PullRequestStatus, WorkspacePreview};
+use serde_json::json;
+
+use super::{Report, render};
+
+const MARKER: &str = "<!-- ashlar:team/infra -->";
+
+#[derive(Default)]
+struct Fixture {
+    status: PullRequestStatus,
+    is_detailed: bool,
+    diffs: BTreeMap<String, PlanDiff>,
+    dependents: Vec<String>,
+}
+
+impl Fixture {
+    fn new(workspaces: impl IntoIterator<Item = WorkspacePreview>) -> Self {
+        let status = PullRequestStatus {
+            head_commit: "0123456789abcdef0123456789abcdef01234567".to_owned(),
+            workspaces: workspaces.into_iter().collect(),
+            ..PullRequestStatus::default()
+        };
+        Self {
+            status,
+            ..Self::default()
+        }
+    }
+
+    fn add_diff(&mut self, name: &str, review: &PlanReview, text: &str) {
+        self.is_detailed = true;
+        self.diffs
+            .insert(name.to_owned(), review.prepend_to(text, json!({})));
+    }
+
+    fn render(&self) -> String {
+        render(&Report {
+            marker: MARKER,
+            namespace: "team",
+            number: 12,
+            status: &self.status,
+            is_detailed: self.is_detailed,
+            diffs: &self.diffs,
+            dependents: &self.dependents,
+        })
+    }
+}
+
+fn entry(name: &str, phase: PreviewPhase) -> WorkspacePreview {
+    WorkspacePreview {
+        name: name.to_owned(),
+        phase,
+        ..WorkspacePreview::default()
+    }
+}
+
+fn planned(name: &str, summary: &str, destroys: i64) -> WorkspacePreview {
+    WorkspacePreview {
+        plan: Some(PreviewPlan {
+            digest: format!("sha256:{}", "ab12".repeat(16)),
+            summary: summary.to_owned(),
+            destroys,
+            ..PreviewPlan::default()
+        }),
+        ..entry(name, PreviewPhase::Planned)
+    }
+}
