@@ -38,10 +38,14 @@ pub(super) enum Command {
     /// List Workspaces with their plans and approvers.
     Get(ListArgs),
     /// Show the latest plan of a Workspace, with sensitive values masked.
+    ///
+    /// With --pull-request, the command fails if a preview failed, was skipped or has not finished. Unless you name exactly one
+    /// Workspace, JSON and YAML have a member for each.
     Plan(plan::Args),
     /// Show the pending plan of a Workspace, ask for confirmation, and approve it in your name.
     ///
-    /// The command fails if the operator reports within ten seconds that the approval does not count.
+    /// The command fails if the operator reports within ten seconds that the approval does not count. The approval of a
+    /// pull request's preview counts after the merge, if the plan is the same.
     Approve(decide::Args),
     /// Reject the pending plan of a Workspace. The plan is not applied unless you approve it later.
     Reject(decide::Args),
@@ -49,7 +53,7 @@ pub(super) enum Command {
     Drift(drift::Args),
     /// Show the dependencies between Workspaces, with each one below those that it depends on.
     Graph(graph::Args),
-    /// List the recorded plans and applies, oldest first.
+    /// List the recorded plans and applies, oldest first. Previews of pull requests are omitted.
     Runs(ListArgs),
     /// Print the log and the diagnostics of a Workspace's latest Run.
     Logs(logs::Args),

@@ -21,7 +21,7 @@ use crate::ui::Printer;
 
 pub(super) const POLL_INTERVAL: Duration = Duration::from_millis(250);
 /// A wait that is longer than this is reported.
-const QUIET_WAIT: Duration = Duration::from_secs(2);
+pub(super) const QUIET_WAIT: Duration = Duration::from_secs(2);
 pub(super) const FIELD_MANAGER: &str = "kubectl-ashlar";
 
 pub(super) fn parse_timeout(text: &str) -> Result<Duration, &'static str> {

@@ -2,41 +2,38 @@
 
 use anyhow::{Context, bail, ensure};
 use ashlar_api::{
-    ApprovalDecision, ApprovalState, Approver, Mode, PlanApproval, PlanApprovalSpec, PlanStatus, Standing,
-    Workspace, escape_line,
+    ApprovalDecision, ApprovalState, Approver, Mode, PlanApproval, PlanStatus, Standing, Workspace,
+    escape_line,
 };
-use kube::{
-    Api, Client, Resource, ResourceExt,
-    api::{ObjectMeta, PostParams},
-};
+use kube::{Api, Client, ResourceExt};
 
 use super::{
-    cluster::{
-        self, FIELD_MANAGER, POLL_INTERVAL, api_error, current_user, describe, metadata_for, needs_role,
-    },
-    names, plan,
+    approval::{self, create},
+    cluster::{self, POLL_INTERVAL, api_error, current_user, describe},
+    differences, plan,
+    selection::Selection,
 };
 use crate::ui::Printer;
 
-const QUESTION: &str = "Do you approve this plan?";
+pub(super) const QUESTION: &str = "Do you approve this plan?";
 const MAX_POLLS: usize = 40;
 const REPLACED: &str =
     "That plan is out of date. A newer plan needs approval if it has any of the rejected changes.";
 
 #[derive(clap::Args)]
 pub(super) struct Args {
-    /// Name of the Workspace.
-    #[arg(value_parser = names::parse)]
-    name: String,
-    /// Digest of the plan that you reviewed. An approval fails if another plan is pending.
+    #[command(flatten)]
+    pub(super) selection: Selection,
+    /// Digest of the plan that you reviewed. An approval fails if another plan is pending. With --pull-request, repeat it
+    /// for several plans.
     #[arg(long, value_parser = parse_digest)]
-    digest: Option<String>,
-    /// Do not show the diff or ask. Requires --digest.
+    pub(super) digest: Vec<String>,
+    /// Do not show the diff or ask. Requires --digest for every plan.
     #[arg(short, long, requires = "digest")]
-    yes: bool,
+    pub(super) yes: bool,
     /// Reason for the decision, which is recorded with it.
     #[arg(short = 'm', long)]
-    comment: Option<String>,
+    pub(super) comment: Option<String>,
 }
 
 fn parse_digest(text: &str) -> Result<String, &'static str> {
@@ -52,8 +49,13 @@ pub(super) async fn run(
     args: &Args,
     printer: &Printer,
 ) -> anyhow::Result<()> {
-    let workspace = cluster::workspace(&client, &args.name).await?;
-    let (digest, plan) = match (pending_plan(&workspace, args), earlier_plan(&workspace, args)) {
+    ensure!(
+        args.digest.len() <= 1,
+        "--digest can be repeated only with --pull-request."
+    );
+    let wanted = args.digest.first();
+    let workspace = cluster::workspace(&client, args.selection.single()?).await?;
+    let (digest, plan) = match (pending_plan(&workspace, wanted), earlier_plan(&workspace, wanted)) {
         (Err(_), Some(digest)) if decision == ApprovalDecision::Reject => (digest, None),
         (plan, _) => plan.map(|plan| (&plan.digest, Some(plan)))?,
     };
@@ -65,17 +67,7 @@ pub(super) async fn run(
         review(&client, &workspace, plan, args.yes, printer).await?;
     }
     let created = create(&client, &object, false).await?;
-    let verb = if decision == ApprovalDecision::Approve {
-        "approved"
-    } else {
-        "rejected"
-    };
-    let PlanApprovalSpec { approver, digest, .. } = &created.spec;
-    let summary = format!(
-        "planapproval.ashlar.dev/{} created: {approver} {verb} {digest}",
-        created.name_any()
-    );
-    printer.result(&(escape_line(&summary) + "\n"));
+    approval::announce(&created, printer);
     let outcome = match plan {
         None => REPLACED.to_owned(),
         Some(plan) if workspace.spec.suspend && plan.operation.is_none() => {
@@ -144,57 +136,38 @@ async fn new_decision(
     plan: Option<&PlanStatus>,
 ) -> anyhow::Result<PlanApproval> {
     let user = current_user(client).await?;
-    let spec = PlanApprovalSpec {
-        workspace: workspace.name_any(),
-        digest: digest.to_owned(),
-        inputs: plan.map(|plan| plan.basis.inputs.clone()),
-        decision,
-        approver: user.username.unwrap_or_default(),
-        groups: user.groups.unwrap_or_default(),
-        comment: None,
-    };
-    Ok(PlanApproval {
-        metadata: ObjectMeta {
-            // An author could make the garbage collector delete an owned rejection, with a foreground deletion.
-            owner_references: workspace
-                .owner_ref(&())
-                .filter(|_| decision == ApprovalDecision::Approve)
-                .map(|owner| vec![owner]),
-            ..metadata_for(workspace)
-        },
-        spec,
-        status: None,
-    })
+    let basis = plan.map(|plan| &plan.basis);
+    Ok(approval::new(workspace, None, &user, decision, digest, basis))
 }
 
-fn pending_plan<'a>(workspace: &'a Workspace, args: &Args) -> anyhow::Result<&'a PlanStatus> {
+fn pending_plan<'a>(workspace: &'a Workspace, wanted: Option<&String>) -> anyhow::Result<&'a PlanStatus> {
     let plan = plan::current(workspace)?;
     ensure!(
         plan.standing == Standing::Pending
             && (workspace.spec.mode != Mode::PlanOnly || plan.operation.is_some()),
         "Workspace {:?} has no plan that awaits approval. {}",
-        args.name,
+        workspace.name_any(),
         describe(workspace)
     );
-    if let Some(digest) = args.digest.as_ref().filter(|digest| **digest != plan.digest) {
+    if let Some(digest) = wanted.filter(|digest| **digest != plan.digest) {
         bail!(
             "The pending plan is {}, not {digest:?}. Review it with: kubectl ashlar plan {}",
             plan.digest,
-            args.name
+            workspace.name_any()
         );
     }
     Ok(plan)
 }
 
 /// A plan that is out of date can still be rejected, which holds its changes.
-fn earlier_plan<'a>(workspace: &'a Workspace, args: &Args) -> Option<&'a String> {
+fn earlier_plan<'a>(workspace: &'a Workspace, wanted: Option<&String>) -> Option<&'a String> {
     let mut digests = workspace
         .status
         .as_ref()?
         .unapplied_plans
         .iter()
         .map(|plan| &plan.digest);
-    digests.find(|digest| args.digest.as_ref().is_none_or(|wanted| wanted == *digest))
+    digests.find(|digest| wanted.is_none_or(|wanted| wanted == *digest))
 }
 
 /// Verifies the published diff, shows it and asks for confirmation. The diff is verified even with `--yes`, because the
@@ -224,7 +197,13 @@ async fn review(
     }
     printer.result(&plan::review_text(workspace, &diff));
     plan::print_context(workspace, plan, printer);
-    let is_approved = ask(QUESTION, printer)?.context(
+    differences::print(client, workspace, plan, &diff, printer).await;
+    confirm(QUESTION, printer)
+}
+
+/// Fails unless the user approves.
+pub(super) fn confirm(question: &str, printer: &Printer) -> anyhow::Result<()> {
+    let is_approved = ask(question, printer)?.context(
         "The plan was not approved, because there is no input. In a script, use --digest DIGEST --yes.",
     )?;
     ensure!(is_approved, "The plan was not approved.");
@@ -239,26 +218,6 @@ pub(super) fn ask(question: &str, printer: &Printer) -> anyhow::Result<Option<bo
         .read_line(&mut answer)
         .context("Failed to read the answer")?;
     Ok((length > 0).then(|| answer.trim() == "yes"))
-}
-
-async fn create(client: &Client, object: &PlanApproval, dry_run: bool) -> anyhow::Result<PlanApproval> {
-    let params = PostParams {
-        dry_run,
-        field_manager: Some(FIELD_MANAGER.to_owned()),
-    };
-    let created = Api::default_namespaced(client.clone())
-        .create(&params, object)
-        .await;
-    if let Err(kube::Error::Api(status)) = &created
-        && status.message.contains("is being terminated")
-    {
-        anyhow::bail!(
-            "A PlanApproval cannot be created in a terminating namespace. To approve the plan, set spec.approval.approvedPlan to its digest."
-        );
-    }
-    created
-        .map_err(needs_role("approver"))
-        .context("Failed to create the PlanApproval")
 }
 
 /// Waits until the status mentions the decision, and describes the result.

@@ -3,12 +3,15 @@
 use std::time::Duration;
 
 use anyhow::{Context, bail, ensure};
-use ashlar_api::{Reason, Run, RunOutcome, RunReport, escape_line, escape_message};
+use ashlar_api::{PULL_REQUEST_LABEL, Reason, Run, RunOutcome, RunReport, escape_line, escape_message};
 use kube::{Api, Client, ResourceExt};
 
 use super::{
     cluster::{self, api_error, ready},
-    names, runs,
+    names,
+    pull_request::lookup,
+    runs,
+    selection::parse_number,
 };
 use crate::ui::Printer;
 
@@ -25,12 +28,16 @@ pub(super) struct Args {
     /// Name of an earlier Run, from `kubectl ashlar runs`.
     #[arg(long, value_parser = names::parse)]
     run: Option<String>,
+    /// Number of a pull request, to show the Run of its preview.
+    #[arg(long, value_name = "NUMBER", value_parser = parse_number, conflicts_with = "run")]
+    pull_request: Option<i64>,
 }
 
 pub(super) async fn run(client: Client, args: &Args, printer: &Printer) -> anyhow::Result<()> {
-    let name = match &args.run {
-        Some(name) => name.clone(),
-        None => latest(&client, args, printer).await?,
+    let name = match (&args.run, args.pull_request) {
+        (Some(name), _) => name.clone(),
+        (None, Some(number)) => preview(&client, number, args, printer).await?,
+        (None, None) => latest(&client, args, printer).await?,
     };
     let api: Api<Run> = Api::default_namespaced(client);
     let mut run = api
@@ -43,7 +50,10 @@ pub(super) async fn run(client: Client, args: &Args, printer: &Printer) -> anyho
         "Run {name:?} belongs to Workspace {:?}.",
         run.spec.workspace
     );
-    printer.note(&format!("Run {name}"));
+    printer.note(&match run.labels().contains_key(PULL_REQUEST_LABEL) {
+        true => format!("Run {name} (preview of a pull request)"),
+        false => format!("Run {name}"),
+    });
     let mut printed = 0;
     loop {
         let report = run.status.unwrap_or_default();
@@ -90,6 +100,20 @@ async fn latest(client: &Client, args: &Args, printer: &Printer) -> anyhow::Resu
         }
         tokio::time::sleep(POLL_INTERVAL).await;
     }
+}
+
+/// With `--follow`, waits until the preview has finished.
+async fn preview(client: &Client, number: i64, args: &Args, printer: &Printer) -> anyhow::Result<String> {
+    let timeout = if args.follow {
+        Duration::MAX
+    } else {
+        Duration::ZERO
+    };
+    let names = std::slice::from_ref(&args.name);
+    let (previews, _) = lookup::find(client, names, number, timeout, printer).await?;
+    let entry = previews.entry(&args.name)?;
+    let run = entry.run.clone();
+    run.with_context(|| format!("The preview has no Run. {}", previews.describe(entry)))
 }
 
 /// `printed` counts the lines of the whole log that were printed or skipped.

@@ -4,12 +4,15 @@
 //! Every request has the user's own permissions.
 
 mod adopt;
+mod approval;
 pub(crate) mod args;
 mod cluster;
 mod complete;
 mod connection;
 mod create;
 mod decide;
+mod diff;
+mod differences;
 mod drift;
 mod edit;
 mod generated;
@@ -24,7 +27,9 @@ mod output;
 mod output_values;
 mod plan;
 mod policy;
+mod pull_request;
 mod runs;
+mod selection;
 mod state;
 mod transfer;
 
@@ -36,6 +41,7 @@ use std::{
 
 use ashlar_api::{ApprovalDecision, escape_message};
 use clap::Parser;
+use kube::Client;
 
 use self::args::{Cli, Command, PolicyCommand};
 use crate::ui::Printer;
@@ -95,11 +101,12 @@ async fn run(Cli { connection, command }: Cli, printer: &Printer) -> anyhow::Res
         Command::Recover(args) => transfer::recover::run(client.await?, &args, printer).await?,
         Command::Completion { shell } => complete::script(shell, printer),
         Command::Get(args) => get::run(client.await?, &args, printer).await?,
-        Command::Plan(args) => plan::run(client.await?, &args, printer).await?,
-        Command::Approve(args) => {
-            decide::run(client.await?, ApprovalDecision::Approve, &args, printer).await?
-        }
-        Command::Reject(args) => decide::run(client.await?, ApprovalDecision::Reject, &args, printer).await?,
+        Command::Plan(args) => match args.selection.pull_request {
+            Some(number) => pull_request::plan::run(client.await?, number, &args, printer).await?,
+            None => plan::run(client.await?, &args, printer).await?,
+        },
+        Command::Approve(args) => decide(client.await?, ApprovalDecision::Approve, &args, printer).await?,
+        Command::Reject(args) => decide(client.await?, ApprovalDecision::Reject, &args, printer).await?,
         Command::Operation(command) => operation::run(client.await?, command, printer).await?,
         Command::Drift(args) => drift::run(client.await?, &args, printer).await?,
         Command::Graph(args) => graph::run(client.await?, &args, printer).await?,
@@ -111,4 +118,16 @@ async fn run(Cli { connection, command }: Cli, printer: &Printer) -> anyhow::Res
         Command::Resume(args) => edit::suspend(client.await?, &args, false, printer).await?,
     }
     Ok(ExitCode::SUCCESS)
+}
+
+async fn decide(
+    client: Client,
+    decision: ApprovalDecision,
+    args: &decide::Args,
+    printer: &Printer,
+) -> anyhow::Result<()> {
+    match args.selection.pull_request {
+        Some(number) => pull_request::decide::run(client, number, decision, args, printer).await,
+        None => decide::run(client, decision, args, printer).await,
+    }
 }

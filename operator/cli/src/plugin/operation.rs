@@ -18,6 +18,8 @@ use super::{
     },
     names,
     output::align,
+    pull_request::lookup,
+    selection::parse_number,
     state::{self, to_error},
 };
 use crate::{commands::unlock, ui::Printer};
@@ -63,6 +65,19 @@ pub(super) enum Command {
     },
     /// Stop the plan or apply in progress. Provider operations that have started finish, and are saved.
     Cancel(Request),
+    /// Allow the preview of one commit of a pull request from a fork.
+    ///
+    /// Review the commit first: its code runs with the previews' credentials, and can read the state.
+    Preview {
+        #[command(flatten)]
+        request: Request,
+        /// Number of the pull request.
+        #[arg(long, value_name = "NUMBER", value_parser = parse_number)]
+        pull_request: i64,
+        /// Full ID of the head commit that you reviewed.
+        #[arg(long, value_name = "SHA", value_parser = parse_commit)]
+        commit: String,
+    },
     /// Release a state lock that a command left behind. Make sure that the command has ended.
     ///
     /// In a namespace that is being deleted, no Operation can be created. There, the command updates the state's Lease with your
@@ -137,6 +152,14 @@ pub(super) struct Request {
     timeout: Duration,
 }
 
+/// The author of a pull request could push another commit with the same abbreviated ID.
+fn parse_commit(text: &str) -> Result<String, &'static str> {
+    let is_complete = text.len() == 40 && text.bytes().all(|byte| byte.is_ascii_hexdigit());
+    is_complete
+        .then(|| text.to_ascii_lowercase())
+        .ok_or("expected the full commit ID: 40 hexadecimal digits")
+}
+
 pub(super) async fn run(client: Client, command: Command, printer: &Printer) -> anyhow::Result<()> {
     let mut spec = OperationSpec::default();
     let (request, ty, address) = match command {
@@ -178,6 +201,17 @@ pub(super) async fn run(client: Client, command: Command, printer: &Printer) -> 
             (request, OperationType::Resolve, Some(address))
         }
         Command::Cancel(request) => (request, OperationType::Cancel, None),
+        Command::Preview {
+            request,
+            pull_request,
+            commit,
+        } => {
+            let names = std::slice::from_ref(&request.name);
+            let (previews, _) = lookup::find(&client, names, pull_request, Duration::ZERO, printer).await?;
+            previews.check_fork(&request.name, &commit)?;
+            (spec.pull_request, spec.commit) = (Some(previews.object.name_any()), Some(commit));
+            (request, OperationType::Preview, None)
+        }
         Command::ForceUnlock { request, lock_id } => {
             spec.lock_id = Some(lock_id);
             (request, OperationType::ForceUnlock, None)
@@ -229,6 +263,7 @@ pub(super) async fn create(
     };
     let role = match spec.ty {
         OperationType::ForceUnlock | OperationType::RestoreState | OperationType::Recover => "state-admin",
+        OperationType::Preview => "approver",
         _ => "editor",
     };
     let params = PostParams {

@@ -2,17 +2,18 @@
 
 use std::time::{Duration, Instant};
 
-use anyhow::{Context, anyhow};
+use anyhow::Context;
 use ashlar_api::{
-    Mode, Plan, PlanDiff, PlanReview, PlanStatus, Standing, Workspace, escape_controls, escape_line,
+    Mode, PlanDiff, PlanReview, PlanStatus, RuleResult, Standing, Workspace, escape_controls, escape_line,
     escape_message,
 };
-use kube::{Api, Client, ResourceExt};
+use kube::{Client, ResourceExt};
 
 use super::{
-    cluster::{self, describe, needs_role},
-    names,
+    cluster::{self, describe},
+    diff, differences,
     output::document,
+    selection::Selection,
 };
 use crate::ui::Printer;
 
@@ -21,43 +22,49 @@ const EDIT_TIMEOUT: Duration = Duration::from_secs(5);
 
 #[derive(clap::Args)]
 pub(super) struct Args {
-    /// Name of the Workspace.
-    #[arg(value_parser = names::parse)]
-    name: String,
+    #[command(flatten)]
+    pub(super) selection: Selection,
     /// Output format.
     #[arg(short, long, value_enum, default_value = "text")]
-    output: Format,
+    pub(super) output: Format,
     /// How long to wait if the operator is still creating the plan. With `0s`, the command does not wait.
     #[arg(long, default_value = "5m", value_parser = cluster::parse_timeout)]
-    timeout: Duration,
+    pub(super) timeout: Duration,
 }
 
-#[derive(clap::ValueEnum, Clone, Copy)]
-enum Format {
+#[derive(clap::ValueEnum, Clone, Copy, PartialEq)]
+pub(super) enum Format {
     Text,
     Json,
     Yaml,
 }
 
 pub(super) async fn run(client: Client, args: &Args, printer: &Printer) -> anyhow::Result<()> {
+    let name = args.selection.single()?;
     let start = Instant::now();
     let is_planned = |workspace: &Workspace| match cluster::current_ready(workspace) {
         Some(_) => !cluster::is_working(workspace),
         None => current(workspace).is_ok() && start.elapsed() >= EDIT_TIMEOUT,
     };
-    let workspace = cluster::wait_until(&client, &args.name, args.timeout, printer, is_planned).await?;
+    let workspace = cluster::wait_until(&client, name, args.timeout, printer, is_planned).await?;
     let plan = current(&workspace)?;
-    let diff = read_diff(&client, &args.name, plan).await?;
+    let diff = read_diff(&client, name, plan).await?;
     printer.result(&match args.output {
         Format::Text => review_text(&workspace, &diff),
-        Format::Json => escape_controls(&diff.json) + "\n",
-        Format::Yaml => document(
-            &serde_json::from_str(&diff.json).context("Failed to convert the diff; use -o json")?,
-            true,
-        ),
+        format => encode(&diff.json, format)?,
     });
     print_context(&workspace, plan, printer);
+    differences::print(&client, &workspace, plan, &diff, printer).await;
     Ok(())
+}
+
+/// Formats a JSON document for `-o json` or `-o yaml`.
+pub(super) fn encode(json: &str, format: Format) -> anyhow::Result<String> {
+    if format != Format::Yaml {
+        return Ok(escape_controls(json) + "\n");
+    }
+    let json = serde_json::from_str(json).context("Failed to convert the diff; use -o json")?;
+    Ok(document(&json, true))
 }
 
 /// The review and the changes. The delays are the current ones, not those at the time of the plan.
@@ -103,7 +110,24 @@ pub(super) fn print_context(workspace: &Workspace, plan: &PlanStatus, printer: &
     for warning in &plan.warnings {
         printer.note(&format!("Warning: {}", escape_message(warning)));
     }
-    for result in plan.rules.iter().flat_map(|rules| &rules.results) {
+    let results = plan.rules.iter().flat_map(|rules| &rules.results);
+    print_rules_and_holds(results, workspace, printer);
+    if plan.standing == Standing::Applied {
+        printer.note("This plan has already been applied.");
+    }
+    printer.note(&escape_line(&format!("Digest: {}", plan.digest)));
+    printer.note(&escape_line(&format!(
+        "Workspace status: {}",
+        describe(workspace).replace('\n', " ")
+    )));
+}
+
+pub(super) fn print_rules_and_holds<'a>(
+    results: impl IntoIterator<Item = &'a RuleResult>,
+    workspace: &Workspace,
+    printer: &Printer,
+) {
+    for result in results {
         printer.note(&escape_line(&format!("{:?}: {}", result.effect, result.message)));
     }
     for hold in workspace.status.iter().flat_map(|status| &status.holds) {
@@ -124,14 +148,6 @@ pub(super) fn print_context(workspace: &Workspace, plan: &PlanStatus, printer: &
             Vec::from_iter(changes).join("; ")
         )));
     }
-    if plan.standing == Standing::Applied {
-        printer.note("This plan has already been applied.");
-    }
-    printer.note(&escape_line(&format!("Digest: {}", plan.digest)));
-    printer.note(&escape_line(&format!(
-        "Workspace status: {}",
-        describe(workspace).replace('\n', " ")
-    )));
 }
 
 pub(super) async fn read_diff(
@@ -140,10 +156,7 @@ pub(super) async fn read_diff(
     plan: &PlanStatus,
 ) -> anyhow::Result<PlanDiff> {
     if plan.standing == Standing::Empty {
-        return Ok(PlanDiff {
-            text: "No changes.\n".to_owned(),
-            json: r#"{"format_version":"1.2"}"#.to_owned(),
-        });
+        return Ok(diff::empty("No changes."));
     }
     let replan = format!(
         "To request a new plan, run: kubectl ashlar reconcile -n {} {workspace}",
@@ -159,16 +172,5 @@ pub(super) async fn read_diff(
             "This plan has no published diff; check spec.history.plans. In a terminating namespace, only status.plan lists the changes.{warning} {replan}"
         )
     })?;
-    let api: Api<Plan> = Api::default_namespaced(client.clone());
-    let mut parts = Vec::new();
-    for name in reference.names() {
-        let object = api.get_opt(&name).await.map_err(needs_role("plan-viewer"))?;
-        parts.push(
-            object
-                .with_context(|| format!("Plan {name:?} was deleted. {replan}"))?
-                .spec,
-        );
-    }
-    PlanDiff::unpack(reference, &plan.digest, &parts)
-        .map_err(|error| anyhow!("Do not rely on Plan {:?}: {error}. {replan}", reference.name))
+    diff::read(client, reference, &plan.digest, &replan).await
 }

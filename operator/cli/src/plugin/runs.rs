@@ -1,6 +1,8 @@
 //! `kubectl ashlar runs`.
 
-use ashlar_api::{ApprovalMethod, Run, RunOutcome, RunReport, RunSpec, WORKSPACE_LABEL};
+use ashlar_api::{
+    ApprovalMethod, PULL_REQUEST_LABEL, Run, RunApproval, RunOutcome, RunReport, RunSpec, WORKSPACE_LABEL,
+};
 use jiff::Timestamp;
 use kube::{Client, ResourceExt, api::ListParams};
 use serde::Deserialize;
@@ -37,16 +39,17 @@ pub(super) async fn run(client: Client, args: &ListArgs, printer: &Printer) -> a
     Ok(())
 }
 
-/// Returns the Runs, oldest first.
+/// Returns the Workspaces' own Runs, oldest first.
 pub(super) async fn list(
     client: &Client,
     workspace_uid: Option<&str>,
     all_namespaces: bool,
 ) -> anyhow::Result<Vec<(Record, Box<RawValue>)>> {
-    let params = ListParams {
-        label_selector: workspace_uid.map(|uid| format!("{WORKSPACE_LABEL}={uid}")),
-        ..ListParams::default()
-    };
+    // The Run of a preview has only the label of its PullRequest.
+    let params = ListParams::default().labels(&match workspace_uid {
+        Some(uid) => format!("{WORKSPACE_LABEL}={uid}"),
+        None => format!("!{PULL_REQUEST_LABEL}"),
+    });
     let objects = cluster::list::<Run>(client, all_namespaces, &params).await?;
     let mut runs: Vec<(Record, _)> = objects
         .into_iter()
@@ -66,10 +69,7 @@ fn row(
         object,
     ): (Record, Box<RawValue>),
 ) -> Row {
-    let approvers = spec.approval.map(|approval| match approval.method {
-        ApprovalMethod::PlanApproval => usernames(&approval.approvers),
-        method => format!("<{method:?}>"),
-    });
+    let approvers = spec.approval.as_ref().map(approvers);
     let is_running = status.outcome == RunOutcome::Running;
     let end = status
         .finished_at
@@ -91,5 +91,41 @@ fn row(
         metadata,
         cells: cells.map(Option::unwrap_or_default).into(),
         wide: spec.digest.unwrap_or_default(),
+    }
+}
+
+/// A Git host's users are in brackets, because the API server did not authenticate them.
+fn approvers(approval: &RunApproval) -> String {
+    let reviewers = approval.reviews.iter().flat_map(|reviews| &reviews.reviewers);
+    let reviewers = Vec::from_iter(reviewers.map(|user| user.name.as_str())).join(",");
+    let users = usernames(&approval.approvers);
+    match approval.method {
+        _ if !reviewers.is_empty() && users.is_empty() => format!("<PullRequestReviews:{reviewers}>"),
+        _ if !reviewers.is_empty() => format!("{users},<PullRequestReviews:{reviewers}>"),
+        ApprovalMethod::PlanApproval => users,
+        method => format!("<{method:?}>"),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+
+    #[test]
+    fn host_reviewers_are_distinct_from_kubernetes_users() {
+        let user = json!({"username": "carol", "planApproval": "a", "time": "2026-01-01T00:00:00Z"});
+        let reviews = json!({"pullRequest": "infra-12", "url": "", "reviewers": [{"id": 1, "name": "bob"}]});
+        for (approval, expected) in [
+            (json!({"method": "Auto"}), "<Auto>"),
+            (json!({"method": "PlanApproval", "approvers": [user]}), "carol"),
+            (
+                json!({"method": "PullRequestReviews", "reviews": reviews}),
+                "<PullRequestReviews:bob>",
+            ),
+        ] {
+            assert_eq!(approvers(&serde_json::from_value(approval).unwrap()), expected);
+        }
     }
 }

@@ -261,7 +261,7 @@ stringData: {pin: 1234}",
         Error: Invalid manifest:
           - w.yaml:6: spec.source: set exactly one of inline, configMapRef, sourceRef, git, oci
           - w.yaml:7: spec.mode: expected one of Manage, PlanOnly, Observe, Destroy
-          - w.yaml:9: spec.approval.polcy: unknown field; expected one of approvedPlan, autoWhen, policy, require, safeguards
+          - w.yaml:9: spec.approval.polcy: unknown field; expected one of approvedPlan, autoWhen, policy, pullRequestReviews, require, safeguards
           - w.yaml:11: spec.plan.parallelism: value must be at least 1
           - w.yaml:11: spec.plan.refresh: expected a value of type boolean
           - w.yaml:12: spec.variables[0]: set exactly one of value, hcl, valueFrom

@@ -1,0 +1,115 @@
+//! Builds and creates PlanApprovals.
+
+use anyhow::Context;
+use ashlar_api::{
+    ApprovalDecision, Basis, PlanApproval, PlanApprovalSpec, PullRequest, Workspace, escape_line,
+};
+use k8s_openapi::api::authentication::v1::UserInfo;
+use kube::{
+    Api, Client, Resource, ResourceExt,
+    api::{ObjectMeta, PostParams},
+};
+
+use super::cluster::{FIELD_MANAGER, metadata_for, needs_role};
+use crate::ui::Printer;
+
+/// A decision on the Workspace's own plan, or on the preview of `pull_request`.
+pub(super) fn new(
+    workspace: &Workspace,
+    pull_request: Option<&PullRequest>,
+    user: &UserInfo,
+    decision: ApprovalDecision,
+    digest: &str,
+    basis: Option<&Basis>,
+) -> PlanApproval {
+    let owner = match pull_request {
+        Some(pull_request) => pull_request.owner_ref(&()),
+        None => workspace.owner_ref(&()),
+    };
+    PlanApproval {
+        metadata: ObjectMeta {
+            // An author could make the garbage collector delete an owned rejection, with a foreground deletion.
+            owner_references: owner
+                .filter(|_| decision == ApprovalDecision::Approve)
+                .map(|owner| vec![owner]),
+            ..metadata_for(workspace)
+        },
+        spec: PlanApprovalSpec {
+            workspace: workspace.name_any(),
+            digest: digest.to_owned(),
+            inputs: basis.map(|basis| basis.inputs.clone()),
+            pull_request: pull_request.map(ResourceExt::name_any),
+            decision,
+            approver: user.username.clone().unwrap_or_default(),
+            groups: user.groups.clone().unwrap_or_default(),
+            comment: None,
+        },
+        status: None,
+    }
+}
+
+pub(super) async fn create(
+    client: &Client,
+    object: &PlanApproval,
+    dry_run: bool,
+) -> anyhow::Result<PlanApproval> {
+    let params = PostParams {
+        dry_run,
+        field_manager: Some(FIELD_MANAGER.to_owned()),
+    };
+    let created = Api::default_namespaced(client.clone())
+        .create(&params, object)
+        .await;
+    if let Err(kube::Error::Api(status)) = &created
+        && status.message.contains("is being terminated")
+    {
+        anyhow::bail!(
+            "A PlanApproval cannot be created in a terminating namespace. To approve the plan, set spec.approval.approvedPlan to its digest."
+        );
+    }
+    created
+        .map_err(needs_role("approver"))
+        .context("Failed to create the PlanApproval")
+}
+
+pub(super) fn announce(created: &PlanApproval, printer: &Printer) {
+    let PlanApprovalSpec { approver, digest, .. } = &created.spec;
+    let verb = match created.spec.decision {
+        ApprovalDecision::Approve => "approved",
+        ApprovalDecision::Reject => "rejected",
+    };
+    let summary = format!(
+        "planapproval.ashlar.dev/{} created: {approver} {verb} {digest}",
+        created.name_any()
+    );
+    printer.result(&(escape_line(&summary) + "\n"));
+}
+
+#[cfg(test)]
+mod tests {
+    use ashlar_api::{PullRequestSpec, WORKSPACE_LABEL, WorkspaceSpec};
+
+    use super::*;
+
+    #[test]
+    fn a_pull_request_owns_its_approvals_but_not_its_rejections() {
+        let mut workspace = Workspace::new("app", WorkspaceSpec::default());
+        workspace.metadata.uid = Some("w".to_owned());
+        let mut pull_request = PullRequest::new("infra-12", PullRequestSpec::default());
+        pull_request.metadata.uid = Some("p".to_owned());
+        for (decision, owners) in [(ApprovalDecision::Approve, "p"), (ApprovalDecision::Reject, "")] {
+            let object = new(
+                &workspace,
+                Some(&pull_request),
+                &UserInfo::default(),
+                decision,
+                "d",
+                None,
+            );
+            let uids = object.owner_references().iter().map(|owner| owner.uid.as_str());
+            assert_eq!(String::from_iter(uids), owners);
+            assert_eq!(object.labels()[WORKSPACE_LABEL], "w");
+            assert_eq!(object.spec.pull_request.as_deref(), Some("infra-12"));
+        }
+    }
+}

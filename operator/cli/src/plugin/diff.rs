@@ -1,0 +1,36 @@
+//! Reads a diff from Plan objects, and verifies it.
+
+use anyhow::{Context, anyhow};
+use ashlar_api::{Plan, PlanDiff, PlanRef};
+use kube::{Api, Client};
+
+use super::cluster::needs_role;
+
+/// An error about a missing or modified Plan ends with `advice`.
+pub(super) async fn read(
+    client: &Client,
+    reference: &PlanRef,
+    digest: &str,
+    advice: &str,
+) -> anyhow::Result<PlanDiff> {
+    let api: Api<Plan> = Api::default_namespaced(client.clone());
+    let mut parts = Vec::new();
+    for name in reference.names() {
+        let object = api.get_opt(&name).await.map_err(needs_role("plan-viewer"))?;
+        parts.push(
+            object
+                .with_context(|| format!("Plan {name:?} was deleted. {advice}"))?
+                .spec,
+        );
+    }
+    PlanDiff::unpack(reference, digest, &parts)
+        .map_err(|error| anyhow!("Do not rely on Plan {:?}: {error}. {advice}", reference.name))
+}
+
+/// The operator publishes no diff if there are no changes.
+pub(super) fn empty(explanation: &str) -> PlanDiff {
+    PlanDiff {
+        text: format!("{explanation}\n"),
+        json: r#"{"format_version":"1.2"}"#.to_owned(),
+    }
+}

@@ -1,0 +1,126 @@
+//! `kubectl ashlar approve` and `reject` with `--pull-request`: create a PlanApproval for each selected preview.
+
+use std::time::Duration;
+
+use anyhow::ensure;
+use ashlar_api::{ApprovalDecision, PreviewPhase, PullRequestState, escape_message};
+use kube::Client;
+
+use super::{
+    lookup,
+    plan::{print_titled, read_diff},
+    previews::{Candidate, Previews},
+};
+use crate::{
+    plugin::{
+        approval,
+        cluster::current_user,
+        decide::{Args, QUESTION, confirm},
+    },
+    ui::Printer,
+};
+
+pub(in crate::plugin) async fn run(
+    client: Client,
+    number: i64,
+    decision: ApprovalDecision,
+    args: &Args,
+    printer: &Printer,
+) -> anyhow::Result<()> {
+    let names = &args.selection.names;
+    let (previews, workspaces) = lookup::find(&client, names, number, Duration::ZERO, printer).await?;
+    let (candidates, omissions) = previews.candidates(&workspaces, decision, !names.is_empty())?;
+    previews.check_digests(&candidates, &args.digest, args.yes)?;
+    let user = current_user(&client).await?;
+    let mut objects = Vec::new();
+    for Candidate { workspace, plan, .. } in &candidates {
+        let pull_request = Some(&previews.object);
+        let mut object = approval::new(
+            workspace,
+            pull_request,
+            &user,
+            decision,
+            &plan.digest,
+            Some(&plan.basis),
+        );
+        object.spec.comment.clone_from(&args.comment);
+        // A missing permission is reported before the review, and before any decision is recorded.
+        approval::create(&client, &object, true).await?;
+        objects.push(object);
+    }
+    for omission in omissions {
+        printer.note(&escape_message(&omission));
+    }
+    if decision == ApprovalDecision::Approve {
+        review(&client, &previews, &candidates, args.yes, printer).await?;
+    }
+    for object in &objects {
+        approval::announce(&approval::create(&client, object, false).await?, printer);
+    }
+    if decision == ApprovalDecision::Reject {
+        printer.note("A rejection does not prevent the merge. It blocks the same plan after the merge.");
+        return Ok(());
+    }
+    // The approvals exist, so a failure to read the pull request again is not an error.
+    if let Ok(Some(latest)) = lookup::read(&client, Some(&previews.object.spec.repository), number).await {
+        check_current(&latest, &candidates)?;
+    }
+    printer.note("An approval counts after the merge if the Workspace's plan is then the same.");
+    Ok(())
+}
+
+/// Verifies the diffs, shows them and asks once. They are verified even with `--yes`, because the reviewer may have read a
+/// replaced one.
+async fn review(
+    client: &Client,
+    previews: &Previews,
+    candidates: &[Candidate<'_>],
+    yes: bool,
+    printer: &Printer,
+) -> anyhow::Result<()> {
+    for Candidate {
+        workspace,
+        entry,
+        plan,
+    } in candidates
+    {
+        if yes && plan.diff.is_none() {
+            continue;
+        }
+        let diff = read_diff(client, entry, plan).await?;
+        if !yes {
+            print_titled(previews, workspace, entry, &diff, printer);
+        }
+    }
+    match candidates {
+        _ if yes => Ok(()),
+        [_] => confirm(QUESTION, printer),
+        _ => confirm(
+            &format!("Do you approve these {} plans?", candidates.len()),
+            printer,
+        ),
+    }
+}
+
+/// Fails if the pull request changed during the review. An unfinished preview can still produce the approved digest.
+fn check_current(latest: &Previews, approved: &[Candidate<'_>]) -> anyhow::Result<()> {
+    ensure!(
+        latest.status.state != PullRequestState::Closed,
+        "The pull request was closed in the meantime, so your approval does not count."
+    );
+    for Candidate { entry, plan, .. } in approved {
+        let current = latest.entry(&entry.name)?;
+        ensure!(
+            matches!(current.phase, PreviewPhase::Pending | PreviewPhase::Waiting)
+                || current
+                    .plan
+                    .as_ref()
+                    .is_some_and(|current| current.digest == plan.digest),
+            "The plan of Workspace {:?} was superseded in the meantime. Review the new preview with: kubectl ashlar plan {} {}",
+            entry.name,
+            entry.name,
+            latest.options()
+        );
+    }
+    Ok(())
+}

@@ -1,0 +1,207 @@
+//! Finds a pull request by its number, or explains why the operator does not track it.
+
+use std::{
+    collections::BTreeSet,
+    time::{Duration, Instant},
+};
+
+use anyhow::{Context, bail, ensure};
+use ashlar_api::{ForkPolicy, PullRequest, PullRequestSpec, Repository, Workspace};
+use kube::{Api, Client, ResourceExt, api::ListParams};
+
+use super::previews::{Previews, Progress};
+use crate::{
+    plugin::cluster::{self, POLL_INTERVAL, QUIET_WAIT, needs_role},
+    ui::Printer,
+};
+
+/// Enough for a webhook. A longer wait would mostly delay the error for a wrong number.
+const MISSING_TIMEOUT: Duration = Duration::from_secs(10);
+
+/// Returns the pull request when the selected previews have finished, or at the timeout. The Workspaces are the named ones
+/// or, without names, the affected ones.
+pub(in crate::plugin) async fn find(
+    client: &Client,
+    names: &[String],
+    number: i64,
+    timeout: Duration,
+    printer: &Printer,
+) -> anyhow::Result<(Previews, Vec<Workspace>)> {
+    let mut workspaces = read_workspaces(client, names).await?;
+    let repository = common_repository(&workspaces)?;
+    let (start, mut is_reported) = (Instant::now(), false);
+    let found = loop {
+        let found = read(client, repository.as_deref(), number).await?;
+        let limit = match found
+            .as_ref()
+            .map_or(Progress::Missing, |previews| previews.progress(names))
+        {
+            Progress::Missing => timeout.min(MISSING_TIMEOUT),
+            Progress::Planning => timeout,
+            Progress::Finished => Duration::ZERO,
+        };
+        if start.elapsed() >= limit {
+            break found;
+        }
+        if !is_reported && start.elapsed() >= QUIET_WAIT {
+            printer.note(&format!(
+                "Waiting for the operator to preview pull request {number}."
+            ));
+            is_reported = true;
+        }
+        tokio::time::sleep(POLL_INTERVAL).await;
+    };
+    let Some(previews) = found else {
+        let causes = explain_untracked(client, repository.as_deref()).await;
+        bail!(
+            "Pull request {number} is not tracked in namespace {:?}. {causes}",
+            client.default_namespace()
+        );
+    };
+    if names.is_empty() {
+        workspaces = read_workspaces(client, &previews.affected()?).await?;
+    }
+    Ok((previews, workspaces))
+}
+
+async fn read_workspaces(client: &Client, names: &[String]) -> anyhow::Result<Vec<Workspace>> {
+    let mut workspaces = Vec::new();
+    for name in BTreeSet::from_iter(names) {
+        workspaces.push(cluster::workspace(client, name).await?);
+    }
+    Ok(workspaces)
+}
+
+/// Returns `None` if there are no Workspaces.
+fn common_repository(workspaces: &[Workspace]) -> anyhow::Result<Option<String>> {
+    let mut repositories = BTreeSet::new();
+    for workspace in workspaces {
+        let settings = workspace.spec.pull_requests.as_ref().with_context(|| {
+            format!(
+                "Workspace {:?} does not preview pull requests. To enable previews, set spec.pullRequests.",
+                workspace.name_any()
+            )
+        })?;
+        repositories.insert(settings.repository_ref.name.clone());
+    }
+    ensure!(
+        repositories.len() <= 1,
+        "The Workspaces use different Repositories ({}). Name only the Workspaces of one.",
+        Vec::from_iter(repositories.iter().map(String::as_str)).join(", ")
+    );
+    Ok(repositories.pop_first())
+}
+
+/// Without a Repository, the number must be unique in the namespace.
+pub(super) async fn read(
+    client: &Client,
+    repository: Option<&str>,
+    number: i64,
+) -> anyhow::Result<Option<Previews>> {
+    if let Some(repository) = repository {
+        let spec = PullRequestSpec {
+            repository: repository.to_owned(),
+            number,
+        };
+        let api: Api<PullRequest> = Api::default_namespaced(client.clone());
+        let object = api
+            .get_opt(&spec.object_name())
+            .await
+            .map_err(needs_role("viewer"));
+        return Ok(object
+            .context("Failed to read the PullRequest")?
+            .and_then(Previews::new));
+    }
+    let objects = cluster::list::<PullRequest>(client, false, &ListParams::default()).await?;
+    let decoded = objects
+        .iter()
+        .filter_map(|object| cluster::decode::<PullRequest>(object));
+    let mut found = Vec::from_iter(decoded.filter(|object| object.spec.number == number));
+    ensure!(
+        found.len() <= 1,
+        "Several Repositories have a pull request {number} ({}). Name the Workspaces.",
+        Vec::from_iter(found.iter().map(|object| object.spec.repository.as_str())).join(", ")
+    );
+    Ok(found.pop().and_then(Previews::new))
+}
+
+/// Only the Git host knows the actual cause, so this lists those that the Repositories allow.
+async fn explain_untracked(client: &Client, name: Option<&str>) -> String {
+    let params = ListParams {
+        field_selector: name.map(|name| format!("metadata.name={name}")),
+        ..ListParams::default()
+    };
+    let Ok(objects) = cluster::list::<Repository>(client, false, &params).await else {
+        return "It may be closed, a draft or from a fork. Ask a user who can read its Repository to check it.".to_owned();
+    };
+    let repositories = objects
+        .iter()
+        .filter_map(|object| cluster::decode::<Repository>(object));
+    let causes = Vec::from_iter(repositories.map(|repository| possible_causes(&repository)));
+    match (causes.is_empty(), name) {
+        (true, Some(name)) => format!("Repository {name:?} does not exist."),
+        (true, None) => "The namespace has no Repository.".to_owned(),
+        (false, _) => causes.join("\n"),
+    }
+}
+
+fn possible_causes(repository: &Repository) -> String {
+    let (name, settings) = (repository.name_any(), &repository.spec.pull_requests);
+    if repository.spec.suspend {
+        return format!("Repository {name:?} is suspended.");
+    }
+    if repository.spec.secret_ref.is_none() {
+        return format!("Repository {name:?} ignores pull requests, because it has no spec.secretRef.");
+    }
+    let mut conditions = repository.status.iter().flat_map(|status| &status.conditions);
+    match conditions.find(|condition| condition.type_ == "Ready") {
+        None => format!("The operator has not processed Repository {name:?} yet."),
+        Some(ready) if ready.status != "True" => {
+            format!(
+                "Repository {name:?} is not ready. {}: {}",
+                ready.reason, ready.message
+            )
+        }
+        Some(_) => {
+            let fork = if settings.forks == ForkPolicy::Never {
+                " from a fork,"
+            } else {
+                ""
+            };
+            let draft = if settings.drafts { "" } else { " a draft," };
+            format!(
+                "In Repository {name:?}, it may be closed,{fork}{draft} for a branch that no Workspace follows, beyond the \
+                 first {} (maxOpen), or newer than the last poll (every {}).",
+                settings.max_open, settings.interval
+            )
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+
+    #[test]
+    fn a_repository_that_is_not_ready_is_the_only_cause() {
+        let causes = |status: &str| {
+            let ready = json!({
+                "type": "Ready", "status": status, "reason": "HostRejected", "message": "Bad token.",
+                "lastTransitionTime": "2026-01-01T00:00:00Z",
+            });
+            let repository = json!({
+                "apiVersion": "ashlar.dev/v1alpha1", "kind": "Repository", "metadata": {"name": "infra"},
+                "spec": {"provider": "Gitea", "url": "https://example.com/a/b", "secretRef": {"name": "token"}},
+                "status": {"conditions": [ready]},
+            });
+            possible_causes(&serde_json::from_value(repository).unwrap())
+        };
+        assert_eq!(
+            causes("False"),
+            "Repository \"infra\" is not ready. HostRejected: Bad token."
+        );
+        assert!(causes("True").contains("closed, from a fork, a draft, for a branch"));
+    }
+}

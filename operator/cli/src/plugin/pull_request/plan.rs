@@ -1,0 +1,142 @@
+//! `kubectl ashlar plan --pull-request`: prints the previews of a pull request, after verifying their diffs.
+
+use anyhow::{Context, bail, ensure};
+use ashlar_api::{
+    PlanDiff, PreviewPhase, PreviewPlan, PullRequestState, Workspace, WorkspacePreview, escape_line,
+    escape_message,
+};
+use kube::{Client, ResourceExt};
+use serde_json::Value as Json;
+
+use super::{lookup, previews::Previews};
+use crate::{
+    plugin::{
+        diff,
+        plan::{Args, Format, encode, print_rules_and_holds, review_text},
+    },
+    ui::Printer,
+};
+
+const REPLAN: &str = "A new commit that changes the Workspace's files creates a new preview.";
+
+pub(in crate::plugin) async fn run(
+    client: Client,
+    number: i64,
+    args: &Args,
+    printer: &Printer,
+) -> anyhow::Result<()> {
+    let names = &args.selection.names;
+    let (previews, workspaces) = lookup::find(&client, names, number, args.timeout, printer).await?;
+    if let ([_], [workspace]) = (names.as_slice(), workspaces.as_slice()) {
+        let (entry, diff) = read(&client, &previews, workspace).await?;
+        printer.result(&match args.output {
+            Format::Text => review_text(workspace, &diff),
+            format => encode(&diff.json, format)?,
+        });
+        print_context(&previews, workspace, entry, printer);
+        return Ok(());
+    }
+    if workspaces.is_empty() {
+        printer.note(&format!("Pull request {number} affects no Workspace."));
+    }
+    // One failure must not hide the other plans.
+    let (mut members, mut failed) = (Vec::new(), Vec::new());
+    for workspace in &workspaces {
+        let name = workspace.name_any();
+        match read(&client, &previews, workspace).await {
+            Ok((entry, diff)) if args.output == Format::Text => {
+                print_titled(&previews, workspace, entry, &diff, printer);
+            }
+            Ok((entry, diff)) => {
+                printer.note(&format!("=== Workspace {name} ==="));
+                print_context(&previews, workspace, entry, printer);
+                printer.note("");
+                members.push(format!("{}:{}", Json::from(name), diff.json));
+            }
+            Err(error) => {
+                printer.error(&(escape_message(&format!("{error:#}")) + "\n"));
+                failed.push(name);
+            }
+        }
+    }
+    if args.output != Format::Text {
+        printer.result(&encode(&format!("{{{}}}", members.join(",")), args.output)?);
+    }
+    ensure!(failed.is_empty(), "No plan is shown for: {}", failed.join(", "));
+    Ok(())
+}
+
+/// Fails unless the preview has a result that can be shown.
+async fn read<'a>(
+    client: &Client,
+    previews: &'a Previews,
+    workspace: &Workspace,
+) -> anyhow::Result<(&'a WorkspacePreview, PlanDiff)> {
+    let entry = previews.entry(&workspace.name_any())?;
+    let diff = match (entry.phase, &entry.plan) {
+        (PreviewPhase::Planned | PreviewPhase::Denied, Some(plan)) => read_diff(client, entry, plan).await?,
+        (PreviewPhase::NoChanges, _) => diff::empty("No changes."),
+        (PreviewPhase::Unaffected, _) => diff::empty(&escape_line(&previews.describe(entry))),
+        _ => bail!("{}", previews.describe(entry)),
+    };
+    Ok((entry, diff))
+}
+
+pub(super) async fn read_diff(
+    client: &Client,
+    entry: &WorkspacePreview,
+    plan: &PreviewPlan,
+) -> anyhow::Result<PlanDiff> {
+    let reference = plan.diff.as_ref().with_context(|| {
+        format!(
+            "The preview for Workspace {:?} has no published diff; check spec.history.plans. Its changes are {}, and its digest is {}.",
+            entry.name, plan.summary, plan.digest
+        )
+    })?;
+    diff::read(client, reference, &plan.digest, REPLAN).await
+}
+
+/// Prints a preview below the name of its Workspace, which the user may not have given.
+pub(super) fn print_titled(
+    previews: &Previews,
+    workspace: &Workspace,
+    entry: &WorkspacePreview,
+    diff: &PlanDiff,
+    printer: &Printer,
+) {
+    let (name, text) = (workspace.name_any(), review_text(workspace, diff));
+    printer.result(&format!("=== Workspace {name} ===\n{text}"));
+    print_context(previews, workspace, entry, printer);
+    printer.note("");
+}
+
+/// Prints what a reviewer needs to know in addition to the diff.
+fn print_context(previews: &Previews, workspace: &Workspace, entry: &WorkspacePreview, printer: &Printer) {
+    let status = &previews.status;
+    let print = |line: String| printer.note(&escape_line(&line));
+    printer.note("");
+    for note in &entry.notes {
+        printer.note(&format!("Note: {}", escape_message(note)));
+    }
+    print_rules_and_holds(&entry.rules, workspace, printer);
+    if entry.phase == PreviewPhase::Denied {
+        print(previews.describe(entry));
+    }
+    let state = match status.state {
+        PullRequestState::Open if status.draft => "draft",
+        PullRequestState::Open => "open",
+        PullRequestState::Merged => "merged",
+        PullRequestState::Closed => "closed",
+    };
+    print(format!("Pull request: {} ({state})", status.url));
+    if let Some(outcome) = &entry.outcome {
+        print(format!(
+            "After the merge: {:?}: {}",
+            outcome.phase, outcome.message
+        ));
+    }
+    print(format!("Head commit: {}", status.head_commit));
+    if let Some(plan) = &entry.plan {
+        print(format!("Digest: {}", plan.digest));
+    }
+}

@@ -1,0 +1,266 @@
+//! What a PullRequest's status means for the commands. Pure.
+
+use anyhow::{Context, bail, ensure};
+use ashlar_api::{
+    ApprovalDecision, Mode, PreviewPhase, PreviewPlan, PullRequest, PullRequestState, PullRequestStatus,
+    Workspace, WorkspacePreview,
+};
+use kube::ResourceExt;
+
+/// A PullRequest that the operator has processed.
+pub(in crate::plugin) struct Previews {
+    /// The object without its status.
+    pub(in crate::plugin) object: PullRequest,
+    pub(super) status: PullRequestStatus,
+}
+
+/// How far the operator is with the selected previews.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Progress {
+    /// The pull request or an entry does not exist, and may never exist.
+    Missing,
+    Planning,
+    Finished,
+}
+
+/// A plan on which the user can decide.
+pub(super) struct Candidate<'a> {
+    pub(super) workspace: &'a Workspace,
+    pub(super) entry: &'a WorkspacePreview,
+    pub(super) plan: &'a PreviewPlan,
+}
+
+impl Previews {
+    pub(super) fn new(mut object: PullRequest) -> Option<Self> {
+        let status = object.status.take()?;
+        Some(Self { object, status })
+    }
+
+    pub(super) fn number(&self) -> i64 {
+        self.object.spec.number
+    }
+
+    /// The options that select this pull request in a suggested command.
+    pub(super) fn options(&self) -> String {
+        format!("-n {} --pull-request {}", self.namespace(), self.number())
+    }
+
+    fn namespace(&self) -> String {
+        self.object.namespace().unwrap_or_default()
+    }
+
+    /// Without names, all entries are selected.
+    pub(super) fn progress(&self, names: &[String]) -> Progress {
+        let entries = self.status.workspaces.iter();
+        let selected =
+            Vec::from_iter(entries.filter(|entry| names.is_empty() || names.contains(&entry.name)));
+        if self.status.state != PullRequestState::Open {
+            Progress::Finished
+        } else if selected.is_empty() || names.iter().any(|name| self.entry(name).is_err()) {
+            Progress::Missing
+        } else if selected.iter().any(|entry| entry.phase == PreviewPhase::Pending) {
+            Progress::Planning
+        } else {
+            Progress::Finished
+        }
+    }
+
+    /// The names of the affected Workspaces. Without any entry, it is unknown which are affected.
+    pub(super) fn affected(&self) -> anyhow::Result<Vec<String>> {
+        ensure!(
+            !self.status.workspaces.is_empty(),
+            "Pull request {} has no previews. {}",
+            self.number(),
+            self.explain_missing()
+        );
+        let entries = self.status.workspaces.iter();
+        let affected = entries.filter(|entry| entry.phase != PreviewPhase::Unaffected);
+        Ok(affected.map(|entry| entry.name.clone()).collect())
+    }
+
+    pub(in crate::plugin) fn entry(&self, name: &str) -> anyhow::Result<&WorkspacePreview> {
+        let entry = self.status.workspaces.iter().find(|entry| entry.name == name);
+        entry.with_context(|| {
+            format!(
+                "Pull request {} has no preview for Workspace {name:?}. {}",
+                self.number(),
+                self.explain_missing()
+            )
+        })
+    }
+
+    fn explain_missing(&self) -> String {
+        let branch = format!(
+            "Only Workspaces that follow its target branch {:?} are previewed; see the status.warnings of Repository {:?}.",
+            self.status.target_branch, self.object.spec.repository
+        );
+        match self.status.state {
+            PullRequestState::Closed => "It was closed.".to_owned(),
+            PullRequestState::Merged => "It was merged.".to_owned(),
+            PullRequestState::Open if self.status.draft => {
+                format!("It is a draft, which needs spec.pullRequests.drafts in its Repository. {branch}")
+            }
+            PullRequestState::Open => branch,
+        }
+    }
+
+    /// The phase of an entry, with the operator's message.
+    pub(in crate::plugin) fn describe(&self, entry: &WorkspacePreview) -> String {
+        let (name, number) = (&entry.name, self.number());
+        let preview = format!("The preview of pull request {number} for Workspace {name:?}");
+        let mut text = match entry.phase {
+            PreviewPhase::Unaffected => {
+                format!("Pull request {number} changes no file of Workspace {name:?}.")
+            }
+            PreviewPhase::Pending => format!("{preview} has not finished."),
+            PreviewPhase::Waiting => format!("{preview} is waiting."),
+            PreviewPhase::Skipped => format!("{preview} was skipped."),
+            PreviewPhase::NoChanges => format!("{preview} has no changes."),
+            PreviewPhase::Planned => format!("{preview} has changes."),
+            PreviewPhase::Denied => format!("{preview} is denied by a PlanPolicy."),
+            PreviewPhase::Failed => format!("{preview} failed."),
+        };
+        text.extend(entry.reason.iter().map(|reason| format!(" {reason}:")));
+        text.extend(
+            entry
+                .message
+                .iter()
+                .map(|message| format!(" {}", message.trim_end())),
+        );
+        if let Some(run) = entry.run.as_ref().filter(|_| entry.phase == PreviewPhase::Failed) {
+            text += &format!(
+                "\nTo see the log of Run {run}, run: kubectl ashlar logs {name} {}",
+                self.options()
+            );
+        }
+        text
+    }
+
+    /// The plans to decide on, and why the other Workspaces are left out.
+    ///
+    /// Named Workspaces are never left out. Nor is a failed, denied or unfinished preview left out of an approval, because
+    /// the user would believe that the whole pull request is approved.
+    pub(super) fn candidates<'a>(
+        &'a self,
+        workspaces: &'a [Workspace],
+        decision: ApprovalDecision,
+        are_named: bool,
+    ) -> anyhow::Result<(Vec<Candidate<'a>>, Vec<String>)> {
+        self.check_open(workspaces, decision)?;
+        let is_rejection = decision == ApprovalDecision::Reject;
+        let (mut candidates, mut omissions) = (Vec::new(), Vec::new());
+        for workspace in workspaces {
+            let entry = self.entry(&workspace.name_any())?;
+            let (obstacle, is_harmless) = match (entry.phase, &entry.plan) {
+                _ if workspace.spec.mode == Mode::PlanOnly => (
+                    format!(
+                        "Workspace {:?} is in PlanOnly mode, so it applies no plan.",
+                        entry.name
+                    ),
+                    true,
+                ),
+                (PreviewPhase::Denied, _) if !is_rejection => (self.describe(entry), false),
+                (PreviewPhase::Planned | PreviewPhase::Denied, Some(plan)) => {
+                    candidates.push(Candidate {
+                        workspace,
+                        entry,
+                        plan,
+                    });
+                    continue;
+                }
+                (PreviewPhase::Unaffected | PreviewPhase::NoChanges | PreviewPhase::Skipped, _) => {
+                    (self.describe(entry), true)
+                }
+                _ => (self.describe(entry), is_rejection),
+            };
+            ensure!(!are_named, "No decision was recorded. {obstacle}");
+            ensure!(
+                is_harmless,
+                "No decision was recorded. To approve only some Workspaces, name them. {obstacle}"
+            );
+            omissions.push(obstacle);
+        }
+        ensure!(
+            !candidates.is_empty(),
+            "Pull request {} has no plan that awaits approval.{}",
+            self.number(),
+            String::from_iter(omissions.iter().flat_map(|omission| ["\n", omission.as_str()]))
+        );
+        Ok((candidates, omissions))
+    }
+
+    fn check_open(&self, workspaces: &[Workspace], decision: ApprovalDecision) -> anyhow::Result<()> {
+        let number = self.number();
+        match self.status.state {
+            PullRequestState::Open => Ok(()),
+            PullRequestState::Closed => bail!("Pull request {number} was closed without a merge."),
+            PullRequestState::Merged => {
+                let verb = match decision {
+                    ApprovalDecision::Approve => "approve",
+                    ApprovalDecision::Reject => "reject",
+                };
+                let name = match workspaces {
+                    [workspace] => workspace.name_any(),
+                    _ => "NAME".to_owned(),
+                };
+                bail!(
+                    "Pull request {number} was merged. To {verb} the Workspace's own plan, run: kubectl ashlar {verb} {name} -n {}",
+                    self.namespace()
+                )
+            }
+        }
+    }
+
+    /// Every digest must be a candidate's. With `yes`, every candidate also needs one.
+    pub(super) fn check_digests(
+        &self,
+        candidates: &[Candidate<'_>],
+        digests: &[String],
+        yes: bool,
+    ) -> anyhow::Result<()> {
+        let review = |names: &str| format!("kubectl ashlar plan {names} {}", self.options());
+        let is_unknown = |digest: &&String| {
+            candidates
+                .iter()
+                .all(|candidate| candidate.plan.digest != **digest)
+        };
+        if let Some(digest) = digests.iter().find(is_unknown) {
+            let names = Vec::from_iter(candidates.iter().map(|candidate| candidate.entry.name.as_str()));
+            bail!(
+                "No current plan has the digest {digest:?}. Review the current plans with: {}",
+                review(&names.join(" "))
+            );
+        }
+        for Candidate { entry, plan, .. } in candidates {
+            ensure!(
+                !yes || digests.contains(&plan.digest),
+                "--yes needs a --digest for every plan, and Workspace {:?} has none. Review its plan with: {}",
+                entry.name,
+                review(&entry.name)
+            );
+        }
+        Ok(())
+    }
+
+    /// Checks that the permission to preview `commit` would have an effect.
+    pub(in crate::plugin) fn check_fork(&self, name: &str, commit: &str) -> anyhow::Result<()> {
+        let (number, status) = (self.number(), &self.status);
+        ensure!(
+            status.state == PullRequestState::Open,
+            "Pull request {number} is not open."
+        );
+        ensure!(
+            status.fork,
+            "Pull request {number} is not from a fork, so its previews need no permission."
+        );
+        ensure!(
+            status.head_commit == commit,
+            "The head commit of pull request {number} is {}, not {commit}. Review that commit before you allow it.",
+            status.head_commit
+        );
+        self.entry(name).map(drop)
+    }
+}
+
+#[cfg(test)]
+mod tests;
