@@ -62,6 +62,17 @@
   labels: {severity: warning}
   annotations:
     summary: {{ $workspace }} is stalled. See its Ready condition.
+- alert: AshlarNotificationsFailing
+  expr: sum by (job) (increase(ashlar_notification_total{ {{- $job }}, result="failed"}[30m])) > 0
+  labels: {severity: warning}
+  annotations:
+    summary: {{ .job }} failed to deliver a notification. Run kubectl get notifiers.ashlar.dev --all-namespaces.
+- alert: AshlarGitHostPollsFailing
+  expr: sum by (job) (increase(ashlar_git_host_poll_total{ {{- $job }}, result="failed"}[15m])) > 0
+  for: 30m
+  labels: {severity: warning}
+  annotations:
+    summary: {{ .job }} repeatedly fails to poll a Git host. Run kubectl get repositories.ashlar.dev --all-namespaces.
 {{- end }}
 
 {{- $rule := (include "ashlar.metrics" . | fromJson).prometheusRule }}

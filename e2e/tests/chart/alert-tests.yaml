@@ -127,3 +127,33 @@ tests:
         exp_alerts:
           - exp_labels: {namespace: team, name: app, severity: warning}
             exp_annotations: {summary: Workspace team/app is stalled. See its Ready condition.}
+
+  # One lost message is enough, and the alert ends by itself.
+  - interval: 1m
+    input_series:
+      - {series: 'ashlar_notification_total{job="ops/ashlar", result="delivered"}', values: 0+1x60}
+      - {series: 'ashlar_notification_total{job="ops/ashlar", result="failed"}', values: 0+0x9 1+0x50}
+    alert_rule_test:
+      - {alertname: AshlarNotificationsFailing, eval_time: 9m}
+      - alertname: AshlarNotificationsFailing
+        eval_time: 10m
+        exp_alerts:
+          - exp_labels: {job: ops/ashlar, severity: warning}
+            exp_annotations:
+              summary: ops/ashlar failed to deliver a notification. Run kubectl get notifiers.ashlar.dev --all-namespaces.
+      - {alertname: AshlarNotificationsFailing, eval_time: 41m}
+
+  # A single failure is not reported, and healthy Repositories do not hide one that fails from the 40th minute.
+  - interval: 1m
+    input_series:
+      - {series: 'ashlar_git_host_poll_total{job="ops/ashlar", result="succeeded"}', values: 0+100x80}
+      - {series: 'ashlar_git_host_poll_total{job="ops/ashlar", result="failed"}', values: 0+0x4 1+0x34 2+1x40}
+    alert_rule_test:
+      - {alertname: AshlarGitHostPollsFailing, eval_time: 35m}
+      - {alertname: AshlarGitHostPollsFailing, eval_time: 69m}
+      - alertname: AshlarGitHostPollsFailing
+        eval_time: 70m
+        exp_alerts:
+          - exp_labels: {job: ops/ashlar, severity: warning}
+            exp_annotations:
+              summary: ops/ashlar repeatedly fails to poll a Git host. Run kubectl get repositories.ashlar.dev --all-namespaces.
