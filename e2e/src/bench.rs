@@ -22,6 +22,10 @@ pub struct Bench {
     pub ashlar: PathBuf,
     /// Folder with provider packages.
     pub mirror: PathBuf,
+    /// The program for `git_hosts::Gitea::start`.
+    pub gitea: PathBuf,
+    /// The file for `git_hosts::Description::github`.
+    pub github_openapi: PathBuf,
     terraform: PathBuf,
     terraform_settings: PathBuf,
     pub(crate) helm: PathBuf,
@@ -46,6 +50,8 @@ impl Bench {
             kubeconfig: path("KUBECONFIG")?,
             ashlar: path("ASHLAR_BIN")?,
             mirror: path("ASHLAR_PLUGIN_MIRROR")?,
+            gitea: path("ASHLAR_GITEA")?,
+            github_openapi: path("ASHLAR_GITHUB_OPENAPI")?,
             terraform: path("ASHLAR_TERRAFORM")?,
             terraform_settings: path("ASHLAR_TERRAFORM_CONFIG")?,
             helm: path("ASHLAR_HELM")?,

@@ -5,6 +5,7 @@
 //! - [`release`] installs the chart there and runs the operator with the chart's ServiceAccount.
 //! - [`job_runner`] runs the Pods of Jobs as local processes.
 //! - [`object_server`] is an S3 endpoint for states and their replicas.
+//! - [`git_hosts`] runs Gitea and stand-ins for GitHub and GitLab.
 //! - [`layout`] locates the repository and the cache, and [`process`] runs commands.
 //! - [`skip`] reports tests that the machine cannot run.
 //!
@@ -16,6 +17,7 @@
 )]
 
 pub mod cluster;
+pub mod git_hosts;
 pub mod job_runner;
 pub mod layout;
 pub mod object_server;

@@ -6,7 +6,8 @@ use ashlar_xtask::tools::{self, Group};
 /// Build the pinned tools that tests need, into the cache folder; what is there already is left alone.
 #[derive(clap::Args)]
 pub(crate) struct Args {
-    /// Groups to build; by default providers, kube, helm, terraform, hosts, flux and prometheus.
+    /// Groups to build; by default providers, kube, helm, terraform, hosts, flux, prometheus, gitops, gitea and
+    /// github-openapi.
     groups: Vec<Group>,
     /// Print only NAME=PATH lines, as a shell takes them.
     #[arg(long)]

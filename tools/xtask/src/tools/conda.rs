@@ -77,6 +77,7 @@ pub(super) const NODEJS: Packages = Packages::new(
         "openssl==3.6.5",
     ],
 );
+pub(super) const GITEA: Packages = Packages::new("gitea", &["gitea==1.25.5"]);
 pub(super) const PROMETHEUS: Packages = Packages::new("prometheus", &["prometheus==2.34.0"]);
 pub(super) const CARGO_DENY: Packages = Packages::new("cargo-deny", &["cargo-deny==0.19.0"]);
 pub(super) const LINTERS: Packages = Packages::new(

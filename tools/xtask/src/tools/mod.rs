@@ -9,6 +9,7 @@ mod go;
 mod kubernetes;
 mod mirror;
 mod npm;
+mod openapi;
 mod python;
 
 use std::collections::BTreeMap;
@@ -43,6 +44,10 @@ pub enum Group {
     Gitops,
     /// Servers of sources on loopback: git over http and ssh, an OCI registry, and a fake module registry.
     Hosts,
+    /// The Gitea server.
+    Gitea,
+    /// GitHub's OpenAPI description, reduced to the requests that its stand-in serves.
+    GithubOpenapi,
     /// The providers kubernetes and aws in a plugin mirror with those of `Providers`, and moto, which answers as AWS does;
     /// built where they are needed.
     Clouds,
@@ -68,7 +73,7 @@ pub enum Group {
 
 impl Group {
     /// What is built when no group is named.
-    pub const DEFAULT: [Group; 8] = [
+    pub const DEFAULT: [Group; 10] = [
         Group::Providers,
         Group::Kube,
         Group::Helm,
@@ -77,6 +82,8 @@ impl Group {
         Group::Flux,
         Group::Prometheus,
         Group::Gitops,
+        Group::Gitea,
+        Group::GithubOpenapi,
     ];
 
     fn build(self, files: &mut BTreeMap<&'static str, PathBuf>) -> Result<()> {
@@ -129,6 +136,12 @@ impl Group {
             }
             Group::Hosts => {
                 files.insert("ASHLAR_HOSTS", go::build(&go::HOSTS)?.join("hosts"));
+            }
+            Group::Gitea => {
+                files.insert("ASHLAR_GITEA", conda::GITEA.program("gitea")?);
+            }
+            Group::GithubOpenapi => {
+                files.insert("ASHLAR_GITHUB_OPENAPI", openapi::github()?);
             }
             Group::Clouds => {
                 let mut providers = offline_providers()?;

@@ -1,10 +1,10 @@
-//! Packages from the npm registry, pinned by a lock file under `tools/`.
+//! Packages from the npm registry, pinned by a lock file under `tools/` or by their version.
 
 use std::fs;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::process::Command;
 
-use anyhow::Result;
+use anyhow::{Context, Result};
 
 use super::cache::{self, Key};
 use super::conda;
@@ -19,17 +19,23 @@ pub(super) fn install(name: &str) -> Result<PathBuf> {
         for file in ["package.json", "package-lock.json"] {
             fs::copy(source.join(file), draft.join(file))?;
         }
-        let mut npm = Command::new(conda::NODEJS.program("node")?);
-        npm.arg(conda::NODEJS.program("npm")?).current_dir(draft);
-        npm.args([
-            "ci",
-            "--ignore-scripts",
-            "--no-audit",
-            "--no-fund",
-            "--no-update-notifier",
-        ]);
-        let log = cache::folder()?.join(format!("{name}.log"));
-        process::logged(&format!("{name}: install"), &mut npm, &log)
+        run(name, &["ci", "--no-audit", "--no-fund"], draft)
     })?;
     Ok(entry.join("node_modules"))
+}
+
+/// Downloads the archive of `package` into the empty `directory`, and returns its path.
+pub(super) fn pack(name: &str, package: &str, directory: &Path) -> Result<PathBuf> {
+    run(name, &["pack", package], directory)?;
+    let archive = cache::sorted(directory)?.pop();
+    archive.with_context(|| format!("npm did not download {package}"))
+}
+
+fn run(name: &str, arguments: &[&str], directory: &Path) -> Result<()> {
+    let mut npm = Command::new(conda::NODEJS.program("node")?);
+    npm.arg(conda::NODEJS.program("npm")?).current_dir(directory);
+    npm.args(arguments)
+        .args(["--ignore-scripts", "--no-update-notifier"]);
+    let log = cache::folder()?.join(format!("{name}.log"));
+    process::logged(&format!("{name}: install"), &mut npm, &log)
 }

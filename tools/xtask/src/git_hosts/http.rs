@@ -1,0 +1,220 @@
+//! A minimal HTTP/1 server and client. Each connection carries one request.
+
+use std::io::{BufRead, BufReader, Read as _, Write as _};
+use std::net::{SocketAddr, TcpStream};
+use std::time::Duration;
+
+use anyhow::{Context, Result, bail, ensure};
+use base64::Engine as _;
+use base64::engine::general_purpose::STANDARD;
+use flate2::read::GzDecoder;
+use percent_encoding::percent_decode_str;
+use serde_json::Value;
+
+const MAX_HEADERS: usize = 64;
+
+pub(super) struct Request {
+    pub(super) method: String,
+    /// The path and query, percent-encoded.
+    pub(super) target: String,
+    pub(super) headers: Vec<(String, String)>,
+    pub(super) body: Vec<u8>,
+}
+
+impl Request {
+    pub(super) fn new(method: &str, target: &str) -> Self {
+        Self {
+            method: method.to_owned(),
+            target: target.to_owned(),
+            headers: Vec::new(),
+            body: Vec::new(),
+        }
+    }
+
+    pub(super) fn with(mut self, name: &str, value: impl ToString) -> Self {
+        self.headers.push((name.to_owned(), value.to_string()));
+        self
+    }
+
+    pub(super) fn with_json(mut self, body: &Value) -> Self {
+        self.body = body.to_string().into_bytes();
+        self.with("Content-Type", "application/json")
+    }
+
+    /// Reads a request. Git compresses large bodies, and sends very large ones in chunks.
+    pub(super) fn read(reader: &mut impl BufRead) -> Result<Self> {
+        let mut head = Vec::new();
+        while !head.ends_with(b"\r\n\r\n") {
+            ensure!(
+                reader.read_until(b'\n', &mut head)? > 0,
+                "the request is incomplete"
+            );
+        }
+        let mut headers = [httparse::EMPTY_HEADER; MAX_HEADERS];
+        let mut parsed = httparse::Request::new(&mut headers);
+        parsed.parse(&head)?;
+        let mut request = Self::new(parsed.method.unwrap_or_default(), parsed.path.unwrap_or_default());
+        for header in parsed.headers.iter() {
+            request = request.with(header.name, String::from_utf8_lossy(header.value));
+        }
+        if request.header("transfer-encoding").is_some() {
+            request.body = read_chunks(reader)?;
+        } else if let Some(length) = request.header("content-length") {
+            let length: usize = length.parse()?;
+            request.body = vec![0; length];
+            reader.read_exact(&mut request.body)?;
+        }
+        if request.header("content-encoding") == Some("gzip") {
+            let compressed = std::mem::take(&mut request.body);
+            GzDecoder::new(compressed.as_slice()).read_to_end(&mut request.body)?;
+        }
+        Ok(request)
+    }
+
+    /// Returns the status code and the body. With HTTP/1.0, the body is not chunked and ends with the connection.
+    pub(super) fn send(&self, address: SocketAddr, timeout: Duration) -> Result<(u16, Vec<u8>)> {
+        let mut head = format!("{} {} HTTP/1.0\r\nHost: {address}\r\n", self.method, self.target);
+        for (name, value) in &self.headers {
+            head += &format!("{name}: {value}\r\n");
+        }
+        head += &format!("Content-Length: {}\r\nConnection: close\r\n\r\n", self.body.len());
+        let mut stream = TcpStream::connect_timeout(&address, timeout)?;
+        stream.set_read_timeout(Some(timeout))?;
+        stream.write_all(&[head.as_bytes(), self.body.as_slice()].concat())?;
+        let mut response = Vec::new();
+        BufReader::new(stream).read_to_end(&mut response)?;
+        let mut headers = [httparse::EMPTY_HEADER; MAX_HEADERS];
+        let mut parsed = httparse::Response::new(&mut headers);
+        match (parsed.parse(&response)?, parsed.code) {
+            (httparse::Status::Complete(length), Some(status)) => Ok((status, response[length..].to_vec())),
+            _ => bail!("the response from {address} is incomplete"),
+        }
+    }
+
+    pub(super) fn header(&self, name: &str) -> Option<&str> {
+        let found = self
+            .headers
+            .iter()
+            .find(|(key, _)| key.eq_ignore_ascii_case(name));
+        found.map(|(_, value)| value.as_str())
+    }
+
+    /// The credentials in the `Authorization` header, if it has this scheme.
+    pub(super) fn authorization(&self, scheme: &str) -> Option<&str> {
+        let (found, credentials) = self.header("authorization")?.split_once(' ')?;
+        found.eq_ignore_ascii_case(scheme).then_some(credentials)
+    }
+
+    /// The password of basic authentication.
+    pub(super) fn password(&self) -> Option<String> {
+        let credentials = String::from_utf8(STANDARD.decode(self.authorization("Basic")?).ok()?).ok()?;
+        Some(credentials.split_once(':')?.1.to_owned())
+    }
+
+    pub(super) fn path(&self) -> &str {
+        self.target.split('?').next().unwrap_or_default()
+    }
+
+    /// The query as it was sent, without the question mark.
+    pub(super) fn raw_query(&self) -> &str {
+        self.target.split_once('?').unwrap_or_default().1
+    }
+
+    /// The decoded query parameters.
+    pub(super) fn query(&self) -> Vec<(String, String)> {
+        let component = |text: &str| decode(&text.replace('+', " "));
+        let pairs = self.raw_query().split('&').filter(|pair| !pair.is_empty());
+        pairs
+            .map(|pair| pair.split_once('=').unwrap_or((pair, "")))
+            .map(|(name, value)| (component(name), component(value)))
+            .collect()
+    }
+
+    pub(super) fn parameter(&self, name: &str) -> Option<String> {
+        let found = self.query().into_iter().rfind(|(key, _)| key == name);
+        found.map(|(_, value)| value)
+    }
+
+    /// The body, or null if it is not JSON.
+    pub(super) fn json(&self) -> Value {
+        serde_json::from_slice(&self.body).unwrap_or_default()
+    }
+}
+
+fn read_chunks(reader: &mut impl BufRead) -> Result<Vec<u8>> {
+    let mut body = Vec::new();
+    loop {
+        let mut line = String::new();
+        reader.read_line(&mut line)?;
+        let size = usize::from_str_radix(line.trim(), 16).context("invalid chunk size")?;
+        let mut chunk = vec![0; size + "\r\n".len()];
+        reader.read_exact(&mut chunk)?;
+        if size == 0 {
+            return Ok(body);
+        }
+        body.extend_from_slice(&chunk[..size]);
+    }
+}
+
+pub(super) struct Response {
+    pub(super) status: u16,
+    pub(super) headers: Vec<(&'static str, String)>,
+    pub(super) body: Vec<u8>,
+}
+
+impl Response {
+    pub(super) fn new(status: u16, content_type: &str, body: impl Into<Vec<u8>>) -> Self {
+        Self {
+            status,
+            headers: vec![("Content-Type", content_type.to_owned())],
+            body: body.into(),
+        }
+    }
+
+    pub(super) fn json(status: u16, body: &Value) -> Self {
+        Self::new(status, "application/json", body.to_string())
+    }
+
+    pub(super) fn with(mut self, name: &'static str, value: impl ToString) -> Self {
+        self.headers.push((name, value.to_string()));
+        self
+    }
+
+    pub(super) fn encode(&self) -> Vec<u8> {
+        let mut head = format!("HTTP/1.1 {} \r\n", self.status);
+        for (name, value) in &self.headers {
+            head += &format!("{name}: {value}\r\n");
+        }
+        head += &format!("Content-Length: {}\r\nConnection: close\r\n\r\n", self.body.len());
+        [head.as_bytes(), self.body.as_slice()].concat()
+    }
+}
+
+pub(super) fn decode(text: &str) -> String {
+    percent_decode_str(text).decode_utf8_lossy().into_owned()
+}
+
+/// The value of an `Authorization` header.
+pub(super) fn basic_authorization(user: &str, password: &str) -> String {
+    format!("Basic {}", STANDARD.encode(format!("{user}:{password}")))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_chunked_request_is_decoded() {
+        let text = format!(
+            "POST /a%2Fb?refs%5B%5D=x+y&flag HTTP/1.1\r\nAuthorization: {}\r\nTransfer-Encoding: chunked\r\n\r\n\
+             2\r\nab\r\n1\r\nc\r\n0\r\n\r\n",
+            basic_authorization("user", "pass:word")
+        );
+        let request = Request::read(&mut text.as_bytes()).unwrap();
+        assert_eq!(request.body, b"abc");
+        assert_eq!(request.path(), "/a%2Fb");
+        assert_eq!(request.parameter("refs[]").unwrap(), "x y");
+        assert_eq!(request.parameter("flag").unwrap(), "");
+        assert_eq!(request.password().unwrap(), "pass:word");
+    }
+}
