@@ -4,13 +4,15 @@
 //! result into a content-addressed cache. It returns [`Content`] and, for a module, a [`Pin`] that detects later
 //! changes. [`Client`] exposes the same HTTP client to the provider installer, and [`content_store`] backs both
 //! caches. [`BackendClient`] reads states from Terraform's backends, and writes them to object storage.
+//! [`ApiClient`] sends single requests to REST APIs, such as those of Git hosts.
 //!
 //! Callers pass [`Limits`], an [`EgressPolicy`] and [`Credentials`] or a [`Keyring`]. Proxy and CA
 //! settings come from the process environment. Errors are [`FetchError`]s, classified by [`FetchErrorKind`].
 //!
 //! | Module | Responsibility |
 //! |---|---|
-//! | `fetcher`, `client`, `backend` | The entry points for sources, provider downloads and remote states |
+//! | `fetcher`, `client`, `backend` | The entry points for sources, provider downloads, REST APIs and remote states |
+//! | `derive` | Trees computed from downloaded ones: merges, and Flux's filter |
 //! | `module` | Terraform's module sources: registries, package addresses, subdirectories and pins |
 //! | `git`, `oci`, `bucket`, `flux` | One download protocol each |
 //! | `context` | The HTTP client, cache and deadline of one download |
@@ -43,6 +45,7 @@ mod cache;
 mod client;
 mod compat;
 mod context;
+mod derive;
 mod egress;
 mod error;
 mod fetcher;
@@ -60,12 +63,17 @@ mod tree;
 
 pub use address::redacted;
 pub use archive::{unpack_into, zip::check_zip};
-pub use auth::{Credentials, GitHubApp, Keyring, rsa_key};
+pub use auth::{Credentials, ExchangeProgress, GitHubApp, Keyring, TokenExchange, rsa_key};
 pub use backend::{BackendClient, BackendEnvironment, BackendLock, ObjectVersion, StateObject, WriteOutcome};
 pub use cache::{Content, content_store};
-pub use client::{Client, Endpoint, Reply, oci::OciRepository};
+pub use client::{
+    Client, Endpoint, Reply,
+    api::{ApiClient, ApiRequest, ApiResponse},
+    oci::OciRepository,
+};
 #[doc(hidden)]
 pub use compat::*;
+pub use derive::Merged;
 pub use egress::EgressPolicy;
 pub use error::{FetchError, FetchErrorKind};
 pub use fetcher::{Fetcher, module::DownloadCallback};

@@ -79,8 +79,19 @@ impl GitHubApp {
         is_same_site && repository.scheme == "https" && repository.port() == self.api.port()
     }
 
-    /// GitHub accepts a lifetime of ten minutes. The token is backdated in case the clocks differ.
-    pub(crate) fn jwt(&self, now: i64) -> Result<String> {
+    /// Whether the repository at `url` uses HTTPS and is on the app's own server.
+    pub fn serves_url(&self, url: &str) -> bool {
+        Address::parse(url).is_ok_and(|repository| self.serves(&repository))
+    }
+
+    /// The URL of the REST API, which ends with a slash.
+    pub fn api_url(&self) -> String {
+        self.api.to_string()
+    }
+
+    /// Signs a token that authenticates as the app itself. `now` is the Unix time in seconds.
+    pub fn jwt(&self, now: i64) -> Result<String> {
+        // GitHub accepts a lifetime of ten minutes. The token is backdated in case the clocks differ.
         let claims = json!({"iss": self.id, "iat": now - 60, "exp": now + 300});
         rsa_key::sign_jwt(&self.private_key, None, &claims).ok_or_else(|| {
             FetchError::invalid(

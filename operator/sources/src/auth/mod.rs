@@ -4,10 +4,15 @@ mod credentials;
 mod github_app;
 mod keyring;
 pub mod rsa_key;
+mod token_exchange;
 
-pub use self::{credentials::Credentials, github_app::GitHubApp, keyring::Keyring};
+pub use self::{
+    credentials::Credentials,
+    github_app::GitHubApp,
+    keyring::Keyring,
+    token_exchange::{ExchangeProgress, TokenExchange},
+};
 pub(crate) use self::{
     credentials::{DOCKER_HUB, registry_host},
-    github_app::Installation,
     keyring::CredentialScope,
 };

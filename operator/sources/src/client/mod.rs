@@ -1,5 +1,6 @@
 //! The public HTTP client for provider downloads. It has the address checks, limits and retries of `http`.
 
+pub(crate) mod api;
 pub(crate) mod oci;
 
 use std::{

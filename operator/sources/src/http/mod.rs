@@ -18,8 +18,8 @@ use bytes::Bytes;
 use http::{HeaderMap, HeaderName, HeaderValue, Method, header};
 
 pub use self::proxy::kubernetes_proxy;
-pub(crate) use self::response::Response;
 use self::{proxy::Proxies, retry::Attempts, tls::TrustStore, transport::Transport};
+pub(crate) use self::{response::Response, retry::parse_delay};
 use crate::{
     address::Address,
     auth::CredentialScope,
@@ -43,7 +43,7 @@ pub(crate) struct HttpClient {
     transport: Transport,
 }
 
-/// A request without its URL. It must be safe to repeat, even if it is a POST.
+/// A request without its URL. If the client has retries, it must be safe to repeat, even if it is a POST.
 #[derive(Clone)]
 pub(crate) struct Request {
     pub(crate) method: Method,
@@ -91,6 +91,16 @@ impl HttpClient {
         }
     }
 
+    /// Returns a client with its own connections that also trusts the certificates in `pem`.
+    pub(crate) fn with_authorities(&self, pem: &[u8]) -> Result<Self> {
+        let trust = Arc::new(self.trust.with_pem(pem)?);
+        Ok(Self {
+            transport: Transport::new(&self.egress, &self.proxies, trust.clone())?,
+            trust,
+            ..self.clone()
+        })
+    }
+
     /// Whether `pem` contains certificates that can be trusted as CAs.
     pub(crate) fn accepts_authorities(&self, pem: &[u8]) -> bool {
         self.trust.with_pem(pem).is_ok()
@@ -135,6 +145,18 @@ impl HttpClient {
         auth: &CredentialScope,
         request: &Request,
     ) -> Result<Response> {
+        self.send_displayed_as(address, address, auth, request).await
+    }
+
+    /// Sends a request to exactly `address`, which must be a valid HTTP URL. Messages and the response name `displayed`
+    /// instead, because a path can be a secret.
+    pub(crate) async fn send_displayed_as(
+        &self,
+        address: &Address,
+        displayed: &Address,
+        auth: &CredentialScope,
+        request: &Request,
+    ) -> Result<Response> {
         let url = address.http_url()?;
         let credentials = auth.for_address(address).with_url_userinfo(address);
         let mut request = request.clone();
@@ -143,14 +165,14 @@ impl HttpClient {
         {
             let mut value = HeaderValue::from_str(&value).map_err(|_| {
                 FetchError::invalid(format!(
-                    "The credentials for {address} contain an invalid character, such as a newline."
+                    "The credentials for {displayed} contain an invalid character, such as a newline."
                 ))
             })?;
             value.set_sensitive(true);
             request.headers.insert(header::AUTHORIZATION, value);
         }
         let transport = match &credentials.authorities {
-            Some(pem) => Transport::new(&self.egress, &self.proxies, Arc::new(self.trust.with_pem(pem)?))?,
+            Some(pem) => self.with_authorities(pem)?.transport,
             None => self.transport.clone(),
         };
         let proxy = self.proxies.select(&url)?;
@@ -165,12 +187,12 @@ impl HttpClient {
             url,
             request,
             target: match proxy {
-                Some(proxy) => format!("{address} (through the proxy {})", proxy.authority()),
-                None => address.to_string(),
+                Some(proxy) => format!("{displayed} (through the proxy {})", proxy.authority()),
+                None => displayed.to_string(),
             },
             limits: self.limits.clone(),
             retries: 0..self.retries,
         };
-        Response::receive(address.clone(), Box::new(attempts)).await
+        Response::receive(displayed.clone(), Box::new(attempts)).await
     }
 }

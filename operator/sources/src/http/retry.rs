@@ -133,7 +133,7 @@ pub(super) fn retry_after(status: StatusCode, headers: &HeaderMap) -> Option<Dur
 }
 
 /// Parses `Retry-After`, which is a number of seconds or a date.
-fn parse_delay(value: &HeaderValue, now: SystemTime) -> Option<Duration> {
+pub(crate) fn parse_delay(value: &HeaderValue, now: SystemTime) -> Option<Duration> {
     let text = value.to_str().ok()?.trim();
     if let Ok(seconds) = text.parse::<u32>() {
         return Some(Duration::from_secs(seconds.into()));
