@@ -1,0 +1,70 @@
+//! The operations in which Gitea differs from GitHub.
+//!
+//! Gitea's comparison endpoint is not used. It has no merge base, and reports unrelated histories like equal ones.
+
+use ashlar_api::PullRequestState;
+
+use super::wire::Commit;
+use crate::{
+    action::Action,
+    error::{HostErrorKind, Result},
+    location::encode,
+    model::Request,
+    session::Session,
+};
+
+pub(crate) async fn request(session: &Session, action: &Action, number: i64) -> Result<Option<Request>> {
+    let Some(mut request) = super::request(session, action, number).await? else {
+        return Ok(None);
+    };
+    // Gitea reports the current commit of the source branch, even if it was pushed after the merge.
+    if request.state == PullRequestState::Merged
+        && let Some(head) = resolve(session, action, &format!("refs/pull/{number}/head")).await?
+    {
+        request.head_commit = action.commit(&head.sha)?;
+    }
+    Ok(Some(request))
+}
+
+/// Reads the pull request again, because Gitea computes the merge base in the background.
+pub(crate) async fn merge_base(session: &Session, action: &Action, request: &Request) -> Result<String> {
+    super::request(session, action, request.number)
+        .await?
+        .filter(|current| current.head_commit == request.head_commit)
+        .and_then(|current| current.merge_base)
+        .ok_or_else(|| {
+            action.error(
+                HostErrorKind::Unavailable,
+                "The host reports none for this commit. Check that the branches have a common history.",
+            )
+        })
+}
+
+/// A revision contains a commit if the commit's history has nothing that the revision's lacks.
+pub(crate) async fn contains(
+    session: &Session,
+    action: &Action,
+    revision: &str,
+    commit: &str,
+) -> Result<bool> {
+    // An unknown value of `not` causes status 500, which would look like an outage.
+    let Some(revision) = resolve(session, action, revision).await? else {
+        return Ok(false);
+    };
+    let path = format!("{}&not={}", history_path(commit), action.commit(&revision.sha)?);
+    let missing: Option<Vec<Commit>> = session.get(action, &path).await?.optional()?;
+    Ok(missing.is_some_and(|commits| commits.is_empty()))
+}
+
+async fn resolve(session: &Session, action: &Action, revision: &str) -> Result<Option<Commit>> {
+    let commits: Option<Vec<Commit>> = session.get(action, &history_path(revision)).await?.optional()?;
+    Ok(commits.into_iter().flatten().next())
+}
+
+/// Lists the newest commit of a history, without the details that are slow to compute.
+fn history_path(revision: &str) -> String {
+    format!(
+        "/commits?sha={}&limit=1&stat=false&verification=false&files=false",
+        encode(revision)
+    )
+}

@@ -1,0 +1,248 @@
+//! The connection to one repository. It selects the API for each operation.
+
+use std::collections::BTreeMap;
+
+use ashlar_api::{GitProvider, HostReview};
+use ashlar_sources::ApiClient;
+use jiff::Timestamp;
+use serde::Deserialize;
+use tokio::sync::OnceCell;
+
+use crate::{
+    action::{Access, Action},
+    comments::{self, OwnUser},
+    error::{HostErrorKind, Result},
+    github::{self, gitea},
+    gitlab,
+    location::Location,
+    model::{Comment, CommitStatus, Request, StatusState, commit_id},
+    secret::HostSecret,
+    session::Session,
+};
+
+/// A repository on GitHub, GitLab or Gitea.
+///
+/// Reuse one value for all operations, because it holds the cached responses, the App token and the rate limits. While a
+/// rate limit lasts, every operation that needs a request fails immediately with
+/// [`retry_after`](crate::HostError::retry_after). All times are the host's, in whole seconds.
+pub struct Host {
+    session: Session,
+    own_user: OnceCell<OwnUser>,
+}
+
+impl Host {
+    /// Validates a Repository's settings and the data of its Secret, without contacting the host.
+    pub fn new(
+        client: ApiClient,
+        provider: GitProvider,
+        url: &str,
+        api_url: Option<&str>,
+        secret: &BTreeMap<String, Vec<u8>>,
+    ) -> Result<Self> {
+        let location = Location::new(provider, url, api_url)?;
+        let secret = HostSecret::new(provider, &location, secret)?;
+        Ok(Self {
+            session: Session::new(client, provider, location, secret),
+            own_user: OnceCell::new(),
+        })
+    }
+
+    /// The data of a source's Secret with which git can read the repository over HTTP or HTTPS.
+    pub fn git_secret(&self) -> BTreeMap<String, Vec<u8>> {
+        self.session.secret.for_git.clone()
+    }
+
+    /// The name of the default branch.
+    pub async fn default_branch(&self) -> Result<String> {
+        #[derive(Deserialize)]
+        struct Repository {
+            default_branch: Option<String>,
+        }
+        let action = self
+            .session
+            .action(Access::Contents, "read the default branch of");
+        let repository: Repository = self.session.get(&action, "").await?.json()?;
+        // GitLab omits the branch if the token cannot read the code.
+        repository
+            .default_branch
+            .filter(|name| !name.is_empty())
+            .ok_or_else(|| {
+                action.with_requirement(action.error(HostErrorKind::Rejected, "The host reports none."))
+            })
+    }
+
+    /// All open pull requests that have a head commit, ordered by number.
+    ///
+    /// A pull request can be missed if another one closes between two pages. Use [`request`](Self::request) to confirm
+    /// that one is no longer open.
+    pub async fn open_requests(&self) -> Result<Vec<Request>> {
+        let session = &self.session;
+        let action = session.action(Access::Requests, "list the pull requests of");
+        let mut requests = match session.provider {
+            GitProvider::GitLab => gitlab::open_requests(session, &action).await?,
+            _ => github::open_requests(session, &action).await?,
+        };
+        // A pull request that opens between two pages makes another appear on both.
+        requests.sort_by_key(|request| request.number);
+        requests.dedup_by_key(|request| request.number);
+        Ok(requests)
+    }
+
+    /// A pull request in any state, or `None` if it does not exist or the token cannot see the repository.
+    pub async fn request(&self, number: i64) -> Result<Option<Request>> {
+        let session = &self.session;
+        let action = session.action(Access::Requests, &format!("read pull request {number} of"));
+        match session.provider {
+            GitProvider::GitLab => gitlab::request(session, &action, number).await,
+            GitProvider::Gitea => gitea::request(session, &action, number).await,
+            _ => github::request(session, &action, number).await,
+        }
+    }
+
+    /// The merge base of a pull request's head and its target branch.
+    pub async fn merge_base(&self, request: &Request) -> Result<String> {
+        if let Some(base) = &request.merge_base {
+            return Ok(base.clone());
+        }
+        let session = &self.session;
+        let description = format!("find the merge base for pull request {} of", request.number);
+        let action = session.action(Access::Contents, &description);
+        match session.provider {
+            GitProvider::GitLab => gitlab::merge_base(session, &action, request).await,
+            GitProvider::Gitea => gitea::merge_base(session, &action, request).await,
+            _ => github::merge_base(session, &action, request).await,
+        }
+    }
+
+    /// Whether `commit` is `revision` or one of its ancestors. It is false if the host does not know one of them.
+    /// `commit` is a commit ID, and `revision` is a commit ID or a branch.
+    pub async fn contains(&self, revision: &str, commit: &str) -> Result<bool> {
+        // Gitea would take an empty revision for the default branch.
+        let Some(commit) = commit_id(commit).filter(|_| !revision.is_empty()) else {
+            return Ok(false);
+        };
+        let session = &self.session;
+        let action = session.action(
+            Access::Contents,
+            &format!("find commit {commit} in the history of"),
+        );
+        match session.provider {
+            GitProvider::GitLab => gitlab::contains(session, &action, revision, &commit).await,
+            GitProvider::Gitea => gitea::contains(session, &action, revision, &commit).await,
+            _ => github::contains(session, &action, revision, &commit).await,
+        }
+    }
+
+    /// Each user's latest approval or request for changes, unless it was dismissed. The host is always asked.
+    pub async fn reviews(&self, number: i64) -> Result<Vec<HostReview>> {
+        let session = &self.session;
+        let action = session.action(
+            Access::Requests,
+            &format!("list the reviews on pull request {number} of"),
+        );
+        match session.provider {
+            GitProvider::GitLab => gitlab::reviews(session, &action, number).await,
+            _ => github::reviews(session, &action, number).await,
+        }
+    }
+
+    /// The oldest comment on a pull request that the token's user or the App wrote and that starts with `marker`.
+    pub async fn find_comment(&self, number: i64, marker: &str) -> Result<Option<Comment>> {
+        let own = self
+            .own_user
+            .get_or_try_init(|| comments::own_user(&self.session))
+            .await?;
+        comments::find(&self.session, number, own, marker).await
+    }
+
+    /// A comment on a pull request, or `None` if it was deleted.
+    pub async fn comment(&self, number: i64, id: i64) -> Result<Option<Comment>> {
+        comments::get(&self.session, number, id).await
+    }
+
+    /// Creates a comment. It may exist even after an error, so call [`find_comment`](Self::find_comment) before a retry.
+    pub async fn create_comment(&self, number: i64, text: &str) -> Result<Comment> {
+        comments::create(&self.session, number, text).await
+    }
+
+    /// Replaces the text of a comment. Returns `None` if it was deleted.
+    pub async fn edit_comment(&self, number: i64, id: i64, text: &str) -> Result<Option<Comment>> {
+        comments::edit(&self.session, number, id, text).await
+    }
+
+    /// Posts a commit status, and returns its time. The description is shortened to the host's limit. GitLab does not
+    /// update the description of a status that remains pending.
+    pub async fn set_status(&self, commit: &str, status: &CommitStatus) -> Result<Timestamp> {
+        let session = &self.session;
+        let (action, commit) = self.status_action("set", commit)?;
+        match session.provider {
+            GitProvider::GitLab => gitlab::set_status(session, &action, &commit, status).await,
+            _ => github::set_status(session, &action, &commit, status).await,
+        }
+    }
+
+    /// The latest state that anyone posted for `context`. It is `None` without a status, and for other states such as
+    /// `skipped`.
+    pub async fn status(&self, commit: &str, context: &str) -> Result<Option<StatusState>> {
+        let session = &self.session;
+        let (action, commit) = self.status_action("read", commit)?;
+        match session.provider {
+            GitProvider::GitLab => gitlab::status(session, &action, &commit, context).await,
+            _ => github::status(session, &action, &commit, context).await,
+        }
+    }
+
+    /// The pull request number and the commit of each entry in GitHub's merge queues. Other hosts have none.
+    pub async fn queued_commits(&self) -> Result<Vec<(i64, String)>> {
+        if self.session.provider != GitProvider::GitHub {
+            return Ok(Vec::new());
+        }
+        let action = self.session.action(Access::Contents, "read the merge queues of");
+        github::queued_commits(&self.session, &action).await
+    }
+
+    /// Also validates the commit ID, which becomes part of a path.
+    fn status_action(&self, verb: &str, commit: &str) -> Result<(Action, String)> {
+        let action = |subject: &str| {
+            self.session
+                .action(Access::Statuses, &format!("{verb} the status of {subject} in"))
+        };
+        match commit_id(commit) {
+            Some(commit) => Ok((action(&format!("commit {commit}")), commit)),
+            None => {
+                Err(action("a commit")
+                    .error(HostErrorKind::Invalid, "Its ID must have 40 hexadecimal digits."))
+            }
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use ashlar_sources::EgressPolicy;
+
+    use super::*;
+
+    /// The futures are never polled, so nothing is sent.
+    #[test]
+    fn operations_can_move_between_threads() {
+        fn assert_send(_: impl Send) {}
+        let client = ApiClient::new(EgressPolicy::restricted(Vec::new())).unwrap();
+        let secret = BTreeMap::from([("token".to_owned(), b"t".to_vec())]);
+        let host = Host::new(client, GitProvider::Gitea, "https://h.test/o/r", None, &secret).unwrap();
+        assert_send(host.default_branch());
+        assert_send(host.open_requests());
+        assert_send(host.request(1));
+        assert_send(host.merge_base(&Request::default()));
+        assert_send(host.contains("", ""));
+        assert_send(host.reviews(1));
+        assert_send(host.find_comment(1, ""));
+        assert_send(host.comment(1, 1));
+        assert_send(host.create_comment(1, ""));
+        assert_send(host.edit_comment(1, 1, ""));
+        assert_send(host.set_status("", &CommitStatus::new("", StatusState::Pending, "")));
+        assert_send(host.status("", ""));
+        assert_send(host.queued_commits());
+        assert_send(host);
+    }
+}
