@@ -16,6 +16,7 @@ use prometheus_client::{
 };
 
 use super::{
+    integrations::IntegrationMetrics,
     queue::QueueMetrics,
     retained_states::RetainedStatesGauge,
     runs::{Label, RunMetrics, result_counters},
@@ -32,6 +33,7 @@ pub(crate) struct Metrics {
     queue_depth: Family<[Label; 1], Gauge>,
     queue_wait: Family<[Label; 1], Histogram>,
     pub(crate) runs: RunMetrics,
+    pub(crate) integrations: IntegrationMetrics,
     pub(crate) workspaces: WorkspaceGauges,
     pub(crate) retained_states: RetainedStatesGauge,
 }
@@ -103,6 +105,7 @@ impl Metrics {
         );
 
         let runs = RunMetrics::register(&mut registry);
+        let integrations = IntegrationMetrics::register(&mut registry);
         let workspaces = WorkspaceGauges::default();
         registry.register_collector(Box::new(workspaces.clone()));
         let retained_states = RetainedStatesGauge::default();
@@ -117,6 +120,7 @@ impl Metrics {
             queue_depth,
             queue_wait,
             runs,
+            integrations,
             workspaces,
             retained_states,
         }

@@ -1,5 +1,6 @@
 //! Metrics, log spans and traces. Metrics contain no tenant data other than object names; logs and traces add addresses.
 
+mod integrations;
 pub(crate) mod metrics;
 pub(crate) mod operation;
 pub(crate) mod otlp;

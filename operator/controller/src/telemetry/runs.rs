@@ -24,11 +24,12 @@ use crate::model::{
 pub(super) type Label = (&'static str, &'static str);
 
 const RESULTS: [&str; 4] = ["succeeded", "failed", "interrupted", "abandoned"];
-const APPROVALS: [(&str, &str); 6] = [
+const APPROVALS: [(&str, &str); 7] = [
     ("approved", "PlanApproval"),
     ("approved", "ApprovedPlan"),
     ("approved", "Auto"),
     ("approved", "AutoWhen"),
+    ("approved", "PullRequestReviews"),
     ("rejected", "PlanApproval"),
     ("denied", "PlanPolicy"),
 ];
@@ -138,6 +139,7 @@ impl RunMetrics {
                 ApprovalMethod::ApprovedPlan => "ApprovedPlan",
                 ApprovalMethod::Auto => "Auto",
                 ApprovalMethod::AutoWhen => "AutoWhen",
+                ApprovalMethod::PullRequestReviews => "PullRequestReviews",
             };
             self.approval(("approved", path)).inc();
         }
@@ -221,7 +223,7 @@ mod tests {
             metrics.record_veto(&pair[0], &pair[1]);
         }
         let counts = APPROVALS.map(|labels| metrics.approval(labels).get());
-        assert_eq!(counts, [0, 0, 0, 0, 1, 1]);
+        assert_eq!(counts, [0, 0, 0, 0, 0, 1, 1]);
     }
 
     #[test]

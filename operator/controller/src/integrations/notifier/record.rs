@@ -1,0 +1,87 @@
+//! What was last reported about a Workspace, and its stored form in `status.workspaces`.
+//!
+//! A line is `NAME UID KEY=HEX…`, because objects with named fields would not fit thousands of Workspaces in one status.
+
+/// The UID identifies the Workspace. The name only helps a reader.
+const MAX_NAME_CHARACTERS: usize = 40;
+
+/// Zero means that nothing was reported.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(super) struct Record {
+    /// The hash of the last applied plan.
+    pub(super) applied: u32,
+    /// The hash of the plan that awaits approval or is denied.
+    pub(super) gate: u32,
+    /// The Unix time of the last message about `gate`.
+    pub(super) gate_reported_at: u32,
+    pub(super) drift: u32,
+    pub(super) uncertain: u32,
+    pub(super) uncertain_count: u32,
+    /// One bit for each reason that was reported since the Workspace last succeeded, and [`APPLY_FAILED`].
+    pub(super) failures: u32,
+}
+
+/// Set while a successful plan is not a recovery, because it was an apply that failed.
+pub(super) const APPLY_FAILED: u32 = 1 << 31;
+
+impl Record {
+    fn fields(&mut self) -> [(&'static str, &mut u32); 7] {
+        [
+            ("a", &mut self.applied),
+            ("g", &mut self.gate),
+            ("t", &mut self.gate_reported_at),
+            ("d", &mut self.drift),
+            ("u", &mut self.uncertain),
+            ("n", &mut self.uncertain_count),
+            ("f", &mut self.failures),
+        ]
+    }
+
+    pub(super) fn encode(mut self, name: &str, uid: &str) -> String {
+        let mut line = format!("{name:.MAX_NAME_CHARACTERS$} {uid}");
+        for (key, value) in self.fields() {
+            if *value != 0 {
+                line += &format!(" {key}={:x}", *value);
+            }
+        }
+        line
+    }
+
+    /// Returns the UID and the record. Unknown keys are ignored, because a later version may add some.
+    pub(super) fn decode(line: &str) -> Option<(&str, Self)> {
+        let mut words = line.split(' ');
+        let (uid, mut record) = (words.nth(1)?, Self::default());
+        for (stored, text) in words.filter_map(|word| word.split_once('=')) {
+            if let Some((_, value)) = record.fields().into_iter().find(|(key, _)| *key == stored) {
+                *value = u32::from_str_radix(text, 16).ok()?;
+            }
+        }
+        Some((uid, record))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_stored_format_is_stable() {
+        let record = Record {
+            applied: 0xa1,
+            gate: 2,
+            gate_reported_at: 3,
+            drift: 4,
+            uncertain: 5,
+            uncertain_count: 6,
+            failures: APPLY_FAILED | 4,
+        };
+        let line = "app uid a=a1 g=2 t=3 d=4 u=5 n=6 f=80000004";
+        assert_eq!(record.encode("app", "uid"), line);
+        assert_eq!(Record::decode(line), Some(("uid", record)));
+        assert_eq!(
+            Record::decode("app uid z=later"),
+            Some(("uid", Record::default()))
+        );
+        assert_eq!(Record::decode("app"), None);
+    }
+}

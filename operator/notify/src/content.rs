@@ -1,0 +1,71 @@
+//! The wording of a message, without markup.
+
+use ashlar_api::{Notification, NotifierEvent, escape_line};
+
+/// The longest name of an object. Escaping makes a text at most six times longer, which fits every receiver's limits.
+const MAX_CHARACTERS: usize = 253;
+const MAX_NAMESPACE_CHARACTERS: usize = 63;
+
+/// A chat message. Each text is one line.
+pub(crate) struct Content {
+    pub(crate) title: String,
+    /// Labels and their values.
+    pub(crate) details: Vec<(&'static str, String)>,
+    pub(crate) command: String,
+}
+
+impl Content {
+    pub(crate) fn of(namespace: &str, notification: &Notification) -> Self {
+        let predicate = match notification.event {
+            NotifierEvent::AwaitingApproval if notification.reminder => "is still awaiting approval",
+            NotifierEvent::AwaitingApproval => "is awaiting approval",
+            NotifierEvent::Drifted => "has drifted",
+            NotifierEvent::Failed => "has failed",
+            NotifierEvent::Recovered => "has recovered",
+            NotifierEvent::Applied => "has applied a plan",
+            NotifierEvent::Denied => "has a plan that was denied",
+            NotifierEvent::UncertainChanges => "has changes with an unknown outcome",
+        };
+        let resources = notification.resources.map(|count| count.to_string());
+        let details = [
+            ("Reason", Some(&notification.reason)),
+            ("Resources", resources.as_ref()),
+            (
+                "Changes",
+                notification.changes.as_ref().map(|changes| &changes.text),
+            ),
+            ("Revision", notification.revision.as_ref()),
+            ("Plan", notification.digest.as_ref()),
+        ];
+        Self {
+            title: format!(
+                "Workspace {}/{} {predicate}",
+                line(namespace, MAX_NAMESPACE_CHARACTERS),
+                line(&notification.workspace, MAX_CHARACTERS)
+            ),
+            details: details
+                .into_iter()
+                .filter_map(|(label, value)| Some((label, line(value?, MAX_CHARACTERS))))
+                .collect(),
+            command: command(namespace, notification),
+        }
+    }
+}
+
+/// The command that shows what the message leaves out.
+pub(crate) fn command(namespace: &str, notification: &Notification) -> String {
+    let verb = match notification.event {
+        NotifierEvent::AwaitingApproval | NotifierEvent::Drifted | NotifierEvent::Denied => "ashlar plan",
+        NotifierEvent::Applied | NotifierEvent::Recovered => "ashlar runs",
+        NotifierEvent::Failed | NotifierEvent::UncertainChanges => "describe workspaces.ashlar.dev",
+    };
+    format!(
+        "kubectl {verb} {} -n {}",
+        line(&notification.workspace, MAX_CHARACTERS),
+        line(namespace, MAX_NAMESPACE_CHARACTERS)
+    )
+}
+
+fn line(text: &str, max_characters: usize) -> String {
+    escape_line(&text.chars().take(max_characters).collect::<String>())
+}

@@ -1,0 +1,28 @@
+//! Turns a queued [`Notification`](ashlar_api::Notification) into an HTTP request, and a response into an [`Outcome`].
+//!
+//! | Module | Responsibility |
+//! |---|---|
+//! | `destination` | A [`Destination`] from the keys of a Secret, its [`Request`]s, and its rate limit |
+//! | `content` | The wording that all formats share |
+//! | `slack`, `teams`, `webhook` | One format each |
+//! | `signature` | Standard Webhooks signatures |
+//! | `outcome` | Whether a response means delivered, retry or failed |
+//!
+//! # Invariants
+//!
+//! - This crate does no I/O and reads no clock.
+//! - User text is never interpreted as markup or a mention, and no message exceeds its receiver's size limit.
+//! - No error contains the URL, the signing key or the body of a response.
+
+mod content;
+mod destination;
+mod outcome;
+mod signature;
+mod slack;
+mod teams;
+#[cfg(test)]
+mod tests;
+mod webhook;
+
+pub use destination::{Destination, DestinationError, Request, send_interval};
+pub use outcome::Outcome;

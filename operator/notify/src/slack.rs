@@ -1,0 +1,35 @@
+//! Block Kit messages for Slack's incoming webhooks. Every text is `plain_text`, which has no mentions or links.
+
+use serde_json::{Value, json};
+
+use crate::content::Content;
+
+pub(crate) fn render(content: &Content) -> Value {
+    let fields: Vec<_> = content
+        .details
+        .iter()
+        .map(|(label, value)| plain_text(&format!("{label}: {value}")))
+        .collect();
+    json!({
+        // Push notifications show only this text.
+        "text": escape(&content.title),
+        "mrkdwn": false,
+        "unfurl_links": false,
+        "unfurl_media": false,
+        // A header block is limited to 150 characters, which a name can exceed.
+        "blocks": [
+            {"type": "section", "text": plain_text(&content.title), "fields": fields},
+            {"type": "context", "elements": [plain_text(&content.command)]},
+        ],
+    })
+}
+
+fn plain_text(text: &str) -> Value {
+    json!({"type": "plain_text", "text": escape(text), "emoji": false})
+}
+
+fn escape(text: &str) -> String {
+    text.replace('&', "&amp;")
+        .replace('<', "&lt;")
+        .replace('>', "&gt;")
+}

@@ -1,0 +1,40 @@
+//! The JSON body for generic webhooks, in the structure that Standard Webhooks recommends.
+
+use ashlar_api::{Notification, NotifierEvent};
+use serde_json::{Value, json};
+
+use crate::content::command;
+
+/// Changes only if a field is removed or changes its meaning.
+const VERSION: u32 = 1;
+
+/// Every attempt has the same body. A field without a value is null.
+pub(crate) fn render(namespace: &str, notification: &Notification) -> Value {
+    let ty = match notification.event {
+        NotifierEvent::AwaitingApproval => "workspace.awaiting_approval",
+        NotifierEvent::Drifted => "workspace.drifted",
+        NotifierEvent::Failed => "workspace.failed",
+        NotifierEvent::Recovered => "workspace.recovered",
+        NotifierEvent::Applied => "workspace.applied",
+        NotifierEvent::Denied => "workspace.denied",
+        NotifierEvent::UncertainChanges => "workspace.uncertain_changes",
+    };
+    json!({
+        "version": VERSION,
+        "id": notification.id,
+        "type": ty,
+        "timestamp": notification.time,
+        "data": {
+            "namespace": namespace,
+            "workspace": notification.workspace,
+            "event": notification.event,
+            "reason": notification.reason,
+            "reminder": notification.reminder,
+            "digest": notification.digest,
+            "changes": notification.changes,
+            "resources": notification.resources,
+            "revision": notification.revision,
+            "command": command(namespace, notification),
+        },
+    })
+}
