@@ -64,7 +64,7 @@ pub trait GitHost: Send + Sync {
     /// Reopens a closed pull request.
     fn reopen(&self, number: u64) -> Result<()>;
 
-    /// Returns false if the host rejects the merge: the request is closed, is a draft, conflicts or lacks a required status.
+    /// Returns false if the request is closed, is a draft, has conflicts or lacks a required status.
     fn merge(&self, number: u64, method: MergeMethod) -> Result<bool>;
 
     /// Requires a successful status with this context for merges into `branch`. Direct pushes remain possible.

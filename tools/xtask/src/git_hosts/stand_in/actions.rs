@@ -182,6 +182,7 @@ impl GitHost for StandIn {
             author: writer(user)?,
             branch,
             created: clock::now(),
+            updated: clock::now(),
         };
         state.statuses.push(status);
         Ok(())

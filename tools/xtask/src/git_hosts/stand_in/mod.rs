@@ -1,6 +1,8 @@
 //! Stand-ins for GitHub and GitLab, which serve the REST API and Git at one origin.
 //!
-//! `actions` and `history` change the `state` as users would. `server` passes each request to `github`, `gitlab` or `smart_http`.
+//! `actions` and `history` change the `state` as users would. `server` passes each request to `github`, `gitlab` or
+//! `smart_http`.
+//!
 //! They imitate only the endpoints and fields that concern pull requests. GitHub's test merges are never computed.
 
 mod actions;

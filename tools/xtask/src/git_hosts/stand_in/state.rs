@@ -92,7 +92,6 @@ pub(super) struct Review {
     pub(super) submitted: Duration,
 }
 
-#[derive(Clone)]
 pub(super) struct CommitStatus {
     pub(super) id: u64,
     pub(super) commit: String,
@@ -105,6 +104,13 @@ pub(super) struct CommitStatus {
     /// The branch of GitLab's pipeline. It is empty on GitHub.
     pub(super) branch: String,
     pub(super) created: Duration,
+    pub(super) updated: Duration,
+}
+
+impl CommitStatus {
+    pub(super) fn is_finished(&self) -> bool {
+        !matches!(self.state.as_str(), "pending" | "running")
+    }
 }
 
 pub(super) struct InstallationToken {

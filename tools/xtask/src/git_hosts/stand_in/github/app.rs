@@ -1,4 +1,4 @@
-//! A GitHub App that is installed on the repository. Its JWT's claims are checked, but not its signature.
+//! A GitHub App that is installed for the repository's owner. Its JWT's claims are checked, but not its signature.
 
 use std::collections::BTreeMap;
 use std::time::Duration;

@@ -38,6 +38,7 @@ pub(super) fn create_status(
         author: caller,
         branch: String::new(),
         created: clock::now(),
+        updated: clock::now(),
     };
     if let Some((field, message)) = check_status(state, &status) {
         return Ok(Some(invalid("Status", field, message)));

@@ -16,7 +16,8 @@ use super::{clock, paging};
 use crate::git_hosts::host::{OWNER, REPOSITORY};
 use crate::git_hosts::http::{Request, Response};
 
-const API_VERSIONS: [&str; 2] = ["2022-11-28", "2026-03-10"];
+/// The version whose formats the stand-in has.
+const API_VERSION: &str = "2022-11-28";
 
 /// Fails if the stand-in lacks the endpoint.
 pub(super) fn answer(state: &mut State, request: &Request, path: &[&str]) -> Result<Response> {
@@ -77,7 +78,7 @@ fn check_headers(request: &Request) -> Option<(u16, &'static str)> {
         Some((403, "the User-Agent header is required"))
     } else if request
         .header("x-github-api-version")
-        .is_some_and(|version| !API_VERSIONS.contains(&version))
+        .is_some_and(|version| version != API_VERSION)
     {
         Some((400, "the version in X-GitHub-Api-Version is not supported"))
     } else if request.header("accept").is_some_and(|types| !accepts_json(types)) {

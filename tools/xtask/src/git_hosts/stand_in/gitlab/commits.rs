@@ -94,6 +94,7 @@ pub(super) fn create_status(
         author: caller,
         branch,
         created: clock::now(),
+        updated: clock::now(),
     };
     if let Some(index) = state
         .statuses
@@ -114,7 +115,7 @@ pub(super) fn create_status(
 }
 
 fn is_continued_by(earlier: &CommitStatus, next: &CommitStatus) -> bool {
-    matches!(earlier.state.as_str(), "pending" | "running")
+    !earlier.is_finished()
         && earlier.author == next.author
         && earlier.commit == next.commit
         && earlier.context == next.context

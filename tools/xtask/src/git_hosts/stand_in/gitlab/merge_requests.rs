@@ -59,6 +59,7 @@ pub(super) fn answer(
             Response::json(200, &object)
         }
         ("GET", ["approvals"]) => approvals(state, pull),
+        ("GET", ["reviewers"]) => reviewers(state, request, pull),
         ("GET", ["notes"]) => {
             let mut notes: Vec<&Note> = state
                 .notes
@@ -91,17 +92,39 @@ pub(super) fn answer(
 
 /// An approval names no commit, and survives pushes unless the project removes approvals on a push.
 fn approvals(state: &State, pull: &Pull) -> Response {
-    let reviews = state.reviews.iter().filter(|review| review.number == pull.number);
-    let latest: BTreeMap<u64, &Review> = reviews.map(|review| (review.author.id, review)).collect();
-    let approvers: Vec<Value> = latest
-        .into_values()
-        .filter(|review| review.verdict == Verdict::Approve && !review.is_dismissed)
-        .map(|review| json!({"user": objects::user(review.author), "approved_at": clock::in_milliseconds(review.submitted)}))
-        .collect();
+    let render = |review: &Review| {
+        let time = clock::in_milliseconds(review.submitted);
+        json!({"user": objects::user(review.author), "approved_at": time})
+    };
+    let mut reviews = latest_reviews(state, pull);
+    reviews.retain(|review| review.verdict == Verdict::Approve && !review.is_dismissed);
+    let approvers: Vec<Value> = reviews.into_iter().map(render).collect();
     Response::json(
         200,
         &json!({"approved": !approvers.is_empty(), "approved_by": approvers}),
     )
+}
+
+/// Only this listing shows a request for changes.
+fn reviewers(state: &State, request: &Request, pull: &Pull) -> Response {
+    paging::list(state, request, &latest_reviews(state, pull), |review| {
+        let verdict = match (review.verdict, review.is_dismissed) {
+            (Verdict::Approve, false) => "approved",
+            (Verdict::Approve, true) => "unapproved",
+            (Verdict::RequestChanges, false) => "requested_changes",
+            (Verdict::RequestChanges, true) => "unreviewed",
+        };
+        json!({"user": objects::user(review.author), "state": verdict})
+    })
+}
+
+/// Each user's latest review.
+fn latest_reviews<'a>(state: &'a State, pull: &Pull) -> Vec<&'a Review> {
+    let mut latest = BTreeMap::new();
+    for review in state.reviews.iter().filter(|review| review.number == pull.number) {
+        latest.insert(review.author.id, review);
+    }
+    latest.into_values().collect()
 }
 
 fn find_note(state: &State, pull: &Pull, id: &str) -> Option<Note> {

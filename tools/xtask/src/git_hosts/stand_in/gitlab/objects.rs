@@ -61,9 +61,10 @@ pub(super) fn note(note: &Note) -> Value {
 }
 
 pub(super) fn status(status: &CommitStatus) -> Value {
+    let finished = status.is_finished().then(|| in_milliseconds(status.updated));
     json!({
         "id": status.id, "sha": status.commit, "ref": status.branch, "status": status.state,
         "name": status.context, "description": status.description, "target_url": status.target_url,
-        "author": user(status.author), "created_at": in_milliseconds(status.created),
+        "author": user(status.author), "created_at": in_milliseconds(status.created), "finished_at": finished,
     })
 }

@@ -12,6 +12,7 @@ pub(in crate::git_hosts::stand_in) fn operations() -> Vec<Operation> {
         ("page", json!({"type": "integer"})),
         ("per_page", json!({"type": "integer"})),
     );
+    let pages = [page.clone(), per_page.clone()];
     let sort = one_of("sort", &["asc", "desc"]);
     let listing = [
         page.clone(),
@@ -58,6 +59,7 @@ pub(in crate::git_hosts::stand_in) fn operations() -> Vec<Operation> {
         ),
         operation("GET", merge_request, &[], &[]),
         operation("GET", &format!("{merge_request}/approvals"), &[], &[]),
+        operation("GET", &format!("{merge_request}/reviewers"), &pages, &[]),
         operation("GET", &notes, &listing, &[]),
         operation("POST", &notes, &[string("body")], &["body"]),
         operation("GET", &note, &[], &[]),
