@@ -1,0 +1,317 @@
+//! The behaviour of [`Host`] that is the same on every host. The checks share one repository, because Gitea starts slowly.
+
+use std::fs;
+
+use anyhow::{Context, Result};
+use ashlar_api::PullRequestState;
+use ashlar_githost::{CommitStatus, Host, HostErrorKind, Request, StatusState};
+use ashlar_sources::{Credentials, Fetcher, GitSource, Limits, Reference};
+use ashlar_xtask::git_hosts::{
+    self, BOT, DEFAULT_BRANCH, GitHost, Gitea, MergeMethod, NewPullRequest, OUTSIDER, Provider, Push, Status,
+    Verdict,
+};
+use ashlar_xtask::tools::Group;
+
+use crate::{CONTEXT, MARKER, connect, connect_with, egress, open, tool, webhooks, with_stand_in};
+
+#[tokio::test(flavor = "multi_thread")]
+async fn github() -> Result<()> {
+    with_stand_in(Provider::GitHub, async |host| check_all(host).await).await
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn gitlab() -> Result<()> {
+    with_stand_in(Provider::GitLab, async |host| check_all(host).await).await
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn gitea() -> Result<()> {
+    match tool(Group::Gitea, "ASHLAR_GITEA")? {
+        Some(program) => check_all(&Gitea::start(&program)?).await,
+        None => Ok(()),
+    }
+}
+
+async fn check_all(host: &dyn GitHost) -> Result<()> {
+    let client = connect(host)?;
+    authentication(host, &client).await.context("authentication")?;
+    life_cycle(host, &client).await.context("life cycle")?;
+    drafts_and_forks(host, &client)
+        .await
+        .context("drafts and forks")?;
+    history(host, &client).await.context("history")?;
+    comments(host, &client).await.context("comments")?;
+    reviews(host, &client).await.context("reviews")?;
+    statuses(host, &client).await.context("statuses")?;
+    webhooks::check(host).context("webhooks")
+}
+
+async fn read(client: &Host, number: i64) -> Result<Request> {
+    client
+        .request(number)
+        .await?
+        .context("the pull request was not found")
+}
+
+async fn authentication(host: &dyn GitHost, client: &Host) -> Result<()> {
+    assert_eq!(client.default_branch().await?, DEFAULT_BRANCH);
+    let requests = host.api_requests()?;
+    assert_eq!(requests.len(), 1, "{requests:?}");
+    assert_eq!(
+        (requests[0].method.as_str(), requests[0].status),
+        ("GET", Some(200))
+    );
+
+    let result = connect_with(host, "not-a-valid-token")?.default_branch().await;
+    let error = result.err().context("an invalid token was accepted")?;
+    assert_eq!(error.kind, HostErrorKind::Rejected, "{error}");
+    assert!(!error.message.contains("not-a-valid-token"), "{error}");
+    Ok(())
+}
+
+async fn life_cycle(host: &dyn GitHost, client: &Host) -> Result<()> {
+    assert!(client.open_requests().await?.is_empty());
+    assert_eq!(client.request(999).await?, None);
+
+    let pull = open(host, "cycle")?;
+    let listed = client.open_requests().await?;
+    assert_eq!(listed.len(), 1);
+    for request in [&listed[0], &read(client, pull.number).await?] {
+        assert_eq!(
+            (request.number, request.state),
+            (pull.number, PullRequestState::Open)
+        );
+        assert_eq!(
+            (request.title.as_str(), request.target_branch.as_str()),
+            ("cycle", DEFAULT_BRANCH)
+        );
+        assert_eq!((&request.head_commit, &request.merge_commit), (&pull.head, &None));
+        assert_eq!(request.author.name, "alice");
+        assert_eq!(u64::try_from(request.author.id)?, host.user("alice")?.id);
+        assert!(
+            request.url.starts_with(&host.url()) && !request.draft && !request.fork,
+            "{request:?}"
+        );
+    }
+
+    host.close(pull.id)?;
+    assert_eq!(read(client, pull.number).await?.state, PullRequestState::Closed);
+    assert!(client.open_requests().await?.is_empty());
+    assert!(!host.merge(pull.id, MergeMethod::Squash)?);
+    host.reopen(pull.id)?;
+    assert_eq!(read(client, pull.number).await?.state, PullRequestState::Open);
+
+    let head = host.commit(
+        "cycle",
+        DEFAULT_BRANCH,
+        &[("second.tf", Some("")), ("cycle.tf", None)],
+    )?;
+    assert_eq!(read(client, pull.number).await?.head_commit, head);
+    assert!(host.merge(pull.id, MergeMethod::Squash)?);
+    let merge_commit = host.head(DEFAULT_BRANCH)?;
+    assert_eq!(
+        files(host, client, Reference::Head).await?,
+        ["README.md", "second.tf"]
+    );
+    assert!(!client.contains(DEFAULT_BRANCH, &head).await?);
+
+    // A later push to the branch does not change what was merged.
+    host.commit("cycle", DEFAULT_BRANCH, &[("late.tf", Some(""))])?;
+    let merged = read(client, pull.number).await?;
+    assert_eq!(merged.state, PullRequestState::Merged);
+    assert_eq!(
+        (merged.head_commit, merged.merge_commit),
+        (head, Some(merge_commit))
+    );
+    Ok(())
+}
+
+/// Fetches with the client's credentials for Git, and returns the sorted file names.
+async fn files(host: &dyn GitHost, client: &Host, reference: Reference) -> Result<Vec<String>> {
+    let cache = tempfile::tempdir()?;
+    let fetcher = Fetcher::new(cache.path().join("cache"), Limits::default(), egress()?)?;
+    let source = GitSource::new(host.url(), reference);
+    assert!(
+        fetcher.git(&source, &Credentials::default()).await.is_err(),
+        "the repository is public"
+    );
+    let content = fetcher
+        .git(&source, &Credentials::from_secret(&client.git_secret())?)
+        .await?;
+    let mut names = Vec::new();
+    for entry in fs::read_dir(&content.folder)? {
+        names.push(entry?.file_name().to_string_lossy().into_owned());
+    }
+    names.sort();
+    Ok(names)
+}
+
+async fn drafts_and_forks(host: &dyn GitHost, client: &Host) -> Result<()> {
+    host.commit("draft", DEFAULT_BRANCH, &[("draft.tf", Some(""))])?;
+    let draft = host.open_pull_request(&NewPullRequest {
+        draft: true,
+        ..NewPullRequest::new("draft")
+    })?;
+    assert!(read(client, draft.try_into()?).await?.draft);
+    assert!(!host.merge(draft, MergeMethod::Squash)?);
+
+    let head = host.push(&Push {
+        to_fork: true,
+        ..Push::new("patch", &[("fork.tf", Some(""))])
+    })?;
+    let number = host.open_pull_request(&NewPullRequest::fork("patch"))?;
+    let request = read(client, number.try_into()?).await?;
+    assert!(
+        request.fork && request.author.name == OUTSIDER && request.head_commit == head,
+        "{request:?}"
+    );
+    assert_eq!(client.merge_base(&request).await?, host.head(DEFAULT_BRANCH)?);
+
+    // The commit is on no branch of the repository.
+    let names = files(host, client, Reference::Commit(head.clone())).await?;
+    assert!(names.iter().any(|name| name == "fork.tf"), "{names:?}");
+    client
+        .set_status(
+            &head,
+            &CommitStatus::new(CONTEXT, StatusState::Pending, "Waiting"),
+        )
+        .await?;
+    assert_eq!(client.status(&head, CONTEXT).await?, Some(StatusState::Pending));
+    Ok(())
+}
+
+async fn history(host: &dyn GitHost, client: &Host) -> Result<()> {
+    let start = host.head(DEFAULT_BRANCH)?;
+    let (pull, conflicting) = (open(host, "topic")?, open(host, "conflict")?);
+    let later = host.commit(DEFAULT_BRANCH, DEFAULT_BRANCH, &[("conflict.tf", Some("other"))])?;
+    assert_eq!(client.merge_base(&read(client, pull.number).await?).await?, start);
+    let unknown = "1".repeat(40);
+    for (revision, commit, expected) in [
+        (DEFAULT_BRANCH, &start, true),
+        (DEFAULT_BRANCH, &later, true),
+        (later.as_str(), &start, true),
+        (start.as_str(), &later, false),
+        (DEFAULT_BRANCH, &pull.head, false),
+        (DEFAULT_BRANCH, &unknown, false),
+        ("no/such-branch", &start, false),
+    ] {
+        assert_eq!(
+            client.contains(revision, commit).await?,
+            expected,
+            "{revision} {commit}"
+        );
+    }
+    assert!(!host.merge(conflicting.id, MergeMethod::MergeCommit)?);
+    assert!(host.merge(pull.id, MergeMethod::MergeCommit)?);
+    assert!(client.contains(DEFAULT_BRANCH, &pull.head).await?);
+    Ok(())
+}
+
+async fn comments(host: &dyn GitHost, client: &Host) -> Result<()> {
+    let pull = open(host, "comments")?;
+    let text = |body: &str| format!("{MARKER}\n{body}");
+    host.add_comment(pull.id, "bob", &text("An imitation"))?;
+    assert!(client.find_comment(pull.number, MARKER).await?.is_none());
+
+    let id = client.create_comment(pull.number, &text("First ✓")).await?.id;
+    let found = client.find_comment(pull.number, MARKER).await?;
+    assert_eq!(
+        found.map(|comment| (comment.id, comment.text)),
+        Some((id, text("First ✓")))
+    );
+
+    let long = text(&"x".repeat(60_000));
+    assert!(client.edit_comment(pull.number, id, &long).await?.is_some());
+    let stored = host.comments(pull.id)?;
+    assert_eq!(stored.len(), 2);
+    assert!(
+        stored[1].author == BOT && stored[1].text == long && stored[1].edits.is_none_or(|edits| edits == 1)
+    );
+
+    host.edit_comment(id.try_into()?, "bob", &text("Altered"))?;
+    let altered = client.comment(pull.number, id).await?;
+    assert_eq!(altered.map(|comment| comment.text), Some(text("Altered")));
+
+    host.delete_comment(id.try_into()?, "bob")?;
+    assert!(client.comment(pull.number, id).await?.is_none());
+    assert!(
+        client
+            .edit_comment(pull.number, id, &text("Second"))
+            .await?
+            .is_none()
+    );
+    Ok(())
+}
+
+async fn reviews(host: &dyn GitHost, client: &Host) -> Result<()> {
+    let pull = open(host, "reviews")?;
+    let decisions = async || -> Result<Vec<String>> {
+        let reviews = client.reviews(pull.number).await?;
+        Ok(reviews
+            .iter()
+            .map(|review| format!("{} {}", review.user.name, review.approved))
+            .collect())
+    };
+    assert!(decisions().await?.is_empty());
+    let approval = host.review(pull.id, "bob", Verdict::Approve)?;
+    host.review(pull.id, "carol", Verdict::Approve)?;
+    host.review(pull.id, "carol", Verdict::RequestChanges)?;
+    assert_eq!(decisions().await?, ["bob true", "carol false"]);
+
+    // A review still names the commit that it was submitted for. GitLab names none.
+    host.commit("reviews", DEFAULT_BRANCH, &[("unreviewed.tf", Some(""))])?;
+    let review = client.reviews(pull.number).await?.remove(0);
+    assert_eq!(u64::try_from(review.user.id)?, host.user("bob")?.id);
+    assert_eq!(
+        review.commit.as_ref(),
+        (host.provider() != Provider::GitLab).then_some(&pull.head)
+    );
+    assert!(review.submitted_at.is_some());
+
+    host.dismiss_review(pull.id, approval)?;
+    assert_eq!(decisions().await?, ["carol false"]);
+    Ok(())
+}
+
+async fn statuses(host: &dyn GitHost, client: &Host) -> Result<()> {
+    let pull = open(host, "statuses")?;
+    host.protect(DEFAULT_BRANCH, CONTEXT)?;
+    let success = Status {
+        state: git_hosts::StatusState::Success,
+        description: "Passed".to_owned(),
+    };
+    host.post_status(&pull.head, "other", "bob", &success)?;
+    assert_eq!(client.status(&pull.head, CONTEXT).await?, None);
+
+    // GitLab rejects the second state. The description exceeds the limits of GitHub and GitLab.
+    for state in [StatusState::Pending, StatusState::Pending, StatusState::Failure] {
+        client
+            .set_status(&pull.head, &CommitStatus::new(CONTEXT, state, "ä".repeat(300)))
+            .await?;
+        assert_eq!(client.status(&pull.head, CONTEXT).await?, Some(state));
+        assert!(!host.merge(pull.id, MergeMethod::Squash)?);
+    }
+
+    host.post_status(&pull.head, CONTEXT, "bob", &success)?;
+    assert_eq!(
+        client.status(&pull.head, CONTEXT).await?,
+        Some(StatusState::Success)
+    );
+    client
+        .set_status(
+            &pull.head,
+            &CommitStatus::new(CONTEXT, StatusState::Failure, "Denied"),
+        )
+        .await?;
+    assert!(!host.merge(pull.id, MergeMethod::Squash)?);
+
+    client
+        .set_status(
+            &pull.head,
+            &CommitStatus::new(CONTEXT, StatusState::Success, "Passed"),
+        )
+        .await?;
+    assert_eq!(host.status(&pull.head, CONTEXT)?, Some(success));
+    assert!(host.merge(pull.id, MergeMethod::Squash)?);
+    Ok(())
+}
