@@ -42,6 +42,7 @@ mod manual;
 mod migration;
 mod module_backend;
 mod monitoring;
+mod notifiers;
 mod operations;
 mod ordering;
 mod plan_diff;

@@ -126,7 +126,7 @@ fn an_edit_passes_the_gate_and_runs_once() -> Result<()> {
     decide("bob", "approve")?;
     namespace.wait_reason(NAME, "Applied")?;
     let remove = json!({"type": "StateRemove", "requester": "author", "address": "kiln_pot.b"});
-    assert_fails(bob.plugin("taint pots kiln_pot.a"), "cannot create");
+    assert_fails(bob.plugin("taint pots kiln_pot.a"), "needs the verb taint");
     assert_fails(
         team.user("admin")
             .kubectl("create -f -", &manifest("forged", remove.clone())),

@@ -10,7 +10,7 @@ use kube::{CustomResource, KubeSchema};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use crate::{hold::Safeguards, rules, validation::ValidationStatus};
+use crate::{hold::Safeguards, preview::ReviewRequirement, rules, validation::ValidationStatus};
 
 /// Approval settings of a Workspace.
 #[derive(KubeSchema, Clone, Debug, Default, Deserialize, Serialize, PartialEq)]
@@ -38,6 +38,10 @@ pub struct Approval {
     /// omitted, one PlanApproval or `approvedPlan` is enough.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub require: Option<ApprovalRequirement>,
+    /// Lets reviews on the Git host approve a plan that has the digest of a merged pull request's preview. Like
+    /// `approvedPlan`, they satisfy neither `require` nor a PlanPolicy. By default, such reviews do not count.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub pull_request_reviews: Option<ReviewRequirement>,
     /// The schema takes this field's description from its type.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub safeguards: Option<Safeguards>,
@@ -122,6 +126,11 @@ pub struct PlanApprovalSpec {
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schemars(length(max = 128))]
     pub inputs: Option<String>,
+    /// Name of the PullRequest whose preview has this digest. An approval then counts only after the merge, and is deleted
+    /// if the pull request is closed unmerged.
+    #[serde(rename = "pullRequest", skip_serializing_if = "Option::is_none")]
+    #[schemars(length(min = 1, max = 253))]
+    pub pull_request: Option<String>,
     /// `Approve` (the default) or `Reject`. One rejection blocks the plan, and holds its changes in later plans.
     #[serde(default)]
     pub decision: ApprovalDecision,

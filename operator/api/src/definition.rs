@@ -7,7 +7,8 @@ use serde::{Serialize, Serializer};
 use serde_json::{Value as Json, json};
 
 use crate::{
-    ClusterProviderConfig, Operation, Plan, PlanApproval, PlanPolicy, ProviderConfig, Run, Workspace,
+    ClusterProviderConfig, Notifier, Operation, Plan, PlanApproval, PlanPolicy, ProviderConfig, PullRequest,
+    Repository, Run, Workspace,
 };
 
 /// Returns all CustomResourceDefinitions as a YAML stream.
@@ -23,7 +24,7 @@ pub fn to_yaml(document: &Json) -> String {
     serde_saphyr::to_string(&NativeNumbers(document)).unwrap_or_default()
 }
 
-fn definitions() -> [Json; 8] {
+fn definitions() -> [Json; 11] {
     [
         workspace(),
         definition::<Plan>(),
@@ -33,6 +34,9 @@ fn definitions() -> [Json; 8] {
         definition::<ProviderConfig>(),
         definition::<ClusterProviderConfig>(),
         definition::<Operation>(),
+        definition::<Repository>(),
+        definition::<PullRequest>(),
+        definition::<Notifier>(),
     ]
 }
 
@@ -56,11 +60,13 @@ fn workspace() -> Json {
         // Without this default, kstatus reports a new object as reconciled.
         status.insert("default".to_owned(), json!({ "observedGeneration": -1 }));
     }
-    let variable = format!("{schema}/spec/properties/variables/items");
-    if let Some(Json::Object(variable)) = definition.pointer_mut(&variable) {
-        // CEL cannot access a field without a type, such as `value`.
-        let alternatives = ["value", "hcl", "valueFrom"].map(|field| json!({ "required": [field] }));
-        variable.insert("oneOf".to_owned(), json!(alternatives));
+    for list in ["variables", "pullRequests/properties/variables"] {
+        let variable = format!("{schema}/spec/properties/{list}/items");
+        if let Some(Json::Object(variable)) = definition.pointer_mut(&variable) {
+            // CEL cannot access a field without a type, such as `value`.
+            let alternatives = ["value", "hcl", "valueFrom"].map(|field| json!({ "required": [field] }));
+            variable.insert("oneOf".to_owned(), json!(alternatives));
+        }
     }
     definition
 }

@@ -5,7 +5,8 @@
 //!
 //! A [`Plan`] shows a diff and a [`Run`] records a plan or apply. A [`PlanApproval`] is one user's decision on a plan, and a
 //! [`PlanPolicy`] holds an administrator's rules. A [`ProviderConfig`] or [`ClusterProviderConfig`] holds shared credentials.
-//! An [`Operation`] repairs a state, a lock or a run.
+//! An [`Operation`] repairs a state, a lock or a run. A [`Repository`] connects to a Git host, and a [`PullRequest`] shows the
+//! previews of one of its pull requests. A [`Notifier`] sends messages about Workspaces.
 //!
 //! [`crds`] generates the CustomResourceDefinitions from these types. Doc comments on fields become the text of
 //! `kubectl explain` and the field references in `docs`, so write them for users. Comments on enum variants are not shown
@@ -32,12 +33,17 @@ mod escape;
 mod execution;
 mod hold;
 mod interval;
+mod notifier;
 mod operation;
 mod plan;
+mod plan_comparison;
 mod plan_diff;
 mod policy;
+mod preview;
 mod provider_config;
+mod pull_request;
 mod reason;
+mod repository;
 mod review;
 mod rules;
 mod run;
@@ -63,18 +69,32 @@ pub use escape::{escape_controls, escape_line, escape_message};
 pub use execution::{Execution, ExecutionMode, JobResources};
 pub use hold::{ChangeCause, ChangeSet, Hold, Safeguards, UnappliedPlan};
 pub use interval::parse_duration;
+pub use notifier::{
+    FailedNotification, Notification, NotifiedChanges, Notifier, NotifierEvent, NotifierSpec, NotifierStatus,
+    NotifierType,
+};
 pub use operation::{Operation, OperationPhase, OperationRef, OperationSpec, OperationStatus, OperationType};
 pub use plan::{HistoryLimits, Plan, PlanRef, PlanSpec};
+pub use plan_comparison::{DifferenceKind, PlanDifference, compare_plans};
 pub use plan_diff::{PlanDiff, PlanDiffError};
 pub use policy::{
     ApplyWindow, ChangeAction, ChangeSelector, PlanPolicy, PlanPolicySpec, PolicyRule, RuleEffect,
     RuleResult, RulesStatus, WindowKind,
 };
+pub use preview::{PreviewSettings, RepositoryRef, ReviewRequirement, RunReviews};
 pub use provider_config::{
     ClusterProviderConfig, ClusterProviderConfigSpec, ProviderConfig, ProviderConfigKind, ProviderConfigRef,
     ProviderConfigSpec,
 };
+pub use pull_request::{
+    HostReview, HostUser, MergeOutcome, MergePhase, PreviewPhase, PreviewPlan, PreviewResult,
+    PublishedReport, PullRequest, PullRequestSpec, PullRequestState, PullRequestStatus, WorkspacePreview,
+};
 pub use reason::Reason;
+pub use repository::{
+    CommentMode, ForkPolicy, GitProvider, PullRequestSettings, Repository, RepositorySpec, RepositoryStatus,
+    RepositoryWebhook,
+};
 pub use review::{InputChange, PlanReview, PlannedProvisioner};
 pub use run::{ApprovalMethod, Run, RunApproval, RunDiagnostic, RunOutcome, RunReport, RunSpec, RunType};
 pub use source::{
@@ -104,6 +124,8 @@ pub const AUTHOR_TYPE: &str = "ashlar.dev/author-type";
 pub const ALLOW_WORKSPACES: &str = "ashlar.dev/allow-workspaces";
 /// The label of Plans, Runs, PlanApprovals and Operations that holds the UID of their Workspace.
 pub const WORKSPACE_LABEL: &str = "ashlar.dev/workspace-uid";
+/// The label of a preview's Plans and Runs that holds the UID of their PullRequest.
+pub const PULL_REQUEST_LABEL: &str = "ashlar.dev/pull-request-uid";
 /// A new value triggers an immediate fetch and plan.
 pub const REQUESTED_AT: &str = "ashlar.dev/requestedAt";
 /// Flux's equivalent of [`REQUESTED_AT`].
@@ -116,7 +138,8 @@ pub const UPGRADE_PROVIDERS: &str = "ashlar.dev/upgradeProviders";
 pub const SETTLED: &str = "ashlar.dev/settled";
 /// Set by the operator on a Workspace that manages objects, so that a copy without the state creates no duplicates.
 pub const HAS_STATE: &str = "ashlar.dev/has-state";
-/// A new value makes a Workspace check its branch or tag. The operator sets it if a dependent has another revision.
+/// A new value makes a Workspace check its branch or tag. The operator sets it after a push or a merge, and if a dependent has
+/// another revision.
 pub const CHECK_SOURCE: &str = "ashlar.dev/check-source";
 /// Confirms that the state with this lineage is lost, so that the Workspace starts with an empty state.
 pub const STATE_LOST: &str = "ashlar.dev/state-lost";

@@ -21,7 +21,7 @@ use crate::rules;
     namespaced,
     shortname = "asop",
     status = "OperationStatus",
-    doc = "An Operation edits a Workspace's state, releases its lock or cancels its run, once. `kubectl ashlar` creates it.",
+    doc = "An Operation edits a Workspace's state, releases its lock, cancels its run or allows a preview, once. `kubectl ashlar` creates it.",
     printcolumn(name = "Workspace", type_ = "string", json_path = ".spec.workspace"),
     printcolumn(name = "Type", type_ = "string", json_path = ".spec.type"),
     printcolumn(name = "Phase", type_ = "string", json_path = ".status.phase"),
@@ -43,13 +43,16 @@ use crate::rules;
     validation = rules::operation_field("lockID", &["ForceUnlock"], &[]),
     validation = rules::operation_field("serial", &["RestoreState"], &[]),
     validation = rules::operation_field("run", &[], &["Cancel"]),
+    validation = rules::operation_field("pullRequest", &["Preview"], &[]),
+    validation = rules::operation_field("commit", &["Preview"], &[]),
     validation = rules::resolution_is_explicit()
 )]
 pub struct OperationSpec {
     /// Name of the Workspace, in the same namespace.
     #[schemars(length(min = 1, max = 253))]
     pub workspace: String,
-    /// `ForceUnlock` releases the state lock, and `Cancel` stops the run in progress. The other types edit the state with a
+    /// `ForceUnlock` releases the state lock, `Cancel` stops the run in progress, and `Preview` allows the preview of a
+    /// fork's commit. The other types edit the state with a
     /// plan that is subject to approval: `StateMove`, `StateRemove`, `Import`, `Taint`, `Untaint`, `RestoreState` (from the
     /// history), `Resolve` (an uncertain change), `Cutover` (from the module's backend) and `Recover` (from the replica).
     #[serde(rename = "type")]
@@ -85,6 +88,14 @@ pub struct OperationSpec {
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schemars(length(min = 1, max = 253))]
     pub run: Option<String>,
+    /// Name of the PullRequest, for `Preview`.
+    #[serde(rename = "pullRequest", skip_serializing_if = "Option::is_none")]
+    #[schemars(length(min = 1, max = 253))]
+    pub pull_request: Option<String>,
+    /// Full ID of the head commit that you reviewed, for `Preview`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schemars(length(max = 40), regex(pattern = r"^[0-9a-f]{40}$"))]
+    pub commit: Option<String>,
     /// Reason for the Operation, in at most 1,000 characters.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schemars(length(max = 1000))]
@@ -117,6 +128,8 @@ pub enum OperationType {
     Cutover,
     /// Replaces the state with its replica.
     Recover,
+    /// Allows the preview of one commit of a pull request from a fork.
+    Preview,
 }
 
 impl OperationType {
@@ -132,7 +145,7 @@ impl OperationType {
 
     /// Whether the Operation changes the state, and therefore needs a plan.
     pub fn edits_state(self) -> bool {
-        !matches!(self, Self::ForceUnlock | Self::Cancel)
+        !matches!(self, Self::ForceUnlock | Self::Cancel | Self::Preview)
     }
 }
 

@@ -161,7 +161,7 @@ reasons! {
     DeletionProtected,
     /// A deleted Workspace retained its resources despite `deletionPolicy: Destroy`.
     ResourcesRetained,
-    /// The operator found no mistake in a PlanPolicy or provider configuration.
+    /// The operator found no mistake in a PlanPolicy, provider configuration, Repository or Notifier.
     Valid,
     /// The spec has a probable mistake, which `status.warnings` describes.
     SpecWarning,
@@ -183,6 +183,12 @@ reasons! {
     ReplicaLocked,
     /// The replica has another writer's state, so applies wait.
     ReplicaConflict,
+    /// A Repository's Git host is unreachable, or has limited the rate of requests. The operator tries again.
+    HostUnavailable,
+    /// A Repository's Git host rejected a request.
+    HostRejected,
+    /// A Notifier could not deliver its last message.
+    DeliveryFailed,
 }
 
 impl Reason {

@@ -17,6 +17,9 @@ const MEMBER: &str = "review";
 pub struct PlanReview {
     /// The source revision that was planned. Inline and ConfigMap sources have none.
     pub revision: Option<String>,
+    /// The number of the pull request, if the plan is a preview.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub pull_request: Option<i64>,
     /// The source revision of the last apply, if it is recorded.
     pub last_applied_revision: Option<String>,
     /// The value of `status.plan.cause`.
@@ -94,6 +97,9 @@ impl PlanReview {
 impl Display for PlanReview {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
         let mut line = |text: &str| writeln!(f, "{}", escape_line(text));
+        if let Some(number) = self.pull_request {
+            line(&format!("Preview of pull request {number}"))?;
+        }
         if self.revision.is_some() || self.last_applied_revision.is_some() {
             line(&format!(
                 "Revision: {}",

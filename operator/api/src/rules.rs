@@ -239,3 +239,61 @@ pub(crate) fn no_output_ref() -> Rule {
         "valueFrom.outputRef is allowed only in spec.variables; here, refer to the other Workspace's outputs Secret",
     )
 }
+
+pub(crate) fn http_url() -> Rule {
+    rule(
+        "self.matches('^https?://[^/?# ]+(/[^?# ]*)?$')",
+        "must be an https:// or http:// URL without a query, such as https://github.com/example/infrastructure",
+    )
+}
+
+/// The PullRequests of a Repository, and the reviews in them, must all come from one host.
+pub(crate) fn immutable_host() -> Rule {
+    let api = |spec| format!("(has({spec}.apiURL) ? {spec}.apiURL : '')");
+    rule(
+        &format!(
+            "self.provider == oldSelf.provider && self.url == oldSelf.url && {} == {}",
+            api("self"),
+            api("oldSelf")
+        ),
+        "provider, url and apiURL are immutable; delete the Repository and create it again",
+    )
+}
+
+pub(crate) fn repository_has_a_purpose() -> Rule {
+    rule(
+        "has(self.secretRef) || has(self.webhook)",
+        "set secretRef to preview pull requests, webhook to accept push events, or both",
+    )
+}
+
+pub(crate) fn bitbucket_has_only_a_webhook() -> Rule {
+    rule(
+        "self.provider != 'Bitbucket' || !has(self.secretRef)",
+        "pull requests on Bitbucket are not supported; remove secretRef, and set webhook for push events",
+    )
+}
+
+pub(crate) fn previews_need_a_branch() -> Rule {
+    rule(
+        "!has(self.pullRequests) || has(self.source.git) || \
+         (has(self.source.sourceRef) && self.source.sourceRef.kind == 'GitRepository')",
+        "pullRequests needs source.git, or a source.sourceRef with the kind GitRepository",
+    )
+}
+
+/// A preview without any ServiceAccount would read objects with the operator's permissions.
+pub(crate) fn previews_replace_the_account() -> Rule {
+    rule(
+        "!has(self.serviceAccountName) || !has(self.pullRequests) || has(self.pullRequests.serviceAccountName) || \
+         !has(self.pullRequests.configRefs) || size(self.pullRequests.configRefs) == 0",
+        "pullRequests.configRefs replaces all of the Workspace's credentials; also set pullRequests.serviceAccountName",
+    )
+}
+
+pub(crate) fn reviews_need_previews() -> Rule {
+    rule(
+        "!has(self.approval) || !has(self.approval.pullRequestReviews) || has(self.pullRequests)",
+        "approval.pullRequestReviews needs pullRequests, because reviews count only for a preview",
+    )
+}

@@ -10,7 +10,7 @@ use kube::{CustomResource, KubeSchema};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use crate::{approval::Approver, status::PlanKind};
+use crate::{approval::Approver, preview::RunReviews, status::PlanKind};
 
 /// What was run, and why. It cannot be changed.
 #[derive(CustomResource, KubeSchema, Clone, Debug, Deserialize, Serialize, PartialEq)]
@@ -41,7 +41,7 @@ pub struct RunSpec {
     pub ty: RunType,
     /// Kind of plan: `Apply`, `Destroy`, `Refresh` or `Operation`.
     pub plan_kind: PlanKind,
-    /// Why the plan was created. See the Workspace's `status.plan.cause`.
+    /// Why the plan was created: `PullRequest` for a preview, or a value of the Workspace's `status.plan.cause`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub cause: Option<String>,
     /// Git commit, OCI manifest digest or Flux artifact revision of the source. Absent for other sources.
@@ -76,11 +76,14 @@ pub enum RunType {
 #[derive(KubeSchema, Clone, Debug, Deserialize, Serialize, PartialEq)]
 pub struct RunApproval {
     /// `PlanApproval` (by the users in `approvers`), `ApprovedPlan` (by `spec.approval.approvedPlan`, which names no
-    /// user), `Auto` or `AutoWhen`.
+    /// user), `PullRequestReviews` (by the users in `reviews`), `Auto` or `AutoWhen`.
     pub method: ApprovalMethod,
     /// Approvals that counted when the apply started.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub approvers: Vec<Approver>,
+    /// Reviews on the Git host that counted when the apply started.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub reviews: Option<RunReviews>,
     /// Digest of the interrupted plan whose approval was used.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub continues: Option<String>,
@@ -97,12 +100,17 @@ pub enum ApprovalMethod {
     Auto,
     /// The plan satisfied the `autoWhen` expressions.
     AutoWhen,
+    /// Users approved the pull request on the Git host.
+    PullRequestReviews,
 }
 
 impl ApprovalMethod {
     /// Whether a user approved this particular plan.
     pub fn is_reviewed(self) -> bool {
-        matches!(self, Self::PlanApproval | Self::ApprovedPlan)
+        matches!(
+            self,
+            Self::PlanApproval | Self::ApprovedPlan | Self::PullRequestReviews
+        )
     }
 }
 

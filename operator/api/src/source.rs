@@ -71,10 +71,10 @@ pub struct ConfigMapRef {
     pub name: String,
 }
 
-/// Reference to a Secret in the Workspace's namespace.
+/// Reference to a Secret in the same namespace.
 #[derive(KubeSchema, Clone, Debug, Default, Deserialize, Serialize, PartialEq)]
 pub struct SecretRef {
-    /// Name of the Secret, in the Workspace's namespace.
+    /// Name of the Secret, in the same namespace.
     #[schemars(length(min = 1, max = 253))]
     #[x_kube(validation = rules::object_name())]
     pub name: String,

@@ -19,6 +19,7 @@ use crate::{
     execution::Execution,
     plan::HistoryLimits,
     policy::ApplyWindow,
+    preview::PreviewSettings,
     provider_config::ProviderConfigRef,
     rules,
     source::{ConfigMapRef, ModuleCredential, SecretRef, Source},
@@ -66,7 +67,12 @@ use crate::{
     )
 )]
 #[serde(rename_all = "camelCase")]
-#[x_kube(validation = rules::immutable_secret_suffix())]
+#[x_kube(
+    validation = rules::immutable_secret_suffix(),
+    validation = rules::previews_need_a_branch(),
+    validation = rules::previews_replace_the_account(),
+    validation = rules::reviews_need_previews()
+)]
 pub struct WorkspaceSpec {
     /// Location of the root module. Set exactly one of `inline`, `configMapRef`, `sourceRef`, `git` and `oci`.
     pub source: Source,
@@ -138,6 +144,10 @@ pub struct WorkspaceSpec {
     /// Approval that a plan needs before it is applied. By default, every plan with changes needs manual approval.
     #[serde(default)]
     pub approval: Approval,
+    /// Plans the pull requests that change this Workspace's files. Everyone who can push a branch can then use the previews'
+    /// credentials and read the state. If omitted, pull requests are not previewed.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub pull_requests: Option<PreviewSettings>,
     /// Recurring periods in which applies may or may not start. If empty, they can start at any time. The windows of a
     /// PlanPolicy apply in addition.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]

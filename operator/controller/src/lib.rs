@@ -5,6 +5,7 @@
 //! | Module | Responsibility |
 //! |---|---|
 //! | `manager` | The process: flags, wiring, watches, HTTP endpoints and shutdown, and the process of a Job |
+//! | `integrations` | Repositories, with their pull requests and webhooks, and Notifiers |
 //! | `workspace` | The reconciler: read, observe, decide, act, publish the status |
 //! | `preview` | Resolves a manifest without a cluster, for `ashlar plan -f` |
 //! | `resolve` | Turns a spec and its referenced objects into the inputs of a run |
@@ -22,6 +23,7 @@
 
 mod cluster;
 mod executor;
+mod integrations;
 mod manager;
 mod model;
 mod policy;

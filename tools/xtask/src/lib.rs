@@ -22,6 +22,7 @@ pub mod job_runner;
 pub mod layout;
 pub mod object_server;
 pub mod process;
+pub mod receiver;
 pub mod release;
 pub mod skip;
 pub mod tools;

@@ -1,6 +1,6 @@
 //! Reads, annotates and prunes the PlanApprovals of a Workspace.
 
-use ashlar_api::{PlanApproval, PlanApprovalSpec, WORKSPACE_LABEL};
+use ashlar_api::{ApprovalDecision, PlanApproval, PlanApprovalSpec, WORKSPACE_LABEL};
 use ashlar_policy::Review;
 use jiff::Timestamp;
 use kube::{
@@ -54,7 +54,7 @@ impl Approvals {
         }
     }
 
-    /// The decisions on the plans with these digests.
+    /// The decisions on the plans with these digests, and those on pull requests.
     pub(crate) async fn read(
         &self,
         client: &Client,
@@ -62,7 +62,9 @@ impl Approvals {
         digests: &[&str],
     ) -> Result<Vec<Review>, String> {
         let mut stored = self.list(client, workspace).await?;
-        stored.retain(|approval| digests.contains(&&*approval.spec.digest));
+        stored.retain(|approval| {
+            digests.contains(&&*approval.spec.digest) || approval.spec.pull_request.is_some()
+        });
         if stored.is_empty() {
             return Ok(Vec::new());
         }
@@ -109,6 +111,7 @@ impl Approvals {
     }
 
     /// Deletes the PlanApprovals with the Workspace's label, except for these digests. Others may belong to a tool.
+    /// The approvals of a pull request are deleted with its PullRequest.
     pub(crate) async fn prune(
         &self,
         client: &Client,
@@ -117,7 +120,9 @@ impl Approvals {
     ) -> Result<(), String> {
         for approval in self.list(client, workspace).await? {
             let is_owned = approval.labels().get(WORKSPACE_LABEL) == Some(&workspace.uid);
-            if is_owned && !retained.contains(&&*approval.spec.digest) {
+            let awaits_merge =
+                approval.spec.pull_request.is_some() && approval.spec.decision == ApprovalDecision::Approve;
+            if is_owned && !awaits_merge && !retained.contains(&&*approval.spec.digest) {
                 let deleted = api(client, workspace)
                     .delete(&approval.name_any(), &DeleteParams::default())
                     .await;

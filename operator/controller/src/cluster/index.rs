@@ -11,9 +11,9 @@ use std::{
 /// Identifies an object. A cluster-scoped one has an empty namespace.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct ObjectKey {
-    kind: String,
-    namespace: String,
-    name: String,
+    pub(crate) kind: String,
+    pub(crate) namespace: String,
+    pub(crate) name: String,
 }
 
 impl ObjectKey {

@@ -3,6 +3,7 @@
 pub(crate) mod admission;
 pub(crate) mod approvals;
 pub(crate) mod cache;
+pub(crate) mod changes;
 pub(crate) mod custom;
 pub(crate) mod dependencies;
 pub(crate) mod events;
@@ -16,6 +17,7 @@ pub(crate) mod operations;
 pub(crate) mod optional_kind;
 pub(crate) mod policies;
 pub(crate) mod protection;
+pub(crate) mod pull_requests;
 pub(crate) mod service_accounts;
 pub(crate) mod state_users;
 pub(crate) mod trigger;

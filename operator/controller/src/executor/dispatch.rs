@@ -20,7 +20,7 @@ use crate::model::{
 /// Used if Jobs are enabled. A run that uses neither a provider nor a backend always executes in process.
 pub(crate) struct Dispatcher {
     pub(crate) local: Arc<InProcessExecutor>,
-    pub(crate) jobs: JobExecutor,
+    pub(crate) jobs: Arc<JobExecutor>,
 }
 
 #[async_trait]

@@ -90,13 +90,13 @@ impl Runs {
 impl InProcessExecutor {
     /// `on_change` is called when a run changes state, and periodically while it makes progress.
     pub(crate) fn new(
-        resources: SharedResources,
+        resources: Arc<SharedResources>,
         limits: ConcurrencyLimits,
         exporter: Option<Sender<TraceSpan>>,
         on_change: impl Fn(&WorkspaceRef) + Send + Sync + 'static,
     ) -> Self {
         Self {
-            resources: Arc::new(resources),
+            resources,
             limits,
             on_change: Arc::new(on_change),
             runs: Arc::default(),

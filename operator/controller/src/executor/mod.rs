@@ -5,6 +5,7 @@ pub(crate) mod dispatch;
 pub(crate) mod fake;
 pub(crate) mod in_process;
 pub(crate) mod job;
+pub(crate) mod preview;
 
 use ashlar_store::kube::WorkspaceKeys;
 use async_trait::async_trait;

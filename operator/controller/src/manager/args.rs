@@ -49,6 +49,9 @@ pub struct OperatorArgs {
     /// Maximum number of concurrent applies.
     #[arg(long, env = "ASHLAR_CONCURRENCY_APPLY", default_value_t = 8, value_parser = clap::value_parser!(u16).range(1..=1000))]
     pub concurrency_apply: u16,
+    /// Maximum number of concurrent previews of pull requests, in addition to plans.
+    #[arg(long, env = "ASHLAR_CONCURRENCY_PREVIEW", default_value_t = 4, value_parser = clap::value_parser!(u16).range(1..=1000))]
+    pub concurrency_preview: u16,
     /// Seconds that provider operations may continue after a run is cancelled. Providers are asked to stop after half
     /// of this time and are killed when it expires. Unfinished changes are reported as uncertain.
     #[arg(long, env = "ASHLAR_PROVIDER_GRACE", default_value_t = 300)]
@@ -87,6 +90,15 @@ pub struct OperatorArgs {
     /// Address that serves the liveness probe (/healthz) and the readiness probe (/readyz), such as 0.0.0.0:9440. Disabled by default.
     #[arg(long, env = "ASHLAR_HEALTH_ADDRESS")]
     pub health_address: Option<SocketAddr>,
+    /// Address that receives the webhooks of Git hosts (/hooks/NAMESPACE/REPOSITORY), such as 0.0.0.0:9292. Disabled by default.
+    #[arg(long, env = "ASHLAR_WEBHOOK_ADDRESS")]
+    pub webhook_address: Option<SocketAddr>,
+    /// Preview a pull request only for Workspaces that set spec.pullRequests.serviceAccountName or configRefs.
+    #[arg(long, env = "ASHLAR_PREVIEWS_REQUIRE_IDENTITY")]
+    pub previews_require_identity: bool,
+    /// Execute all previews of pull requests in Jobs.
+    #[arg(long, env = "ASHLAR_PREVIEWS_REQUIRE_JOBS")]
+    pub previews_require_jobs: bool,
     /// Provider installation settings.
     #[command(flatten)]
     pub providers: ProviderArgs,

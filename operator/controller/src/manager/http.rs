@@ -101,7 +101,7 @@ pub(super) async fn serve(
             bound => bound,
         };
         let listener = listener.with_context(|| {
-            format!("failed to listen on {address}; check --health-address and --metrics-address")
+            format!("failed to listen on {address}; check --health-address, --metrics-address and --webhook-address")
         })?;
         servers.spawn(axum::serve(listener, router).into_future());
     }

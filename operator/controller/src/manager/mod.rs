@@ -21,6 +21,7 @@ use std::{
 
 use anyhow::Context as _;
 use ashlar_provider::{WarmPool, container_memory_limit};
+use ashlar_sources::{ApiClient, EgressPolicy};
 use ashlar_store::kube::{OperatorKey, Presence};
 use kube::{Client, Config};
 use tokio::{sync::watch, task::JoinSet};
@@ -46,11 +47,17 @@ use crate::{
         dispatch::Dispatcher,
         in_process::{ConcurrencyLimits, InProcessExecutor},
         job::JobExecutor,
+        preview::PreviewExecutor,
+    },
+    integrations::{
+        repository::{HostReviews, webhook},
+        task::Services,
     },
     model::{kubeconfig::cluster_entry, workspace_ref::WorkspaceRef},
     resolve::{
         Capabilities,
         execution::{JobMode, JobPolicy},
+        preview::PreviewPolicy,
     },
     run::{credentials::CredentialStore, env::SharedResources, queue::FairQueue},
     telemetry::{metrics::Metrics, otlp::TraceSpan},
@@ -103,7 +110,7 @@ pub async fn run(args: OperatorArgs) -> anyhow::Result<()> {
         .map_err(store_error)?;
 
     let (trigger, requests) = ReconcileTrigger::new(&scopes);
-    let resources = SharedResources {
+    let resources = Arc::new(SharedResources {
         sidecars: sidecars.clone(),
         pool: pool.clone(),
         ..run_settings.into_resources(
@@ -111,26 +118,39 @@ pub async fn run(args: OperatorArgs) -> anyhow::Result<()> {
             presence.clone(),
             credentials,
         )
-    };
-    let executor = executor(&args, resources, &metrics, traces.as_ref(), trigger.clone());
-    let dispatcher: Arc<dyn Executor> = match job_settings {
+    });
+    let executor = executor(
+        &args,
+        resources.clone(),
+        &metrics,
+        traces.as_ref(),
+        trigger.clone(),
+    );
+    let jobs = job_settings.map(|settings| {
+        // "jobs" is not a valid UID, so no Workspace has the same keys.
+        let keys = key.workspace("jobs");
+        Arc::new(JobExecutor {
+            client: client.clone(),
+            cached_client: cached_client.clone(),
+            sign: Box::new(move |bytes: &[u8]| keys.keyed_hash(bytes)),
+            settings,
+        })
+    });
+    let dispatcher: Arc<dyn Executor> = match jobs.clone() {
         None => executor.clone(),
-        Some(settings) => {
-            // "jobs" is not a valid UID, so no Workspace has the same keys.
-            let keys = key.workspace("jobs");
-            let sign = Box::new(move |bytes: &[u8]| keys.keyed_hash(bytes));
-            let jobs = JobExecutor {
-                client: client.clone(),
-                cached_client: cached_client.clone(),
-                sign,
-                settings,
-            };
-            Arc::new(Dispatcher {
-                local: executor.clone(),
-                jobs,
-            })
-        }
+        Some(jobs) => Arc::new(Dispatcher {
+            local: executor.clone(),
+            jobs,
+        }),
     };
+    let previews = PreviewExecutor {
+        resources,
+        plans: FairQueue::with_metrics(args.concurrency_preview.into(), Some(metrics.queue("preview"))),
+        comparisons: FairQueue::new(args.concurrency_preview.into()),
+        jobs,
+    };
+    let http = ApiClient::new(EgressPolicy::restricted(args.sources.permit_networks.clone()))
+        .context("failed to set up the client for Git hosts and notifications")?;
     let protection = namespace_protection(&args, &client, &scopes);
     let options = Options {
         replica: presence.id().to_owned(),
@@ -142,6 +162,10 @@ pub async fn run(args: OperatorArgs) -> anyhow::Result<()> {
             jobs: JobPolicy {
                 mode: args.jobs.jobs,
                 allowed_images: args.jobs.job_allowed_images.clone(),
+            },
+            previews: PreviewPolicy {
+                requires_identity: args.previews_require_identity,
+                requires_jobs: args.previews_require_jobs,
             },
         },
         service_accounts: ServiceAccounts::new(
@@ -158,6 +182,10 @@ pub async fn run(args: OperatorArgs) -> anyhow::Result<()> {
             automation_users: args.approvals.automation_users.clone(),
         },
         require_policy_access: args.approvals.require_policy_access,
+        review_reader: Some(Arc::new(HostReviews {
+            client: client.clone(),
+            http: http.clone(),
+        })),
         metrics,
         notifications: events.as_ref().map(|events| events.queue.clone()),
     };
@@ -168,6 +196,18 @@ pub async fn run(args: OperatorArgs) -> anyhow::Result<()> {
         dispatcher,
         options,
     ));
+    let services = Arc::new(Services {
+        context: context.clone(),
+        http,
+        previews,
+        serves_webhooks: args.webhook_address.is_some(),
+        label_selector: args.watch_label_selector.clone(),
+    });
+    let _webhooks = http::serve([(
+        args.webhook_address,
+        webhook::router(services.clone(), scopes.clone()),
+    )])
+    .await?;
 
     tracing::info!(replica = presence.id(), "starting the operator");
     let _pool_maintenance: JoinSet<_> = pool.iter().map(|pool| pool.clone().run_eviction()).collect();
@@ -212,6 +252,8 @@ pub async fn run(args: OperatorArgs) -> anyhow::Result<()> {
     let grace = args
         .shutdown_grace
         .map(|seconds| Duration::from_secs(seconds.into()));
+    let (stop_tasks, tasks_stopped) = watch::channel(false);
+    let tasks = watches.serve_integrations(&services, &scopes, &tasks_stopped);
     let lifecycle = async {
         let serve = async {
             // A replica that cannot list Workspaces must not take any from the others.
@@ -230,7 +272,9 @@ pub async fn run(args: OperatorArgs) -> anyhow::Result<()> {
         drop(annotating);
         let hand_over = async {
             context.draining.store(true, Ordering::SeqCst);
+            stop_tasks.send_replace(true);
             membership.leave().await;
+            tasks.join_all().await;
         };
         // The reconciler keeps running meanwhile, and publishes each result when its run finishes.
         tokio::join!(biased; executor.drain(grace), hand_over);
@@ -262,7 +306,7 @@ pub async fn run(args: OperatorArgs) -> anyhow::Result<()> {
 
 fn executor(
     args: &OperatorArgs,
-    resources: SharedResources,
+    resources: Arc<SharedResources>,
     metrics: &Metrics,
     traces: Option<&Exporter<TraceSpan>>,
     trigger: ReconcileTrigger,

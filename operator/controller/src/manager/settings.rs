@@ -120,6 +120,7 @@ impl LocalSettings {
             fetcher,
             credentials,
             active_runs: Default::default(),
+            precedence: Default::default(),
         }
     }
 }

@@ -2,8 +2,15 @@
 
 use std::{collections::BTreeMap, fmt::Debug, future::ready, sync::Arc, time::Duration};
 
-use ashlar_api::{ClusterProviderConfig, PlanPolicy, ProviderConfig, SourceKind, WORKSPACE_LABEL, Workspace};
-use futures::{FutureExt, StreamExt, TryStreamExt, future::join_all, stream::BoxStream};
+use ashlar_api::{
+    ClusterProviderConfig, Notifier, PlanPolicy, ProviderConfig, Repository, SourceKind, WORKSPACE_LABEL,
+    Workspace,
+};
+use futures::{
+    FutureExt, StreamExt, TryStreamExt,
+    future::{BoxFuture, join_all},
+    stream::BoxStream,
+};
 use k8s_openapi::api::core::v1::{ConfigMap, Namespace, Secret, ServiceAccount};
 use kube::{
     Api, Client, Resource, ResourceExt,
@@ -24,9 +31,11 @@ use crate::{
         index::ObjectKey,
         operations::{self, StoredOperation},
         policies,
+        pull_requests::WatchedPullRequest,
         trigger::{ReconcileTrigger, Requests, Scope},
         validation_queue::Task,
     },
+    integrations::{self, supervisor::supervise, task::Services},
     workspace::{context::Context, error_policy, reconcile_if_owned},
 };
 
@@ -120,6 +129,14 @@ impl Watches {
                 }
                 key
             }));
+            let changes = self.changes(self.scoped_api::<WatchedPullRequest>(scope));
+            references.spawn(self.clone().watch_optional(changes, |watches, request| {
+                request
+                    .readers()
+                    .iter()
+                    .for_each(|key| watches.reconcile_readers(key));
+                object_key(request)
+            }));
             for resource in [
                 ApiResource::erase::<Secret>(&()),
                 ApiResource::erase::<ConfigMap>(&()),
@@ -145,6 +162,59 @@ impl Watches {
                 .map(|(scope, requests)| self.control(scope, requests)),
         )
         .await;
+    }
+
+    /// Runs the tasks of Repositories and Notifiers until `stop` is set.
+    pub(super) fn serve_integrations(
+        &self,
+        services: &Arc<Services>,
+        scopes: &[Scope],
+        stop: &watch::Receiver<bool>,
+    ) -> JoinSet<()> {
+        let mut supervisors = JoinSet::new();
+        for scope in scopes {
+            supervisors.spawn(self.supervise::<Repository>(
+                services,
+                scope,
+                stop,
+                integrations::repository::serve,
+            ));
+            supervisors.spawn(self.supervise::<Notifier>(
+                services,
+                scope,
+                stop,
+                integrations::notifier::serve,
+            ));
+        }
+        supervisors
+    }
+
+    fn supervise<K>(
+        &self,
+        services: &Arc<Services>,
+        scope: &Scope,
+        stop: &watch::Receiver<bool>,
+        serve: fn(integrations::task::Task) -> BoxFuture<'static, ()>,
+    ) -> BoxFuture<'static, ()>
+    where
+        K: Watched<DynamicType = (), Scope = NamespaceResourceScope>,
+    {
+        let config = watcher::Config {
+            label_selector: self.label_selector.clone(),
+            ..watcher::Config::default()
+        };
+        let events = self.watch(self.scoped_api::<Identity<K>>(scope), config);
+        let (watches, mut stop) = (self.clone(), stop.clone());
+        let events = events.default_backoff().inspect_ok(move |event| {
+            if let watcher::Event::InitApply(object)
+            | watcher::Event::Apply(object)
+            | watcher::Event::Delete(object) = event
+            {
+                watches.reconcile_readers(&object_key(object));
+            }
+        });
+        let stopped = async move { drop(stop.wait_for(|is_stopped| *is_stopped).await) };
+        supervise(services.clone(), events, stopped, serve).boxed()
     }
 
     async fn control(&self, scope: Scope, requests: Requests) {
@@ -342,6 +412,7 @@ impl Watches {
     }
 
     fn reconcile_readers(&self, key: &ObjectKey) {
+        self.context.changes.publish(key);
         for (namespace, name) in self.context.index.readers(key) {
             self.trigger.send(&namespace, &name);
         }

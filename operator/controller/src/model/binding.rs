@@ -6,12 +6,13 @@ use std::sync::Arc;
 use ashlar_store::kube::WorkspaceKeys;
 use serde_json::json;
 
-use super::{inputs::RunInputs, request::RunSettings};
+use super::inputs::RunInputs;
 
 /// The part of a plan's digest that covers the provider settings, the identity, the image and the `ephemeral` variables.
 pub(crate) fn for_digest(
     inputs: &RunInputs,
-    run: &RunSettings,
+    account: Option<&String>,
+    bindings: &[String],
     ephemeral: &BTreeSet<Arc<str>>,
     keys: &WorkspaceKeys,
 ) -> String {
@@ -26,11 +27,24 @@ pub(crate) fn for_digest(
     let bound = json!([
         "binding",
         inputs.settings,
-        run.service_account,
-        run.bindings,
+        account,
+        bindings,
         Vec::from_iter(variables)
     ]);
     keys.keyed_hash(bound.to_string().as_bytes())
+}
+
+/// Reduces inputs to what this module reads. The result has no contents of Secrets.
+pub(crate) fn bound_inputs(inputs: &RunInputs) -> RunInputs {
+    let mut variables = inputs.variables.clone();
+    for value in variables.values_mut().filter(|value| value.is_from_secret) {
+        value.text.clear();
+    }
+    RunInputs {
+        variables,
+        settings: inputs.settings.clone(),
+        ..RunInputs::default()
+    }
 }
 
 /// The value of `status.plan.basis.references`. Unlike the input digest, it differs if equal values come from other places.

@@ -28,11 +28,15 @@ pub(crate) struct Bundle {
     ///
     /// Plans of earlier releases have a list of directories instead.
     pub(crate) directories: BTreeSet<String>,
-    /// The directory of each child module, relative to the root module. Only a run sets it, when it loads the modules.
-    #[serde(skip)]
+    /// The directory of each child module, relative to the root module. It is set when the modules are loaded.
+    #[serde(
+        default,
+        with = "super::module_locations",
+        skip_serializing_if = "Option::is_none"
+    )]
     pub(crate) modules: Option<ModuleLocations>,
     /// Whether paths that the configuration may use were left out because of the size limit. It is set with `modules`.
-    #[serde(skip)]
+    #[serde(default)]
     pub(crate) is_reduced: bool,
     /// `spec.variableFiles`. Each of them is in `files`.
     #[serde(default)]
@@ -68,6 +72,14 @@ impl Bundle {
         bundle.files.retain(|path, _| is_wanted(path));
         bundle.executables.retain(|path| is_wanted(path));
         bundle
+    }
+
+    /// Whether a file mentions `abspath` or `path.cwd`, whose values contain the working directory.
+    pub(crate) fn may_use_absolute_paths(&self) -> bool {
+        let mentions = |bytes: &Arc<[u8]>| {
+            str::from_utf8(bytes).is_ok_and(|text| text.contains("abspath") || text.contains("path.cwd"))
+        };
+        self.files.values().any(mentions)
     }
 
     pub(crate) fn directory_paths(&self) -> Vec<PathBuf> {

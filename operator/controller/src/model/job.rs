@@ -1,6 +1,6 @@
 //! The Secret through which the operator and a Job communicate.
 //!
-//! A Workspace has at most one, and it exists from the start of a run until its result is in the status. Neither side needs the
+//! A Workspace has at most one, apart from those of its previews. It exists from the start of a run until its result is in the status. Neither side needs the
 //! other to be running, except to read shared outputs.
 //! A Job can outlive an operator upgrade, so the keys and their formats must remain readable.
 
@@ -56,8 +56,9 @@ pub(crate) struct JobReport {
     pub(crate) transcript: Transcript,
 }
 
-pub(crate) fn secret_name(workspace: &str) -> String {
-    format!("ashlar-job-{}", hex::encode(&Sha256::digest(workspace)[..12]))
+/// `lane` is the name of the Workspace, except for a preview; see `RunInfo::lane`.
+pub(crate) fn secret_name(lane: &str) -> String {
+    format!("ashlar-job-{}", hex::encode(&Sha256::digest(lane)[..12]))
 }
 
 /// The name of the projected file that holds a token with these settings.

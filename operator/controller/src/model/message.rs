@@ -42,6 +42,10 @@ impl Redactor {
             .for_each(|form| self.add(form));
     }
 
+    pub(crate) fn extend(&mut self, other: &Self) {
+        other.secrets.iter().for_each(|secret| self.add(secret));
+    }
+
     pub(crate) fn finds_secret(&self, text: &str) -> bool {
         self.redact(text) != text
     }

@@ -20,6 +20,7 @@ use super::{
     inputs::{InputError, RunInputs},
     object_name::name_prefix,
     operation::StateOperation,
+    preview::PreviewInfo,
     source::FetchRequest,
     source_mac::FetchedRevision,
     state_conflict,
@@ -68,6 +69,7 @@ impl RunRequest {
     pub(crate) fn inputs(&self) -> Option<&RunInputs> {
         match &self.action {
             RunAction::Plan(params) => params.inputs.get().ok(),
+            RunAction::Preview(params) => params.plan.inputs.get().ok(),
             RunAction::PlanOperation(params) => match &params.backend {
                 Some(backend) => Some(&backend.inputs),
                 None => params.import.as_ref()?.inputs.get().ok(),
@@ -96,6 +98,8 @@ pub(crate) struct RunInfo {
     /// What the reconciler must confirm once a plan or apply holds the state lock.
     pub(crate) precondition: Option<Precondition>,
     pub(crate) annotations: HandledAnnotations,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) preview: Option<PreviewInfo>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -127,6 +131,7 @@ pub(crate) enum Cause {
     /// The rules changed after they were evaluated for the pending plan.
     PolicyChanged,
     Operation,
+    PullRequest,
 }
 
 impl Cause {
@@ -143,6 +148,7 @@ impl Cause {
             Self::Deferred => "ChangesDeferred",
             Self::PolicyChanged => "PolicyChanged",
             Self::Operation => "Operation",
+            Self::PullRequest => "PullRequest",
         }
     }
 }
@@ -157,6 +163,14 @@ impl RunInfo {
     pub(crate) fn job_name(&self) -> String {
         let prefix: String = self.workspace.name.replace('.', "-").chars().take(40).collect();
         format!("{}-{}", prefix.trim_end_matches('-'), self.name_suffix())
+    }
+
+    /// Identifies the runs that cannot execute concurrently: those of a Workspace, or its previews of one pull request.
+    pub(crate) fn lane(&self) -> String {
+        match &self.preview {
+            Some(preview) => format!("{}/{}", self.workspace.name, preview.uid),
+            None => self.workspace.name.clone(),
+        }
     }
 
     fn name_suffix(&self) -> String {
@@ -223,6 +237,7 @@ impl HandledAnnotations {
 pub(crate) enum RunAction {
     Fetch(Box<FetchRequest>),
     Plan(Box<PlanParams>),
+    Preview(Box<PreviewParams>),
     Apply(Box<ApplyParams>),
     PlanOperation(Box<OperationPlanParams>),
     ApplyOperation(Box<OperationApplyParams>),
@@ -265,6 +280,13 @@ pub(crate) struct PlanParams {
     /// The digest that an earlier release gave the pending plan. An identical new plan keeps this digest.
     #[serde(default)]
     pub(crate) unbound_digest: Option<String>,
+}
+
+#[derive(Serialize, Deserialize)]
+pub(crate) struct PreviewParams {
+    pub(crate) plan: PlanParams,
+    /// The part of the Workspace's own inputs that an approval binds; see `binding::bound_inputs`.
+    pub(crate) bound: RunInputs,
 }
 
 /// What a run needs to locate and access the module's backend or the replica.

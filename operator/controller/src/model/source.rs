@@ -55,6 +55,13 @@ impl SourceLocation {
     }
 }
 
+/// The files of a run, with their modules already loaded.
+pub(crate) struct LoadedFiles {
+    pub(crate) bundle: Bundle,
+    /// Comparable with `status.source.configDigest`.
+    pub(crate) config_digest: String,
+}
+
 /// A Secret with credentials for a source or module host.
 #[derive(Clone, Serialize, Deserialize)]
 pub(crate) struct CredentialSecret {
@@ -100,6 +107,9 @@ pub(crate) struct FetchRequest {
     pub(crate) upgrade: Option<String>,
     #[serde(default)]
     pub(crate) listed: ListedFiles,
+    /// Whether a module without a pin is an error, so that an anonymous author cannot cause downloads.
+    #[serde(default)]
+    pub(crate) allows_only_pins: bool,
 }
 
 impl FetchRequest {
@@ -134,6 +144,7 @@ impl FetchRequest {
             attempt: String::new(),
             upgrade: None,
             listed: ListedFiles::default(),
+            allows_only_pins: false,
         }
     }
 }

@@ -11,7 +11,7 @@ use serde_json::json;
 use super::hash::canonical;
 
 /// The outcome of the last successful fetch.
-#[derive(Clone, Debug, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
 pub(crate) struct FetchedRevision {
     pub(crate) revision: String,
     pub(crate) digest: String,

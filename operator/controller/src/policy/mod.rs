@@ -5,15 +5,17 @@
 
 pub(crate) mod authorship;
 mod explain;
+pub(crate) mod pull_requests;
 
 use ashlar_api::{
-    ApplyWindow, ApprovalDecision, ApprovalPolicy, ApprovalRequirement, PlanKind, PlanPolicySpec, PlanStatus,
-    Reason, RuleEffect, RuleResult, Standing, Workspace, WorkspaceStatus,
+    ApplyWindow, Approval, ApprovalDecision, ApprovalPolicy, ApprovalRequirement, PlanKind, PlanPolicySpec,
+    PlanStatus, Reason, RuleEffect, RuleResult, RunReviews, Standing, Workspace, WorkspaceStatus,
 };
 use ashlar_policy::{Review, Rules, Tally, closure, covers, tally};
 use ashlar_store::kube::WorkspaceKeys;
 use jiff::{SignedDuration, Timestamp};
 
+use self::pull_requests::MergedRequests;
 use crate::model::{policies::Policies, rules_mac};
 
 const READ_RETRY: SignedDuration = SignedDuration::from_secs(10);
@@ -29,6 +31,8 @@ pub(crate) struct Verdict {
     pub(crate) prevents_auto: bool,
     pub(crate) quorum: Quorum,
     pub(crate) tally: Tally,
+    /// The reviews on a Git host that approve the plan, if nothing requires PlanApprovals.
+    pub(crate) reviews: Option<RunReviews>,
     /// Why the plan needs approval, if a rule or a concern is the cause.
     pub(crate) approval_reason: Option<Reason>,
     /// Sentences about the approvals that are missing.
@@ -77,6 +81,9 @@ pub(crate) struct Subject<'a> {
     pub(crate) is_uncertain: bool,
     /// When a user last rejected one of the plan's changes, in this plan or in an earlier one.
     pub(crate) rejected_at: Option<Timestamp>,
+    pub(crate) merged: &'a MergedRequests,
+    /// The digests of the interrupted plans whose approvals cover the pending one.
+    pub(crate) continues: &'a [String],
     pub(crate) now: Timestamp,
 }
 
@@ -118,6 +125,11 @@ pub(crate) fn review(
         ..Verdict::default()
     });
     (rules, verdict)
+}
+
+/// The rules that a plan is checked against.
+pub(crate) fn rules(policies: &Policies, approval: &Approval) -> Result<Rules, Obstacle> {
+    Ok(Rules::new(covering(policies)?, approval))
 }
 
 fn covering(policies: &Policies) -> Result<CoveringPolicies<'_>, Obstacle> {
@@ -162,7 +174,9 @@ fn compute_verdict(
         }
     }
     let approvals = || {
-        let approves = |review: &&Review| review.spec.decision == ApprovalDecision::Approve;
+        let approves = |review: &&Review| {
+            review.spec.decision == ApprovalDecision::Approve && review.unverified.is_none()
+        };
         reviews.iter().filter(approves)
     };
     if let Some(time) = subject.rejected_at
@@ -175,6 +189,7 @@ fn compute_verdict(
         }
     }
     let mut verdict = count_approvals(subject, rules, results, &reviews);
+    add_host_reviews(&mut verdict, subject, plan);
     verdict.veto = explain::rejection(&verdict.tally.rejected_by).map(|message| Obstacle {
         reason: Reason::ApprovalRejected,
         message,
@@ -187,6 +202,26 @@ fn compute_verdict(
         verdict.recheck_at = verdict.recheck_at.into_iter().chain(until).min();
     }
     Ok(verdict)
+}
+
+/// Reviewers on the Git host have not seen holds or uncertain changes, so their reviews do not cover those.
+fn add_host_reviews(verdict: &mut Verdict, subject: Subject<'_>, plan: &PlanStatus) {
+    let Some(requirement) = &subject.workspace.spec.approval.pull_request_reviews else {
+        return;
+    };
+    if verdict.quorum == Quorum::NotRequired && subject.concerns.is_empty() && !subject.is_uncertain {
+        let digests = Vec::from_iter([&plan.digest].into_iter().chain(subject.continues));
+        let approval = subject
+            .merged
+            .host_approval(requirement, &digests, subject.status);
+        verdict.reviews = approval.reviews;
+        verdict.explanation.extend(approval.explanation);
+        verdict.recheck_at = verdict
+            .recheck_at
+            .into_iter()
+            .chain(subject.merged.unconfirmed_until)
+            .min();
+    }
 }
 
 /// No approval overrides an inconclusive `Deny` rule. Otherwise an author could escape it by marking a value as sensitive.

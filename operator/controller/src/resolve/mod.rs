@@ -10,6 +10,7 @@ pub(crate) mod execution;
 pub(crate) mod inline;
 pub(crate) mod objects;
 pub(crate) mod outputs;
+pub(crate) mod preview;
 pub(crate) mod provider_configs;
 pub(crate) mod retained;
 mod settings;
@@ -19,7 +20,7 @@ pub(crate) mod variables;
 
 use std::sync::Arc;
 
-use ashlar_api::{InputsStatus, Mode, Workspace};
+use ashlar_api::{InputsStatus, Mode, Workspace, WorkspaceSpec};
 use ashlar_store::kube::WorkspaceKeys;
 
 use self::{
@@ -29,6 +30,8 @@ use self::{
 use crate::model::{
     inputs::{InputError, RunInputs},
     request::SourceFiles,
+    source::{FetchRequest, LoadedFiles},
+    source_mac::FetchedRevision,
 };
 
 /// Everything that a plan of the current spec needs.
@@ -63,6 +66,7 @@ impl Resolution {
 pub(crate) struct Capabilities {
     pub(crate) sidecars: Sidecars,
     pub(crate) jobs: JobPolicy,
+    pub(crate) previews: preview::PreviewPolicy,
 }
 
 pub(crate) fn resolve(
@@ -82,29 +86,7 @@ pub(crate) fn resolve(
             remaining: destroys.then(|| Err(error.clone())),
         };
     }
-    let complete = |inputs: Result<RunInputs, InputError>| {
-        let job = capabilities.jobs.select(spec, objects.is_namespace_terminating)?;
-        let sidecars = match job {
-            Some(_) => Default::default(),
-            None => sidecars::select(&capabilities.sidecars, &objects.namespace, spec)?,
-        };
-        let mut inputs = RunInputs {
-            sidecars,
-            job,
-            ..inputs?
-        };
-        provider_configs::add(&mut inputs, spec, configs)?;
-        credentials::add(&mut inputs, spec, objects, keys)?;
-        if let Some(error) = objects
-            .missing_account
-            .as_ref()
-            .filter(|_| inputs.needs_account())
-        {
-            return Err(error.clone());
-        }
-        inputs.settings = settings::list(spec, objects, configs);
-        Ok(inputs)
-    };
+    let complete = |inputs| complete(inputs, spec, objects, configs, capabilities, keys);
     let inputs = variables::resolve(spec, objects, OnError::Fail);
     let fetch = |bundle| {
         let variables = inputs.clone().map(|inputs| inputs.variables);
@@ -141,6 +123,84 @@ pub(crate) fn resolve(
         source,
         remaining,
     }
+}
+
+/// Adds the execution settings and the credentials to the variables and the environment in `inputs`.
+fn complete(
+    inputs: Result<RunInputs, InputError>,
+    spec: &WorkspaceSpec,
+    objects: &ReferencedObjects,
+    configs: &SharedConfigs,
+    capabilities: &Capabilities,
+    keys: &WorkspaceKeys,
+) -> Result<RunInputs, InputError> {
+    let job = capabilities.jobs.select(spec, objects.is_namespace_terminating)?;
+    let sidecars = match job {
+        Some(_) => Default::default(),
+        None => sidecars::select(&capabilities.sidecars, &objects.namespace, spec)?,
+    };
+    let mut inputs = RunInputs {
+        sidecars,
+        job,
+        ..inputs?
+    };
+    provider_configs::add(&mut inputs, spec, configs)?;
+    credentials::add(&mut inputs, spec, objects, keys)?;
+    if let Some(error) = objects
+        .missing_account
+        .as_ref()
+        .filter(|_| inputs.needs_account())
+    {
+        return Err(error.clone());
+    }
+    inputs.settings = settings::list(spec, objects, configs);
+    Ok(inputs)
+}
+
+/// The inputs of a run, whether or not the source is fetched.
+pub(crate) fn run_inputs(
+    spec: &WorkspaceSpec,
+    objects: &ReferencedObjects,
+    configs: &SharedConfigs,
+    capabilities: &Capabilities,
+    keys: &WorkspaceKeys,
+) -> Result<RunInputs, InputError> {
+    objects.identity_error.clone().map_or(Ok(()), Err)?;
+    let inputs = variables::resolve(spec, objects, OnError::Fail);
+    complete(inputs, spec, objects, configs, capabilities, keys)
+}
+
+/// The request with which a Workspace would fetch its remote source.
+pub(crate) fn fetch_request(
+    workspace: &Workspace,
+    history: source::History<'_>,
+    objects: &ReferencedObjects,
+    keys: &WorkspaceKeys,
+) -> Result<FetchRequest, InputError> {
+    objects.identity_error.clone().map_or(Ok(()), Err)?;
+    let variables =
+        variables::resolve(&workspace.spec, objects, OnError::Fail).map(|inputs| inputs.variables);
+    source::resolve(workspace, history, objects, None, variables, keys).map(|source| source.request)
+}
+
+/// The input digest that a Workspace has once `request` has fetched these files.
+pub(crate) fn digest_with(
+    spec: &WorkspaceSpec,
+    request: &FetchRequest,
+    files: &LoadedFiles,
+    inputs: &RunInputs,
+    keys: &WorkspaceKeys,
+) -> String {
+    let fetched = FetchedRevision {
+        config_digest: files.config_digest.clone(),
+        ..FetchedRevision::default()
+    };
+    digest::inputs_digest(
+        spec,
+        &SourceFiles::Fetched(Box::new(request.clone()), fetched),
+        inputs,
+        keys,
+    )
 }
 
 #[cfg(test)]

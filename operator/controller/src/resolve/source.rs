@@ -177,6 +177,7 @@ pub(super) fn resolve(
         attempt,
         upgrade: upgrade.cloned(),
         listed: ListedFiles::of(spec),
+        allows_only_pins: false,
     };
     Ok(ResolvedSource {
         request,

@@ -42,6 +42,7 @@ pub(crate) struct SharedResources {
     pub(crate) fetcher: Fetcher,
     pub(crate) credentials: CredentialStore,
     pub(crate) active_runs: ActiveRuns,
+    pub(crate) precedence: super::precedence::Precedence,
 }
 
 /// Counts the runs that have been admitted.

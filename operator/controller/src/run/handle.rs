@@ -187,6 +187,16 @@ impl RunHandle {
         }
     }
 
+    /// Starts a run that needs no confirmation.
+    pub(super) fn begin(&self) {
+        self.inner().transcript.started_at = Some(Timestamp::now());
+        self.transition(RunState::Running {
+            lock_id: None,
+            progress: ProgressStatus::default(),
+            stopping: None,
+        });
+    }
+
     /// Waits until the reconciler has checked the run's precondition.
     pub(super) async fn await_confirmation(&self, lock_id: Option<&str>) -> Result<(), RunError> {
         self.transition(RunState::AwaitingConfirmation {

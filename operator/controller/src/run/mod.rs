@@ -20,6 +20,7 @@ mod marker;
 mod output_guard;
 mod outputs;
 pub(crate) mod plan;
+pub(crate) mod precedence;
 pub(crate) mod queue;
 pub(crate) mod remote_states;
 mod session;
@@ -58,10 +59,13 @@ pub(crate) async fn execute(env: RunEnv, request: RunRequest, handle: Arc<RunHan
         history,
         timeout,
         review,
+        preview: info.preview,
+        claims: Default::default(),
     };
     let result = match action {
         RunAction::Fetch(request) => Ok(Box::pin(fetch::run(&session, &request)).await.into()),
         RunAction::Plan(params) => plan::run(&session, *params).await,
+        RunAction::Preview(params) => Box::pin(plan::preview::run(&session, &params)).await,
         RunAction::Apply(params) => apply::run(&session, &params).await,
         RunAction::PlanOperation(params) => Box::pin(plan::operation::run(&session, &params)).await,
         RunAction::ApplyOperation(params) => Box::pin(apply_operation::run(&session, &params)).await,

@@ -49,7 +49,7 @@ impl FairQueue {
     }
 
     /// Waits for a slot. Dropping the future gives up the place in the queue.
-    pub(super) async fn admit(self: &Arc<Self>, namespace: &str) -> Permit {
+    pub(crate) async fn admit(self: &Arc<Self>, namespace: &str) -> Permit {
         let _waiting = self.metrics.as_ref().map(QueueMetrics::enter);
         let (sender, receiver) = oneshot::channel();
         self.update(|state| {

@@ -1,13 +1,15 @@
 //! The context of one run: its Workspace, stored plans, working directory and runner settings.
 
 use std::{
+    collections::{BTreeMap, btree_map::Entry},
     path::{Path, PathBuf},
-    sync::Arc,
+    sync::{Arc, Mutex, PoisonError},
     time::{Duration, Instant},
 };
 
 use ashlar_api::Reason;
 use ashlar_diag::Diags;
+use ashlar_plan::Plan;
 use ashlar_provider::container_memory_percent;
 use ashlar_runner::{ProviderReuse, Settings, until_stopped};
 use ashlar_state::State;
@@ -19,13 +21,16 @@ use super::{
     credentials::Credentials,
     env::{ActiveRun, RunEnv, pool_tenant},
     handle::RunHandle,
+    precedence::Claim,
     queue::Permit,
     workdir::{Snapshot, Workdir, format_1_name},
 };
 use crate::model::{
+    binding,
     bundle::Bundle,
     impersonation::impersonate,
     inputs::{InputError, RunInputs},
+    preview::PreviewInfo,
     request::{History, Inputs, ReviewContext, RunSettings},
     result::RunError,
     workspace_ref::WorkspaceRef,
@@ -44,6 +49,9 @@ pub(super) struct RunSession {
     pub(super) history: History,
     pub(super) timeout: Duration,
     pub(super) review: ReviewContext,
+    pub(super) preview: Option<PreviewInfo>,
+    /// The working directories that the run has used, by name.
+    pub(super) claims: Mutex<BTreeMap<PathBuf, Claim>>,
 }
 
 impl RunSession {
@@ -59,6 +67,20 @@ impl RunSession {
         &self.env.shared.cached_client
     }
 
+    /// The ServiceAccount that digests and reviews name. A preview can run as another.
+    pub(super) fn workspace_account(&self) -> Option<&String> {
+        match &self.preview {
+            Some(preview) => preview.workspace_account.as_ref(),
+            None => self.settings.service_account.as_ref(),
+        }
+    }
+
+    /// The hash of the provider inputs that an approval of `plan` binds.
+    pub(super) fn binding(&self, inputs: &RunInputs, plan: &Plan) -> String {
+        let (account, bindings) = (self.workspace_account(), &self.settings.bindings);
+        binding::for_digest(inputs, account, bindings, &plan.given_again, &self.env.keys)
+    }
+
     /// Waits for a concurrency slot, and for memory while other runs can free some.
     pub(super) async fn admit(&self) -> Result<(Permit, ActiveRun), RunError> {
         let admission = async {
@@ -66,6 +88,9 @@ impl RunSession {
             let is_short = || container_memory_percent().is_some_and(|used| used >= BUSY_MEMORY_PERCENT);
             let deadline = Instant::now() + MAX_MEMORY_WAIT;
             while self.env.shared.active_runs.count() > 0 && is_short() && Instant::now() < deadline {
+                if self.preview.is_none() {
+                    self.env.shared.precedence.stop_previews();
+                }
                 tokio::time::sleep(MEMORY_POLL).await;
             }
             (permit, self.env.shared.active_runs.enter())
@@ -94,12 +119,16 @@ impl RunSession {
         inputs: &RunInputs,
         on_error: Reason,
     ) -> Result<Credentials, RunError> {
-        let written = self
-            .env
-            .shared
-            .credentials
-            .write(self.client(), &self.workspace, inputs)
-            .await;
+        let (store, workspace) = (&self.env.shared.credentials, &self.workspace);
+        let written = match &self.preview {
+            Some(preview) => {
+                let directory = preview.directory(&workspace.uid);
+                store
+                    .write_temporary(&directory, self.client(), workspace, inputs)
+                    .await
+            }
+            None => store.write(self.client(), workspace, inputs).await,
+        };
         written.map_err(|error| RunError::failed(on_error, error.to_string()))
     }
 
@@ -132,6 +161,8 @@ impl RunSession {
     ///
     /// A state can contain the directory of a format 1 plan, through `path.cwd` or `abspath`. That name is used until the
     /// source changes, so that an upgrade alone replaces nothing.
+    ///
+    /// A preview has a directory of its own, unless the path could appear in its plan.
     pub(super) fn workdir_name(&self, bundle: &Bundle, state: &State) -> PathBuf {
         let WorkspaceRef {
             namespace, name, uid, ..
@@ -139,9 +170,17 @@ impl RunSession {
         let encoded = ashlar_state::write(state, Dialect::default().version()).unwrap_or_default();
         let text = String::from_utf8_lossy(&encoded);
         let previous = text.contains(uid).then(|| format_1_name(uid, bundle));
-        previous
+        let usual = previous
             .filter(|name| text.contains(&*name.to_string_lossy()))
-            .unwrap_or_else(|| Path::new(namespace).join(name))
+            .unwrap_or_else(|| Path::new(namespace).join(name));
+        let Some(preview) = &self.preview else {
+            return usual;
+        };
+        let path = self.env.shared.workdirs.path(&usual);
+        match bundle.may_use_absolute_paths() || text.contains(&*path.to_string_lossy()) {
+            true => usual,
+            false => preview.directory(uid).into(),
+        }
     }
 
     /// Prepares the working directory `name` with these files.
@@ -151,13 +190,26 @@ impl RunSession {
         files: &Snapshot,
         on_error: Reason,
     ) -> Result<Arc<Workdir>, RunError> {
-        tokio::task::block_in_place(|| self.env.shared.workdirs.prepare(name, &self.workspace.uid, files))
-            .map_err(|error| {
-                RunError::failed(
-                    on_error,
-                    format!("Failed to prepare the working directory: {error}."),
-                )
-            })
+        let (shared, uid, stop) = (&self.env.shared, &self.workspace.uid, &self.handle.stop);
+        let mut claims = self.claims.lock().unwrap_or_else(PoisonError::into_inner);
+        if let Entry::Vacant(entry) = claims.entry(name.to_owned()) {
+            entry.insert(match self.preview {
+                Some(_) => shared.precedence.borrow(name, stop).ok_or(RunError::Abandoned)?,
+                None => shared.precedence.claim(name),
+            });
+        }
+        let prepared = tokio::task::block_in_place(|| match &self.preview {
+            Some(preview) => shared
+                .workdirs
+                .prepare_unless(name, &preview.directory(uid), files, stop),
+            None => shared.workdirs.prepare(name, uid, files),
+        });
+        prepared.map_err(|error| {
+            RunError::failed(
+                on_error,
+                format!("Failed to prepare the working directory: {error}."),
+            )
+        })
     }
 
     /// Runner settings with only the selected sidecars.
@@ -186,7 +238,9 @@ impl RunSession {
         settings.evaluation.stop = self.handle.stop.clone();
         settings.credentials = credentials.files();
         settings.writable.push(workdir.path().to_owned());
-        settings.warm = self.env.shared.pool.clone().map(|pool| ProviderReuse {
+        // A process that has run unreviewed code is never reused.
+        let pool = self.env.shared.pool.clone().filter(|_| self.preview.is_none());
+        settings.warm = pool.map(|pool| ProviderReuse {
             pool,
             tenant: pool_tenant(namespace, uid).into(),
             anchor: workdir.clone(),

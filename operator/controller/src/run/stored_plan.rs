@@ -125,7 +125,7 @@ pub(super) fn digest(
     if !written.is_empty() {
         identity = format!("{identity} {}", keyed_bytes(key, &written.fingerprint()));
     }
-    if let Some(account) = &session.settings.service_account {
+    if let Some(account) = session.workspace_account() {
         identity = format!("{identity} serviceaccount:{account}");
     }
     for binding in &session.settings.bindings {

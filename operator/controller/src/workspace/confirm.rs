@@ -12,7 +12,8 @@ use super::{
     decide::decide_under_lock,
     history,
     observe::observe,
-    read::{Uncached, read_snapshot},
+    pull_requests,
+    read::{Contents, Uncached, read_snapshot},
     request::{run_request, unchanged},
 };
 use crate::{
@@ -52,7 +53,15 @@ async fn confirm_apply(context: &Context, run: &RunInfo, is_job: bool) -> Option
     } else {
         Uncached::AllButState
     };
-    let observed = observe(read_snapshot(context, uncached, workspace, None, memo, now).await);
+    let mut snapshot = read_snapshot(context, uncached, workspace, None, memo, now).await;
+    let reviews = run.approval().and_then(|approval| approval.reviews.as_ref());
+    if let (Some(reviews), Contents::Read { merged, .. }) = (reviews, &mut snapshot.contents) {
+        pull_requests::read_again(context, merged, reviews).await;
+    }
+    let observed = observe(snapshot);
+    if reviews.is_some() && reviews != observed.observation.verdict.reviews.as_ref() {
+        context.memos.distrust_reviews(&run.workspace.uid, now);
+    }
     run_request(&observed, &decide_under_lock(&observed.observation))
         .filter(|current| current.info.precondition == run.precondition)?;
     // Record the approvers before anything changes.

@@ -5,14 +5,14 @@ use std::{
     sync::{Arc, atomic::AtomicBool},
 };
 
-use ashlar_store::kube::{OperatorKey, PlanStore};
+use ashlar_store::kube::{OperatorKey, PlanStore, WorkspaceKeys};
 use kube::Client;
 use tokio::sync::Semaphore;
 
-use super::memo::Memos;
+use super::{memo::Memos, pull_requests::ReviewReader};
 use crate::{
     cluster::{
-        approvals::Approvals, events::Events, flux::FluxSources, index::ReferenceIndex,
+        approvals::Approvals, changes::ChangeFeed, events::Events, flux::FluxSources, index::ReferenceIndex,
         operations::Operations, policies::PolicyReader, protection::NamespaceProtection,
         service_accounts::ServiceAccounts, validation_queue::ValidationQueue,
     },
@@ -41,6 +41,7 @@ pub(crate) struct Options {
     pub(crate) admission: crate::policy::Admission,
     /// Whether plans are held if the operator may not list PlanPolicies or PlanApprovals.
     pub(crate) require_policy_access: bool,
+    pub(crate) review_reader: Option<Arc<dyn ReviewReader>>,
     pub(crate) metrics: Arc<Metrics>,
     /// Receives events in the format of Flux's notification-controller.
     pub(crate) notifications: Option<tokio::sync::mpsc::Sender<serde_json::Value>>,
@@ -54,12 +55,13 @@ pub(crate) struct Context {
     pub(crate) executor: Arc<dyn Executor>,
     pub(crate) options: Options,
     pub(crate) events: Events,
-    pub(super) policies: PolicyReader,
+    pub(crate) policies: PolicyReader,
     pub(super) approvals: Approvals,
-    pub(super) operations: Operations,
+    pub(crate) operations: Operations,
     pub(super) memos: Memos,
     pub(super) state_reads: Semaphore,
     pub(crate) index: ReferenceIndex,
+    pub(crate) changes: ChangeFeed,
     pub(crate) validation: ValidationQueue,
     pub(crate) flux: FluxSources,
     pub(crate) ownership: Ownership,
@@ -88,6 +90,7 @@ impl Context {
             memos: Memos::default(),
             state_reads: Semaphore::new(MAX_CONCURRENT_STATE_READS),
             index: ReferenceIndex::default(),
+            changes: ChangeFeed::default(),
             validation: ValidationQueue::default(),
             flux: FluxSources::default(),
             ownership: Ownership::default(),
@@ -97,6 +100,11 @@ impl Context {
 
     pub(crate) fn metrics(&self) -> &Metrics {
         &self.options.metrics
+    }
+
+    /// The keys that authenticate PullRequests. Their name is not a valid UID, so no Workspace has the same keys.
+    pub(crate) fn pull_request_keys(&self) -> WorkspaceKeys {
+        self.key.workspace("pull-requests")
     }
 
     /// Holds the copy of a Workspace's referenced objects, which is encrypted like a plan.

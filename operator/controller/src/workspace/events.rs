@@ -81,6 +81,11 @@ fn approved_by(approval: &RunApproval) -> String {
         .collect();
     match approval.method {
         ApprovalMethod::PlanApproval => format!(" Approved by {}.", names.join(", ")),
+        ApprovalMethod::PullRequestReviews => {
+            let reviewers = approval.reviews.iter().flat_map(|reviews| &reviews.reviewers);
+            let names = Vec::from_iter(reviewers.map(|user| &*user.name));
+            format!(" Approved on the Git host by {}.", names.join(", "))
+        }
         _ => String::new(),
     }
 }

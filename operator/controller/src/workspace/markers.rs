@@ -44,7 +44,7 @@ pub(super) async fn update(
     Ok(())
 }
 
-async fn annotate(
+pub(crate) async fn annotate(
     context: &Context,
     key: &WorkspaceKey,
     name: &str,

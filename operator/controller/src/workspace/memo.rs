@@ -19,6 +19,7 @@ use crate::model::{
 
 const LOCK_RETRY: Duration = Duration::from_secs(5);
 const FIRST_RETRY: Duration = Duration::from_secs(2);
+const REVIEW_RETRY: Duration = Duration::from_secs(60);
 const STORE_RETRY: Duration = Duration::from_secs(30);
 
 #[derive(Clone)]
@@ -31,6 +32,8 @@ pub(super) struct Memo {
     pub(super) lock: Option<LockWait>,
     /// When to try again to store the holds, if that failed.
     pub(super) store_holds_at: Option<Timestamp>,
+    /// Until when reviews on the Git host do not count, because the host did not confirm them.
+    pub(super) unconfirmed_reviews: Option<Timestamp>,
     /// Since when every reconcile has failed to read an input or to write the outputs.
     blocked_since: Option<Timestamp>,
     /// The apply whose Run object was last updated, and the number of log lines in it.
@@ -49,6 +52,7 @@ impl Memo {
             inherited_retry: failed.and_then(|status| Some(status.next_run_at.as_ref()?.0)),
             lock: None,
             store_holds_at: None,
+            unconfirmed_reviews: None,
             blocked_since: None,
             logged: None,
         }
@@ -112,6 +116,13 @@ impl Memos {
         let since = &mut memos.get_mut(uid)?.blocked_since;
         *since = since.or(Some(now)).filter(|_| is_blocked);
         Some(FIRST_RETRY.max(now.duration_since((*since)?).unsigned_abs() / 8))
+    }
+
+    /// Prevents a loop of applies that each take the lock and are cancelled.
+    pub(super) fn distrust_reviews(&self, uid: &str, now: Timestamp) {
+        if let Some(memo) = self.0.lock().unwrap_or_else(PoisonError::into_inner).get_mut(uid) {
+            memo.unconfirmed_reviews = now.checked_add(REVIEW_RETRY).ok();
+        }
     }
 
     pub(super) fn forget_lock(&self, uid: &str) {

@@ -23,7 +23,7 @@ mod decision;
 mod delays;
 mod drift;
 mod elsewhere;
-mod error;
+pub(crate) mod error;
 mod events;
 mod freshness;
 mod history;
@@ -38,6 +38,8 @@ mod observe;
 mod operations;
 mod ordering;
 mod outputs;
+pub(crate) mod proposal;
+pub(crate) mod pull_requests;
 mod read;
 mod replica;
 mod request;
@@ -58,7 +60,6 @@ use jiff::Timestamp;
 use kube::runtime::controller::Action;
 use tracing::Instrument;
 
-pub(crate) use self::operations::orphans::report_orphaned_operation;
 use self::{
     act::{ActionOutcome, act},
     context::Context,
@@ -70,6 +71,9 @@ use self::{
     read::{Uncached, read_snapshot, watched_objects},
     schedule::{Schedule, requeue_after},
     undecodable::{Read, Undecodable},
+};
+pub(crate) use self::{
+    history::record::finished_plan, markers::annotate, operations::orphans::report_orphaned_operation,
 };
 use crate::{
     model::{

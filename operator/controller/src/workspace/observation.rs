@@ -118,8 +118,12 @@ impl Observation {
 
     /// How the pending plan passes the gate, if it does.
     pub(super) fn approval_method(&self) -> ApprovalMethod {
-        match self.gate {
+        let digest = self.plan.as_ref().map(|plan| &plan.digest);
+        match &self.gate {
             _ if self.verdict.quorum == Quorum::Met => ApprovalMethod::PlanApproval,
+            Gate::Manual(approved) if self.verdict.reviews.is_some() && approved.as_ref() != digest => {
+                ApprovalMethod::PullRequestReviews
+            }
             Gate::Manual(_) => ApprovalMethod::ApprovedPlan,
             Gate::Auto => ApprovalMethod::Auto,
             Gate::AutoWhen => ApprovalMethod::AutoWhen,

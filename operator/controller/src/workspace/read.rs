@@ -16,6 +16,7 @@ use super::{
     inputs::read_objects,
     memo::Memo,
     neighbors::{self, Neighbors},
+    pull_requests,
     state_keys::{self, StateKeys},
     status::conditions::STALLED,
 };
@@ -32,6 +33,7 @@ use crate::{
         run_state::Run,
         workspace_ref::{Relocation, WorkspaceRef},
     },
+    policy::pull_requests::MergedRequests,
     resolve::{
         Capabilities,
         objects::{ReadError, ReferencedObjects, referenced_keys},
@@ -67,6 +69,8 @@ pub(super) enum Contents {
         neighbors: Result<Neighbors, String>,
         /// The PlanApprovals of the pending plan, and of the earlier ones that are not completely applied.
         reviews: Result<Vec<Review>, String>,
+        merged: MergedRequests,
+        missing_repository: Option<String>,
     },
 }
 
@@ -152,6 +156,10 @@ pub(super) async fn read_snapshot(
                 (Ok(keys), Some(_)) => read_state_for_deletion(context, &mut reference, &slot, keys).await,
                 (Ok(keys), None) => read_state(context, state_client, &reference, keys).await,
             };
+            let (reviews, merged) = match read_decisions(context, client, &workspace, run.as_ref()).await {
+                Ok((reviews, merged)) => (Ok(reviews), merged),
+                Err(error) => (Err(error), MergedRequests::default()),
+            };
             Contents::Read {
                 state,
                 objects: objects.map(|(mut objects, configs)| {
@@ -160,10 +168,12 @@ pub(super) async fn read_snapshot(
                 }),
                 neighbors: neighbors::read(context, &workspace, dependencies).await,
                 policies: context.policies.read(client, &reference.namespace).await,
-                reviews: match &*reviewable_plans(&workspace, run.as_ref()) {
-                    [] => Ok(Vec::new()),
-                    digests => context.approvals.read(client, &reference, digests).await,
+                reviews,
+                merged: MergedRequests {
+                    unconfirmed_until: memo.unconfirmed_reviews.filter(|until| *until > now),
+                    ..merged
                 },
+                missing_repository: pull_requests::missing_repository(context, &workspace).await,
             }
         }
     };
@@ -191,6 +201,24 @@ pub(super) async fn read_snapshot(
         operations,
         reference,
     }
+}
+
+async fn read_decisions(
+    context: &Context,
+    client: &Client,
+    workspace: &Workspace,
+    run: Option<&Run>,
+) -> Result<(Vec<Review>, MergedRequests), String> {
+    let digests = reviewable_plans(workspace, run);
+    if digests.is_empty() {
+        return Ok(Default::default());
+    }
+    let mut reviews = context
+        .approvals
+        .read(client, &WorkspaceRef::of(workspace), &digests)
+        .await?;
+    let merged = pull_requests::read(context, client, workspace, &mut reviews).await?;
+    Ok((reviews, merged))
 }
 
 /// The plan that is at the gate, including one that `run` has just created.
@@ -247,7 +275,7 @@ async fn read_state_for_deletion(
     read_state(context, client, workspace, keys).await
 }
 
-async fn read_state(
+pub(super) async fn read_state(
     context: &Context,
     client: &Client,
     workspace: &WorkspaceRef,

@@ -107,6 +107,7 @@ pub(super) fn run_request(observed: &Observed, decision: &Decision) -> Option<Ru
             Some((params.inputs_digest.clone(), approved))
         }
         RunAction::Fetch(_)
+        | RunAction::Preview(_)
         | RunAction::Reencrypt
         | RunAction::StoreHolds
         | RunAction::Replicate { .. }
@@ -149,6 +150,7 @@ pub(super) fn run_request(observed: &Observed, decision: &Decision) -> Option<Ru
             inputs_digest,
             precondition,
             annotations,
+            preview: None,
         },
         action,
         settings,
@@ -198,6 +200,8 @@ fn approval(observation: &Observation) -> RunApproval {
     RunApproval {
         method,
         approvers,
+        reviews: (observation.verdict.reviews.clone())
+            .filter(|_| method == ApprovalMethod::PullRequestReviews),
         continues: observation
             .continues
             .first()

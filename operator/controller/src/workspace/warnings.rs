@@ -21,6 +21,7 @@ pub(super) struct Facts<'a> {
     /// The outputs in the state.
     pub(super) outputs: &'a BTreeMap<Arc<str>, OutputState>,
     pub(super) missing_dependencies: &'a [WorkspaceKey],
+    pub(super) missing_repository: Option<&'a str>,
     /// The downloaded modules of the current source. `None` while the inputs are incomplete.
     pub(super) modules: Option<&'a [ModulePin]>,
 }
@@ -63,6 +64,9 @@ pub(super) fn find(spec: &WorkspaceSpec, status: &WorkspaceStatus, facts: &Facts
         )
     }));
     warnings.extend(dependencies(spec, facts));
+    warnings.extend(facts.missing_repository.map(|name| {
+        format!("spec.pullRequests.repositoryRef names Repository {name:?}, which does not exist. No pull request is previewed.")
+    }));
     warnings.extend(status.outputs.iter().filter(|output| output.withheld).map(|output| {
         format!(
             "The output {:?} contains a sensitive value, so the status and the outputs ConfigMap omit it. Declare it as \

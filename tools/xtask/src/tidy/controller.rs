@@ -14,6 +14,7 @@ const LAYERS: &[(&str, &[&str])] = &[
     (
         "manager",
         &[
+            "integrations",
             "workspace",
             "preview",
             "resolve",
@@ -23,6 +24,19 @@ const LAYERS: &[(&str, &[&str])] = &[
             "cluster",
             "telemetry",
             "model",
+        ],
+    ),
+    (
+        "integrations",
+        &[
+            "workspace",
+            "resolve",
+            "policy",
+            "executor",
+            "run",
+            "cluster",
+            "model",
+            "telemetry",
         ],
     ),
     (

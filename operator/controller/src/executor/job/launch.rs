@@ -73,8 +73,8 @@ impl JobExecutor {
         result
     }
 
-    async fn explain_conflict(&self, RunInfo { workspace, .. }: &RunInfo) -> LaunchError {
-        let name = job::secret_name(&workspace.name);
+    async fn explain_conflict(&self, run: &RunInfo) -> LaunchError {
+        let (workspace, name) = (&run.workspace, job::secret_name(&run.lane()));
         match Api::<Secret>::namespaced(self.client.clone(), &workspace.namespace)
             .get_opt(&name)
             .await
@@ -115,9 +115,13 @@ impl JobExecutor {
             (WORKSPACE_LABEL, &run.workspace.uid),
         ];
         Secret {
-            // No owner reference: a foreground deletion of the Workspace would revoke the token during an apply.
             metadata: ObjectMeta {
-                name: Some(job::secret_name(&run.workspace.name)),
+                name: Some(job::secret_name(&run.lane())),
+                // The Workspace is no owner, because its foreground deletion would revoke the token during an apply.
+                owner_references: run
+                    .preview
+                    .as_ref()
+                    .map(|preview| vec![preview.owner_reference()]),
                 labels: Some(
                     labels
                         .map(|(key, value)| (key.to_owned(), value.to_owned()))

@@ -44,8 +44,8 @@ pub(crate) struct JobExecutor {
 }
 
 impl JobExecutor {
-    pub(super) async fn current(&self, namespace: &str, name: &str, uid: &str) -> kube::Result<Option<Run>> {
-        let secret = read_secret(&self.cached_client, namespace, name).await?;
+    pub(super) async fn current(&self, namespace: &str, lane: &str, uid: &str) -> kube::Result<Option<Run>> {
+        let secret = read_secret(&self.cached_client, namespace, lane).await?;
         let Some((secret, info)) = secret
             .and_then(|secret| self.verify(secret))
             .filter(|(_, info)| info.workspace.uid == uid)
@@ -76,7 +76,7 @@ impl JobExecutor {
             }));
         };
         // The Job may have reported its result just before its Pod ended.
-        let latest = read_secret(&self.client, namespace, name).await?;
+        let latest = read_secret(&self.client, namespace, lane).await?;
         let Some(latest) = latest.filter(|latest| latest.metadata.uid == secret.metadata.uid) else {
             return Ok(None);
         };
@@ -99,6 +99,14 @@ impl JobExecutor {
     /// Deletes the Secret. That revokes the Job's token, and the garbage collector deletes the Job and the request.
     pub(super) async fn remove(&self, run: &RunInfo) -> kube::Result<()> {
         match self.secret_of(run).await? {
+            Some(secret) => self.delete(&secret).await,
+            None => Ok(()),
+        }
+    }
+
+    /// Deletes the Secret of any Job in a preview's lane. That is safe at any time, because a preview saves nothing.
+    pub(super) async fn remove_preview(&self, run: &RunInfo) -> kube::Result<()> {
+        match read_secret(&self.client, &run.workspace.namespace, &run.lane()).await? {
             Some(secret) => self.delete(&secret).await,
             None => Ok(()),
         }
@@ -224,9 +232,9 @@ impl JobExecutor {
     }
 }
 
-async fn read_secret(client: &Client, namespace: &str, workspace: &str) -> kube::Result<Option<Secret>> {
+async fn read_secret(client: &Client, namespace: &str, lane: &str) -> kube::Result<Option<Secret>> {
     let secret = Api::<Secret>::namespaced(client.clone(), namespace)
-        .get_opt(&job::secret_name(workspace))
+        .get_opt(&job::secret_name(lane))
         .await?;
     Ok(secret.filter(|secret| secret.type_.as_deref() == Some(job::SECRET_TYPE)))
 }

@@ -78,7 +78,7 @@ pub async fn run_job(mut args: OperatorArgs) -> anyhow::Result<()> {
     };
     let traces = args.otlp_endpoint.as_deref().map(Exporter::traces).transpose()?;
     let spans = traces.as_ref().map(|traces| traces.queue.clone());
-    let executor = InProcessExecutor::new(resources, limits, spans, move |_| notify.notify_one());
+    let executor = InProcessExecutor::new(Arc::new(resources), limits, spans, move |_| notify.notify_one());
     mailbox.claim().await?;
     executor.start(request, keys).await?;
 

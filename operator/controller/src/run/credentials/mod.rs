@@ -44,6 +44,8 @@ pub(crate) struct CredentialStore {
 pub(super) struct Credentials {
     /// The directory that all providers can read comes first.
     directories: Vec<PathBuf>,
+    /// A directory that no later run uses.
+    temporary: Option<PathBuf>,
     writer: Arc<Writer>,
     variables: Vec<(String, PathBuf)>,
     providers: BTreeMap<Provider, PrivateInputs>,
@@ -76,11 +78,37 @@ impl CredentialStore {
         workspace: &WorkspaceRef,
         inputs: &RunInputs,
     ) -> Result<Credentials, CredentialError> {
-        let mut credentials = Credentials::default();
+        let base = self.base.join(&workspace.namespace);
+        self.write_below(Credentials::default(), &base, client, workspace, inputs)
+            .await
+    }
+
+    /// Writes the files apart from those of the Workspace's own runs, in a directory that is removed with them.
+    pub(super) async fn write_temporary(
+        &self,
+        directory: &str,
+        client: &Client,
+        workspace: &WorkspaceRef,
+        inputs: &RunInputs,
+    ) -> Result<Credentials, CredentialError> {
+        let (mut credentials, base) = (Credentials::default(), self.base.join(directory));
+        credentials.temporary = Some(base.clone());
+        self.write_below(credentials, &base, client, workspace, inputs)
+            .await
+    }
+
+    async fn write_below(
+        &self,
+        mut credentials: Credentials,
+        base: &Path,
+        client: &Client,
+        workspace: &WorkspaceRef,
+        inputs: &RunInputs,
+    ) -> Result<Credentials, CredentialError> {
         if inputs.files.is_empty() && inputs.providers.is_empty() {
             return Ok(credentials);
         }
-        let (namespace, base) = (&workspace.namespace, self.base.join(&workspace.namespace));
+        let namespace = &workspace.namespace;
         credentials.variables = self
             .fill(
                 &mut credentials,
@@ -216,6 +244,9 @@ impl Drop for Credentials {
             if let Err(error) = fs::remove_file(entry.path()) {
                 tracing::warn!(%error, "failed to remove a credential file");
             }
+        }
+        if let Some(directory) = &self.temporary {
+            super::workdir::remove(directory);
         }
     }
 }

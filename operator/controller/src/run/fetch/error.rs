@@ -56,6 +56,15 @@ pub(crate) enum FetchError {
         path = .0
     )]
     TooLarge(String),
+    #[error("{0} has a source that the Workspace does not use yet.")]
+    NotPinned(String),
     #[error("Failed to read the source because of an internal error: {0}.")]
     Internal(#[from] tokio::task::JoinError),
+}
+
+impl FetchError {
+    /// Whether the source has no root module at `spec.source.path`.
+    pub(crate) fn is_missing_root(&self) -> bool {
+        matches!(self, Self::NoDirectory { .. } | Self::NoConfiguration { .. })
+    }
 }

@@ -44,7 +44,7 @@ pub(super) enum Scope {
 }
 
 pub(super) struct Loaded {
-    bundle: Bundle,
+    pub(super) bundle: Bundle,
     /// The files in the module directories, if the bundle is more than that.
     module_files: Option<Bundle>,
     /// The encoded selection. Unlike the view in the bundle, it does not name the files of other environments.

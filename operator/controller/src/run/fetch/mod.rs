@@ -5,11 +5,12 @@
 
 pub(crate) mod collect;
 mod download;
-mod error;
+pub(crate) mod error;
 pub(super) mod files;
 mod load;
 mod modules;
 mod paths;
+pub(crate) mod proposed;
 mod selection;
 pub(crate) mod variable_files;
 

@@ -125,6 +125,10 @@ impl<'a> ModuleLoader<'a> {
 
     /// Blocks until the package is in the cache.
     fn download(&self, call: &ModuleRequest<'_>) -> Result<(Content, Pin), FetchError> {
+        let (request, package) = (self.request, ashlar_sources::package_name(call.source));
+        if request.allows_only_pins && request.pins.iter().all(|pin| pin.source != package) {
+            return Err(FetchError::NotPinned(call.path.to_string()));
+        }
         let download = self
             .remote
             .download(call, &self.fetcher, &self.keyring, &|_, _| {});

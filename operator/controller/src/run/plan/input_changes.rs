@@ -19,6 +19,8 @@ use crate::{
     run::{session::RunSession, variables::listed_ephemeral},
 };
 
+/// Ends the name of the entry for a Secret's content.
+pub(super) const CONTENT: &str = " (content)";
 const MAX_TEXT_BYTES: usize = 16 << 10;
 const MAX_LEAVES: usize = 200;
 
@@ -57,14 +59,14 @@ pub(super) fn of_plan(session: &RunSession, inputs: &RunInputs, created: &Create
             Setting::Value(text) => general.insert(field.clone(), masker.text(text)),
             Setting::SecretKey { name, key } => {
                 general.insert(
-                    format!("{field} (content)"),
+                    format!("{field}{CONTENT}"),
                     masker.hidden(&secret_content(inputs, field)),
                 );
                 general.insert(field.clone(), masker.name(&format!("key {key} of Secret {name}")))
             }
         };
     }
-    let account = session.settings.service_account.iter();
+    let account = session.workspace_account().into_iter();
     general.extend(account.map(|name| ("serviceAccountName".to_owned(), masker.name(name))));
     let pins = plan.providers.iter().filter(|pin| pin.version != "0.0.0");
     general.extend(pins.map(|pin| (format!("{} version", pin.provider), masker.name(&pin.version))));

@@ -12,6 +12,7 @@ mod moves;
 pub(super) mod operation;
 pub(crate) mod options;
 mod prepare;
+pub(super) mod preview;
 mod protection;
 mod provider_inputs;
 mod provisioners;

@@ -83,6 +83,9 @@ async fn publish(session: &RunSession, plan: &PlanStatus, diff: &PlanDiff) -> Re
             .annotations_mut()
             .insert(PUBLISHED_AT.to_owned(), now.clone());
         object.owner_references_mut().push(workspace.owner_reference());
+        if let Some(preview) = &session.preview {
+            preview.adopt(&mut object.metadata);
+        }
         if let Err(error) = ensure(&api(session), &object).await {
             // Delete the parts created so far, so that they do not displace a complete diff. Pruning removes the rest.
             for created in reference.names().take_while(|created| *created != name) {
@@ -110,9 +113,10 @@ async fn ensure(api: &Api<Plan>, object: &Plan) -> kube::Result<()> {
     api.create(&post_params(), object).await.map(drop)
 }
 
-/// Deletes the oldest diffs beyond `spec.history.plans`, but never the `current` one.
+/// Deletes the oldest diffs beyond `spec.history.plans`, but never the `current` one. A PullRequest prunes its own diffs.
 async fn prune(session: &RunSession, current: Option<&PlanRef>) {
     if !session.history.is_empty
+        && session.preview.is_none()
         && let Err(error) = try_prune(session, current).await
     {
         tracing::warn!(error = api_error(&error), "failed to delete old Plan objects");

@@ -114,8 +114,7 @@ pub(super) async fn record(
         .unbound_digest
         .as_ref()
         .is_some_and(|digest| *digest == digest_with(None));
-    let binding =
-        (!keeps_digest).then(|| binding::for_digest(inputs, &session.settings, &plan.given_again, keys));
+    let binding = (!keeps_digest).then(|| session.binding(inputs, plan));
     let digest = digest_with(binding.as_deref());
     let outputs = (!has_changes).then(|| outputs::status_outputs(&stored.state, &baseline.withheld));
     let (mut remainder_of, mut pending) = (None, None);

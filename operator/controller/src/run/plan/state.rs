@@ -15,7 +15,7 @@ use crate::{
     },
 };
 
-const OPERATION: &str = "OperationTypePlan";
+pub(super) const OPERATION: &str = "OperationTypePlan";
 
 pub(super) enum PlanState {
     Locked(Box<LockedState>),
@@ -163,7 +163,7 @@ async fn read_if_idle(session: &RunSession) -> Option<(Slot, Recovered)> {
     (is_clean && !diverges(session, &stored)).then_some((slot, stored))
 }
 
-fn is_same(planned: &Recovered, current: &Recovered) -> bool {
+pub(super) fn is_same(planned: &Recovered, current: &Recovered) -> bool {
     (&planned.state, &planned.begun, &planned.owner, &planned.uncertain)
         == (&current.state, &current.begun, &current.owner, &current.uncertain)
 }

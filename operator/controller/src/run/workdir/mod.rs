@@ -19,6 +19,7 @@ use std::{
     },
 };
 
+use ashlar_port::StopFlag;
 use jiff::Timestamp;
 use sha2::{Digest, Sha256};
 
@@ -40,7 +41,8 @@ pub(crate) struct Workdirs {
 /// A working directory. It is removed when the last run or idle provider process releases it.
 pub(crate) struct Workdir {
     path: PathBuf,
-    workspace_uid: String,
+    /// Identifies the Workspace or the preview that may reuse the directory.
+    user: String,
     all: Arc<Workdirs>,
 }
 
@@ -55,6 +57,10 @@ impl Workdirs {
         })
     }
 
+    pub(crate) fn path(&self, name: &Path) -> PathBuf {
+        self.base.join(name)
+    }
+
     /// Returns the directory `name` with exactly `files` in it. Blocks.
     pub(crate) fn prepare(
         self: &Arc<Self>,
@@ -62,10 +68,21 @@ impl Workdirs {
         workspace_uid: &str,
         files: &Snapshot,
     ) -> io::Result<Arc<Workdir>> {
-        let path = self.base.join(name);
+        self.prepare_unless(name, workspace_uid, files, &StopFlag::new())
+    }
+
+    /// Like [`Self::prepare`], but never replaces the directory of a run that has set `stop` to take it over.
+    pub(crate) fn prepare_unless(
+        self: &Arc<Self>,
+        name: &Path,
+        user: &str,
+        files: &Snapshot,
+        stop: &StopFlag,
+    ) -> io::Result<Arc<Workdir>> {
+        let path = self.path(name);
         let existing = self.live().get(&path).and_then(Weak::upgrade);
         if let Some(existing) = existing
-            && existing.workspace_uid == workspace_uid
+            && existing.user == user
             && disk::scan(&path, files, 0)
                 .is_ok_and(|scan| scan.changes.is_empty() && !scan.has_other_changes)
         {
@@ -77,6 +94,9 @@ impl Workdirs {
         );
         let prepared = disk::write(&draft, files, self.owner).and_then(|()| {
             let mut live = self.live();
+            if stop.is_set() {
+                return Err(io::ErrorKind::Interrupted.into());
+            }
             fs::create_dir_all(path.parent().unwrap_or(&self.base))?;
             if path.exists() {
                 fs::rename(&path, &replaced)?;
@@ -84,7 +104,7 @@ impl Workdirs {
             fs::rename(&draft, &path)?;
             let workdir = Arc::new(Workdir {
                 path: path.clone(),
-                workspace_uid: workspace_uid.to_owned(),
+                user: user.to_owned(),
                 all: self.clone(),
             });
             live.insert(path, Arc::downgrade(&workdir));

@@ -44,6 +44,7 @@ fn missing_approval(observed: &Observation, plan: &ObservedPlan) -> Option<Wait>
         {
             return None;
         }
+        (Quorum::NotRequired, Gate::Manual(_)) if observed.verdict.reviews.is_some() => return None,
         // A consumed approval stays in the spec, and is not a mistake.
         (Quorum::NotRequired, Gate::Manual(approved)) => approved
             .clone()

@@ -3,7 +3,7 @@
 //! An apply is recorded before it starts, and a plan after it ends. A failure to write a record does not stop the Workspace, so
 //! that an installation without the Run CRD, or a namespace at its quota, keeps working.
 
-mod record;
+pub(super) mod record;
 
 use std::cmp::Reverse;
 

@@ -45,12 +45,15 @@ pub(super) fn object(run: &RunInfo, plan: Option<&PlanStatus>, report: RunReport
     object
         .owner_references_mut()
         .push(run.workspace.owner_reference());
+    if let Some(preview) = &run.preview {
+        preview.adopt(&mut object.metadata);
+    }
     object.status = Some(report);
     Some(object)
 }
 
 /// The record of a finished plan run, if it failed or found changes other than those of the `previous` plan.
-pub(super) fn finished_plan(run: &Run, previous: Option<&PlanStatus>) -> Option<ashlar_api::Run> {
+pub(crate) fn finished_plan(run: &Run, previous: Option<&PlanStatus>) -> Option<ashlar_api::Run> {
     let is_new = |plan: &PlanStatus| previous.is_none_or(|previous| previous.digest != plan.digest);
     let plan = match &run.result()?.outcome {
         Ok(Outcome::Planned { plan, .. }) if plan.standing == Standing::Pending && is_new(plan) => {

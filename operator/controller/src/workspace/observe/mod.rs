@@ -50,7 +50,7 @@ use crate::{
         run_state::Run,
         workspace_ref::WorkspaceRef,
     },
-    policy::{self, Subject, authorship},
+    policy::{self, Subject, authorship, pull_requests::MergedRequests},
     resolve::{Resolution, resolve, retained::RetainedInputs, source::History},
 };
 
@@ -141,6 +141,7 @@ pub(super) fn observe(snapshot: Snapshot<'_>) -> Observed {
     let (mut stored, mut others) = (Stored::default(), Neighbors::default());
     let (mut inputs, mut resolution, mut unreadable) = (None, None, None);
     let (mut policy_inputs, mut retainable, mut has_unreadable_outputs) = (None, None, false);
+    let (mut merged, mut missing_repository) = (MergedRequests::default(), None);
     match contents {
         Contents::Skipped => {}
         Contents::InvalidStateName(message) => inputs = Some(Err(InputError::Invalid(message))),
@@ -150,8 +151,10 @@ pub(super) fn observe(snapshot: Snapshot<'_>) -> Observed {
             policies,
             reviews,
             neighbors,
+            merged: requests,
+            missing_repository: name,
         } => {
-            policy_inputs = Some((policies, reviews));
+            (policy_inputs, merged, missing_repository) = (Some((policies, reviews)), requests, name);
             stored = stored::merge(&mut status, &workspace, read, run.as_ref(), &keys, now);
             (unreadable, annotations.settled) = (stored.error.take(), stored.settled.take());
             match neighbors {
@@ -282,8 +285,13 @@ pub(super) fn observe(snapshot: Snapshot<'_>) -> Observed {
     delays::merge(&mut status, &delays);
     let (rules, verdict) = policy_inputs.map_or_else(Default::default, |(policies, mut reviews)| {
         if let (Ok(reviews), Some(plan)) = (&mut reviews, &status.plan) {
-            reviews.retain(|review| {
-                review.spec.digest == plan.digest || continues.contains(&review.spec.digest)
+            reviews.retain_mut(|review| {
+                if review.spec.digest == plan.digest || continues.contains(&review.spec.digest) {
+                    return true;
+                }
+                // An approval of another digest remains only to explain why it does not count.
+                review.unverified = merged.explain_outdated(review, &status);
+                review.unverified.is_some()
             });
         }
         let subject = Subject {
@@ -294,6 +302,8 @@ pub(super) fn observe(snapshot: Snapshot<'_>) -> Observed {
             concerns: &concerns,
             is_uncertain: !state.uncertain.is_empty(),
             rejected_at: holds::rejected_at(spec, &status),
+            merged: &merged,
+            continues: &continues,
             now,
         };
         policy::review(subject, &policies, &reviews)
@@ -311,6 +321,7 @@ pub(super) fn observe(snapshot: Snapshot<'_>) -> Observed {
             namespace: &reference.namespace,
             outputs,
             missing_dependencies: &others.missing_dependencies,
+            missing_repository: missing_repository.as_deref(),
             modules: resolution.current.is_ok().then_some(modules),
         };
         status.warnings = warnings::find(spec, &status, &facts);

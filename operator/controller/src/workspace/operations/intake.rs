@@ -38,6 +38,8 @@ pub(in crate::workspace) async fn run(
         let step = match operation.spec.ty {
             _ if is_finished(&operation) => None,
             OperationType::ForceUnlock => Some(unlock(context, &reference, &operation).await?),
+            // The task of the Repository reads the permission from this result.
+            OperationType::Preview => Some((Succeeded, "The commit may be previewed.".to_owned())),
             OperationType::Cancel => cancel::step(context, workspace, run, &operation).await?,
             _ => None,
         };

@@ -58,6 +58,7 @@ fn merge(mut status: WorkspaceStatus, result: RunResult) -> WorkspaceStatus {
             requested_at: Some("now".to_owned()),
             ..HandledAnnotations::default()
         },
+        preview: None,
     };
     let schedule = Schedule {
         jitter: 0.0,

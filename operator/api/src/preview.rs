@@ -1,0 +1,90 @@
+//! A Workspace's settings for pull requests: previews, and reviews on the Git host.
+
+use kube::KubeSchema;
+use serde::{Deserialize, Serialize};
+
+use crate::{
+    execution::ExecutionMode, provider_config::ProviderConfigRef, pull_request::HostUser, rules,
+    variable::Variable,
+};
+
+/// Preview settings of a Workspace.
+#[derive(KubeSchema, Clone, Debug, Default, Deserialize, Serialize, PartialEq)]
+#[serde(rename_all = "camelCase")]
+pub struct PreviewSettings {
+    /// Repository whose pull requests are previewed.
+    pub repository_ref: RepositoryRef,
+    /// ServiceAccount for previews. It reads the Secrets and ConfigMaps of variables, and identifies providers. With this
+    /// field or `configRefs`, previews get none of the Workspace's `env`, `credentialFiles`, provider configurations and
+    /// ServiceAccount.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schemars(length(min = 1, max = 253))]
+    #[x_kube(validation = rules::object_name())]
+    pub service_account_name: Option<String>,
+    /// ProviderConfigs and ClusterProviderConfigs for previews, at most one per provider. If the Workspace has a
+    /// ServiceAccount, also set `serviceAccountName`.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schemars(length(max = 16))]
+    #[x_kube(merge_strategy = ListMerge::Atomic)]
+    pub config_refs: Vec<ProviderConfigRef>,
+    /// Values that replace those of `spec.variables` in previews, for variables that hold credentials. Unless such a variable
+    /// is ephemeral, the plan after the merge has another digest.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schemars(length(max = 32))]
+    #[x_kube(merge_strategy = ListMerge::Map(vec!["name".into()]))]
+    pub variables: Vec<Variable>,
+    /// `Job` executes previews in Jobs, and `InProcess` in the operator's Pod. By default, they execute where the
+    /// Workspace's plans do.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub execution_mode: Option<ExecutionMode>,
+}
+
+impl PreviewSettings {
+    /// Whether previews have their own credentials instead of the Workspace's.
+    pub fn has_own_identity(&self) -> bool {
+        self.service_account_name.is_some() || !self.config_refs.is_empty()
+    }
+}
+
+/// Reference to a Repository.
+#[derive(KubeSchema, Clone, Debug, Default, Deserialize, Serialize, PartialEq)]
+pub struct RepositoryRef {
+    /// Name of the Repository, in the Workspace's namespace.
+    #[schemars(length(min = 1, max = 253))]
+    #[x_kube(validation = rules::object_name())]
+    pub name: String,
+}
+
+/// The reviews on a Git host that approve a plan.
+#[derive(KubeSchema, Clone, Debug, Default, Deserialize, Serialize, PartialEq)]
+#[x_kube(validation = Rule::new("self.count <= size(self.users)").message("count must not exceed the number of users"))]
+pub struct ReviewRequirement {
+    /// The `spec.url` of the Repository whose reviews count. It prevents an editor from substituting another host.
+    #[schemars(length(min = 1, max = 512))]
+    #[x_kube(validation = rules::http_url())]
+    pub url: String,
+    /// Numeric IDs of the users whose reviews count. The author of the pull request never counts.
+    #[schemars(length(min = 1, max = 64))]
+    #[x_kube(merge_strategy = ListMerge::Set)]
+    pub users: Vec<i64>,
+    /// Number of distinct users who must approve, from 1 to 10. Defaults to 1.
+    #[serde(default = "one")]
+    #[schemars(range(min = 1, max = 10))]
+    pub count: i32,
+}
+
+fn one() -> i32 {
+    1
+}
+
+/// The reviews on a Git host with which a plan passed the gate.
+#[derive(KubeSchema, Clone, Debug, Default, Deserialize, Serialize, PartialEq)]
+#[serde(rename_all = "camelCase")]
+pub struct RunReviews {
+    /// Name of the PullRequest.
+    pub pull_request: String,
+    /// Address of the pull request's page.
+    pub url: String,
+    /// Users whose approvals counted. The Git host identified them, not the API server.
+    pub reviewers: Vec<HostUser>,
+}

@@ -1,0 +1,257 @@
+//! Previews one pull request for one Workspace: compares the files before and after the merge, and plans them if they differ.
+
+use std::sync::Arc;
+
+use ashlar_api::{Reason, Run as RunObject};
+use ashlar_sources::{Content, Credentials};
+use kube::{Api, ResourceExt};
+use tokio::sync::watch;
+
+use super::{
+    entry::{Evaluation, Planned},
+    target::{Branch, Target},
+    trees::{Downloads, TreeRequest, Trees},
+};
+use crate::{
+    integrations::task::Services,
+    model::{
+        field_manager::post_params,
+        inputs::ObjectData,
+        message::api_error,
+        preview::PreviewInfo,
+        request::RunRequest,
+        result::{Outcome, RunError},
+        run_state::Run,
+        source::{FetchRequest, LoadedFiles, SourceLocation},
+    },
+    policy::Obstacle,
+    run::fetch::{error::FetchError, proposed},
+    workspace::{
+        finished_plan,
+        proposal::{Change, Proposal},
+    },
+};
+
+pub(super) struct Subject {
+    pub(super) services: Arc<Services>,
+    pub(super) downloads: Arc<Downloads>,
+    pub(super) target: Target,
+    pub(super) preview: PreviewInfo,
+    pub(super) target_branch: String,
+    pub(super) head: String,
+    pub(super) merge_base: Option<String>,
+    pub(super) is_fork: bool,
+    /// False for a fork's commit that no user has allowed.
+    pub(super) is_allowed: bool,
+    /// The URL and the credentials with which a Flux source's commits are downloaded. They never reach a run.
+    pub(super) repository: (String, ObjectData),
+}
+
+/// What a plan needs to be interpreted.
+struct Origin {
+    base_commit: String,
+    config_digest: String,
+    notes: Vec<String>,
+}
+
+pub(super) async fn run(subject: Subject, mut cancel: watch::Receiver<()>) -> Evaluation {
+    let context = &subject.services.context;
+    let prepare = async {
+        let proposal = Proposal::read(context, &subject.target.workspace).await?;
+        let (request, origin) = Box::pin(subject.prepare(&proposal)).await?;
+        Ok((request, proposal.keys, origin))
+    };
+    // The sender is dropped to cancel.
+    let (request, keys, origin) = tokio::select! {
+        prepared = prepare => match prepared {
+            Ok(prepared) => prepared,
+            Err(evaluation) => return evaluation,
+        },
+        _ = cancel.changed() => return Evaluation::Interrupted,
+    };
+    let cancelled = async { drop(cancel.changed().await) };
+    let run = Box::pin(subject.services.previews.run(request, keys, cancelled)).await;
+    let name = subject.record(&run).await;
+    match run.result().map(|result| result.outcome.clone()) {
+        Some(Ok(Outcome::Planned { plan, contents, .. })) => Evaluation::Planned(Box::new(Planned {
+            plan: *plan,
+            changes: contents.unwrap_or_default().changes,
+            head_commit: subject.head,
+            base_commit: origin.base_commit,
+            config_digest: origin.config_digest,
+            notes: origin.notes,
+            run: name,
+        })),
+        Some(Err(RunError::Failed { reason, message })) => {
+            Evaluation::Failed(Obstacle { reason, message }, name)
+        }
+        Some(Err(RunError::LockHeld(_))) => Evaluation::Locked,
+        _ => Evaluation::Interrupted,
+    }
+}
+
+impl From<Obstacle> for Evaluation {
+    fn from(obstacle: Obstacle) -> Self {
+        Self::Failed(obstacle, None)
+    }
+}
+
+fn source_failed(error: impl ToString) -> Evaluation {
+    Evaluation::from(Obstacle {
+        reason: Reason::SourceFailed,
+        message: error.to_string(),
+    })
+}
+
+impl Subject {
+    /// The error is the result of a preview that needs no run.
+    async fn prepare(&self, proposal: &Proposal<'_>) -> Result<(RunRequest, Origin), Evaluation> {
+        let workspace = &self.target.workspace;
+        let download = self.downloads.share(self.tree_request(&proposal.fetch)?);
+        let trees = self
+            .downloads
+            .trees(self.services.previews.fetcher(), &download)
+            .await;
+        let trees = trees.map_err(source_failed)?;
+        let files = self
+            .changed_files(proposal, &trees)
+            .await
+            .ok_or(Evaluation::Unaffected)?;
+        if workspace.spec.suspend {
+            return Err(Evaluation::Suspended);
+        }
+        if !self.is_allowed {
+            return Err(Evaluation::NotAllowed);
+        }
+        let files = files.map_err(source_failed)?;
+        let origin = Origin {
+            base_commit: trees.base.revision.clone(),
+            config_digest: files.config_digest.clone(),
+            notes: self.notes(&trees, &files),
+        };
+        let change = Change {
+            files,
+            revision: self.head.clone(),
+            is_fork: self.is_fork,
+            preview: self.preview.clone(),
+        };
+        let settings = workspace
+            .spec
+            .pull_requests
+            .as_ref()
+            .ok_or(Evaluation::Interrupted)?;
+        Ok((proposal.request(settings, change).await?, origin))
+    }
+
+    fn tree_request(&self, fetch: &FetchRequest) -> Result<TreeRequest, Evaluation> {
+        let (url, credentials, submodules) = match (&self.target.branch, &fetch.location, &self.target.flux) {
+            (Branch::Unknown(message), ..) => return Err(source_failed(message)),
+            (_, SourceLocation::Git { url, submodules, .. }, _) => (
+                url,
+                fetch.source_credentials().map_err(source_failed)?,
+                *submodules,
+            ),
+            (_, _, flux) => {
+                let (url, secret) = &self.repository;
+                let submodules = flux.as_ref().is_some_and(|flux| flux.submodules);
+                (
+                    url,
+                    Credentials::from_secret(secret).map_err(source_failed)?,
+                    submodules,
+                )
+            }
+        };
+        Ok(TreeRequest {
+            url: url.clone(),
+            credentials,
+            // The author of a fork chooses the URLs of its submodules.
+            submodules: submodules && self.is_allowed,
+            flux: self.target.flux.clone(),
+            target_branch: self.target_branch.clone(),
+            head: self.head.clone(),
+            merge_base: self.merge_base.clone(),
+            fetched: self.target.commit().map(str::to_owned),
+        })
+    }
+
+    /// The files after the merge, or `None` if the merge changes none that the Workspace can use.
+    async fn changed_files(
+        &self,
+        proposal: &Proposal<'_>,
+        trees: &Trees,
+    ) -> Option<Result<LoadedFiles, FetchError>> {
+        let previews = &self.services.previews;
+        let request = FetchRequest {
+            allows_only_pins: !self.is_allowed,
+            ..proposal.fetch.clone()
+        };
+        let load = async |content: &Content| {
+            let workspace = (&proposal.reference, &proposal.keys);
+            proposed::load(
+                previews.fetcher(),
+                content,
+                &request,
+                workspace,
+                proposal.timeout(),
+            )
+            .await
+        };
+        let _permit = previews.comparisons.admit(&proposal.reference.namespace).await;
+        let merged = load(&trees.merged).await;
+        let fetched = request
+            .fetched
+            .as_ref()
+            .filter(|_| self.target.commit() == Some(&trees.base.revision));
+        if let (Ok(merged), Some(fetched)) = (&merged, fetched)
+            && merged.config_digest == fetched.config_digest
+        {
+            return None;
+        }
+        // The fetched digest can differ for other reasons, so the target branch is loaded in the same way.
+        let is_same = match (load(&trees.base).await, &merged) {
+            (Ok(base), Ok(merged)) => base.config_digest == merged.config_digest,
+            (Err(base), Err(merged)) => base.is_missing_root() && merged.is_missing_root(),
+            _ => false,
+        };
+        (!is_same).then_some(merged)
+    }
+
+    fn notes(&self, trees: &Trees, files: &LoadedFiles) -> Vec<String> {
+        let mut notes = Vec::new();
+        let mut conflicts = trees.conflicts.iter();
+        if let Some(path) = conflicts.find(|path| files.bundle.files.contains_key(*path)) {
+            notes.push(format!(
+                "The target branch also changed {path:.200}, and the pull request's version was planned. Update the pull request."
+            ));
+        }
+        if self.merge_base.is_none() {
+            notes.push(
+                "The branches have no common commit, so the head was planned without a merge.".to_owned(),
+            );
+        }
+        if self.target.flux.as_ref().is_some_and(|flux| flux.has_includes) {
+            notes.push(
+                "The files in the GitRepository's spec.include are not part of the preview.".to_owned(),
+            );
+        }
+        let status = self.target.workspace.status.as_ref();
+        if status
+            .and_then(|status| status.run.as_ref())
+            .is_some_and(|run| !run.uncertain.is_empty())
+        {
+            notes.push("The Workspace has uncertain changes. Resolve them before you approve.".to_owned());
+        }
+        notes
+    }
+
+    /// Creates the Run object of a plan that has changes or failed, and returns its name.
+    async fn record(&self, run: &Run) -> Option<String> {
+        let object = finished_plan(run, None)?;
+        let client = self.services.context.client.clone();
+        let api = Api::<RunObject>::namespaced(client, &run.info.workspace.namespace);
+        let created = api.create(&post_params(), &object).await;
+        let created = created
+            .inspect_err(|error| tracing::warn!(error = api_error(error), "failed to write a Run object"));
+        Some(created.ok()?.name_any())
+    }
+}

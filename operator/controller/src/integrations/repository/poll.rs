@@ -1,0 +1,234 @@
+//! Brings the PullRequests up to date with the Git host.
+
+use std::{cmp::Reverse, collections::BTreeMap};
+
+use ashlar_api::{
+    CHECK_SOURCE, ForkPolicy, PullRequestSettings, PullRequestState, Repository, RepositorySpec,
+    WorkspaceKey, escape_line,
+};
+use ashlar_githost::{Host, HostError, HostErrorKind, Request};
+use jiff::Timestamp;
+
+use super::{
+    connection::Connection,
+    entry::{is_followed, restore_after_merge},
+    store::{Store, Tracked},
+    target::Targets,
+};
+use crate::{integrations::task::Task, model::time::status_time, workspace::annotate};
+
+const MAX_TITLE_CHARS: usize = 200;
+const MAX_REVIEWS: usize = 200;
+
+enum PollError {
+    Host(HostError),
+    Api(kube::Error),
+}
+
+impl From<HostError> for PollError {
+    fn from(error: HostError) -> Self {
+        Self::Host(error)
+    }
+}
+
+impl From<kube::Error> for PollError {
+    fn from(error: kube::Error) -> Self {
+        Self::Api(error)
+    }
+}
+
+pub(super) async fn run(
+    task: &Task,
+    repository: &Repository,
+    connection: &mut Connection,
+    targets: &Targets,
+    store: &mut Store,
+) -> kube::Result<()> {
+    let result = poll(task, repository, connection, targets, store).await;
+    let is_answered = !matches!(result, Err(PollError::Host(_)));
+    task.context().metrics().integrations.record_poll(is_answered);
+    match result {
+        Ok(()) => connection.record_poll(),
+        Err(PollError::Host(error)) => connection.record_failure(&error),
+        Err(PollError::Api(error)) => {
+            // A lasting error, such as a full quota, must not turn the retries into polls.
+            connection.record_poll();
+            return Err(error);
+        }
+    }
+    Ok(())
+}
+
+async fn poll(
+    task: &Task,
+    repository: &Repository,
+    connection: &mut Connection,
+    targets: &Targets,
+    store: &mut Store,
+) -> Result<(), PollError> {
+    if let (Some(host), None) = (connection.host(), &connection.default_branch) {
+        connection.default_branch = Some(host.default_branch().await?);
+    }
+    let Some(host) = connection.host() else {
+        return Ok(());
+    };
+    let (spec, settings) = (&repository.spec, &repository.spec.pull_requests);
+    let listed = host.open_requests().await?.into_iter();
+    let mut open = BTreeMap::from_iter(listed.map(|request| (request.number, request)));
+    for number in Vec::from_iter(store.requests.keys().copied()) {
+        let Some(tracked) = store.requests.get_mut(&number) else {
+            continue;
+        };
+        let request = match open.remove(&number) {
+            Some(request) => Some(request),
+            // A listing can skip an entry if it changes between two pages, so only this answer closes a pull request.
+            None if tracked.status.state == PullRequestState::Open => host.request(number).await?,
+            None => continue,
+        };
+        match request.filter(|request| !request.fork || settings.forks != ForkPolicy::Never) {
+            Some(request) => update(task, spec, host, targets, tracked, request).await?,
+            None => store.remove(task, number).await?,
+        }
+    }
+    let tracked = store
+        .requests
+        .values()
+        .filter(|tracked| tracked.is_open())
+        .count();
+    let (new, excess) = select(open.into_values().collect(), settings, tracked);
+    for request in new {
+        store.create(task, repository, request.number).await?;
+        if let Some(tracked) = store.requests.get_mut(&request.number) {
+            update(task, spec, host, targets, tracked, request).await?;
+        }
+    }
+    for tracked in store.requests.values_mut() {
+        read_reviews(host, targets, tracked).await?;
+    }
+    connection.excess = excess;
+    Ok(())
+}
+
+/// The pull requests to start tracking, and how many more exceed the limit. Forks come last, because anyone can open them.
+fn select(
+    mut requests: Vec<Request>,
+    settings: &PullRequestSettings,
+    tracked: usize,
+) -> (Vec<Request>, usize) {
+    requests.retain(|request| {
+        (!request.draft || settings.drafts) && (!request.fork || settings.forks != ForkPolicy::Never)
+    });
+    requests.sort_by_key(|request| (request.fork, Reverse(request.number)));
+    let limit = usize::try_from(settings.max_open).unwrap_or(0);
+    let mut free = limit.saturating_sub(tracked);
+    let total = requests.len();
+    requests.retain(|request| {
+        // Half of the places are reserved for the repository's own branches.
+        let is_admitted = free > if request.fork { limit / 2 } else { 0 };
+        free -= usize::from(is_admitted);
+        is_admitted
+    });
+    let excess = total - requests.len();
+    (requests, excess)
+}
+
+async fn update(
+    task: &Task,
+    spec: &RepositorySpec,
+    host: &Host,
+    targets: &Targets,
+    tracked: &mut Tracked,
+    request: Request,
+) -> Result<(), PollError> {
+    let status = &tracked.status;
+    let has_moved =
+        (&status.head_commit, &status.target_branch) != (&request.head_commit, &request.target_branch);
+    let mut merge_base = status.merge_base.clone();
+    if request.state == PullRequestState::Open && (has_moved || request.merge_base.is_some()) {
+        merge_base = match host.merge_base(&request).await {
+            // The branches have no common commit.
+            Err(error) if error.kind == HostErrorKind::Rejected => None,
+            found => Some(found?),
+        };
+    }
+    // The approvals are gone before the status says so, and before the pull request can be reopened.
+    if request.state == PullRequestState::Closed && status.state != PullRequestState::Closed {
+        tracked.withdraw_approvals(task).await?;
+    }
+    let status = &mut tracked.status;
+    if status.head_commit != request.head_commit {
+        status
+            .workspaces
+            .iter_mut()
+            .for_each(|entry| entry.allowed_by = None);
+    }
+    let is_merged_now = request.state == PullRequestState::Merged && status.state != request.state;
+    status.closed_at = (request.state != PullRequestState::Open).then(|| status_time(Timestamp::now()));
+    status.title = escape_line(&request.title)
+        .chars()
+        .take(MAX_TITLE_CHARS)
+        .collect();
+    status.url = format!("{:.1000}", escape_line(&request.url));
+    (status.repository_url, status.api_url) = (spec.url.clone(), spec.api_url.clone());
+    (status.state, status.draft, status.fork) = (request.state, request.draft, request.fork);
+    (status.author, status.target_branch) = (request.author, request.target_branch);
+    (status.head_commit, status.merge_base) = (request.head_commit, merge_base);
+    status.merge_commit = request.merge_commit;
+    if is_merged_now {
+        restore_after_merge(status);
+        request_fetch(task, targets, tracked).await;
+    }
+    Ok(())
+}
+
+/// Asks the Workspaces that a merge affects to fetch it now. If that fails, they find it with their next poll.
+async fn request_fetch(task: &Task, targets: &Targets, tracked: &Tracked) {
+    let commit = tracked.status.merge_commit.as_deref();
+    for entry in tracked
+        .status
+        .workspaces
+        .iter()
+        .filter(|entry| is_followed(entry))
+    {
+        let target = targets.by_name.get(&entry.name);
+        if commit.is_some() && target.is_some_and(|target| target.flux.is_none() && target.commit() != commit)
+        {
+            let key = WorkspaceKey::new(&entry.name, None, &task.namespace);
+            if let Err(error) = annotate(task.context(), &key, CHECK_SOURCE, commit).await {
+                tracing::warn!(%error, "failed to request a fetch after a merge");
+            }
+        }
+    }
+}
+
+/// Reads the reviews of a merged pull request while a Workspace can still use them.
+async fn read_reviews(host: &Host, targets: &Targets, tracked: &mut Tracked) -> Result<(), HostError> {
+    let entries = tracked
+        .status
+        .workspaces
+        .iter()
+        .filter(|entry| is_followed(entry));
+    let mut workspaces = entries.filter_map(|entry| targets.by_name.get(&entry.name));
+    if tracked.status.state != PullRequestState::Merged
+        || !workspaces.any(|target| target.workspace.spec.approval.pull_request_reviews.is_some())
+    {
+        return Ok(());
+    }
+    let mut reviews = match host.reviews(tracked.object.spec.number).await {
+        Err(error) if error.kind == HostErrorKind::Rejected => {
+            tracing::warn!(%error, "failed to read the reviews of a pull request");
+            Vec::new()
+        }
+        reviews => reviews?,
+    };
+    // Anyone may review a public repository, so the limit drops those that no Workspace lists.
+    let requirements = targets
+        .by_name
+        .values()
+        .flat_map(|target| &target.workspace.spec.approval.pull_request_reviews);
+    let listed = Vec::from_iter(requirements.flat_map(|requirement| &requirement.users));
+    reviews.sort_by_key(|review| !listed.contains(&&review.user.id));
+    reviews.truncate(MAX_REVIEWS);
+    tracked.status.reviews = reviews;
+    Ok(())
+}

@@ -1,0 +1,215 @@
+//! Builds the request that plans other files with a Workspace's settings and state. It writes nothing.
+
+use ashlar_api::{PreviewSettings, Reason, Workspace, WorkspaceSpec, WorkspaceStatus};
+use ashlar_store::kube::{Keyring, WorkspaceKeys};
+use jiff::Timestamp;
+
+use super::{context::Context, inputs::read_objects, read::read_state, schedule::Schedule, state_keys};
+use crate::{
+    cluster::dependencies::{self, Dependencies},
+    model::{
+        binding,
+        inputs::{InputError, RunInputs, Setting},
+        message::format_errors,
+        preview::PreviewInfo,
+        request::{
+            Cause, Configuration, FormatVersion, History, Inputs, PlanParams, PlanScope, PreviewParams,
+            ReviewContext, RunAction, RunId, RunInfo, RunKind, RunRequest, RunSettings, SourceFiles,
+            plan_kind,
+        },
+        source::{FetchRequest, LoadedFiles},
+        state_record::StateRecord,
+        workspace_ref::WorkspaceRef,
+    },
+    policy::{self, Obstacle},
+    resolve::{self, objects::ReferencedObjects, preview, provider_configs::SharedConfigs, source},
+};
+
+/// A Workspace, and the objects that it references.
+pub(crate) struct Proposal<'a> {
+    context: &'a Context,
+    workspace: &'a Workspace,
+    status: WorkspaceStatus,
+    dependencies: Option<Dependencies>,
+    objects: ReferencedObjects,
+    configs: SharedConfigs,
+    pub(crate) reference: WorkspaceRef,
+    pub(crate) keys: WorkspaceKeys,
+    /// How the Workspace would fetch its source now.
+    pub(crate) fetch: FetchRequest,
+}
+
+/// The files to plan, and where they come from.
+pub(crate) struct Change {
+    pub(crate) files: LoadedFiles,
+    pub(crate) revision: String,
+    pub(crate) is_fork: bool,
+    pub(crate) preview: PreviewInfo,
+}
+
+impl From<InputError> for Obstacle {
+    fn from(error: InputError) -> Self {
+        Self {
+            reason: error.reason(),
+            message: error.to_string(),
+        }
+    }
+}
+
+fn unreadable(error: impl ToString) -> Obstacle {
+    Obstacle {
+        reason: Reason::Unreadable,
+        message: error.to_string(),
+    }
+}
+
+impl<'a> Proposal<'a> {
+    pub(crate) async fn read(context: &'a Context, workspace: &'a Workspace) -> Result<Self, Obstacle> {
+        let (client, reference) = (&context.cached_client, WorkspaceRef::of(workspace));
+        let dependencies = dependencies::read(client, workspace).await.ok();
+        let objects = read_objects(context, client, &reference, workspace, dependencies.as_ref()).await;
+        let (objects, configs) = objects.map_err(unreadable)?;
+        let (keys, status) = (
+            context.key.workspace(&reference.uid),
+            workspace.status.clone().unwrap_or_default(),
+        );
+        let history = source::History {
+            status: status.source.as_ref(),
+            record: &StateRecord::of(&status),
+        };
+        let fetch = resolve::fetch_request(workspace, history, &objects, &keys)?;
+        Ok(Self {
+            context,
+            workspace,
+            status,
+            dependencies,
+            objects,
+            configs,
+            reference,
+            keys,
+            fetch,
+        })
+    }
+
+    pub(crate) fn timeout(&self) -> std::time::Duration {
+        Schedule::of(self.workspace).timeout
+    }
+
+    /// The request has the preview's credentials, and a description of the Workspace's own for the digest.
+    pub(crate) async fn request(
+        &self,
+        settings: &PreviewSettings,
+        change: Change,
+    ) -> Result<RunRequest, Obstacle> {
+        let (context, spec) = (self.context, &self.workspace.spec);
+        let capabilities = &context.options.capabilities;
+        let own = resolve::run_inputs(spec, &self.objects, &self.configs, capabilities, &self.keys)?;
+        let inputs_digest = resolve::digest_with(spec, &self.fetch, &change.files, &own, &self.keys);
+        let limits = (capabilities.previews, &capabilities.jobs);
+        let preview_spec = preview::spec(spec, settings, limits, change.is_fork)?;
+        let service_account = preview_spec.service_account_name.clone();
+        let inputs = self.preview_inputs(preview_spec, &own).await?;
+        let policies = context
+            .policies
+            .read(&context.cached_client, &self.reference.namespace)
+            .await;
+        let kind = plan_kind(spec.mode);
+        let plan = PlanParams {
+            scope: PlanScope {
+                kind,
+                deleting: false,
+                invoked: self.status.invoked.clone(),
+                replaced: self.status.replaced.clone(),
+            },
+            configuration: Configuration::Current(SourceFiles::Inline(change.files.bundle)),
+            inputs: Inputs::Complete(inputs),
+            inputs_digest: inputs_digest.clone(),
+            rules: policy::rules(&policies.map_err(unreadable)?, &spec.approval)?,
+            defer_lock: false,
+            recheck: None,
+            unbound_digest: None,
+        };
+        let cause = Some(Cause::PullRequest.as_str().to_owned());
+        Ok(RunRequest {
+            version: FormatVersion::default(),
+            info: RunInfo {
+                id: RunId {
+                    workspace_uid: self.reference.uid.clone(),
+                    requested_at: Timestamp::now(),
+                },
+                workspace: self.reference.clone(),
+                generation: self.workspace.metadata.generation.unwrap_or_default(),
+                kind: RunKind::Plan(kind, Cause::PullRequest),
+                cause: cause.clone(),
+                revision: Some(change.revision.clone()),
+                inputs_digest: Some(inputs_digest),
+                precondition: None,
+                annotations: Default::default(),
+                preview: Some(change.preview),
+            },
+            action: RunAction::Preview(Box::new(PreviewParams {
+                plan,
+                bound: binding::bound_inputs(&own),
+            })),
+            settings: RunSettings {
+                keyring: self.keyring().await?,
+                service_account,
+                ..RunSettings::of(spec)
+            },
+            history: History {
+                is_from_flux: spec.source.source_ref.is_some(),
+                ..History::of(&self.status)
+            },
+            timeout: self.timeout(),
+            review: ReviewContext {
+                revision: Some(change.revision),
+                cause,
+                ..ReviewContext::default()
+            },
+        })
+    }
+
+    /// Resolves `spec` with its own ServiceAccount, so that RBAC decides which variables the preview receives.
+    async fn preview_inputs(&self, spec: WorkspaceSpec, own: &RunInputs) -> Result<RunInputs, Obstacle> {
+        let (context, client) = (self.context, &self.context.cached_client);
+        let workspace = Workspace {
+            metadata: self.workspace.metadata.clone(),
+            spec,
+            status: None,
+        };
+        let dependencies = self.dependencies.as_ref();
+        let objects = read_objects(context, client, &self.reference, &workspace, dependencies).await;
+        let (objects, configs) = objects.map_err(unreadable)?;
+        let capabilities = &context.options.capabilities;
+        let mut inputs = resolve::run_inputs(&workspace.spec, &objects, &configs, capabilities, &self.keys)
+            .map_err(|error| error.within("spec.pullRequests"))?;
+        // The state can contain copies of the Workspace's secrets. A Job learns only those that the digest needs anyway.
+        if inputs.job.is_none() {
+            inputs.redactor.extend(&own.redactor);
+        }
+        for setting in own.settings.values() {
+            if let Setting::Value(text) = setting
+                && own.redactor.finds_secret(text)
+            {
+                inputs.redactor.add(text);
+            }
+        }
+        Ok(inputs)
+    }
+
+    /// Fails if the Workspace itself could not plan with its state.
+    async fn keyring(&self) -> Result<Keyring, Obstacle> {
+        let (context, client) = (self.context, &self.context.cached_client);
+        let slot = self
+            .reference
+            .slot()
+            .map_err(|diags| unreadable(format_errors(&diags)))?;
+        let keys = state_keys::read(context, client, self.workspace, &slot, Ok(&self.objects)).await;
+        let state = read_state(context, client, &self.reference, keys.map_err(unreadable)?).await;
+        let state = state.map_err(unreadable)?;
+        match state.other_owner {
+            Some(owner) => Err(unreadable(owner.message)),
+            None => Ok(state.keys.keyring),
+        }
+    }
+}
