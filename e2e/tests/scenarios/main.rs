@@ -52,6 +52,7 @@ mod plugin_text;
 mod policies;
 mod provider_configs;
 mod pruning;
+mod pull_requests;
 mod quotas;
 mod remote_state;
 mod replicas;

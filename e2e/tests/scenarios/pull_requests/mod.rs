@@ -1,0 +1,6 @@
+//! Previews of pull requests, their reports on the Git host, and approvals that survive the merge.
+
+mod fixture;
+mod gitea;
+mod isolation;
+mod stand_ins;
