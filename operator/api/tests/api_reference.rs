@@ -20,7 +20,8 @@ const OTHER_KINDS_HEADER: &str = "# Fields of the other kinds
 <!-- Generated from operator/api. Update with `cargo xtask gen`. -->
 
 These kinds are in `ashlar.dev/v1alpha1`. See [Plans and runs](plans.md), [Approvals](approvals.md),
-[Policies](policies.md), [Operations](operations.md) and [Provider configurations](provider-configs.md) for examples and tasks.
+[Policies](policies.md), [Operations](operations.md), [Provider configurations](provider-configs.md),
+[Pull requests](pull-requests.md) and [Notifications](notifications.md) for examples and tasks.
 ";
 
 fn properties(schema: &Value) -> impl Iterator<Item = (&String, &Value)> {
