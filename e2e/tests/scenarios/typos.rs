@@ -13,7 +13,11 @@ use std::{
 
 use anyhow::{Context, Result, ensure};
 use ashlar_e2e::{Bench, Hosts, Namespace, Operator, condition, eventually};
-use ashlar_xtask::object_server::ObjectServer;
+use ashlar_xtask::{
+    git_hosts::{GitHost, StandIn},
+    object_server::ObjectServer,
+    receiver::Receiver,
+};
 use serde_json::{Value, json};
 
 use self::{
@@ -134,7 +138,11 @@ impl<'a> Example<'a> {
 }
 
 fn plural(kind: &str) -> String {
-    format!("{}s", kind.to_lowercase().replace("policy", "policie"))
+    let kind = kind.to_lowercase();
+    match kind.strip_suffix('y') {
+        Some(stem) => format!("{stem}ies"),
+        None => format!("{kind}s"),
+    }
 }
 
 fn collection(namespace: &Namespace, kind: &str) -> String {
@@ -162,6 +170,8 @@ fn create_examples<'a>(
     namespace: &'a Namespace,
     hosts: &Hosts,
     objects: &ObjectServer,
+    git_host: &StandIn,
+    receiver: &Receiver,
 ) -> Result<Vec<Example<'a>>> {
     let (api, git) = (namespace.api(), hosts.address("http"));
     let call = format!("module \"child\" {{\n  source = \"git::http://{git}/git/child.git\"\n}}\n");
@@ -184,6 +194,10 @@ fn create_examples<'a>(
             .replace("$GIT", git)
             .replace("$S3", &objects.url())
             .replace("$OCI", hosts.address("oci"))
+            .replace("$REPOSITORY_URL", &git_host.url())
+            .replace("$API_URL", &git_host.api_url())
+            .replace("$TOKEN", &git_host.token())
+            .replace("$RECEIVER", &receiver.url("/messages"))
             .replace("$USER", user.trim())
     };
     namespace.apply(&fill(include_str!("typos/inputs.yaml")))?;
@@ -260,10 +274,11 @@ fn every_typo_is_rejected_or_reported() -> Result<()> {
         name,
         &account,
     ])?;
-    let _operator = Operator::start(&namespace, &[])?;
+    let _operator = Operator::start(&namespace, &["--webhook-address", "127.0.0.1:0"])?;
     sleep(ACTIVATION_DELAY);
     let objects = ObjectServer::start()?;
-    let examples = create_examples(&namespace, &hosts, &objects)?;
+    let (git_host, receiver) = (StandIn::gitlab()?, Receiver::start()?);
+    let examples = create_examples(&namespace, &hosts, &objects, &git_host, &receiver)?;
     check_coverage(&namespace, &examples)?;
 
     let (mut count, mut silent) = (0, Vec::new());

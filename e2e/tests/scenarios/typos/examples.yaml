@@ -52,6 +52,28 @@ spec:
     - {name: public, valueFrom: {configMapKeyRef: {name: settings, key: region}}}
 ---
 apiVersion: ashlar.dev/v1alpha1
+kind: Repository
+metadata: {name: infra}
+spec:
+  provider: GitLab
+  url: "$REPOSITORY_URL"
+  apiURL: "$API_URL"
+  secretRef: {name: git-host}
+  webhook: {secretRef: {name: webhook}}
+  pullRequests: {interval: 1h, forks: Approved, comment: Diff}
+---
+apiVersion: ashlar.dev/v1alpha1
+kind: Notifier
+metadata: {name: alerts}
+spec:
+  type: Webhook
+  secretRef: {name: receiver}
+  selector:
+    matchExpressions: [{key: muted, operator: DoesNotExist}]
+  events: [UncertainChanges]
+  remindAfter: 8h
+---
+apiVersion: ashlar.dev/v1alpha1
 kind: Workspace
 metadata: {name: base}
 spec:
@@ -132,6 +154,10 @@ spec:
   moduleCredentials: [{host: "$GIT", secretRef: {name: login}}]
   approval: {policy: Auto}
   plan: {targets: [terraform_data.a]}
+  pullRequests:
+    repositoryRef: {name: infra}
+    configRefs: [{kind: ProviderConfig, name: kiln}]
+    executionMode: InProcess
 ---
 apiVersion: ashlar.dev/v1alpha1
 kind: Workspace

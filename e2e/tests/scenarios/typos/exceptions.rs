@@ -61,12 +61,19 @@ pub(super) const EXCEPTIONS: &[(&[&str], Exception, &str)] = &[
             "outputs.include[].key",
             "outputs.labels.",
             "Operation.destination",
+            "pullRequests.statusContext",
         ],
         Unchecked,
         "the field defines a name, and refers to nothing",
     ),
     (
-        &["env[].value", "expression=red", "rules[].message", ".comment"],
+        &[
+            "env[].value",
+            "expression=red",
+            "rules[].message",
+            "PlanApproval.comment",
+            "Operation.comment",
+        ],
         Unchecked,
         "any text is valid",
     ),
@@ -110,6 +117,39 @@ pub(super) const EXCEPTIONS: &[(&[&str], Exception, &str)] = &[
         ],
         Unchecked,
         "a mistyped digest looks like that of an earlier plan, and the pending plan keeps reporting that it needs approval",
+    ),
+    (
+        &["Operation.pullRequest", "Operation.commit"],
+        Unchecked,
+        "the example has another type; the plugin checks both, and the preview keeps reporting that it needs permission",
+    ),
+    (
+        &["PlanApproval.pullRequest"],
+        Unchecked,
+        "the plugin sets it; once its plan is pending, status.approval.ignored names the unknown PullRequest",
+    ),
+    (
+        &[
+            "pullRequests.serviceAccountName",
+            "pullRequests.configRefs[].name",
+            "pullRequests.variables[].",
+        ],
+        Unchecked,
+        "only a preview resolves them, and its PullRequest reports the error",
+    ),
+    (
+        &["pullRequestReviews.url"],
+        Unchecked,
+        "it is compared after a merge, when the Workspace reports why the reviews do not count",
+    ),
+    (
+        &[
+            "Notifier.selector.matchLabels.",
+            "Notifier.selector.matchExpressions[].key",
+            "Notifier.selector.matchExpressions[].values[]",
+        ],
+        Unchecked,
+        "a Notifier can select Workspaces that do not exist yet",
     ),
     (
         &["Operation.lockID", "Operation.run"],

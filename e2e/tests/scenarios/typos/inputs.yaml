@@ -11,6 +11,21 @@ stringData: {username: robot-user, password: robot-word}
 ---
 apiVersion: v1
 kind: Secret
+metadata: {name: git-host}
+stringData: {token: "$TOKEN"}
+---
+apiVersion: v1
+kind: Secret
+metadata: {name: webhook}
+stringData: {token: a-webhook-secret}
+---
+apiVersion: v1
+kind: Secret
+metadata: {name: receiver}
+stringData: {url: "$RECEIVER"}
+---
+apiVersion: v1
+kind: Secret
 metadata: {name: state-keys}
 stringData: {first: Jd8fK2mQz7LpV4nRt6YwB1cHs9GuE3oAi5TkZ0vNb}
 ---
