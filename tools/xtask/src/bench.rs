@@ -10,6 +10,7 @@ mod layers;
 mod measure;
 mod provider_configs;
 mod providers;
+mod pull_requests;
 mod schema;
 mod shapes;
 mod state;
@@ -36,6 +37,7 @@ enum What {
     Fleet(fleet::Args),
     Instructions(instructions::Args),
     Providers(providers::Args),
+    PullRequests(pull_requests::Args),
     Schema(schema::Args),
     State(state::Args),
     Tree(tree::Args),
@@ -49,6 +51,7 @@ pub(crate) fn run(args: &Args) -> Result<()> {
         What::Fleet(args) => fleet::run(args),
         What::Instructions(args) => instructions::run(args),
         What::Providers(args) => providers::run(args),
+        What::PullRequests(args) => pull_requests::run(args),
         What::Schema(args) => schema::run(args),
         What::State(args) => state::run(args),
         What::Tree(args) => tree::run(args),
