@@ -283,8 +283,19 @@ pub(super) async fn create(
     }
     created
         .map(Some)
+        .map_err(correct_preview_role)
         .map_err(needs_role(role))
         .context("Failed to create the Operation")
+}
+
+/// The admission policy names the role `state-admin` for every verb, but only `approver` has the verb `preview`.
+fn correct_preview_role(mut error: kube::Error) -> kube::Error {
+    if let kube::Error::Api(status) = &mut error
+        && status.message.contains("needs the verb preview ")
+    {
+        status.message = status.message.replace("-state-admin grants", "-approver grants");
+    }
+    error
 }
 
 fn is_namespace_terminating(error: &kube::Error) -> bool {
