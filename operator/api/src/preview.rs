@@ -15,8 +15,8 @@ pub struct PreviewSettings {
     /// Repository whose pull requests are previewed.
     pub repository_ref: RepositoryRef,
     /// ServiceAccount for previews. It reads the Secrets and ConfigMaps of variables, and identifies providers. With this
-    /// field or `configRefs`, previews get none of the Workspace's `env`, `credentialFiles`, provider configurations and
-    /// ServiceAccount.
+    /// field or `configRefs`, previews get none of the Workspace's `credentialFiles`, provider configurations and
+    /// ServiceAccount, and only the `TF_VAR_` entries of its `env`.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schemars(length(min = 1, max = 253))]
     #[x_kube(validation = rules::object_name())]

@@ -5,13 +5,15 @@
     reason = "each printer column has its own type and path"
 )]
 
+use std::collections::BTreeMap;
+
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::Time;
 use kube::{CustomResource, KubeSchema};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use sha2::{Digest, Sha256};
 
-use crate::{plan::PlanRef, policy::RuleResult, status::Basis};
+use crate::{hold::ChangeSet, plan::PlanRef, policy::RuleResult, status::Basis};
 
 /// Identifies the pull request. It cannot be changed.
 #[derive(CustomResource, KubeSchema, Clone, Debug, Default, Deserialize, Serialize, PartialEq)]
@@ -208,7 +210,7 @@ pub struct WorkspacePreview {
     /// Why the plan after the merge may differ, such as a merge conflict.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub notes: Vec<String>,
-    /// The previous plan, and up to two earlier plans that have a PlanApproval, newest first.
+    /// The previous plan, and up to four earlier plans that have a PlanApproval.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub earlier_plans: Vec<PreviewPlan>,
     /// Name of the Run with the log and the diagnostics.
@@ -286,6 +288,13 @@ pub struct PreviewPlan {
     /// Time at which the plan was first reported on the pull request, by the host's clock.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub published_at: Option<Time>,
+    /// Time at which another result replaced the plan. Later reviews on the host do not count for it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub superseded_at: Option<Time>,
+    /// Addresses by action, which a rejection of the plan holds. If there are many, they are replaced with patterns.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    #[schemars(with = "BTreeMap<String, Vec<String>>")]
+    pub changes: ChangeSet,
 }
 
 /// The progress of a Workspace after the merge.

@@ -114,7 +114,8 @@ pub struct PullRequestSettings {
     /// masked diffs and error messages, which everyone who can read the pull request then sees. `None` posts no comment.
     #[serde(default)]
     pub comment: CommentMode,
-    /// Maximum number of open pull requests that are previewed, from 1 to 100. Defaults to 20.
+    /// Maximum number of open pull requests that are previewed, from 1 to 100. Those that affect no Workspace do
+    /// not count. Defaults to 20.
     #[serde(default = "default_max_open")]
     #[schemars(range(min = 1, max = 100))]
     pub max_open: i32,

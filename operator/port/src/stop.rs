@@ -16,6 +16,11 @@ impl StopFlag {
         Self::default()
     }
 
+    /// Whether `other` is a clone of this flag.
+    pub fn is_same(&self, other: &Self) -> bool {
+        Arc::ptr_eq(&self.0, &other.0)
+    }
+
     /// Requests a graceful stop: no new change starts, and the results of running changes are recorded.
     pub fn set(&self) {
         self.0.fetch_max(STOP, Ordering::SeqCst);

@@ -52,6 +52,9 @@ pub(super) struct Args {
     /// Subject that may request every Operation, including a recovery. Repeat for several.
     #[arg(long, value_name = "SUBJECT", value_parser = parse_subject)]
     state_admin: Vec<Json>,
+    /// Subject that may edit Repositories and Notifiers, and so use any Secret of the namespace. Repeat for several.
+    #[arg(long, value_name = "SUBJECT", value_parser = parse_subject)]
+    integrator: Vec<Json>,
     /// Prefix of the chart's ClusterRoles, as in `ashlar-editor`. It differs with another release name or `watchNamespaces`.
     #[arg(long, value_name = "PREFIX", default_value = "ashlar", value_parser = names::parse)]
     role_prefix: String,
@@ -165,6 +168,7 @@ fn objects(args: &Args) -> Vec<Json> {
         ("approver", &args.approver),
         ("plan-viewer", &args.viewer),
         ("state-admin", &args.state_admin),
+        ("integrator", &args.integrator),
     ] {
         if !subjects.is_empty() {
             let role = format!("{}-{role}", args.role_prefix);

@@ -1,6 +1,6 @@
 //! Reads, annotates and prunes the PlanApprovals of a Workspace.
 
-use ashlar_api::{ApprovalDecision, PlanApproval, PlanApprovalSpec, WORKSPACE_LABEL};
+use ashlar_api::{PlanApproval, PlanApprovalSpec, WORKSPACE_LABEL};
 use ashlar_policy::Review;
 use jiff::Timestamp;
 use kube::{
@@ -111,7 +111,7 @@ impl Approvals {
     }
 
     /// Deletes the PlanApprovals with the Workspace's label, except for these digests. Others may belong to a tool.
-    /// The approvals of a pull request are deleted with its PullRequest.
+    /// Those of a pull request are deleted with its PullRequest.
     pub(crate) async fn prune(
         &self,
         client: &Client,
@@ -120,9 +120,8 @@ impl Approvals {
     ) -> Result<(), String> {
         for approval in self.list(client, workspace).await? {
             let is_owned = approval.labels().get(WORKSPACE_LABEL) == Some(&workspace.uid);
-            let awaits_merge =
-                approval.spec.pull_request.is_some() && approval.spec.decision == ApprovalDecision::Approve;
-            if is_owned && !awaits_merge && !retained.contains(&&*approval.spec.digest) {
+            if is_owned && approval.spec.pull_request.is_none() && !retained.contains(&&*approval.spec.digest)
+            {
                 let deleted = api(client, workspace)
                     .delete(&approval.name_any(), &DeleteParams::default())
                     .await;

@@ -1,4 +1,4 @@
-//! Reads the merged PullRequests of a Workspace. The gate learns about pull requests only from these objects.
+//! Reads the PullRequests of a Workspace. The gate learns about pull requests only from these objects.
 
 use ashlar_api::{PullRequest, PullRequestState};
 use ashlar_store::kube::WorkspaceKeys;
@@ -34,10 +34,11 @@ impl WatchedPullRequest {
     }
 }
 
-/// The authentic, merged PullRequests that have previewed the Workspace.
-pub(crate) async fn merged(
+/// The authentic PullRequests that have previewed the Workspace, and are merged or have one of the `names`.
+pub(crate) async fn read(
     client: &Client,
     workspace: &WorkspaceRef,
+    names: &[&String],
     keys: &WorkspaceKeys,
 ) -> Result<Vec<PullRequest>, String> {
     let mut all = match custom::list::<PullRequest>(client, Some(&workspace.namespace)).await {
@@ -48,7 +49,8 @@ pub(crate) async fn merged(
     };
     all.retain(|object| {
         let is_relevant = object.status.as_ref().is_some_and(|status| {
-            status.state == PullRequestState::Merged && entry(status, &workspace.name).is_some()
+            (status.state == PullRequestState::Merged || names.contains(&&object.name_any()))
+                && entry(status, &workspace.name).is_some()
         });
         is_relevant && verified(object, keys).is_some()
     });

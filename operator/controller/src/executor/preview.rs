@@ -28,7 +28,7 @@ const JOB_POLL: Duration = Duration::from_secs(1);
 
 pub(crate) struct PreviewExecutor {
     pub(crate) resources: Arc<SharedResources>,
-    /// Limits the previews that are planning.
+    /// Limits the previews that are planning. The caller of [`Self::run`] holds a slot.
     pub(crate) plans: Arc<FairQueue>,
     /// Limits the Workspaces whose files are being compared.
     pub(crate) comparisons: Arc<FairQueue>,
@@ -51,12 +51,8 @@ impl PreviewExecutor {
         let Some((jobs, execution)) = self.jobs.as_ref().zip(execution) else {
             return self.run_here(request, keys, cancelled).await;
         };
-        let work = async {
-            let _permit = self.plans.admit(&request.info.workspace.namespace).await;
-            run_job(jobs, &request, execution, &keys).await
-        };
         let result = tokio::select! {
-            result = work => result,
+            result = run_job(jobs, &request, execution, &keys) => result,
             () = cancelled => Err(RunError::Abandoned),
         };
         if let Err(error) = jobs.remove_preview(&request.info).await {
@@ -76,7 +72,7 @@ impl PreviewExecutor {
         let env = RunEnv {
             shared: self.resources.clone(),
             keys,
-            queue: self.plans.clone(),
+            queue: FairQueue::new(1),
         };
         let run = execute(env, request, handle.clone()).instrument(spans::run(&info, None));
         let mut task = pin!(tokio::spawn(run));

@@ -79,7 +79,9 @@ impl Bundle {
         let mentions = |bytes: &Arc<[u8]>| {
             str::from_utf8(bytes).is_ok_and(|text| text.contains("abspath") || text.contains("path.cwd"))
         };
-        self.files.values().any(mentions)
+        self.files
+            .iter()
+            .any(|(path, bytes)| !path.ends_with(".md") && mentions(bytes))
     }
 
     pub(crate) fn directory_paths(&self) -> Vec<PathBuf> {

@@ -42,8 +42,17 @@ impl Redactor {
             .for_each(|form| self.add(form));
     }
 
-    pub(crate) fn extend(&mut self, other: &Self) {
-        other.secrets.iter().for_each(|secret| self.add(secret));
+    /// Adds those of the other's secrets that occur in a JSON document.
+    pub(crate) fn extend(&mut self, other: &Self, json: &str) {
+        // Terraform's state format escapes these characters too.
+        let escapes = [("\\u003c", "<"), ("\\u003e", ">"), ("\\u0026", "&")];
+        let json = (escapes.iter()).fold(json.to_owned(), |json, (escape, text)| json.replace(escape, text));
+        for secret in &other.secrets {
+            let quoted = serde_json::json!(secret).to_string();
+            if json.contains(&quoted[1..quoted.len() - 1]) {
+                self.add(secret);
+            }
+        }
     }
 
     pub(crate) fn finds_secret(&self, text: &str) -> bool {

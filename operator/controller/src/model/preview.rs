@@ -13,6 +13,8 @@ pub(crate) struct PreviewInfo {
     pub(crate) number: i64,
     /// The Workspace's own ServiceAccount, which the digest covers. The run may use another.
     pub(crate) workspace_account: Option<String>,
+    /// Whether the code must get only what was given to previews explicitly.
+    pub(crate) is_untrusted: bool,
 }
 
 impl PreviewInfo {

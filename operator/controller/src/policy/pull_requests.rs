@@ -4,7 +4,7 @@
 
 use ashlar_api::{
     ApprovalDecision, HostReview, PlanKind, PreviewPlan, PullRequest, PullRequestStatus, ReviewRequirement,
-    RunReviews, WorkspaceStatus, escape_line,
+    RunReviews, UnappliedPlan, WorkspaceStatus, escape_line,
 };
 use ashlar_githost::{is_same_site, same_repository};
 use ashlar_policy::Review;
@@ -22,6 +22,8 @@ pub(crate) struct MergedRequests {
     pub(crate) workspace: String,
     /// Their statuses are authentic.
     pub(crate) objects: Vec<PullRequest>,
+    /// The previews that a user has rejected, on merged and other pull requests.
+    pub(crate) rejected: Vec<UnappliedPlan>,
     /// Set for a while after the host has not confirmed the reviews of an apply.
     pub(crate) unconfirmed_until: Option<Timestamp>,
 }
@@ -187,6 +189,8 @@ impl MergedRequests {
                 "reviewed an earlier commit"
             } else if times.is_none_or(|(published, submitted)| submitted <= published) {
                 "did not review after this plan was reported"
+            } else if preview.superseded_at.is_some() && review.submitted_at >= preview.superseded_at {
+                "reviewed after another result had replaced this plan"
             } else {
                 counted.push(review);
                 continue;
@@ -241,7 +245,7 @@ mod tests {
         MergedRequests {
             workspace: "app".to_owned(),
             objects: vec![serde_json::from_value(object).unwrap()],
-            unconfirmed_until: None,
+            ..MergedRequests::default()
         }
     }
 
@@ -292,6 +296,12 @@ mod tests {
             }
         }
         assert!(verdict(&merged(json!([valid]), None), "other").is_err());
+        for (second, counts) in [(11, false), (12, true)] {
+            let mut replaced = merged(json!([valid]), None);
+            let entry = &mut replaced.objects[0].status.as_mut().unwrap().workspaces[0];
+            entry.plan.as_mut().unwrap().superseded_at = Some(time(second).into());
+            assert_eq!(verdict(&replaced, "d").is_ok(), counts);
+        }
         let elsewhere = merged(json!([valid]), Some("https://other.test/api/v1"));
         assert!(verdict(&elsewhere, "d").unwrap_err().contains("is not at"));
     }

@@ -1,8 +1,11 @@
 //! Derives the spec whose variables and credentials a preview receives. Pure.
 
-use ashlar_api::{Execution, ExecutionMode, PreviewSettings, Source, WorkspaceSpec};
+use ashlar_api::{Execution, ExecutionMode, InputKind, PreviewSettings, Source, WorkspaceSpec};
 
-use super::execution::{JobMode, JobPolicy};
+use super::{
+    execution::{JobMode, JobPolicy},
+    objects::input_references,
+};
 use crate::model::inputs::InputError;
 
 /// What the administrator requires of previews.
@@ -73,6 +76,19 @@ pub(crate) fn spec(
     spec.variables.retain(|variable| !is_replaced(&variable.name));
     spec.env
         .retain(|variable| !variable.name.strip_prefix("TF_VAR_").is_some_and(is_replaced));
+    // Without a ServiceAccount, no RBAC rule has given these values to the preview.
+    if (is_fork || policy.requires_identity) && spec.service_account_name.is_none() {
+        let references = input_references(&spec);
+        if let Some(secret) = references
+            .iter()
+            .find(|reference| reference.kind == InputKind::Secret)
+        {
+            return invalid(format!(
+                "{subject} does not receive the Secret in {}. Set spec.pullRequests.serviceAccountName to an account that may read it, or replace the variable in spec.pullRequests.variables.",
+                secret.field
+            ));
+        }
+    }
     spec.variables.extend(settings.variables.iter().cloned());
     Ok(spec)
 }

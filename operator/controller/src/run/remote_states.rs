@@ -46,6 +46,9 @@ pub(super) struct RemoteStates {
     /// Empty unless the run destroys.
     last_known: LastKnown,
     withheld: Mutex<Vec<NamedSecret>>,
+    /// For an untrusted preview, the states that the Workspace reads already. Only its ServiceAccount can read others.
+    known: Option<LastKnown>,
+    has_account: bool,
 }
 
 /// The states that have left a terminating namespace.
@@ -72,7 +75,18 @@ impl RemoteStates {
             }
             last_known.add(own, &workspace.namespace);
         }
+        let known = session
+            .preview
+            .as_ref()
+            .filter(|preview| preview.is_untrusted)
+            .map(|_| {
+                let mut known = LastKnown::default();
+                known.add(own, &workspace.namespace);
+                known
+            });
         Arc::new(Self {
+            known,
+            has_account: session.settings.service_account.is_some(),
             reader: workspace.clone(),
             client: session.client().clone(),
             job: session
@@ -179,10 +193,19 @@ impl RemoteStateReader for RemoteStates {
             suffix: suffix.clone(),
         };
         let last_known = self.last_known.outputs(&name);
+        let is_new = self
+            .known
+            .as_ref()
+            .is_some_and(|known| known.outputs(&name).is_none());
+        if is_new && !self.has_account {
+            return Err("This preview can read only the states that the Workspace reads already. For another state, set \
+                        spec.pullRequests.serviceAccountName to an account that may read it."
+                .to_owned());
+        }
         let found = match self.read(place, workspace).await {
             Ok(Some(stored)) => StateOutputs::of(&stored, &[])?,
             Ok(None) => return Ok(last_known),
-            Err(error) if *access != ClusterAccess::default() => return Err(error),
+            Err(error) if is_new || *access != ClusterAccess::default() => return Err(error),
             // The owner's consent replaces the permission to read the state's Secrets.
             Err(error) => match self.read_shared(&name).await? {
                 Some(shared) => shared,

@@ -1,15 +1,22 @@
 //! Builds the request that plans other files with a Workspace's settings and state. It writes nothing.
 
 use ashlar_api::{PreviewSettings, Reason, Workspace, WorkspaceSpec, WorkspaceStatus};
-use ashlar_store::kube::{Keyring, WorkspaceKeys};
+use ashlar_state::State;
+use ashlar_store::kube::WorkspaceKeys;
 use jiff::Timestamp;
 
-use super::{context::Context, inputs::read_objects, read::read_state, schedule::Schedule, state_keys};
+use super::{
+    context::Context,
+    inputs::read_objects,
+    read::{StoredState, read_state},
+    schedule::Schedule,
+    state_keys,
+};
 use crate::{
     cluster::dependencies::{self, Dependencies},
     model::{
         binding,
-        inputs::{InputError, RunInputs, Setting},
+        inputs::{InputError, RunInputs},
         message::format_errors,
         preview::PreviewInfo,
         request::{
@@ -108,7 +115,11 @@ impl<'a> Proposal<'a> {
         let limits = (capabilities.previews, &capabilities.jobs);
         let preview_spec = preview::spec(spec, settings, limits, change.is_fork)?;
         let service_account = preview_spec.service_account_name.clone();
-        let inputs = self.preview_inputs(preview_spec, &own).await?;
+        let mut inputs = self.preview_inputs(preview_spec).await?;
+        let state = self.state().await?;
+        inputs
+            .redactor
+            .extend(&own.redactor, &visible_text(&state.stored.state, &own));
         let policies = context
             .policies
             .read(&context.cached_client, &self.reference.namespace)
@@ -152,7 +163,7 @@ impl<'a> Proposal<'a> {
                 bound: binding::bound_inputs(&own),
             })),
             settings: RunSettings {
-                keyring: self.keyring().await?,
+                keyring: state.keys.keyring,
                 service_account,
                 ..RunSettings::of(spec)
             },
@@ -170,7 +181,7 @@ impl<'a> Proposal<'a> {
     }
 
     /// Resolves `spec` with its own ServiceAccount, so that RBAC decides which variables the preview receives.
-    async fn preview_inputs(&self, spec: WorkspaceSpec, own: &RunInputs) -> Result<RunInputs, Obstacle> {
+    async fn preview_inputs(&self, spec: WorkspaceSpec) -> Result<RunInputs, Obstacle> {
         let (context, client) = (self.context, &self.context.cached_client);
         let workspace = Workspace {
             metadata: self.workspace.metadata.clone(),
@@ -181,24 +192,13 @@ impl<'a> Proposal<'a> {
         let objects = read_objects(context, client, &self.reference, &workspace, dependencies).await;
         let (objects, configs) = objects.map_err(unreadable)?;
         let capabilities = &context.options.capabilities;
-        let mut inputs = resolve::run_inputs(&workspace.spec, &objects, &configs, capabilities, &self.keys)
+        let inputs = resolve::run_inputs(&workspace.spec, &objects, &configs, capabilities, &self.keys)
             .map_err(|error| error.within("spec.pullRequests"))?;
-        // The state can contain copies of the Workspace's secrets. A Job learns only those that the digest needs anyway.
-        if inputs.job.is_none() {
-            inputs.redactor.extend(&own.redactor);
-        }
-        for setting in own.settings.values() {
-            if let Setting::Value(text) = setting
-                && own.redactor.finds_secret(text)
-            {
-                inputs.redactor.add(text);
-            }
-        }
         Ok(inputs)
     }
 
     /// Fails if the Workspace itself could not plan with its state.
-    async fn keyring(&self) -> Result<Keyring, Obstacle> {
+    async fn state(&self) -> Result<Box<StoredState>, Obstacle> {
         let (context, client) = (self.context, &self.context.cached_client);
         let slot = self
             .reference
@@ -207,9 +207,19 @@ impl<'a> Proposal<'a> {
         let keys = state_keys::read(context, client, self.workspace, &slot, Ok(&self.objects)).await;
         let state = read_state(context, client, &self.reference, keys.map_err(unreadable)?).await;
         let state = state.map_err(unreadable)?;
-        match state.other_owner {
-            Some(owner) => Err(unreadable(owner.message)),
-            None => Ok(state.keys.keyring),
+        match &state.other_owner {
+            Some(owner) => Err(unreadable(&owner.message)),
+            None => Ok(state),
         }
     }
+}
+
+/// What a preview receives whatever its identity, as JSON. It must mask the Workspace's secrets in this, and learn no others.
+fn visible_text(state: &State, own: &RunInputs) -> String {
+    let encoded = ashlar_state::write(state, ashlar_value::Dialect::default().version()).unwrap_or_default();
+    format!(
+        "{}{}",
+        String::from_utf8_lossy(&encoded),
+        serde_json::json!(own.settings)
+    )
 }

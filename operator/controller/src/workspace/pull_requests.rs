@@ -2,7 +2,10 @@
 
 use std::time::Duration;
 
-use ashlar_api::{HostReview, PullRequest, Repository, RunReviews, Workspace};
+use ashlar_api::{
+    ApprovalDecision, HostReview, PullRequest, PullRequestState, Repository, RunReviews, UnappliedPlan,
+    Workspace,
+};
 use ashlar_policy::Review;
 use async_trait::async_trait;
 use kube::{Api, Client, ResourceExt};
@@ -10,7 +13,7 @@ use kube::{Api, Client, ResourceExt};
 use super::context::Context;
 use crate::{
     cluster::{identity::Identity, index::ObjectKey, pull_requests},
-    model::workspace_ref::WorkspaceRef,
+    model::{pull_request::entry, workspace_ref::WorkspaceRef},
     policy::pull_requests::MergedRequests,
 };
 
@@ -40,7 +43,26 @@ pub(super) async fn read(
         let reference = WorkspaceRef::of(workspace);
         let key = pull_requests::watch_key(&reference.namespace);
         context.index.add(&reference.namespace, &reference.name, key);
-        merged.objects = pull_requests::merged(client, &reference, &context.pull_request_keys()).await?;
+        let rejections = reviews
+            .iter()
+            .filter(|review| review.spec.decision == ApprovalDecision::Reject);
+        let names = Vec::from_iter(rejections.clone().flat_map(|review| &review.spec.pull_request));
+        let mut objects =
+            pull_requests::read(client, &reference, &names, &context.pull_request_keys()).await?;
+        let entries = objects
+            .iter()
+            .filter_map(|object| entry(object.status.as_ref()?, &reference.name));
+        let plans = entries.flat_map(|entry| entry.plans());
+        let rejected =
+            plans.filter(|plan| rejections.clone().any(|review| review.spec.digest == plan.digest));
+        merged.rejected = Vec::from_iter(rejected.map(|plan| UnappliedPlan {
+            digest: plan.digest.clone(),
+            changes: plan.changes.clone(),
+        }));
+        objects.retain(|object| {
+            (object.status.as_ref()).is_some_and(|status| status.state == PullRequestState::Merged)
+        });
+        merged.objects = objects;
         merged.require_merge(reviews);
     }
     Ok(merged)

@@ -24,12 +24,29 @@ pub(crate) struct LargePlans(Mutex<State>);
 struct State {
     active: usize,
     last_admitted: Option<Instant>,
+    /// The plans that are stopped when another plan has to wait.
+    preemptible: Vec<StopFlag>,
 }
 
 /// Counts as a large plan until it is dropped.
 pub(crate) struct LargePlanPermit(Arc<LargePlans>);
 
+/// Makes a plan give way to other large plans until it is dropped.
+#[must_use]
+pub struct Preemptible(Arc<LargePlans>, StopFlag);
+
+impl Drop for Preemptible {
+    fn drop(&mut self) {
+        self.0.0.lock().preemptible.retain(|stop| !stop.is_same(&self.1));
+    }
+}
+
 impl LargePlans {
+    pub(crate) fn preemptible(self: &Arc<Self>, stop: &StopFlag) -> Preemptible {
+        self.0.lock().preemptible.push(stop.clone());
+        Preemptible(self.clone(), stop.clone())
+    }
+
     /// Blocks the thread until the plan may continue or is cancelled. Returns `None` if that takes too long.
     pub(crate) fn admit(self: &Arc<Self>, stop: &StopFlag) -> Option<LargePlanPermit> {
         let deadline = Instant::now() + MAX_WAIT;
@@ -38,6 +55,9 @@ impl LargePlans {
             if stop.is_set() || state.admits(container_memory_percent(), Instant::now()) {
                 (state.active, state.last_admitted) = (state.active + 1, Some(Instant::now()));
                 return Some(LargePlanPermit(self.clone()));
+            }
+            if !state.preemptible.iter().any(|other| other.is_same(stop)) {
+                state.preemptible.iter().for_each(StopFlag::set);
             }
             drop(state);
             std::thread::sleep(POLL_INTERVAL);
@@ -69,6 +89,7 @@ mod tests {
         let busy = State {
             active: 1,
             last_admitted: Some(now),
+            ..State::default()
         };
         assert!(State::default().admits(Some(90), now));
         assert!(busy.admits(None, now));

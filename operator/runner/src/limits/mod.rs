@@ -16,6 +16,7 @@ use ashlar_funcs::{
 use ashlar_port::StopFlag;
 use ashlar_syntax::enclosing_block;
 
+pub use self::large_plans::Preemptible;
 use self::large_plans::{LargePlanPermit, LargePlans};
 
 /// The stack size of a thread that runs plans and applies, in bytes. In an unoptimized build, the deepest expression that
@@ -59,6 +60,11 @@ impl EvaluationSettings {
 /// Runs `work` with limits on the constants that it evaluates: those of the enclosing run, or else of the process.
 pub fn with_evaluation_limits<T>(work: impl FnOnce() -> T) -> T {
     with_run_budget(&ConstantContext.budget().unwrap_or_else(process_budget), work)
+}
+
+/// Sets `stop` if a plan that is not preemptible has to wait for memory.
+pub fn make_preemptible(stop: &StopFlag) -> Preemptible {
+    LARGE_PLANS.preemptible(stop)
 }
 
 /// A budget for constants that are evaluated outside a run.

@@ -170,8 +170,8 @@ fn possible_causes(repository: &Repository) -> String {
             };
             let draft = if settings.drafts { "" } else { " a draft," };
             format!(
-                "In Repository {name:?}, it may be closed,{fork}{draft} for a branch that no Workspace follows, beyond the \
-                 first {} (maxOpen), or newer than the last poll (every {}).",
+                "In Repository {name:?}, it may be closed,{fork}{draft} beyond the first {} \
+                 (maxOpen), or newer than the last poll (every {}).",
                 settings.max_open, settings.interval
             )
         }
@@ -202,6 +202,6 @@ mod tests {
             causes("False"),
             "Repository \"infra\" is not ready. HostRejected: Bad token."
         );
-        assert!(causes("True").contains("closed, from a fork, a draft, for a branch"));
+        assert!(causes("True").contains("closed, from a fork, a draft, beyond the first"));
     }
 }

@@ -1,6 +1,6 @@
 //! Creates the Secret, the request and the Job of a run.
 
-use ashlar_api::{Execution, Reason, WORKSPACE_LABEL};
+use ashlar_api::{Execution, PULL_REQUEST_LABEL, Reason, WORKSPACE_LABEL};
 use ashlar_diag::Diags;
 use ashlar_store::kube::{Payload, WorkspaceKeys, lock_holder};
 use k8s_openapi::{
@@ -110,10 +110,11 @@ impl JobExecutor {
     fn new_secret(&self, run: &RunInfo) -> Secret {
         let info = job::encode(run);
         let mac = ByteString((self.sign)(&info.0).into_bytes());
-        let labels = [
-            ("app.kubernetes.io/managed-by", "ashlar"),
-            (WORKSPACE_LABEL, &run.workspace.uid),
-        ];
+        let owner = match &run.preview {
+            Some(preview) => (PULL_REQUEST_LABEL, &*preview.uid),
+            None => (WORKSPACE_LABEL, &*run.workspace.uid),
+        };
+        let labels = [("app.kubernetes.io/managed-by", "ashlar"), owner];
         Secret {
             metadata: ObjectMeta {
                 name: Some(job::secret_name(&run.lane())),

@@ -12,7 +12,7 @@ mod shared_outputs;
 
 use std::sync::Arc;
 
-use ashlar_api::{WORKSPACE_LABEL, Workspace};
+use ashlar_api::{PULL_REQUEST_LABEL, WORKSPACE_LABEL, Workspace};
 use jiff::Timestamp;
 use k8s_openapi::api::{
     core::v1::{Pod, Secret},
@@ -59,6 +59,9 @@ impl JobExecutor {
         shared_outputs::respond(&self.client, &secret).await?;
         let has_started = job::entry(&secret, key::REPORT).is_some();
         let (pods, creation) = self.job_pods(namespace, &info.job_name(), has_started).await?;
+        if info.preview.is_none() && matches!(creation, PodCreation::Rejected(_)) {
+            self.remove_previews(namespace).await?;
+        }
         let Some(error) = progress::failure(
             &info.job_name(),
             matches!(info.kind, RunKind::Apply(_)),
@@ -110,6 +113,20 @@ impl JobExecutor {
             Some(secret) => self.delete(&secret).await,
             None => Ok(()),
         }
+    }
+
+    /// Frees the quota that previews use, for a run whose Pod was rejected. They are repeated later.
+    async fn remove_previews(&self, namespace: &str) -> kube::Result<()> {
+        let params = ListParams::default()
+            .labels(PULL_REQUEST_LABEL)
+            .fields(&format!("type={}", job::SECRET_TYPE));
+        for secret in Api::<Secret>::namespaced(self.client.clone(), namespace)
+            .list(&params)
+            .await?
+        {
+            self.delete(&secret).await?;
+        }
+        Ok(())
     }
 
     /// Stops and discards a Job that belongs to no existing Workspace, or that this operator did not create.

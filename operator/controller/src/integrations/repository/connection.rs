@@ -24,7 +24,7 @@ const MAX_BACKOFF: Duration = Duration::from_secs(300);
 pub(super) struct Connection {
     /// The data of the Secret, and the client that uses it.
     client: Option<(ObjectData, Host)>,
-    interval: Duration,
+    pub(super) interval: Duration,
     last_poll: Option<Instant>,
     next_poll: Instant,
     /// The end of a `Retry-After` period, which no event shortens.

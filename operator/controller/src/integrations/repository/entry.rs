@@ -3,8 +3,8 @@
 use std::time::Duration;
 
 use ashlar_api::{
-    ChangeSet, PlanStatus, PreviewPhase, PreviewPlan, PullRequestStatus, Reason, RuleEffect, Standing,
-    Workspace, WorkspacePreview, escape_line,
+    ApprovalDecision, ChangeSet, PlanStatus, PreviewPhase, PreviewPlan, PullRequestStatus, Reason,
+    RuleEffect, Standing, Workspace, WorkspacePreview, escape_line,
 };
 use jiff::Timestamp;
 use serde_json::{Value, json};
@@ -13,18 +13,20 @@ use sha2::{Digest, Sha256};
 use super::target::Target;
 use crate::{
     model::{
-        change_set::DELETE,
+        change_set::{self, DELETE},
         message::truncate_to,
         pull_request::{MAX_ADDRESSES, drift},
         result::is_permanent,
-        time::status_time_after,
+        time::{status_time, status_time_after},
     },
     policy::Obstacle,
 };
 
 const MAX_RULES: usize = 5;
-const MAX_APPROVED_PLANS: usize = 2;
+const MAX_DECIDED_PLANS: usize = 4;
+const MAX_CHANGES_BYTES: usize = 2 << 10;
 const SHORT_RETRY: Duration = Duration::from_secs(2);
+const LONG_RETRY: Duration = Duration::from_secs(60);
 const MAX_RETRY: Duration = Duration::from_secs(3600);
 
 /// How a preview ended.
@@ -64,7 +66,7 @@ pub(super) fn hash(value: &Value) -> String {
 }
 
 impl WorkspaceBasis {
-    /// `policies` identifies the PlanPolicies. A drift check that finds nothing changes neither hash.
+    /// `policies` identifies the rules of the PlanPolicies. A drift check that finds nothing changes neither hash.
     pub(super) fn of(target: &Target, policies: &str) -> Self {
         let Workspace { metadata, status, .. } = &*target.workspace;
         let status = status.as_ref();
@@ -118,17 +120,14 @@ pub(super) fn is_current(entry: &WorkspacePreview, basis: &str) -> bool {
     }
 }
 
-/// Discards an outdated result. Its plan remains for comparison, as do earlier plans whose digests are `approved`.
-pub(super) fn reset(entry: &mut WorkspacePreview, basis: String, approved: &[&str]) {
-    let mut plans = Vec::from_iter(entry.plans().cloned());
-    let mut seen = Vec::new();
-    plans.retain(|plan| {
-        let is_retained =
-            seen.is_empty() || (approved.contains(&&*plan.digest) && !seen.contains(&plan.digest));
-        seen.push(plan.digest.clone());
-        is_retained
-    });
-    plans.truncate(1 + MAX_APPROVED_PLANS);
+/// Discards an outdated result. Its plan remains for comparison, as do earlier plans with one of the `decisions`.
+pub(super) fn reset(entry: &mut WorkspacePreview, basis: String, decisions: &[(&str, ApprovalDecision)]) {
+    let has = |plan: &PreviewPlan, decision| decisions.contains(&(&*plan.digest, decision));
+    let mut decided = Vec::from_iter(entry.plans().skip(1));
+    decided.retain(|plan| has(plan, ApprovalDecision::Reject) || has(plan, ApprovalDecision::Approve));
+    decided.sort_by_key(|plan| !has(plan, ApprovalDecision::Reject));
+    decided.truncate(MAX_DECIDED_PLANS);
+    let plans = Vec::from_iter(entry.plans().take(1).chain(decided).cloned());
     *entry = WorkspacePreview {
         name: std::mem::take(&mut entry.name),
         basis,
@@ -145,11 +144,12 @@ pub(super) fn wait(entry: &mut WorkspacePreview, message: String) {
 /// Records how a preview ended. `allow` is the command that allows a fork's commit.
 pub(super) fn record(entry: &mut WorkspacePreview, evaluation: Evaluation, allow: &str, now: Timestamp) {
     let retry_after = |delay| Some(status_time_after(now, delay));
+    let failures = entry.failures.take().unwrap_or(0).saturating_add(1);
     if matches!(evaluation, Evaluation::Interrupted) {
-        entry.retry_at = retry_after(SHORT_RETRY);
+        entry.retry_at = retry_after(backoff(SHORT_RETRY, failures).min(LONG_RETRY));
+        entry.failures = Some(failures);
         return;
     }
-    let failures = entry.failures.take().unwrap_or(0).saturating_add(1);
     (entry.reason, entry.message, entry.retry_at, entry.run) = (None, None, None, None);
     match evaluation {
         Evaluation::Interrupted => {}
@@ -176,6 +176,11 @@ pub(super) fn record(entry: &mut WorkspacePreview, evaluation: Evaluation, allow
         }
         Evaluation::Planned(planned) => record_plan(entry, *planned),
     }
+    if entry.phase != PreviewPhase::Waiting {
+        for plan in &mut entry.earlier_plans {
+            plan.superseded_at.get_or_insert(status_time(now));
+        }
+    }
 }
 
 /// A failure without a run is cheap to repeat. The host can also report a commit before it serves it.
@@ -185,8 +190,12 @@ fn retry_delay(reason: Reason, failures: i32) -> Duration {
         Reason::SourceFailed | Reason::SourceNotReady | Reason::InputMissing | Reason::Unreadable => {
             SHORT_RETRY
         }
-        _ => Duration::from_secs(60),
+        _ => LONG_RETRY,
     };
+    backoff(first, failures)
+}
+
+fn backoff(first: Duration, failures: i32) -> Duration {
     MAX_RETRY.min(first * (1 << (failures.clamp(1, 12) - 1)))
 }
 
@@ -222,13 +231,14 @@ fn record_plan(entry: &mut WorkspacePreview, planned: Planned) {
         .take(MAX_ADDRESSES);
     entry.destructions = Vec::from_iter(destroyed.map(|address| format!("{address:.200}")));
     (entry.rules, entry.run) = (rules, planned.run);
-    // Reviews of an identical plan for the same commit remain valid.
+    // Reviews remain valid if the same commit has had no other result in between.
     let same = entry
         .earlier_plans
         .iter()
         .find(|earlier| earlier.digest == plan.digest);
-    let published_at = (same.filter(|same| same.head_commit == planned.head_commit))
-        .and_then(|same| same.published_at.clone());
+    let published_at = (same
+        .filter(|same| same.head_commit == planned.head_commit && same.superseded_at.is_none()))
+    .and_then(|same| same.published_at.clone());
     entry
         .earlier_plans
         .retain(|earlier| earlier.digest != plan.digest);
@@ -244,24 +254,29 @@ fn record_plan(entry: &mut WorkspacePreview, planned: Planned) {
         basis: plan.basis,
         diff: plan.diff,
         published_at,
+        superseded_at: None,
+        changes: change_set::bounded(&planned.changes, MAX_CHANGES_BYTES),
     });
 }
 
-/// Restores the plans that were discarded because the target branch had the merge before the host reported it.
-pub(super) fn restore_after_merge(status: &mut PullRequestStatus) {
+/// Corrects the entries of a pull request that has just been merged. `has_moved` is set if its last commit was not previewed.
+///
+/// A preview that runs after the merge finds no difference, so `Unaffected` proves nothing once there has been a plan.
+pub(super) fn restore_after_merge(status: &mut PullRequestStatus, has_moved: bool) {
+    use PreviewPhase::{Pending, Planned, Unaffected, Waiting};
     for entry in &mut status.workspaces {
-        let is_replaced = matches!(
-            entry.phase,
-            PreviewPhase::Unaffected | PreviewPhase::Pending | PreviewPhase::Waiting
-        );
-        if is_replaced
-            && entry
-                .earlier_plans
-                .first()
-                .is_some_and(|plan| plan.head_commit == status.head_commit)
-        {
-            (entry.phase, entry.plan) = (PreviewPhase::Planned, Some(entry.earlier_plans.remove(0)));
-            entry.message = None;
+        if has_moved {
+            *entry = WorkspacePreview {
+                earlier_plans: entry.plans().cloned().collect(),
+                name: std::mem::take(&mut entry.name),
+                ..WorkspacePreview::default()
+            };
+        }
+        if let (Unaffected | Pending | Waiting, Some(last)) = (entry.phase, entry.earlier_plans.first()) {
+            (entry.phase, entry.message) = (Pending, None);
+            if last.head_commit == status.head_commit {
+                (entry.phase, entry.plan) = (Planned, Some(entry.earlier_plans.remove(0)));
+            }
         }
         entry.retry_at = None;
     }
@@ -290,11 +305,18 @@ mod tests {
 
     #[test]
     fn the_previous_plan_and_approved_ones_are_retained() {
+        use ApprovalDecision::{Approve, Reject};
+        let many = [
+            ("b", Approve),
+            ("c", Approve),
+            ("d", Approve),
+            ("e", Approve),
+            ("f", Reject),
+        ];
         for (plans, approved, expected) in [
             ("abc", &[][..], "a"),
-            ("abc", &["c"], "ac"),
-            ("abcd", &["a", "b", "c", "d"], "abc"),
-            ("aab", &["a"], "a"),
+            ("abc", &[("a", Approve), ("c", Approve)], "ac"),
+            ("abcdef", &many, "afbcd"),
         ] {
             let mut entry = WorkspacePreview {
                 earlier_plans: plans.chars().map(plan).collect(),
@@ -312,10 +334,7 @@ mod tests {
 
     #[test]
     fn a_merge_restores_only_a_plan_of_the_merged_commit() {
-        for (head, expected) in [
-            ("head", PreviewPhase::Planned),
-            ("later", PreviewPhase::Unaffected),
-        ] {
+        for (head, expected) in [("head", PreviewPhase::Planned), ("later", PreviewPhase::Pending)] {
             let mut status = PullRequestStatus {
                 head_commit: head.to_owned(),
                 workspaces: vec![WorkspacePreview {
@@ -325,7 +344,7 @@ mod tests {
                 }],
                 ..PullRequestStatus::default()
             };
-            restore_after_merge(&mut status);
+            restore_after_merge(&mut status, false);
             assert_eq!(status.workspaces[0].phase, expected);
         }
     }

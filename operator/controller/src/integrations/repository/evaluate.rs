@@ -1,9 +1,10 @@
 //! Previews one pull request for one Workspace: compares the files before and after the merge, and plans them if they differ.
 
-use std::sync::Arc;
+use std::{pin::pin, sync::Arc};
 
 use ashlar_api::{Reason, Run as RunObject};
 use ashlar_sources::{Content, Credentials};
+use futures::FutureExt;
 use kube::{Api, ResourceExt};
 use tokio::sync::watch;
 
@@ -25,7 +26,10 @@ use crate::{
         source::{FetchRequest, LoadedFiles, SourceLocation},
     },
     policy::Obstacle,
-    run::fetch::{error::FetchError, proposed},
+    run::{
+        fetch::{error::FetchError, proposed},
+        queue::Permit,
+    },
     workspace::{
         finished_plan,
         proposal::{Change, Proposal},
@@ -58,11 +62,11 @@ pub(super) async fn run(subject: Subject, mut cancel: watch::Receiver<()>) -> Ev
     let context = &subject.services.context;
     let prepare = async {
         let proposal = Proposal::read(context, &subject.target.workspace).await?;
-        let (request, origin) = Box::pin(subject.prepare(&proposal)).await?;
-        Ok((request, proposal.keys, origin))
+        let (request, origin, permit) = Box::pin(subject.prepare(&proposal)).await?;
+        Ok((request, proposal.keys, origin, permit))
     };
     // The sender is dropped to cancel.
-    let (request, keys, origin) = tokio::select! {
+    let (request, keys, origin, _permit) = tokio::select! {
         prepared = prepare => match prepared {
             Ok(prepared) => prepared,
             Err(evaluation) => return evaluation,
@@ -105,7 +109,7 @@ fn source_failed(error: impl ToString) -> Evaluation {
 
 impl Subject {
     /// The error is the result of a preview that needs no run.
-    async fn prepare(&self, proposal: &Proposal<'_>) -> Result<(RunRequest, Origin), Evaluation> {
+    async fn prepare(&self, proposal: &Proposal<'_>) -> Result<(RunRequest, Origin, Permit), Evaluation> {
         let workspace = &self.target.workspace;
         let download = self.downloads.share(self.tree_request(&proposal.fetch)?);
         let trees = self
@@ -123,7 +127,18 @@ impl Subject {
         if !self.is_allowed {
             return Err(Evaluation::NotAllowed);
         }
-        let files = files.map_err(source_failed)?;
+        let mut files = files.map_err(source_failed)?;
+        let mut admission = pin!(self.services.previews.plans.admit(&proposal.reference.namespace));
+        let permit = match (&mut admission).now_or_never() {
+            Some(permit) => permit,
+            None => {
+                // Thousands of previews can be queued, so they hold no files while they wait.
+                drop(files);
+                let permit = admission.await;
+                files = self.load(proposal, &trees.merged).await.map_err(source_failed)?;
+                permit
+            }
+        };
         let origin = Origin {
             base_commit: trees.base.revision.clone(),
             config_digest: files.config_digest.clone(),
@@ -140,7 +155,7 @@ impl Subject {
             .pull_requests
             .as_ref()
             .ok_or(Evaluation::Interrupted)?;
-        Ok((proposal.request(settings, change).await?, origin))
+        Ok((proposal.request(settings, change).await?, origin, permit))
     }
 
     fn tree_request(&self, fetch: &FetchRequest) -> Result<TreeRequest, Evaluation> {
@@ -180,25 +195,11 @@ impl Subject {
         proposal: &Proposal<'_>,
         trees: &Trees,
     ) -> Option<Result<LoadedFiles, FetchError>> {
-        let previews = &self.services.previews;
-        let request = FetchRequest {
-            allows_only_pins: !self.is_allowed,
-            ..proposal.fetch.clone()
-        };
-        let load = async |content: &Content| {
-            let workspace = (&proposal.reference, &proposal.keys);
-            proposed::load(
-                previews.fetcher(),
-                content,
-                &request,
-                workspace,
-                proposal.timeout(),
-            )
-            .await
-        };
-        let _permit = previews.comparisons.admit(&proposal.reference.namespace).await;
-        let merged = load(&trees.merged).await;
-        let fetched = request
+        let comparisons = &self.services.previews.comparisons;
+        let _permit = comparisons.admit(&proposal.reference.namespace).await;
+        let merged = self.load(proposal, &trees.merged).await;
+        let fetched = proposal
+            .fetch
             .fetched
             .as_ref()
             .filter(|_| self.target.commit() == Some(&trees.base.revision));
@@ -208,12 +209,24 @@ impl Subject {
             return None;
         }
         // The fetched digest can differ for other reasons, so the target branch is loaded in the same way.
-        let is_same = match (load(&trees.base).await, &merged) {
+        let is_same = match (self.load(proposal, &trees.base).await, &merged) {
             (Ok(base), Ok(merged)) => base.config_digest == merged.config_digest,
             (Err(base), Err(merged)) => base.is_missing_root() && merged.is_missing_root(),
             _ => false,
         };
         (!is_same).then_some(merged)
+    }
+
+    async fn load(&self, proposal: &Proposal<'_>, content: &Content) -> Result<LoadedFiles, FetchError> {
+        let request = FetchRequest {
+            allows_only_pins: !self.is_allowed,
+            ..proposal.fetch.clone()
+        };
+        let (fetcher, workspace) = (
+            self.services.previews.fetcher(),
+            (&proposal.reference, &proposal.keys),
+        );
+        proposed::load(fetcher, content, &request, workspace, proposal.timeout()).await
     }
 
     fn notes(&self, trees: &Trees, files: &LoadedFiles) -> Vec<String> {
@@ -232,6 +245,16 @@ impl Subject {
         if self.target.flux.as_ref().is_some_and(|flux| flux.has_includes) {
             notes.push(
                 "The files in the GitRepository's spec.include are not part of the preview.".to_owned(),
+            );
+        }
+        let providers = self.target.workspace.spec.providers.as_ref();
+        if providers
+            .and_then(|providers| providers.sidecars.as_ref())
+            .is_some_and(|sidecars| !sidecars.is_empty())
+        {
+            notes.push(
+                "Previews do not use sidecars, so the plan after the merge needs its own approval."
+                    .to_owned(),
             );
         }
         let status = self.target.workspace.status.as_ref();

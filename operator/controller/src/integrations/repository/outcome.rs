@@ -10,7 +10,7 @@ use super::{
     connection::Connection,
     entry::is_followed,
     store::{Store, Tracked},
-    target::Targets,
+    target::{Branch, Targets},
 };
 use crate::model::pull_request::difference;
 
@@ -33,6 +33,9 @@ async fn follow_request(
     let merge = status.merge_commit.as_ref().unwrap_or(&status.head_commit);
     for entry in status.workspaces.iter_mut().filter(|entry| is_followed(entry)) {
         let target = targets.by_name.get(&entry.name);
+        if target.is_some_and(|target| target.branch == Branch::Default) {
+            continue;
+        }
         let Some(target) = target.filter(|target| target.follows(&status.target_branch)) else {
             let message = "The Workspace is deleted, or no longer previews this branch.";
             entry.outcome = Some(outcome(MergePhase::NotApplied, message));
@@ -101,12 +104,14 @@ fn of_workspace(workspace: &Workspace, entry: &WorkspacePreview, head: &str) -> 
         }
         (Some(plan), _) if reason == Reason::AwaitingApproval.as_str() => {
             let same = entry.plans().any(|preview| preview.digest == plan.digest);
-            let message = match entry.plans().next().filter(|_| !same) {
-                Some(preview) => format!(
+            let mut ignored = status.approval.iter().flat_map(|approval| &approval.ignored);
+            let message = match (entry.plans().next().filter(|_| !same), ignored.next()) {
+                (_, Some(ignored)) => format!("An approval does not count: {}.", ignored.message),
+                (Some(preview), _) => format!(
                     "The plan differs from the preview: {}.",
                     difference(preview, head, &status, plan)
                 ),
-                None => format!("The plan ({}) needs approval.", plan.summary.text),
+                _ => format!("The plan ({}) needs approval.", plan.summary.text),
             };
             outcome(MergePhase::AwaitingApproval, &message)
         }

@@ -3,7 +3,7 @@
 use std::{cmp::Reverse, collections::BTreeMap};
 
 use ashlar_api::{
-    CHECK_SOURCE, ForkPolicy, PullRequestSettings, PullRequestState, Repository, RepositorySpec,
+    CHECK_SOURCE, ForkPolicy, GitProvider, PullRequestSettings, PullRequestState, Repository, RepositorySpec,
     WorkspaceKey, escape_line,
 };
 use ashlar_githost::{Host, HostError, HostErrorKind, Request};
@@ -18,6 +18,7 @@ use super::{
 use crate::{integrations::task::Task, model::time::status_time, workspace::annotate};
 
 const MAX_TITLE_CHARS: usize = 200;
+const MAX_TRACKED: usize = 500;
 const MAX_REVIEWS: usize = 200;
 
 enum PollError {
@@ -79,6 +80,7 @@ async fn poll(
         let Some(tracked) = store.requests.get_mut(&number) else {
             continue;
         };
+        let (was_open, head) = (tracked.is_open(), tracked.status.head_commit.clone());
         let request = match open.remove(&number) {
             Some(request) => Some(request),
             // A listing can skip an entry if it changes between two pages, so only this answer closes a pull request.
@@ -89,21 +91,44 @@ async fn poll(
             Some(request) => update(task, spec, host, targets, tracked, request).await?,
             None => store.remove(task, number).await?,
         }
+        // Pull requests with the same head share one commit status, which this one no longer affects.
+        let is_at_head = |tracked: &Tracked| tracked.is_open() && tracked.status.head_commit == head;
+        if !store.requests.get(&number).is_some_and(is_at_head) && was_open {
+            for other in store.requests.values_mut().filter(|other| is_at_head(other)) {
+                other.status.report.status_hash = None;
+            }
+        }
     }
-    let tracked = store
-        .requests
-        .values()
-        .filter(|tracked| tracked.is_open())
+    // A pull request that affects no Workspace only needs its status, so it does not count against the limit.
+    let tracked = Vec::from_iter(store.requests.values().filter(|tracked| tracked.is_open()));
+    let previewed = tracked
+        .iter()
+        .filter(|tracked| tracked.status.workspaces.iter().any(is_followed))
         .count();
-    let (new, excess) = select(open.into_values().collect(), settings, tracked);
+    let used = if tracked.len() < MAX_TRACKED {
+        previewed
+    } else {
+        usize::MAX
+    };
+    let (new, excess) = select(open.into_values().collect(), settings, used);
     for request in new {
         store.create(task, repository, request.number).await?;
         if let Some(tracked) = store.requests.get_mut(&request.number) {
             update(task, spec, host, targets, tracked, request).await?;
         }
     }
-    for tracked in store.requests.values_mut() {
-        read_reviews(host, targets, tracked).await?;
+    // Each new merge is read, or else one earlier merge. An apply reads its reviews again in any case.
+    let mut waiting = Vec::from_iter(
+        store
+            .requests
+            .values_mut()
+            .filter(|tracked| can_use_reviews(targets, tracked)),
+    );
+    waiting.sort_by_key(|tracked| tracked.reviews_read_at);
+    for (index, tracked) in waiting.into_iter().enumerate() {
+        if index == 0 || tracked.reviews_read_at.is_none() {
+            read_reviews(host, targets, tracked).await?;
+        }
     }
     connection.excess = excess;
     Ok(())
@@ -144,10 +169,14 @@ async fn update(
     let has_moved =
         (&status.head_commit, &status.target_branch) != (&request.head_commit, &request.target_branch);
     let mut merge_base = status.merge_base.clone();
-    if request.state == PullRequestState::Open && (has_moved || request.merge_base.is_some()) {
+    if request.state == PullRequestState::Open
+        && (has_moved || merge_base.is_none() || request.merge_base.is_some())
+    {
         merge_base = match host.merge_base(&request).await {
-            // The branches have no common commit.
-            Err(error) if error.kind == HostErrorKind::Rejected => None,
+            // The branches have no common commit, or Gitea has not computed it yet.
+            Err(error) if error.kind == HostErrorKind::Rejected || spec.provider == GitProvider::Gitea => {
+                None
+            }
             found => Some(found?),
         };
     }
@@ -175,7 +204,7 @@ async fn update(
     (status.head_commit, status.merge_base) = (request.head_commit, merge_base);
     status.merge_commit = request.merge_commit;
     if is_merged_now {
-        restore_after_merge(status);
+        restore_after_merge(status, has_moved);
         request_fetch(task, targets, tracked).await;
     }
     Ok(())
@@ -201,19 +230,18 @@ async fn request_fetch(task: &Task, targets: &Targets, tracked: &Tracked) {
     }
 }
 
-/// Reads the reviews of a merged pull request while a Workspace can still use them.
-async fn read_reviews(host: &Host, targets: &Targets, tracked: &mut Tracked) -> Result<(), HostError> {
+fn can_use_reviews(targets: &Targets, tracked: &Tracked) -> bool {
     let entries = tracked
         .status
         .workspaces
         .iter()
         .filter(|entry| is_followed(entry));
     let mut workspaces = entries.filter_map(|entry| targets.by_name.get(&entry.name));
-    if tracked.status.state != PullRequestState::Merged
-        || !workspaces.any(|target| target.workspace.spec.approval.pull_request_reviews.is_some())
-    {
-        return Ok(());
-    }
+    tracked.status.state == PullRequestState::Merged
+        && workspaces.any(|target| target.workspace.spec.approval.pull_request_reviews.is_some())
+}
+
+async fn read_reviews(host: &Host, targets: &Targets, tracked: &mut Tracked) -> Result<(), HostError> {
     let mut reviews = match host.reviews(tracked.object.spec.number).await {
         Err(error) if error.kind == HostErrorKind::Rejected => {
             tracing::warn!(%error, "failed to read the reviews of a pull request");
@@ -229,6 +257,6 @@ async fn read_reviews(host: &Host, targets: &Targets, tracked: &mut Tracked) -> 
     let listed = Vec::from_iter(requirements.flat_map(|requirement| &requirement.users));
     reviews.sort_by_key(|review| !listed.contains(&&review.user.id));
     reviews.truncate(MAX_REVIEWS);
-    tracked.status.reviews = reviews;
+    (tracked.status.reviews, tracked.reviews_read_at) = (reviews, Some(Timestamp::now()));
     Ok(())
 }

@@ -7,7 +7,7 @@ use std::{
 };
 
 use ashlar_api::{
-    Operation, OperationPhase, OperationType, PreviewPhase, PreviewResult, Reason, Repository,
+    Approval, Operation, OperationPhase, OperationType, PreviewPhase, PreviewResult, Reason, Repository,
     WorkspacePreview,
 };
 use futures::FutureExt;
@@ -30,7 +30,7 @@ use crate::{
     cluster::operations::{ACCEPTED_BY, ORIGINAL_UID},
     integrations::task::Task,
     model::{preview::PreviewInfo, workspace_ref::WorkspaceRef},
-    policy::Obstacle,
+    policy::{self, Obstacle},
 };
 
 const DRAFT: &str = "Drafts are not previewed.";
@@ -92,9 +92,10 @@ impl Previews {
                 .policies
                 .read(&context.cached_client, &task.namespace)
                 .await;
-            let policies = entry::hash(&json!(
-                policies.map(|found| (found.by_name, found.namespace_labels))
-            ));
+            let rules = policies
+                .ok()
+                .and_then(|policies| policy::rules(&policies, &Approval::default()).ok());
+            let policies = rules.map(|rules| rules.fingerprint()).unwrap_or_default();
             let bases = targets
                 .by_name
                 .values()
@@ -160,11 +161,12 @@ impl Previews {
                 "kubectl ashlar preview {name} -n {} --pull-request {number} --commit {}",
                 task.namespace, tracked.status.head_commit
             );
-            if let Some(entry) = tracked
-                .status
-                .workspaces
-                .iter_mut()
-                .find(|entry| entry.name == name)
+            if tracked.is_open()
+                && let Some(entry) = tracked
+                    .status
+                    .workspaces
+                    .iter_mut()
+                    .find(|entry| entry.name == name)
                 && active.is_some_and(|active| active.cancel.is_some() && active.basis == entry.basis)
             {
                 entry::record(entry, evaluation, &allow, Timestamp::now());
@@ -201,6 +203,7 @@ impl Previews {
                 uid: tracked.object.uid().unwrap_or_default(),
                 number: tracked.object.spec.number,
                 workspace_account: target.workspace.spec.service_account_name.clone(),
+                is_untrusted: status.fork || task.context().options.capabilities.previews.requires_identity,
             },
             target_branch: status.target_branch.clone(),
             head: status.head_commit.clone(),
@@ -260,8 +263,9 @@ async fn list_entries(
             if approvals.is_none() && entry.plans().count() > 1 {
                 approvals = Some(tracked.approvals(task).await?);
             }
-            let approved = Vec::from_iter(approvals.iter().flatten().map(|approval| &*approval.spec.digest));
-            entry::reset(&mut entry, basis, &approved);
+            let specs = approvals.iter().flatten().map(|approval| &approval.spec);
+            let decisions = Vec::from_iter(specs.map(|spec| (&*spec.digest, spec.decision)));
+            entry::reset(&mut entry, basis, &decisions);
             if is_ignored_draft {
                 entry::wait(&mut entry, DRAFT.to_owned());
             }

@@ -6,7 +6,7 @@ use std::{collections::BTreeMap, time::Duration};
 
 use ashlar_api::{
     CommentMode, GitProvider, MergePhase, Plan, PlanDiff, PreviewPhase, PreviewPlan, PreviewResult,
-    PullRequestState, PullRequestStatus, Repository,
+    PullRequestState, PullRequestStatus, Repository, WorkspacePreview,
 };
 use ashlar_githost::{CommitStatus, Host, HostError, HostErrorKind, StatusState};
 use jiff::{SignedDuration, Timestamp};
@@ -52,6 +52,7 @@ pub(super) struct Progress {
 pub(super) struct Publisher {
     /// The number of audits so far.
     turn: usize,
+    audited_at: Option<Instant>,
     default_branch_read: Option<Instant>,
     /// The commits in GitHub's merge queue, with their pull request and the status that they have.
     queued: BTreeMap<String, (i64, Option<CommitStatus>)>,
@@ -68,6 +69,8 @@ struct Target<'a> {
     task: &'a Task,
     repository: &'a Repository,
     host: &'a Host,
+    /// The worst result for each head commit. Pull requests with the same head share one commit status.
+    results: BTreeMap<String, (PreviewResult, String)>,
 }
 
 impl Publisher {
@@ -83,14 +86,7 @@ impl Publisher {
         let Some(host) = connection.healthy_host() else {
             return Ok(None);
         };
-        let (target, now) = (
-            Target {
-                task,
-                repository,
-                host,
-            },
-            Instant::now(),
-        );
+        let (target, now) = (Target::new(task, repository, host, store), Instant::now());
         if let Err(error) = self.publish_queue(&target, store).await {
             connection.record_failure(&error);
             return Ok(None);
@@ -127,7 +123,11 @@ impl Publisher {
             Err(Failure::Host(error)) if error.kind == HostErrorKind::Rejected => {
                 (progress.problem, progress.retry_at) = (Some((&error).into()), Some(now + REJECTION_RETRY));
             }
-            Err(Failure::Host(error)) => connection.record_failure(&error),
+            Err(Failure::Host(error)) => {
+                // After the next poll, the other pull requests go first.
+                connection.record_failure(&error);
+                progress.retry_at = Some(connection.poll_at() + QUIET_PERIOD / 5);
+            }
         }
         Ok(Some(now))
     }
@@ -159,15 +159,16 @@ impl Publisher {
         let Some(host) = connection.healthy_host() else {
             return;
         };
-        let target = Target {
-            task,
-            repository,
-            host,
-        };
+        let target = Target::new(task, repository, host, store);
         let read_at = *self.default_branch_read.get_or_insert_with(Instant::now);
         let has_queue =
             repository.spec.provider == GitProvider::GitHub && store.requests.values().any(Tracked::is_open);
-        self.turn += 1;
+        // Events must not postpone the audits forever.
+        let is_prompted =
+            is_prompted && self.audited_at.get_or_insert_with(Instant::now).elapsed() < connection.interval;
+        if !is_prompted {
+            (self.turn, self.audited_at) = (self.turn + 1, Some(Instant::now()));
+        }
         let result = if has_queue && (is_prompted || self.turn.is_multiple_of(2)) {
             self.read_queue(host).await
         } else if is_prompted {
@@ -222,19 +223,44 @@ fn due_at(tracked: &mut Tracked, now: Instant) -> Instant {
     progress.report_at.max(progress.retry_at).unwrap_or(now)
 }
 
-impl Target<'_> {
+impl<'a> Target<'a> {
+    fn new(task: &'a Task, repository: &'a Repository, host: &'a Host, store: &Store) -> Self {
+        let open = store.requests.values().filter(|tracked| tracked.is_open());
+        let mut statuses = Vec::from_iter(open.map(|tracked| &tracked.status));
+        statuses.sort_by_key(|status| {
+            (
+                status.result == PreviewResult::Failed,
+                status.result == PreviewResult::Pending,
+            )
+        });
+        let results = statuses.into_iter().map(|status| {
+            (
+                status.head_commit.clone(),
+                (status.result, status.message.clone()),
+            )
+        });
+        Self {
+            task,
+            repository,
+            host,
+            results: results.collect(),
+        }
+    }
+
     fn context(&self) -> String {
         let configured = self.repository.spec.pull_requests.status_context.clone();
         configured.unwrap_or_else(|| format!("ashlar/{}", self.task.namespace))
     }
 
     fn commit_status(&self, status: &PullRequestStatus) -> CommitStatus {
-        let state = match status.result {
+        let own = (status.result, status.message.clone());
+        let (result, message) = self.results.get(&status.head_commit).cloned().unwrap_or(own);
+        let state = match result {
             PreviewResult::Pending => StatusState::Pending,
             PreviewResult::Succeeded => StatusState::Success,
             PreviewResult::Failed => StatusState::Failure,
         };
-        CommitStatus::new(self.context(), state, status.message.clone())
+        CommitStatus::new(self.context(), state, message)
     }
 
     /// Attempts both writes, so that a comment that cannot be written does not block the merge.
@@ -242,10 +268,7 @@ impl Target<'_> {
         let commented = self.write_comment(targets, tracked).await;
         let posted = match &commented {
             Err(Failure::Host(error)) if error.kind != HostErrorKind::Rejected => None,
-            _ => self
-                .write_status(&mut tracked.status)
-                .await
-                .map_err(Failure::Host)?,
+            _ => self.write_status(tracked).await?,
         };
         let shown_at = match self.repository.spec.pull_requests.comment {
             CommentMode::None => posted,
@@ -256,7 +279,8 @@ impl Target<'_> {
     }
 
     /// Returns the host's time, if it posted the status.
-    async fn write_status(&self, status: &mut PullRequestStatus) -> Result<Option<Timestamp>, HostError> {
+    async fn write_status(&self, tracked: &mut Tracked) -> Result<Option<Timestamp>, Failure> {
+        let status = &mut tracked.status;
         let wanted = self.commit_status(status);
         let digests = Vec::from_iter(
             status
@@ -268,6 +292,7 @@ impl Target<'_> {
         let facts = hash(&json!([
             status.head_commit,
             wanted.context,
+            wanted.description,
             status.result,
             status.message,
             digests
@@ -275,8 +300,16 @@ impl Target<'_> {
         if status.state != PullRequestState::Open || status.report.status_hash.as_ref() == Some(&facts) {
             return Ok(None);
         }
-        let time = self.host.set_status(&status.head_commit, &wanted).await?;
-        status.report.status_hash = Some(facts);
+        // The host may store a status whose response is lost.
+        if status.report.status_hash.take().is_some() {
+            tracked.save(self.task).await.map_err(Failure::Api)?;
+        }
+        let time = self
+            .host
+            .set_status(&tracked.status.head_commit, &wanted)
+            .await
+            .map_err(Failure::Host)?;
+        tracked.status.report.status_hash = Some(facts);
         Ok(Some(time))
     }
 
@@ -291,9 +324,7 @@ impl Target<'_> {
             tracked.object.spec.number,
         );
         let status = &tracked.status;
-        let has_news = status.state != PullRequestState::Closed
-            && (status.workspaces.iter())
-                .any(|entry| !matches!(entry.phase, PreviewPhase::Unaffected | PreviewPhase::Pending));
+        let has_news = status.state != PullRequestState::Closed && status.workspaces.iter().any(is_news);
         let may_exist = status.report.comment_id.is_some() || status.report.comment_claimed_at.is_some();
         if mode == CommentMode::None || !(has_news || may_exist) {
             return Ok(None);
@@ -331,6 +362,8 @@ impl Target<'_> {
         };
         let mut comment = None;
         if let Some(id) = status.report.comment_id {
+            // The host may store an edit whose response is lost.
+            tracked.status.report.comment_hash = None;
             comment = self
                 .host
                 .edit_comment(number, id, &text)
@@ -457,6 +490,16 @@ impl Target<'_> {
         }
         Ok(())
     }
+}
+
+/// Whether an entry justifies a comment. A pull request can be merged before its preview has finished.
+fn is_news(entry: &WorkspacePreview) -> bool {
+    let outcome = entry.outcome.as_ref().map(|outcome| outcome.phase);
+    !matches!(entry.phase, PreviewPhase::Unaffected | PreviewPhase::Pending)
+        || !matches!(
+            outcome,
+            None | Some(MergePhase::InProgress | MergePhase::UpToDate)
+        )
 }
 
 /// Records when reviewers could first see each plan.

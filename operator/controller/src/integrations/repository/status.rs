@@ -107,6 +107,12 @@ fn warnings(task: &Task, repository: &Repository, health: &Health<'_>) -> Vec<St
                 .to_owned(),
         );
     }
+    if health.connection.healthy_host().is_some() && health.targets.by_name.is_empty() {
+        warnings.push(
+            "No Workspace names this Repository in spec.pullRequests, so every commit status succeeds."
+                .to_owned(),
+        );
+    }
     if health.connection.excess > 0 {
         warnings.push(format!(
             "Open pull requests that are not previewed: {}. Raise spec.pullRequests.maxOpen; forks can use half of it.",

@@ -45,6 +45,8 @@ pub(super) struct Tracked {
     pub(super) contains_merge: BTreeMap<String, bool>,
     /// Whether Plans or Runs may have become obsolete.
     pub(super) needs_pruning: bool,
+    /// When the reviews were last read.
+    pub(super) reviews_read_at: Option<Timestamp>,
 }
 
 #[derive(Default)]
@@ -63,6 +65,7 @@ impl Tracked {
             progress: Progress::default(),
             contains_merge: BTreeMap::new(),
             needs_pruning: true,
+            reviews_read_at: None,
         }
     }
 
@@ -206,14 +209,19 @@ impl Store {
 
     pub(super) async fn save(&mut self, task: &Task) -> kube::Result<()> {
         for tracked in self.requests.values_mut() {
-            tracked.save(task).await?;
+            let saved = tracked.save(task).await;
+            // A watch that has to list again reports no deletion.
+            self.is_loaded &= !matches!(&saved, Err(kube::Error::Api(status)) if status.code == 404);
+            saved?;
         }
         Ok(())
     }
 
     pub(super) async fn remove(&mut self, task: &Task, number: i64) -> kube::Result<()> {
         if let Some(tracked) = self.requests.get(&number) {
-            tracked.withdraw_approvals(task).await?;
+            for decision in tracked.approvals(task).await? {
+                delete::<StoredApproval>(task, &decision.name_any()).await?;
+            }
             tracked.prune_records(task, &PullRequestStatus::default()).await?;
             delete::<Identity<PullRequest>>(task, &tracked.object.name_any()).await?;
         }

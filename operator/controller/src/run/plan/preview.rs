@@ -35,6 +35,7 @@ use crate::{
 
 pub(in crate::run) async fn run(session: &RunSession, params: &PreviewParams) -> Result<RunResult, RunError> {
     let _permit = session.admit().await?;
+    let _preemptible = ashlar_runner::make_preemptible(&session.handle.stop);
     session.handle.begin();
     let deadline = Instant::now() + session.timeout;
     Ok(run_until(session, deadline, Box::pin(plan(session, params))).into())

@@ -52,9 +52,14 @@ pub(super) fn changes_of<'a>(status: &'a WorkspaceStatus, digest: &str) -> Optio
     Some(&plan.changes)
 }
 
-pub(super) fn rejections(status: &mut WorkspaceStatus, reviews: &[Review], now: Timestamp) {
+pub(super) fn rejections(
+    status: &mut WorkspaceStatus,
+    previews: &[UnappliedPlan],
+    reviews: &[Review],
+    now: Timestamp,
+) {
     let mut holds = Vec::new();
-    for plan in &status.unapplied_plans {
+    for plan in status.unapplied_plans.iter().chain(previews) {
         let own = Vec::from_iter(
             reviews
                 .iter()

@@ -14,7 +14,8 @@ mod recovery;
 pub(super) mod state_edits;
 
 use ashlar_api::{
-    ChangeSet, Hold, PlanKind, Reason, Safeguards, Standing, Workspace, WorkspaceSpec, WorkspaceStatus,
+    ChangeSet, Hold, PlanKind, Reason, Safeguards, Standing, UnappliedPlan, Workspace, WorkspaceSpec,
+    WorkspaceStatus,
 };
 use ashlar_policy::Review;
 use jiff::Timestamp;
@@ -29,6 +30,8 @@ pub(super) struct Facts<'a> {
     /// Empty if the state was not read.
     pub(super) record: &'a StateRecord,
     pub(super) reviews: &'a [Review],
+    /// The previews of pull requests that a user has rejected.
+    pub(super) rejected_previews: &'a [UnappliedPlan],
     /// Whether another tool has added, removed or moved objects in the state.
     pub(super) is_state_edited: bool,
     /// Whether no Workspace has owned the state yet.
@@ -57,7 +60,16 @@ pub(super) fn update(status: &mut WorkspaceStatus, facts: &Facts<'_>) {
         end::merge_result(status, run, facts.now);
     }
     begin::after_upgrade(status, facts.workspace, facts.now);
-    begin::rejections(status, facts.reviews, facts.now);
+    // A preview's changes are held once the Workspace plans them, because any earlier plan would end the hold.
+    let planned = pending_changes(status)
+        .map(change_set::with_implied)
+        .unwrap_or_default();
+    let previews = facts.rejected_previews.iter().map(|preview| UnappliedPlan {
+        digest: preview.digest.clone(),
+        changes: change_set::intersection(&preview.changes, &planned),
+    });
+    let previews = Vec::from_iter(previews.filter(|preview| !preview.changes.is_empty()));
+    begin::rejections(status, &previews, facts.reviews, facts.now);
     if facts.is_state_edited {
         state_edits::hold_external(status, facts.now);
     }

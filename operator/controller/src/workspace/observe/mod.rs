@@ -237,6 +237,7 @@ pub(super) fn observe(snapshot: Snapshot<'_>) -> Observed {
             .as_ref()
             .and_then(|(_, reviews)| reviews.as_deref().ok())
             .unwrap_or_default(),
+        rejected_previews: &merged.rejected,
         is_state_edited: stored.is_edited,
         is_state_adopted: stored.is_adopted,
         now,
