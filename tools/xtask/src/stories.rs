@@ -1,8 +1,8 @@
 //! `cargo xtask stories`: plays sequences of ordinary events, and checks the promises in `docs/guarantees.md`.
 //!
 //! `generate` chooses an `event`, and `stage` carries it out and adds what followed to the `history`. The `judge` checks
-//! that history, and `shrink` shortens a story that fails. Those stories have one Workspace. `fleet` has the same parts
-//! for the second `family`, whose stories have several.
+//! that history, and `shrink` shortens a story that fails. Those stories have one Workspace. Each other `family` has the
+//! same parts: `fleet` for several Workspaces, and `review` for pull requests and notifications.
 
 mod audience;
 mod canary;
@@ -17,6 +17,7 @@ mod judge;
 mod outcome;
 mod play;
 mod report;
+mod review;
 mod setup;
 mod shrink;
 mod stage;
@@ -57,9 +58,9 @@ pub(crate) struct Args {
     /// Play only the stories of this family. By default, an odd seed is a single story and an even seed a fleet story.
     #[arg(long)]
     family: Option<Family>,
-    /// Number of events in a random story, without the final repairs.
-    #[arg(long, default_value_t = 25)]
-    events: usize,
+    /// Number of events in a random story, without the final repairs [default: 25, or 14 in a review story].
+    #[arg(long)]
+    events: Option<usize>,
     /// Kinds of events to leave out of random stories, separated by commas.
     #[arg(long, value_name = "KINDS", value_delimiter = ',')]
     without: Vec<String>,
@@ -84,18 +85,24 @@ struct Selection<'a> {
 }
 
 pub(crate) fn run(args: &Args) -> Result<()> {
-    campaign(args).map(drop)
+    campaign(args, &select_all(args)?).map(drop)
 }
 
 /// The committed stories and the fixed sample that `cargo xtask test` runs.
 pub(crate) fn sample() -> Result<Count> {
     let mut args = Args::try_parse_from(["stories", "--count=6", "--events=20", "--no-shrink"])?;
     args.paths.push(layout::root().join(COMMITTED));
-    campaign(&args)
+    let reviews = Args::try_parse_from(["stories", "--family=review", "--seed=7", "--count=2"])?;
+    let mut families = select_all(&args)?;
+    for selection in &mut families {
+        selection
+            .stories
+            .extend(select(selection.family, &reviews)?.stories);
+    }
+    campaign(&args, &families)
 }
 
-fn campaign(args: &Args) -> Result<Count> {
-    let families = [select(Family::Single, args)?, select(Family::Fleet, args)?];
+fn campaign(args: &Args, families: &[Selection<'_>]) -> Result<Count> {
     let total: usize = families.iter().map(|selection| selection.stories.len()).sum();
     ensure!(total > 0, "found no story files");
     let ashlar = ashlar_or_build(args.ashlar.as_deref(), Profile::Dev)?;
@@ -140,9 +147,12 @@ fn with_environment(
     }
     let cluster = Cluster::up(&scratch.cluster(), tools)?;
     let testbed = Testbed::install(scratch, cluster, tools, ashlar, &values)?;
-    if family == Family::Single {
+    if family != Family::Fleet {
         // Its garbage collector would process every write.
         testbed.cluster.kill(Program::ControllerManager)?;
+    }
+    if family == Family::Review {
+        review::create_policy(&testbed.api)?;
     }
     let environment = Environment {
         testbed: &testbed,
@@ -153,6 +163,13 @@ fn with_environment(
         stages: 0.into(),
     };
     testbed.diagnose(work(&environment), &[])
+}
+
+fn select_all(args: &Args) -> Result<Vec<Selection<'_>>> {
+    Family::ALL
+        .into_iter()
+        .map(|family| select(family, args))
+        .collect()
 }
 
 fn select(family: Family, args: &Args) -> Result<Selection<'_>> {
@@ -168,7 +185,8 @@ fn select(family: Family, args: &Args) -> Result<Selection<'_>> {
         .map(|index| args.seed.wrapping_add(index))
         .filter(|seed| args.family.unwrap_or(Family::of_seed(*seed)) == family)
         .map(|seed| {
-            let (events, excluded) = (args.events, args.without.as_slice());
+            let events = args.events.unwrap_or(family.default_events());
+            let excluded = args.without.as_slice();
             (
                 format!("seed-{seed}"),
                 Story::Random {

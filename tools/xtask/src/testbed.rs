@@ -31,6 +31,8 @@ pub(crate) use replica::Replica;
 pub(crate) use watch::{Watch, Workspace};
 
 pub(crate) const OPERATOR_NAMESPACE: &str = "ashlar-system";
+/// The time to which [`Testbed::expire_leases`] backdates a Lease.
+pub(crate) const LONG_AGO: &str = "2000-01-01T00:00:00.000000Z";
 /// A wait fails after this long without progress. A killed replica's locks expire well within it.
 const STALL_TIMEOUT: Duration = Duration::from_secs(180);
 /// Time for every replica to see a new member Lease.
@@ -118,6 +120,21 @@ impl Testbed {
     pub(crate) fn create_namespace(&self, name: &str) -> Result<()> {
         self.api
             .post("/api/v1/namespaces", &json!({"metadata": {"name": name}}))
+    }
+
+    /// Backdates the Leases in a namespace, as if their holder had died long ago.
+    pub(crate) fn expire_leases(&self, namespace: &str) -> Result<()> {
+        let path = format!("/apis/coordination.k8s.io/v1/namespaces/{namespace}/leases");
+        let leases = self.api.get(&path)?;
+        for lease in leases["items"].as_array().into_iter().flatten() {
+            if let (Some(name), Some(_)) =
+                (lease["metadata"]["name"].as_str(), lease["spec"].get("renewTime"))
+            {
+                let expired = json!({"spec": {"renewTime": LONG_AGO}});
+                self.api.patch(&format!("{path}/{name}"), &expired)?;
+            }
+        }
+        Ok(())
     }
 
     /// Starts a proxy whose requests are those of `username`.

@@ -11,9 +11,9 @@ use anyhow::{Context, Result, ensure};
 use super::history::Publication;
 use crate::testbed::Api;
 
-const ASHLAR: &str = "/apis/ashlar.dev/v1alpha1";
-const CORE: &str = "/api/v1";
-const RESOURCES: [(&str, &str); 7] = [
+pub(super) const ASHLAR: &str = "/apis/ashlar.dev/v1alpha1";
+pub(super) const CORE: &str = "/api/v1";
+pub(super) const RESOURCES: [(&str, &str); 7] = [
     (ASHLAR, "workspaces"),
     (ASHLAR, "plans"),
     (ASHLAR, "runs"),
@@ -41,8 +41,13 @@ struct Watch {
 
 impl Audience {
     pub(super) fn new(api: &Api, namespace: &str) -> Result<Self> {
+        Self::of(api, namespace, &RESOURCES)
+    }
+
+    /// Watches other resources than [`RESOURCES`]. Each has the path of its API group.
+    pub(super) fn of(api: &Api, namespace: &str, resources: &[(&str, &'static str)]) -> Result<Self> {
         let mut watches = Vec::new();
-        for (group, resource) in RESOURCES {
+        for &(group, resource) in resources {
             let path = format!("{group}/namespaces/{namespace}/{resource}?watch=true&resourceVersion=0");
             watches.push(Watch {
                 resource,

@@ -1,11 +1,11 @@
-//! The two families of stories, and the file format that they share: one event per line.
+//! The families of stories, and the file format that they share: one event per line.
 
 use anyhow::Result;
 use clap::ValueEnum;
 
 use super::outcome::Outcome;
 use super::stage::Environment;
-use super::{event, fleet, judge, play};
+use super::{event, fleet, judge, play, review};
 
 /// Each family has its own events, generator, stage and judge.
 #[derive(Clone, Copy, Debug, PartialEq, ValueEnum)]
@@ -14,6 +14,8 @@ pub(super) enum Family {
     Single,
     /// Up to five Workspaces: dependencies, renames, keys, restores and deletions.
     Fleet,
+    /// Two Workspaces, a Git host and a Notifier: pull requests, outages and notifications.
+    Review,
 }
 
 pub(super) enum Story<'a> {
@@ -27,7 +29,7 @@ pub(super) enum Story<'a> {
 }
 
 impl Family {
-    pub(super) const ALL: [Self; 2] = [Self::Single, Self::Fleet];
+    pub(super) const ALL: [Self; 3] = [Self::Single, Self::Fleet, Self::Review];
 
     /// The family of a random story, unless the user selects one.
     pub(super) fn of_seed(seed: u64) -> Self {
@@ -38,11 +40,29 @@ impl Family {
         }
     }
 
+    /// The first line of a story file.
+    pub(super) fn header(self) -> Option<&'static str> {
+        match self {
+            Self::Single => None,
+            Self::Fleet => Some(fleet::HEADER),
+            Self::Review => Some(review::HEADER),
+        }
+    }
+
+    /// The length of a random story. In a review story, one event can cause several plans.
+    pub(super) fn default_events(self) -> usize {
+        match self {
+            Self::Single | Self::Fleet => 25,
+            Self::Review => 14,
+        }
+    }
+
     /// The first words of all events.
     pub(super) fn kinds(self) -> Vec<String> {
         match self {
             Self::Single => event::kinds(),
             Self::Fleet => fleet::kinds(),
+            Self::Review => review::kinds(),
         }
     }
 
@@ -51,6 +71,7 @@ impl Family {
         match self {
             Self::Single => judge::RULES.map(|(promise, title, _)| (promise, title)).to_vec(),
             Self::Fleet => fleet::promises(),
+            Self::Review => review::promises(),
         }
     }
 
@@ -64,23 +85,25 @@ impl Family {
         match self {
             Self::Single => play::play(environment, story, is_ended),
             Self::Fleet => fleet::play(environment, story, is_ended),
+            Self::Review => review::play(environment, story, is_ended),
         }
     }
 }
 
-/// Parses a story file, in which `#` starts a comment. The first line of a fleet story is `fleet`.
+/// Parses a story file, in which `#` starts a comment. Its first line names the family, except in a single story.
 pub(super) fn parse(text: &str) -> Result<(Family, Vec<String>)> {
     let lines = text.lines().filter_map(|line| line.split('#').next());
     let mut lines = lines.map(str::trim).filter(|line| !line.is_empty()).peekable();
-    let family = match lines.next_if_eq(&fleet::HEADER) {
-        Some(_) => Family::Fleet,
-        None => Family::Single,
-    };
+    let first = lines.peek().copied();
+    let named = Family::ALL.into_iter().find(|family| family.header() == first);
+    let family = named.unwrap_or(Family::Single);
+    let lines = lines.skip(usize::from(family.header().is_some()));
     let lines = Vec::from_iter(lines.map(str::to_owned));
     for line in &lines {
         match family {
             Family::Single => event::Line::parse(line).map(drop)?,
             Family::Fleet => fleet::validate(line)?,
+            Family::Review => review::validate(line)?,
         }
     }
     Ok((family, lines))
@@ -106,6 +129,13 @@ mod tests {
         assert_eq!(family, Family::Fleet);
         assert_eq!(lines, ["add net", "rename net"]);
         assert!(parse("rename net").is_err() && parse("fleet\nremove a").is_err());
+    }
+
+    #[test]
+    fn only_the_first_line_is_a_header() {
+        let (family, lines) = parse("review\nopen update app\nreview 1\n").unwrap();
+        assert_eq!(family, Family::Review);
+        assert_eq!(lines, ["open update app", "review 1"]);
     }
 
     #[test]

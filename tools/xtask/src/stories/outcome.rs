@@ -1,4 +1,4 @@
-//! The result of a story of either family, which is all that a report needs. Pure.
+//! The result of a story of any family, which is all that a report needs. Pure.
 
 use super::judge::{Verdict, Violation};
 

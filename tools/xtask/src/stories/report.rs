@@ -7,7 +7,6 @@ use std::path::Path;
 use anyhow::Result;
 
 use super::family::{Family, Story};
-use super::fleet;
 use super::judge::Violation;
 use super::outcome::{Outcome, transcript};
 use super::shrink::shrink;
@@ -78,8 +77,8 @@ pub(super) fn save(path: &Path, family: Family, outcome: &Outcome) -> Result<Str
         text += format!("# Promise {promise}, event {step}: {summary}. {detail}").trim_end();
         text.push('\n');
     }
-    if family == Family::Fleet {
-        text += &format!("{}\n", fleet::HEADER);
+    if let Some(header) = family.header() {
+        text += &format!("{header}\n");
     }
     text += &transcript(&outcome.steps);
     fs::create_dir_all(path.parent().unwrap_or(path))?;

@@ -28,10 +28,12 @@ use super::team::User;
 use super::traffic::Traffic;
 use crate::testbed::kiln::World;
 use crate::testbed::{Api, GitServer, Launcher, Replica, Repository, Testbed};
+pub(super) use manifest::object;
 use replica::Bucket;
+pub(super) use request::DECISION_INTERVAL;
 pub(super) use team::connect_users;
 
-const POLICIES: &str = "/apis/ashlar.dev/v1alpha1/planpolicies";
+pub(super) const POLICIES: &str = "/apis/ashlar.dev/v1alpha1/planpolicies";
 
 /// What all stories share.
 pub(super) struct Environment<'a> {

@@ -11,6 +11,8 @@ use serde_json::{Value, json};
 use super::{OPERATOR_NAMESPACE, Replica, Testbed};
 
 const RBAC: &str = "/apis/rbac.authorization.k8s.io/v1/namespaces";
+const METRICS: &str = "ASHLAR_METRICS_ADDRESS";
+const WEBHOOKS: &str = "ASHLAR_WEBHOOK_ADDRESS";
 
 /// Reads the Deployment and requests a token only once, because hundreds of replicas start.
 pub(crate) struct Launcher<'a> {
@@ -70,7 +72,7 @@ impl<'a> Launcher<'a> {
     /// Starts a replica whose key and Leases are also in `namespace`, so that it sees no replica of another one.
     pub(crate) fn start(&self, id: String, namespace: &str, proxy: SocketAddr) -> Result<Replica> {
         let cluster = json!({"server": format!("http://{proxy}")});
-        self.launch(id, namespace, namespace, cluster, None)
+        self.launch(id, namespace, namespace, cluster, &[])
     }
 
     /// Like [`Self::start`], for a relay that passes TLS connections to the API server. The replica serves its
@@ -95,18 +97,37 @@ impl<'a> Launcher<'a> {
         relay: SocketAddr,
         metrics: SocketAddr,
     ) -> Result<Replica> {
-        let mut cluster = self.kubeconfig["clusters"][0]["cluster"].clone();
-        cluster["server"] = format!("https://{relay}").into();
-        self.launch(id, namespace, operator_namespace, cluster, Some(metrics))
+        let cluster = self.cluster_behind(relay);
+        self.launch(id, namespace, operator_namespace, cluster, &[(METRICS, metrics)])
     }
 
+    /// Like [`Self::start_with_tls`]. The replica also receives the webhooks of Git hosts at `webhooks`.
+    pub(crate) fn start_with_webhooks(
+        &self,
+        id: String,
+        namespace: &str,
+        relay: SocketAddr,
+        metrics: SocketAddr,
+        webhooks: SocketAddr,
+    ) -> Result<Replica> {
+        let addresses = [(METRICS, metrics), (WEBHOOKS, webhooks)];
+        self.launch(id, namespace, namespace, self.cluster_behind(relay), &addresses)
+    }
+
+    fn cluster_behind(&self, relay: SocketAddr) -> Value {
+        let mut cluster = self.kubeconfig["clusters"][0]["cluster"].clone();
+        cluster["server"] = format!("https://{relay}").into();
+        cluster
+    }
+
+    /// `addresses` are those on which the replica listens, by the names of their environment variables.
     fn launch(
         &self,
         id: String,
         namespace: &str,
         operator_namespace: &str,
         cluster: Value,
-        metrics: Option<SocketAddr>,
+        addresses: &[(&str, SocketAddr)],
     ) -> Result<Replica> {
         let scratch = &self.testbed.scratch.path;
         let directory = scratch.join(&id);
@@ -120,7 +141,11 @@ impl<'a> Launcher<'a> {
             .args(self.template.get_args())
             .env_clear()
             .envs(variables.filter_map(|(name, value)| Some((name, value?))))
-            .envs(metrics.map(|address| ("ASHLAR_METRICS_ADDRESS", address.to_string())))
+            .envs(
+                addresses
+                    .iter()
+                    .map(|(name, address)| (name, address.to_string())),
+            )
             .env("ASHLAR_NAMESPACES", namespace)
             .env("ASHLAR_OPERATOR_NAMESPACE", operator_namespace)
             .env("ASHLAR_WORK_DIR", directory.join("w"))

@@ -139,6 +139,6 @@ pub(super) fn injected_faults(injection: &Injection) -> Vec<Value> {
 }
 
 /// An object of Ashlar's API group.
-pub(super) fn object(kind: &str, name: &str, spec: &Value) -> Value {
+pub(in crate::stories) fn object(kind: &str, name: &str, spec: &Value) -> Value {
     json!({"apiVersion": "ashlar.dev/v1alpha1", "kind": kind, "metadata": {"name": name}, "spec": spec})
 }

@@ -10,8 +10,8 @@ use super::Stage;
 use super::inspect::reason;
 use crate::stories::audience::metrics_address;
 use crate::stories::traffic::{POLL, QUIET_POLLS};
+use crate::testbed::LONG_AGO;
 
-const LONG_AGO: &str = "2000-01-01T00:00:00.000000Z";
 /// Exceeds the start of an operator, and the 20 seconds for which it observes an expired lock.
 const TAKEOVER_TIMEOUT: Duration = Duration::from_secs(45);
 /// Exceeds the time that a waiting run needs to notice a released lock and call the provider.
@@ -46,15 +46,7 @@ impl Stage<'_> {
     /// Also backdates the operator's Leases, so that its successor does not wait for them to expire.
     pub(super) fn kill_operator(&mut self) -> Result<()> {
         self.operator = None;
-        for lease in self.list(&self.leases())? {
-            if let (Some(name), Some(_)) =
-                (lease["metadata"]["name"].as_str(), lease["spec"].get("renewTime"))
-            {
-                let expired = json!({"spec": {"renewTime": LONG_AGO}});
-                self.api.patch(&format!("{}/{name}", self.leases()), &expired)?;
-            }
-        }
-        Ok(())
+        self.environment.testbed.expire_leases(&self.name)
     }
 
     /// The status does not always show that a run is waiting for the lock of a killed operator. If no run takes the lock

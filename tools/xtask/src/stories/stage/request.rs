@@ -15,7 +15,7 @@ use crate::testbed::kiln::World;
 
 const LOCK_ID: &str = "left-behind";
 /// A user's latest decision counts, and creation times have a resolution of one second.
-const DECISION_INTERVAL: Duration = Duration::from_millis(1100);
+pub(in crate::stories) const DECISION_INTERVAL: Duration = Duration::from_millis(1100);
 
 /// `None` if the event does not apply.
 pub(super) type Outcome = Result<Option<Subject>>;

@@ -1,0 +1,125 @@
+//! Checks the history of a review story against the promises in `docs/guarantees.md`. Pure.
+//!
+//! Each rule checks one step, given the earlier ones. What a commit affects and what an object should be come from the
+//! events, and what changed comes from the provider's log.
+
+mod approvals;
+mod isolation;
+mod notifications;
+mod progress;
+mod reports;
+#[cfg(test)]
+mod script;
+
+use super::event::{Event, Stack};
+use super::history::Step;
+use super::situation::Situation;
+use crate::stories::judge::{Verdict, search_canaries};
+
+type Check = fn(Moment<'_>, &mut Verdict);
+
+/// The rules, with the numbers and titles of their promises.
+pub(super) const RULES: [(usize, &str, Check); 8] = [
+    (2, "The gate has no gaps", isolation::check_gate),
+    (12, "The Workspace converges", progress::check),
+    (16, "Secrets stay secret", check_secrets),
+    (25, "A preview changes nothing", isolation::check),
+    (
+        26,
+        "A preview's approval covers one merged plan",
+        approvals::check,
+    ),
+    (27, "A pull request's report is current", reports::check),
+    (28, "An outage blocks no reconciliation", progress::check_outage),
+    (29, "No notification is lost", notifications::check),
+];
+
+/// Returns a verdict for each of [`RULES`], with the number of its promise.
+pub(super) fn judge(steps: &[Step]) -> Vec<(usize, Verdict)> {
+    let mut verdicts = Vec::new();
+    for (promise, _, check) in RULES {
+        let mut verdict = Verdict::default();
+        for index in 1..steps.len() {
+            check(Moment::at(steps, index), &mut verdict);
+        }
+        verdicts.push((promise, verdict));
+    }
+    verdicts
+}
+
+/// Whether the last step breaks a promise, or has not kept it yet. It must not be the first.
+pub(super) fn has_violation(steps: &[Step]) -> bool {
+    let mut verdict = Verdict::default();
+    for (_, _, check) in RULES {
+        check(Moment::at(steps, steps.len() - 1), &mut verdict);
+    }
+    !verdict.violations.is_empty()
+}
+
+/// A step other than the first, and its past.
+#[derive(Clone, Copy)]
+pub(super) struct Moment<'a> {
+    /// Ends with `step`.
+    steps: &'a [Step],
+    index: usize,
+    step: &'a Step,
+    event: &'a Event,
+    before: &'a Situation,
+    now: &'a Situation,
+}
+
+impl<'a> Moment<'a> {
+    fn at(steps: &'a [Step], index: usize) -> Self {
+        let step = &steps[index];
+        Self {
+            steps: &steps[..=index],
+            index,
+            step,
+            event: &step.line.event,
+            before: &steps[index - 1].now,
+            now: &step.now,
+        }
+    }
+
+    /// The earlier moments and this one, oldest first.
+    fn history(self) -> impl DoubleEndedIterator<Item = Moment<'a>> {
+        (1..=self.index).map(move |index| Moment::at(self.steps, index))
+    }
+
+    /// The moment at which a pull request was merged.
+    fn merge(self, wanted: usize) -> Option<Self> {
+        self.history()
+            .find(|moment| matches!(*moment.event, Event::Merge { number, .. } if number == wanted))
+    }
+
+    /// Whether this event changed the stack's files on `main`.
+    fn changes_main(self, stack: Stack) -> bool {
+        self.before.setup.main.content(stack) != self.now.setup.main.content(stack)
+    }
+
+    /// Whether a preview of the stack has been rejected. A hold can then outlast that plan.
+    fn has_rejection(self, stack: Stack) -> bool {
+        self.history().any(|moment| {
+            matches!(moment.event, Event::RejectPreview { .. })
+                && moment.before.decided_plans(moment.event).contains_key(&stack)
+        })
+    }
+}
+
+fn check_secrets(moment: Moment<'_>, verdict: &mut Verdict) {
+    verdict.is_exercised |= moment.now.pages.values().any(|page| !page.comments.is_empty());
+    search_canaries(&moment.step.published, moment.index, verdict);
+}
+
+#[cfg(test)]
+mod tests {
+    use super::script::{breaks, keeps};
+    use crate::stories::canary::MARKER;
+
+    #[test]
+    fn a_comment_must_not_quote_a_secret() {
+        let story = "open module: comment 1 app=Failed, publishes";
+        keeps(16, &format!("{story} (sensitive)"));
+        breaks(16, "a secret was published", &format!("{story} {MARKER}json"));
+    }
+}
