@@ -192,6 +192,10 @@ pub struct WorkspacePreview {
     pub phase: PreviewPhase,
     /// Hash of everything that the preview depends on. For internal use: if it changes, the operator plans again.
     pub basis: String,
+    /// True if the plan uses files of the target branch that the Workspace does not use yet, so that any commit there causes
+    /// a new preview.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub uses_other_files: bool,
     /// Condition reason of a failure, such as `InvalidConfiguration`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub reason: Option<String>,

@@ -49,6 +49,7 @@ pub(super) struct Planned {
     pub(super) head_commit: String,
     pub(super) base_commit: String,
     pub(super) config_digest: String,
+    pub(super) uses_other_files: bool,
     pub(super) notes: Vec<String>,
     pub(super) run: Option<String>,
 }
@@ -59,6 +60,7 @@ pub(super) struct WorkspaceBasis {
     files: String,
     /// Determines their plan.
     plan: String,
+    commit: String,
 }
 
 pub(super) fn hash(value: &Value) -> String {
@@ -102,22 +104,34 @@ impl WorkspaceBasis {
                 target.flux
             ])),
             plan: hash(&json!([plan, policies])),
+            commit: format!("{:.12}", target.commit().unwrap_or_default()),
         }
     }
 
     /// The value of `basis` for a pull request with the hash `request`.
     pub(super) fn with(&self, request: &str, is_allowed: bool) -> String {
-        format!("{request}{}{}.{}", self.files, u8::from(is_allowed), self.plan)
+        format!(
+            "{request}{}{}.{}.{}",
+            self.files,
+            u8::from(is_allowed),
+            self.plan,
+            self.commit
+        )
     }
 }
 
-/// Whether the entry describes `basis`. Unless something was planned, only the files matter.
+/// Whether the entry describes `basis`. Only the parts that can change its result are compared.
 pub(super) fn is_current(entry: &WorkspacePreview, basis: &str) -> bool {
-    let files = |basis: &'_ str| basis.split('.').next().map(str::to_owned);
-    match entry.phase {
-        PreviewPhase::Unaffected | PreviewPhase::Skipped => files(&entry.basis) == files(basis),
-        _ => entry.basis == basis,
-    }
+    let parts = match entry.phase {
+        PreviewPhase::Unaffected | PreviewPhase::Skipped => 1,
+        phase if phase == PreviewPhase::Failed || entry.uses_other_files => 3,
+        _ => 2,
+    };
+    entry
+        .basis
+        .split('.')
+        .take(parts)
+        .eq(basis.split('.').take(parts))
 }
 
 /// Discards an outdated result. Its plan remains for comparison, as do earlier plans with one of the `decisions`.
@@ -201,6 +215,7 @@ fn backoff(first: Duration, failures: i32) -> Duration {
 
 fn record_plan(entry: &mut WorkspacePreview, planned: Planned) {
     let plan = planned.plan;
+    entry.uses_other_files = planned.uses_other_files;
     entry.notes = Vec::from_iter(planned.notes.iter().map(|note| escape_line(note)));
     if plan.standing != Standing::Pending {
         entry.phase = PreviewPhase::NoChanges;

@@ -55,6 +55,7 @@ pub(super) struct Subject {
 struct Origin {
     base_commit: String,
     config_digest: String,
+    uses_other_files: bool,
     notes: Vec<String>,
 }
 
@@ -83,6 +84,7 @@ pub(super) async fn run(subject: Subject, mut cancel: watch::Receiver<()>) -> Ev
             head_commit: subject.head,
             base_commit: origin.base_commit,
             config_digest: origin.config_digest,
+            uses_other_files: origin.uses_other_files,
             notes: origin.notes,
             run: name,
         })),
@@ -117,7 +119,7 @@ impl Subject {
             .trees(self.services.previews.fetcher(), &download)
             .await;
         let trees = trees.map_err(source_failed)?;
-        let files = self
+        let (files, uses_other_files) = self
             .changed_files(proposal, &trees)
             .await
             .ok_or(Evaluation::Unaffected)?;
@@ -142,6 +144,7 @@ impl Subject {
         let origin = Origin {
             base_commit: trees.base.revision.clone(),
             config_digest: files.config_digest.clone(),
+            uses_other_files,
             notes: self.notes(&trees, &files),
         };
         let change = Change {
@@ -190,11 +193,13 @@ impl Subject {
     }
 
     /// The files after the merge, or `None` if the merge changes none that the Workspace can use.
+    ///
+    /// The flag is set if they include files of the target branch that the Workspace does not use yet.
     async fn changed_files(
         &self,
         proposal: &Proposal<'_>,
         trees: &Trees,
-    ) -> Option<Result<LoadedFiles, FetchError>> {
+    ) -> Option<(Result<LoadedFiles, FetchError>, bool)> {
         let comparisons = &self.services.previews.comparisons;
         let _permit = comparisons.admit(&proposal.reference.namespace).await;
         let merged = self.load(proposal, &trees.merged).await;
@@ -209,12 +214,21 @@ impl Subject {
             return None;
         }
         // The fetched digest can differ for other reasons, so the target branch is loaded in the same way.
-        let is_same = match (self.load(proposal, &trees.base).await, &merged) {
+        let base = self.load(proposal, &trees.base).await;
+        let is_same = match (&base, &merged) {
             (Ok(base), Ok(merged)) => base.config_digest == merged.config_digest,
             (Err(base), Err(merged)) => base.is_missing_root() && merged.is_missing_root(),
             _ => false,
         };
-        (!is_same).then_some(merged)
+        let is_used = |path: &&String| {
+            base.as_ref()
+                .is_ok_and(|base| base.bundle.files.contains_key(*path))
+        };
+        let paths = merged.iter().flat_map(|merged| merged.bundle.files.keys());
+        let uses_other_files = paths
+            .filter(|path| !is_used(path))
+            .any(|path| trees.base.folder.join(path).exists());
+        (!is_same).then_some((merged, uses_other_files))
     }
 
     async fn load(&self, proposal: &Proposal<'_>, content: &Content) -> Result<LoadedFiles, FetchError> {

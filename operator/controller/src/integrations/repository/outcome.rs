@@ -80,9 +80,9 @@ fn of_workspace(workspace: &Workspace, entry: &WorkspacePreview, head: &str) -> 
     let plan = (status.plan.as_ref()).filter(|plan| {
         Some(&plan.basis.inputs) == inputs && plan.kind != PlanKind::Operation && !is_input_problem(reason)
     });
-    let applied = entry
-        .plans()
-        .find(|preview| status.last_applied_plan.as_ref() == Some(&preview.digest));
+    let applied = entry.plans().find(|preview| {
+        preview.head_commit == head && status.last_applied_plan.as_ref() == Some(&preview.digest)
+    });
     let approval = status.approval.as_ref().map(|approval| approval.state);
     match (plan, applied) {
         (_, Some(preview)) => outcome(

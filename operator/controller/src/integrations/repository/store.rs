@@ -249,7 +249,7 @@ impl Store {
         Ok(())
     }
 
-    /// The pull requests to delete. The latest `limit` merges remain visible for a while.
+    /// The pull requests to delete. The latest `limit` of them remain visible for a while.
     fn expired(&self, limit: usize, now: Timestamp) -> Vec<i64> {
         let closed_at = |tracked: &Tracked| Some(tracked.status.closed_at.as_ref()?.0);
         let mut closed = Vec::from_iter(
@@ -267,13 +267,15 @@ impl Store {
             if !tracked.progress.is_current {
                 return age > RETENTION && tracked.progress.problem.is_some();
             }
-            let has_outcomes = tracked
-                .status
-                .workspaces
-                .iter()
-                .any(|entry| entry.outcome.is_some());
-            retained += usize::from(has_outcomes);
-            !has_outcomes || age > RETENTION || retained > limit
+            // A reopened pull request reuses its comment.
+            let has_record = tracked.status.report.comment_id.is_some()
+                || tracked
+                    .status
+                    .workspaces
+                    .iter()
+                    .any(|entry| entry.outcome.is_some());
+            retained += usize::from(has_record);
+            !has_record || age > RETENTION || retained > limit
         });
         Vec::from_iter(closed.into_iter().map(|(_, tracked)| tracked.object.spec.number))
     }
