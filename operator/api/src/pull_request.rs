@@ -236,7 +236,7 @@ pub struct WorkspacePreview {
 
 impl WorkspacePreview {
     /// The current plan and the earlier ones, newest first.
-    pub fn plans(&self) -> impl Iterator<Item = &PreviewPlan> {
+    pub fn plans(&self) -> impl Iterator<Item = &PreviewPlan> + Clone {
         self.plan.iter().chain(&self.earlier_plans)
     }
 }
