@@ -36,8 +36,8 @@ spec:
     schema:
       openAPIV3Schema:
         description: >-
-          An Operation edits a Workspace's state, releases its lock or cancels its run,
-          once. `kubectl ashlar` creates it.
+          An Operation edits a Workspace's state, releases its lock, cancels its run or
+          allows a preview, once. `kubectl ashlar` creates it.
         properties:
           spec:
             description: The request. It cannot be changed.
@@ -59,6 +59,11 @@ spec:
                 description: Reason for the Operation, in at most 1,000 characters.
                 maxLength: 1000
                 type: string
+              commit:
+                description: Full ID of the head commit that you reviewed, for `Preview`.
+                maxLength: 40
+                pattern: ^[0-9a-f]{40}$
+                type: string
               destination:
                 description: New address, for `StateMove`.
                 maxLength: 1024
@@ -76,6 +81,11 @@ spec:
                   ID of the lock to release, from the Workspace's `status.lock.id`, for
                   `ForceUnlock`.
                 maxLength: 256
+                minLength: 1
+                type: string
+              pullRequest:
+                description: Name of the PullRequest, for `Preview`.
+                maxLength: 253
                 minLength: 1
                 type: string
               requester:
@@ -100,7 +110,7 @@ spec:
                 minimum: 0.0
                 type: integer
               type:
-                description: "`ForceUnlock` releases the state lock, and `Cancel` stops the run in progress. The other types edit the state with a plan that is subject to approval: `StateMove`, `StateRemove`, `Import`, `Taint`, `Untaint`, `RestoreState` (from the history), `Resolve` (an uncertain change), `Cutover` (from the module's backend) and `Recover` (from the replica)."
+                description: "`ForceUnlock` releases the state lock, `Cancel` stops the run in progress, and `Preview` allows the preview of a fork's commit. The other types edit the state with a plan that is subject to approval: `StateMove`, `StateRemove`, `Import`, `Taint`, `Untaint`, `RestoreState` (from the history), `Resolve` (an uncertain change), `Cutover` (from the module's backend) and `Recover` (from the replica)."
                 enum:
                 - ForceUnlock
                 - Cancel
@@ -113,6 +123,7 @@ spec:
                 - Resolve
                 - Cutover
                 - Recover
+                - Preview
                 type: string
               workspace:
                 description: Name of the Workspace, in the same namespace.
@@ -145,6 +156,10 @@ spec:
               rule: "has(self.serial) ? self.type in [\"RestoreState\"] : !(self.type in [\"RestoreState\"])"
             - message: run is allowed only with the type Cancel
               rule: "has(self.run) ? self.type in [\"Cancel\"] : !(self.type in [])"
+            - message: pullRequest is required with the type Preview, and not allowed with others
+              rule: "has(self.pullRequest) ? self.type in [\"Preview\"] : !(self.type in [\"Preview\"])"
+            - message: commit is required with the type Preview, and not allowed with others
+              rule: "has(self.commit) ? self.type in [\"Preview\"] : !(self.type in [\"Preview\"])"
             - message: "the type Resolve needs either importID or absent: true"
               rule: >-
                 self.type != 'Resolve' || has(self.importID) != (has(self.absent) &&

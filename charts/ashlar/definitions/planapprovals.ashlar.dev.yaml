@@ -79,6 +79,13 @@ spec:
                   `status.plan.basis.references` is absent. A change to any input then invalidates this approval.
                 maxLength: 128
                 type: string
+              pullRequest:
+                description: >-
+                  Name of the PullRequest whose preview has this digest. An approval then counts
+                  only after the merge, and is deleted if the pull request is closed unmerged.
+                maxLength: 253
+                minLength: 1
+                type: string
               workspace:
                 description: Name of the Workspace, in the same namespace.
                 maxLength: 253

@@ -76,18 +76,50 @@ spec:
                     description: Digest of the interrupted plan whose approval was used.
                     type: string
                   method:
-                    description: "`PlanApproval` (by the users in `approvers`), `ApprovedPlan` (by `spec.approval.approvedPlan`, which names no user), `Auto` or `AutoWhen`."
+                    description: "`PlanApproval` (by the users in `approvers`), `ApprovedPlan` (by `spec.approval.approvedPlan`, which names no user), `PullRequestReviews` (by the users in `reviews`), `Auto` or `AutoWhen`."
                     enum:
                     - PlanApproval
                     - ApprovedPlan
                     - Auto
                     - AutoWhen
+                    - PullRequestReviews
                     type: string
+                  reviews:
+                    description: Reviews on the Git host that counted when the apply started.
+                    properties:
+                      pullRequest:
+                        description: Name of the PullRequest.
+                        type: string
+                      reviewers:
+                        description: Users whose approvals counted. The Git host identified them, not the API server.
+                        items:
+                          description: A user of the Git host.
+                          properties:
+                            id:
+                              description: Numeric ID of the user, which a rename does not change.
+                              format: int64
+                              type: integer
+                            name:
+                              description: Username.
+                              type: string
+                          required:
+                          - id
+                          - name
+                          type: object
+                        type: array
+                      url:
+                        description: Address of the pull request's page.
+                        type: string
+                    required:
+                    - pullRequest
+                    - reviewers
+                    - url
+                    type: object
                 required:
                 - method
                 type: object
               cause:
-                description: Why the plan was created. See the Workspace's `status.plan.cause`.
+                description: "Why the plan was created: `PullRequest` for a preview, or a value of the Workspace's `status.plan.cause`."
                 type: string
               digest:
                 description: Digest of the plan. Absent if planning failed.

@@ -135,6 +135,49 @@ spec:
                     - Auto
                     - AutoWhen
                     type: string
+                  pullRequestReviews:
+                    description: >-
+                      Lets reviews on the Git host approve a plan that has the digest of a merged
+                      pull request's preview. Like `approvedPlan`, they satisfy neither `require` nor a
+                      PlanPolicy. By default, such reviews do not count.
+                    properties:
+                      count:
+                        default: 1
+                        description: Number of distinct users who must approve, from 1 to 10. Defaults to 1.
+                        format: int32
+                        maximum: 10.0
+                        minimum: 1.0
+                        type: integer
+                      url:
+                        description: >-
+                          The `spec.url` of the Repository whose reviews count. It prevents an editor
+                          from substituting another host.
+                        maxLength: 512
+                        minLength: 1
+                        type: string
+                        x-kubernetes-validations:
+                        - message: >-
+                            must be an https:// or http:// URL without a query, such as
+                            https://github.com/example/infrastructure
+                          rule: self.matches('^https?://[^/?# ]+(/[^?# ]*)?$')
+                      users:
+                        description: >-
+                          Numeric IDs of the users whose reviews count. The author of the pull request
+                          never counts.
+                        items:
+                          format: int64
+                          type: integer
+                        maxItems: 64
+                        minItems: 1
+                        type: array
+                        x-kubernetes-list-type: set
+                    required:
+                    - url
+                    - users
+                    type: object
+                    x-kubernetes-validations:
+                    - message: count must not exceed the number of users
+                      rule: self.count <= size(self.users)
                   require:
                     description: >-
                       PlanApprovals that a plan needs whenever it is not applied automatically, for
@@ -782,7 +825,7 @@ spec:
                         `spec.source.git.secretRef` and `spec.source.oci.secretRef`.
                       properties:
                         name:
-                          description: Name of the Secret, in the Workspace's namespace.
+                          description: Name of the Secret, in the same namespace.
                           maxLength: 253
                           minLength: 1
                           type: string
@@ -867,7 +910,7 @@ spec:
                       never overwritten.
                     properties:
                       name:
-                        description: Name of the Secret, in the Workspace's namespace.
+                        description: Name of the Secret, in the same namespace.
                         maxLength: 253
                         minLength: 1
                         type: string
@@ -1030,6 +1073,217 @@ spec:
                     type: array
                     x-kubernetes-list-type: set
                 type: object
+              pullRequests:
+                description: >-
+                  Plans the pull requests that change this Workspace's files. Everyone who can
+                  push a branch can then use the previews' credentials and read the state. If
+                  omitted, pull requests are not previewed.
+                properties:
+                  configRefs:
+                    description: >-
+                      ProviderConfigs and ClusterProviderConfigs for previews, at most one per
+                      provider. If the Workspace has a ServiceAccount, also set `serviceAccountName`.
+                    items:
+                      description: Each entry refers to one ProviderConfig or ClusterProviderConfig.
+                      properties:
+                        kind:
+                          default: ProviderConfig
+                          description: "`ProviderConfig` (the default), in the Workspace's namespace, or `ClusterProviderConfig`."
+                          enum:
+                          - ProviderConfig
+                          - ClusterProviderConfig
+                          type: string
+                        name:
+                          description: Name of the object.
+                          maxLength: 253
+                          minLength: 1
+                          pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                          type: string
+                      required:
+                      - name
+                      type: object
+                    maxItems: 16
+                    type: array
+                    x-kubernetes-list-type: atomic
+                  executionMode:
+                    description: "`InProcess` executes plans and applies in the operator's Pod. `Job` creates a Job in the Workspace's namespace for each of them. The chart value `jobs.mode` determines which modes are available, and the default."
+                    enum:
+                    - InProcess
+                    - Job
+                    type: string
+                  repositoryRef:
+                    description: Repository whose pull requests are previewed.
+                    properties:
+                      name:
+                        description: Name of the Repository, in the Workspace's namespace.
+                        maxLength: 253
+                        minLength: 1
+                        type: string
+                        x-kubernetes-validations:
+                        - message: "must be a Kubernetes object name without a namespace: lowercase letters, digits, '-' and '.', starting and ending with a letter or digit"
+                          optionalOldSelf: true
+                          rule: >-
+                            (oldSelf.hasValue() && oldSelf.value() == self) ||
+                            self.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
+                    required:
+                    - name
+                    type: object
+                  serviceAccountName:
+                    description: >-
+                      ServiceAccount for previews. It reads the Secrets and ConfigMaps of variables,
+                      and identifies providers. With this field or `configRefs`, previews get none of
+                      the Workspace's `credentialFiles`, provider configurations and ServiceAccount, and
+                      only the `TF_VAR_` entries of its `env`.
+                    maxLength: 253
+                    minLength: 1
+                    type: string
+                    x-kubernetes-validations:
+                    - message: "must be a Kubernetes object name without a namespace: lowercase letters, digits, '-' and '.', starting and ending with a letter or digit"
+                      optionalOldSelf: true
+                      rule: >-
+                        (oldSelf.hasValue() && oldSelf.value() == self) ||
+                        self.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
+                  variables:
+                    description: >-
+                      Values that replace those of `spec.variables` in previews, for variables that
+                      hold credentials. Unless such a variable is ephemeral, the plan after the merge
+                      has another digest.
+                    items:
+                      description: "Each entry sets exactly one of `value`, `hcl` and `valueFrom`. To pass null, use `hcl: \"null\"`."
+                      oneOf:
+                      - required:
+                        - value
+                      - required:
+                        - hcl
+                      - required:
+                        - valueFrom
+                      properties:
+                        hcl:
+                          description: >-
+                            Value as a constant HCL expression, as in a `.tfvars` file. It cannot contain
+                            references or function calls.
+                          maxLength: 65536
+                          type: string
+                        name:
+                          description: Name of an input variable that the root module declares.
+                          maxLength: 253
+                          minLength: 1
+                          pattern: ^[\p{L}_][\p{L}\p{N}_-]*$
+                          type: string
+                        sensitive:
+                          description: >-
+                            If true, the value is sensitive even if the variable is not declared
+                            `sensitive`. A literal value remains visible in the spec, so store secrets in a Secret.
+                            Defaults to false.
+                          type: boolean
+                        value:
+                          description: "Literal value: a string, number, boolean, list or map. Kubernetes treats `value: null` as a missing field, so use `hcl: \"null\"` to pass null. To use the variable's default, remove the entry."
+                          x-kubernetes-preserve-unknown-fields: true
+                        valueFrom:
+                          description: "Source of the value. Set exactly one of `secretKeyRef`, `configMapKeyRef` and `outputRef`. The text of a key is parsed like a `-var` argument: literally for primitive types, and as HCL for collections. A value from a Secret is always sensitive."
+                          properties:
+                            configMapKeyRef:
+                              description: Key of a ConfigMap in the same namespace.
+                              properties:
+                                key:
+                                  description: Key to read. Its value must be UTF-8 text.
+                                  maxLength: 253
+                                  minLength: 1
+                                  type: string
+                                name:
+                                  description: Name of the Secret or ConfigMap.
+                                  maxLength: 253
+                                  minLength: 1
+                                  type: string
+                                optional:
+                                  description: >-
+                                    If true, the entry is skipped when the object or key does not exist. By
+                                    default, the Workspace waits for it.
+                                  type: boolean
+                              required:
+                              - key
+                              - name
+                              type: object
+                              x-kubernetes-validations:
+                              - fieldPath: .name
+                                message: "must be a Kubernetes object name without a namespace: lowercase letters, digits, '-' and '.', starting and ending with a letter or digit"
+                                optionalOldSelf: true
+                                rule: "(oldSelf.hasValue() && oldSelf.value() == self) || (has(self.optional) && self.optional ? !self.name.contains('/') : self.name.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$'))"
+                            outputRef:
+                              description: >-
+                                Output of another Workspace, with its type and sensitivity. Allowed only in
+                                `spec.variables`.
+                              properties:
+                                name:
+                                  description: Name of the Workspace, which becomes a dependency.
+                                  maxLength: 253
+                                  minLength: 1
+                                  pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                                  type: string
+                                namespace:
+                                  description: >-
+                                    Namespace of the dependency, if it is not your own. Its
+                                    `spec.outputs.shareWith` must list your namespace.
+                                  maxLength: 63
+                                  minLength: 1
+                                  pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                                  type: string
+                                optional:
+                                  description: >-
+                                    If true, the entry is skipped when the output does not exist or is null. By
+                                    default, the Workspace waits for it.
+                                  type: boolean
+                                output:
+                                  description: Name of the root module's output.
+                                  maxLength: 253
+                                  minLength: 1
+                                  type: string
+                              required:
+                              - name
+                              - output
+                              type: object
+                            secretKeyRef:
+                              description: Key of a Secret in the same namespace.
+                              properties:
+                                key:
+                                  description: Key to read. Its value must be UTF-8 text.
+                                  maxLength: 253
+                                  minLength: 1
+                                  type: string
+                                name:
+                                  description: Name of the Secret or ConfigMap.
+                                  maxLength: 253
+                                  minLength: 1
+                                  type: string
+                                optional:
+                                  description: >-
+                                    If true, the entry is skipped when the object or key does not exist. By
+                                    default, the Workspace waits for it.
+                                  type: boolean
+                              required:
+                              - key
+                              - name
+                              type: object
+                              x-kubernetes-validations:
+                              - fieldPath: .name
+                                message: "must be a Kubernetes object name without a namespace: lowercase letters, digits, '-' and '.', starting and ending with a letter or digit"
+                                optionalOldSelf: true
+                                rule: "(oldSelf.hasValue() && oldSelf.value() == self) || (has(self.optional) && self.optional ? !self.name.contains('/') : self.name.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$'))"
+                          type: object
+                          x-kubernetes-validations:
+                          - message: set exactly one of secretKeyRef, configMapKeyRef and outputRef
+                            rule: "(has(self.secretKeyRef) ? 1 : 0) + (has(self.configMapKeyRef) ? 1 : 0) + (has(self.outputRef) ? 1 : 0) == 1"
+                      required:
+                      - name
+                      type: object
+                    maxItems: 32
+                    type: array
+                    x-kubernetes-list-map-keys:
+                    - name
+                    x-kubernetes-list-type: map
+                required:
+                - repositoryRef
+                type: object
               retryInterval:
                 default: 1m
                 description: >-
@@ -1142,7 +1396,7 @@ spec:
                           `githubAppInstallationOwner`. If omitted, access is anonymous.
                         properties:
                           name:
-                            description: Name of the Secret, in the Workspace's namespace.
+                            description: Name of the Secret, in the same namespace.
                             maxLength: 253
                             minLength: 1
                             type: string
@@ -1240,7 +1494,7 @@ spec:
                         description: "Secret with the registry's credentials: the key `.dockerconfigjson`, or `username` and `password`. Add `ca.crt` for a private CA. If omitted, access is anonymous."
                         properties:
                           name:
-                            description: Name of the Secret, in the Workspace's namespace.
+                            description: Name of the Secret, in the same namespace.
                             maxLength: 253
                             minLength: 1
                             type: string
@@ -1379,7 +1633,7 @@ spec:
                           decrypt.
                         properties:
                           name:
-                            description: Name of the Secret, in the Workspace's namespace.
+                            description: Name of the Secret, in the same namespace.
                             maxLength: 253
                             minLength: 1
                             type: string
@@ -1689,6 +1943,16 @@ spec:
                 state.secretSuffix is immutable because it selects the state Secret; create a
                 new Workspace to change it
               rule: "(has(self.state) && has(self.state.secretSuffix) ? self.state.secretSuffix : '') == (has(oldSelf.state) && has(oldSelf.state.secretSuffix) ? oldSelf.state.secretSuffix : '')"
+            - message: pullRequests needs source.git, or a source.sourceRef with the kind GitRepository
+              rule: "!has(self.pullRequests) || has(self.source.git) || (has(self.source.sourceRef) && self.source.sourceRef.kind == 'GitRepository')"
+            - message: >-
+                pullRequests.configRefs replaces all of the Workspace's credentials; also set
+                pullRequests.serviceAccountName
+              rule: "!has(self.serviceAccountName) || !has(self.pullRequests) || has(self.pullRequests.serviceAccountName) || !has(self.pullRequests.configRefs) || size(self.pullRequests.configRefs) == 0"
+            - message: >-
+                approval.pullRequestReviews needs pullRequests, because reviews count only for
+                a preview
+              rule: "!has(self.approval) || !has(self.approval.pullRequestReviews) || has(self.pullRequests)"
           status:
             default:
               observedGeneration: -1
