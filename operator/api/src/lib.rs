@@ -87,13 +87,13 @@ pub use provider_config::{
     ProviderConfigSpec,
 };
 pub use pull_request::{
-    HostReview, HostUser, MergeOutcome, MergePhase, PreviewPhase, PreviewPlan, PreviewResult,
-    PublishedReport, PullRequest, PullRequestSpec, PullRequestState, PullRequestStatus, WorkspacePreview,
+    HostReview, MergeOutcome, MergePhase, PreviewPhase, PreviewPlan, PreviewResult, PublishedReport,
+    PullRequest, PullRequestSpec, PullRequestState, PullRequestStatus, WorkspacePreview,
 };
 pub use reason::Reason;
 pub use repository::{
-    CommentMode, ForkPolicy, GitProvider, PullRequestSettings, Repository, RepositorySpec, RepositoryStatus,
-    RepositoryWebhook,
+    CommentMode, ForkPolicy, GitProvider, HostUser, PullRequestSettings, Repository, RepositorySpec,
+    RepositoryStatus, RepositoryWebhook,
 };
 pub use review::{InputChange, PlanReview, PlannedProvisioner};
 pub use run::{ApprovalMethod, Run, RunApproval, RunDiagnostic, RunOutcome, RunReport, RunSpec, RunType};

@@ -4,7 +4,7 @@ use kube::KubeSchema;
 use serde::{Deserialize, Serialize};
 
 use crate::{
-    execution::ExecutionMode, provider_config::ProviderConfigRef, pull_request::HostUser, rules,
+    execution::ExecutionMode, provider_config::ProviderConfigRef, repository::HostUser, rules,
     variable::Variable,
 };
 

@@ -13,7 +13,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use sha2::{Digest, Sha256};
 
-use crate::{hold::ChangeSet, plan::PlanRef, policy::RuleResult, status::Basis};
+use crate::{hold::ChangeSet, plan::PlanRef, policy::RuleResult, repository::HostUser, status::Basis};
 
 /// Identifies the pull request. It cannot be changed.
 #[derive(CustomResource, KubeSchema, Clone, Debug, Default, Deserialize, Serialize, PartialEq)]
@@ -133,15 +133,6 @@ pub enum PreviewResult {
     Succeeded,
     /// A plan failed or is denied.
     Failed,
-}
-
-/// A user of the Git host.
-#[derive(KubeSchema, Clone, Debug, Default, Deserialize, Serialize, PartialEq, Eq)]
-pub struct HostUser {
-    /// Numeric ID of the user, which a rename does not change.
-    pub id: i64,
-    /// Username.
-    pub name: String,
 }
 
 /// A user's latest decision on the Git host.

@@ -192,3 +192,12 @@ pub struct RepositoryStatus {
     #[serde(skip_serializing_if = "Option::is_none")]
     pub last_event_at: Option<MicroTime>,
 }
+
+/// A user of the Git host.
+#[derive(KubeSchema, Clone, Debug, Default, Deserialize, Serialize, PartialEq, Eq)]
+pub struct HostUser {
+    /// Numeric ID of the user, which a rename does not change.
+    pub id: i64,
+    /// Username.
+    pub name: String,
+}

@@ -329,12 +329,8 @@ fn check_outdated_approvals(fixture: &Fixture, bob: &User<'_>) -> Result<()> {
             review.contains(&explanation) && review.contains(difference),
             "{review}"
         );
-        // The comment compares a plan with the latest preview, which for `replanned` is the same.
-        let details = match name {
-            "replanned" => String::new(),
-            _ => format!("The plan differs from the preview: {cause}"),
-        };
-        fixture.wait_comment(number, &[&format!("| `{name}` | **Needs approval** | {details}")])?;
+        let row = format!("| `{name}` | **Needs approval** | An approval does not count: {reason}");
+        fixture.wait_comment(number, &[&row])?;
         assert_eq!(
             world.pot(&format!("pot-{name}-1"))?["attributes"]["glaze"],
             "blue"
@@ -385,7 +381,7 @@ fn push(host: &Gitea, branch: &str, files: &[(impl AsRef<str>, impl AsRef<str>)]
     host.commit(branch, "main", &files)
 }
 
-/// Retries, because the PlanPolicy of a concurrent scenario can restart the previews, which makes the status pending.
+/// Retries, because Gitea checks for conflicts in the background.
 fn merge(host: &Gitea, number: u64) -> Result<()> {
     eventually("Gitea accepts the merge", || {
         host.merge(number, MergeMethod::Squash)

@@ -61,7 +61,7 @@ pub(crate) fn difference(
             false => "a later commit in the pull request changed the files".to_owned(),
         });
     } else if (&before.inputs, &before.references) != (&after.inputs, &after.references) {
-        causes.push("a variable, a Secret or a setting changed".to_owned());
+        causes.push("a variable, a dependency's output, a Secret or a setting changed".to_owned());
     }
     if (&before.lineage, &before.begun_plan) != (&after.lineage, &after.begun_plan) {
         causes.push("another plan was applied".to_owned());
@@ -134,7 +134,7 @@ mod tests {
                 "j",
                 None,
                 None,
-                "a variable, a Secret or a setting changed (",
+                "a variable, a dependency's output, a Secret or a setting changed (",
             ),
             (
                 "head",

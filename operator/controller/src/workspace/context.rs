@@ -5,11 +5,13 @@ use std::{
     sync::{Arc, atomic::AtomicBool},
 };
 
+use ashlar_api::{HostReview, PullRequest};
 use ashlar_store::kube::{OperatorKey, PlanStore, WorkspaceKeys};
+use async_trait::async_trait;
 use kube::Client;
 use tokio::sync::Semaphore;
 
-use super::{memo::Memos, pull_requests::ReviewReader};
+use super::memo::Memos;
 use crate::{
     cluster::{
         approvals::Approvals, changes::ChangeFeed, events::Events, flux::FluxSources, index::ReferenceIndex,
@@ -24,6 +26,12 @@ use crate::{
 
 /// Bounds memory use, because a state can decompress to many times its stored size.
 const MAX_CONCURRENT_STATE_READS: usize = 8;
+
+/// Reads the current reviews of a pull request from its Git host.
+#[async_trait]
+pub(crate) trait ReviewReader: Send + Sync {
+    async fn read(&self, request: &PullRequest) -> Result<Vec<HostReview>, String>;
+}
 
 #[derive(Default)]
 pub(crate) struct Options {

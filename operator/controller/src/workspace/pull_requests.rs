@@ -2,12 +2,8 @@
 
 use std::time::Duration;
 
-use ashlar_api::{
-    ApprovalDecision, HostReview, PullRequest, PullRequestState, Repository, RunReviews, UnappliedPlan,
-    Workspace,
-};
+use ashlar_api::{ApprovalDecision, PullRequestState, Repository, RunReviews, UnappliedPlan, Workspace};
 use ashlar_policy::Review;
-use async_trait::async_trait;
 use kube::{Api, Client, ResourceExt};
 
 use super::context::Context;
@@ -19,12 +15,6 @@ use crate::{
 
 /// The apply holds the state lock meanwhile.
 const HOST_TIMEOUT: Duration = Duration::from_secs(10);
-
-/// Reads the current reviews of a pull request from its Git host.
-#[async_trait]
-pub(crate) trait ReviewReader: Send + Sync {
-    async fn read(&self, request: &PullRequest) -> Result<Vec<HostReview>, String>;
-}
 
 /// Reads the merged PullRequests, if they can matter, and disqualifies the approvals that await a merge.
 pub(super) async fn read(

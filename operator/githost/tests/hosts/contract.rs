@@ -54,8 +54,9 @@ async fn read(client: &Host, number: i64) -> Result<Request> {
 }
 
 async fn authentication(host: &dyn GitHost, client: &Host) -> Result<()> {
+    let earlier = host.api_requests()?.len();
     assert_eq!(client.default_branch().await?, DEFAULT_BRANCH);
-    let requests = host.api_requests()?;
+    let requests = host.api_requests()?.split_off(earlier);
     assert_eq!(requests.len(), 1, "{requests:?}");
     assert_eq!(
         (requests[0].method.as_str(), requests[0].status),

@@ -58,14 +58,16 @@ pub(in crate::plugin) async fn run(
         approval::announce(&approval::create(&client, object, false).await?, printer);
     }
     if decision == ApprovalDecision::Reject {
-        printer.note("A rejection does not prevent the merge. It blocks the same plan after the merge.");
+        printer.note(
+            "A rejection does not prevent the merge. After the merge, these changes need a new approval.",
+        );
         return Ok(());
     }
     // The approvals exist, so a failure to read the pull request again is not an error.
     if let Ok(Some(latest)) = lookup::read(&client, Some(&previews.object.spec.repository), number).await {
         check_current(&latest, &candidates)?;
     }
-    printer.note("An approval counts after the merge if the Workspace's plan is then the same.");
+    printer.note("An approval counts after the merge if the Workspace's plan is then the same. A requirement can ask for further approvers.");
     Ok(())
 }
 

@@ -6,7 +6,7 @@ use std::{
 };
 
 use anyhow::{Context, bail, ensure};
-use ashlar_api::{ForkPolicy, PullRequest, PullRequestSpec, Repository, Workspace};
+use ashlar_api::{ForkPolicy, PlanApproval, PullRequest, PullRequestSpec, Repository, Workspace};
 use kube::{Api, Client, ResourceExt, api::ListParams};
 
 use super::previews::{Previews, Progress};
@@ -51,7 +51,7 @@ pub(in crate::plugin) async fn find(
         }
         tokio::time::sleep(POLL_INTERVAL).await;
     };
-    let Some(previews) = found else {
+    let Some(mut previews) = found else {
         let causes = explain_untracked(client, repository.as_deref()).await;
         bail!(
             "Pull request {number} is not tracked in namespace {:?}. {causes}",
@@ -61,6 +61,14 @@ pub(in crate::plugin) async fn find(
     if names.is_empty() {
         workspaces = read_workspaces(client, &previews.affected()?).await?;
     }
+    // The decisions are only displayed, so a user who may not list them still sees the plans.
+    let listed = Api::<PlanApproval>::default_namespaced(client.clone())
+        .list(&ListParams::default())
+        .await;
+    let mut decisions = listed.map(|list| list.items).unwrap_or_default();
+    decisions.retain(|decision| decision.spec.pull_request == previews.object.metadata.name);
+    decisions.sort_by_key(ResourceExt::creation_timestamp);
+    previews.decisions = decisions.into_iter().map(|decision| decision.spec).collect();
     Ok((previews, workspaces))
 }
 

@@ -2,8 +2,8 @@
 
 use anyhow::{Context, bail, ensure};
 use ashlar_api::{
-    PlanDiff, PreviewPhase, PreviewPlan, PullRequestState, Workspace, WorkspacePreview, escape_line,
-    escape_message,
+    ApprovalDecision, PlanDiff, PreviewPhase, PreviewPlan, PullRequestState, Workspace, WorkspacePreview,
+    escape_line, escape_message,
 };
 use kube::{Client, ResourceExt};
 use serde_json::Value as Json;
@@ -137,6 +137,15 @@ fn print_context(previews: &Previews, workspace: &Workspace, entry: &WorkspacePr
     }
     print(format!("Head commit: {}", status.head_commit));
     if let Some(plan) = &entry.plan {
+        for (label, decision) in [
+            ("Approved", ApprovalDecision::Approve),
+            ("Rejected", ApprovalDecision::Reject),
+        ] {
+            let users = previews.users(&plan.digest, decision);
+            if !users.is_empty() {
+                print(format!("{label} by: {}", users.join(", ")));
+            }
+        }
         print(format!("Digest: {}", plan.digest));
     }
 }

@@ -1,9 +1,11 @@
 //! What a PullRequest's status means for the commands. Pure.
 
+use std::collections::BTreeMap;
+
 use anyhow::{Context, bail, ensure};
 use ashlar_api::{
-    ApprovalDecision, Mode, PreviewPhase, PreviewPlan, PullRequest, PullRequestState, PullRequestStatus,
-    Workspace, WorkspacePreview,
+    ApprovalDecision, Mode, PlanApprovalSpec, PreviewPhase, PreviewPlan, PullRequest, PullRequestState,
+    PullRequestStatus, Workspace, WorkspacePreview,
 };
 use kube::ResourceExt;
 
@@ -12,6 +14,8 @@ pub(in crate::plugin) struct Previews {
     /// The object without its status.
     pub(in crate::plugin) object: PullRequest,
     pub(super) status: PullRequestStatus,
+    /// The PlanApprovals for the pull request, oldest first.
+    pub(super) decisions: Vec<PlanApprovalSpec>,
 }
 
 /// How far the operator is with the selected previews.
@@ -33,7 +37,23 @@ pub(super) struct Candidate<'a> {
 impl Previews {
     pub(super) fn new(mut object: PullRequest) -> Option<Self> {
         let status = object.status.take()?;
-        Some(Self { object, status })
+        Some(Self {
+            object,
+            status,
+            decisions: Vec::new(),
+        })
+    }
+
+    /// The users whose latest decision on the plan with this digest is `decision`.
+    pub(super) fn users(&self, digest: &str, decision: ApprovalDecision) -> Vec<&str> {
+        let own = self.decisions.iter().filter(|spec| spec.digest == digest);
+        let latest = BTreeMap::from_iter(own.map(|spec| (&*spec.approver, spec.decision)));
+        Vec::from_iter(
+            latest
+                .into_iter()
+                .filter(|(_, own)| *own == decision)
+                .map(|(user, _)| user),
+        )
     }
 
     pub(super) fn number(&self) -> i64 {

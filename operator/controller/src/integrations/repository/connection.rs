@@ -14,7 +14,7 @@ use crate::{
     cluster::{custom, objects},
     integrations::{condition::Problem, task::Task},
     model::{inputs::ObjectData, message::api_error, pull_request::owner_uid, time::spec_duration},
-    workspace::pull_requests::ReviewReader,
+    workspace::context::ReviewReader,
 };
 
 /// Merges a burst of webhooks into few polls.
@@ -78,17 +78,19 @@ impl Connection {
         }
     }
 
-    /// Follows changes of the Secret, and the webhooks that any replica has recorded.
-    pub(super) async fn update(&mut self, task: &Task, repository: &Repository) {
+    /// Follows changes of the Secret, and the webhooks that any replica has recorded. Returns whether the client was replaced.
+    pub(super) async fn update(&mut self, task: &Task, repository: &Repository) -> bool {
         let spec = &repository.spec;
         let Some(reference) = spec.secret_ref.as_ref().filter(|_| !spec.suspend) else {
-            return;
+            return false;
         };
         let secret = task
             .services
             .secret(&task.namespace, &reference.name, "spec.secretRef")
             .await;
-        if secret.as_ref().ok() != self.client.as_ref().map(|(secret, _)| secret) || secret.is_err() {
+        let is_new =
+            secret.as_ref().ok() != self.client.as_ref().map(|(secret, _)| secret) || secret.is_err();
+        if is_new {
             let client = secret.and_then(|secret| {
                 let host =
                     connect(&task.services.http, spec, &secret).map_err(|error| Problem::from(&error))?;
@@ -109,6 +111,7 @@ impl Connection {
             self.poll_soon();
             self.is_prompted = true;
         }
+        is_new
     }
 
     pub(super) fn host(&self) -> Option<&Host> {

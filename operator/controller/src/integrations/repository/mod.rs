@@ -5,7 +5,7 @@
 //! | `poll` | One PullRequest for each open pull request, and its state after a merge or close |
 //! | `previews` | For each Workspace, a task (`evaluate`) that compares its files and plans them |
 //! | `outcome` | What the Workspaces did after a merge |
-//! | `publish` | The comment and the commit status |
+//! | `publish`, `report` | The comment and the commit status |
 //!
 //! `store` reads and writes the PullRequests. `webhook` serves any replica's port, and only wakes this task.
 
@@ -17,6 +17,7 @@ mod outcome;
 mod poll;
 mod previews;
 mod publish;
+mod report;
 mod status;
 mod store;
 mod target;
@@ -67,7 +68,7 @@ async fn run(task: &Task, repository: Repository) {
     let mut worker = Worker {
         task,
         connection: Connection::new(&repository),
-        targets: Targets::new(&task.name),
+        targets: Targets::new(&repository),
         store: Store::default(),
         previews: Previews::default(),
         publisher: Publisher::default(),
@@ -126,13 +127,18 @@ impl Worker<'_> {
             // The spec is that of this task's generation.
             self.repository.status = current.status;
         }
-        self.connection.update(task, &self.repository).await;
+        if self.connection.update(task, &self.repository).await {
+            // The new token may be allowed to write the reports that were rejected.
+            for tracked in self.store.requests.values_mut() {
+                (tracked.progress.retry_at, tracked.progress.problem) = (None, None);
+            }
+        }
         let latest = Instant::now() + MAX_SLEEP;
         let result = if self.connection.host().is_some() {
             self.follow_requests(changed).await
         } else {
             // These changes are not seen, so everything is read again later.
-            (self.targets, self.store) = (Targets::new(&task.name), Store::default());
+            (self.targets, self.store) = (Targets::new(&self.repository), Store::default());
             self.previews.cancel_all();
             Ok(latest)
         };

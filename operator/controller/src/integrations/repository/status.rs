@@ -124,5 +124,8 @@ fn warnings(task: &Task, repository: &Repository, health: &Health<'_>) -> Vec<St
             warnings.push(format!("Workspace {name:?} is not previewed, because {cause}."));
         }
     }
+    warnings.extend(health.targets.elsewhere().map(|(name, other)| {
+        format!("Workspace {name:?} uses this URL, but names Repository {other:?}. This Repository's commit status does not cover it.")
+    }));
     bounded(warnings)
 }

@@ -17,11 +17,12 @@ use kube::{
     core::NamespaceResourceScope,
 };
 use serde::de::DeserializeOwned;
+use tokio::time::Instant;
 
-use super::{entry::is_followed, publish::Progress};
+use super::entry::is_followed;
 use crate::{
     cluster::{approvals::StoredApproval, custom, identity::Identity, index::ObjectKey},
-    integrations::task::Task,
+    integrations::{condition::Problem, task::Task},
     model::{
         field_manager::post_params,
         pull_request::{mac, owner_uid, verified},
@@ -47,6 +48,17 @@ pub(super) struct Tracked {
     pub(super) needs_pruning: bool,
     /// When the reviews were last read.
     pub(super) reviews_read_at: Option<Timestamp>,
+}
+
+/// How far the report on one pull request is. Only the hashes in its status survive a restart.
+#[derive(Default)]
+pub(super) struct Progress {
+    /// Whether the host shows the stored status.
+    pub(super) is_current: bool,
+    /// When to report work that is still in progress.
+    pub(super) report_at: Option<Instant>,
+    pub(super) retry_at: Option<Instant>,
+    pub(super) problem: Option<Problem>,
 }
 
 #[derive(Default)]

@@ -5,8 +5,9 @@ use std::{
     sync::Arc,
 };
 
-use ashlar_api::{SourceKind, SourceRef, Workspace, WorkspaceKey};
-use kube::{Api, api::DynamicObject};
+use ashlar_api::{Repository, SourceKind, SourceRef, Workspace, WorkspaceKey};
+use ashlar_githost::same_repository;
+use kube::{Api, ResourceExt, api::DynamicObject};
 use serde_json::Value;
 
 use crate::{
@@ -50,6 +51,8 @@ struct Seen {
     dependencies: BTreeSet<WorkspaceKey>,
     /// Set if the Workspace refers to this Repository.
     workspace: Option<Arc<Workspace>>,
+    /// The Repository that it names instead, although its source has this one's URL.
+    other_repository: Option<String>,
 }
 
 pub(super) struct Targets {
@@ -81,8 +84,8 @@ impl Target {
 }
 
 impl Targets {
-    pub(super) fn new(repository: &str) -> Self {
-        let repository = repository.to_owned();
+    pub(super) fn new(repository: &Repository) -> Self {
+        let (repository, url) = (repository.name_any(), repository.spec.url.clone());
         let select = move |mut workspace: Workspace| {
             let dependencies = workspace
                 .spec
@@ -90,8 +93,13 @@ impl Targets {
             let settings = workspace.spec.pull_requests.as_ref();
             let is_target = settings.is_some_and(|settings| settings.repository_ref.name == repository)
                 && workspace.metadata.deletion_timestamp.is_none();
+            let has_url =
+                (workspace.spec.source.git.as_ref()).is_some_and(|git| same_repository(&git.url, &url));
+            let named = settings.map(|settings| settings.repository_ref.name.clone());
+            let other_repository = named.filter(|name| has_url && *name != repository);
             workspace.metadata.managed_fields = None;
-            (is_target || !dependencies.is_empty()).then(|| Seen {
+            (is_target || other_repository.is_some() || !dependencies.is_empty()).then(|| Seen {
+                other_repository,
                 dependencies,
                 workspace: is_target.then(|| Arc::new(workspace)),
             })
@@ -138,6 +146,12 @@ impl Targets {
                 target.branch = Branch::Named(name.to_owned());
             }
         }
+    }
+
+    /// The Workspaces with this Repository's URL that name another Repository, and that name.
+    pub(super) fn elsewhere(&self) -> impl Iterator<Item = (&String, &String)> {
+        let all = self.view.by_name.iter();
+        all.filter_map(|(name, seen)| Some((name, seen.other_repository.as_ref()?)))
     }
 
     /// The Workspaces that depend directly on one of `names`.

@@ -192,12 +192,8 @@ impl Situation {
         for (number, request) in &self.pull_requests {
             let mut phases = request.previews.values().map(|preview| preview.phase.as_str());
             let is_planning = phases.any(|phase| matches!(phase, "Pending" | "Waiting"));
-            // A closed one is deleted once it has been reported.
-            if request.state == "Closed" || (request.state == "Open" && is_planning) {
-                return Some(format!(
-                    "PullRequest {number} is {} and unfinished",
-                    request.state
-                ));
+            if request.state == "Open" && is_planning {
+                return Some(format!("PullRequest {number} is being previewed"));
             }
         }
         self.repository_problem.clone()
