@@ -342,7 +342,7 @@ spec:
                           description: Details, without error messages or values.
                           type: string
                         phase:
-                          description: "`InProgress`, `AwaitingApproval`, `Blocked` (denied or rejected), `Failed`, `Applied`, `UpToDate` (nothing to apply) or `NotApplied` (`PlanOnly` mode, or the Workspace is gone). The last three are final."
+                          description: "`InProgress`, `AwaitingApproval`, `Blocked` (denied or rejected), `Failed`, `Applied`, `UpToDate` (nothing to apply) or `NotApplied` (`PlanOnly` or `Observe` mode, a partial plan, or the Workspace is gone). The last three are final."
                           enum:
                           - InProgress
                           - AwaitingApproval

@@ -111,7 +111,8 @@ spec:
                     default: 20
                     description: >-
                       Maximum number of open pull requests that are previewed, from 1 to 100. Those
-                      that affect no Workspace do not count. Defaults to 20.
+                      that affect no Workspace do not count, unless they are from a fork. Forks can use
+                      at most half of the places. Defaults to 20.
                     format: int32
                     maximum: 100.0
                     minimum: 1.0

@@ -127,3 +127,28 @@ fn upgrade_v8_dependencies_markers_and_key_copies_keep_their_effect() -> Result<
 fn upgrade_v9_replicas_recoveries_and_kept_files_keep_their_effect() -> Result<()> {
     run("v9/replica", operator::replica::check)
 }
+
+#[test]
+fn upgrade_v10_approved_pull_request_is_applied_after_its_merge() -> Result<()> {
+    run("v10", operator::pull_request::check)
+}
+
+#[test]
+fn upgrade_v10_notifier_delivers_its_outbox_and_repeats_nothing() -> Result<()> {
+    run("v10/notifier", operator::notifier::check)
+}
+
+#[test]
+fn upgrade_v10_crd_fields_still_exist() -> Result<()> {
+    run("v10/interface", interface::check_crd)
+}
+
+#[test]
+fn upgrade_v10_flags_and_variables_still_exist() -> Result<()> {
+    run("v10/interface", interface::check_command_line)
+}
+
+#[test]
+fn upgrade_v10_chart_values_keep_their_effect() -> Result<()> {
+    run("v10/interface", interface::check_chart)
+}

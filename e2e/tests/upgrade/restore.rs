@@ -36,7 +36,8 @@ fn read_objects(fixture: &Path) -> Result<Vec<Value>> {
     list_files(&fixture.join("objects"))?.iter().map(read).collect()
 }
 
-/// Leases have expired and the next plan is due. Cancellations and Jobs, which expire, have just occurred.
+/// Leases have expired, and the next plan and notification are due. Cancellations and Jobs, which expire, have just
+/// occurred.
 fn adjust_times(object: &mut Value) {
     let now = Timestamp::now();
     let next_run = match object["status"]["lastFailure"]["reason"].as_str() {
@@ -47,6 +48,8 @@ fn adjust_times(object: &mut Value) {
         // An approval counts only if it is newer than the admission policy, and only a user's latest decision counts.
         "ValidatingAdmissionPolicy" | "ValidatingAdmissionPolicyBinding" => json!("2020-01-01T00:00:00Z"),
         "PlanApproval" => json!("2020-01-02T00:00:00Z"),
+        // An approval of a preview must not be older than its PullRequest.
+        "PullRequest" => json!("2020-01-01T00:00:00Z"),
         "Secret" if object["type"] == SECRET_TYPE => json!(format!("{now:.0}")),
         _ => object["metadata"]["creationTimestamp"].clone(),
     };
@@ -55,6 +58,7 @@ fn adjust_times(object: &mut Value) {
         ("/spec/acquireTime", json!("2020-01-01T00:00:00.000000Z")),
         ("/spec/renewTime", json!("2020-01-01T00:00:00.000000Z")),
         ("/status/nextRunAt", json!(next_run)),
+        ("/status/outbox/0/nextAttemptAt", json!("2020-01-01T00:00:00Z")),
     ] {
         if let Some(time) = object.pointer_mut(pointer) {
             *time = value;

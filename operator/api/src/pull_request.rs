@@ -296,7 +296,7 @@ pub struct PreviewPlan {
 #[derive(KubeSchema, Clone, Debug, Default, Deserialize, Serialize, PartialEq)]
 pub struct MergeOutcome {
     /// `InProgress`, `AwaitingApproval`, `Blocked` (denied or rejected), `Failed`, `Applied`, `UpToDate` (nothing to apply)
-    /// or `NotApplied` (`PlanOnly` mode, or the Workspace is gone). The last three are final.
+    /// or `NotApplied` (`PlanOnly` or `Observe` mode, a partial plan, or the Workspace is gone). The last three are final.
     pub phase: MergePhase,
     /// Details, without error messages or values.
     pub message: String,

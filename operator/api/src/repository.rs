@@ -115,7 +115,7 @@ pub struct PullRequestSettings {
     #[serde(default)]
     pub comment: CommentMode,
     /// Maximum number of open pull requests that are previewed, from 1 to 100. Those that affect no Workspace do
-    /// not count. Defaults to 20.
+    /// not count, unless they are from a fork. Forks can use at most half of the places. Defaults to 20.
     #[serde(default = "default_max_open")]
     #[schemars(range(min = 1, max = 100))]
     pub max_open: i32,

@@ -144,7 +144,7 @@ fn check_approvable(upgrade: &Upgrade, pending: &[(&str, Method)]) -> Result<()>
 }
 
 /// Waits for the periodic check that the restore made due. It must keep the plan, and apply nothing.
-fn check_still_pending(upgrade: &Upgrade, name: &str) -> Result<Value> {
+pub(super) fn check_still_pending(upgrade: &Upgrade, name: &str) -> Result<Value> {
     let due = upgrade.recorded_status(name)?["nextRunAt"].take();
     let workspace = upgrade
         .cluster

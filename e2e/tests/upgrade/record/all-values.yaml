@@ -1,5 +1,5 @@
-# Sets every chart value. Each differs from its default, except the switches that would omit an object and the values
-# that exclude another one.
+# Sets every chart value. Each differs from its default, except the switches that would omit an object, the values
+# that exclude another one, and `approvals.recordAuthor`, which depends on the cluster's version.
 replicaCount: 2
 podDisruptionBudget: true
 image:
@@ -21,7 +21,7 @@ proxy:
   existingSecret: ""
   noProxy: [.example.test]
 caBundle: {configMap: authorities, secret: "", key: bundle.pem}
-concurrency: {plan: 3, apply: 2, fetch: 1}
+concurrency: {plan: 3, apply: 2, fetch: 1, preview: 5}
 sources:
   permittedNetworks: [127.0.0.0/8]
   allowCrossNamespaceRefs: true
@@ -70,10 +70,22 @@ metrics:
   dashboard: {enabled: true, labels: {example.test/dashboard: selected}, annotations: {example.test/folder: platform}}
 otel: {endpoint: "http://collector.example.test:4318"}
 notifications: {address: "http://notifications.example.test/"}
+previews: {requireOwnIdentity: true, requireJobs: true}
+webhooks:
+  enabled: true
+  port: 9293
+  ingress:
+    enabled: true
+    className: public
+    host: hooks.example.test
+    annotations: {example.test/note: ingress}
+    tlsSecretName: hooks-tls
 networkPolicy:
   enabled: true
   metricsFrom: [{namespaceSelector: {matchLabels: {example.test/monitoring: "true"}}}]
+  webhooksFrom: [{namespaceSelector: {matchLabels: {example.test/ingress: "true"}}}]
   apiServerCIDRs: [192.0.2.1/32]
+  cilium: true
   egress: [{to: [{ipBlock: {cidr: 198.51.100.0/24}}]}]
 health: {port: 9441}
 startupProbe: {httpGet: {path: /readyz}, periodSeconds: 3, timeoutSeconds: 6, failureThreshold: 151}
@@ -104,10 +116,11 @@ jobs:
   extraEnv: [{name: JOB_EXTRA, value: extra}]
   extraVolumes: [{name: scratch, emptyDir: {}}]
   extraVolumeMounts: [{name: scratch, mountPath: /scratch}]
-approvals: {restrictSpec: true}
+approvals: {restrictSpec: true, twoPerson: true, recordAuthor: false, automationUsers: [ci]}
 clusterResources: true
 protectNamespaces: true
 terminationGracePeriodSeconds: 900
+uninstallHook: true
 resources:
   requests: {cpu: 200m, memory: 512Mi}
   limits: {memory: 4Gi}

@@ -52,6 +52,10 @@ enum Case {
     Fleet,
     /// Replicas with their ledgers, the hold after a recovery, kept files, and a plan with variable files.
     Replica,
+    /// An open pull request with its preview, its comment and an approval.
+    PullRequest,
+    /// A Notifier with its record of Workspaces and an undelivered message.
+    Notifier,
 }
 
 fn main() -> Result<()> {
@@ -79,6 +83,8 @@ fn main() -> Result<()> {
             Case::Reviews => operator::reviews::record,
             Case::Fleet => operator::fleet::record,
             Case::Replica => operator::replica::record,
+            Case::PullRequest => operator::pull_request::record,
+            Case::Notifier => operator::notifier::record,
         };
         record(&build, draft.path()).with_context(|| format!("failed to record {}", name.get_name()))?;
         fs::rename(draft.path(), output)?;

@@ -23,6 +23,17 @@ use super::{Build, KillOnDrop, poll, read_json, temporary_directory, text, write
 pub(crate) const CLUSTER_ADDRESS: &str = "127.0.0.1:19418";
 pub(crate) const LOCAL_ADDRESS: &str = "127.0.0.1:19419";
 pub(crate) const OPERATOR_ADDRESS: &str = "127.0.0.1:19420";
+pub(crate) const HOST_ADDRESS: &str = "127.0.0.1:19421";
+
+/// Listens on a fixed address. Concurrent tests that need the same address take turns.
+pub(super) fn listen(address: &str) -> Result<TcpListener> {
+    poll(&format!("{address} is free"), || {
+        match TcpListener::bind(address) {
+            Err(error) if error.kind() == io::ErrorKind::AddrInUse => Ok(None),
+            result => Ok(Some(result?)),
+        }
+    })
+}
 
 pub(crate) struct GitServer {
     address: &'static str,
@@ -33,14 +44,8 @@ pub(crate) struct GitServer {
 }
 
 impl GitServer {
-    /// Starts a server. Concurrent tests that need the same address take turns.
     pub(crate) fn start(build: &Build, address: &'static str) -> Result<Self> {
-        let listener = poll(&format!("{address} is free"), || {
-            match TcpListener::bind(address) {
-                Err(error) if error.kind() == io::ErrorKind::AddrInUse => Ok(None),
-                result => Ok(Some(result?)),
-            }
-        })?;
+        let listener = listen(address)?;
         listener.set_nonblocking(true)?;
         let directory = temporary_directory()?;
         let hosts = KillOnDrop(

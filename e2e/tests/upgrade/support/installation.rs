@@ -175,15 +175,26 @@ impl<'a> Installation<'a> {
         expected: &str,
         predicate: impl Fn(&Value) -> bool,
     ) -> Result<Value> {
+        self.wait_object("Workspace", name, expected, predicate)
+    }
+
+    /// Like [`Self::wait`], for an object of any kind. The object is null while it does not exist.
+    pub(crate) fn wait_object(
+        &self,
+        kind: &str,
+        name: &str,
+        expected: &str,
+        predicate: impl Fn(&Value) -> bool,
+    ) -> Result<Value> {
         let mut last = Value::Null;
         poll(expected, || {
-            last = self.get("workspace", name)?;
+            last = self.get(&kind.to_lowercase(), name)?;
             Ok(predicate(&last).then(|| last.clone()))
         })
         .with_context(|| {
             let log = process::tail(&self.path().join("log"), 4000).unwrap_or_default();
             format!(
-                "Workspace {name} has the status {:#}\noperator log:\n{log}",
+                "{kind} {name} has the status {:#}\noperator log:\n{log}",
                 last["status"]
             )
         })

@@ -3,15 +3,18 @@
 //! They count only for a plan with the digest of the preview. No weaker comparison is used.
 
 use ashlar_api::{
-    ApprovalDecision, HostReview, PlanKind, PreviewPlan, PullRequest, PullRequestStatus, ReviewRequirement,
-    RunReviews, UnappliedPlan, WorkspaceStatus, escape_line,
+    ApprovalDecision, ChangeSet, HostReview, MergePhase, PlanKind, PreviewPlan, PullRequest,
+    PullRequestStatus, ReviewRequirement, RunReviews, UnappliedPlan, WorkspaceStatus, escape_line,
 };
 use ashlar_githost::{is_same_site, same_repository};
 use ashlar_policy::Review;
 use jiff::Timestamp;
 use kube::ResourceExt;
 
-use crate::model::pull_request::{difference, entry};
+use crate::model::{
+    change_set,
+    pull_request::{difference, entry},
+};
 
 /// How many reviews that do not count are explained.
 const MAX_EXPLAINED: usize = 3;
@@ -34,6 +37,39 @@ pub(super) struct HostApproval {
     pub(super) reviews: Option<RunReviews>,
     /// Sentences about the reviews that are missing or do not count.
     pub(super) explanation: Vec<String>,
+}
+
+/// The changes that each rejection holds: those of all retained previews of its pull request, because a later push or
+/// another target branch gives the same changes a new digest. A rejection is settled once the Workspace has applied the merge.
+pub(crate) fn rejected_previews(
+    objects: &[PullRequest],
+    workspace: &str,
+    reviews: &[Review],
+) -> Vec<UnappliedPlan> {
+    let mut rejected = Vec::new();
+    for object in objects {
+        let Some(entry) = object.status.as_ref().and_then(|status| entry(status, workspace)) else {
+            continue;
+        };
+        let outcome = entry.outcome.as_ref().map(|outcome| outcome.phase);
+        if matches!(outcome, Some(MergePhase::Applied | MergePhase::UpToDate)) {
+            continue;
+        }
+        let mut changes = ChangeSet::new();
+        for plan in entry.plans() {
+            change_set::extend(&mut changes, &change_set::essential(&plan.changes));
+        }
+        let rejections = reviews.iter().filter(|review| {
+            review.spec.decision == ApprovalDecision::Reject
+                && (review.spec.pull_request == object.metadata.name
+                    || entry.plans().any(|plan| plan.digest == review.spec.digest))
+        });
+        rejected.extend(rejections.map(|review| UnappliedPlan {
+            digest: review.spec.digest.clone(),
+            changes: changes.clone(),
+        }));
+    }
+    rejected
 }
 
 impl MergedRequests {
@@ -304,6 +340,37 @@ mod tests {
         }
         let elsewhere = merged(json!([valid]), Some("https://other.test/api/v1"));
         assert!(verdict(&elsewhere, "d").unwrap_err().contains("is not at"));
+    }
+
+    #[test]
+    fn a_rejection_holds_later_previews_until_the_merge_is_applied() {
+        let mut objects = merged(json!([]), None).objects;
+        let entry = &mut objects[0].status.as_mut().unwrap().workspaces[0];
+        let changes = &mut entry.plan.as_mut().unwrap().changes;
+        change_set::insert(changes, change_set::DELETE, "a.b");
+        let expected = changes.clone();
+        change_set::insert(changes, change_set::OUTPUT, "shared");
+        let rejection = |name: &str| {
+            [Review {
+                name: "rejection".to_owned(),
+                created: time(9),
+                spec: PlanApprovalSpec {
+                    digest: "replaced".to_owned(),
+                    pull_request: Some(name.to_owned()),
+                    decision: ApprovalDecision::Reject,
+                    ..PlanApprovalSpec::default()
+                },
+                unverified: None,
+            }]
+        };
+        let held = rejected_previews(&objects, "app", &rejection("infra-7"));
+        assert_eq!((&*held[0].digest, &held[0].changes), ("replaced", &expected));
+        assert_eq!(rejected_previews(&objects, "app", &rejection("infra-8")), []);
+        objects[0].status.as_mut().unwrap().workspaces[0].outcome = Some(ashlar_api::MergeOutcome {
+            phase: MergePhase::Applied,
+            message: String::new(),
+        });
+        assert_eq!(rejected_previews(&objects, "app", &rejection("infra-7")), []);
     }
 
     #[test]

@@ -2,15 +2,15 @@
 
 use std::time::Duration;
 
-use ashlar_api::{ApprovalDecision, PullRequestState, Repository, RunReviews, UnappliedPlan, Workspace};
+use ashlar_api::{ApprovalDecision, PullRequestState, Repository, RunReviews, Workspace};
 use ashlar_policy::Review;
 use kube::{Api, Client, ResourceExt};
 
 use super::context::Context;
 use crate::{
     cluster::{identity::Identity, index::ObjectKey, pull_requests},
-    model::{pull_request::entry, workspace_ref::WorkspaceRef},
-    policy::pull_requests::MergedRequests,
+    model::workspace_ref::WorkspaceRef,
+    policy::pull_requests::{MergedRequests, rejected_previews},
 };
 
 /// The apply holds the state lock meanwhile.
@@ -36,19 +36,10 @@ pub(super) async fn read(
         let rejections = reviews
             .iter()
             .filter(|review| review.spec.decision == ApprovalDecision::Reject);
-        let names = Vec::from_iter(rejections.clone().flat_map(|review| &review.spec.pull_request));
+        let names = Vec::from_iter(rejections.flat_map(|review| &review.spec.pull_request));
         let mut objects =
             pull_requests::read(client, &reference, &names, &context.pull_request_keys()).await?;
-        let entries = objects
-            .iter()
-            .filter_map(|object| entry(object.status.as_ref()?, &reference.name));
-        let plans = entries.flat_map(|entry| entry.plans());
-        let rejected =
-            plans.filter(|plan| rejections.clone().any(|review| review.spec.digest == plan.digest));
-        merged.rejected = Vec::from_iter(rejected.map(|plan| UnappliedPlan {
-            digest: plan.digest.clone(),
-            changes: plan.changes.clone(),
-        }));
+        merged.rejected = rejected_previews(&objects, &reference.name, reviews);
         objects.retain(|object| {
             (object.status.as_ref()).is_some_and(|status| status.state == PullRequestState::Merged)
         });

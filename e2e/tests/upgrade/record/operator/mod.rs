@@ -4,7 +4,9 @@ pub(crate) mod fleet;
 pub(crate) mod holds;
 mod interruptions;
 mod jobs;
+pub(crate) mod notifier;
 mod plans;
+pub(crate) mod pull_request;
 pub(crate) mod replica;
 pub(crate) mod reviews;
 mod states;
@@ -23,6 +25,7 @@ use crate::{
 };
 
 const KINDS: &str = "workspaces,plans,runs,planapprovals,operations,planpolicies,providerconfigs,\
+                     repositories,pullrequests,notifiers,\
                      secrets,configmaps,leases,jobs,serviceaccounts,roles,rolebindings";
 
 /// An upgrade of the chart that changes these objects invalidates the pending PlanApprovals.

@@ -190,7 +190,8 @@ pub(super) fn record(entry: &mut WorkspacePreview, evaluation: Evaluation, allow
         }
         Evaluation::Planned(planned) => record_plan(entry, *planned),
     }
-    if entry.phase != PreviewPhase::Waiting {
+    // A failure is often temporary, and the same plan follows it.
+    if !matches!(entry.phase, PreviewPhase::Waiting | PreviewPhase::Failed) {
         for plan in &mut entry.earlier_plans {
             plan.superseded_at.get_or_insert(status_time(now));
         }

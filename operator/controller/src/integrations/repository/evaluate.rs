@@ -51,6 +51,14 @@ pub(super) struct Subject {
     pub(super) repository: (String, ObjectData),
 }
 
+/// How a Workspace's files after the merge relate to the target branch.
+struct Comparison {
+    /// Whether they include files of the target branch that the Workspace does not use yet.
+    uses_other_files: bool,
+    /// A file that both branches changed, and that the Workspace uses before or after the merge.
+    conflict: Option<String>,
+}
+
 /// What a plan needs to be interpreted.
 struct Origin {
     base_commit: String,
@@ -119,7 +127,7 @@ impl Subject {
             .trees(self.services.previews.fetcher(), &download)
             .await;
         let trees = trees.map_err(source_failed)?;
-        let (files, uses_other_files) = self
+        let (files, comparison) = self
             .changed_files(proposal, &trees)
             .await
             .ok_or(Evaluation::Unaffected)?;
@@ -144,8 +152,8 @@ impl Subject {
         let origin = Origin {
             base_commit: trees.base.revision.clone(),
             config_digest: files.config_digest.clone(),
-            uses_other_files,
-            notes: self.notes(&trees, &files),
+            uses_other_files: comparison.uses_other_files,
+            notes: self.notes(comparison.conflict),
         };
         let change = Change {
             files,
@@ -193,13 +201,11 @@ impl Subject {
     }
 
     /// The files after the merge, or `None` if the merge changes none that the Workspace can use.
-    ///
-    /// The flag is set if they include files of the target branch that the Workspace does not use yet.
     async fn changed_files(
         &self,
         proposal: &Proposal<'_>,
         trees: &Trees,
-    ) -> Option<(Result<LoadedFiles, FetchError>, bool)> {
+    ) -> Option<(Result<LoadedFiles, FetchError>, Comparison)> {
         let comparisons = &self.services.previews.comparisons;
         let _permit = comparisons.admit(&proposal.reference.namespace).await;
         let merged = self.load(proposal, &trees.merged).await;
@@ -228,7 +234,20 @@ impl Subject {
         let uses_other_files = paths
             .filter(|path| !is_used(path))
             .any(|path| trees.base.folder.join(path).exists());
-        (!is_same).then_some((merged, uses_other_files))
+        let is_merged = |path: &&String| {
+            merged
+                .iter()
+                .any(|merged| merged.bundle.files.contains_key(*path))
+        };
+        let conflict = trees
+            .conflicts
+            .iter()
+            .find(|path| is_used(path) || is_merged(path));
+        let comparison = Comparison {
+            uses_other_files,
+            conflict: conflict.cloned(),
+        };
+        (!is_same).then_some((merged, comparison))
     }
 
     async fn load(&self, proposal: &Proposal<'_>, content: &Content) -> Result<LoadedFiles, FetchError> {
@@ -243,10 +262,9 @@ impl Subject {
         proposed::load(fetcher, content, &request, workspace, proposal.timeout()).await
     }
 
-    fn notes(&self, trees: &Trees, files: &LoadedFiles) -> Vec<String> {
+    fn notes(&self, conflict: Option<String>) -> Vec<String> {
         let mut notes = Vec::new();
-        let mut conflicts = trees.conflicts.iter();
-        if let Some(path) = conflicts.find(|path| files.bundle.files.contains_key(*path)) {
+        if let Some(path) = conflict {
             notes.push(format!(
                 "The target branch also changed {path:.200}, and the pull request's version was planned. Update the pull request."
             ));

@@ -84,19 +84,31 @@ fn of_workspace(workspace: &Workspace, entry: &WorkspacePreview, head: &str) -> 
         preview.head_commit == head && status.last_applied_plan.as_ref() == Some(&preview.digest)
     });
     let approval = status.approval.as_ref().map(|approval| approval.state);
+    // These phases are final and settle a rejection. A Workspace that is not ready may still have the plan from before the merge.
+    let is_ready = ready.is_some_and(|ready| ready.status == "True") && reason != Reason::Suspended.as_str();
     match (plan, applied) {
         (_, Some(preview)) => outcome(
             MergePhase::Applied,
             &format!("The previewed plan ({}) was applied.", preview.summary),
         ),
-        (Some(plan), _) if plan.standing == Standing::Applied => outcome(
+        (Some(plan), _)
+            if is_ready
+                && plan.standing != Standing::Pending
+                && (plan.partial || plan.kind == PlanKind::Refresh) =>
+        {
+            outcome(
+                MergePhase::NotApplied,
+                "The Workspace's plans are partial or refresh-only, so changes may remain.",
+            )
+        }
+        (Some(plan), _) if is_ready && plan.standing == Standing::Applied => outcome(
             MergePhase::Applied,
             &format!("A new plan ({}) was applied.", plan.summary.text),
         ),
-        (Some(plan), _) if plan.standing == Standing::Empty => {
+        (Some(plan), _) if is_ready && plan.standing == Standing::Empty => {
             outcome(MergePhase::UpToDate, "There is nothing to apply.")
         }
-        (Some(_), _) if workspace.spec.mode == Mode::PlanOnly => {
+        (Some(plan), _) if plan.standing == Standing::Pending && workspace.spec.mode == Mode::PlanOnly => {
             outcome(MergePhase::NotApplied, "The Workspace is in PlanOnly mode.")
         }
         (Some(_), _) if matches!(approval, Some(ApprovalState::Denied | ApprovalState::Rejected)) => {
@@ -117,7 +129,7 @@ fn of_workspace(workspace: &Workspace, entry: &WorkspacePreview, head: &str) -> 
         }
         _ if is_failing => outcome(MergePhase::Failed, &format!("The Workspace reports {reason}.")),
         // Each new message edits the comment, so the steps of a run share one.
-        _ if ready.is_none_or(|ready| ready.status != "False") => {
+        _ if ready.is_none_or(|ready| ready.status != "False") && !workspace.spec.suspend => {
             outcome(MergePhase::InProgress, "Planning or applying.")
         }
         _ => outcome(

@@ -99,11 +99,12 @@ async fn poll(
             }
         }
     }
-    // A pull request that affects no Workspace only needs its status, so it does not count against the limit.
+    // A pull request that affects no Workspace only needs its status, so it does not count against the limit. A fork
+    // always counts, because anyone can open one.
     let tracked = Vec::from_iter(store.requests.values().filter(|tracked| tracked.is_open()));
     let previewed = tracked
         .iter()
-        .filter(|tracked| tracked.status.workspaces.iter().any(is_followed))
+        .filter(|tracked| tracked.status.fork || tracked.status.workspaces.iter().any(is_followed))
         .count();
     let used = if tracked.len() < MAX_TRACKED {
         previewed
@@ -149,7 +150,7 @@ fn select(
     let total = requests.len();
     requests.retain(|request| {
         // Half of the places are reserved for the repository's own branches.
-        let is_admitted = free > if request.fork { limit / 2 } else { 0 };
+        let is_admitted = free > if request.fork { limit.div_ceil(2) } else { 0 };
         free -= usize::from(is_admitted);
         is_admitted
     });

@@ -115,7 +115,10 @@ impl<'a> Reporter<'a> {
             status.message,
             digests
         ]));
-        if status.state != PullRequestState::Open || status.report.status_hash.as_ref() == Some(&facts) {
+        let must_publish =
+            self.repository.spec.pull_requests.comment == CommentMode::None && has_unpublished_plan(status);
+        let is_current = status.report.status_hash.as_ref() == Some(&facts) && !must_publish;
+        if status.state != PullRequestState::Open || is_current {
             return Ok(None);
         }
         // The host may store a status whose response is lost.
@@ -171,7 +174,7 @@ impl<'a> Reporter<'a> {
                 .map(|plan| &plan.digest),
         );
         let facts = hash(&json!([text(&BTreeMap::new()), mode, plans]));
-        if status.report.comment_hash.as_ref() == Some(&facts) {
+        if status.report.comment_hash.as_ref() == Some(&facts) && !has_unpublished_plan(status) {
             return Ok(None);
         }
         let text = match mode {
@@ -310,6 +313,12 @@ fn is_news(entry: &WorkspacePreview) -> bool {
             outcome,
             None | Some(MergePhase::InProgress | MergePhase::UpToDate)
         )
+}
+
+/// A plan can return after another result that was never reported. Its report is unchanged, but reviews need a new time.
+fn has_unpublished_plan(status: &PullRequestStatus) -> bool {
+    let mut plans = status.workspaces.iter().flat_map(|entry| &entry.plan);
+    status.state == PullRequestState::Open && plans.any(|plan| plan.published_at.is_none())
 }
 
 /// Records when reviewers could first see each plan.

@@ -64,10 +64,19 @@ impl StandIn {
         Self::start(Provider::GitLab)
     }
 
+    /// Starts a stand-in for GitHub on the caller's listener, for a test that needs a fixed address.
+    pub fn github_on(listener: TcpListener) -> Result<Self> {
+        Self::start_on(Provider::GitHub, listener)
+    }
+
     fn start(provider: Provider) -> Result<Self> {
+        let listener = TcpListener::bind(("127.0.0.1", 0)).context("cannot start the Git host")?;
+        Self::start_on(provider, listener)
+    }
+
+    fn start_on(provider: Provider, listener: TcpListener) -> Result<Self> {
         let directory = tempfile::Builder::new().prefix("ashlar-git-host").tempdir()?;
         let git = BareRepository::create(directory.path().join("repository.git"))?;
-        let listener = TcpListener::bind(("127.0.0.1", 0)).context("cannot start the Git host")?;
         let address = listener.local_addr()?;
         let state = Arc::new(Mutex::new(State::new(
             provider,

@@ -30,7 +30,14 @@ fn fixture(phases: &[PreviewPhase]) -> (Previews, Vec<Workspace>) {
     };
     let mut object = PullRequest::new("infra-12", spec);
     object.metadata.namespace = Some("team".to_owned());
-    (Previews { object, status }, workspaces)
+    (
+        Previews {
+            decisions: Vec::new(),
+            object,
+            status,
+        },
+        workspaces,
+    )
 }
 
 #[track_caller]
