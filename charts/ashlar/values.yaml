@@ -293,6 +293,64 @@ webhooks:
     # the webhook's secret in a header, so use TLS with it.
     tlsSecretName: ""
 
+# The hosted web console, which has its own Deployment. `kubectl ashlar ui` needs none of these values.
+console:
+  # Deploy the console, with a Service on port 8470. Its Pods use the operator's image, security contexts, `nodeSelector`,
+  # `tolerations`, node affinity, `hostAliases`, `proxy` and `caBundle`.
+  enabled: false
+  # Address at which users open the console, such as `https://ashlar.example.com`, without a path. If set, comments, commit
+  # statuses and notifications link to it.
+  url: ""
+  # Set this if the API server does not trust the issuer. The console then reads with its own ServiceAccount, checks each
+  # user's access with SubjectAccessReviews, and cannot approve.
+  readOnly: false
+  # Sign-in with OpenID Connect.
+  oidc:
+    # HTTPS URL of the issuer.
+    issuer: ""
+    # Client ID. Unless `readOnly` is set, the API server must accept it as an audience.
+    clientID: ""
+    # Secret in the release's namespace with the optional keys `clientSecret`, `cookieKey` (at least 32 random bytes) and
+    # `ca.crt` (the issuer's CA). Without `cookieKey`, a restart ends all sessions.
+    secretName: ""
+    # Scopes to request in addition to `openid`. Many issuers need `groups` for that claim, and `offline_access` for a
+    # refresh token.
+    scopes: [email, profile]
+    # With `readOnly`, the claim that holds the username.
+    usernameClaim: email
+    # With `readOnly`, text to put before the username.
+    usernamePrefix: ""
+    # With `readOnly`, the claim that holds the groups.
+    groupsClaim: groups
+    # With `readOnly`, text to put before each group.
+    groupsPrefix: ""
+  # Number of Pods. More than one need `cookieKey` in `oidc.secretName`.
+  replicaCount: 1
+  # Resources of the container. The memory limit allows for comparing two diffs of the maximum size.
+  resources:
+    requests: {cpu: 50m, memory: 128Mi}
+    limits: {memory: 1Gi}
+  # Annotations for the console's Pods.
+  podAnnotations: {}
+  # Additional labels for the console's Pods.
+  podLabels: {}
+  # Ingress for the host in `url`.
+  ingress:
+    # Create the Ingress.
+    enabled: false
+    # Name of the IngressClass. If empty, the cluster's default is used.
+    className: ""
+    # Annotations for the Ingress.
+    annotations: {}
+    # Secret in the release's namespace with the TLS certificate. If empty, the Ingress has no TLS settings.
+    tlsSecretName: ""
+  # Gateway API HTTPRoute for the host in `url`.
+  httpRoute:
+    # Create the HTTPRoute.
+    enabled: false
+    # Gateways to attach it to, such as `[{name: public, namespace: gateways}]`.
+    parentRefs: []
+
 # NetworkPolicy for the operator's Pods, including their providers. It does not select Jobs.
 networkPolicy:
   # Create the NetworkPolicy. It denies all ingress except to `metrics.port` and, if enabled, `webhooks.port`.

@@ -9,7 +9,10 @@ use std::{
 };
 
 use anyhow::{Context, Result, bail};
-use ashlar_xtask::{cluster::quota, process};
+use ashlar_xtask::{
+    cluster::{Cluster, quota},
+    process,
+};
 
 use crate::private_cluster::PrivateCluster;
 
@@ -83,11 +86,15 @@ impl Bench {
 
     /// Kills the API server of a [`Self::private`] control plane, starts it again, and returns as soon as it is ready.
     pub fn restart_api_server(&self) -> Result<()> {
+        self.private_cluster()?.restart_api_server()
+    }
+
+    /// The control plane that [`Self::private`] started.
+    pub fn private_cluster(&self) -> Result<&Cluster> {
         let private = self.private.as_ref();
-        private
+        Ok(&private
             .context("other scenarios share this API server: use `Bench::private`")?
-            .cluster
-            .restart_api_server()
+            .cluster)
     }
 
     /// Whether namespaces get a ResourceQuota and a LimitRange, which they do unless `--plain` was given.

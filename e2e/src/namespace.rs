@@ -119,7 +119,8 @@ impl Namespace {
         self.jobs.iter().for_each(|jobs| jobs.signal(signal));
     }
 
-    pub(crate) fn release(&self) -> Release {
+    /// The chart's release in this namespace.
+    pub fn release(&self) -> Release {
         Release {
             helm: self.bench.helm.clone(),
             kubeconfig: self.bench.kubeconfig.clone(),

@@ -295,6 +295,10 @@ spec:
             - name: ASHLAR_WEBHOOK_ADDRESS
               value: {{ printf "[::]:%d" (int $webhooks.port) | quote }}
             {{- end }}
+            {{- with ($values.console | default dict).url }}
+            - name: ASHLAR_CONSOLE_URL
+              value: {{ quote . }}
+            {{- end }}
             - name: ASHLAR_ADMISSION_POLICY
               value: {{ include "ashlar.clusterName" . }}-identity
             - name: ASHLAR_REQUIRE_POLICY_ACCESS

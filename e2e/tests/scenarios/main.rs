@@ -13,6 +13,7 @@ mod binding;
 mod causes;
 mod cli_locks;
 mod complete_review;
+mod console;
 mod continuation;
 mod crash;
 mod cutover;

@@ -25,6 +25,7 @@
 
 mod approval;
 mod backend;
+mod console_url;
 mod credentials;
 mod definition;
 mod dependency;
@@ -61,6 +62,7 @@ pub use approval::{
 pub use backend::{
     BackendSettings, BackendStatus, ReplicaPhase, ReplicaSettings, ReplicaStatus, ReplicaType,
 };
+pub use console_url::ConsoleUrl;
 pub use credentials::{CredentialFile, ServiceAccountToken};
 pub use definition::{crds, to_yaml};
 pub use dependency::{Dependency, OutputRef, PublishedOutput, WorkspaceKey};
@@ -96,7 +98,10 @@ pub use repository::{
     RepositoryStatus, RepositoryWebhook,
 };
 pub use review::{InputChange, PlanReview, PlannedProvisioner};
-pub use run::{ApprovalMethod, Run, RunApproval, RunDiagnostic, RunOutcome, RunReport, RunSpec, RunType};
+pub use run::{
+    ApprovalMethod, Run, RunApproval, RunDiagnostic, RunOutcome, RunReport, RunSpec, RunStep, RunType,
+    SourceExcerpt,
+};
 pub use source::{
     ConfigMapRef, FileText, GitRef, GitSource, Inline, ModuleCredential, OciRef, OciSource, SecretRef,
     Source, SourceKind, SourceRef,

@@ -6,7 +6,7 @@ use std::{
 };
 
 use serde::{Deserialize, Serialize};
-use serde_json::Value as Json;
+use serde_json::{Value as Json, value::RawValue};
 
 use crate::{escape::escape_line, plan_diff::PlanDiff};
 
@@ -110,31 +110,51 @@ fn list_paths(label: &str, paths: &[String]) -> Option<String> {
 
 #[derive(Default, Deserialize)]
 #[serde(default)]
-struct Document {
-    resource_changes: Vec<Resource>,
-    output_changes: BTreeMap<String, Change>,
+struct Document<'a> {
+    #[serde(borrow)]
+    resource_changes: Vec<Resource<'a>>,
+    #[serde(borrow)]
+    output_changes: BTreeMap<String, Change<'a>>,
 }
 
 #[derive(Deserialize)]
-struct Resource {
+struct Resource<'a> {
     address: String,
     previous_address: Option<String>,
     deposed: Option<String>,
-    change: Change,
+    #[serde(borrow)]
+    change: Change<'a>,
 }
 
+/// Values are decoded one change at a time, because they take many times the size of their text.
 #[derive(Default, Deserialize)]
 #[serde(default)]
-struct Change {
+struct Change<'a> {
     actions: Vec<String>,
-    before: Json,
-    after: Json,
-    after_unknown: Json,
+    #[serde(borrow)]
+    before: Option<&'a RawValue>,
+    #[serde(borrow)]
+    after: Option<&'a RawValue>,
+    #[serde(borrow)]
+    after_unknown: Option<&'a RawValue>,
     importing: Json,
 }
 
+impl Change<'_> {
+    fn texts(&self) -> [Option<&str>; 3] {
+        [self.before, self.after, self.after_unknown].map(|value| value.map(RawValue::get))
+    }
+}
+
+/// A value that is nested too deeply to decode is compared as text.
+fn decode(value: Option<&RawValue>) -> Json {
+    value.map_or(Json::Null, |value| {
+        serde_json::from_str(value.get()).unwrap_or_else(|_| value.get().into())
+    })
+}
+
 /// The action and the values of each object that a plan changes, by address.
-fn changes(diff: &PlanDiff) -> serde_json::Result<BTreeMap<String, (String, Change)>> {
+fn changes(diff: &PlanDiff) -> serde_json::Result<BTreeMap<String, (String, Change<'_>)>> {
     let document: Document = serde_json::from_str(&diff.json)?;
     let mut changes = BTreeMap::new();
     for resource in document.resource_changes {
@@ -168,9 +188,12 @@ fn describe_action(change: &Change, moved_from: Option<&str>) -> String {
 }
 
 fn compare_values(old: &Change, new: &Change) -> Option<DifferenceKind> {
+    if old.texts() == new.texts() {
+        return None;
+    }
     let (mut planned, mut prior) = (BTreeSet::new(), BTreeSet::new());
     find_paths(&planned_value(old), &planned_value(new), "", &mut planned);
-    find_paths(&old.before, &new.before, "", &mut prior);
+    find_paths(&decode(old.before), &decode(new.before), "", &mut prior);
     (!planned.is_empty() || !prior.is_empty()).then(|| DifferenceKind::Values {
         prior: prior.difference(&planned).cloned().collect(),
         planned: planned.into_iter().collect(),
@@ -179,8 +202,8 @@ fn compare_values(old: &Change, new: &Change) -> Option<DifferenceKind> {
 
 /// `after` omits unknown values, so they would be equal to null.
 fn planned_value(change: &Change) -> Json {
-    let mut value = change.after.clone();
-    insert_unknowns(&mut value, &change.after_unknown);
+    let mut value = decode(change.after);
+    insert_unknowns(&mut value, &decode(change.after_unknown));
     value
 }
 

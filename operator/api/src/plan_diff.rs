@@ -114,17 +114,28 @@ impl PlanDiff {
         {
             return Err(PlanDiffError::TooLarge);
         }
-        let (json, text) = content
-            .split_once('\n')
+        let end = content
+            .find('\n')
             .ok_or(io::Error::from(io::ErrorKind::InvalidData))?;
-        Ok(Self {
-            text: text.to_owned(),
-            json: json.to_owned(),
-        })
+        let text = content.split_off(end + 1);
+        content.truncate(end);
+        content.shrink_to_fit();
+        Ok(Self { text, json: content })
     }
 }
 
 impl PlanRef {
+    /// The reference to `parts`, if they are the whole diff that was published under `name`, which ends with the start of
+    /// its checksum.
+    pub fn of(name: &str, parts: &[PlanSpec]) -> Option<Self> {
+        let checksum = checksum(parts);
+        name.ends_with(&format!("-{checksum:.12}")).then_some(Self {
+            name: name.to_owned(),
+            parts: parts.len().try_into().ok()?,
+            checksum,
+        })
+    }
+
     /// The names of the Plan objects, in order.
     pub fn names(&self) -> impl Iterator<Item = String> {
         (1..=self.parts).take(MAX_PARTS).map(|part| match part {
@@ -199,6 +210,8 @@ mod tests {
                     .all(|name| name.len() <= 253 && !name.contains(".-"))
             );
             assert!(PlanDiff::unpack(&reference, "d", &parts).unwrap() == diff(lines));
+            assert_eq!(PlanRef::of(&reference.name, &parts[1..]), None);
+            assert_eq!(PlanRef::of(&reference.name, &parts), Some(reference));
         }
     }
 

@@ -141,6 +141,29 @@ pub struct RunReport {
     /// Number of earlier lines that `log` omits.
     #[serde(default)]
     pub omitted_lines: i64,
+    /// Up to 200 operations, in the order in which they started. The shortest successful ones are omitted first.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub steps: Vec<RunStep>,
+    /// Number of operations that `steps` omits. Absent if zero.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub omitted_steps: Option<i64>,
+}
+
+/// An operation on a resource instance, or the invocation of an action.
+#[derive(KubeSchema, Clone, Debug, Deserialize, Serialize, PartialEq)]
+#[serde(rename_all = "camelCase")]
+pub struct RunStep {
+    /// Address of the resource instance or action.
+    pub address: String,
+    /// `create`, `update`, `delete`, `refresh`, `read`, `import`, `open`, `renew`, `close` or `invoke`.
+    pub action: String,
+    /// `Running`, `Succeeded` or `Failed`. It remains `Running` if the run was lost during the operation.
+    pub outcome: RunOutcome,
+    /// Milliseconds between the start of the run and that of the operation.
+    pub start_millis: i64,
+    /// Duration in milliseconds. Absent until the operation ends.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub duration_millis: Option<i64>,
 }
 
 /// The state of a run.
@@ -164,4 +187,19 @@ pub struct RunDiagnostic {
     pub severity: String,
     /// Summary, location and detail, in at most 2,000 bytes.
     pub message: String,
+    /// The lines that an error refers to. Absent for warnings, and for files in JSON syntax.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub source: Option<SourceExcerpt>,
+}
+
+/// Lines of a configuration file.
+#[derive(KubeSchema, Clone, Debug, Deserialize, Serialize, PartialEq)]
+#[serde(rename_all = "camelCase")]
+pub struct SourceExcerpt {
+    /// Path of the file, relative to the root module.
+    pub file: String,
+    /// Number of the first line.
+    pub first_line: i64,
+    /// Up to 5 lines, without comments. Literal strings and long numbers are masked, unless `message` quotes them.
+    pub lines: Vec<String>,
 }

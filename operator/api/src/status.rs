@@ -597,6 +597,12 @@ pub struct StateStatus {
     pub resource_count: i64,
     /// Size of the uncompressed state file, in bytes.
     pub bytes: i64,
+    /// Addresses of the managed resource instances, in at most 16 KiB.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub addresses: Vec<String>,
+    /// Number of managed resource instances that `addresses` omits. Absent if zero.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub omitted_addresses: Option<i64>,
 }
 
 /// Holder of the state lock.

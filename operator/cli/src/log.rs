@@ -1,4 +1,4 @@
-//! Configures logging to standard error. Unless `RUST_LOG` is set, only the operator logs.
+//! Configures logging to standard error. Unless `RUST_LOG` is set, only the operator and the hosted console log.
 
 use std::io::IsTerminal as _;
 
@@ -10,6 +10,7 @@ use crate::args::Command;
 pub(crate) fn init(command: &Command) {
     let (default_level, format) = match command {
         Command::Run(args) | Command::Job(args) => ("info", args.log_format),
+        Command::ServeConsole(_) => ("info", LogFormat::Json),
         _ => ("off", LogFormat::Text),
     };
     let mut filter = EnvFilter::try_from_default_env().unwrap_or_else(|_| EnvFilter::new(default_level));

@@ -65,6 +65,8 @@ pub struct CommitStatus {
     pub state: StatusState,
     /// A summary in one line.
     pub description: String,
+    /// The page with the details.
+    pub target_url: Option<String>,
 }
 
 impl CommitStatus {
@@ -74,6 +76,7 @@ impl CommitStatus {
             context: context.into(),
             state,
             description: description.into(),
+            target_url: None,
         }
     }
 

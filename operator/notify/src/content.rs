@@ -1,6 +1,6 @@
 //! The wording of a message, without markup.
 
-use ashlar_api::{Notification, NotifierEvent, escape_line};
+use ashlar_api::{ConsoleUrl, Notification, NotifierEvent, escape_line};
 
 /// The longest name of an object. Escaping makes a text at most six times longer, which fits every receiver's limits.
 const MAX_CHARACTERS: usize = 253;
@@ -64,6 +64,17 @@ pub(crate) fn command(namespace: &str, notification: &Notification) -> String {
         line(&notification.workspace, MAX_CHARACTERS),
         line(namespace, MAX_NAMESPACE_CHARACTERS)
     )
+}
+
+/// The console's page that shows what the message leaves out.
+pub(crate) fn link(console: &ConsoleUrl, namespace: &str, notification: &Notification) -> String {
+    use NotifierEvent::{Applied, AwaitingApproval, Denied, Drifted};
+    match (notification.event, &notification.digest) {
+        (AwaitingApproval | Drifted | Denied | Applied, Some(digest)) => {
+            console.plan(namespace, &notification.workspace, digest)
+        }
+        _ => console.workspace(namespace, &notification.workspace),
+    }
 }
 
 fn line(text: &str, max_characters: usize) -> String {

@@ -2,11 +2,15 @@
 
 use std::{collections::BTreeMap, time::Duration};
 
-use ashlar_api::{Notification, NotifierType};
+use ashlar_api::{ConsoleUrl, Notification, NotifierType};
 use jiff::Timestamp;
 use url::Url;
 
-use crate::{content::Content, signature::SigningKey, slack, teams, webhook};
+use crate::{
+    content::{Content, link},
+    signature::SigningKey,
+    slack, teams, webhook,
+};
 
 /// A receiver. Its URL is a credential, so it does not implement `Debug`.
 pub struct Destination {
@@ -65,11 +69,18 @@ impl Destination {
     }
 
     /// The request for an attempt that starts at `now`.
-    pub fn request(&self, namespace: &str, notification: &Notification, now: Timestamp) -> Request {
+    pub fn request(
+        &self,
+        namespace: &str,
+        notification: &Notification,
+        console: Option<&ConsoleUrl>,
+        now: Timestamp,
+    ) -> Request {
+        let link = console.map(|console| link(console, namespace, notification));
         let body = match self.ty {
-            NotifierType::Slack => slack::render(&Content::of(namespace, notification)),
-            NotifierType::Teams => teams::render(&Content::of(namespace, notification)),
-            NotifierType::Webhook => webhook::render(namespace, notification),
+            NotifierType::Slack => slack::render(&Content::of(namespace, notification), link),
+            NotifierType::Teams => teams::render(&Content::of(namespace, notification), link),
+            NotifierType::Webhook => webhook::render(namespace, notification, link),
         };
         let body = body.to_string().into_bytes();
         let mut headers = Vec::new();

@@ -1,15 +1,19 @@
-//! Block Kit messages for Slack's incoming webhooks. Every text is `plain_text`, which has no mentions or links.
+//! Block Kit messages for Slack's incoming webhooks. User text is `plain_text`, which has no mentions or links.
 
 use serde_json::{Value, json};
 
 use crate::content::Content;
 
-pub(crate) fn render(content: &Content) -> Value {
+pub(crate) fn render(content: &Content, link: Option<String>) -> Value {
     let fields: Vec<_> = content
         .details
         .iter()
         .map(|(label, value)| plain_text(&format!("{label}: {value}")))
         .collect();
+    let mut context = vec![plain_text(&content.command)];
+    // A button would need an interactive app.
+    context
+        .extend(link.map(|link| json!({"type": "mrkdwn", "text": format!("<{link}|Open in the console>")})));
     json!({
         // Push notifications show only this text.
         "text": escape(&content.title),
@@ -19,7 +23,7 @@ pub(crate) fn render(content: &Content) -> Value {
         // A header block is limited to 150 characters, which a name can exceed.
         "blocks": [
             {"type": "section", "text": plain_text(&content.title), "fields": fields},
-            {"type": "context", "elements": [plain_text(&content.command)]},
+            {"type": "context", "elements": context},
         ],
     })
 }

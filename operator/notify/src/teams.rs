@@ -6,7 +6,7 @@ use serde_json::{Value, json};
 
 use crate::content::Content;
 
-pub(crate) fn render(content: &Content) -> Value {
+pub(crate) fn render(content: &Content, link: Option<String>) -> Value {
     let mut body = vec![paragraph(&[run(&content.title, ("weight", "Bolder"))])];
     body.extend(content.details.iter().map(|(label, value)| {
         paragraph(&[
@@ -15,6 +15,9 @@ pub(crate) fn render(content: &Content) -> Value {
         ])
     }));
     body.push(paragraph(&[run(&content.command, ("fontType", "Monospace"))]));
+    body.extend(link.map(|url| {
+        json!({"type": "ActionSet", "actions": [{"type": "Action.OpenUrl", "title": "Open in the console", "url": url}]})
+    }));
     json!({
         "type": "message",
         "attachments": [{

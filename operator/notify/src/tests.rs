@@ -26,7 +26,26 @@ fn notification(revision: &str) -> Notification {
 
 fn request(ty: NotifierType, notification: &Notification) -> Request {
     let destination = destination(ty, &[URL, ("signingKey", "abcd")]).unwrap();
-    destination.request("team", notification, Timestamp::UNIX_EPOCH)
+    destination.request("team", notification, None, Timestamp::UNIX_EPOCH)
+}
+
+#[test]
+fn each_type_links_to_the_review() {
+    let console = "https://ashlar.example.com".parse().unwrap();
+    for ty in [NotifierType::Slack, NotifierType::Teams, NotifierType::Webhook] {
+        let destination = destination(ty, &[URL]).unwrap();
+        let request = destination.request(
+            "team",
+            &notification("abc"),
+            Some(&console),
+            Timestamp::UNIX_EPOCH,
+        );
+        let body = String::from_utf8(request.body).unwrap();
+        assert!(
+            body.contains("https://ashlar.example.com/namespaces/team/workspaces/app/plans/ab"),
+            "{body}"
+        );
+    }
 }
 
 fn body(request: &Request) -> Value {
@@ -50,7 +69,7 @@ fn a_webhook_gets_versioned_json_and_the_standard_headers() {
             "namespace": "team", "workspace": "app", "event": "AwaitingApproval", "reason": "ManualApproval",
             "reminder": false, "digest": "sha256:ab", "resources": null, "revision": "abc",
             "changes": {"creates": 1, "updates": 2, "replaces": 0, "deletes": 3, "text": "+1 ~2 -3"},
-            "command": "kubectl ashlar plan app -n team",
+            "command": "kubectl ashlar plan app -n team", "url": null,
         },
     });
     assert_eq!(body(&request), expected);

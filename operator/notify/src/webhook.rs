@@ -9,7 +9,7 @@ use crate::content::command;
 const VERSION: u32 = 1;
 
 /// Every attempt has the same body. A field without a value is null.
-pub(crate) fn render(namespace: &str, notification: &Notification) -> Value {
+pub(crate) fn render(namespace: &str, notification: &Notification, link: Option<String>) -> Value {
     let ty = match notification.event {
         NotifierEvent::AwaitingApproval => "workspace.awaiting_approval",
         NotifierEvent::Drifted => "workspace.drifted",
@@ -35,6 +35,7 @@ pub(crate) fn render(namespace: &str, notification: &Notification) -> Value {
             "resources": notification.resources,
             "revision": notification.revision,
             "command": command(namespace, notification),
+            "url": link,
         },
     })
 }

@@ -11,7 +11,7 @@
 //!
 //! Imports point downward in this list.
 //!
-//! - `enclosing`, `unfinished`: source queries for diagnostics and the console.
+//! - `enclosing`, `excerpt`, `unfinished`: source queries for diagnostics and the console.
 //! - `parse`: the entry points. `encoding` explains errors caused by a file's encoding.
 //! - `json`: the JSON parser, which uses `parser` for the contents of strings.
 //! - `parser`: the native grammar and error recovery.
@@ -28,6 +28,7 @@ mod ast;
 mod compat;
 mod enclosing;
 mod encoding;
+mod excerpt;
 mod ident;
 mod json;
 mod lexer;
@@ -44,6 +45,7 @@ pub use ast::{
 #[doc(hidden)]
 pub use compat::*;
 pub use enclosing::enclosing_block;
+pub use excerpt::masked_lines;
 pub use ident::is_identifier;
 pub use parse::{parse_expression, parse_file, parse_template, parse_traversal};
 pub use unfinished::is_unfinished;

@@ -1,6 +1,7 @@
 //! `cargo xtask bench`: the time and memory that Ashlar needs, beside Terraform and OpenTofu on the same machine.
 
 mod backend;
+mod console;
 mod engine;
 mod eval;
 mod eval_rows;
@@ -32,6 +33,7 @@ pub(crate) struct Args {
 
 #[derive(clap::Subcommand)]
 enum What {
+    Console(console::Args),
     Engine(engine::Args),
     Eval(eval::Args),
     Fleet(fleet::Args),
@@ -46,6 +48,7 @@ enum What {
 
 pub(crate) fn run(args: &Args) -> Result<()> {
     match &args.what {
+        What::Console(args) => console::run(args),
         What::Engine(args) => engine::run(args),
         What::Eval(args) => eval::run(args),
         What::Fleet(args) => fleet::run(args),

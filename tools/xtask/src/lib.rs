@@ -16,10 +16,13 @@
     reason = "a command line tool tells its progress on standard error"
 )]
 
+pub mod browser;
 pub mod cluster;
 pub mod git_hosts;
+pub mod http;
 pub mod job_runner;
 pub mod layout;
+pub mod local_console;
 pub mod object_server;
 pub mod process;
 pub mod receiver;

@@ -1,4 +1,4 @@
-//! Formatters and linters for the Go, Python, shell and Lua sources, and the GitHub workflows.
+//! Formatters and linters for the Go, Python, JavaScript, CSS, shell and Lua sources, and the GitHub workflows.
 
 use std::ffi::OsStr;
 use std::process::Command;
@@ -9,7 +9,7 @@ use ashlar_xtask::{layout, process};
 
 use crate::step::{self, Step};
 
-/// Check the Go, Python, shell and Lua sources, and the GitHub workflows.
+/// Check the Go, Python, JavaScript, CSS, shell and Lua sources, and the GitHub workflows.
 #[derive(clap::Args)]
 pub(crate) struct Args {}
 
@@ -26,6 +26,7 @@ pub(crate) fn steps() -> Vec<Step> {
     vec![
         Step::new("Go lints", || go().map(|()| None)),
         Step::new("Python lints", || python().map(|()| None)),
+        Step::new("web lints", || web().map(|()| None)),
         Step::new("shell lints", || shell().map(|()| None)),
         Step::new("Lua lints", || lua().map(|()| None)),
         Step::new("workflow lints", || workflows().map(|()| None)),
@@ -55,6 +56,26 @@ fn python() -> Result<()> {
     mypy.env("PYTHONPATH", tools.path("ASHLAR_MYPY")?)
         .env("MYPY_CACHE_DIR", layout::cache()?.join("mypy"));
     check(mypy, PYTHON)
+}
+
+fn web() -> Result<()> {
+    let tools = tools::build(&[Group::Web])?;
+    let script = |variable, arguments: &str| -> Result<Command> {
+        let mut node = command(tools.path("ASHLAR_NODEJS")?, "");
+        node.arg(tools.path(variable)?).args(arguments.split(' '));
+        Ok(node)
+    };
+    check(
+        script("ASHLAR_BIOME", "ci --error-on-warnings --config-path=tools/web")?,
+        &["operator/*.js", "operator/*.css"],
+    )?;
+    check(
+        script(
+            "ASHLAR_TSC",
+            "--allowJs --checkJs --noEmit --strict --target es2023",
+        )?,
+        &["operator/*.js"],
+    )
 }
 
 fn shell() -> Result<()> {

@@ -25,6 +25,7 @@ mod oracle;
 mod publish;
 mod quickstart;
 mod record_api;
+mod screenshots;
 mod step;
 mod stories;
 mod supervise;
@@ -65,6 +66,7 @@ enum Task {
     Publish(publish::Args),
     Quickstart(quickstart::Args),
     RecordApi(record_api::Args),
+    Screenshots(screenshots::Args),
     Stories(stories::Args),
     #[command(hide = true)]
     Supervise(supervise::Args),
@@ -92,6 +94,7 @@ fn main() -> ExitCode {
         Task::Publish(args) => publish::run(&args),
         Task::Quickstart(args) => quickstart::run(&args),
         Task::RecordApi(args) => record_api::run(&args),
+        Task::Screenshots(args) => screenshots::run(&args),
         Task::Stories(args) => stories::run(&args),
         Task::Supervise(args) => supervise::run(&args),
         Task::Test(args) => test::run(&args),

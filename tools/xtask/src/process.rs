@@ -166,6 +166,18 @@ pub fn lock(file: &Path, what: &str) -> Result<File> {
     Ok(handle)
 }
 
+/// The peak resident memory of a process so far, in bytes.
+pub fn peak_memory(pid: u32) -> Result<u64> {
+    let status = std::fs::read_to_string(format!("/proc/{pid}/status"))?;
+    let kibibytes = status
+        .lines()
+        .find_map(|line| line.strip_prefix("VmHWM:")?.trim().strip_suffix(" kB"));
+    Ok(kibibytes
+        .with_context(|| format!("cannot read the memory use of process {pid}"))?
+        .parse::<u64>()?
+        * 1024)
+}
+
 /// Removes a folder and all in it; one that is not there is no error.
 pub fn remove_folder(folder: &Path) -> Result<()> {
     match fs::remove_dir_all(folder) {

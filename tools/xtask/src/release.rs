@@ -48,7 +48,7 @@ impl Release {
 
     /// The operator as the Deployment starts it, but with its files in `folder`, which also gets the token.
     pub fn operator(&self, ashlar: &Path, folder: &Path) -> Result<Command> {
-        self.write_kubeconfig(folder)?;
+        self.write_kubeconfig(NAME, folder)?;
         let deployment = self.kubectl(&["get", "deployment", NAME, "-o", "json"])?;
         let deployment: Value = serde_json::from_str(&deployment)?;
         let container = &deployment["spec"]["template"]["spec"]["containers"][0];
@@ -77,9 +77,32 @@ impl Release {
         Ok(command)
     }
 
-    /// A kubeconfig of the chart's ServiceAccount, whose token lies in a file of its own as it does in a Pod.
-    fn write_kubeconfig(&self, folder: &Path) -> Result<()> {
-        let token = self.kubectl(&["create", "token", NAME, "--duration=24h"])?;
+    /// The console as its Deployment starts it, but on a port of loopback, and with the files of its Secret in `folder`.
+    pub fn console(&self, ashlar: &Path, folder: &Path, port: u16) -> Result<Command> {
+        let selector = format!("--selector=app.kubernetes.io/name={NAME}-console");
+        let pod = self.kubectl(&[
+            "get",
+            "deployments",
+            &selector,
+            "-o=jsonpath={.items[0].spec.template.spec}",
+        ])?;
+        let mut pod: Value = serde_json::from_str(&pod)?;
+        self.write_kubeconfig(pod["serviceAccountName"].as_str().unwrap_or_default(), folder)?;
+        let mut arguments: Vec<String> = serde_json::from_value(pod["containers"][0]["args"].take())?;
+        arguments.retain(|argument| !argument.starts_with("--secret-dir="));
+        let mut command = Command::new(ashlar);
+        command.env_clear().env("KUBECONFIG", folder.join("kubeconfig"));
+        command
+            .args(arguments)
+            .arg(format!("--address=127.0.0.1:{port}"))
+            .arg("--secret-dir")
+            .arg(folder);
+        Ok(command)
+    }
+
+    /// Writes a kubeconfig for one of the chart's ServiceAccounts. As in a Pod, its token is in a separate file.
+    fn write_kubeconfig(&self, account: &str, folder: &Path) -> Result<()> {
+        let token = self.kubectl(&["create", "token", account, "--duration=24h"])?;
         fs::write(folder.join("token"), token.trim())?;
         let administrator: Value = serde_json::from_slice(&fs::read(&self.kubeconfig)?)
             .context("the kubeconfig is not the JSON file that `cargo xtask` wrote")?;

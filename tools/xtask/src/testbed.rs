@@ -4,6 +4,7 @@ mod exit_hook;
 mod git;
 pub(crate) mod kiln;
 mod launcher;
+pub(crate) mod moto;
 pub(crate) mod pool;
 mod replica;
 mod watch;

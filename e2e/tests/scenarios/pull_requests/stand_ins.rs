@@ -1,5 +1,6 @@
 //! Scenarios on the stand-ins for GitHub and GitLab, and the steps that they share with `isolation`.
 
+mod console;
 mod forged_status;
 mod outages;
 mod polling;

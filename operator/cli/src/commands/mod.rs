@@ -52,6 +52,9 @@ pub(crate) async fn run(command: Command, printer: &Printer) -> anyhow::Result<E
         Command::StopOperator(args) => ashlar_controller::stop_operator(args)
             .await
             .map(|()| ExitCode::SUCCESS),
+        Command::ServeConsole(args) => ashlar_console::serve_hosted(*args)
+            .await
+            .map(|()| ExitCode::SUCCESS),
         Command::Sidecar(args) => sidecar::run(&args).await,
         Command::Crd => {
             printer.result(&ashlar_api::crds());

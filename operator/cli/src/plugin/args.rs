@@ -35,6 +35,10 @@ pub(super) enum Command {
     ///
     /// Dependencies are recovered first. The next plan with changes always needs approval.
     Recover(transfer::recover::Args),
+    /// Open the web console on this computer, with your kubeconfig. Nothing is installed in the cluster.
+    ///
+    /// The link that it prints signs in one browser, once. Press Enter for another link, and Ctrl+C to stop.
+    Ui(super::ui::Args),
     /// List Workspaces with their plans and approvers.
     Get(ListArgs),
     /// Show the latest plan of a Workspace, with sensitive values masked.

@@ -2,13 +2,15 @@
 
 use anyhow::{Context, bail, ensure};
 use ashlar_api::{
-    ApprovalDecision, ApprovalState, Approver, Mode, PlanApproval, PlanStatus, Standing, Workspace,
-    escape_line,
+    ApprovalDecision, Approver, PlanApproval, PlanApprovalSpec, PlanStatus, Workspace, escape_line,
+};
+use ashlar_client::{
+    approval::{self, create},
+    plan::{earlier, ensure_approvable, pending},
 };
 use kube::{Api, Client, ResourceExt};
 
 use super::{
-    approval::{self, create},
     cluster::{self, POLL_INTERVAL, api_error, current_user, describe},
     differences, plan,
     selection::Selection,
@@ -55,7 +57,7 @@ pub(super) async fn run(
     );
     let wanted = args.digest.first();
     let workspace = cluster::workspace(&client, args.selection.single()?).await?;
-    let (digest, plan) = match (pending_plan(&workspace, wanted), earlier_plan(&workspace, wanted)) {
+    let (digest, plan) = match (pending(&workspace, wanted), earlier(&workspace, wanted)) {
         (Err(_), Some(digest)) if decision == ApprovalDecision::Reject => (digest, None),
         (plan, _) => plan.map(|plan| (&plan.digest, Some(plan)))?,
     };
@@ -67,7 +69,7 @@ pub(super) async fn run(
         review(&client, &workspace, plan, args.yes, printer).await?;
     }
     let created = create(&client, &object, false).await?;
-    approval::announce(&created, printer);
+    announce(&created, printer);
     let outcome = match plan {
         None => REPLACED.to_owned(),
         Some(plan) if workspace.spec.suspend && plan.operation.is_none() => {
@@ -77,6 +79,19 @@ pub(super) async fn run(
     };
     printer.note(&escape_line(&outcome));
     Ok(())
+}
+
+pub(super) fn announce(created: &PlanApproval, printer: &Printer) {
+    let PlanApprovalSpec { approver, digest, .. } = &created.spec;
+    let verb = match created.spec.decision {
+        ApprovalDecision::Approve => "approved",
+        ApprovalDecision::Reject => "rejected",
+    };
+    let summary = format!(
+        "planapproval.ashlar.dev/{} created: {approver} {verb} {digest}",
+        created.name_any()
+    );
+    printer.result(&(escape_line(&summary) + "\n"));
 }
 
 /// The result of asking the user to approve an Operation's plan.
@@ -140,36 +155,6 @@ async fn new_decision(
     Ok(approval::new(workspace, None, &user, decision, digest, basis))
 }
 
-fn pending_plan<'a>(workspace: &'a Workspace, wanted: Option<&String>) -> anyhow::Result<&'a PlanStatus> {
-    let plan = plan::current(workspace)?;
-    ensure!(
-        plan.standing == Standing::Pending
-            && (workspace.spec.mode != Mode::PlanOnly || plan.operation.is_some()),
-        "Workspace {:?} has no plan that awaits approval. {}",
-        workspace.name_any(),
-        describe(workspace)
-    );
-    if let Some(digest) = wanted.filter(|digest| **digest != plan.digest) {
-        bail!(
-            "The pending plan is {}, not {digest:?}. Review it with: kubectl ashlar plan {}",
-            plan.digest,
-            workspace.name_any()
-        );
-    }
-    Ok(plan)
-}
-
-/// A plan that is out of date can still be rejected, which holds its changes.
-fn earlier_plan<'a>(workspace: &'a Workspace, wanted: Option<&String>) -> Option<&'a String> {
-    let mut digests = workspace
-        .status
-        .as_ref()?
-        .unapplied_plans
-        .iter()
-        .map(|plan| &plan.digest);
-    digests.find(|digest| wanted.is_none_or(|wanted| wanted == *digest))
-}
-
 /// Verifies the published diff, shows it and asks for confirmation. The diff is verified even with `--yes`, because the
 /// reviewer may have read a replaced one.
 async fn review(
@@ -179,15 +164,7 @@ async fn review(
     yes: bool,
     printer: &Printer,
 ) -> anyhow::Result<()> {
-    let approval = workspace
-        .status
-        .as_ref()
-        .and_then(|status| status.approval.as_ref());
-    ensure!(
-        approval.is_none_or(|approval| approval.state != ApprovalState::Denied),
-        "This plan cannot be approved, because a PlanPolicy denies it. {}",
-        describe(workspace)
-    );
+    ensure_approvable(workspace)?;
     if yes && plan.diff.is_none() {
         return Ok(());
     }

@@ -6,9 +6,9 @@ use ashlar_api::{
     PlanApproval, PlanDiff, PlanDifference, PlanStatus, PullRequest, Standing, Workspace, compare_plans,
     escape_line,
 };
+use ashlar_client::diff;
 use kube::{Api, Client, ResourceExt};
 
-use super::diff;
 use crate::ui::Printer;
 
 const MAX_DIFFERENCES: usize = 50;

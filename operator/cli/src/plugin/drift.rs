@@ -1,9 +1,8 @@
 //! `kubectl ashlar drift`: groups the drift of many Workspaces by resource type and attribute.
 
-use std::collections::{BTreeMap, BTreeSet};
-
-use ashlar_api::{Standing, Workspace, escape_line};
-use kube::{Client, ResourceExt};
+use ashlar_api::{Workspace, escape_line};
+use ashlar_client::{drift, workspace::key};
+use kube::Client;
 
 use super::{cluster, output::align};
 use crate::ui::Printer;
@@ -41,43 +40,30 @@ pub(super) async fn run(client: Client, args: &Args, printer: &Printer) -> anyho
 
 /// Returns the rows, most resources first, and the number of resources that no status lists.
 fn group(workspaces: &[Workspace], with_namespaces: bool) -> (Vec<Vec<String>>, usize) {
-    let (mut groups, mut omitted) = (BTreeMap::<(&str, &str), (usize, BTreeSet<String>)>::new(), 0);
-    for workspace in workspaces {
-        let plan = workspace.status.as_ref().and_then(|status| status.plan.as_ref());
-        let Some(drift) = plan
-            .filter(|plan| plan.standing == Standing::Pending)
-            .and_then(|plan| plan.drift.as_ref())
-        else {
-            continue;
-        };
-        omitted += usize::try_from(drift.count)
-            .unwrap_or(0)
-            .saturating_sub(drift.resources.len());
-        let namespace = workspace.namespace().filter(|_| with_namespaces);
-        let name = namespace.map(|namespace| namespace + "/").unwrap_or_default() + &workspace.name_any();
-        for resource in &drift.resources {
-            for attribute in resource
-                .attributes
-                .iter()
-                .map(String::as_str)
-                .chain(resource.deleted.then_some("(deleted)"))
-            {
-                let (count, names) = groups.entry((&resource.ty, attribute)).or_default();
-                *count += 1;
-                names.insert(name.clone());
-            }
-        }
-    }
-    let mut groups = Vec::from_iter(groups);
-    groups.sort_by_key(|(_, (count, _))| std::cmp::Reverse(*count));
-    let rows = groups.into_iter().map(|((ty, attribute), (count, names))| {
-        let more = names
-            .len()
-            .checked_sub(MAX_NAMES)
-            .filter(|more| *more > 0)
-            .map(|more| format!("+{more} more"));
-        let names = Vec::from_iter(names.into_iter().take(MAX_NAMES).chain(more)).join(",");
-        vec![escape_line(ty), escape_line(attribute), count.to_string(), names]
+    let drifts = Vec::from_iter(
+        workspaces
+            .iter()
+            .filter_map(|workspace| Some((key(workspace), drift::pending(workspace)?))),
+    );
+    let (groups, omitted) = drift::group(drifts.iter().map(|(key, drift)| (key, *drift)));
+    let rows = groups.into_iter().map(|group| {
+        let others = group.workspaces.len().saturating_sub(MAX_NAMES);
+        let more = (others > 0).then(|| format!("+{others} more"));
+        let names = group
+            .workspaces
+            .iter()
+            .take(MAX_NAMES)
+            .map(|key| match with_namespaces {
+                true => key.to_string(),
+                false => key.name.clone(),
+            });
+        let names = Vec::from_iter(names.chain(more)).join(",");
+        vec![
+            escape_line(group.ty),
+            escape_line(group.attribute),
+            group.resources.to_string(),
+            names,
+        ]
     });
     (rows.collect(), omitted)
 }

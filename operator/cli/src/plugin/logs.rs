@@ -179,6 +179,7 @@ mod tests {
             diagnostics: vec![RunDiagnostic {
                 severity: "Error".to_owned(),
                 message: ERROR.to_owned(),
+                source: None,
             }],
             ..RunReport::default()
         });

@@ -4,14 +4,12 @@
 //! Every request has the user's own permissions.
 
 mod adopt;
-mod approval;
 pub(crate) mod args;
 mod cluster;
 mod complete;
 mod connection;
 mod create;
 mod decide;
-mod diff;
 mod differences;
 mod drift;
 mod edit;
@@ -32,6 +30,7 @@ mod runs;
 mod selection;
 mod state;
 mod transfer;
+mod ui;
 
 use std::{
     ffi::{OsStr, OsString},
@@ -108,6 +107,7 @@ async fn run(Cli { connection, command }: Cli, printer: &Printer) -> anyhow::Res
         Command::Approve(args) => decide(client.await?, ApprovalDecision::Approve, &args, printer).await?,
         Command::Reject(args) => decide(client.await?, ApprovalDecision::Reject, &args, printer).await?,
         Command::Operation(command) => operation::run(client.await?, command, printer).await?,
+        Command::Ui(args) => ui::run(client.await?, &args, printer).await?,
         Command::Drift(args) => drift::run(client.await?, &args, printer).await?,
         Command::Graph(args) => graph::run(client.await?, &args, printer).await?,
         Command::Runs(args) => runs::run(client.await?, &args, printer).await?,

@@ -3,11 +3,7 @@
 use std::fmt;
 
 pub(super) fn parse(name: &str) -> Result<String, &'static str> {
-    let is_valid = name.starts_with(|first: char| first.is_ascii_alphanumeric())
-        && name
-            .bytes()
-            .all(|byte| byte.is_ascii_lowercase() || byte.is_ascii_digit() || b"-.".contains(&byte));
-    match is_valid {
+    match ashlar_client::workspace::is_valid_name(name) {
         true => Ok(name.to_owned()),
         false => Err("expected a name of lowercase letters, digits, '-' and '.', without a resource type"),
     }

@@ -4,18 +4,15 @@ use std::time::{Duration, Instant};
 
 use anyhow::{Context, bail};
 use ashlar_addr::{ResourceInstance, Target};
-use ashlar_api::{
-    Operation, OperationPhase, OperationSpec, OperationType, Workspace, escape_line, escape_message,
-};
+use ashlar_api::{Operation, OperationPhase, OperationSpec, OperationType, escape_line, escape_message};
+use ashlar_client::operation::create;
 use ashlar_controller::state_slot;
 use ashlar_store::kube::force_unlock;
-use kube::{Api, Client, Resource, ResourceExt, api::PostParams};
+use kube::{Api, Client, ResourceExt};
 
 use super::{
     adopt,
-    cluster::{
-        self, FIELD_MANAGER, POLL_INTERVAL, api_error, current_user, metadata_for, needs_role, parse_timeout,
-    },
+    cluster::{self, POLL_INTERVAL, api_error, parse_timeout},
     names,
     output::align,
     pull_request::lookup,
@@ -238,72 +235,6 @@ pub(super) async fn run(client: Client, command: Command, printer: &Printer) -> 
         ));
     }
     Ok(())
-}
-
-/// Returns `None` if the namespace is terminating.
-pub(super) async fn create(
-    client: &Client,
-    workspace: &Workspace,
-    spec: OperationSpec,
-) -> anyhow::Result<Option<Operation>> {
-    let run = workspace
-        .status
-        .as_ref()
-        .and_then(|status| status.run.as_ref()?.name.clone());
-    let mut metadata = metadata_for(workspace);
-    // During a foreground deletion, the garbage collector would immediately delete an owned Operation.
-    if workspace.metadata.deletion_timestamp.is_none() {
-        metadata.owner_references = workspace.owner_ref(&()).map(|owner| vec![owner]);
-    }
-    let spec = OperationSpec {
-        workspace: workspace.name_any(),
-        requester: current_user(client).await?.username.unwrap_or_default(),
-        run: run.filter(|_| spec.ty == OperationType::Cancel),
-        ..spec
-    };
-    let role = match spec.ty {
-        OperationType::ForceUnlock | OperationType::RestoreState | OperationType::Recover => "state-admin",
-        OperationType::Preview => "approver",
-        _ => "editor",
-    };
-    let params = PostParams {
-        dry_run: false,
-        field_manager: Some(FIELD_MANAGER.to_owned()),
-    };
-    let object = Operation {
-        metadata,
-        spec,
-        status: None,
-    };
-    let created = Api::default_namespaced(client.clone())
-        .create(&params, &object)
-        .await;
-    if created.as_ref().is_err_and(is_namespace_terminating) {
-        return Ok(None);
-    }
-    created
-        .map(Some)
-        .map_err(correct_preview_role)
-        .map_err(needs_role(role))
-        .context("Failed to create the Operation")
-}
-
-/// The admission policy names the role `state-admin` for every verb, but only `approver` has the verb `preview`.
-fn correct_preview_role(mut error: kube::Error) -> kube::Error {
-    if let kube::Error::Api(status) = &mut error
-        && status.message.contains("needs the verb preview ")
-    {
-        status.message = status.message.replace("-state-admin grants", "-approver grants");
-    }
-    error
-}
-
-fn is_namespace_terminating(error: &kube::Error) -> bool {
-    let kube::Error::Api(status) = error else {
-        return false;
-    };
-    let mut causes = status.details.iter().flat_map(|details| &details.causes);
-    causes.any(|cause| cause.reason == "NamespaceTerminating")
 }
 
 async fn wait(client: &Client, name: &str, request: &Request) -> anyhow::Result<String> {

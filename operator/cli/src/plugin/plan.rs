@@ -4,14 +4,16 @@ use std::time::{Duration, Instant};
 
 use anyhow::Context;
 use ashlar_api::{
-    Mode, PlanDiff, PlanReview, PlanStatus, RuleResult, Standing, Workspace, escape_controls, escape_line,
+    PlanDiff, PlanReview, PlanStatus, RuleResult, Standing, Workspace, escape_controls, escape_line,
     escape_message,
 };
-use kube::{Client, ResourceExt};
+use ashlar_client::diff;
+pub(super) use ashlar_client::plan::current;
+use kube::Client;
 
 use super::{
     cluster::{self, describe},
-    diff, differences,
+    differences,
     output::document,
     selection::Selection,
 };
@@ -78,30 +80,6 @@ pub(super) fn review_text(workspace: &Workspace, diff: &PlanDiff) -> String {
         .flat_map(|status| status.delays.clone())
         .collect();
     format!("{review}\n{}", escape_controls(changes))
-}
-
-/// The latest plan, unless the inputs have changed since it was created.
-pub(super) fn current(workspace: &Workspace) -> anyhow::Result<&PlanStatus> {
-    let plan = workspace.status.as_ref().and_then(|status| {
-        let inputs = status.inputs.as_ref().map(|inputs| &inputs.digest);
-        let is_deleted = workspace.metadata.deletion_timestamp.is_some();
-        // A destroy plan can be based on the last applied plan.
-        let is_current = |plan: &PlanStatus| {
-            inputs == Some(&plan.basis.inputs)
-                || (workspace.spec.mode == Mode::Destroy && plan.basis.inputs.starts_with("recorded:"))
-        };
-        status
-            .plan
-            .as_ref()
-            .filter(|plan| is_deleted || plan.operation.is_some() || is_current(plan))
-    });
-    plan.with_context(|| {
-        format!(
-            "Workspace {:?} has no plan for its current inputs. {}",
-            workspace.name_any(),
-            describe(workspace)
-        )
-    })
 }
 
 /// Prints what a reviewer needs to know in addition to the diff.

@@ -22,6 +22,7 @@ pub(crate) struct Services {
     /// Applies the address checks of downloads.
     pub(crate) http: ApiClient,
     pub(crate) previews: PreviewExecutor,
+    pub(crate) console: Option<ashlar_api::ConsoleUrl>,
     pub(crate) serves_webhooks: bool,
     /// Selects the objects of this shard.
     pub(crate) label_selector: Option<String>,

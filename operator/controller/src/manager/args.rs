@@ -93,6 +93,9 @@ pub struct OperatorArgs {
     /// Address that receives the webhooks of Git hosts (/hooks/NAMESPACE/REPOSITORY), such as 0.0.0.0:9292. Disabled by default.
     #[arg(long, env = "ASHLAR_WEBHOOK_ADDRESS")]
     pub webhook_address: Option<SocketAddr>,
+    /// Address of the hosted console, such as https://ashlar.example.com. Comments, commit statuses and notifications link to it.
+    #[arg(long, env = "ASHLAR_CONSOLE_URL")]
+    pub console_url: Option<ashlar_api::ConsoleUrl>,
     /// Preview a pull request only for Workspaces that set spec.pullRequests.serviceAccountName or configRefs.
     #[arg(long, env = "ASHLAR_PREVIEWS_REQUIRE_IDENTITY")]
     pub previews_require_identity: bool,

@@ -200,6 +200,7 @@ pub async fn run(args: OperatorArgs) -> anyhow::Result<()> {
         context: context.clone(),
         http,
         previews,
+        console: args.console_url.clone(),
         serves_webhooks: args.webhook_address.is_some(),
         label_selector: args.watch_label_selector.clone(),
     });

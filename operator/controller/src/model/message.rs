@@ -1,6 +1,6 @@
-//! Formats diagnostics for conditions, events and logs: bounded in size, without source lines or sensitive values.
+//! Formats diagnostics for conditions, events and logs: bounded in size, without sensitive values.
 
-use ashlar_api::{RunDiagnostic, escape_controls, escape_message};
+use ashlar_api::{RunDiagnostic, SourceExcerpt, escape_controls, escape_message};
 use ashlar_diag::{Diag, Diags, Sources};
 use serde::{Deserialize, Serialize};
 
@@ -10,6 +10,8 @@ const MAX_WARNING_BYTES: usize = 300;
 pub(crate) const MAX_WARNINGS: usize = 10;
 const MAX_DIAGNOSTICS: usize = 20;
 const MAX_DIAGNOSTIC_BYTES: usize = 2000;
+const MAX_EXCERPT_LINES: usize = 5;
+const MAX_EXCERPT_LINE_BYTES: usize = 200;
 /// Shorter values are not redacted, because they occur in almost any text.
 const MIN_SECRET_BYTES: usize = 4;
 const SANDBOX_HINT: &str =
@@ -100,14 +102,40 @@ impl Redactor {
     pub(crate) fn diagnostics(&self, diags: &Diags, sources: &Sources) -> Vec<RunDiagnostic> {
         let mut diags: Vec<&Diag> = diags.iter().collect();
         diags.sort_by_key(|diag| !diag.is_error());
-        let convert = |diag: &Diag| RunDiagnostic {
-            severity: if diag.is_error() { "Error" } else { "Warning" }.to_owned(),
-            message: truncate_to(
-                &escape_controls(&self.redact(&format_diagnostic(diag, sources))),
-                MAX_DIAGNOSTIC_BYTES,
-            ),
+        let convert = |diag: &Diag| {
+            let message = escape_controls(&self.redact(&format_diagnostic(diag, sources)));
+            let message = truncate_to(&message, MAX_DIAGNOSTIC_BYTES);
+            RunDiagnostic {
+                severity: if diag.is_error() { "Error" } else { "Warning" }.to_owned(),
+                source: self.excerpt(diag, sources, &message),
+                message,
+            }
         };
         diags.into_iter().take(MAX_DIAGNOSTICS).map(convert).collect()
+    }
+
+    /// A literal can be a secret that the failed run never evaluated, so only those that `message` quotes are shown.
+    fn excerpt(&self, diag: &Diag, sources: &Sources, message: &str) -> Option<SourceExcerpt> {
+        let span = diag.primary_span().filter(|_| diag.is_error())?;
+        let (source, range) = (sources.get(span.file)?, sources.resolve(span)?);
+        // Variable files and values have no syntax that separates a mistyped secret from a name.
+        if ![".tf", ".tofu"]
+            .iter()
+            .any(|suffix| source.name.ends_with(suffix))
+        {
+            return None;
+        }
+        let first = range.start.line as usize;
+        let last = (range.end.line as usize).min(first + MAX_EXCERPT_LINES - 1);
+        let lines = ashlar_syntax::masked_lines(source, first..=last, |text| {
+            message.contains(&format!("\"{text}\""))
+        });
+        let clean = |line: &str| truncate_to(&escape_controls(&self.redact(line)), MAX_EXCERPT_LINE_BYTES);
+        Some(SourceExcerpt {
+            file: clean(&source.name),
+            first_line: first.try_into().ok()?,
+            lines: lines.iter().map(|line| clean(line)).collect(),
+        })
     }
 
     /// Formats the first distinct warnings.
@@ -185,6 +213,19 @@ pub(crate) fn truncate_to(text: &str, max_bytes: usize) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn an_excerpt_shows_only_the_literals_that_the_error_quotes() {
+        let mut sources = Sources::new();
+        let text = "a = [\"west\", \"hunter22\"]\n";
+        let excerpts = ["main.tf", "prod.tfvars"].map(|name| {
+            let span = ashlar_diag::Span::new(sources.add(name, text), 0, 1);
+            let diags = Diags::from(Diag::error("Bad value", "Got \"west\".").at(span));
+            let diagnostic = Redactor::default().diagnostics(&diags, &sources).remove(0);
+            diagnostic.source.map(|source| source.lines.concat())
+        });
+        assert_eq!(excerpts, [Some("a = [\"west\", \"…\"]".to_owned()), None]);
+    }
 
     #[test]
     fn messages_are_bounded_and_redacted() {

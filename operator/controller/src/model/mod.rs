@@ -41,6 +41,7 @@ pub(crate) mod state;
 pub(crate) mod state_conflict;
 pub(crate) mod state_record;
 pub(crate) mod time;
+pub(crate) mod timeline;
 pub(crate) mod transcript;
 pub(crate) mod variables;
 pub(crate) mod warnings;

@@ -6,6 +6,8 @@ use ashlar_value::Dialect;
 
 /// The size limit of `status.run.uncertain`.
 const MAX_UNCERTAIN_CHANGES: usize = 50;
+/// The size limit of `status.state.addresses`.
+const MAX_ADDRESSES_BYTES: usize = 16 << 10;
 
 /// Converts a count or serial to the integer type of the API.
 pub(crate) fn api_int(number: impl TryInto<i64>) -> i64 {
@@ -58,12 +60,30 @@ pub(crate) fn state_status(slot: &Slot, stored: &Recovered) -> Option<StateStatu
     }
     let bytes =
         ashlar_state::write(&stored.state, Dialect::default().version()).map_or(0, |bytes| bytes.len());
+    let (addresses, omitted_addresses) = managed_addresses(stored);
     Some(StateStatus {
+        addresses,
+        omitted_addresses,
         secret: slot.secret(),
         serial: api_int(stored.state.serial),
         bytes: api_int(bytes),
         ..state_identity(stored)
     })
+}
+
+/// The first addresses, and the number of others.
+fn managed_addresses(stored: &Recovered) -> (Vec<String>, Option<i64>) {
+    let mut managed = ashlar_state::instances(&stored.state)
+        .filter(|address| address.resource.resource.mode == ashlar_addr::Mode::Managed);
+    let (mut addresses, mut bytes) = (Vec::new(), 0);
+    while let Some(address) = managed.next().map(|address| address.to_string()) {
+        bytes += address.len() + 3;
+        if bytes > MAX_ADDRESSES_BYTES {
+            return (addresses, Some(api_int(managed.count() + 1)));
+        }
+        addresses.push(address);
+    }
+    (addresses, None)
 }
 
 /// The lineage, serial and resource count, without the cost of encoding the state. Changes that are only in the journal

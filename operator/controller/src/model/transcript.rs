@@ -6,7 +6,7 @@ use ashlar_api::{RunDiagnostic, escape_line};
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 
-use super::{measurements::Measurements, message::truncate};
+use super::{measurements::Measurements, message::truncate, timeline::Timeline};
 
 const MAX_LOG_BYTES: usize = 64 << 10;
 
@@ -17,6 +17,8 @@ pub(crate) struct Transcript {
     pub(crate) diagnostics: Vec<RunDiagnostic>,
     #[serde(default)]
     pub(crate) measurements: Measurements,
+    #[serde(default)]
+    pub(crate) timeline: Timeline,
     lines: VecDeque<String>,
     bytes: usize,
     omitted: usize,

@@ -17,14 +17,17 @@ use tokio::{sync::Notify, time::timeout};
 use super::log_line::log_line;
 use crate::{
     model::{
-        change_set::{self, CREATE, DELETE, UPDATE},
+        change_set::{self, CREATE, DELETE, INVOKE, UPDATE},
         request::RunKind,
         result::{RunError, RunResult},
         run_state::{RunState, StopCause},
         state::api_int,
         transcript::Transcript,
     },
-    telemetry::{operation::Operation, trace::RunTrace},
+    telemetry::{
+        operation::{Operation, action},
+        trace::RunTrace,
+    },
 };
 
 /// How long a run holds the state lock while it waits for confirmation.
@@ -256,6 +259,39 @@ impl RunHandle {
         change_set::insert(&mut self.inner().completed, action, &task.address);
     }
 
+    fn record_step(&self, event: &Event) {
+        let (address, action, end) = match event {
+            Event::Started { task, .. } => (task.to_string(), action(task.activity), None),
+            Event::Completed { task, elapsed_ms, .. } => (
+                task.to_string(),
+                action(task.activity),
+                Some((false, *elapsed_ms)),
+            ),
+            Event::Failed { task, elapsed_ms } => {
+                (task.to_string(), action(task.activity), Some((true, *elapsed_ms)))
+            }
+            Event::ActionStarted(invoked) => (invoked.to_string(), INVOKE, None),
+            Event::ActionEnded {
+                invoked,
+                failed,
+                elapsed_ms,
+            } => (invoked.to_string(), INVOKE, Some((*failed, *elapsed_ms))),
+            _ => return,
+        };
+        let transcript = &mut self.inner().transcript;
+        match end {
+            Some((failed, elapsed_ms)) => transcript.timeline.end(&address, action, failed, elapsed_ms),
+            None => {
+                let offset = transcript
+                    .started_at
+                    .map(|start| Timestamp::now().duration_since(start));
+                transcript
+                    .timeline
+                    .start(&address, action, api_int(offset.unwrap_or_default().as_millis()));
+            }
+        }
+    }
+
     /// Whether the activity counts as progress: changes during an apply, and reads during a plan.
     fn counts(&self, activity: Activity) -> bool {
         let applying = matches!(self.kind, RunKind::Apply(_));
@@ -311,6 +347,7 @@ impl Progress for RunHandle {
         if let Some(line) = log_line(&event) {
             self.inner().transcript.push(Timestamp::now(), &line);
         }
+        self.record_step(&event);
         if let Event::Completed { task, .. } = &event {
             self.record_completed(task);
         }

@@ -27,16 +27,20 @@ impl<'a> Operation<'a> {
     }
 
     pub(crate) fn action(&self) -> &'static str {
-        match self.task.activity {
-            Activity::Create => "create",
-            Activity::Update => "update",
-            Activity::Delete => "delete",
-            Activity::Refresh => "refresh",
-            Activity::Read => "read",
-            Activity::Find | Activity::Import => "import",
-            Activity::Open => "open",
-            Activity::Renew => "renew",
-            Activity::Close => "close",
-        }
+        action(self.task.activity)
+    }
+}
+
+pub(crate) fn action(activity: Activity) -> &'static str {
+    match activity {
+        Activity::Create => "create",
+        Activity::Update => "update",
+        Activity::Delete => "delete",
+        Activity::Refresh => "refresh",
+        Activity::Read => "read",
+        Activity::Find | Activity::Import => "import",
+        Activity::Open => "open",
+        Activity::Renew => "renew",
+        Activity::Close => "close",
     }
 }

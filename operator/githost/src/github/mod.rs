@@ -72,7 +72,10 @@ pub(crate) async fn set_status(
         StatusState::Failure => "failure",
     };
     let description = status.short_description(DESCRIPTION_CHARACTERS);
-    let body = json!({"state": state, "context": status.context, "description": description});
+    let mut body = json!({"state": state, "context": status.context, "description": description});
+    if let Some(url) = &status.target_url {
+        body["target_url"] = url.as_str().into();
+    }
     let reply = session
         .write(action, Method::POST, &format!("/statuses/{commit}"), &body)
         .await?;

@@ -16,6 +16,7 @@ use crate::{
 };
 
 const DESCRIPTION_CHARACTERS: usize = 255;
+const MAX_TARGET_URL_BYTES: usize = 255;
 
 pub(crate) async fn open_requests(session: &Session, action: &Action) -> Result<Vec<Request>> {
     let path = session.with_page_size("/merge_requests?state=opened");
@@ -77,6 +78,13 @@ pub(crate) async fn set_status(
     };
     let description = status.short_description(DESCRIPTION_CHARACTERS);
     let mut body = json!({"state": state, "name": status.context, "description": description});
+    if let Some(url) = status
+        .target_url
+        .as_ref()
+        .filter(|url| url.len() <= MAX_TARGET_URL_BYTES)
+    {
+        body["target_url"] = url.as_str().into();
+    }
     let path = format!("/statuses/{commit}");
     let mut reply = session.write(action, Method::POST, &path, &body).await?;
     // A status belongs to a pipeline, which needs a ref. GitLab finds none for a fork's commit, but accepts any name.

@@ -1,6 +1,5 @@
 //! `cargo xtask bench pull-requests`: the time from a push to the comment with its result, on a real Gitea.
 
-mod moto;
 mod pushes;
 mod workload;
 
@@ -13,13 +12,12 @@ use ashlar_xtask::cluster::Cluster;
 use ashlar_xtask::git_hosts::Gitea;
 use ashlar_xtask::tools::{self, Group};
 
-use self::moto::Moto;
 use self::pushes::Sample;
 use self::workload::Workload;
 use super::measure;
 use super::table::{self, mark, seconds};
 use crate::cargo::{Profile, ashlar_or_build};
-use crate::testbed::{Scratch, Testbed};
+use crate::testbed::{Scratch, Testbed, moto::Moto};
 
 /// The median with `random` must be below this.
 const TARGET: Duration = Duration::from_secs(3);

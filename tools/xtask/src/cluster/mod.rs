@@ -26,6 +26,8 @@ use crate::tools::{KubernetesVersion, Tools};
 const SETTINGS: &str = "cluster.json";
 /// The API server writes an audit log if this file exists.
 const AUDIT_POLICY: &str = "audit-policy.json";
+/// Further flags of the API server, one on each line.
+const OIDC_FLAGS: &str = "oidc-flags";
 /// The address of the `kubernetes` Service.
 pub const SERVICE_ADDRESS: &str = "10.96.0.1";
 
@@ -264,6 +266,21 @@ impl Cluster {
     /// The CA certificate that signs the cluster's server and client certificates.
     pub fn certificate_authority(&self) -> PathBuf {
         self.pki().join("ca.crt")
+    }
+
+    /// The paths of a certificate for 127.0.0.1 and of its key. Another test server can use them too.
+    pub fn serving_certificate(&self) -> [PathBuf; 2] {
+        ["api-server.crt", "api-server.key"].map(|name| self.pki().join(name))
+    }
+
+    /// Restarts the API server, which then accepts the issuer's ID tokens, with the email address as the username.
+    pub fn trust_issuer(&self, url: &str, client_id: &str) -> Result<()> {
+        let flags = format!(
+            "--oidc-issuer-url={url}\n--oidc-client-id={client_id}\n--oidc-username-claim=email\n--oidc-ca-file={}\n",
+            self.certificate_authority().display()
+        );
+        fs::write(self.folder.join(OIDC_FLAGS), flags)?;
+        self.restart_api_server()
     }
 
     /// The folder that holds all of it.

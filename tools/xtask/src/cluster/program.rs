@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use anyhow::{Context, Result, bail};
 
-use super::{AUDIT_POLICY, Cluster};
+use super::{AUDIT_POLICY, Cluster, OIDC_FLAGS};
 use crate::process::{self, Process};
 
 /// The API server waits for open watches before it ends.
@@ -171,6 +171,9 @@ impl Cluster {
             ("--service-account-signing-key-file", "service-accounts.key"),
         ] {
             command.arg(flag).arg(pki.join(file));
+        }
+        if let Ok(flags) = fs::read_to_string(self.folder.join(OIDC_FLAGS)) {
+            command.args(flags.lines());
         }
         let audit_policy = self.folder.join(AUDIT_POLICY);
         if audit_policy.exists() {

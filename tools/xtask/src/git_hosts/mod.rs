@@ -7,10 +7,9 @@
 mod git;
 mod gitea;
 mod host;
-mod http;
 mod stand_in;
 
-pub use gitea::Gitea;
+pub use gitea::{Gitea, Issuer, OidcClient};
 pub use host::{
     ApiRequest, BOT, Comment, DEFAULT_BRANCH, GitHost, MergeMethod, NewPullRequest, OUTSIDER, OWNER,
     Provider, Push, REPOSITORY, Status, StatusState, USERS, User, Verdict,

@@ -38,12 +38,7 @@ impl Replica {
 
     /// Peak resident memory so far, in bytes, without provider processes.
     pub(crate) fn peak_memory(&self) -> Result<u64> {
-        let status = fs::read_to_string(format!("/proc/{}/status", self.child.id()))?;
-        let kibibytes = status
-            .lines()
-            .find_map(|line| line.strip_prefix("VmHWM:")?.trim().strip_suffix(" kB"))
-            .with_context(|| format!("cannot read the memory use of replica {}", self.id))?;
-        Ok(kibibytes.parse::<u64>()? * 1024)
+        process::peak_memory(self.child.id())
     }
 
     /// Whether a thread of the operator or of a provider is running, or is waiting for a CPU or the disk.

@@ -67,6 +67,8 @@ pub enum Group {
     Node,
     /// A plugin mirror with only the providers of the quickstart. It does not need Go.
     Quickstart,
+    /// axe-core, Biome and TypeScript, which check the console, with Node.js.
+    Web,
     /// actionlint, ruff, mypy, shellcheck and selene.
     Linters,
 }
@@ -160,6 +162,13 @@ impl Group {
                     "ASHLAR_AZURITE",
                     npm::install("azurite")?.join(".bin/azurite-blob"),
                 );
+            }
+            Group::Web => {
+                let modules = npm::install("web")?;
+                files.insert("ASHLAR_NODEJS", conda::NODEJS.program("node")?);
+                files.insert("ASHLAR_AXE", modules.join("axe-core/axe.min.js"));
+                files.insert("ASHLAR_BIOME", modules.join(".bin/biome"));
+                files.insert("ASHLAR_TSC", modules.join(".bin/tsc"));
             }
             Group::FakeGcs => {
                 files.insert(

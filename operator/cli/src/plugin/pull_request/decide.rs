@@ -4,6 +4,7 @@ use std::time::Duration;
 
 use anyhow::ensure;
 use ashlar_api::{ApprovalDecision, PreviewPhase, PullRequestState, escape_message};
+use ashlar_client::approval;
 use kube::Client;
 
 use super::{
@@ -13,9 +14,8 @@ use super::{
 };
 use crate::{
     plugin::{
-        approval,
         cluster::current_user,
-        decide::{Args, QUESTION, confirm},
+        decide::{Args, QUESTION, announce, confirm},
     },
     ui::Printer,
 };
@@ -55,7 +55,7 @@ pub(in crate::plugin) async fn run(
         review(&client, &previews, &candidates, args.yes, printer).await?;
     }
     for object in &objects {
-        approval::announce(&approval::create(&client, object, false).await?, printer);
+        announce(&approval::create(&client, object, false).await?, printer);
     }
     if decision == ApprovalDecision::Reject {
         printer.note(

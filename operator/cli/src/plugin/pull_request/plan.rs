@@ -5,15 +5,13 @@ use ashlar_api::{
     ApprovalDecision, PlanDiff, PreviewPhase, PreviewPlan, PullRequestState, Workspace, WorkspacePreview,
     escape_line, escape_message,
 };
+use ashlar_client::diff;
 use kube::{Client, ResourceExt};
 use serde_json::Value as Json;
 
 use super::{lookup, previews::Previews};
 use crate::{
-    plugin::{
-        diff,
-        plan::{Args, Format, encode, print_rules_and_holds, review_text},
-    },
+    plugin::plan::{Args, Format, encode, print_rules_and_holds, review_text},
     ui::Printer,
 };
 

@@ -11,6 +11,7 @@ use ashlar_api::{
     ApprovalPolicy, Operation, OperationPhase, OperationSpec, OperationType, Standing, WORKSPACE_LABEL,
     Workspace, escape_message,
 };
+use ashlar_client::operation;
 use kube::{
     Api, Client, ResourceExt,
     api::{DeleteParams, ListParams},
@@ -19,7 +20,6 @@ use kube::{
 use super::{
     cluster::{self, POLL_INTERVAL, api_error, parse_timeout},
     decide::{self, Offer},
-    operation,
 };
 use crate::ui::Printer;
 

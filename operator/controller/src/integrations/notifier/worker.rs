@@ -110,7 +110,8 @@ impl<'a> Worker<'a> {
         if let Ok(destination) = &destination
             && let Some(notification) = self.sender.start(&status, now)
         {
-            let request = destination.request(&self.task.namespace, notification, now);
+            let console = self.task.services.console.as_ref();
+            let request = destination.request(&self.task.namespace, notification, console, now);
             self.attempt = Some(tokio::spawn(send(self.task.services.clone(), request)));
             self.used_secret = secret.ok();
         }

@@ -70,6 +70,12 @@ impl<'a> Reporter<'a> {
         configured.unwrap_or_else(|| format!("ashlar/{}", self.task.namespace))
     }
 
+    /// The pull request's page in the console.
+    fn link(&self, tracked: &Tracked) -> Option<String> {
+        let console = self.task.services.console.as_ref()?;
+        Some(console.pull_request(&self.task.namespace, &tracked.object.spec.object_name()))
+    }
+
     pub(super) fn commit_status(&self, status: &PullRequestStatus) -> CommitStatus {
         let own = (status.result, status.message.clone());
         let (result, message) = self.results.get(&status.head_commit).cloned().unwrap_or(own);
@@ -98,8 +104,10 @@ impl<'a> Reporter<'a> {
 
     /// Returns the host's time, if it posted the status.
     async fn write_status(&self, tracked: &mut Tracked) -> Result<Option<Timestamp>, Failure> {
+        let link = self.link(tracked);
         let status = &mut tracked.status;
-        let wanted = self.commit_status(status);
+        let mut wanted = self.commit_status(status);
+        wanted.target_url = link;
         let digests = Vec::from_iter(
             status
                 .workspaces
@@ -111,6 +119,7 @@ impl<'a> Reporter<'a> {
             status.head_commit,
             wanted.context,
             wanted.description,
+            wanted.target_url,
             status.result,
             status.message,
             digests
@@ -154,7 +163,7 @@ impl<'a> Reporter<'a> {
             "<!-- ashlar:{} -->",
             hash(&json!([self.context(), self.task.name]))
         );
-        let dependents = self.dependents(targets, status);
+        let (dependents, link) = (self.dependents(targets, status), self.link(tracked));
         let text = |diffs: &BTreeMap<String, PlanDiff>| {
             render(&Report {
                 marker: &marker,
@@ -164,6 +173,7 @@ impl<'a> Reporter<'a> {
                 is_detailed: mode == CommentMode::Diff,
                 diffs,
                 dependents: &dependents,
+                link: link.as_deref(),
             })
         };
         let plans = Vec::from_iter(

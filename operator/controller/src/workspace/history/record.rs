@@ -97,6 +97,8 @@ pub(super) fn report(run: &Run) -> RunReport {
         diagnostics: transcript.diagnostics.clone(),
         log: transcript.lines(),
         omitted_lines: api_int(transcript.omitted()),
+        steps: transcript.timeline.steps.clone(),
+        omitted_steps: Some(transcript.timeline.omitted).filter(|count| *count > 0),
     }
 }
 

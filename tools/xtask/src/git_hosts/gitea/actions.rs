@@ -10,7 +10,7 @@ use crate::git_hosts::host::{
     ApiRequest, BOT, Comment, DEVELOPER, GitHost, MergeMethod, NewPullRequest, OUTSIDER, OWNER, Provider,
     Push, REPOSITORY, Status, StatusState, User, Verdict,
 };
-use crate::git_hosts::http::basic_authorization;
+use crate::http::basic_authorization;
 
 impl GitHost for Gitea {
     fn provider(&self) -> Provider {

@@ -1,6 +1,7 @@
 //! A private Gitea instance, and the creation of its accounts and repositories.
 
 mod actions;
+mod issuer;
 mod server;
 
 use std::fs;
@@ -10,10 +11,11 @@ use std::sync::{Mutex, PoisonError};
 use anyhow::{Context, Result, ensure};
 use serde_json::{Value, json};
 
+pub use self::issuer::{Issuer, OidcClient};
 use self::server::Server;
 use super::git::BareRepository;
 use super::host::{BOT, DEFAULT_BRANCH, GitHost as _, OUTSIDER, OWNER, REPOSITORY, USERS, User};
-use super::http::{Request, basic_authorization};
+use crate::http::{Request, basic_authorization};
 
 const PASSWORD: &str = "test-password";
 /// The least that the operator's token needs.

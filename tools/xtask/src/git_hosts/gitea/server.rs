@@ -1,7 +1,7 @@
 //! The Gitea process, its directory and its access log.
 
 use std::fs::{self, File};
-use std::net::{SocketAddr, TcpListener};
+use std::net::{SocketAddr, TcpListener, TcpStream};
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -12,7 +12,7 @@ use anyhow::{Context, Result, bail, ensure};
 use tempfile::TempDir;
 
 use crate::git_hosts::host::{ApiRequest, REPOSITORY};
-use crate::git_hosts::http::Request;
+use crate::http::Request;
 use crate::process;
 
 const SETTINGS: &str = include_str!("app.ini");
@@ -79,6 +79,27 @@ impl Server {
                 "Gitea exited during its startup"
             );
             Ok(matches!(health, Ok((200, _))).then_some(()))
+        })
+    }
+
+    /// Starts Gitea again on the same port, with further settings. They can turn off plain HTTP.
+    pub(super) fn restart_with(&mut self, settings: &str) -> Result<()> {
+        self.child.kill()?;
+        self.child.wait()?;
+        let file = self.directory().join("app.ini");
+        fs::write(&file, fs::read_to_string(&file)? + settings)?;
+        let log = File::create(self.directory().join("server.log"))?;
+        self.child = command(&self.program, self.directory())
+            .arg("web")
+            .stdout(log.try_clone()?)
+            .stderr(log)
+            .spawn()?;
+        wait_for("Gitea to restart", || {
+            ensure!(
+                self.child.try_wait()?.is_none(),
+                "Gitea exited during its restart"
+            );
+            Ok(TcpStream::connect(self.address).ok().map(drop))
         })
     }
 

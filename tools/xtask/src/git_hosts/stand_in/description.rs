@@ -9,7 +9,7 @@ use anyhow::{Context, Result};
 use serde_json::{Map, Value, json};
 
 use super::gitlab;
-use crate::git_hosts::http::Request;
+use crate::http::Request;
 
 /// The operations that a host's API accepts.
 #[derive(Clone, Debug)]

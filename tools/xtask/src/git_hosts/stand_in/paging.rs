@@ -5,7 +5,7 @@ use sha2::{Digest as _, Sha256};
 
 use super::state::State;
 use crate::git_hosts::host::{OWNER, REPOSITORY};
-use crate::git_hosts::http::{Request, Response};
+use crate::http::{Request, Response};
 
 const MAX_PAGE_SIZE: usize = 100;
 

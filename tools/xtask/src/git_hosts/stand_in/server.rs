@@ -11,7 +11,7 @@ use anyhow::Result;
 use super::state::State;
 use super::{Outage, clock, github, gitlab, lock, smart_http};
 use crate::git_hosts::host::{ApiRequest, OWNER, REPOSITORY};
-use crate::git_hosts::http::{self, Request, Response};
+use crate::http::{self, Request, Response};
 
 const READ_TIMEOUT: Duration = Duration::from_secs(60);
 const HANG_INTERVAL: Duration = Duration::from_millis(50);

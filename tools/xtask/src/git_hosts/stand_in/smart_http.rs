@@ -6,7 +6,7 @@ use super::state::{Account, FORK_REFERENCES, State};
 use super::{github, lock};
 use crate::git_hosts::git;
 use crate::git_hosts::host::{OWNER, REPOSITORY};
-use crate::git_hosts::http::{Request, Response};
+use crate::http::{Request, Response};
 
 const SERVICE_LINE: &[u8] = b"001e# service=git-upload-pack\n0000";
 

@@ -10,7 +10,7 @@ use super::limits::{Limiter, Limits};
 use super::{Description, Outage, clock};
 use crate::git_hosts::git::BareRepository;
 use crate::git_hosts::host::{ApiRequest, DEFAULT_BRANCH, OUTSIDER, Provider, USERS, Verdict};
-use crate::git_hosts::http::Request;
+use crate::http::Request;
 
 /// The branches of the fork are stored under this prefix, which Git clients do not see.
 pub(super) const FORK_REFERENCES: &str = "refs/forks";

@@ -11,7 +11,7 @@ use sha2::Sha256;
 use super::state::{Account, Pull, State, Webhook};
 use super::{github, gitlab};
 use crate::git_hosts::host::DEVELOPER;
-use crate::git_hosts::http::Request;
+use crate::http::Request;
 
 /// Both hosts wait ten seconds for a response.
 const TIMEOUT: Duration = Duration::from_secs(10);

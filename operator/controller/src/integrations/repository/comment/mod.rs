@@ -34,6 +34,8 @@ pub(super) struct Report<'a> {
     pub(super) diffs: &'a BTreeMap<String, PlanDiff>,
     /// Unaffected Workspaces that depend on an affected one whose outputs change.
     pub(super) dependents: &'a [String],
+    /// The pull request's page in the console.
+    pub(super) link: Option<&'a str>,
 }
 
 /// Returns at most 60,000 bytes. Diffs get only the space that the summary leaves.
@@ -43,8 +45,13 @@ pub(super) fn render(report: &Report<'_>) -> String {
     let commit = markdown::short_hash(&status.head_commit);
     let namespace = markdown::name(report.namespace);
     let commands = Commands::new(report.namespace, report.number);
+    let link = String::from_iter(
+        report
+            .link
+            .map(|link| format!(" [Review in the console]({link})")),
+    );
     let scope = format!(
-        "Preview of commit {commit} for {} of {} in namespace {namespace}.",
+        "Preview of commit {commit} for {} of {} in namespace {namespace}.{link}",
         entries.len(),
         markdown::count(status.workspaces.len(), "Workspace")
     );

@@ -10,9 +10,9 @@ use serde_json::{Value, json};
 
 use super::{error, is_repository, not_found, objects};
 use crate::git_hosts::host::{OWNER, REPOSITORY};
-use crate::git_hosts::http::{Request, Response};
 use crate::git_hosts::stand_in::clock;
 use crate::git_hosts::stand_in::state::{Account, InstallationToken, State};
+use crate::http::{Request, Response};
 
 /// The ID of the GitHub App. The stand-in accepts any RSA key for it.
 pub const APP_ID: u64 = 7;

@@ -4,9 +4,9 @@ use anyhow::Result;
 use serde_json::{Value, json};
 
 use super::{error, invalid, objects};
-use crate::git_hosts::http::{Request, Response};
 use crate::git_hosts::stand_in::state::{Account, CommitStatus, FORK_REFERENCES, State};
 use crate::git_hosts::stand_in::{clock, paging};
+use crate::http::{Request, Response};
 
 const STATES: [&str; 4] = ["error", "failure", "pending", "success"];
 const MAX_DESCRIPTION_CHARACTERS: usize = 140;

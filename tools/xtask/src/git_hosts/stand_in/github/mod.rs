@@ -14,7 +14,7 @@ use super::limits::Exceeded;
 use super::state::{Account, State};
 use super::{clock, paging};
 use crate::git_hosts::host::{OWNER, REPOSITORY};
-use crate::git_hosts::http::{Request, Response};
+use crate::http::{Request, Response};
 
 /// The version whose formats the stand-in has.
 const API_VERSION: &str = "2022-11-28";

@@ -4,9 +4,9 @@ use anyhow::Result;
 
 use super::{error, invalid, objects};
 use crate::git_hosts::host::{OUTSIDER, OWNER};
-use crate::git_hosts::http::{Request, Response};
 use crate::git_hosts::stand_in::state::{Account, Note, Pull, State};
 use crate::git_hosts::stand_in::{clock, paging};
+use crate::http::{Request, Response};
 
 const MAX_COMMENT_CHARACTERS: usize = 65_536;
 

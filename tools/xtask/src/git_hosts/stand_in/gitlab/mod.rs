@@ -14,7 +14,7 @@ use super::limits::Exceeded;
 use super::state::{Account, State};
 use super::{clock, paging};
 use crate::git_hosts::host::{OWNER, REPOSITORY};
-use crate::git_hosts::http::{Request, Response};
+use crate::http::{Request, Response};
 
 /// Fails if the stand-in lacks the endpoint.
 pub(super) fn answer(state: &mut State, request: &Request, path: &[&str]) -> Result<Response> {

@@ -42,6 +42,7 @@ impl Fixture {
 
     fn render(&self) -> String {
         render(&Report {
+            link: None,
             marker: MARKER,
             namespace: "team",
             number: 12,

@@ -12,13 +12,13 @@ use ashlar_xtask::tools::Tools;
 const START_TIMEOUT: Duration = Duration::from_secs(120);
 
 /// A server that runs until it is dropped.
-pub(super) struct Moto {
-    pub(super) url: String,
+pub(crate) struct Moto {
+    pub(crate) url: String,
     child: Child,
 }
 
 impl Moto {
-    pub(super) fn start(tools: &Tools) -> Result<Self> {
+    pub(crate) fn start(tools: &Tools) -> Result<Self> {
         let address = TcpListener::bind("127.0.0.1:0")?.local_addr()?;
         let child = Command::new(process::need("python3", "run moto")?)
             .args(["-m", "moto.server", "-H", "127.0.0.1", "-p"])

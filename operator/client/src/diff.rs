@@ -4,10 +4,10 @@ use anyhow::{Context, anyhow};
 use ashlar_api::{Plan, PlanDiff, PlanRef};
 use kube::{Api, Client};
 
-use super::cluster::needs_role;
+use crate::error::needs_role;
 
 /// An error about a missing or modified Plan ends with `advice`.
-pub(super) async fn read(
+pub async fn read(
     client: &Client,
     reference: &PlanRef,
     digest: &str,
@@ -27,8 +27,26 @@ pub(super) async fn read(
         .map_err(|error| anyhow!("Do not rely on Plan {:?}: {error}. {advice}", reference.name))
 }
 
+/// Completes the name of a diff, as a Run has it, to a reference. Returns `None` if the diff was pruned or modified.
+pub async fn find(client: &Client, name: &str) -> anyhow::Result<Option<PlanRef>> {
+    let api: Api<Plan> = Api::default_namespaced(client.clone());
+    let all = PlanRef {
+        name: name.to_owned(),
+        parts: i32::MAX,
+        checksum: String::new(),
+    };
+    let mut parts = Vec::new();
+    for part in all.names() {
+        match api.get_opt(&part).await.map_err(needs_role("plan-viewer"))? {
+            Some(object) => parts.push(object.spec),
+            None => break,
+        }
+    }
+    Ok(PlanRef::of(name, &parts))
+}
+
 /// The operator publishes no diff if there are no changes.
-pub(super) fn empty(explanation: &str) -> PlanDiff {
+pub fn empty(explanation: &str) -> PlanDiff {
     PlanDiff {
         text: format!("{explanation}\n"),
         json: r#"{"format_version":"1.2"}"#.to_owned(),

@@ -4,7 +4,7 @@ use std::io::{BufRead, BufReader, Read as _, Write as _};
 use std::net::{SocketAddr, TcpStream};
 use std::time::Duration;
 
-use anyhow::{Context, Result, bail, ensure};
+use anyhow::{Context, Result, ensure};
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use flate2::read::GzDecoder;
@@ -13,16 +13,16 @@ use serde_json::Value;
 
 const MAX_HEADERS: usize = 64;
 
-pub(super) struct Request {
-    pub(super) method: String,
+pub(crate) struct Request {
+    pub(crate) method: String,
     /// The path and query, percent-encoded.
-    pub(super) target: String,
-    pub(super) headers: Vec<(String, String)>,
-    pub(super) body: Vec<u8>,
+    pub(crate) target: String,
+    pub(crate) headers: Vec<(String, String)>,
+    pub(crate) body: Vec<u8>,
 }
 
 impl Request {
-    pub(super) fn new(method: &str, target: &str) -> Self {
+    pub(crate) fn new(method: &str, target: &str) -> Self {
         Self {
             method: method.to_owned(),
             target: target.to_owned(),
@@ -31,25 +31,19 @@ impl Request {
         }
     }
 
-    pub(super) fn with(mut self, name: &str, value: impl ToString) -> Self {
+    pub(crate) fn with(mut self, name: &str, value: impl ToString) -> Self {
         self.headers.push((name.to_owned(), value.to_string()));
         self
     }
 
-    pub(super) fn with_json(mut self, body: &Value) -> Self {
+    pub(crate) fn with_json(mut self, body: &Value) -> Self {
         self.body = body.to_string().into_bytes();
         self.with("Content-Type", "application/json")
     }
 
     /// Reads a request. Git compresses large bodies, and sends very large ones in chunks.
-    pub(super) fn read(reader: &mut impl BufRead) -> Result<Self> {
-        let mut head = Vec::new();
-        while !head.ends_with(b"\r\n\r\n") {
-            ensure!(
-                reader.read_until(b'\n', &mut head)? > 0,
-                "the request is incomplete"
-            );
-        }
+    pub(crate) fn read(reader: &mut impl BufRead) -> Result<Self> {
+        let head = read_head(reader)?;
         let mut headers = [httparse::EMPTY_HEADER; MAX_HEADERS];
         let mut parsed = httparse::Request::new(&mut headers);
         parsed.parse(&head)?;
@@ -71,9 +65,17 @@ impl Request {
         Ok(request)
     }
 
-    /// Returns the status code and the body. With HTTP/1.0, the body is not chunked and ends with the connection.
-    pub(super) fn send(&self, address: SocketAddr, timeout: Duration) -> Result<(u16, Vec<u8>)> {
-        let mut head = format!("{} {} HTTP/1.0\r\nHost: {address}\r\n", self.method, self.target);
+    /// Returns the status code and the body.
+    pub(crate) fn send(&self, address: SocketAddr, timeout: Duration) -> Result<(u16, Vec<u8>)> {
+        self.exchange(address, timeout)
+            .map(|reply| (reply.status, reply.body))
+    }
+
+    pub(crate) fn exchange(&self, address: SocketAddr, timeout: Duration) -> Result<Reply> {
+        let mut head = format!("{} {} HTTP/1.1\r\n", self.method, self.target);
+        if self.header("host").is_none() {
+            head += &format!("Host: {address}\r\n");
+        }
         for (name, value) in &self.headers {
             head += &format!("{name}: {value}\r\n");
         }
@@ -81,17 +83,11 @@ impl Request {
         let mut stream = TcpStream::connect_timeout(&address, timeout)?;
         stream.set_read_timeout(Some(timeout))?;
         stream.write_all(&[head.as_bytes(), self.body.as_slice()].concat())?;
-        let mut response = Vec::new();
-        BufReader::new(stream).read_to_end(&mut response)?;
-        let mut headers = [httparse::EMPTY_HEADER; MAX_HEADERS];
-        let mut parsed = httparse::Response::new(&mut headers);
-        match (parsed.parse(&response)?, parsed.code) {
-            (httparse::Status::Complete(length), Some(status)) => Ok((status, response[length..].to_vec())),
-            _ => bail!("the response from {address} is incomplete"),
-        }
+        Reply::read(&mut BufReader::new(stream))
+            .with_context(|| format!("cannot read the response from {address}"))
     }
 
-    pub(super) fn header(&self, name: &str) -> Option<&str> {
+    pub(crate) fn header(&self, name: &str) -> Option<&str> {
         let found = self
             .headers
             .iter()
@@ -100,28 +96,28 @@ impl Request {
     }
 
     /// The credentials in the `Authorization` header, if it has this scheme.
-    pub(super) fn authorization(&self, scheme: &str) -> Option<&str> {
+    pub(crate) fn authorization(&self, scheme: &str) -> Option<&str> {
         let (found, credentials) = self.header("authorization")?.split_once(' ')?;
         found.eq_ignore_ascii_case(scheme).then_some(credentials)
     }
 
     /// The password of basic authentication.
-    pub(super) fn password(&self) -> Option<String> {
+    pub(crate) fn password(&self) -> Option<String> {
         let credentials = String::from_utf8(STANDARD.decode(self.authorization("Basic")?).ok()?).ok()?;
         Some(credentials.split_once(':')?.1.to_owned())
     }
 
-    pub(super) fn path(&self) -> &str {
+    pub(crate) fn path(&self) -> &str {
         self.target.split('?').next().unwrap_or_default()
     }
 
     /// The query as it was sent, without the question mark.
-    pub(super) fn raw_query(&self) -> &str {
+    pub(crate) fn raw_query(&self) -> &str {
         self.target.split_once('?').unwrap_or_default().1
     }
 
     /// The decoded query parameters.
-    pub(super) fn query(&self) -> Vec<(String, String)> {
+    pub(crate) fn query(&self) -> Vec<(String, String)> {
         let component = |text: &str| decode(&text.replace('+', " "));
         let pairs = self.raw_query().split('&').filter(|pair| !pair.is_empty());
         pairs
@@ -130,15 +126,89 @@ impl Request {
             .collect()
     }
 
-    pub(super) fn parameter(&self, name: &str) -> Option<String> {
+    pub(crate) fn parameter(&self, name: &str) -> Option<String> {
         let found = self.query().into_iter().rfind(|(key, _)| key == name);
         found.map(|(_, value)| value)
     }
 
     /// The body, or null if it is not JSON.
-    pub(super) fn json(&self) -> Value {
+    pub(crate) fn json(&self) -> Value {
         serde_json::from_slice(&self.body).unwrap_or_default()
     }
+}
+
+/// A response that the client has received.
+pub struct Reply {
+    /// The status code.
+    pub status: u16,
+    /// The names are in lowercase.
+    pub headers: Vec<(String, String)>,
+    /// It is empty for an event stream, which has no end.
+    pub body: Vec<u8>,
+}
+
+impl Reply {
+    fn read(reader: &mut impl BufRead) -> Result<Self> {
+        let (head, mut headers) = (read_head(reader)?, [httparse::EMPTY_HEADER; MAX_HEADERS]);
+        let mut parsed = httparse::Response::new(&mut headers);
+        parsed.parse(&head)?;
+        let headers = parsed.headers.iter().map(|header| {
+            (
+                header.name.to_lowercase(),
+                String::from_utf8_lossy(header.value).into(),
+            )
+        });
+        let mut reply = Self {
+            status: parsed.code.unwrap_or_default(),
+            headers: headers.collect(),
+            body: Vec::new(),
+        };
+        if reply.header("content-type") == "text/event-stream" {
+            return Ok(reply);
+        }
+        match reply.header("content-length").parse() {
+            Ok(length) => drop(reader.take(length).read_to_end(&mut reply.body)?),
+            _ if reply.header("transfer-encoding") == "chunked" => reply.body = read_chunks(reader)?,
+            _ => drop(reader.read_to_end(&mut reply.body)?),
+        }
+        Ok(reply)
+    }
+
+    /// The first value of a header, or an empty string.
+    pub fn header(&self, name: &str) -> &str {
+        self.headers
+            .iter()
+            .find(|(own, _)| own == name)
+            .map_or("", |(_, value)| value)
+    }
+
+    /// The body as text.
+    pub fn text(&self) -> String {
+        String::from_utf8_lossy(&self.body).into_owned()
+    }
+}
+
+/// Sends a request to a port on loopback. `line` is the method and the target, such as `GET /`.
+pub fn send(port: u16, line: &str, headers: &[(&str, &str)], body: &str) -> Result<Reply> {
+    let (method, target) = line.split_once(' ').context("the request has no target")?;
+    let mut request = headers
+        .iter()
+        .fold(Request::new(method, target), |request, (name, value)| {
+            request.with(name, value)
+        });
+    request.body = body.into();
+    request.exchange(([127, 0, 0, 1], port).into(), Duration::from_secs(180))
+}
+
+fn read_head(reader: &mut impl BufRead) -> Result<Vec<u8>> {
+    let mut head = Vec::new();
+    while !head.ends_with(b"\r\n\r\n") {
+        ensure!(
+            reader.read_until(b'\n', &mut head)? > 0,
+            "the message is incomplete"
+        );
+    }
+    Ok(head)
 }
 
 fn read_chunks(reader: &mut impl BufRead) -> Result<Vec<u8>> {
@@ -156,14 +226,14 @@ fn read_chunks(reader: &mut impl BufRead) -> Result<Vec<u8>> {
     }
 }
 
-pub(super) struct Response {
-    pub(super) status: u16,
-    pub(super) headers: Vec<(&'static str, String)>,
-    pub(super) body: Vec<u8>,
+pub(crate) struct Response {
+    pub(crate) status: u16,
+    pub(crate) headers: Vec<(&'static str, String)>,
+    pub(crate) body: Vec<u8>,
 }
 
 impl Response {
-    pub(super) fn new(status: u16, content_type: &str, body: impl Into<Vec<u8>>) -> Self {
+    pub(crate) fn new(status: u16, content_type: &str, body: impl Into<Vec<u8>>) -> Self {
         Self {
             status,
             headers: vec![("Content-Type", content_type.to_owned())],
@@ -171,16 +241,16 @@ impl Response {
         }
     }
 
-    pub(super) fn json(status: u16, body: &Value) -> Self {
+    pub(crate) fn json(status: u16, body: &Value) -> Self {
         Self::new(status, "application/json", body.to_string())
     }
 
-    pub(super) fn with(mut self, name: &'static str, value: impl ToString) -> Self {
+    pub(crate) fn with(mut self, name: &'static str, value: impl ToString) -> Self {
         self.headers.push((name, value.to_string()));
         self
     }
 
-    pub(super) fn encode(&self) -> Vec<u8> {
+    pub(crate) fn encode(&self) -> Vec<u8> {
         let mut head = format!("HTTP/1.1 {} \r\n", self.status);
         for (name, value) in &self.headers {
             head += &format!("{name}: {value}\r\n");
@@ -190,12 +260,12 @@ impl Response {
     }
 }
 
-pub(super) fn decode(text: &str) -> String {
+pub(crate) fn decode(text: &str) -> String {
     percent_decode_str(text).decode_utf8_lossy().into_owned()
 }
 
 /// The value of an `Authorization` header.
-pub(super) fn basic_authorization(user: &str, password: &str) -> String {
+pub(crate) fn basic_authorization(user: &str, password: &str) -> String {
     format!("Basic {}", STANDARD.encode(format!("{user}:{password}")))
 }
 

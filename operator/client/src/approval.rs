@@ -1,20 +1,20 @@
 //! Builds and creates PlanApprovals.
 
 use anyhow::Context;
-use ashlar_api::{
-    ApprovalDecision, Basis, PlanApproval, PlanApprovalSpec, PullRequest, Workspace, escape_line,
-};
+use ashlar_api::{ApprovalDecision, Basis, PlanApproval, PlanApprovalSpec, PullRequest, Workspace};
 use k8s_openapi::api::authentication::v1::UserInfo;
 use kube::{
     Api, Client, Resource, ResourceExt,
     api::{ObjectMeta, PostParams},
 };
 
-use super::cluster::{FIELD_MANAGER, metadata_for, needs_role};
-use crate::ui::Printer;
+use crate::{
+    error::needs_role,
+    workspace::{FIELD_MANAGER, metadata_for},
+};
 
 /// A decision on the Workspace's own plan, or on the preview of `pull_request`.
-pub(super) fn new(
+pub fn new(
     workspace: &Workspace,
     pull_request: Option<&PullRequest>,
     user: &UserInfo,
@@ -48,11 +48,8 @@ pub(super) fn new(
     }
 }
 
-pub(super) async fn create(
-    client: &Client,
-    object: &PlanApproval,
-    dry_run: bool,
-) -> anyhow::Result<PlanApproval> {
+/// Creates the object, or with `dry_run` checks that the user may.
+pub async fn create(client: &Client, object: &PlanApproval, dry_run: bool) -> anyhow::Result<PlanApproval> {
     let params = PostParams {
         dry_run,
         field_manager: Some(FIELD_MANAGER.to_owned()),
@@ -70,19 +67,6 @@ pub(super) async fn create(
     created
         .map_err(needs_role("approver"))
         .context("Failed to create the PlanApproval")
-}
-
-pub(super) fn announce(created: &PlanApproval, printer: &Printer) {
-    let PlanApprovalSpec { approver, digest, .. } = &created.spec;
-    let verb = match created.spec.decision {
-        ApprovalDecision::Approve => "approved",
-        ApprovalDecision::Reject => "rejected",
-    };
-    let summary = format!(
-        "planapproval.ashlar.dev/{} created: {approver} {verb} {digest}",
-        created.name_any()
-    );
-    printer.result(&(escape_line(&summary) + "\n"));
 }
 
 #[cfg(test)]

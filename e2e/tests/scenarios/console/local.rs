@@ -1,0 +1,226 @@
+//! `kubectl ashlar ui`.
+
+use anyhow::Result;
+use ashlar_e2e::{Namespace, eventually};
+use ashlar_xtask::{browser::Browser, http, local_console::LocalConsole};
+use serde_json::json;
+
+use super::{app_path, approval_form, check_page, list, open_local, start_browser};
+use crate::team::{APP, Team};
+
+const MARKUP: &str = "<img src=x id=injected>'</pre></textarea>";
+
+#[test]
+fn a_link_signs_in_once_and_only_on_loopback() -> Result<()> {
+    let bench = ashlar_e2e::Bench::open()?;
+    let mut console = LocalConsole::start(&bench.ashlar, &bench.kubeconfig, &[])?;
+    let line = console.new_link()?.replace(&console.url(""), "GET ");
+    let send = |line: &str, headers: &[(&str, &str)]| http::send(console.port, line, headers, "");
+    assert_eq!(send("GET /", &[])?.status, 401);
+    assert_eq!(send(&line, &[("Host", "rebound.example")])?.status, 421);
+    let first = send(&line, &[])?;
+    assert_eq!((first.status, send(&line, &[])?.status), (303, 401));
+    let (cookie, attributes) = first.header("set-cookie").split_once(';').unwrap_or_default();
+    assert!(attributes.contains("HttpOnly"));
+    let page = send("GET /?namespace=default", &[("Cookie", cookie)])?;
+    assert!(
+        page.status == 200
+            && page
+                .header("content-security-policy")
+                .starts_with("default-src 'none'; script-src 'self';")
+    );
+    for (path, status) in [
+        ("/namespaces/a%2F..%2Fb/runs/c", 400),
+        ("/?namespace=A", 400),
+        ("/namespaces/default/workspaces/absent", 404),
+    ] {
+        assert_eq!(
+            send(&format!("GET {path}"), &[("Cookie", cookie)])?.status,
+            status,
+            "{path}"
+        );
+    }
+    Ok(())
+}
+
+#[test]
+fn a_form_keeps_its_digest_when_the_plan_is_replaced() -> Result<()> {
+    let Some(browser) = start_browser()? else {
+        return Ok(());
+    };
+    let team = Team::new("stale", &[])?;
+    let namespace = &team.namespace;
+    team.user("author").write("\"reviewed\"", json!({}))?;
+    let reviewed = namespace.pending(APP, "")?;
+    let console = open_local(&browser, namespace, "bob")?;
+    browser.click(".rows .button")?;
+    browser.wait_for(".change", "\"reviewed\"")?;
+    assert!(!browser.has("#reconcile")?);
+    let form = approval_form(&browser)?;
+
+    team.user("author").write("\"unseen\"", json!({}))?;
+    let replacement = namespace.pending(APP, &reviewed)?;
+    browser.wait_for("#replaced a", "See what changed")?;
+    assert!(browser.has("#decision[disabled]")?);
+    browser.run("document.getElementById('decision').disabled = false")?;
+    assert_eq!(approval_form(&browser)?, form);
+    browser.run(
+        "document.getElementById('decision').disabled = false; document.getElementById('approve').click()",
+    )?;
+    browser.wait_for("h1", "Your decision was not recorded")?;
+    assert!(list(namespace, "planapprovals")?.is_empty());
+
+    browser.click("main a")?;
+    browser.click("#replaced a")?;
+    browser.wait_for(
+        "#comparison",
+        "terraform_data.rule: the planned value of input differs",
+    )?;
+    // From the comment, Tab leads to Approve and then to Reject.
+    browser.type_text("textarea", "Not yet.\t\t\n")?;
+    browser.wait_for("#summary", "Rejected")?;
+    let spec = &list(namespace, "planapprovals")?[0]["spec"];
+    assert_eq!(
+        [&spec["digest"], &spec["approver"], &spec["comment"]],
+        [&*replacement, "bob", "Not yet."]
+    );
+
+    // A modified diff is not shown to a new console, and cannot be approved.
+    let name = namespace.workspace(APP)?["status"]["plan"]["diff"]["name"]
+        .as_str()
+        .unwrap_or_default()
+        .to_owned();
+    let mut plan = namespace.get("plans", &name)?.unwrap_or_default();
+    namespace.kubectl(&["delete", "plan", &name])?;
+    (plan["metadata"], plan["spec"]["text"]) = (json!({"name": name}), json!("No changes."));
+    namespace.apply(&plan.to_string())?;
+    drop(console);
+    let console = open_local(&browser, namespace, "carol")?;
+    browser.open(&console.url(&app_path(namespace, "/plan")))?;
+    browser.wait_for("main", "Do not rely on Plan")?;
+    assert!(browser.has("#reject")? && !browser.has("#approve")?);
+    Ok(())
+}
+
+#[test]
+fn every_page_is_accessible_live_and_shows_markup_as_text() -> Result<()> {
+    let Some(browser) = start_browser()? else {
+        return Ok(());
+    };
+    let team = Team::new("pages", &["allowLocalExec=true"])?;
+    let namespace = &team.namespace;
+    team.grant("bob", "editor")?;
+    let console = open_local(&browser, namespace, "bob")?;
+    browser.wait_for("main", "There are no Workspaces yet")?;
+    let gate = namespace.world.path().join("gate");
+    create_workspaces(namespace, &gate.to_string_lossy())?;
+    browser.wait_for("main", "Needs approval")?;
+    browser.wait_for("main", "Reference to undeclared input variable")?;
+    check_page(&browser)?;
+
+    browser.open(&console.url(&app_path(namespace, "/plan")))?;
+    browser.type_text("textarea", MARKUP)?;
+    browser.click("#approve")?;
+    browser.wait_for("blockquote", MARKUP)?;
+    check_markup(&browser, ".change")?;
+    browser.click("#decisions a")?;
+    browser.wait_for(".timeline", "Running")?;
+    browser.wait_for("#log", &format!("(local-exec): {MARKUP}"))?;
+    check_markup(&browser, ".timeline")?;
+    browser.click(".confirm summary")?;
+    browser.click(".confirm button")?;
+    eventually("the cancellation is requested", || {
+        Ok(!list(namespace, "operations")?.is_empty())
+    })?;
+    assert_eq!(list(namespace, "operations")?[0]["spec"]["requester"], "bob");
+    std::fs::write(gate, "")?;
+    browser.wait_for("#heading", "Needs approval")?;
+    check_markup(&browser, "#tab")?;
+
+    browser.open(&console.url(&app_path(namespace, "/plan")))?;
+    browser.click("#approve")?;
+    browser.wait_for("#summary", "Applied")?;
+    for tab in ["/resources", "/outputs"] {
+        browser.open(&console.url(&app_path(namespace, tab)))?;
+        check_markup(&browser, "#tab")?;
+    }
+    assert!(!browser.text("main")?.contains("hunter22"));
+    use_buttons(&browser, namespace)?;
+    visit_other_pages(&browser, &console, namespace)
+}
+
+/// `app` has markup in an address, a value, an output and its log, and its apply waits for the file `gate`.
+fn create_workspaces(namespace: &Namespace, gate: &str) -> Result<()> {
+    let module = format!(
+        r#"locals {{ markup = "{MARKUP}" }}
+        resource "terraform_data" "first" {{
+          for_each = toset([local.markup])
+          input    = local.markup
+          provisioner "local-exec" {{
+            command     = "echo \"$TEXT\"; while [ ! -e {gate} ]; do sleep 0.2; done"
+            environment = {{ TEXT = local.markup }}
+          }}
+        }}
+        resource "terraform_data" "slow" {{ input = terraform_data.first[local.markup].id }}
+        output "markup" {{ value = local.markup }}
+        output "password" {{
+          value     = "hunter22"
+          sensitive = true
+        }}"#
+    );
+    let inline = |text: &str| json!({"source": {"inline": {"files": {"main.tf": text}}}});
+    namespace.apply_workspace(APP, &inline(&module))?;
+    namespace.apply_workspace(
+        "broken",
+        &inline("output \"a\" {\n  value = \"hunter22-${var.absent}\"\n}\n"),
+    )?;
+    let mut dependent = inline("");
+    dependent["dependsOn"] = json!([{"name": APP}]);
+    namespace.apply_workspace("dependent", &dependent)
+}
+
+fn check_markup(browser: &Browser, selector: &str) -> Result<()> {
+    browser.wait_for(selector, MARKUP)?;
+    assert!(!browser.has("#injected")?);
+    check_page(browser)
+}
+
+fn use_buttons(browser: &Browser, namespace: &Namespace) -> Result<()> {
+    browser.click("#suspend")?;
+    browser.wait_for("#heading", "Suspended")?;
+    assert_eq!(namespace.workspace(APP)?["spec"]["suspend"], true);
+    browser.click("#resume")?;
+    browser.click("#reconcile")?;
+    namespace.wait(APP, "the request is handled", |workspace| {
+        workspace["status"].get("lastHandledReconcileAt").map(drop)
+    })
+}
+
+fn visit_other_pages(browser: &Browser, console: &LocalConsole, namespace: &Namespace) -> Result<()> {
+    let broken = format!("/namespaces/{}/workspaces/broken", namespace.name);
+    for (path, selector, expected) in [
+        ("/workspaces?status=failed".to_owned(), "tbody", "broken"),
+        (
+            "/workspaces?search=nothing".to_owned(),
+            "main",
+            "No Workspace matches",
+        ),
+        ("/graph".to_owned(), ".node", "dependent"),
+        ("/drift".to_owned(), "main", "No drift was detected"),
+        (
+            app_path(namespace, "/pull-requests"),
+            "main",
+            "Previews are not enabled",
+        ),
+        (app_path(namespace, "/plans/00"), "main", "no record of this plan"),
+        (format!("{broken}/plan"), "main", "There is no plan"),
+        (format!("{broken}/runs"), "#tab", "Failed"),
+    ] {
+        browser.open(&console.url(&path))?;
+        browser.wait_for(selector, expected)?;
+        check_page(browser)?;
+    }
+    browser.click("#tab a")?;
+    browser.wait_for(".source", "value = \"…${var.absent}\"")?;
+    check_page(browser)
+}

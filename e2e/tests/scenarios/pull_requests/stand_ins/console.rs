@@ -1,0 +1,74 @@
+//! The review of a preview in the console.
+
+use anyhow::{Context, Result};
+use ashlar_xtask::git_hosts::DEFAULT_BRANCH;
+use serde_json::json;
+
+use super::{add_resource, check_requests, create_app, merge, propose_resource, start_github, wait_preview};
+use crate::{
+    console::{app_path, check_page, open_local, start_browser},
+    team::APP,
+};
+
+const ORIGIN: &str = "https://ashlar.example.test";
+
+#[test]
+fn a_comment_links_to_the_console_whose_approval_survives_the_merge() -> Result<()> {
+    let Some(browser) = start_browser()? else {
+        return Ok(());
+    };
+    let fixture = start_github("console-preview", &[&format!("console.url={ORIGIN}")])?;
+    let (host, namespace) = (&fixture.host, &fixture.namespace);
+    fixture.create_repository(json!({}))?;
+    create_app(&fixture, json!({}))?;
+    fixture.user("bob", "approver")?;
+    let console = open_local(&browser, namespace, "bob")?;
+    let approve = |name: &str| -> Result<(u64, String)> {
+        let (number, head) = propose_resource(host, name)?;
+        let digest = wait_preview(&fixture, number, &head)?;
+        let comment = fixture.wait_comment(number, &[ORIGIN, "Planned"])?;
+        let path = comment
+            .text
+            .split(ORIGIN)
+            .nth(1)
+            .and_then(|rest| rest.split(')').next());
+        browser.open(&console.url(path.context("the comment has no link")?))?;
+        check_page(&browser)?;
+        browser.click(".rows .button")?;
+        browser.wait_for(".change", &format!("terraform_data.{name}"))?;
+        browser.click("#approve")?;
+        browser.wait_for("#decisions", "bob")?;
+        Ok((number, digest))
+    };
+
+    let (number, digest) = approve("first")?;
+    merge(host, number)?;
+    fixture.wait_applied(APP, &digest)?;
+    browser.wait_for("#summary", "Applied")?;
+
+    // Another commit changes the plan, and the review says how.
+    let (number, digest) = approve("second")?;
+    namespace.patch(APP, &json!({"spec": {"suspend": true}}))?;
+    add_resource(host, DEFAULT_BRANCH, "unreviewed")?;
+    merge(host, number)?;
+    namespace.patch(APP, &json!({"spec": {"suspend": null}}))?;
+    namespace.wait(APP, "the approval is outdated", |workspace| {
+        let status = &workspace["status"];
+        (status["approval"]["ignored"][0]["message"]
+            .as_str()?
+            .contains("differs")
+            && status["plan"]["digest"] != digest)
+            .then_some(())
+    })?;
+    browser.open(&console.url(&app_path(namespace, "/plan")))?;
+    browser.wait_for("#comparison", &format!("approved on pull request {number}"))?;
+    assert!(
+        browser
+            .text("#comparison")?
+            .contains("terraform_data.unreviewed: create is now planned")
+    );
+    browser.open(&console.url(&app_path(namespace, "/pull-requests")))?;
+    browser.wait_for("#tab", "Awaiting approval")?;
+    check_page(&browser)?;
+    check_requests(host)
+}

@@ -1,0 +1,69 @@
+//! `kubectl ashlar ui`: serves the console on loopback.
+
+use std::process::{Command, Stdio};
+
+use ashlar_console::LocalConsole;
+use kube::Client;
+use tokio::sync::mpsc;
+
+use crate::ui::Printer;
+
+const OPENER: &str = if cfg!(target_os = "macos") {
+    "open"
+} else {
+    "xdg-open"
+};
+
+#[derive(clap::Args)]
+pub(super) struct Args {
+    /// Port on 127.0.0.1. By default, it is 8470 if that is free, and otherwise any free port.
+    #[arg(long)]
+    port: Option<u16>,
+    /// Print the link without opening a browser.
+    #[arg(long)]
+    no_browser: bool,
+}
+
+pub(super) async fn run(client: Client, args: &Args, printer: &Printer) -> anyhow::Result<()> {
+    let (console, server) = LocalConsole::bind(client, args.port).await?;
+    printer.note("The console is running. Press Enter for a new sign-in link, and Ctrl+C to stop.");
+    let link = console.new_link();
+    printer.result(&format!("{link}\n"));
+    if !args.no_browser {
+        std::thread::spawn(move || open(&link));
+    }
+    let mut requests = lines();
+    let print_links = async {
+        while requests.recv().await.is_some() {
+            printer.result(&format!("{}\n", console.new_link()));
+        }
+        std::future::pending().await
+    };
+    tokio::select! {
+        result = server => result,
+        result = print_links => result,
+    }
+}
+
+/// A failure needs no message, because the link has been printed.
+fn open(link: &str) {
+    let mut command = Command::new(OPENER);
+    drop(
+        command
+            .arg(link)
+            .stdin(Stdio::null())
+            .stdout(Stdio::null())
+            .stderr(Stdio::null())
+            .status(),
+    );
+}
+
+/// Yields for each line of standard input.
+fn lines() -> mpsc::Receiver<()> {
+    let (sender, receiver) = mpsc::channel(1);
+    std::thread::spawn(move || {
+        let mut lines = std::io::stdin().lines().map_while(Result::ok);
+        lines.try_for_each(|_| sender.blocking_send(()))
+    });
+    receiver
+}

@@ -1,0 +1,52 @@
+//! Groups the drift of many Workspaces by resource type and attribute. Pure.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use ashlar_api::{DriftStatus, Standing, Workspace, WorkspaceKey};
+
+/// The resources of one type in which the same attribute has drifted.
+#[non_exhaustive]
+pub struct Group<'a> {
+    /// The resource type.
+    pub ty: &'a str,
+    /// The attribute's path, or `(deleted)`.
+    pub attribute: &'a str,
+    /// The number of resource instances.
+    pub resources: usize,
+    /// The Workspaces that have them.
+    pub workspaces: BTreeSet<&'a WorkspaceKey>,
+}
+
+/// The drift that the Workspace has not corrected or recorded yet.
+pub fn pending(workspace: &Workspace) -> Option<&DriftStatus> {
+    let plan = workspace.status.as_ref()?.plan.as_ref()?;
+    plan.drift.as_ref().filter(|_| plan.standing == Standing::Pending)
+}
+
+/// Returns the groups, most resources first, and the number of resources that no status lists.
+pub fn group<'a>(
+    drifts: impl IntoIterator<Item = (&'a WorkspaceKey, &'a DriftStatus)>,
+) -> (Vec<Group<'a>>, usize) {
+    let (mut groups, mut omitted) = (BTreeMap::new(), 0);
+    for (key, drift) in drifts {
+        omitted += usize::try_from(drift.count)
+            .unwrap_or(0)
+            .saturating_sub(drift.resources.len());
+        for resource in &drift.resources {
+            let attributes = resource.attributes.iter().map(String::as_str);
+            for attribute in attributes.chain(resource.deleted.then_some("(deleted)")) {
+                let group = groups.entry((&resource.ty, attribute)).or_insert_with(|| Group {
+                    ty: &resource.ty,
+                    attribute,
+                    resources: 0,
+                    workspaces: BTreeSet::new(),
+                });
+                group.resources += 1;
+                group.workspaces.insert(key);
+            }
+        }
+    }
+    let mut groups = Vec::from_iter(groups.into_values());
+    groups.sort_by_key(|group| std::cmp::Reverse(group.resources));
+    (groups, omitted)
+}

@@ -1,0 +1,42 @@
+//! Describes failed requests to the API server.
+
+use anyhow::anyhow;
+
+/// A request that the API server has rejected.
+#[derive(Clone, Debug, thiserror::Error)]
+#[error("{message}")]
+#[non_exhaustive]
+pub struct Rejection {
+    /// The HTTP status.
+    pub code: u16,
+    /// The explanation for the user.
+    pub message: String,
+}
+
+/// The result contains a [`Rejection`] if the API server answered.
+pub fn api_error(error: kube::Error) -> anyhow::Error {
+    let kube::Error::Api(status) = error else {
+        return anyhow!(error).context("The request to the API server failed");
+    };
+    let message = match status.code == 404 && status.details.is_none() {
+        true => "the API server does not know this kind; install or upgrade Ashlar's CRDs".to_owned(),
+        false => status.message,
+    };
+    anyhow!(Rejection {
+        code: status.code,
+        message
+    })
+}
+
+/// Like [`api_error`], but names the chart's role that grants a missing permission.
+pub fn needs_role(role: &str) -> impl Fn(kube::Error) -> anyhow::Error {
+    move |mut error| {
+        if let kube::Error::Api(status) = &mut error
+            && status.code == 403
+            && status.message.contains(" cannot ")
+        {
+            status.message += &format!(". The ClusterRole ashlar-{role} grants this permission.");
+        }
+        api_error(error)
+    }
+}

@@ -1,0 +1,76 @@
+//! Selects the plan of a Workspace that a user can review or decide on. Pure.
+
+use anyhow::{Context, bail, ensure};
+use ashlar_api::{ApprovalState, Mode, PlanStatus, Standing, Workspace};
+use kube::ResourceExt;
+
+use crate::workspace::describe;
+
+/// The latest plan, unless the inputs have changed since it was created.
+pub fn current(workspace: &Workspace) -> anyhow::Result<&PlanStatus> {
+    let plan = workspace.status.as_ref().and_then(|status| {
+        let inputs = status.inputs.as_ref().map(|inputs| &inputs.digest);
+        let is_deleted = workspace.metadata.deletion_timestamp.is_some();
+        // A destroy plan can be based on the last applied plan.
+        let is_current = |plan: &PlanStatus| {
+            inputs == Some(&plan.basis.inputs)
+                || (workspace.spec.mode == Mode::Destroy && plan.basis.inputs.starts_with("recorded:"))
+        };
+        status
+            .plan
+            .as_ref()
+            .filter(|plan| is_deleted || plan.operation.is_some() || is_current(plan))
+    });
+    plan.with_context(|| {
+        format!(
+            "Workspace {:?} has no plan for its current inputs. {}",
+            workspace.name_any(),
+            describe(workspace)
+        )
+    })
+}
+
+/// The plan that awaits a decision. Fails unless it has the `wanted` digest.
+pub fn pending<'a>(workspace: &'a Workspace, wanted: Option<&String>) -> anyhow::Result<&'a PlanStatus> {
+    let plan = current(workspace)?;
+    ensure!(
+        plan.standing == Standing::Pending
+            && (workspace.spec.mode != Mode::PlanOnly || plan.operation.is_some()),
+        "Workspace {:?} has no plan that awaits approval. {}",
+        workspace.name_any(),
+        describe(workspace)
+    );
+    if let Some(digest) = wanted.filter(|digest| **digest != plan.digest) {
+        bail!(
+            "The pending plan is {}, not {digest:?}. Review it with: kubectl ashlar plan {}",
+            plan.digest,
+            workspace.name_any()
+        );
+    }
+    Ok(plan)
+}
+
+/// A plan that is out of date can still be rejected, which holds its changes.
+pub fn earlier<'a>(workspace: &'a Workspace, wanted: Option<&String>) -> Option<&'a String> {
+    let mut digests = workspace
+        .status
+        .as_ref()?
+        .unapplied_plans
+        .iter()
+        .map(|plan| &plan.digest);
+    digests.find(|digest| wanted.is_none_or(|wanted| wanted == *digest))
+}
+
+/// Fails if a PlanPolicy denies the pending plan.
+pub fn ensure_approvable(workspace: &Workspace) -> anyhow::Result<()> {
+    let approval = workspace
+        .status
+        .as_ref()
+        .and_then(|status| status.approval.as_ref());
+    ensure!(
+        approval.is_none_or(|approval| approval.state != ApprovalState::Denied),
+        "This plan cannot be approved, because a PlanPolicy denies it. {}",
+        describe(workspace)
+    );
+    Ok(())
+}

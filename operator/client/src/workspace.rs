@@ -1,0 +1,128 @@
+//! Reads, describes and patches a Workspace.
+
+use anyhow::Context;
+use ashlar_api::{REQUESTED_AT, Reason, WORKSPACE_LABEL, Workspace, WorkspaceKey, WorkspaceStatus};
+use jiff::Timestamp;
+use k8s_openapi::apimachinery::pkg::apis::meta::v1::Condition;
+use kube::{
+    Api, Client, ResourceExt,
+    api::{ObjectMeta, Patch, PatchParams},
+};
+use serde_json::{Value as Json, json};
+
+use crate::error::{api_error, needs_role};
+
+/// The field manager of every write.
+pub const FIELD_MANAGER: &str = "kubectl-ashlar";
+
+/// Whether `name` can name an object, and is therefore safe in the path of a request.
+pub fn is_valid_name(name: &str) -> bool {
+    name.starts_with(|first: char| first.is_ascii_alphanumeric())
+        && name
+            .bytes()
+            .all(|byte| byte.is_ascii_lowercase() || byte.is_ascii_digit() || b"-.".contains(&byte))
+}
+
+/// The namespace and name.
+pub fn key(workspace: &Workspace) -> WorkspaceKey {
+    WorkspaceKey::new(
+        &workspace.name_any(),
+        None,
+        &workspace.namespace().unwrap_or_default(),
+    )
+}
+
+/// Fails if the Workspace does not exist.
+pub async fn read(client: &Client, name: &str) -> anyhow::Result<Workspace> {
+    Api::default_namespaced(client.clone())
+        .get(name)
+        .await
+        .map_err(api_error)
+        .with_context(|| {
+            format!(
+                "Failed to read the Workspace in namespace {:?}",
+                client.default_namespace()
+            )
+        })
+}
+
+/// The `Ready` condition.
+pub fn ready(status: &WorkspaceStatus) -> Option<&Condition> {
+    status
+        .conditions
+        .iter()
+        .find(|condition| condition.type_ == "Ready")
+}
+
+/// `Ready`, if it describes the current spec.
+pub fn current_ready(workspace: &Workspace) -> Option<&Condition> {
+    ready(workspace.status.as_ref()?)
+        .filter(|ready| ready.observed_generation == workspace.metadata.generation)
+}
+
+/// Whether the operator has yet to process the spec, or is working towards a plan.
+pub fn is_working(workspace: &Workspace) -> bool {
+    current_ready(workspace).is_none_or(|ready| {
+        matches!(
+            Reason::parse(&ready.reason),
+            Some(Reason::Progressing | Reason::Fetching | Reason::Planning)
+        )
+    })
+}
+
+/// The reason and message of `Ready`, if it describes the current spec.
+pub fn describe(workspace: &Workspace) -> String {
+    match current_ready(workspace) {
+        Some(ready) => format!("{}: {}", ready.reason, ready.message),
+        None => "The operator has not processed the current spec yet.".to_owned(),
+    }
+}
+
+/// A generated name, and the label that lets the operator prune the object.
+pub(crate) fn metadata_for(workspace: &Workspace) -> ObjectMeta {
+    let prefix = format!("{:.50}", workspace.name_any());
+    ObjectMeta {
+        generate_name: Some(format!("{}-", prefix.trim_end_matches(['.', '-']))),
+        labels: workspace
+            .uid()
+            .map(|uid| [(WORKSPACE_LABEL.to_owned(), uid)].into()),
+        ..ObjectMeta::default()
+    }
+}
+
+/// Asks the operator to fetch the source and plan now.
+pub async fn reconcile(client: &Client, name: &str) -> anyhow::Result<Workspace> {
+    patch(
+        client,
+        name,
+        json!({"metadata": {"annotations": {REQUESTED_AT: Timestamp::now()}}}),
+    )
+    .await
+}
+
+/// Suspends or resumes the Workspace.
+pub async fn set_suspended(client: &Client, name: &str, suspend: bool) -> anyhow::Result<Workspace> {
+    patch(
+        client,
+        name,
+        json!({"spec": {"suspend": suspend.then_some(true)}}),
+    )
+    .await
+}
+
+async fn patch(client: &Client, name: &str, patch: Json) -> anyhow::Result<Workspace> {
+    let params = PatchParams {
+        field_manager: Some(FIELD_MANAGER.to_owned()),
+        ..PatchParams::default()
+    };
+    Api::default_namespaced(client.clone())
+        .patch(name, &params, &Patch::Merge(patch))
+        .await
+        .map_err(needs_role("editor"))
+        .with_context(|| {
+            format!(
+                "Failed to update the Workspace in namespace {:?}",
+                client.default_namespace()
+            )
+        })
+}

@@ -1,0 +1,101 @@
+//! Turns a request's cookies into a [`Visitor`].
+
+mod claims;
+mod cookies;
+pub(crate) mod guard;
+pub(crate) mod hosted;
+mod issuer;
+pub(crate) mod local;
+
+use std::sync::Arc;
+
+use axum::{
+    Extension, Router,
+    extract::{Request, State},
+    http::{HeaderValue, Method, header::SET_COOKIE},
+    middleware::Next,
+    response::{IntoResponse, Response},
+    routing::{get, post},
+};
+use jiff::Timestamp;
+
+pub(crate) use self::cookies::find as find_cookie;
+use self::{hosted::Hosted, local::Local};
+use crate::{cluster::access::Access, problem::Result};
+
+#[derive(Clone)]
+pub(crate) enum Authenticator {
+    Local(Arc<Local>),
+    Hosted(Arc<Hosted>),
+}
+
+/// The signed-in user of a request.
+#[derive(Clone)]
+pub(crate) struct Visitor {
+    pub(crate) access: Access,
+    /// Every form must submit this value.
+    pub(crate) csrf: String,
+    /// When the user's token expires. A local session has no token.
+    pub(crate) expires_at: Option<Timestamp>,
+}
+
+impl Authenticator {
+    pub(crate) fn origin(&self) -> &str {
+        match self {
+            Self::Local(local) => &local.origin,
+            Self::Hosted(hosted) => hosted.url.origin(),
+        }
+    }
+}
+
+pub(crate) fn sign_in_routes(authenticator: &Authenticator) -> Router {
+    match authenticator {
+        Authenticator::Local(local) => Router::new()
+            .route(local::LINK_PATH, get(local::redeem))
+            .with_state(local.clone()),
+        Authenticator::Hosted(hosted) => Router::new()
+            .route(hosted::CALLBACK_PATH, get(hosted::finish_sign_in))
+            .route(hosted::SIGNED_OUT_PATH, get(hosted::signed_out))
+            .with_state(hosted.clone()),
+    }
+}
+
+pub(crate) fn sign_out_route(authenticator: &Authenticator) -> Router {
+    match authenticator {
+        Authenticator::Local(_) => Router::new(),
+        Authenticator::Hosted(_) => Router::new().route("/auth/sign-out", post(hosted::sign_out)),
+    }
+}
+
+/// Adds the [`Visitor`] to the request, and to the response for an error page.
+pub(crate) async fn require_session(
+    State(authenticator): State<Authenticator>,
+    request: Request,
+    next: Next,
+) -> Result<Response> {
+    let (head, body) = request.into_parts();
+    let (visitor, cookies): (_, Vec<HeaderValue>) = match &authenticator {
+        Authenticator::Local(local) => (local.visitor(&head.headers)?, Vec::new()),
+        Authenticator::Hosted(hosted) => match hosted.visitor(&head.headers).await? {
+            Some(found) => found,
+            None => return hosted.start_sign_in(&head).await,
+        },
+    };
+    let mut request = Request::from_parts(head, body);
+    request.extensions_mut().insert(visitor.clone());
+    let checked = match *request.method() {
+        Method::GET | Method::HEAD => Ok(request),
+        _ => guard::check_form(request, &visitor.csrf).await,
+    };
+    let mut response = match checked {
+        Ok(request) => next.run(request).await,
+        Err(problem) => problem.into_response(),
+    };
+    // The cookies of a sign-out replace those of a refresh.
+    let own = Vec::from_iter(response.headers().get_all(SET_COOKIE).iter().cloned());
+    response.headers_mut().remove(SET_COOKIE);
+    for cookie in cookies.into_iter().chain(own) {
+        response.headers_mut().append(SET_COOKIE, cookie);
+    }
+    Ok((Extension(visitor), response).into_response())
+}

@@ -1,0 +1,152 @@
+//! A client that can do only what the signed-in user may, in each of the console's modes.
+
+use std::sync::Arc;
+
+use ashlar_client::error::api_error;
+use axum::http::{HeaderValue, Request, Response, header::AUTHORIZATION};
+use k8s_openapi::{
+    NamespaceResourceScope,
+    api::{
+        authentication::v1::UserInfo,
+        authorization::v1::{ResourceAttributes, SelfSubjectAccessReview, SelfSubjectAccessReviewSpec},
+    },
+};
+use kube::{
+    Api, Client, Resource,
+    api::{ListParams, PostParams},
+    client::Body,
+};
+use serde::{Deserialize, Serialize, de::DeserializeOwned};
+
+use super::read_only;
+use crate::problem::{Problem, Result};
+
+#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub(crate) struct User {
+    pub(crate) name: String,
+    pub(crate) groups: Vec<String>,
+}
+
+impl From<UserInfo> for User {
+    fn from(user: UserInfo) -> Self {
+        Self {
+            name: user.username.unwrap_or_default(),
+            groups: user.groups.unwrap_or_default(),
+        }
+    }
+}
+
+#[derive(Clone)]
+pub(crate) struct Access {
+    pub(crate) user: Arc<User>,
+    base: Client,
+    credentials: Credentials,
+}
+
+#[derive(Clone)]
+enum Credentials {
+    /// The base client has the user's own.
+    Kubeconfig,
+    /// The base client has none.
+    Token(HeaderValue),
+    /// The base client has the console's, so each request needs a review.
+    Console,
+}
+
+impl Access {
+    pub(crate) fn with_kubeconfig(base: Client, user: User) -> Self {
+        Self {
+            user: Arc::new(user),
+            base,
+            credentials: Credentials::Kubeconfig,
+        }
+    }
+
+    pub(crate) fn with_token(base: &Client, user: User, token: &str) -> Result<Self> {
+        let header = HeaderValue::try_from(format!("Bearer {token}"));
+        let mut header = header.map_err(|_| Problem::invalid("The token is malformed."))?;
+        header.set_sensitive(true);
+        Ok(Self {
+            user: Arc::new(user),
+            base: base.clone(),
+            credentials: Credentials::Token(header),
+        })
+    }
+
+    pub(crate) fn read_only(base: &Client, user: User) -> Self {
+        Self {
+            user: Arc::new(user),
+            base: base.clone(),
+            credentials: Credentials::Console,
+        }
+    }
+
+    pub(crate) fn is_read_only(&self) -> bool {
+        matches!(self.credentials, Credentials::Console)
+    }
+
+    pub(super) async fn send(self, mut request: Request<Body>) -> kube::Result<Response<Body>> {
+        match self.credentials {
+            Credentials::Kubeconfig => {}
+            Credentials::Token(header) => drop(request.headers_mut().insert(AUTHORIZATION, header)),
+            Credentials::Console => {
+                let attributes = read_only::attributes(request.method(), request.uri());
+                read_only::authorize(&self.base, &self.user, attributes).await?;
+            }
+        }
+        self.base.send(request).await
+    }
+
+    pub(crate) fn client(&self, namespace: &str) -> Client {
+        let access = self.clone();
+        Client::new(
+            tower::service_fn(move |request| access.clone().send(request)),
+            namespace,
+        )
+    }
+
+    pub(crate) fn api<K>(&self, namespace: &str) -> Api<K>
+    where
+        K: Resource<DynamicType = (), Scope = NamespaceResourceScope>,
+    {
+        Api::default_namespaced(self.client(namespace))
+    }
+
+    /// `labels` is a label selector.
+    pub(crate) async fn list<K>(&self, namespace: &str, labels: &str) -> Result<Vec<K>>
+    where
+        K: Resource<DynamicType = (), Scope = NamespaceResourceScope>
+            + Clone
+            + std::fmt::Debug
+            + DeserializeOwned,
+    {
+        Ok(self
+            .api(namespace)
+            .list(&ListParams::default().labels(labels))
+            .await?
+            .items)
+    }
+
+    /// Whether RBAC allows the verb on one of Ashlar's resources. An empty namespace or name stands for all.
+    pub(crate) async fn may(&self, verb: &str, resource: &str, namespace: &str, name: &str) -> Result<bool> {
+        let attributes = read_only::ashlar_attributes(verb, resource, namespace, name);
+        if self.is_read_only() {
+            return Ok(read_only::review(&self.base, &self.user, attributes).await?);
+        }
+        Ok(self.review_own(attributes).await.map_err(api_error)?)
+    }
+
+    async fn review_own(&self, attributes: ResourceAttributes) -> kube::Result<bool> {
+        let review = SelfSubjectAccessReview {
+            spec: SelfSubjectAccessReviewSpec {
+                resource_attributes: Some(attributes),
+                ..Default::default()
+            },
+            ..SelfSubjectAccessReview::default()
+        };
+        let review = Api::all(self.client("default"))
+            .create(&PostParams::default(), &review)
+            .await?;
+        Ok(review.status.is_some_and(|status| status.allowed))
+    }
+}

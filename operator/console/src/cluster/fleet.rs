@@ -1,0 +1,192 @@
+//! Keeps the summaries of many Workspaces current with a watch. Each user has their own, with their own credentials.
+
+use std::{
+    collections::BTreeMap,
+    pin::pin,
+    sync::Arc,
+    time::{Duration, Instant},
+};
+
+use ashlar_api::{Workspace, WorkspaceKey};
+use futures::StreamExt;
+use kube::{
+    Api, Client, Resource,
+    api::ObjectMeta,
+    runtime::watcher::{Error, Event, watcher},
+};
+use parking_lot::Mutex;
+use serde::{Deserialize, Deserializer, de::Error as _};
+use serde_json::value::RawValue;
+use tokio::sync::watch::{Receiver, Sender};
+
+use super::{
+    access::{Access, User},
+    watch::{self, Changes},
+};
+use crate::{
+    model::summary::Summary,
+    problem::{Problem, Result},
+};
+
+/// A watch outlasts the last page that uses it by this long.
+const IDLE_TIME: Duration = Duration::from_secs(120);
+
+type Summaries = BTreeMap<WorkspaceKey, Arc<Summary>>;
+/// `None` until the first list is complete.
+type Snapshot = Option<Result<Summaries>>;
+/// A user, and a namespace that is empty for the whole cluster.
+type Scope = (Arc<User>, String);
+
+#[derive(Clone, Default)]
+pub(crate) struct Fleets(Arc<Mutex<BTreeMap<Scope, Entry>>>);
+
+struct Entry {
+    snapshot: Sender<Snapshot>,
+    /// The user's latest credentials, so that the watch outlasts a token.
+    access: Arc<Mutex<Access>>,
+    used_at: Instant,
+}
+
+/// The Workspaces of one scope.
+pub(crate) struct Fleet(Receiver<Snapshot>);
+
+impl Fleets {
+    /// Returns `None` unless the user may list the Workspaces now. An empty namespace stands for all.
+    pub(crate) async fn open(&self, access: &Access, namespace: &str) -> Result<Option<Fleet>> {
+        if !access.may("list", "workspaces", namespace, "").await? {
+            return Ok(None);
+        }
+        let scope = (access.user.clone(), namespace.to_owned());
+        let mut entries = self.0.lock();
+        let entry = entries.entry(scope.clone()).or_insert_with(|| {
+            let (snapshot, access) = (Sender::new(None), Arc::new(Mutex::new(access.clone())));
+            tokio::spawn(self.clone().follow(scope, access.clone(), snapshot.clone()));
+            Entry {
+                snapshot,
+                access,
+                used_at: Instant::now(),
+            }
+        });
+        (*entry.access.lock(), entry.used_at) = (access.clone(), Instant::now());
+        Ok(Some(Fleet(entry.snapshot.subscribe())))
+    }
+
+    /// After an error, the next page starts a new watch.
+    async fn follow(self, scope: Scope, access: Arc<Mutex<Access>>, snapshot: Sender<Snapshot>) {
+        let client = Client::new(
+            tower::service_fn(move |request| access.lock().clone().send(request)),
+            &scope.1,
+        );
+        let api: Api<Summarized> = match scope.1.is_empty() {
+            true => Api::all(client),
+            false => Api::default_namespaced(client),
+        };
+        let (mut events, mut listed) = (pin!(watcher(api, watch::config())), Summaries::new());
+        let mut checks = tokio::time::interval(IDLE_TIME / 4);
+        loop {
+            tokio::select! {
+                Some(event) = events.next() => match event {
+                    Ok(event) => apply(event, &mut listed, &snapshot),
+                    Err(error) if watch::is_expired(&error) => {}
+                    Err(error) => {
+                        self.0.lock().remove(&scope);
+                        return drop(snapshot.send_replace(Some(Err(problem(error)))));
+                    }
+                },
+                _ = checks.tick() => if self.remove_if_idle(&scope) {
+                    return;
+                },
+            }
+        }
+    }
+
+    fn remove_if_idle(&self, scope: &Scope) -> bool {
+        let mut entries = self.0.lock();
+        let is_idle = |entry: &Entry| entry.snapshot.is_closed() && entry.used_at.elapsed() >= IDLE_TIME;
+        entries.get(scope).is_some_and(is_idle) && entries.remove(scope).is_some()
+    }
+}
+
+fn apply(event: Event<Summarized>, listed: &mut Summaries, snapshot: &Sender<Snapshot>) {
+    let (summary, exists) = match event {
+        Event::Init => return listed.clear(),
+        Event::InitApply(object) => return drop(listed.insert(object.summary.key.clone(), object.summary)),
+        Event::InitDone => return drop(snapshot.send_replace(Some(Ok(std::mem::take(listed))))),
+        Event::Apply(object) => (object.summary, true),
+        Event::Delete(object) => (object.summary, false),
+    };
+    snapshot.send_if_modified(|snapshot| match snapshot {
+        Some(Ok(all)) if exists => all.insert(summary.key.clone(), summary.clone()) != Some(summary),
+        Some(Ok(all)) => all.remove(&summary.key).is_some(),
+        _ => false,
+    });
+}
+
+fn problem(error: Error) -> Problem {
+    match error {
+        Error::InitialListFailed(error) | Error::WatchStartFailed(error) | Error::WatchFailed(error) => {
+            error.into()
+        }
+        error => anyhow::Error::new(error).into(),
+    }
+}
+
+impl Fleet {
+    pub(crate) async fn summaries(mut self) -> Result<Vec<Arc<Summary>>> {
+        let snapshot = self
+            .0
+            .wait_for(Option::is_some)
+            .await
+            .map_err(anyhow::Error::new)?;
+        let all = snapshot
+            .as_ref()
+            .map(Result::as_ref)
+            .transpose()
+            .map_err(Problem::clone)?;
+        Ok(all.into_iter().flat_map(BTreeMap::values).cloned().collect())
+    }
+
+    pub(crate) fn changes(mut self) -> Changes {
+        self.0.mark_changed();
+        let changes = futures::stream::unfold(self.0, async |mut snapshot| {
+            let is_open = snapshot.changed().await.is_ok();
+            let is_healthy = is_open && !matches!(*snapshot.borrow(), Some(Err(_)));
+            Some((is_healthy.then_some(()).ok_or(()), snapshot))
+        });
+        changes.boxed()
+    }
+}
+
+/// A Workspace that is reduced to its summary while it is decoded.
+#[derive(Clone, Debug, Resource)]
+#[resource(inherit = Workspace)]
+struct Summarized {
+    metadata: ObjectMeta,
+    summary: Arc<Summary>,
+}
+
+/// A Workspace that cannot be decoded does not hide the others.
+impl<'de> Deserialize<'de> for Summarized {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        #[derive(Deserialize)]
+        struct Header {
+            metadata: ObjectMeta,
+        }
+        let text = Box::<RawValue>::deserialize(deserializer)?;
+        let (summary, metadata) = match serde_json::from_str::<Workspace>(text.get()) {
+            Ok(workspace) => (Summary::of(&workspace), workspace.metadata),
+            Err(_) => {
+                let Header { metadata } = serde_json::from_str(text.get()).map_err(D::Error::custom)?;
+                (Summary::undecodable(&metadata), metadata)
+            }
+        };
+        let metadata = ObjectMeta {
+            resource_version: metadata.resource_version,
+            ..ObjectMeta::default()
+        };
+        Ok(Self {
+            metadata,
+            summary: Arc::new(summary),
+        })
+    }
+}

@@ -1,0 +1,7 @@
+//! Reads the cluster with the permissions of one user.
+
+pub(crate) mod access;
+pub(crate) mod diffs;
+pub(crate) mod fleet;
+mod read_only;
+pub(crate) mod watch;

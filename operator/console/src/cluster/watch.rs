@@ -1,0 +1,42 @@
+//! Reports when objects that a page shows have changed.
+
+use std::fmt::Debug;
+
+use futures::{StreamExt, stream::BoxStream};
+use kube::{
+    Api, Resource,
+    core::PartialObjectMeta,
+    runtime::watcher::{self, Event, watcher},
+};
+use serde::de::DeserializeOwned;
+
+/// The API server authorizes a watch only when it starts, so each is renewed after this many seconds. That is also less
+/// than the client's read timeout.
+const WATCH_SECONDS: u32 = 50;
+
+/// `Err` means that the watch has failed, or that the user has lost access.
+pub(crate) type Changes = BoxStream<'static, Result<(), ()>>;
+
+pub(crate) fn config() -> watcher::Config {
+    watcher::Config::default().timeout(WATCH_SECONDS)
+}
+
+/// Whether the watcher continues by listing the objects again.
+pub(super) fn is_expired(error: &watcher::Error) -> bool {
+    matches!(error, watcher::Error::WatchError(status) if status.code == 410)
+}
+
+/// The first item follows the initial list, and so covers changes since the page was rendered.
+pub(crate) fn changes<K>(api: Api<PartialObjectMeta<K>>, config: watcher::Config) -> Changes
+where
+    K: Resource<DynamicType = ()> + Clone + Debug + DeserializeOwned + Send + 'static,
+{
+    let select = |event| match event {
+        Ok(Event::Init | Event::InitApply(_)) => None,
+        Ok(_) => Some(Ok(())),
+        Err(error) => (!is_expired(&error)).then_some(Err(())),
+    };
+    watcher(api, config)
+        .filter_map(move |event| std::future::ready(select(event)))
+        .boxed()
+}

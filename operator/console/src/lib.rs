@@ -1,0 +1,31 @@
+//! The web console: pages that the server renders, plain forms, and one event stream for each open page.
+//!
+//! [`LocalConsole`] serves it with a user's kubeconfig, and [`serve_hosted`] with OIDC sign-in.
+//!
+//! # Modules
+//!
+//! Imports point downward in this list.
+//!
+//! - `server`: listening, and the order of the layers around a page.
+//! - `pages`: the routes and their templates.
+//! - `auth`: sign-in, cookies, and the checks of a request's origin.
+//! - `cluster`: requests with the user's permissions, watches and caches.
+//! - `model`: summaries, filters, the entries of a diff and the graph's layout. Pure.
+//! - `args`, `problem`: the flags, and the errors that a user sees.
+//!
+//! # Invariants
+//!
+//! - A page reaches the cluster only through the user's `Access`, and cached data only after a check of the user's permission.
+//! - A decision names the digest that its form was rendered with. No script changes a form's fields.
+//! - Templates escape every value, and none is marked as safe.
+
+mod args;
+mod auth;
+mod cluster;
+mod model;
+mod pages;
+mod problem;
+mod server;
+
+pub use args::HostedArgs;
+pub use server::{LocalConsole, serve_hosted};

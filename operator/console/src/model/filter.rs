@@ -1,0 +1,83 @@
+//! Selects Workspaces by text, label and status.
+
+use serde::{Deserialize, Serialize};
+
+use super::summary::Summary;
+
+/// The query of a page about many Workspaces.
+#[derive(Clone, Default, Deserialize, Serialize)]
+#[serde(default)]
+pub(crate) struct Filter {
+    #[serde(skip_serializing_if = "String::is_empty")]
+    pub(crate) namespace: String,
+    #[serde(skip_serializing_if = "String::is_empty")]
+    pub(crate) search: String,
+    /// Comma-separated terms: `key`, `!key`, `key=value` or `key!=value`.
+    #[serde(skip_serializing_if = "String::is_empty")]
+    pub(crate) label: String,
+    #[serde(skip_serializing_if = "String::is_empty")]
+    pub(crate) status: String,
+    #[serde(skip_serializing)]
+    pub(crate) page: usize,
+}
+
+impl Filter {
+    /// Ignores the status, so that a page can count the Workspaces with each.
+    pub(crate) fn matches(&self, summary: &Summary) -> bool {
+        let label = |key: &str| summary.labels.get(key.trim()).map(String::as_str);
+        let has_term = |term: &str| match (
+            term.split_once("!="),
+            term.split_once('='),
+            term.strip_prefix('!'),
+        ) {
+            (Some((key, value)), ..) => label(key) != Some(value.trim()),
+            (_, Some((key, value)), _) => label(key) == Some(value.trim_start_matches('=').trim()),
+            (.., Some(key)) => label(key).is_none(),
+            _ => term.is_empty() || label(term).is_some(),
+        };
+        self.label.split(',').map(str::trim).all(has_term)
+            && contains_words(&summary.key.to_string(), &self.search)
+    }
+
+    pub(crate) fn is_narrowed(&self) -> bool {
+        !(self.search.is_empty() && self.label.is_empty() && self.status.is_empty())
+    }
+}
+
+pub(crate) fn contains_words(text: &str, search: &str) -> bool {
+    search
+        .split_whitespace()
+        .all(|word| text.to_lowercase().contains(&word.to_lowercase()))
+}
+
+#[cfg(test)]
+mod tests {
+    use kube::api::ObjectMeta;
+
+    use super::*;
+
+    #[test]
+    fn every_term_must_match() {
+        let summary = Summary::undecodable(&ObjectMeta {
+            name: Some("network".to_owned()),
+            namespace: Some("team".to_owned()),
+            labels: Some([("env".to_owned(), "prod".to_owned())].into()),
+            ..ObjectMeta::default()
+        });
+        for (search, label, expected) in [
+            ("", "", true),
+            ("NET team/", "env=prod, !tier,env!=dev,env,env==prod", true),
+            ("net db", "", false),
+            ("", "env=dev", false),
+            ("", "!env", false),
+            ("", "env,tier", false),
+        ] {
+            let filter = Filter {
+                search: search.to_owned(),
+                label: label.to_owned(),
+                ..Filter::default()
+            };
+            assert_eq!(filter.matches(&summary), expected, "{search} {label}");
+        }
+    }
+}

@@ -1,0 +1,199 @@
+//! Lays out the dependencies between Workspaces in columns, with each to the right of those that it depends on.
+
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
+
+use ashlar_api::WorkspaceKey;
+
+use super::summary::Summary;
+
+pub(crate) const NODE_WIDTH: usize = 224;
+pub(crate) const NODE_HEIGHT: usize = 56;
+const COLUMN_PITCH: usize = NODE_WIDTH + 72;
+const ROW_PITCH: usize = NODE_HEIGHT + 20;
+const MARGIN: usize = 16;
+const MAX_NODES: usize = 300;
+
+#[derive(Default)]
+pub(crate) struct Graph<'a> {
+    pub(crate) nodes: Vec<Node<'a>>,
+    /// SVG paths, each from a dependency to its dependent.
+    pub(crate) edges: Vec<String>,
+    pub(crate) width: usize,
+    pub(crate) height: usize,
+    /// The number of connected Workspaces beyond the size limit.
+    pub(crate) omitted: usize,
+}
+
+pub(crate) struct Node<'a> {
+    pub(crate) key: &'a WorkspaceKey,
+    /// Absent for a dependency that the user cannot see or that does not exist.
+    pub(crate) summary: Option<&'a Summary>,
+    pub(crate) x: usize,
+    pub(crate) y: usize,
+}
+
+type Neighbors<'a> = BTreeMap<&'a WorkspaceKey, Vec<&'a WorkspaceKey>>;
+
+impl<'a> Graph<'a> {
+    /// Includes everything that is connected to a selected Workspace. One without any connection is left out.
+    pub(crate) fn of(all: &[&'a Summary], is_selected: impl Fn(&Summary) -> bool) -> Self {
+        let summaries = BTreeMap::from_iter(all.iter().map(|summary| (&summary.key, *summary)));
+        let mut neighbors = Neighbors::new();
+        for summary in all {
+            for dependency in &summary.dependencies {
+                neighbors.entry(&summary.key).or_default().push(dependency);
+                neighbors.entry(dependency).or_default().push(&summary.key);
+            }
+        }
+        let (mut graph, mut seen) = (
+            Self {
+                height: MARGIN,
+                ..Self::default()
+            },
+            BTreeSet::new(),
+        );
+        for summary in all
+            .iter()
+            .filter(|summary| neighbors.contains_key(&summary.key) && is_selected(summary))
+        {
+            let mut keys = component(&summary.key, &neighbors, &mut seen);
+            graph.omitted += keys
+                .split_off(keys.len().min(MAX_NODES - graph.nodes.len()))
+                .len();
+            graph.place(BTreeSet::from_iter(keys), &summaries);
+        }
+        graph
+    }
+
+    /// Adds a connected group below the others.
+    fn place(
+        &mut self,
+        mut unplaced: BTreeSet<&'a WorkspaceKey>,
+        summaries: &BTreeMap<&WorkspaceKey, &'a Summary>,
+    ) {
+        let dependencies = |key: &WorkspaceKey| {
+            summaries
+                .get(key)
+                .copied()
+                .into_iter()
+                .flat_map(|summary| &summary.dependencies)
+        };
+        let (mut positions, top, mut x) = (
+            BTreeMap::<&WorkspaceKey, (usize, usize)>::new(),
+            self.height,
+            MARGIN,
+        );
+        while let Some(&first) = unplaced.first() {
+            let is_free =
+                |key: &&WorkspaceKey| dependencies(key).all(|dependency| !unplaced.contains(dependency));
+            let mut column = Vec::from_iter(unplaced.iter().copied().filter(is_free));
+            // A cycle is broken anywhere.
+            column.extend(column.is_empty().then_some(first));
+            // A node is level with the middle of its dependencies, if that place is free.
+            let preferred = |key: &'a WorkspaceKey| {
+                let rows = Vec::from_iter(
+                    dependencies(key).filter_map(|dependency| Some(positions.get(dependency)?.1)),
+                );
+                (
+                    rows.iter().sum::<usize>().checked_div(rows.len()).unwrap_or(top),
+                    key,
+                )
+            };
+            let mut next_y = top;
+            for (y, key) in BTreeSet::from_iter(column.into_iter().map(preferred)) {
+                let y = y.max(next_y);
+                next_y = y + ROW_PITCH;
+                unplaced.remove(key);
+                positions.insert(key, (x, y));
+                self.nodes.push(Node {
+                    key,
+                    summary: summaries.get(key).copied(),
+                    x,
+                    y,
+                });
+            }
+            (self.width, self.height) = (self.width.max(x + NODE_WIDTH + MARGIN), self.height.max(next_y));
+            x += COLUMN_PITCH;
+        }
+        for (key, to) in &positions {
+            let sources = dependencies(key).filter_map(|dependency| positions.get(dependency));
+            self.edges.extend(sources.map(|from| edge(*from, *to)));
+        }
+    }
+}
+
+/// The keys that are connected to `start`, nearest first. It is empty if they have been seen.
+fn component<'a>(
+    start: &'a WorkspaceKey,
+    neighbors: &Neighbors<'a>,
+    seen: &mut BTreeSet<&'a WorkspaceKey>,
+) -> Vec<&'a WorkspaceKey> {
+    let (mut keys, mut pending) = (Vec::new(), VecDeque::from([start]));
+    while let Some(key) = pending.pop_front() {
+        if seen.insert(key) {
+            keys.push(key);
+            pending.extend(neighbors.get(key).into_iter().flatten());
+        }
+    }
+    keys
+}
+
+/// An edge that skips a column runs through the gap between two rows, so that it does not seem to end at a node there.
+fn edge((from_x, from_y): (usize, usize), (to_x, to_y): (usize, usize)) -> String {
+    let (start_x, [start_y, end_y]) = (from_x + NODE_WIDTH, [from_y, to_y].map(|y| y + NODE_HEIGHT / 2));
+    let gap = COLUMN_PITCH - NODE_WIDTH;
+    let curve = |(x1, y1): (usize, usize), (x2, y2): (usize, usize)| {
+        format!(
+            "C{} {y1} {} {y2} {x2} {y2}",
+            x1 + gap / 2,
+            x2.saturating_sub(gap / 2)
+        )
+    };
+    if to_x <= start_x + gap {
+        return format!(
+            "M{start_x} {start_y} {}",
+            curve((start_x, start_y), (to_x, end_y))
+        );
+    }
+    let lane = from_y.max(to_y) + (NODE_HEIGHT + ROW_PITCH) / 2;
+    let (enter, leave) = (
+        curve((start_x, start_y), (start_x + gap, lane)),
+        curve((to_x - gap, lane), (to_x, end_y)),
+    );
+    format!("M{start_x} {start_y} {enter} H{} {leave}", to_x - gap)
+}
+
+#[cfg(test)]
+mod tests {
+    use kube::api::ObjectMeta;
+
+    use super::*;
+
+    #[test]
+    fn dependents_follow_their_dependencies_and_no_nodes_overlap() {
+        let key = |name: char| WorkspaceKey::new(&name.to_string(), None, "");
+        // Each word is a Workspace and its dependencies. `x` is not listed, and `e` and `f` form a cycle.
+        let summaries = Vec::from_iter("a ba ca dabx ef fe g".split(' ').map(|word| Summary {
+            key: key(word.chars().next().unwrap()),
+            dependencies: word.chars().skip(1).map(key).collect(),
+            ..Summary::undecodable(&ObjectMeta::default())
+        }));
+        let all = Vec::from_iter(&summaries);
+        let graph = Graph::of(&all, |_| true);
+        let columns = String::from_iter(
+            graph
+                .nodes
+                .iter()
+                .map(|node| format!("{}{} ", node.key.name, node.x / COLUMN_PITCH)),
+        );
+        assert_eq!(
+            (columns.trim_end(), graph.edges.len()),
+            ("a0 x0 b1 c1 d2 e0 f1", 7)
+        );
+        assert_eq!(
+            BTreeSet::from_iter(graph.nodes.iter().map(|node| (node.x, node.y))).len(),
+            7
+        );
+        assert_eq!(Graph::of(&all, |summary| summary.key.name == "f").nodes.len(), 2);
+    }
+}

@@ -1,0 +1,10 @@
+//! What the pages show, without I/O or markup.
+
+pub(crate) mod action;
+pub(crate) mod changes;
+pub(crate) mod diff_lines;
+pub(crate) mod filter;
+pub(crate) mod graph;
+pub(crate) mod summary;
+pub(crate) mod text;
+pub(crate) mod timeline;

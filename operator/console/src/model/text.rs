@@ -1,0 +1,73 @@
+//! Formats names, times and counts for people.
+
+use std::fmt::{Debug, Display};
+
+use jiff::Timestamp;
+
+/// Turns `AwaitingApproval` into `Awaiting approval`.
+pub(crate) fn words(name: &str) -> String {
+    let mut text = String::new();
+    for character in name.chars() {
+        match character.is_ascii_uppercase() && !text.is_empty() {
+            true => text.extend([' ', character.to_ascii_lowercase()]),
+            false => text.push(character),
+        }
+    }
+    text
+}
+
+/// The name of an enum's variant, as words.
+pub(crate) fn variant(value: impl Debug) -> String {
+    words(&format!("{value:?}"))
+}
+
+pub(crate) fn count(number: impl Display, noun: &str) -> String {
+    let number = number.to_string();
+    format!("{number} {noun}{}", if number == "1" { "" } else { "s" })
+}
+
+/// The start of a digest or commit. A Flux revision keeps its branch.
+pub(crate) fn short_hash(text: &str) -> String {
+    let (prefix, hash) = text.rsplit_once(':').unwrap_or(("", text));
+    match prefix.split_once('@') {
+        Some((branch, _)) => format!("{branch}@{hash:.12}"),
+        None => format!("{hash:.12}"),
+    }
+}
+
+pub(crate) fn time(time: &Timestamp) -> String {
+    time.strftime("%Y-%m-%d %H:%M UTC").to_string()
+}
+
+pub(crate) fn duration(millis: i64) -> String {
+    match millis {
+        ..1000 => format!("{} ms", millis.max(0)),
+        1000..60_000 => format!("{:.1} s", millis as f64 / 1000.0),
+        60_000..3_600_000 => format!("{} min {} s", millis / 60_000, millis / 1000 % 60),
+        _ => format!("{} h {} min", millis / 3_600_000, millis / 60_000 % 60),
+    }
+}
+
+/// Shortens text to `limit` characters.
+pub(crate) fn clip(text: &str, limit: usize) -> String {
+    match text.chars().nth(limit) {
+        Some(_) => text.chars().take(limit.saturating_sub(1)).chain(['…']).collect(),
+        None => text.to_owned(),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn values_are_readable() {
+        assert_eq!(words("AwaitingApproval"), "Awaiting approval");
+        assert_eq!(short_hash("main@sha1:0123456789abcdef"), "main@0123456789ab");
+        assert_eq!(
+            [5, 1500, 61_000, 3_660_000].map(duration),
+            ["5 ms", "1.5 s", "1 min 1 s", "1 h 1 min"]
+        );
+        assert_eq!([clip("ééé", 3), clip("éééé", 3)], ["ééé", "éé…"]);
+    }
+}

@@ -1,0 +1,47 @@
+//! The style sheet, the script and the icon, which are embedded in the binary.
+
+use std::sync::LazyLock;
+
+use axum::{
+    Router,
+    http::header::{CACHE_CONTROL, CONTENT_TYPE},
+    routing::get,
+};
+use sha2::{Digest, Sha256};
+
+const FILES: [(&str, &str, &str); 3] = [
+    (
+        "/assets/console.css",
+        "text/css; charset=utf-8",
+        include_str!("../../assets/console.css"),
+    ),
+    (
+        "/assets/console.js",
+        "text/javascript; charset=utf-8",
+        include_str!("../../assets/console.js"),
+    ),
+    (
+        "/assets/icon.svg",
+        "image/svg+xml",
+        include_str!("../../assets/icon.svg"),
+    ),
+];
+
+/// Part of each asset's URL, so that a browser does not use those of another release.
+pub(super) static VERSION: LazyLock<String> = LazyLock::new(|| {
+    format!(
+        "{:.12}",
+        format!("{:x}", Sha256::digest(FILES.map(|file| file.2).concat()))
+    )
+});
+
+pub(crate) fn router() -> Router {
+    FILES
+        .into_iter()
+        .fold(Router::new(), |router, (path, ty, content)| {
+            router.route(
+                path,
+                get(move || async move { ([(CONTENT_TYPE, ty), (CACHE_CONTROL, "max-age=3600")], content) }),
+            )
+        })
+}

@@ -1,0 +1,167 @@
+//! The event stream of an open page. An event has no content: it tells the script to request the page again.
+
+use std::{convert::Infallible, sync::Arc, time::Duration};
+
+use ashlar_api::{PlanApproval, PullRequest, Run, WORKSPACE_LABEL, Workspace};
+use axum::{
+    Extension,
+    extract::{Query, State},
+    http::{HeaderMap, StatusCode},
+    response::{
+        IntoResponse, Response,
+        sse::{Event, KeepAlive, Sse},
+    },
+};
+use futures::{StreamExt, stream};
+use jiff::Timestamp;
+use kube::ResourceExt;
+use serde::{Deserialize, Serialize};
+use tokio::sync::{OwnedSemaphorePermit, Semaphore};
+
+use super::{
+    scope,
+    state::{Console, Shared, check_name},
+};
+use crate::{
+    auth::Visitor,
+    cluster::{
+        access::Access,
+        watch::{Changes, changes, config},
+    },
+    problem::{Problem, Result},
+};
+
+const MAX_STREAMS_PER_USER: usize = 32;
+/// Changes within this time become one event.
+const PAUSE: Duration = Duration::from_millis(500);
+
+/// What a page shows. Without a name, it shows the Workspaces of the namespace, or of all if that is empty too.
+#[derive(Default, Deserialize, Serialize)]
+#[serde(default, rename_all = "camelCase")]
+pub(super) struct Topic {
+    pub(super) namespace: String,
+    pub(super) workspace: Option<String>,
+    pub(super) run: Option<String>,
+    /// Includes the namespace's PullRequests.
+    pub(super) pull_requests: bool,
+}
+
+impl Topic {
+    pub(super) fn of_namespace(namespace: &str) -> Self {
+        Self {
+            namespace: namespace.to_owned(),
+            ..Self::default()
+        }
+    }
+
+    pub(super) fn of_workspace(namespace: &str, name: &str, pull_requests: bool) -> Self {
+        Self {
+            workspace: Some(name.to_owned()),
+            pull_requests,
+            ..Self::of_namespace(namespace)
+        }
+    }
+
+    /// Watches the named objects. A kind that the user may not watch is left out, and it is an error if none remains.
+    async fn watch(&self, access: &Access) -> Result<Vec<Changes>> {
+        let namespace = &self.namespace;
+        [namespace]
+            .into_iter()
+            .chain(&self.workspace)
+            .chain(&self.run)
+            .try_for_each(|name| check_name(name))?;
+        let may_watch = async |resource| access.may("watch", resource, namespace, "").await;
+        let named = |name: &str| config().fields(&format!("metadata.name={name}"));
+        let mut watches = Vec::new();
+        if let Some(name) = &self.workspace
+            && may_watch("workspaces").await?
+        {
+            watches.push(changes::<Workspace>(access.api(namespace), named(name)));
+            if let Some(uid) = access
+                .api::<Workspace>(namespace)
+                .get_metadata_opt(name)
+                .await?
+                .and_then(|object| object.uid())
+            {
+                let own = config().labels(&format!("{WORKSPACE_LABEL}={uid}"));
+                if may_watch("runs").await? {
+                    watches.push(changes::<Run>(access.api(namespace), own.clone()));
+                }
+                if may_watch("planapprovals").await? {
+                    watches.push(changes::<PlanApproval>(access.api(namespace), own));
+                }
+            }
+        }
+        if let Some(name) = &self.run
+            && may_watch("runs").await?
+        {
+            watches.push(changes::<Run>(access.api(namespace), named(name)));
+        }
+        if self.pull_requests && may_watch("pullrequests").await? {
+            watches.push(changes::<PullRequest>(access.api(namespace), config()));
+        }
+        match watches.is_empty() {
+            true => Err(Problem::forbidden("You may not watch these objects.")),
+            false => Ok(watches),
+        }
+    }
+}
+
+/// The stream ends if a watch fails or the token expires. The browser then reconnects, and is authorized again.
+pub(super) async fn stream(
+    State(console): Shared,
+    Extension(visitor): Extension<Visitor>,
+    Query(topic): Query<Topic>,
+    headers: HeaderMap,
+) -> Result<Response> {
+    let permit = admit(&console, &visitor.access.user.name)?;
+    let mut watches = if topic.workspace.is_some() || topic.run.is_some() || topic.pull_requests {
+        topic.watch(&visitor.access).await?
+    } else {
+        let fleets = scope::open(&console, &visitor.access, &headers, &topic.namespace).await?;
+        fleets.into_iter().map(|fleet| fleet.changes()).collect()
+    };
+    // A stream without a watch stays open too.
+    watches.push(stream::pending().boxed());
+    let remaining = visitor
+        .expires_at
+        .map(|time| time.duration_since(Timestamp::now()));
+    let expiry =
+        tokio::time::sleep(remaining.map_or(Duration::MAX, |time| time.try_into().unwrap_or_default()));
+    let batches = stream::select_all(watches)
+        .take_while(|change| std::future::ready(change.is_ok()))
+        .ready_chunks(1024);
+    let events = batches.then(move |_| {
+        let _held = &permit;
+        async {
+            tokio::time::sleep(PAUSE).await;
+            Event::default().data("change")
+        }
+    });
+    let events = stream::iter([Event::default().comment("")])
+        .chain(events)
+        .take_until(expiry)
+        .map(Ok::<_, Infallible>);
+    // The header turns off the buffering of NGINX.
+    Ok((
+        [("x-accel-buffering", "no")],
+        Sse::new(events).keep_alive(KeepAlive::default()),
+    )
+        .into_response())
+}
+
+fn admit(console: &Console, user: &str) -> Result<OwnedSemaphorePermit> {
+    let mut streams = console.streams.lock();
+    streams.retain(|_, semaphore| Arc::strong_count(semaphore) > 1);
+    let semaphore = streams
+        .entry(user.to_owned())
+        .or_insert_with(|| Arc::new(Semaphore::new(MAX_STREAMS_PER_USER)));
+    let permit = semaphore.clone().try_acquire_owned();
+    permit.map_err(|_| {
+        Problem::new(
+            StatusCode::TOO_MANY_REQUESTS,
+            "Too many pages are open",
+            "Close some of them.",
+        )
+    })
+}

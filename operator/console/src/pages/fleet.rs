@@ -1,0 +1,209 @@
+//! The pages about many Workspaces: the inbox, the list, the dependency graph and drift.
+
+use std::{collections::BTreeSet, sync::Arc};
+
+use ashlar_client::drift::{self, Group};
+use askama::Template;
+use axum::{
+    extract::{FromRequestParts, Query},
+    http::request::Parts,
+    response::{IntoResponse, Response},
+};
+use futures::future::try_join_all;
+
+use super::{
+    events::Topic,
+    layout::{Layout, link, render},
+    paging::Page,
+    scope,
+    state::Console,
+};
+use crate::{
+    auth::Visitor,
+    cluster::fleet::Fleet,
+    model::{
+        filter::Filter,
+        graph::{Graph, NODE_HEIGHT, NODE_WIDTH},
+        summary::{Health, Summary},
+        text,
+    },
+    problem::{Problem, Result},
+};
+
+const PAGE_SIZE: usize = 50;
+/// The inbox shows this many Workspaces of each status, and links to the rest.
+const INBOX_GROUP_SIZE: usize = 10;
+
+/// The Workspaces that the visitor may see, and the request's filter.
+pub(super) struct Listing {
+    visitor: Visitor,
+    all: Vec<Arc<Summary>>,
+    filter: Filter,
+    /// False if no namespace is known in which the user may list Workspaces.
+    has_access: bool,
+    cookie: Option<[(&'static str, String); 1]>,
+}
+
+impl FromRequestParts<Arc<Console>> for Listing {
+    type Rejection = Problem;
+
+    async fn from_request_parts(parts: &mut Parts, console: &Arc<Console>) -> Result<Self> {
+        let visitor = parts
+            .extensions
+            .get::<Visitor>()
+            .cloned()
+            .ok_or_else(|| Problem::forbidden("Sign in first."))?;
+        let Query(mut filter) =
+            Query::<Filter>::try_from_uri(&parts.uri).map_err(|error| Problem::invalid(error.body_text()))?;
+        filter.namespace = filter.namespace.trim().to_owned();
+        let fleets = scope::open(console, &visitor.access, &parts.headers, &filter.namespace).await?;
+        Ok(Self {
+            visitor,
+            has_access: !fleets.is_empty(),
+            all: try_join_all(fleets.into_iter().map(Fleet::summaries))
+                .await?
+                .concat(),
+            cookie: scope::remember(&parts.headers, &filter.namespace),
+            filter,
+        })
+    }
+}
+
+impl Listing {
+    fn layout(&self, section: &'static str, title: &str) -> Layout {
+        let namespace = &self.filter.namespace;
+        let query = link(
+            "",
+            &Filter {
+                namespace: namespace.clone(),
+                ..Filter::default()
+            },
+        );
+        Layout {
+            query,
+            ..Layout::new(&self.visitor, section, title, &Topic::of_namespace(namespace))
+        }
+    }
+
+    fn matching(&self) -> impl Iterator<Item = &Summary> {
+        self.all
+            .iter()
+            .map(|summary| &**summary)
+            .filter(|summary| self.filter.matches(summary))
+    }
+
+    fn namespaces(&self) -> BTreeSet<&str> {
+        self.all.iter().map(|summary| &*summary.key.namespace).collect()
+    }
+
+    /// The list with the same filter and another status.
+    fn with_status(&self, status: &str) -> String {
+        link(
+            "/workspaces",
+            &Filter {
+                status: status.to_owned(),
+                ..self.filter.clone()
+            },
+        )
+    }
+
+    /// The matching Workspaces of each status that occurs.
+    fn groups(&self) -> Vec<(Health, Vec<&Summary>)> {
+        let mut groups = Vec::from(Health::ALL.map(|health| (health, Vec::new())));
+        self.matching()
+            .for_each(|summary| groups[summary.health as usize].1.push(summary));
+        groups.retain(|(_, summaries)| !summaries.is_empty());
+        groups
+    }
+
+    fn respond(&self, page: impl Template) -> Result<Response> {
+        Ok((self.cookie.clone(), render(page)?).into_response())
+    }
+}
+
+#[derive(Template)]
+#[template(path = "inbox.html")]
+struct Inbox<'a> {
+    layout: Layout,
+    listing: &'a Listing,
+    groups: Vec<(Health, Vec<&'a Summary>)>,
+}
+
+pub(super) async fn inbox(listing: Listing) -> Result<Response> {
+    let mut groups = listing.groups();
+    groups
+        .iter_mut()
+        .for_each(|(_, summaries)| summaries.sort_by_key(|summary| summary.since));
+    listing.respond(Inbox {
+        layout: listing.layout("/", "Inbox"),
+        listing: &listing,
+        groups,
+    })
+}
+
+#[derive(Template)]
+#[template(path = "workspaces.html")]
+struct Workspaces<'a> {
+    layout: Layout,
+    listing: &'a Listing,
+    page: Page<&'a Summary>,
+}
+
+pub(super) async fn workspaces(listing: Listing) -> Result<Response> {
+    let Filter { status, page, .. } = &listing.filter;
+    let rows = listing
+        .matching()
+        .filter(|summary| status.is_empty() || summary.health.id() == status);
+    listing.respond(Workspaces {
+        layout: listing.layout("/workspaces", "Workspaces"),
+        listing: &listing,
+        page: Page::of(rows.collect(), *page, PAGE_SIZE, &listing.with_status(status)),
+    })
+}
+
+#[derive(Template)]
+#[template(path = "graph.html")]
+struct Dependencies<'a> {
+    layout: Layout,
+    listing: &'a Listing,
+    graph: Graph<'a>,
+}
+
+pub(super) async fn graph(listing: Listing) -> Result<Response> {
+    let all = Vec::from_iter(listing.all.iter().map(|summary| &**summary));
+    let graph = Graph::of(&all, |summary| listing.filter.matches(summary));
+    listing.respond(Dependencies {
+        layout: listing.layout("/graph", "Dependencies"),
+        listing: &listing,
+        graph,
+    })
+}
+
+#[derive(Template)]
+#[template(path = "drift.html")]
+struct Drift<'a> {
+    layout: Layout,
+    listing: &'a Listing,
+    page: Page<Group<'a>>,
+    omitted: usize,
+}
+
+pub(super) async fn drift(listing: Listing) -> Result<Response> {
+    let (groups, omitted) = drift::group(
+        listing
+            .matching()
+            .filter_map(|summary| Some((&summary.key, summary.drift.as_ref()?))),
+    );
+    let page = Page::of(
+        groups,
+        listing.filter.page,
+        PAGE_SIZE,
+        &link("/drift", &listing.filter),
+    );
+    listing.respond(Drift {
+        layout: listing.layout("/drift", "Drift"),
+        listing: &listing,
+        page,
+        omitted,
+    })
+}

@@ -1,0 +1,106 @@
+//! The frame around every page, and the page that explains an error.
+
+use ashlar_api::ConsoleUrl;
+use askama::Template;
+use axum::{
+    extract::Request,
+    middleware::Next,
+    response::{Html, IntoResponse, Response},
+};
+
+use super::{assets, events::Topic};
+use crate::{
+    auth::Visitor,
+    problem::{Problem, Result},
+};
+
+/// The path and label of each page in the navigation.
+const SECTIONS: [(&str, &str); 4] = [
+    ("/", "Inbox"),
+    ("/workspaces", "Workspaces"),
+    ("/graph", "Dependencies"),
+    ("/drift", "Drift"),
+];
+
+#[derive(Default)]
+pub(super) struct Layout {
+    pub(super) title: String,
+    /// The path of the current section.
+    pub(super) section: &'static str,
+    pub(super) visitor: Option<Visitor>,
+    /// The query that keeps the selected namespace in the navigation.
+    pub(super) query: String,
+    /// The address of the page's event stream.
+    pub(super) events: Option<String>,
+    pub(super) urls: ConsoleUrl,
+}
+
+impl Layout {
+    pub(super) fn new(
+        visitor: &Visitor,
+        section: &'static str,
+        title: impl Into<String>,
+        topic: &Topic,
+    ) -> Self {
+        Self {
+            title: title.into(),
+            section,
+            visitor: Some(visitor.clone()),
+            events: Some(link("/events", topic)),
+            ..Self::default()
+        }
+    }
+
+    pub(super) fn sections(&self) -> [(&'static str, &'static str); 4] {
+        SECTIONS
+    }
+
+    pub(super) fn version(&self) -> &str {
+        &assets::VERSION
+    }
+
+    pub(super) fn csrf(&self) -> &str {
+        self.visitor.as_ref().map_or("", |visitor| &visitor.csrf)
+    }
+}
+
+/// `path` with a query.
+pub(super) fn link(path: &str, query: &impl serde::Serialize) -> String {
+    match serde_urlencoded::to_string(query).unwrap_or_default() {
+        query if query.is_empty() => path.to_owned(),
+        query => format!("{path}?{query}"),
+    }
+}
+
+pub(super) fn render(page: impl Template) -> Result<Response> {
+    Ok(Html(page.render().map_err(anyhow::Error::new)?).into_response())
+}
+
+#[derive(Template)]
+#[template(path = "problem.html")]
+struct ProblemPage {
+    layout: Layout,
+    problem: Problem,
+}
+
+/// Gives a [`Problem`] its body.
+pub(crate) async fn explain_problem(request: Request, next: Next) -> Response {
+    let (mut head, body) = next.run(request).await.into_parts();
+    let Some(problem) = head.extensions.remove::<Problem>() else {
+        return Response::from_parts(head, body);
+    };
+    if problem.status.is_server_error() {
+        tracing::warn!(error = problem.message, "a request failed");
+    }
+    let layout = Layout {
+        title: problem.title.to_owned(),
+        visitor: head.extensions.remove(),
+        ..Layout::default()
+    };
+    head.headers.remove("content-length");
+    (
+        head,
+        Html(ProblemPage { layout, problem }.render().unwrap_or_default()),
+    )
+        .into_response()
+}

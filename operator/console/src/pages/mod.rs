@@ -1,0 +1,53 @@
+//! The routes. Each handler reads with the visitor's permissions and fills a template.
+
+mod actions;
+pub(crate) mod assets;
+pub(crate) mod escaper;
+mod events;
+mod fleet;
+mod layout;
+mod paging;
+mod pull_request;
+mod review;
+mod run;
+mod scope;
+mod state;
+mod tone;
+mod workspace;
+
+use axum::{
+    Router,
+    routing::{get, post},
+};
+
+pub(crate) use self::{layout::explain_problem, state::Console};
+use crate::problem::Problem;
+
+/// `ashlar_api::ConsoleUrl` builds these paths for links.
+pub(crate) fn router(console: Console) -> Router {
+    let workspace = Router::new()
+        .route("/", get(workspace::overview))
+        .route("/runs", get(workspace::runs))
+        .route("/resources", get(workspace::resources))
+        .route("/outputs", get(workspace::outputs))
+        .route("/pull-requests", get(workspace::pull_requests))
+        .route("/plan", get(review::latest))
+        .route("/plans/{digest}", get(review::page))
+        .route("/plans/{digest}/text", get(review::text))
+        .route("/decision", post(review::decide))
+        .route("/action", post(actions::perform));
+    Router::new()
+        .route("/", get(fleet::inbox))
+        .route("/workspaces", get(fleet::workspaces))
+        .route("/graph", get(fleet::graph))
+        .route("/drift", get(fleet::drift))
+        .route("/events", get(events::stream))
+        .route("/namespaces/{namespace}/runs/{name}", get(run::page))
+        .route(
+            "/namespaces/{namespace}/pull-requests/{name}",
+            get(pull_request::page),
+        )
+        .nest("/namespaces/{namespace}/workspaces/{name}", workspace)
+        .fallback(async || Problem::not_found("The console has no page at this address."))
+        .with_state(console.into())
+}

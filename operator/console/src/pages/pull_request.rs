@@ -1,0 +1,54 @@
+//! The previews of one pull request. Its comment and commit status link here.
+
+use ashlar_api::{PreviewPhase, PullRequest, PullRequestStatus, WorkspacePreview};
+use askama::Template;
+use axum::{Extension, response::Response};
+
+use super::{
+    events::Topic,
+    layout::{Layout, render},
+    state::Target,
+    tone::Tone,
+};
+use crate::{
+    auth::Visitor,
+    model::{summary::Counts, text},
+    problem::Result,
+};
+
+#[derive(Template)]
+#[template(path = "pull_request.html")]
+struct PullRequestPage<'a> {
+    layout: Layout,
+    target: Target,
+    number: i64,
+    status: &'a PullRequestStatus,
+    affected: Vec<&'a WorkspacePreview>,
+    /// The page on the Git host. The host chooses this address, so no other scheme becomes a link.
+    host_url: Option<&'a String>,
+}
+
+pub(super) async fn page(Extension(visitor): Extension<Visitor>, target: Target) -> Result<Response> {
+    let object = visitor
+        .access
+        .api::<PullRequest>(&target.namespace)
+        .get(&target.name)
+        .await?;
+    let (number, status) = (object.spec.number, object.status.unwrap_or_default());
+    let topic = Topic {
+        pull_requests: true,
+        ..Topic::of_namespace(&target.namespace)
+    };
+    render(PullRequestPage {
+        layout: Layout::new(&visitor, "/workspaces", format!("Pull request {number}"), &topic),
+        target,
+        number,
+        status: &status,
+        affected: status
+            .workspaces
+            .iter()
+            .filter(|entry| entry.phase != PreviewPhase::Unaffected)
+            .collect(),
+        host_url: Some(&status.url).filter(|url| url.starts_with("https://") || url.starts_with("http://")),
+    })
+}

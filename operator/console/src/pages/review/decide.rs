@@ -1,0 +1,115 @@
+//! Records an approval or a rejection, with the checks of `kubectl ashlar approve`.
+
+use ashlar_api::{ApprovalDecision, ConsoleUrl, PullRequest, Workspace};
+use ashlar_client::{approval, plan, user::current_user, workspace};
+use axum::{Extension, Form, extract::State, http::StatusCode, response::Redirect};
+use serde::Deserialize;
+
+use super::subject::{Records, Stage};
+use crate::{
+    auth::Visitor,
+    cluster::access::Access,
+    pages::state::{Shared, Target, check_name},
+    problem::{Problem, Result},
+};
+
+#[derive(Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub(in crate::pages) struct Submission {
+    decision: ApprovalDecision,
+    /// The digest and the inputs that the page displayed.
+    digest: String,
+    inputs: String,
+    pull_request: Option<String>,
+    #[serde(default)]
+    comment: String,
+}
+
+pub(super) async fn read_pull_request(
+    access: &Access,
+    namespace: &str,
+    name: Option<&String>,
+) -> Result<Option<PullRequest>> {
+    let Some(name) = name else { return Ok(None) };
+    check_name(name)?;
+    Ok(access.api(namespace).get_opt(name).await?)
+}
+
+/// Whether to show the form. The admission policy needs the verb as well as the permission to create the object.
+pub(super) async fn is_allowed(access: &Access, workspace: &Workspace) -> Result<bool> {
+    let key = workspace::key(workspace);
+    Ok(!access.is_read_only()
+        && access.may("create", "planapprovals", &key.namespace, "").await?
+        && access
+            .may("approve", "workspaces", &key.namespace, &key.name)
+            .await?)
+}
+
+pub(in crate::pages) async fn decide(
+    State(console): Shared,
+    Extension(Visitor { access, .. }): Extension<Visitor>,
+    Target { namespace, name, .. }: Target,
+    Form(form): Form<Submission>,
+) -> Result<Redirect> {
+    if access.is_read_only() {
+        return Err(Problem::forbidden(
+            "This console is read-only. Use kubectl ashlar approve or reject.",
+        ));
+    }
+    let (client, urls) = (access.client(&namespace), ConsoleUrl::default());
+    let page = match &form.pull_request {
+        Some(pull_request) => urls.preview(&namespace, &name, &form.digest, pull_request),
+        None => urls.plan(&namespace, &name, &form.digest),
+    };
+    let workspace = workspace::read(&client, &name).await?;
+    let pull_request = read_pull_request(&access, &namespace, form.pull_request.as_ref()).await?;
+    let records = Records {
+        workspace: &workspace,
+        runs: &[],
+        pull_request: pull_request.as_ref(),
+    };
+    let subject = match form.pull_request {
+        Some(_) => records.preview(&form.digest),
+        None => records.find(&form.digest),
+    };
+    let subject = subject.filter(|subject| subject.is_decidable());
+    let is_accepted = match (form.decision, &subject) {
+        (ApprovalDecision::Approve, Some(subject)) => subject.stage == Stage::Open,
+        (ApprovalDecision::Approve, None) => false,
+        // The rejection of a replaced plan still holds its changes.
+        (ApprovalDecision::Reject, _) => {
+            subject.is_some()
+                || (form.pull_request.is_none() && plan::earlier(&workspace, Some(&form.digest)).is_some())
+        }
+    };
+    if !is_accepted {
+        let message =
+            "The plan that you reviewed has been replaced, applied or denied since the page was loaded.";
+        return Err(
+            Problem::new(StatusCode::CONFLICT, "Your decision was not recorded", message)
+                .with_link("See what changed", page),
+        );
+    }
+    // As in the plugin, a diff that is modified or that the user cannot read prevents an approval.
+    if let Some(subject) = subject
+        .as_ref()
+        .filter(|_| form.decision == ApprovalDecision::Approve)
+        && let Some(key) = subject.diff_key(&access, &workspace).await?
+    {
+        console.diffs.changes(&access, &key).await?;
+    }
+    let user = current_user(&client).await?;
+    let mut object = approval::new(
+        &workspace,
+        pull_request.as_ref(),
+        &user,
+        form.decision,
+        &form.digest,
+        None,
+    );
+    object.spec.inputs = Some(form.inputs);
+    object.spec.comment =
+        Some(form.comment.trim().replace("\r\n", "\n")).filter(|comment| !comment.is_empty());
+    approval::create(&client, &object, false).await?;
+    Ok(Redirect::to(&page))
+}

@@ -1,0 +1,116 @@
+//! The changes that a review's filters select. Pure.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use serde::{Deserialize, Serialize};
+
+use crate::{
+    model::{
+        action::{Action, cause_names},
+        changes::{ChangeList, Entry},
+        filter::contains_words,
+    },
+    pages::{layout::link, paging::Page},
+};
+
+const PAGE_SIZE: usize = 100;
+const MAX_LISTED_MODULES: usize = 200;
+/// Names the root module in a query. No module has this address.
+pub(super) const ROOT: &str = "root";
+
+#[derive(Clone, Default, Deserialize, Serialize)]
+#[serde(default, rename_all = "camelCase")]
+pub(in crate::pages) struct ReviewQuery {
+    /// The name of the PullRequest whose preview is reviewed.
+    pub(super) pull_request: Option<String>,
+    /// The digest of a plan to compare with.
+    pub(super) since: Option<String>,
+    #[serde(skip_serializing_if = "String::is_empty")]
+    pub(super) search: String,
+    #[serde(skip_serializing_if = "String::is_empty")]
+    pub(super) action: String,
+    #[serde(skip_serializing_if = "String::is_empty")]
+    pub(super) module: String,
+    #[serde(skip_serializing_if = "String::is_empty")]
+    pub(super) cause: String,
+    /// The position of one entry, for its text.
+    pub(super) entry: Option<usize>,
+    #[serde(skip_serializing)]
+    pub(super) page: usize,
+}
+
+impl ReviewQuery {
+    pub(super) fn without_filters(&self) -> Self {
+        Self {
+            pull_request: self.pull_request.clone(),
+            since: self.since.clone(),
+            ..Self::default()
+        }
+    }
+
+    fn matches(&self, entry: &Entry) -> bool {
+        let is = |wanted: &str, actual: &str| wanted.is_empty() || wanted == actual;
+        is(&self.action, entry.action.id())
+            && is(&self.module, module_id(entry))
+            && is(&self.cause, entry.cause.map_or("", |cause| cause_names(cause).0))
+            && contains_words(&entry.address, &self.search)
+    }
+}
+
+fn module_id(entry: &Entry) -> &str {
+    Some(entry.module())
+        .filter(|module| !module.is_empty())
+        .unwrap_or(ROOT)
+}
+
+pub(super) struct Selection<'a> {
+    /// Each entry with its position in the whole list.
+    pub(super) page: Page<(usize, &'a Entry)>,
+    /// The counts of the whole plan, whatever the filters.
+    pub(super) actions: BTreeMap<Action, usize>,
+    pub(super) modules: BTreeSet<&'a str>,
+    pub(super) causes: BTreeSet<(&'static str, &'static str)>,
+    pub(super) is_filtered: bool,
+}
+
+impl<'a> Selection<'a> {
+    pub(super) fn of(list: &'a ChangeList, query: &'a ReviewQuery, url: &str) -> Self {
+        let selected = Vec::from_iter(
+            list.entries
+                .iter()
+                .enumerate()
+                .filter(|(_, entry)| query.matches(entry)),
+        );
+        let mut actions = BTreeMap::new();
+        list.entries
+            .iter()
+            .for_each(|entry| *actions.entry(entry.action).or_default() += 1);
+        let modules = BTreeSet::from_iter(list.entries.iter().map(module_id))
+            .into_iter()
+            .take(MAX_LISTED_MODULES);
+        Self {
+            is_filtered: selected.len() < list.entries.len(),
+            page: Page::of(selected, query.page, PAGE_SIZE, &link(url, query)),
+            actions,
+            modules: modules
+                .chain((!query.module.is_empty()).then_some(&*query.module))
+                .collect(),
+            causes: list
+                .entries
+                .iter()
+                .filter_map(|entry| entry.cause.map(cause_names))
+                .collect(),
+        }
+    }
+
+    /// The page's entries, by section and then by module.
+    pub(super) fn groups(&self) -> Vec<Vec<&[(usize, &'a Entry)]>> {
+        let sections = self
+            .page
+            .items
+            .chunk_by(|a, b| a.1.action.section() == b.1.action.section());
+        sections
+            .map(|section| section.chunk_by(|a, b| a.1.module() == b.1.module()).collect())
+            .collect()
+    }
+}

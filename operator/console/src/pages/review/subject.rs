@@ -1,0 +1,191 @@
+//! Finds the plan that a digest names: the Workspace's own, a preview, or one that only a Run records.
+
+use ashlar_api::{
+    ApprovalState, Basis, Mode, PlanKind, PlanRef, PlanStatus, PreviewPhase, PullRequest, PullRequestState,
+    RuleResult, Run, RunOutcome, RunType, Standing, Workspace,
+};
+use ashlar_client::{diff, plan, workspace};
+use jiff::Timestamp;
+use kube::ResourceExt;
+
+use crate::{
+    cluster::{access::Access, diffs::DiffKey},
+    model::summary::Counts,
+    problem::Result,
+};
+
+/// What can still happen to a plan.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Stage {
+    Open,
+    /// It can only be rejected.
+    Denied,
+    PlanOnly,
+    NoChanges,
+    /// Its apply has started, and is not known to have succeeded.
+    Started,
+    Applied,
+    Replaced,
+    /// Its pull request is merged or closed.
+    Closed,
+}
+
+pub(super) struct Subject<'a> {
+    pub(super) digest: &'a str,
+    pub(super) stage: Stage,
+    pub(super) counts: Counts,
+    pub(super) kind: PlanKind,
+    pub(super) created_at: Option<Timestamp>,
+    pub(super) rules: &'a [RuleResult],
+    pub(super) warnings: &'a [String],
+    pub(super) basis: Option<&'a Basis>,
+    /// Set for the plan in the Workspace's status.
+    pub(super) status: Option<&'a PlanStatus>,
+    pub(super) pull_request: Option<&'a PullRequest>,
+    /// The plan that this one has replaced.
+    pub(super) predecessor: Option<&'a str>,
+    /// The plan that has replaced this one.
+    pub(super) successor: Option<&'a str>,
+    /// Its apply, or else the Run that created it.
+    pub(super) run: Option<String>,
+    reference: Option<&'a PlanRef>,
+    /// The name of its diff, if only a Run has that.
+    diff_name: Option<&'a str>,
+}
+
+/// Where to look for a plan.
+pub(super) struct Records<'a> {
+    pub(super) workspace: &'a Workspace,
+    /// Newest first.
+    pub(super) runs: &'a [Run],
+    pub(super) pull_request: Option<&'a PullRequest>,
+}
+
+impl<'a> Records<'a> {
+    /// After a merge, the Workspace's own plan can have the digest of the preview, and takes its place.
+    pub(super) fn find(&self, digest: &'a str) -> Option<Subject<'a>> {
+        match self.preview(digest) {
+            Some(preview) if preview.stage != Stage::Closed => Some(preview),
+            preview => self.own(digest).or(preview),
+        }
+    }
+
+    fn own(&self, digest: &'a str) -> Option<Subject<'a>> {
+        let status = self.workspace.status.as_ref()?;
+        let plan = status.plan.as_ref().filter(|plan| plan.digest == digest);
+        let has_digest = |run: &&Run| run.spec.digest.as_deref() == Some(digest);
+        let run = self.runs.iter().find(has_digest);
+        let apply = run
+            .filter(|run| run.spec.ty == RunType::Apply)
+            .map(|run| run.status.as_ref().map(|report| report.outcome));
+        let is_current = plan::current(self.workspace).is_ok_and(|current| current.digest == digest);
+        let is_denied = status
+            .approval
+            .as_ref()
+            .is_some_and(|approval| approval.state == ApprovalState::Denied);
+        let stage = match plan.map(|plan| plan.standing) {
+            Some(Standing::Applied) => Stage::Applied,
+            _ if apply == Some(Some(RunOutcome::Succeeded)) && !is_current => Stage::Applied,
+            Some(Standing::Empty) if is_current => Stage::NoChanges,
+            _ if status.spent_plans.iter().any(|spent| spent == digest) => Stage::Started,
+            _ if !is_current => Stage::Replaced,
+            _ if plan::pending(self.workspace, None).is_err() => Stage::PlanOnly,
+            _ if is_denied => Stage::Denied,
+            _ => Stage::Open,
+        };
+        let earlier = self
+            .runs
+            .iter()
+            .skip_while(|run| !has_digest(run))
+            .find(|run| run.spec.digest.is_some() && !has_digest(run));
+        Some(Subject {
+            digest,
+            stage,
+            counts: Counts::parse(
+                plan.map(|plan| &plan.summary.text)
+                    .or(run.and_then(|run| run.spec.summary.as_ref()))?,
+            ),
+            kind: plan.map(|plan| plan.kind).or(run.map(|run| run.spec.plan_kind))?,
+            created_at: plan.map(|plan| plan.created_at.0).or(self
+                .runs
+                .iter()
+                .rfind(has_digest)
+                .map(|run| run.spec.requested_at.0)),
+            rules: plan
+                .and_then(|plan| plan.rules.as_ref())
+                .map_or(&[], |rules| &rules.results),
+            warnings: plan.map_or(&[], |plan| &plan.warnings),
+            basis: plan.map(|plan| &plan.basis),
+            status: plan,
+            pull_request: None,
+            predecessor: earlier
+                .filter(|run| run.spec.ty == RunType::Plan)
+                .and_then(|run| run.spec.digest.as_deref()),
+            successor: status
+                .plan
+                .as_ref()
+                .map(|latest| &*latest.digest)
+                .filter(|latest| *latest != digest),
+            run: run.map(ResourceExt::name_any),
+            reference: plan.and_then(|plan| plan.diff.as_ref()),
+            diff_name: run.and_then(|run| run.spec.plan.as_deref()),
+        })
+    }
+
+    pub(super) fn preview(&self, digest: &'a str) -> Option<Subject<'a>> {
+        let status = self.pull_request?.status.as_ref()?;
+        let entry = status
+            .workspaces
+            .iter()
+            .find(|entry| Some(&entry.name) == self.workspace.metadata.name.as_ref())?;
+        let mut plans = entry.plans().skip_while(|plan| plan.digest != digest);
+        let (plan, latest) = (plans.next()?, entry.plan.as_ref().map(|latest| &*latest.digest));
+        let is_latest = latest == Some(digest);
+        let stage = match entry.phase {
+            _ if status.state != PullRequestState::Open => Stage::Closed,
+            _ if !is_latest => Stage::Replaced,
+            _ if self.workspace.spec.mode == Mode::PlanOnly => Stage::PlanOnly,
+            PreviewPhase::Planned => Stage::Open,
+            _ => Stage::Denied,
+        };
+        Some(Subject {
+            digest,
+            stage,
+            counts: Counts::parse(&plan.summary),
+            kind: PlanKind::Apply,
+            created_at: plan.published_at.as_ref().map(|time| time.0),
+            rules: if is_latest { &entry.rules } else { &[] },
+            warnings: if is_latest { &entry.notes } else { &[] },
+            basis: Some(&plan.basis),
+            status: None,
+            pull_request: self.pull_request,
+            predecessor: plans.next().map(|earlier| &*earlier.digest),
+            successor: latest.filter(|_| !is_latest),
+            run: entry.run.clone().filter(|_| is_latest),
+            reference: plan.diff.as_ref(),
+            diff_name: None,
+        })
+    }
+}
+
+impl Subject<'_> {
+    pub(super) fn is_decidable(&self) -> bool {
+        matches!(self.stage, Stage::Open | Stage::Denied)
+    }
+
+    /// Returns `None` if the diff was not published, or has been pruned.
+    pub(super) async fn diff_key(&self, access: &Access, workspace: &Workspace) -> Result<Option<DiffKey>> {
+        let namespace = workspace::key(workspace).namespace;
+        let reference = match (
+            self.reference,
+            self.diff_name.filter(|name| workspace::is_valid_name(name)),
+        ) {
+            // A decision relies only on the full checksum in a status.
+            (None, Some(name)) if !self.is_decidable() => {
+                diff::find(&access.client(&namespace), name).await?
+            }
+            (reference, _) => reference.cloned(),
+        };
+        Ok(reference.map(|reference| DiffKey::new(&namespace, self.digest, reference)))
+    }
+}

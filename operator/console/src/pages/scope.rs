@@ -1,0 +1,77 @@
+//! Finds the namespaces in which a user may list Workspaces. Kubernetes has no request for that.
+
+use std::collections::BTreeSet;
+
+use ashlar_client::workspace::is_valid_name;
+use axum::http::HeaderMap;
+use futures::{StreamExt, TryStreamExt, stream};
+use k8s_openapi::api::core::v1::Namespace;
+use kube::{Api, ResourceExt, api::ListParams};
+
+use super::state::{Console, check_name};
+use crate::{
+    auth::find_cookie,
+    cluster::{access::Access, fleet::Fleet},
+    problem::{Problem, Result},
+};
+
+/// Lists the namespaces that this browser has opened. It is only a hint, because each is authorized again.
+const COOKIE: &str = "ashlar-namespaces";
+const MAX_REMEMBERED: usize = 20;
+const MAX_CANDIDATES: u32 = 100;
+const CONCURRENT_REVIEWS: usize = 10;
+
+/// The Workspaces of `namespace`, or if it is empty, of every namespace that is known and readable.
+pub(super) async fn open(
+    console: &Console,
+    access: &Access,
+    headers: &HeaderMap,
+    namespace: &str,
+) -> Result<Vec<Fleet>> {
+    if !namespace.is_empty() {
+        check_name(namespace)?;
+        let fleet = console.fleets.open(access, namespace).await?.ok_or_else(|| {
+            Problem::forbidden(format!(
+                "You may not list Workspaces in namespace {namespace}. The ClusterRole ashlar-viewer grants this permission."
+            ))
+        })?;
+        return Ok(vec![fleet]);
+    }
+    let mut candidates = BTreeSet::from_iter(console.namespaces.iter().cloned());
+    if candidates.is_empty() {
+        if let Some(fleet) = console.fleets.open(access, "").await? {
+            return Ok(vec![fleet]);
+        }
+        candidates.extend(
+            remembered(headers)
+                .map(str::to_owned)
+                .chain(console.default_namespace.clone()),
+        );
+        let api = Api::<Namespace>::all(access.client(""));
+        let listed = api
+            .list_metadata(&ListParams::default().limit(MAX_CANDIDATES))
+            .await;
+        candidates.extend(listed.into_iter().flatten().map(|namespace| namespace.name_any()));
+    }
+    let opened = stream::iter(candidates)
+        .map(|namespace| async move { console.fleets.open(access, &namespace).await });
+    let fleets: Vec<_> = opened.buffered(CONCURRENT_REVIEWS).try_collect().await?;
+    Ok(fleets.into_iter().flatten().collect())
+}
+
+fn remembered(headers: &HeaderMap) -> impl Iterator<Item = &str> {
+    let names = find_cookie(headers, COOKIE).unwrap_or_default().split('_');
+    names.filter(|name| is_valid_name(name)).take(MAX_REMEMBERED)
+}
+
+/// The header that adds a valid `namespace` to the remembered ones.
+pub(super) fn remember(headers: &HeaderMap, namespace: &str) -> Option<[(&'static str, String); 1]> {
+    let is_new = !namespace.is_empty() && remembered(headers).all(|name| name != namespace);
+    let names = Vec::from_iter([namespace].into_iter().chain(remembered(headers))).join("_");
+    is_new.then(|| {
+        [(
+            "set-cookie",
+            format!("{COOKIE}={names}; Path=/; HttpOnly; SameSite=Lax; Max-Age=31536000"),
+        )]
+    })
+}

@@ -1,0 +1,62 @@
+//! The CSS class that gives a status its color.
+
+use ashlar_api::{MergePhase, PreviewPhase, PullRequestState, RuleEffect, RunOutcome};
+
+pub(super) trait Tone {
+    fn tone(&self) -> &'static str;
+}
+
+impl Tone for RunOutcome {
+    fn tone(&self) -> &'static str {
+        match self {
+            Self::Running => "info",
+            Self::Succeeded => "success",
+            Self::Failed => "danger",
+            Self::Interrupted => "warning",
+        }
+    }
+}
+
+impl Tone for RuleEffect {
+    fn tone(&self) -> &'static str {
+        match self {
+            Self::Deny => "danger",
+            Self::RequireApproval => "warning",
+            Self::Warn => "neutral",
+        }
+    }
+}
+
+impl Tone for PreviewPhase {
+    fn tone(&self) -> &'static str {
+        match self {
+            Self::Pending => "info",
+            Self::Planned => "accent",
+            Self::NoChanges => "success",
+            Self::Denied | Self::Failed => "danger",
+            Self::Waiting | Self::Unaffected | Self::Skipped => "neutral",
+        }
+    }
+}
+
+impl Tone for MergePhase {
+    fn tone(&self) -> &'static str {
+        match self {
+            Self::InProgress => "info",
+            Self::AwaitingApproval => "warning",
+            Self::Blocked | Self::Failed => "danger",
+            Self::Applied | Self::UpToDate => "success",
+            Self::NotApplied => "neutral",
+        }
+    }
+}
+
+impl Tone for PullRequestState {
+    fn tone(&self) -> &'static str {
+        match self {
+            Self::Open => "success",
+            Self::Merged => "accent",
+            Self::Closed => "neutral",
+        }
+    }
+}

@@ -1,0 +1,225 @@
+//! The tabs of one Workspace.
+
+use std::cmp::Reverse;
+
+use ashlar_api::{
+    PreviewPhase, PullRequest, PullRequestStatus, Run, WORKSPACE_LABEL, Workspace, WorkspacePreview,
+    WorkspaceStatus,
+};
+use ashlar_client::workspace;
+use askama::Template;
+use axum::{Extension, response::Response};
+use kube::ResourceExt;
+
+use super::{
+    actions::Allowed,
+    events::Topic,
+    layout::{Layout, render},
+    state::Target,
+    tone::Tone,
+};
+use crate::{
+    auth::Visitor,
+    cluster::access::Access,
+    model::{
+        changes::split_module,
+        summary::{Counts, Summary, explanation},
+        text,
+    },
+    problem::Result,
+};
+
+/// The end of each tab's path, and its label.
+const TABS: [(&str, &str); 6] = [
+    ("", "Overview"),
+    ("/plan", "Plan"),
+    ("/runs", "Runs"),
+    ("/resources", "Resources"),
+    ("/outputs", "Outputs"),
+    ("/pull-requests", "Pull requests"),
+];
+
+/// What the top of each tab shows.
+pub(super) struct Header {
+    pub(super) workspace: Workspace,
+    pub(super) status: WorkspaceStatus,
+    pub(super) summary: Summary,
+    pub(super) allowed: Allowed,
+    pub(super) url: String,
+    pub(super) tab: &'static str,
+}
+
+impl Header {
+    pub(super) async fn read(
+        visitor: &Visitor,
+        target: &Target,
+        tab: &'static str,
+    ) -> Result<(Layout, Self)> {
+        let Target { namespace, name, .. } = target;
+        let workspace = workspace::read(&visitor.access.client(namespace), name).await?;
+        let label = TABS
+            .iter()
+            .find(|(own, _)| *own == tab)
+            .map_or("", |(_, label)| label);
+        let topic = Topic::of_workspace(namespace, name, workspace.spec.pull_requests.is_some());
+        let layout = Layout::new(
+            visitor,
+            "/workspaces",
+            format!("{label} · {namespace}/{name}"),
+            &topic,
+        );
+        let header = Self {
+            status: workspace.status.clone().unwrap_or_default(),
+            summary: Summary::of(&workspace),
+            allowed: Allowed::of(&visitor.access, &workspace).await?,
+            url: layout.urls.workspace(namespace, name),
+            workspace,
+            tab,
+        };
+        Ok((layout, header))
+    }
+
+    pub(super) fn tabs(&self) -> [(&'static str, &'static str); 6] {
+        TABS
+    }
+
+    pub(super) fn message(&self) -> &str {
+        explanation(&self.status, self.summary.health).1
+    }
+
+    /// The selector for the Workspace's Runs and PlanApprovals.
+    pub(super) fn selector(&self) -> String {
+        format!("{WORKSPACE_LABEL}={}", self.workspace.uid().unwrap_or_default())
+    }
+
+    /// Newest first.
+    pub(super) async fn runs(&self, access: &Access) -> Result<Vec<Run>> {
+        let mut runs = access
+            .list::<Run>(&self.summary.key.namespace, &self.selector())
+            .await?;
+        runs.sort_by_key(|run| Reverse(run.spec.requested_at.0));
+        Ok(runs)
+    }
+
+    /// The Run of an apply in progress.
+    fn run_name(&self) -> Option<&String> {
+        self.status.run.as_ref()?.name.as_ref()
+    }
+
+    fn source(&self) -> String {
+        let source = &self.workspace.spec.source;
+        let places = [
+            source.git.as_ref().map(|git| git.url.clone()),
+            source.oci.as_ref().map(|oci| oci.url.clone()),
+            source
+                .source_ref
+                .as_ref()
+                .map(|flux| format!("{} {}", flux.kind.as_str(), flux.name)),
+            source
+                .config_map_ref
+                .as_ref()
+                .map(|map| format!("ConfigMap {}", map.name)),
+        ];
+        places
+            .into_iter()
+            .flatten()
+            .next()
+            .unwrap_or_else(|| "Inline".to_owned())
+    }
+}
+
+#[derive(Template)]
+#[template(path = "overview.html")]
+struct Overview {
+    layout: Layout,
+    header: Header,
+}
+
+pub(super) async fn overview(Extension(visitor): Extension<Visitor>, target: Target) -> Result<Response> {
+    let (layout, header) = Header::read(&visitor, &target, "").await?;
+    render(Overview { layout, header })
+}
+
+#[derive(Template)]
+#[template(path = "runs.html")]
+struct Runs {
+    layout: Layout,
+    header: Header,
+    runs: Vec<Run>,
+}
+
+pub(super) async fn runs(Extension(visitor): Extension<Visitor>, target: Target) -> Result<Response> {
+    let (layout, header) = Header::read(&visitor, &target, "/runs").await?;
+    render(Runs {
+        runs: header.runs(&visitor.access).await?,
+        layout,
+        header,
+    })
+}
+
+#[derive(Template)]
+#[template(path = "resources.html")]
+struct Resources<'a> {
+    layout: Layout,
+    header: &'a Header,
+    /// Each module with the rest of its addresses.
+    modules: std::collections::BTreeMap<&'a str, Vec<&'a str>>,
+}
+
+pub(super) async fn resources(Extension(visitor): Extension<Visitor>, target: Target) -> Result<Response> {
+    let (layout, header) = Header::read(&visitor, &target, "/resources").await?;
+    let mut page = Resources {
+        layout,
+        header: &header,
+        modules: Default::default(),
+    };
+    for (module, rest) in header
+        .status
+        .state
+        .iter()
+        .flat_map(|state| &state.addresses)
+        .map(|address| split_module(address))
+    {
+        page.modules.entry(module).or_default().push(rest);
+    }
+    render(page)
+}
+
+#[derive(Template)]
+#[template(path = "outputs.html")]
+struct Outputs {
+    layout: Layout,
+    header: Header,
+}
+
+pub(super) async fn outputs(Extension(visitor): Extension<Visitor>, target: Target) -> Result<Response> {
+    let (layout, header) = Header::read(&visitor, &target, "/outputs").await?;
+    render(Outputs { layout, header })
+}
+
+#[derive(Template)]
+#[template(path = "pull_requests.html")]
+struct PullRequests<'a> {
+    layout: Layout,
+    header: Header,
+    previews: Vec<(&'a PullRequest, &'a PullRequestStatus, &'a WorkspacePreview)>,
+}
+
+pub(super) async fn pull_requests(
+    Extension(visitor): Extension<Visitor>,
+    target: Target,
+) -> Result<Response> {
+    let (layout, header) = Header::read(&visitor, &target, "/pull-requests").await?;
+    let mut objects = visitor.access.list::<PullRequest>(&target.namespace, "").await?;
+    objects.sort_by_key(|object| Reverse(object.spec.number));
+    let previews = objects.iter().filter_map(|object| {
+        let status = object.status.as_ref()?;
+        let entry = status.workspaces.iter().find(|entry| entry.name == target.name)?;
+        (entry.phase != PreviewPhase::Unaffected).then_some((object, status, entry))
+    });
+    render(PullRequests {
+        layout,
+        header,
+        previews: previews.collect(),
+    })
+}

@@ -1,0 +1,88 @@
+//! Quotes source lines without their literal values, for readers who may not see the source.
+
+use std::ops::RangeInclusive;
+
+use ashlar_diag::Source;
+
+use crate::{
+    lexer::{StartMode, tokens},
+    token::Kind,
+};
+
+const MASK: &str = "…";
+/// Shorter numbers are indexes, counts and ports.
+const MIN_MASKED_DIGITS: usize = 4;
+
+/// Returns the 1-based `lines` of a file in native syntax, without comments. The text of strings and heredocs, and long
+/// numbers, are masked unless `is_public` accepts them. Block labels are retained.
+pub fn masked_lines(
+    source: &Source,
+    lines: RangeInclusive<usize>,
+    is_public: impl Fn(&str) -> bool,
+) -> Vec<String> {
+    let offset = |index: usize| {
+        source
+            .line_starts()
+            .get(index)
+            .map_or(source.text.len(), |start| *start as usize)
+    };
+    let (start, end) = (offset(lines.start().saturating_sub(1)), offset(*lines.end()));
+    let tokens = tokens(&source.text, StartMode::Code);
+    let (mut text, mut copied) = (String::new(), start);
+    for line in tokens.split_inclusive(|token| token.kind == Kind::Newline) {
+        let kinds = Vec::from_iter(line.iter().map(|token| token.kind));
+        let is_header = is_block_header(&kinds);
+        for token in line {
+            let range = (token.start as usize).max(start)..(token.end as usize).min(end);
+            let Some(lexeme) = source.text.get(range.clone()).filter(|_| !range.is_empty()) else {
+                continue;
+            };
+            let replacement = match token.kind {
+                Kind::Comment => "",
+                Kind::QuotedText if is_header => continue,
+                Kind::Number if lexeme.len() < MIN_MASKED_DIGITS => continue,
+                Kind::QuotedText | Kind::PlainText | Kind::Number if !is_public(lexeme.trim()) => MASK,
+                _ => continue,
+            };
+            text.push_str(source.text.get(copied..range.start).unwrap_or_default());
+            for piece in lexeme.split_inclusive('\n') {
+                text.push_str(if piece.trim().is_empty() { "" } else { replacement });
+                text.extend(piece.ends_with('\n').then_some('\n'));
+            }
+            copied = range.end;
+        }
+    }
+    text.push_str(source.text.get(copied..end).unwrap_or_default());
+    text.lines().map(|line| line.trim_end().to_owned()).collect()
+}
+
+fn is_block_header(line: &[Kind]) -> bool {
+    let is_label = |kind: &Kind| {
+        matches!(
+            kind,
+            Kind::Ident | Kind::OpenQuote | Kind::QuotedText | Kind::CloseQuote
+        )
+    };
+    matches!(line, [Kind::Ident, labels @ .., Kind::OpenBrace, Kind::Newline] if labels.iter().all(is_label))
+}
+
+#[cfg(test)]
+mod tests {
+    use ashlar_diag::Sources;
+
+    use super::*;
+
+    #[test]
+    fn literals_and_comments_are_hidden() {
+        let text = "resource \"a\" \"b\" {\n  key = \"k3y-${var.c[0]}\" # was hunter2\n  pin = 123456\n  /* x\n y */\n  doc = <<E\nprivate\nE\n  zone = \"west\"\n}\n";
+        let mut sources = Sources::new();
+        let file = sources.add("main.tf", text);
+        let lines = |range| masked_lines(sources.get(file).unwrap(), range, |text| text == "west").join("\n");
+        assert_eq!(
+            lines(1..=20),
+            "resource \"a\" \"b\" {\n  key = \"…${var.c[0]}\"\n  pin = …\n\n\n  doc = <<E\n…\nE\n  zone = \"west\"\n}"
+        );
+        assert_eq!(lines(7..=7), "…");
+        assert_eq!(lines(30..=31), "");
+    }
+}

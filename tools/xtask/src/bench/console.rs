@@ -1,0 +1,156 @@
+//! `cargo xtask bench console`: the time to the first page and the console's memory, for a large fleet and a large plan.
+
+use std::path::PathBuf;
+use std::time::{Duration, Instant};
+
+use anyhow::{Context, Result, ensure};
+use ashlar_xtask::browser::Browser;
+use ashlar_xtask::cluster::Cluster;
+use ashlar_xtask::local_console::LocalConsole;
+use ashlar_xtask::tools::{self, Group};
+use ashlar_xtask::{http, process};
+use serde_json::{Value, json};
+
+use super::measure;
+use super::table::{self, mark, megabytes, seconds, thousands};
+use crate::cargo::{Profile, ashlar_or_build};
+use crate::testbed::{Scratch, Testbed};
+
+const TARGET_TIME: Duration = Duration::from_secs(1);
+const TARGET_BYTES: u64 = 150_000_000;
+const NAMESPACES: usize = 20;
+const SAMPLES: usize = 5;
+
+/// Measure the console's first pages.
+#[derive(clap::Args)]
+pub(crate) struct Args {
+    /// Number of Workspaces, each with a pending plan of 5 changes.
+    #[arg(long, default_value_t = 2000)]
+    workspaces: usize,
+    /// Number of changes in the large plan.
+    #[arg(long, default_value_t = 10_000)]
+    changes: usize,
+    /// Measure this program instead of building one.
+    #[arg(long, value_name = "PROGRAM")]
+    ashlar: Option<PathBuf>,
+    /// Update the results in benches/README.md.
+    #[arg(long)]
+    write: bool,
+}
+
+pub(super) fn run(args: &Args) -> Result<()> {
+    let ashlar = ashlar_or_build(args.ashlar.as_deref(), Profile::Optimized)?;
+    let tools = tools::build(&[Group::Kube, Group::Helm])?;
+    let browser = Browser::start()?.context("install the Debian packages chromium and chromium-driver")?;
+    let scratch = Scratch::new()?;
+    let cluster = Cluster::up(&scratch.cluster(), &tools)?;
+    let mut testbed = Testbed::install(scratch, cluster, &tools, &ashlar, &[])?;
+    let digest = populate(&mut testbed, args)?;
+    let (fleet, plan) = (thousands(args.workspaces), thousands(args.changes));
+    let pages = [
+        (
+            format!("Inbox, {fleet} Workspaces"),
+            "/".to_owned(),
+            format!("Show all {}", args.workspaces),
+        ),
+        (
+            format!("List, {fleet} Workspaces"),
+            "/workspaces".to_owned(),
+            format!("of {}", args.workspaces),
+        ),
+        (
+            format!("Review, {plan} changes"),
+            format!("/namespaces/team-0/workspaces/w0/plans/{digest}"),
+            format!("of {}", args.changes),
+        ),
+    ];
+    let mut section = format!(
+        "{}\n\n| page | first response | later response | later page in Chromium | peak memory |\n|---|---:|---:|---:|---:|\n",
+        measure::machine()?
+    );
+    for (label, path, expected) in pages {
+        let (mut samples, mut peak) = (Vec::new(), 0);
+        for _ in 0..SAMPLES {
+            let mut console = LocalConsole::start(&ashlar, &testbed.cluster.kubeconfig(), &[])?;
+            samples.push(sample(&mut console, &browser, &path, &expected)?);
+            peak = peak.max(process::peak_memory(console.pid())?);
+        }
+        let median = |column: usize| {
+            let time = measure::middle(samples.iter().map(|times| times[column])).unwrap_or_default();
+            mark(seconds(time), time >= TARGET_TIME)
+        };
+        let memory = mark(megabytes(peak), peak >= TARGET_BYTES);
+        section += &format!(
+            "| {label} | {} | {} | {} | {memory} |\n",
+            median(0),
+            median(1),
+            median(2)
+        );
+    }
+    table::publish("console", &section, args.write)
+}
+
+/// Waits for all plans, and returns the large one's digest without its prefix.
+fn populate(testbed: &mut Testbed, args: &Args) -> Result<String> {
+    testbed.start_replicas(1)?;
+    (0..NAMESPACES).try_for_each(|index| testbed.create_namespace(&format!("team-{index}")))?;
+    for index in 0..args.workspaces {
+        let spec = spec(if index == 0 { args.changes } else { 5 });
+        testbed.api.create_workspace(
+            &format!("team-{}", index % NAMESPACES),
+            &format!("w{index}"),
+            &spec,
+        )?;
+    }
+    testbed.wait("Workspaces planned", args.workspaces, |testbed| {
+        Ok(testbed
+            .watch
+            .count(|workspace| workspace.reason() == Some("AwaitingApproval")))
+    })?;
+    let large = testbed
+        .api
+        .get("/apis/ashlar.dev/v1alpha1/namespaces/team-0/workspaces/w0")?;
+    let digest = large["status"]["plan"]["digest"]
+        .as_str()
+        .context("the large Workspace has no plan")?;
+    Ok(digest.trim_start_matches("sha256:").to_owned())
+}
+
+/// Each change has 20 attributes, like a typical cloud resource.
+fn spec(changes: usize) -> Value {
+    let input = r#"{ for n in range(20) : "attribute_${n}" => "value-${count.index}-${n}" }"#;
+    let module =
+        format!("resource \"terraform_data\" \"item\" {{\n  count = {changes}\n  input = {input}\n}}\n");
+    json!({"source": {"inline": {"files": {"main.tf": module}}}, "interval": "24h"})
+}
+
+/// The first response of a new process, the second one, and then a page load in the browser.
+fn sample(
+    console: &mut LocalConsole,
+    browser: &Browser,
+    path: &str,
+    expected: &str,
+) -> Result<[Duration; 3]> {
+    let cookie = console.sign_in()?;
+    let respond = || {
+        let start = Instant::now();
+        let reply = http::send(console.port, &format!("GET {path}"), &[("Cookie", &cookie)], "")?;
+        ensure!(
+            reply.text().contains(expected),
+            "{path} lacks {expected:?}: {}",
+            reply.text()
+        );
+        Ok(start.elapsed())
+    };
+    let (first, later) = (respond()?, respond()?);
+    browser.open(&console.new_link()?)?;
+    browser.open(&console.url(path))?;
+    browser.wait_for("main", expected)?;
+    let millis = browser.run("return performance.getEntriesByType('navigation')[0].duration")?;
+    browser.open("about:blank")?;
+    Ok([
+        first,
+        later,
+        Duration::from_secs_f64(millis.as_f64().unwrap_or_default() / 1000.0),
+    ])
+}
