@@ -56,6 +56,11 @@ spec:
                         comment:
                           description: First 200 characters of the user's comments on this decision.
                           type: string
+                        message:
+                          description: >-
+                            Why the approval counts towards only some of the plan's requirements, if that
+                            is so.
+                          type: string
                         planApproval:
                           description: Name of the PlanApproval.
                           type: string
@@ -179,6 +184,30 @@ spec:
                     severity:
                       description: "`Error` or `Warning`."
                       type: string
+                    source:
+                      description: >-
+                        The lines that an error refers to. Absent for warnings, variable files, JSON,
+                        and files with a syntax error.
+                      properties:
+                        file:
+                          description: Path of the file, relative to the root module.
+                          type: string
+                        firstLine:
+                          description: Number of the first line.
+                          format: int64
+                          type: integer
+                        lines:
+                          description: >-
+                            Up to 5 lines, without comments. Literal strings and long numbers are masked,
+                            unless `message` quotes them.
+                          items:
+                            type: string
+                          type: array
+                      required:
+                      - file
+                      - firstLine
+                      - lines
+                      type: object
                   required:
                   - message
                   - severity
@@ -203,6 +232,10 @@ spec:
                 description: Number of earlier lines that `log` omits.
                 format: int64
                 type: integer
+              omittedSteps:
+                description: Number of operations that `steps` omits. Absent if zero.
+                format: int64
+                type: integer
               outcome:
                 description: "`Running`, `Succeeded`, `Failed` or `Interrupted` (stopped, or lost with its operator replica)."
                 enum:
@@ -218,6 +251,42 @@ spec:
                 description: Time at which the run held the state lock and began its work.
                 format: date-time
                 type: string
+              steps:
+                description: >-
+                  Up to 200 operations, in the order in which they started. The shortest
+                  successful ones are omitted first.
+                items:
+                  description: An operation on a resource instance, or the invocation of an action.
+                  properties:
+                    action:
+                      description: "`create`, `update`, `delete`, `refresh`, `read`, `import`, `open`, `renew`, `close` or `invoke`."
+                      type: string
+                    address:
+                      description: Address of the resource instance or action.
+                      type: string
+                    durationMillis:
+                      description: Duration in milliseconds. Absent until the operation ends.
+                      format: int64
+                      type: integer
+                    outcome:
+                      description: "`Running`, `Succeeded` or `Failed`. If the run is `Interrupted` during the operation, this remains `Running`."
+                      enum:
+                      - Running
+                      - Succeeded
+                      - Failed
+                      - Interrupted
+                      type: string
+                    startMillis:
+                      description: Milliseconds between the start of the run and that of the operation.
+                      format: int64
+                      type: integer
+                  required:
+                  - action
+                  - address
+                  - outcome
+                  - startMillis
+                  type: object
+                type: array
             required:
             - outcome
             type: object

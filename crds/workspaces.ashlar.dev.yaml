@@ -1969,6 +1969,11 @@ spec:
                         comment:
                           description: First 200 characters of the user's comments on this decision.
                           type: string
+                        message:
+                          description: >-
+                            Why the approval counts towards only some of the plan's requirements, if that
+                            is so.
+                          type: string
                         planApproval:
                           description: Name of the PlanApproval.
                           type: string
@@ -2017,6 +2022,11 @@ spec:
                       properties:
                         comment:
                           description: First 200 characters of the user's comments on this decision.
+                          type: string
+                        message:
+                          description: >-
+                            Why the approval counts towards only some of the plan's requirements, if that
+                            is so.
                           type: string
                         planApproval:
                           description: Name of the PlanApproval.
@@ -3056,6 +3066,11 @@ spec:
                   Terraform state that the operator last read or wrote. Absent until a state
                   exists.
                 properties:
+                  addresses:
+                    description: Addresses of the managed resource instances, in at most 16 KiB.
+                    items:
+                      type: string
+                    type: array
                   bytes:
                     description: Size of the uncompressed state file, in bytes.
                     format: int64
@@ -3063,6 +3078,10 @@ spec:
                   lineage:
                     description: Unique ID that was assigned when the state was created.
                     type: string
+                  omittedAddresses:
+                    description: Number of managed resource instances that `addresses` omits. Absent if zero.
+                    format: int64
+                    type: integer
                   resourceCount:
                     description: Number of resource instances in the state.
                     format: int64

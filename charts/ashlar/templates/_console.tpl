@@ -5,7 +5,18 @@
 {{- $resources := dict "requests" (dict "cpu" "50m" "memory" "128Mi") "limits" (dict "memory" "1Gi") }}
 {{- $defaults := dict "replicaCount" 1 "oidc" $oidc "resources" $resources "ingress" dict "httpRoute" dict }}
 {{- $console := mergeOverwrite $defaults ($values.console | default dict) }}
+{{- with $console.url }}
+{{- if not (regexMatch `^(https://[a-z0-9][-a-z0-9.]*|http://(localhost|127\.0\.0\.1))(:[0-9]+)?/?$` .) }}
+{{- fail (printf "console.url must be an HTTPS URL in lowercase and without a path, such as https://ashlar.example.com, not %q" .) }}
+{{- end }}
+{{- if and (or $console.ingress.enabled $console.httpRoute.enabled) (regexMatch `//[0-9.]+([:/]|$)` .) }}
+{{- fail "console.ingress and console.httpRoute need a DNS name in console.url, not an IP address" }}
+{{- end }}
+{{- end }}
 {{- if $console.enabled }}
+{{- if and (or $console.oidc.usernamePrefix $console.oidc.groupsPrefix) (not $console.readOnly) }}
+{{- fail "the prefixes in console.oidc need console.readOnly; otherwise the API server's settings determine the names" }}
+{{- end }}
 {{- range $name, $value := dict "url" $console.url "oidc.issuer" $console.oidc.issuer "oidc.clientID" $console.oidc.clientID }}
 {{- if not $value }}
 {{- fail (printf "console.enabled needs console.%s" $name) }}

@@ -227,6 +227,9 @@ pub struct Approver {
     /// First 200 characters of the user's comments on this decision.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub comment: Option<String>,
+    /// Why the approval counts towards only some of the plan's requirements, if that is so.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub message: Option<String>,
 }
 
 /// An approval that does not count.

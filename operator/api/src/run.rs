@@ -157,7 +157,7 @@ pub struct RunStep {
     pub address: String,
     /// `create`, `update`, `delete`, `refresh`, `read`, `import`, `open`, `renew`, `close` or `invoke`.
     pub action: String,
-    /// `Running`, `Succeeded` or `Failed`. It remains `Running` if the run was lost during the operation.
+    /// `Running`, `Succeeded` or `Failed`. If the run is `Interrupted` during the operation, this remains `Running`.
     pub outcome: RunOutcome,
     /// Milliseconds between the start of the run and that of the operation.
     pub start_millis: i64,
@@ -187,7 +187,7 @@ pub struct RunDiagnostic {
     pub severity: String,
     /// Summary, location and detail, in at most 2,000 bytes.
     pub message: String,
-    /// The lines that an error refers to. Absent for warnings, and for files in JSON syntax.
+    /// The lines that an error refers to. Absent for warnings, variable files, JSON, and files with a syntax error.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub source: Option<SourceExcerpt>,
 }

@@ -83,12 +83,20 @@ async function update() {
   if (response.redirected) return location.replace(response.url);
   const page = new DOMParser().parseFromString(await response.text(), "text/html");
   // A decision is only ever disabled. Its fields keep the digest that the user has seen.
-  const decision = document.getElementById("decision");
-  if (response.status < 500) decision?.toggleAttribute("disabled", !page.getElementById("decision"));
+  for (const id of response.status < 500 ? ["decision", "approve"] : []) {
+    document.getElementById(id)?.toggleAttribute("disabled", !page.getElementById(id));
+  }
+  const [main, notFound] = [document.querySelector("main"), page.querySelector("main")];
+  if (response.status === 404 && main && notFound) {
+    main.replaceChildren(...notFound.childNodes);
+    return showConnection("This object has been deleted.");
+  }
   if (!response.ok) {
     const cause = page.querySelector("h1")?.textContent ?? "The console is unavailable";
     return showConnection(`This page is not updated: ${cause}. Reload it to continue.`);
   }
+  // An object with the same name has been created since.
+  if (document.querySelector(".problem")) return location.reload();
   showConnection("");
   for (const region of document.querySelectorAll("[data-live]")) {
     const latest = page.getElementById(region.id);

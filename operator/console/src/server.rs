@@ -20,7 +20,7 @@ use tokio::{
 
 use crate::{
     args::HostedArgs,
-    auth::{self, Authenticator, guard, hosted::Hosted, local::Local},
+    auth::{self, Authenticator, guard, hosted::Hosted, local::Local, peer::OwnUserListener},
     pages::{self, Console},
 };
 
@@ -45,7 +45,9 @@ impl LocalConsole {
         let console = Console::new(Vec::new(), Some(client.default_namespace().to_owned()));
         let local = Arc::new(Local::new(client, listener.local_addr()?.port()).await?);
         let router = router(Authenticator::Local(local.clone()), console);
-        Ok((Self(local), async { Ok(axum::serve(listener, router).await?) }))
+        Ok((Self(local), async {
+            Ok(axum::serve(OwnUserListener(listener), router).await?)
+        }))
     }
 
     /// Returns a URL that signs in one browser. Earlier links stop working.
@@ -64,7 +66,8 @@ pub async fn serve_hosted(args: HostedArgs) -> anyhow::Result<()> {
         // Each request carries the user's token, and nothing else that identifies a caller.
         config.auth_info = AuthInfo::default();
     }
-    let hosted = Hosted::new(&args, ashlar_store::kube::request_client(config)?)?;
+    let hosted = Arc::new(Hosted::new(&args, ashlar_store::kube::request_client(config)?)?);
+    tokio::spawn(hosted.clone().check_issuer());
     let listener = match TcpListener::bind(args.address).await {
         // The node may have IPv6 disabled.
         Err(_) if args.address.ip() == Ipv6Addr::UNSPECIFIED => {
@@ -74,10 +77,7 @@ pub async fn serve_hosted(args: HostedArgs) -> anyhow::Result<()> {
     };
     let listener =
         listener.with_context(|| format!("failed to listen on {}; check --address", args.address))?;
-    let router = router(
-        Authenticator::Hosted(Arc::new(hosted)),
-        Console::new(args.namespaces, None),
-    );
+    let router = router(Authenticator::Hosted(hosted), Console::new(args.namespaces, None));
     let mut terminated = signal(SignalKind::terminate())?;
     tracing::info!(address = %args.address, url = args.url.origin(), "serving the console");
     // Event streams never end, so a graceful shutdown would only wait. Browsers reconnect to another replica.

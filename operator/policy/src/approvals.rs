@@ -84,12 +84,15 @@ pub fn tally(
                 Err(cause) => objection = objection.or(Some(cause)),
             }
         }
-        match objection.filter(|_| !counted) {
-            None => tally.approvers.push(approver(review, reviews)),
-            Some(message) => tally.ignored.push(IgnoredApproval {
+        match objection {
+            Some(message) if !counted => tally.ignored.push(IgnoredApproval {
                 username: escape_line(&review.spec.approver),
                 plan_approval: review.name.clone(),
                 message,
+            }),
+            message => tally.approvers.push(Approver {
+                message,
+                ..approver(review, reviews)
             }),
         }
     }
@@ -171,6 +174,7 @@ fn approver(review: &Review, all: &[Review]) -> Approver {
         plan_approval: review.name.clone(),
         time: review.created.into(),
         comment: comment.map(|comment| escape_line(&comment).chars().take(MAX_COMMENT_CHARS).collect()),
+        message: None,
     }
 }
 
@@ -263,6 +267,11 @@ mod tests {
             Timestamp::from_second(11).ok()
         );
         assert!(!passes("-bob carol", requirement));
+        let partial = count(&reviews("bob"), json!([{}, {"expireAfter": "10s"}]), true);
+        assert_eq!(
+            partial.approvers[0].message.as_deref(),
+            Some("it expired after 10s")
+        );
     }
 
     #[test]

@@ -15,6 +15,8 @@ const MIN_MASKED_DIGITS: usize = 4;
 
 /// Returns the 1-based `lines` of a file in native syntax, without comments. The text of strings and heredocs, and long
 /// numbers, are masked unless `is_public` accepts them. Block labels are retained.
+///
+/// The file must parse. After a stray quote, the text of a string would count as code.
 pub fn masked_lines(
     source: &Source,
     lines: RangeInclusive<usize>,
@@ -31,22 +33,25 @@ pub fn masked_lines(
     let (mut text, mut copied) = (String::new(), start);
     for line in tokens.split_inclusive(|token| token.kind == Kind::Newline) {
         let kinds = Vec::from_iter(line.iter().map(|token| token.kind));
-        let is_header = is_block_header(&kinds);
-        for token in line {
+        let header_length = block_header_length(&kinds);
+        for (index, token) in line.iter().enumerate() {
             let range = (token.start as usize).max(start)..(token.end as usize).min(end);
             let Some(lexeme) = source.text.get(range.clone()).filter(|_| !range.is_empty()) else {
                 continue;
             };
             let replacement = match token.kind {
-                Kind::Comment => "",
-                Kind::QuotedText if is_header => continue,
+                // A line comment is part of its line break.
+                Kind::Comment | Kind::Newline => "",
+                Kind::QuotedText if index < header_length => continue,
                 Kind::Number if lexeme.len() < MIN_MASKED_DIGITS => continue,
                 Kind::QuotedText | Kind::PlainText | Kind::Number if !is_public(lexeme.trim()) => MASK,
                 _ => continue,
             };
             text.push_str(source.text.get(copied..range.start).unwrap_or_default());
             for piece in lexeme.split_inclusive('\n') {
-                text.push_str(if piece.trim().is_empty() { "" } else { replacement });
+                if !piece.trim().is_empty() && !text.ends_with(MASK) {
+                    text.push_str(replacement);
+                }
                 text.extend(piece.ends_with('\n').then_some('\n'));
             }
             copied = range.end;
@@ -56,14 +61,19 @@ pub fn masked_lines(
     text.lines().map(|line| line.trim_end().to_owned()).collect()
 }
 
-fn is_block_header(line: &[Kind]) -> bool {
+/// The number of tokens in the block type and labels that begin a line.
+fn block_header_length(line: &[Kind]) -> usize {
     let is_label = |kind: &Kind| {
         matches!(
             kind,
             Kind::Ident | Kind::OpenQuote | Kind::QuotedText | Kind::CloseQuote
         )
     };
-    matches!(line, [Kind::Ident, labels @ .., Kind::OpenBrace, Kind::Newline] if labels.iter().all(is_label))
+    let length = line.iter().take_while(|kind| is_label(kind)).count();
+    match (line.first(), line.get(length)) {
+        (Some(Kind::Ident), Some(Kind::OpenBrace)) => length,
+        _ => 0,
+    }
 }
 
 #[cfg(test)]
@@ -74,13 +84,13 @@ mod tests {
 
     #[test]
     fn literals_and_comments_are_hidden() {
-        let text = "resource \"a\" \"b\" {\n  key = \"k3y-${var.c[0]}\" # was hunter2\n  pin = 123456\n  /* x\n y */\n  doc = <<E\nprivate\nE\n  zone = \"west\"\n}\n";
+        let text = "resource \"a\" \"b\" {\n  key = \"k3y-${var.c[0]}\" # was hunter2\n  pin = 123456\n  /* x\n y */\n  doc = <<E\nprivate\nE\n  zone = \"west\"\n}\nd \"e\" { f = \"g\\n$${h\" }\n";
         let mut sources = Sources::new();
         let file = sources.add("main.tf", text);
         let lines = |range| masked_lines(sources.get(file).unwrap(), range, |text| text == "west").join("\n");
         assert_eq!(
             lines(1..=20),
-            "resource \"a\" \"b\" {\n  key = \"…${var.c[0]}\"\n  pin = …\n\n\n  doc = <<E\n…\nE\n  zone = \"west\"\n}"
+            "resource \"a\" \"b\" {\n  key = \"…${var.c[0]}\"\n  pin = …\n\n\n  doc = <<E\n…\nE\n  zone = \"west\"\n}\nd \"e\" { f = \"…\" }"
         );
         assert_eq!(lines(7..=7), "…");
         assert_eq!(lines(30..=31), "");

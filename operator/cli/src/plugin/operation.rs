@@ -2,7 +2,7 @@
 
 use std::time::{Duration, Instant};
 
-use anyhow::{Context, bail};
+use anyhow::bail;
 use ashlar_addr::{ResourceInstance, Target};
 use ashlar_api::{Operation, OperationPhase, OperationSpec, OperationType, escape_line, escape_message};
 use ashlar_client::operation::create;

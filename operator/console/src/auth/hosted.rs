@@ -81,6 +81,13 @@ pub(super) struct Callback {
 
 impl Hosted {
     pub(crate) fn new(args: &HostedArgs, client: Client) -> anyhow::Result<Self> {
+        if let Some(directory) = &args.secret_dir {
+            ensure!(
+                directory.is_dir(),
+                "--secret-dir {} is not a directory",
+                directory.display()
+            );
+        }
         let read = |name| match args
             .secret_dir
             .as_ref()
@@ -91,7 +98,10 @@ impl Hosted {
                 .transpose()
                 .with_context(|| format!("failed to read {name} in --secret-dir")),
         };
-        let key = read("cookieKey")?.unwrap_or_else(|| random_token().into());
+        let key = read("cookieKey")?.unwrap_or_else(|| {
+            tracing::warn!("there is no cookieKey, so a restart ends all sessions");
+            random_token().into()
+        });
         ensure!(
             key.len() >= MIN_COOKIE_KEY_BYTES,
             "cookieKey must have at least {MIN_COOKIE_KEY_BYTES} bytes; generate it with: openssl rand -base64 32"
@@ -110,6 +120,13 @@ impl Hosted {
             mapping,
             successors: Cache::new(256),
         })
+    }
+
+    /// Reports a wrong address or CA before anyone signs in. An outage of the issuer must not prevent the start.
+    pub(crate) async fn check_issuer(self: Arc<Self>) {
+        if let Err(error) = self.issuer.challenge().await {
+            tracing::warn!(error = format!("{error:#}"), "sign-in is not possible yet");
+        }
     }
 
     /// Returns the cookies of a refreshed session too, or `None` if the user must sign in.
@@ -298,6 +315,8 @@ fn redirect(target: &str, cookies: Vec<HeaderValue>) -> Response {
 }
 
 fn failed(message: impl Into<String>) -> Problem {
+    let message = message.into();
+    tracing::info!(error = ?message, "a sign-in failed");
     Problem::new(StatusCode::UNAUTHORIZED, "The sign-in failed", message)
         .with_link("Try again", "/".to_owned())
 }

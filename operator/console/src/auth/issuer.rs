@@ -76,9 +76,10 @@ impl Issuer {
             .https_only(true)
             .redirect(reqwest::redirect::Policy::none());
         if let Some(ca) = ca {
-            http = http.tls_certs_only(
-                reqwest::Certificate::from_pem_bundle(ca).context("ca.crt is not in PEM format")?,
-            );
+            let certificates = reqwest::Certificate::from_pem_bundle(ca)
+                .ok()
+                .filter(|all| !all.is_empty());
+            http = http.tls_certs_only(certificates.context("ca.crt has no certificate in PEM format")?);
         }
         Ok(Self {
             url: url.context("--issuer must be an HTTPS URL")?,

@@ -6,6 +6,7 @@ pub(crate) mod guard;
 pub(crate) mod hosted;
 mod issuer;
 pub(crate) mod local;
+pub(crate) mod peer;
 
 use std::sync::Arc;
 

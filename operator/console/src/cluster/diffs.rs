@@ -1,9 +1,11 @@
 //! Reads, verifies and caches the diffs of plans.
 
-use std::sync::Arc;
+use std::{ops::Range, sync::Arc};
 
 use anyhow::Context;
-use ashlar_api::{PlanDiff, PlanDifference, PlanRef, compare_plans};
+use ashlar_api::{PlanDiff, PlanRef, compare_plans};
+use ashlar_client::{diff, workspace::is_valid_name};
+use axum::{body::Bytes, http::StatusCode};
 use quick_cache::{Weighter, sync::Cache};
 use tokio::{
     sync::{OwnedSemaphorePermit, Semaphore},
@@ -12,12 +14,17 @@ use tokio::{
 
 use super::access::Access;
 use crate::{
-    model::changes::ChangeList,
+    model::{changes::ChangeList, text::clip},
     problem::{Problem, Result},
 };
 
-const CACHE_BYTES: u64 = 48 << 20;
-const CACHED_COMPARISONS: usize = 16;
+const CACHE_BYTES: u64 = 64 << 20;
+/// A larger diff would not stay in the cache, and each update of its page would decode it again.
+const MAX_LIST_BYTES: usize = 56 << 20;
+const CACHED_RESULTS: usize = 128;
+const MAX_DIFFERENCES: usize = 50;
+const MAX_DIFFERENCE_CHARACTERS: usize = 1000;
+const MAX_DOWNLOADS: usize = 4;
 const ADVICE: &str = "Reconcile the Workspace to publish a new plan.";
 
 /// Identifies a diff. With the namespace, a tenant's status cannot refer to another tenant's cached diff.
@@ -46,41 +53,49 @@ impl DiffKey {
         }
     }
 
-    async fn authorize(&self, access: &Access) -> Result<()> {
-        let is_allowed = ashlar_client::workspace::is_valid_name(&self.name)
-            && access.may("get", "plans", &self.namespace, &self.name).await?;
-        is_allowed.then_some(()).ok_or_else(|| {
-            Problem::forbidden("You may not read Plans in this namespace. The ClusterRole ashlar-plan-viewer grants this permission.")
-        })
-    }
-
     async fn read(&self, access: &Access) -> Result<PlanDiff> {
         let reference = PlanRef {
             name: self.name.clone(),
             parts: self.parts,
             checksum: self.checksum.clone(),
         };
-        Ok(
-            ashlar_client::diff::read(&access.client(&self.namespace), &reference, &self.digest, ADVICE)
-                .await?,
-        )
+        Ok(diff::read(&access.client(&self.namespace), &reference, &self.digest, ADVICE).await?)
     }
 }
+
+async fn authorize(access: &Access, namespace: &str, name: &str) -> Result<()> {
+    let is_allowed = is_valid_name(name) && access.may("get", "plans", namespace, name).await?;
+    is_allowed.then_some(()).ok_or_else(|| {
+        Problem::forbidden("You may not read Plans in this namespace. The ClusterRole ashlar-plan-viewer grants this permission.")
+    })
+}
+
+/// How one plan differs from another.
+pub(crate) struct Differences {
+    pub(crate) first: Vec<String>,
+    pub(crate) omitted: usize,
+}
+
+/// `None` for a diff that is too large.
+type CachedList = Option<Arc<ChangeList>>;
 
 #[derive(Clone)]
 struct Size;
 
-impl Weighter<DiffKey, Arc<ChangeList>> for Size {
-    fn weight(&self, _: &DiffKey, list: &Arc<ChangeList>) -> u64 {
-        list.size() as u64
+impl Weighter<DiffKey, CachedList> for Size {
+    fn weight(&self, _: &DiffKey, list: &CachedList) -> u64 {
+        1024 + list.as_ref().map_or(0, |list| list.size() as u64)
     }
 }
 
 pub(crate) struct Diffs {
-    lists: Cache<DiffKey, Arc<ChangeList>, Size>,
-    comparisons: Cache<[DiffKey; 2], Arc<Vec<PlanDifference>>>,
-    /// A diff can unpack to 256 MiB, so only one request decodes at a time.
-    decoding: Arc<Semaphore>,
+    lists: Cache<DiffKey, CachedList, Size>,
+    comparisons: Cache<[DiffKey; 2], Arc<Differences>>,
+    /// By namespace and name.
+    references: Cache<[String; 2], PlanRef>,
+    /// A diff can unpack to 256 MiB, so only one request reads at a time.
+    reading: Arc<Semaphore>,
+    downloads: Arc<Semaphore>,
 }
 
 impl Default for Diffs {
@@ -88,43 +103,91 @@ impl Default for Diffs {
         Self {
             // With few expected items, the cache has one shard, which can hold a large diff.
             lists: Cache::with_weighter(16, CACHE_BYTES, Size),
-            comparisons: Cache::new(CACHED_COMPARISONS),
-            decoding: Arc::new(Semaphore::new(1)),
+            comparisons: Cache::new(CACHED_RESULTS),
+            references: Cache::new(CACHED_RESULTS),
+            reading: Arc::new(Semaphore::new(1)),
+            downloads: Arc::new(Semaphore::new(MAX_DOWNLOADS)),
         }
     }
 }
 
 impl Diffs {
+    /// Completes the name of a diff, as a Run has it. Returns `None` if the diff has been pruned.
+    pub(crate) async fn find(&self, access: &Access, namespace: &str, name: &str) -> Result<Option<PlanRef>> {
+        authorize(access, namespace, name).await?;
+        let key = [namespace, name].map(str::to_owned);
+        if let Some(reference) = self.references.get(&key) {
+            return Ok(Some(reference));
+        }
+        let _permit = self.reading.acquire().await;
+        let found = diff::find(&access.client(namespace), name).await?;
+        Ok(found.inspect(|reference| self.references.insert(key, reference.clone())))
+    }
+
     pub(crate) async fn changes(&self, access: &Access, key: &DiffKey) -> Result<Arc<ChangeList>> {
-        key.authorize(access).await?;
+        authorize(access, &key.namespace, &key.name).await?;
         let read = async {
-            let permit = self.decoding.clone().acquire_owned().await.ok();
+            let permit = self.reading.clone().acquire_owned().await.ok();
             let diff = key.read(access).await?;
-            decode(permit, || ChangeList::of(diff)).await
+            let list = decode(permit, || ChangeList::of(diff)).await?;
+            Result::<_>::Ok((list.size() <= MAX_LIST_BYTES).then(|| Arc::new(list)))
         };
-        self.lists.get_or_insert_async(key, read).await
+        let list = self.lists.get_or_insert_async(key, read).await?;
+        list.ok_or_else(|| {
+            Problem::new(
+                StatusCode::CONFLICT,
+                "The diff is too large",
+                "It is too large for the console. Read it with kubectl ashlar plan.",
+            )
+        })
     }
 
     /// How the second plan differs from the first.
-    pub(crate) async fn compare(
-        &self,
-        access: &Access,
-        keys: [DiffKey; 2],
-    ) -> Result<Arc<Vec<PlanDifference>>> {
+    pub(crate) async fn compare(&self, access: &Access, keys: [DiffKey; 2]) -> Result<Arc<Differences>> {
         for key in &keys {
-            key.authorize(access).await?;
+            authorize(access, &key.namespace, &key.name).await?;
         }
         let read = async {
-            let permit = self.decoding.clone().acquire_owned().await.ok();
+            let permit = self.reading.clone().acquire_owned().await.ok();
             let without_text = |diff| PlanDiff {
                 text: String::new(),
                 ..diff
             };
             let earlier = without_text(keys[0].read(access).await?);
             let later = without_text(keys[1].read(access).await?);
-            decode(permit, move || compare_plans(&earlier, &later)).await
+            let all = decode(permit, move || compare_plans(&earlier, &later)).await?;
+            let first = all
+                .iter()
+                .take(MAX_DIFFERENCES)
+                .map(|difference| clip(&difference.to_string(), MAX_DIFFERENCE_CHARACTERS));
+            Ok(Arc::new(Differences {
+                first: first.collect(),
+                omitted: all.len().saturating_sub(MAX_DIFFERENCES),
+            }))
         };
         self.comparisons.get_or_insert_async(&keys, read).await
+    }
+
+    /// A part of the text, without a copy. A slow download keeps its diff in memory, so their number is limited.
+    pub(crate) fn download(&self, list: Arc<ChangeList>, range: Range<usize>) -> Result<Bytes> {
+        struct Download(
+            Arc<ChangeList>,
+            #[expect(dead_code, reason = "dropping it releases the permit")] OwnedSemaphorePermit,
+        );
+        impl AsRef<[u8]> for Download {
+            fn as_ref(&self) -> &[u8] {
+                self.0.text.as_bytes()
+            }
+        }
+        let busy = |_| {
+            Problem::new(
+                StatusCode::TOO_MANY_REQUESTS,
+                "Too many plans are being downloaded",
+                "Try again shortly.",
+            )
+        };
+        let permit = self.downloads.clone().try_acquire_owned().map_err(busy)?;
+        Ok(Bytes::from_owner(Download(list, permit)).slice(range))
     }
 }
 
@@ -132,9 +195,9 @@ impl Diffs {
 async fn decode<T: Send + 'static>(
     permit: Option<OwnedSemaphorePermit>,
     work: impl FnOnce() -> serde_json::Result<T> + Send + 'static,
-) -> Result<Arc<T>> {
+) -> Result<T> {
     let (decoded, _) = spawn_blocking(move || (work(), permit))
         .await
         .map_err(anyhow::Error::new)?;
-    Ok(Arc::new(decoded.context("The diff is malformed")?))
+    Ok(decoded.context("The diff is malformed")?)
 }

@@ -8,6 +8,8 @@ pub(crate) enum Action {
     Destroy,
     Replace,
     Forget,
+    /// An Operation taints, untaints or restores an object.
+    Edit,
     Update,
     Create,
     Import,
@@ -20,7 +22,7 @@ pub(crate) enum Action {
 
 impl Action {
     /// Reads the `actions` of Terraform's JSON plan, or the single `action` of a status. An unknown one counts as an update.
-    pub(crate) fn parse(actions: &[&str], is_import: bool) -> Self {
+    pub(crate) fn parse(actions: &[&str], is_import: bool, is_move: bool) -> Self {
         match actions {
             ["delete"] => Self::Destroy,
             ["replace"] | [_, _] => Self::Replace,
@@ -29,7 +31,8 @@ impl Action {
             ["read"] => Self::Read,
             ["import"] => Self::Import,
             ["no-op"] if is_import => Self::Import,
-            ["no-op" | "move"] => Self::Move,
+            ["no-op" | "move"] if is_move => Self::Move,
+            ["no-op" | "taint" | "untaint" | "restore"] => Self::Edit,
             _ => Self::Update,
         }
     }
@@ -40,6 +43,7 @@ impl Action {
             Self::Destroy => ["destroy", "Destroy", "−"],
             Self::Replace => ["replace", "Replace", "±"],
             Self::Forget => ["forget", "Forget", "·"],
+            Self::Edit => ["edit", "State edit", "*"],
             Self::Update => ["update", "Update", "~"],
             Self::Create => ["create", "Create", "+"],
             Self::Import => ["import", "Import", "←"],
@@ -79,6 +83,10 @@ pub(crate) enum Section {
 }
 
 impl Section {
+    pub(crate) fn is_destructive(self) -> bool {
+        self == Self::Destructions
+    }
+
     pub(crate) fn title(self) -> &'static str {
         match self {
             Self::Destructions => "Destroyed or replaced",

@@ -41,7 +41,8 @@ pub(crate) struct Entry {
     pub(crate) address: String,
     pub(crate) action: Action,
     pub(crate) cause: Option<ChangeCause>,
-    range: Range<usize>,
+    /// Its part of the text.
+    pub(crate) range: Range<usize>,
 }
 
 #[derive(Deserialize)]
@@ -53,6 +54,7 @@ struct Document {
 #[derive(Deserialize)]
 struct Resource {
     address: String,
+    previous_address: Option<IgnoredAny>,
     deposed: Option<String>,
     cause: Option<ChangeCause>,
     change: Change,
@@ -71,6 +73,7 @@ impl ChangeList {
         let mut unseen = BTreeMap::<String, Entry>::new();
         for Resource {
             address,
+            previous_address,
             deposed,
             cause,
             change,
@@ -83,6 +86,7 @@ impl ChangeList {
             let action = Action::parse(
                 &Vec::from_iter(change.actions.iter().map(String::as_str)),
                 change.importing.is_some(),
+                previous_address.is_some(),
             );
             let entry = Entry {
                 address: address.clone(),
@@ -117,7 +121,7 @@ impl ChangeList {
             }
             list.entries.push(Entry {
                 address: change.address.clone(),
-                action: Action::parse(&[&change.action], change.imports),
+                action: Action::parse(&[&change.action], change.imports, change.moved_from.is_some()),
                 cause: change.cause,
                 range: start..list.text.len(),
             });
@@ -172,11 +176,12 @@ impl ChangeList {
 
 /// Returns `None` for a line that continues a heading, and for a deferred change.
 fn begin_entry(heading: &str, unseen: &mut BTreeMap<String, Entry>) -> Option<Entry> {
-    let (mut address, mut rest) = split_address(heading);
-    if let Some(destination) = rest.strip_prefix(" has moved to ") {
-        (address, rest) = split_address(destination);
-    }
+    let (source, rest) = split_address(heading);
+    let destination = rest.strip_prefix(" has moved to ");
+    let address = destination.unwrap_or(source);
     let action = match rest {
+        // A refresh-only plan has its moves in the drift section.
+        _ if destination.is_some() && !unseen.contains_key(address) => Action::Move,
         " has changed" | " has been deleted" => Action::Drift,
         " will be invoked" => Action::Invoke,
         _ => return unseen.remove(address),
@@ -284,7 +289,7 @@ Caused by drift:
             change("a.b", &["update"]),
             change("a.c", &["create"]),
             change(r#"module.m["x. \"y"].a.c"#, &["delete", "create"]),
-            change("a.new", &["no-op"]),
+            change("a.tainted", &["no-op"]),
             deposed,
         ];
         let list =
@@ -302,6 +307,7 @@ Caused by drift:
             [
                 (Action::Destroy, ("", "a.b (deposed object 0f)"), 3),
                 (Action::Replace, (r#"module.m["x. \"y"]"#, "a.c"), 4),
+                (Action::Edit, ("", "a.tainted"), 0),
                 (Action::Update, ("", "a.b"), 7),
                 (Action::Create, ("", "a.c"), 0),
                 (Action::Move, ("", "a.new"), 3),

@@ -1,6 +1,9 @@
 //! Divides the lines of a diff into parts that have a color. No text is changed.
 
-const MAX_LINE_BYTES: usize = 2000;
+/// These limits bound the size of a page.
+const MAX_BYTES: usize = 24 << 10;
+const MAX_LINES: usize = 400;
+const MAX_PARTS: usize = 12;
 const PHRASES: [(&str, &str); 5] = [
     ("# forces replacement", "forces"),
     ("(known after apply)", "placeholder"),
@@ -22,17 +25,15 @@ pub(crate) struct Line<'a> {
     pub(crate) parts: Vec<(&'a str, &'static str)>,
 }
 
-pub(crate) fn excerpt(text: &str, max_lines: usize) -> Excerpt<'_> {
-    let mut all = text.lines();
-    let shown = Vec::from_iter(all.by_ref().take(max_lines));
+pub(crate) fn excerpt(text: &str) -> Excerpt<'_> {
+    let mut all = text[..text.floor_char_boundary(MAX_BYTES)].lines();
     Excerpt {
-        is_cut: all.next().is_some() || shown.iter().any(|text| text.len() > MAX_LINE_BYTES),
-        lines: shown.into_iter().map(line).collect(),
+        lines: all.by_ref().take(MAX_LINES).map(line).collect(),
+        is_cut: all.next().is_some() || text.len() > MAX_BYTES,
     }
 }
 
-fn line(text: &str) -> Line<'_> {
-    let (mut rest, omitted) = text.split_at(text.floor_char_boundary(MAX_LINE_BYTES));
+fn line(mut rest: &str) -> Line<'_> {
     let sign = rest.trim_start().split(' ').next().unwrap_or_default();
     let class = match sign {
         "+" => "added",
@@ -47,16 +48,24 @@ fn line(text: &str) -> Line<'_> {
         parts.push((start, "sign"));
         rest = others;
     }
-    while let Some((index, phrase, class)) = PHRASES
-        .iter()
-        .filter_map(|(phrase, class)| Some((rest.find(phrase)?, *phrase, *class)))
-        .min()
+    // A phone omits the spaces that align the values.
+    if let Some((padded, _)) = rest.split_once(" = ") {
+        let name = padded.trim_end_matches(' ');
+        if name.len() < padded.len() && !name.trim_start().contains(' ') {
+            parts.extend([(name, ""), (&padded[name.len()..], "padding")]);
+            rest = &rest[padded.len()..];
+        }
+    }
+    while parts.len() < MAX_PARTS
+        && let Some((index, phrase, class)) = PHRASES
+            .iter()
+            .filter_map(|(phrase, class)| Some((rest.find(phrase)?, *phrase, *class)))
+            .min()
     {
         parts.extend([(&rest[..index], ""), (phrase, class)]);
         rest = &rest[index + phrase.len()..];
     }
     parts.push((rest, ""));
-    parts.extend((!omitted.is_empty()).then_some((" (truncated)", "placeholder")));
     Line { class, parts }
 }
 
@@ -66,15 +75,17 @@ mod tests {
 
     #[test]
     fn the_parts_of_a_line_have_all_its_text() {
-        let text = r#"  ~ id = "a" -> (known after apply) # forces replacement"#;
+        let text = r#"  ~ id   = "a" -> (known after apply) # forces replacement"#;
         let Line { class, parts } = line(text);
         assert_eq!(
             (class, String::from_iter(parts.iter().map(|part| part.0))),
             ("changed", text.to_owned())
         );
-        assert!(parts.contains(&("# forces replacement", "forces")));
-        assert!(
-            !excerpt("a\nb", 2).is_cut && excerpt("a\nb", 1).is_cut && excerpt(&"é".repeat(1001), 1).is_cut
+        assert!(parts.contains(&("# forces replacement", "forces")) && parts.contains(&("  ", "padding")));
+        assert_eq!(
+            [("a\n", 400), ("a\n", 401), ("é", 13_000)]
+                .map(|(text, count)| excerpt(&text.repeat(count)).is_cut),
+            [false, true, true]
         );
     }
 }

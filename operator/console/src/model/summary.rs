@@ -146,8 +146,12 @@ impl Counts {
         }
     }
 
+    /// Adds the moves, which the one-line summary omits.
     pub(crate) fn of(summary: &PlanSummary) -> Self {
-        Self::parse(&summary.text)
+        match summary.moves {
+            0 => Self::parse(&summary.text),
+            moves => Self::parse(&format!("{}, {moves} moved", summary.text)),
+        }
     }
 }
 
@@ -161,7 +165,9 @@ pub(crate) struct Summary {
     pub(crate) since: Option<Timestamp>,
     /// The digest and the counts of a plan that is not applied yet.
     pub(crate) pending: Option<(String, Counts)>,
+    /// The approvals that count towards every requirement.
     pub(crate) approvals: usize,
+    pub(crate) is_deleted: bool,
     pub(crate) resources: i64,
     pub(crate) dependencies: BTreeSet<WorkspaceKey>,
     pub(crate) drift: Option<DriftStatus>,
@@ -183,10 +189,14 @@ impl Summary {
             message: clip(message, MAX_MESSAGE_CHARACTERS),
             since: changed_at.max(pending.map(|plan| plan.created_at.0)),
             pending: pending.map(|plan| (plan.digest.clone(), Counts::of(&plan.summary))),
-            approvals: status
-                .approval
-                .as_ref()
-                .map_or(0, |approval| approval.approvers.len()),
+            approvals: status.approval.as_ref().map_or(0, |approval| {
+                approval
+                    .approvers
+                    .iter()
+                    .filter(|approver| approver.message.is_none())
+                    .count()
+            }),
+            is_deleted: workspace.metadata.deletion_timestamp.is_some(),
             resources: status.state.as_ref().map_or(0, |state| state.resource_count),
             dependencies: workspace.spec.dependencies(&key.namespace),
             drift: drift::pending(workspace).filter(|drift| drift.count > 0).cloned(),
@@ -207,6 +217,7 @@ impl Summary {
             since: None,
             pending: None,
             approvals: 0,
+            is_deleted: metadata.deletion_timestamp.is_some(),
             resources: 0,
             dependencies: BTreeSet::new(),
             drift: None,
@@ -237,6 +248,14 @@ pub(crate) fn explanation(status: &WorkspaceStatus, health: Health) -> (&str, &s
                     .map_or(message, |(start, _)| start),
             )
         }),
+        Health::Uncertain => Some((
+            "UncertainChanges",
+            "A run was interrupted, and some of its changes may have taken effect.",
+        )),
+        Health::Suspended => Some((
+            "Suspended",
+            "No plan or apply starts until the Workspace is resumed.",
+        )),
         Health::Failed => find("Ready", "False")
             .or(failure)
             .or(find("SourceReady", "False")),

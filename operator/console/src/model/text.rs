@@ -35,6 +35,25 @@ pub(crate) fn short_hash(text: &str) -> String {
     }
 }
 
+/// Shortens the digests and commits in a message.
+pub(crate) fn with_short_hashes(message: &str) -> String {
+    let runs = message.split_inclusive(|c: char| !c.is_ascii_hexdigit());
+    String::from_iter(runs.flat_map(|run| {
+        let (digits, end) = run.split_at(run.find(|c: char| !c.is_ascii_hexdigit()).unwrap_or(run.len()));
+        [if digits.len() < 40 { digits } else { &digits[..12] }, end]
+    }))
+}
+
+/// Removes the escapes that Terraform's JSON has for `<`, `>` and `&`. Numbers keep all their digits.
+pub(crate) fn readable_json(json: &str) -> String {
+    let unescape = |part: &str| {
+        part.replace(r"\u003c", "<")
+            .replace(r"\u003e", ">")
+            .replace(r"\u0026", "&")
+    };
+    Vec::from_iter(json.split(r"\\").map(unescape)).join(r"\\")
+}
+
 pub(crate) fn time(time: &Timestamp) -> String {
     time.strftime("%Y-%m-%d %H:%M UTC").to_string()
 }
@@ -69,5 +88,18 @@ mod tests {
             ["5 ms", "1.5 s", "1 min 1 s", "1 h 1 min"]
         );
         assert_eq!([clip("ééé", 3), clip("éééé", 3)], ["ééé", "éé…"]);
+    }
+
+    #[test]
+    fn hashes_and_escapes_are_made_readable() {
+        let message = format!("Applied sha256:{}. A faded café", "0f".repeat(32));
+        assert_eq!(
+            with_short_hashes(&message),
+            "Applied sha256:0f0f0f0f0f0f. A faded café"
+        );
+        assert_eq!(
+            readable_json(r#""\u003c \\u003c \\\u0026""#),
+            r#""< \\u003c \\&""#
+        );
     }
 }

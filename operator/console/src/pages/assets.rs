@@ -9,12 +9,15 @@ use axum::{
 };
 use sha2::{Digest, Sha256};
 
+const STYLES: &str = concat!(
+    include_str!("../../assets/base.css"),
+    include_str!("../../assets/navigation.css"),
+    include_str!("../../assets/components.css"),
+    include_str!("../../assets/pages.css"),
+    include_str!("../../assets/narrow.css")
+);
 const FILES: [(&str, &str, &str); 3] = [
-    (
-        "/assets/console.css",
-        "text/css; charset=utf-8",
-        include_str!("../../assets/console.css"),
-    ),
+    ("/assets/console.css", "text/css; charset=utf-8", STYLES),
     (
         "/assets/console.js",
         "text/javascript; charset=utf-8",

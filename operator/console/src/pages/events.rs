@@ -118,7 +118,9 @@ pub(super) async fn stream(
     let mut watches = if topic.workspace.is_some() || topic.run.is_some() || topic.pull_requests {
         topic.watch(&visitor.access).await?
     } else {
-        let fleets = scope::open(&console, &visitor.access, &headers, &topic.namespace).await?;
+        let fleets = scope::open(&console, &visitor.access, &headers, &topic.namespace)
+            .await?
+            .fleets;
         fleets.into_iter().map(|fleet| fleet.changes()).collect()
     };
     // A stream without a watch stays open too.

@@ -41,6 +41,8 @@ pub(super) struct Listing {
     filter: Filter,
     /// False if no namespace is known in which the user may list Workspaces.
     has_access: bool,
+    /// The namespaces that are shown, if the user may have access to others too.
+    found: Option<Vec<String>>,
     cookie: Option<[(&'static str, String); 1]>,
 }
 
@@ -56,10 +58,12 @@ impl FromRequestParts<Arc<Console>> for Listing {
         let Query(mut filter) =
             Query::<Filter>::try_from_uri(&parts.uri).map_err(|error| Problem::invalid(error.body_text()))?;
         filter.namespace = filter.namespace.trim().to_owned();
-        let fleets = scope::open(console, &visitor.access, &parts.headers, &filter.namespace).await?;
+        let scope::Scope { fleets, found } =
+            scope::open(console, &visitor.access, &parts.headers, &filter.namespace).await?;
         Ok(Self {
             visitor,
             has_access: !fleets.is_empty(),
+            found,
             all: try_join_all(fleets.into_iter().map(Fleet::summaries))
                 .await?
                 .concat(),

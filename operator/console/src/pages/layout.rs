@@ -3,7 +3,9 @@
 use ashlar_api::ConsoleUrl;
 use askama::Template;
 use axum::{
+    body::to_bytes,
     extract::Request,
+    http::StatusCode,
     middleware::Next,
     response::{Html, IntoResponse, Response},
 };
@@ -14,6 +16,7 @@ use crate::{
     problem::{Problem, Result},
 };
 
+const MAX_REJECTION_BYTES: usize = 4096;
 /// The path and label of each page in the navigation.
 const SECTIONS: [(&str, &str); 4] = [
     ("/", "Inbox"),
@@ -86,8 +89,14 @@ struct ProblemPage {
 /// Gives a [`Problem`] its body.
 pub(crate) async fn explain_problem(request: Request, next: Next) -> Response {
     let (mut head, body) = next.run(request).await.into_parts();
-    let Some(problem) = head.extensions.remove::<Problem>() else {
-        return Response::from_parts(head, body);
+    let problem = match head.extensions.remove::<Problem>() {
+        Some(problem) => problem,
+        // An extractor rejects a malformed query or form with plain text.
+        None if [StatusCode::BAD_REQUEST, StatusCode::UNPROCESSABLE_ENTITY].contains(&head.status) => {
+            let cause = to_bytes(body, MAX_REJECTION_BYTES).await.unwrap_or_default();
+            Problem::invalid(String::from_utf8_lossy(&cause))
+        }
+        None => return Response::from_parts(head, body),
     };
     if problem.status.is_server_error() {
         tracing::warn!(error = problem.message, "a request failed");
@@ -98,6 +107,7 @@ pub(crate) async fn explain_problem(request: Request, next: Next) -> Response {
         ..Layout::default()
     };
     head.headers.remove("content-length");
+    head.headers.remove("content-type");
     (
         head,
         Html(ProblemPage { layout, problem }.render().unwrap_or_default()),

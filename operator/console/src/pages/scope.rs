@@ -21,13 +21,28 @@ const MAX_REMEMBERED: usize = 20;
 const MAX_CANDIDATES: u32 = 100;
 const CONCURRENT_REVIEWS: usize = 10;
 
+pub(super) struct Scope {
+    pub(super) fleets: Vec<Fleet>,
+    /// The namespaces that were found, if the user may have access to others too.
+    pub(super) found: Option<Vec<String>>,
+}
+
+impl Scope {
+    fn of(fleet: Fleet) -> Self {
+        Self {
+            fleets: vec![fleet],
+            found: None,
+        }
+    }
+}
+
 /// The Workspaces of `namespace`, or if it is empty, of every namespace that is known and readable.
 pub(super) async fn open(
     console: &Console,
     access: &Access,
     headers: &HeaderMap,
     namespace: &str,
-) -> Result<Vec<Fleet>> {
+) -> Result<Scope> {
     if !namespace.is_empty() {
         check_name(namespace)?;
         let fleet = console.fleets.open(access, namespace).await?.ok_or_else(|| {
@@ -35,12 +50,13 @@ pub(super) async fn open(
                 "You may not list Workspaces in namespace {namespace}. The ClusterRole ashlar-viewer grants this permission."
             ))
         })?;
-        return Ok(vec![fleet]);
+        return Ok(Scope::of(fleet));
     }
     let mut candidates = BTreeSet::from_iter(console.namespaces.iter().cloned());
+    let mut is_complete = true;
     if candidates.is_empty() {
         if let Some(fleet) = console.fleets.open(access, "").await? {
-            return Ok(vec![fleet]);
+            return Ok(Scope::of(fleet));
         }
         candidates.extend(
             remembered(headers)
@@ -51,12 +67,21 @@ pub(super) async fn open(
         let listed = api
             .list_metadata(&ListParams::default().limit(MAX_CANDIDATES))
             .await;
+        is_complete = listed
+            .as_ref()
+            .is_ok_and(|list| list.metadata.continue_.as_ref().is_none_or(String::is_empty));
         candidates.extend(listed.into_iter().flatten().map(|namespace| namespace.name_any()));
     }
-    let opened = stream::iter(candidates)
-        .map(|namespace| async move { console.fleets.open(access, &namespace).await });
-    let fleets: Vec<_> = opened.buffered(CONCURRENT_REVIEWS).try_collect().await?;
-    Ok(fleets.into_iter().flatten().collect())
+    let opened = stream::iter(candidates).map(|namespace| async move {
+        let fleet = console.fleets.open(access, &namespace).await?;
+        Ok::<_, Problem>(fleet.map(|fleet| (namespace, fleet)))
+    });
+    let opened: Vec<_> = opened.buffered(CONCURRENT_REVIEWS).try_collect().await?;
+    let (found, fleets) = opened.into_iter().flatten().unzip();
+    Ok(Scope {
+        fleets,
+        found: (!is_complete).then_some(found),
+    })
 }
 
 fn remembered(headers: &HeaderMap) -> impl Iterator<Item = &str> {

@@ -118,15 +118,22 @@ impl Redactor {
     fn excerpt(&self, diag: &Diag, sources: &Sources, message: &str) -> Option<SourceExcerpt> {
         let span = diag.primary_span().filter(|_| diag.is_error())?;
         let (source, range) = (sources.get(span.file)?, sources.resolve(span)?);
-        // Variable files and values have no syntax that separates a mistyped secret from a name.
+        // In a variable file, and after a syntax error, a secret can look like a name.
         if ![".tf", ".tofu"]
             .iter()
             .any(|suffix| source.name.ends_with(suffix))
         {
             return None;
         }
-        let first = range.start.line as usize;
-        let last = (range.end.line as usize).min(first + MAX_EXCERPT_LINES - 1);
+        if ashlar_syntax::parse_file(sources, span.file)
+            .1
+            .iter()
+            .any(Diag::is_error)
+        {
+            return None;
+        }
+        let first = range.start.line;
+        let last = range.end.line.min(first + MAX_EXCERPT_LINES - 1);
         let lines = ashlar_syntax::masked_lines(source, first..=last, |text| {
             message.contains(&format!("\"{text}\""))
         });
@@ -218,13 +225,18 @@ mod tests {
     fn an_excerpt_shows_only_the_literals_that_the_error_quotes() {
         let mut sources = Sources::new();
         let text = "a = [\"west\", \"hunter22\"]\n";
-        let excerpts = ["main.tf", "prod.tfvars"].map(|name| {
+        let excerpts = [
+            ("main.tf", text),
+            ("prod.tfvars", text),
+            ("main.tf", "a = \"b\"hunter22\"\n"),
+        ]
+        .map(|(name, text)| {
             let span = ashlar_diag::Span::new(sources.add(name, text), 0, 1);
             let diags = Diags::from(Diag::error("Bad value", "Got \"west\".").at(span));
             let diagnostic = Redactor::default().diagnostics(&diags, &sources).remove(0);
             diagnostic.source.map(|source| source.lines.concat())
         });
-        assert_eq!(excerpts, [Some("a = [\"west\", \"…\"]".to_owned()), None]);
+        assert_eq!(excerpts, [Some("a = [\"west\", \"…\"]".to_owned()), None, None]);
     }
 
     #[test]

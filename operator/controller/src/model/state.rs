@@ -72,7 +72,7 @@ pub(crate) fn state_status(slot: &Slot, stored: &Recovered) -> Option<StateStatu
 }
 
 /// The first addresses, and the number of others.
-fn managed_addresses(stored: &Recovered) -> (Vec<String>, Option<i64>) {
+pub(crate) fn managed_addresses(stored: &Recovered) -> (Vec<String>, Option<i64>) {
     let mut managed = ashlar_state::instances(&stored.state)
         .filter(|address| address.resource.resource.mode == ashlar_addr::Mode::Managed);
     let (mut addresses, mut bytes) = (Vec::new(), 0);

@@ -55,7 +55,7 @@ use std::{
     time::{Duration, Instant},
 };
 
-use ashlar_api::Workspace;
+use ashlar_api::{Workspace, WorkspaceStatus};
 use jiff::Timestamp;
 use kube::runtime::controller::Action;
 use tracing::Instrument;
@@ -267,7 +267,17 @@ async fn read_and_observe(
 /// a state that the run deletes could look like a lost one.
 fn must_publish_first(observed: &Observed, decision: &Decision) -> bool {
     let recorded = observed.workspace.status.as_ref();
-    let is_recorded = recorded.and_then(|status| status.state.as_ref()) == observed.status.state.as_ref()
+    // An older CRD drops the addresses, so waiting for them would never end.
+    let identity = |status: &WorkspaceStatus| {
+        let state = status.state.as_ref()?;
+        Some((
+            state.secret.clone(),
+            state.lineage.clone(),
+            state.serial,
+            state.resource_count,
+        ))
+    };
+    let is_recorded = recorded.and_then(identity) == identity(&observed.status)
         && recorded.and_then(|status| status.continuation.as_ref()) == observed.status.continuation.as_ref()
         && recorded.map_or(0, |status| status.holds_version) == observed.status.holds_version;
     decision.run_kind().is_some()

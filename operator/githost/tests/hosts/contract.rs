@@ -278,6 +278,7 @@ async fn statuses(host: &dyn GitHost, client: &Host) -> Result<()> {
     let pull = open(host, "statuses")?;
     host.protect(DEFAULT_BRANCH, CONTEXT)?;
     let success = Status {
+        target_url: None,
         state: git_hosts::StatusState::Success,
         description: "Passed".to_owned(),
     };

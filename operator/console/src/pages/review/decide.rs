@@ -5,7 +5,7 @@ use ashlar_client::{approval, plan, user::current_user, workspace};
 use axum::{Extension, Form, extract::State, http::StatusCode, response::Redirect};
 use serde::Deserialize;
 
-use super::subject::{Records, Stage};
+use super::subject::{Records, Stage, UNPUBLISHED};
 use crate::{
     auth::Visitor,
     cluster::access::Access,
@@ -19,7 +19,7 @@ pub(in crate::pages) struct Submission {
     decision: ApprovalDecision,
     /// The digest and the inputs that the page displayed.
     digest: String,
-    inputs: String,
+    inputs: Option<String>,
     pull_request: Option<String>,
     #[serde(default)]
     comment: String,
@@ -68,18 +68,16 @@ pub(in crate::pages) async fn decide(
         runs: &[],
         pull_request: pull_request.as_ref(),
     };
-    let subject = match form.pull_request {
-        Some(_) => records.preview(&form.digest),
-        None => records.find(&form.digest),
-    };
-    let subject = subject.filter(|subject| subject.is_decidable());
+    // The page of a preview shows the Workspace's own plan after the merge, if it has the same digest.
+    let subject = records
+        .find(&form.digest)
+        .filter(|subject| subject.is_decidable());
     let is_accepted = match (form.decision, &subject) {
         (ApprovalDecision::Approve, Some(subject)) => subject.stage == Stage::Open,
         (ApprovalDecision::Approve, None) => false,
         // The rejection of a replaced plan still holds its changes.
         (ApprovalDecision::Reject, _) => {
-            subject.is_some()
-                || (form.pull_request.is_none() && plan::earlier(&workspace, Some(&form.digest)).is_some())
+            subject.is_some() || plan::earlier(&workspace, Some(&form.digest)).is_some()
         }
     };
     if !is_accepted {
@@ -90,24 +88,27 @@ pub(in crate::pages) async fn decide(
                 .with_link("See what changed", page),
         );
     }
-    // As in the plugin, a diff that is modified or that the user cannot read prevents an approval.
+    // An author can turn off the diff. As in the plugin, an interactive approval needs one that the user can read and verify.
     if let Some(subject) = subject
         .as_ref()
         .filter(|_| form.decision == ApprovalDecision::Approve)
-        && let Some(key) = subject.diff_key(&access, &workspace).await?
     {
-        console.diffs.changes(&access, &key).await?;
+        let key = subject.diff_key(&console.diffs, &access, &workspace).await?;
+        console
+            .diffs
+            .changes(&access, &key.ok_or_else(|| Problem::not_found(UNPUBLISHED))?)
+            .await?;
     }
     let user = current_user(&client).await?;
     let mut object = approval::new(
         &workspace,
-        pull_request.as_ref(),
+        subject.and_then(|subject| subject.pull_request),
         &user,
         form.decision,
         &form.digest,
         None,
     );
-    object.spec.inputs = Some(form.inputs);
+    object.spec.inputs = form.inputs;
     object.spec.comment =
         Some(form.comment.trim().replace("\r\n", "\n")).filter(|comment| !comment.is_empty());
     approval::create(&client, &object, false).await?;

@@ -2,22 +2,52 @@
 
 use std::collections::BTreeMap;
 
-use ashlar_api::{ApprovalDecision, ApprovalStatus, PlanApproval};
+use ashlar_api::{ApprovalDecision, ApprovalStatus, Approver, IgnoredApproval, PlanApproval};
 use jiff::Timestamp;
 use kube::ResourceExt;
+
+use super::subject::Subject;
+
+/// Which decisions the operator has counted.
+pub(super) struct Verdict<'a> {
+    approvers: &'a [Approver],
+    rejected_by: &'a [Approver],
+    ignored: &'a [IgnoredApproval],
+    /// Why the other decisions do not count. Absent if that is unknown.
+    others: Option<&'static str>,
+}
+
+impl<'a> Verdict<'a> {
+    /// `status` is set if the subject is the Workspace's latest plan. Once an apply has started, its Run is authoritative.
+    pub(super) fn of(subject: &Subject<'a>, status: Option<&'a ApprovalStatus>) -> Self {
+        let applied = subject.approval.filter(|_| subject.has_started());
+        let approvers = applied
+            .map(|approval| &approval.approvers)
+            .or(status.map(|status| &status.approvers));
+        Self {
+            approvers: approvers.map_or(&[], Vec::as_slice),
+            rejected_by: status.map_or(&[], |status| &status.rejected_by),
+            ignored: status.map_or(&[], |status| &status.ignored),
+            others: approvers.map(|_| match subject.has_started() {
+                true => "Not counted: the apply started without it",
+                false => "Waiting for the operator to count it",
+            }),
+        }
+    }
+}
 
 pub(super) struct Decision {
     pub(super) user: String,
     pub(super) is_approval: bool,
     pub(super) time: Option<Timestamp>,
     pub(super) comment: Option<String>,
-    /// Why it does not count.
+    /// Why it may not count, as a sentence without its period.
     pub(super) obstacle: Option<String>,
     object: String,
 }
 
-/// Each user's latest decision. `status` is the operator's verdict, if this is the Workspace's latest plan.
-pub(super) fn of(digest: &str, objects: &[PlanApproval], status: Option<&ApprovalStatus>) -> Vec<Decision> {
+/// Each user's latest decision.
+pub(super) fn of(digest: &str, objects: &[PlanApproval], verdict: &Verdict<'_>) -> Vec<Decision> {
     let mut objects = Vec::from_iter(objects.iter().filter(|object| object.spec.digest == digest));
     objects.sort_by_key(|object| object.creation_timestamp());
     let decisions = objects.into_iter().map(|object| Decision {
@@ -25,14 +55,11 @@ pub(super) fn of(digest: &str, objects: &[PlanApproval], status: Option<&Approva
         is_approval: object.spec.decision == ApprovalDecision::Approve,
         time: object.creation_timestamp().map(|time| time.0),
         comment: object.spec.comment.clone(),
-        obstacle: status.map(|_| "the operator has not processed it yet".to_owned()),
+        obstacle: verdict.others.map(str::to_owned),
         object: object.name_any(),
     });
     let mut by_user = BTreeMap::from_iter(decisions.map(|decision| (decision.user.clone(), decision)));
-    let Some(status) = status else {
-        return by_user.into_values().collect();
-    };
-    for (users, is_approval) in [(&status.approvers, true), (&status.rejected_by, false)] {
+    for (users, is_approval) in [(verdict.approvers, true), (verdict.rejected_by, false)] {
         for user in users {
             let recorded = by_user
                 .remove(&user.username)
@@ -44,13 +71,16 @@ pub(super) fn of(digest: &str, objects: &[PlanApproval], status: Option<&Approva
                 comment: recorded
                     .and_then(|recorded| recorded.comment)
                     .or(user.comment.clone()),
-                obstacle: None,
+                obstacle: user
+                    .message
+                    .as_ref()
+                    .map(|cause| format!("Not counted for every requirement: {cause}")),
                 object: user.plan_approval.clone(),
             };
             by_user.insert(user.username.clone(), decision);
         }
     }
-    for ignored in &status.ignored {
+    for ignored in verdict.ignored {
         let decision = by_user
             .entry(ignored.username.clone())
             .or_insert_with(|| Decision {
@@ -62,7 +92,7 @@ pub(super) fn of(digest: &str, objects: &[PlanApproval], status: Option<&Approva
                 object: ignored.plan_approval.clone(),
             });
         if decision.object == ignored.plan_approval {
-            decision.obstacle = Some(ignored.message.trim_end_matches('.').to_owned());
+            decision.obstacle = Some(format!("Not counted: {}", ignored.message.trim_end_matches('.')));
         }
     }
     by_user.into_values().collect()

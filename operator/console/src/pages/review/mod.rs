@@ -4,51 +4,45 @@ mod decide;
 mod decisions;
 mod selection;
 mod subject;
+mod view;
 
 use std::sync::Arc;
 
-use ashlar_api::{ApprovalState, PlanApproval, PlanDifference, PlanKind, escape_controls};
+use ashlar_api::PlanApproval;
 use ashlar_client::plan;
 use askama::Template;
 use axum::{
     Extension,
     extract::{Query, State},
-    http::StatusCode,
+    http::{StatusCode, header::CONTENT_TYPE},
     response::{IntoResponse, Redirect, Response},
 };
-use kube::ResourceExt;
 
 pub(super) use self::decide::decide;
 use self::{
     decide::read_pull_request,
-    decisions::Decision,
-    selection::{ROOT, ReviewQuery, Selection},
-    subject::{Records, Stage, Subject},
+    decisions::Verdict,
+    selection::{ReviewQuery, Selection},
+    subject::{Records, Stage, Subject, UNPUBLISHED},
+    view::{Comparison, Review},
 };
 use super::{
-    layout::{Layout, link, render},
+    layout::{Layout, render},
     state::{Console, Shared, Target},
-    tone::Tone,
     workspace::Header,
 };
 use crate::{
     auth::Visitor,
-    cluster::{access::Access, diffs::DiffKey},
-    model::{
-        action::{Section, cause_names},
-        changes::{ChangeList, Entry, split_module},
-        diff_lines::excerpt,
-        text,
+    cluster::{
+        access::Access,
+        diffs::{DiffKey, Differences},
     },
+    model::changes::ChangeList,
     problem::{Problem, Result},
 };
 
 /// A larger plan is compared with its predecessor only on request.
 const MAX_AUTOMATIC_COMPARISON: usize = 1000;
-const MAX_DIFFERENCES: usize = 50;
-const MAX_EXPANDED: usize = 5;
-const MAX_ENTRY_LINES: usize = 300;
-const UNPUBLISHED: &str = "The diff was not published, or has been pruned. See spec.history.plans.";
 
 #[derive(Template)]
 #[template(path = "no_plan.html")]
@@ -65,33 +59,6 @@ pub(super) async fn latest(Extension(visitor): Extension<Visitor>, target: Targe
         ),
         Err(_) => render(NoPlan { layout, header }),
     }
-}
-
-#[derive(Template)]
-#[template(path = "review.html")]
-struct Review<'a> {
-    layout: Layout,
-    header: &'a Header,
-    subject: &'a Subject<'a>,
-    query: &'a ReviewQuery,
-    url: String,
-    list: &'a ChangeList,
-    /// Why the diff is not shown.
-    obstacle: Option<String>,
-    selection: Selection<'a>,
-    decisions: Vec<Decision>,
-    comparison: Option<Comparison>,
-    may_decide: bool,
-    may_approve: bool,
-}
-
-/// How the plan differs from an earlier one.
-struct Comparison {
-    digest: String,
-    /// The number of the pull request on which the earlier plan was approved.
-    pull_request: Option<i64>,
-    /// Absent if it must be requested.
-    differences: Option<Result<Arc<Vec<PlanDifference>>>>,
 }
 
 pub(super) async fn page(
@@ -125,8 +92,6 @@ pub(super) async fn page(
     };
     let subject = records.find(&digest).ok_or_else(|| unknown_plan(&header))?;
     let diff = read_diff(&console, access, &records, &subject).await;
-    // A plan without a published diff can be approved by its digest, but not one whose diff cannot be verified.
-    let is_verified = diff.is_ok();
     let (key, list, obstacle) = match diff {
         Ok(Some((key, list))) => (Some(key), list, None),
         Err(problem) if problem.status == StatusCode::UNAUTHORIZED => return Err(problem),
@@ -177,12 +142,17 @@ pub(super) async fn page(
             });
         }
     }
-    let may_decide = subject.is_decidable() && decide::is_allowed(access, &header.workspace).await?;
+    // The rejection of a replaced plan still holds its changes.
+    let is_rejectable = subject.stage == Stage::Replaced
+        && subject.pull_request.is_none()
+        && plan::earlier(&header.workspace, Some(&digest)).is_some();
+    let may_decide =
+        (subject.is_decidable() || is_rejectable) && decide::is_allowed(access, &header.workspace).await?;
     let url = layout.urls.plan(namespace, &target.name, &digest);
     render(Review {
         selection: Selection::of(&list, &query, &url),
-        decisions: decisions::of(&digest, &approvals, verdict),
-        may_approve: may_decide && is_verified && subject.stage == Stage::Open,
+        decisions: decisions::of(&digest, &approvals, &Verdict::of(&subject, verdict)),
+        may_approve: may_decide && obstacle.is_none() && subject.stage == Stage::Open,
         may_decide,
         layout,
         header: &header,
@@ -201,7 +171,7 @@ pub(super) async fn text(
     Extension(visitor): Extension<Visitor>,
     target: Target,
     Query(query): Query<ReviewQuery>,
-) -> Result<String> {
+) -> Result<Response> {
     let (access, digest) = (&visitor.access, format!("sha256:{}", target.digest));
     let (_, header) = Header::read(&visitor, &target, "/plan").await?;
     let pull_request = read_pull_request(access, &target.namespace, query.pull_request.as_ref()).await?;
@@ -216,9 +186,12 @@ pub(super) async fn text(
         .await?
         .ok_or_else(|| Problem::not_found(UNPUBLISHED))?;
     let entry = query.entry.and_then(|position| list.entries.get(position));
-    Ok(escape_controls(
-        entry.map_or(&list.text, |entry| list.body(entry)),
-    ))
+    let range = entry.map_or(0..list.text.len(), |entry| entry.range.clone());
+    Ok((
+        [(CONTENT_TYPE, "text/plain; charset=utf-8")],
+        console.diffs.download(list, range)?,
+    )
+        .into_response())
 }
 
 fn unknown_plan(header: &Header) -> Problem {
@@ -232,7 +205,10 @@ async fn read_diff(
     records: &Records<'_>,
     subject: &Subject<'_>,
 ) -> Result<Option<(DiffKey, Arc<ChangeList>)>> {
-    let Some(key) = subject.diff_key(access, records.workspace).await? else {
+    let Some(key) = subject
+        .diff_key(&console.diffs, access, records.workspace)
+        .await?
+    else {
         return Ok(None);
     };
     let list = console.diffs.changes(access, &key).await?;
@@ -245,137 +221,10 @@ async fn compare(
     records: &Records<'_>,
     earlier: &Subject<'_>,
     later: DiffKey,
-) -> Result<Arc<Vec<PlanDifference>>> {
+) -> Result<Arc<Differences>> {
     let earlier = earlier
-        .diff_key(access, records.workspace)
+        .diff_key(&console.diffs, access, records.workspace)
         .await?
         .ok_or_else(|| Problem::not_found(UNPUBLISHED))?;
     console.diffs.compare(access, [earlier, later]).await
-}
-
-impl Review<'_> {
-    /// The label and the CSS class of the plan's badge.
-    fn badge(&self) -> (&'static str, &'static str) {
-        let state = self
-            .subject
-            .status
-            .and(self.header.status.approval.as_ref())
-            .map(|approval| approval.state);
-        match (self.subject.stage, state) {
-            (Stage::Open, None) if self.subject.pull_request.is_some() => ("Preview", "accent"),
-            (Stage::Open, Some(ApprovalState::Approved)) => ("Approved", "success"),
-            (Stage::Open, Some(ApprovalState::Rejected)) => ("Rejected", "danger"),
-            (Stage::Open, Some(ApprovalState::NotRequired)) => ("Needs no approval", "info"),
-            (Stage::Open, _) => ("Needs approval", "warning"),
-            (Stage::Denied, _) => ("Denied", "danger"),
-            (Stage::PlanOnly, _) => ("Plan only", "neutral"),
-            (Stage::NoChanges, _) => ("No changes", "success"),
-            (Stage::Started, _) => ("Apply started", "info"),
-            (Stage::Applied, _) => ("Applied", "success"),
-            (Stage::Replaced, _) => ("Replaced", "neutral"),
-            (Stage::Closed, _) => ("Pull request ended", "neutral"),
-        }
-    }
-
-    fn title(&self) -> String {
-        match (self.subject.pull_request, self.subject.kind) {
-            (Some(object), _) => format!("Preview of pull request {}", object.spec.number),
-            (_, PlanKind::Apply) => "Plan".to_owned(),
-            (_, PlanKind::Destroy) => "Destroy plan".to_owned(),
-            (_, PlanKind::Refresh) => "Refresh-only plan".to_owned(),
-            (_, PlanKind::Operation) => "State edit".to_owned(),
-        }
-    }
-
-    /// What the plan is waiting for.
-    fn outlook(&self) -> &str {
-        match (self.subject.stage, self.subject.pull_request) {
-            (Stage::Open, Some(_)) => "An approval counts after the merge, if the plan is then the same.",
-            (Stage::Denied, _) => "A PlanPolicy denies this plan, so it cannot be approved.",
-            (Stage::Open, None) => self.header.message(),
-            (Stage::PlanOnly, _) => "The Workspace is in PlanOnly mode, so it applies no plan.",
-            (Stage::NoChanges, _) => "There is nothing to approve.",
-            (Stage::Started, _) => "The apply has started, which uses up the approvals.",
-            (Stage::Applied, _) => "This plan was applied.",
-            (Stage::Replaced, _) => "Approvals of this plan do not count for another.",
-            (Stage::Closed, _) => {
-                "The pull request is merged or closed. Any further decision is on the Workspace's own plan."
-            }
-        }
-    }
-
-    fn has_checks(&self) -> bool {
-        let status = &self.header.status;
-        let has_obstacles =
-            self.subject.is_decidable() && !(status.holds.is_empty() && status.delays.is_empty());
-        has_obstacles || !self.subject.rules.is_empty() || !self.subject.warnings.is_empty()
-    }
-
-    /// A long list shows only its headings, except for a few destructions.
-    fn is_expanded(&self, entry: &Entry) -> bool {
-        let is_destruction = |entry: &Entry| entry.action.section() == Section::Destructions;
-        let mut shown = self.selection.page.items.iter();
-        self.obstacle.is_none()
-            && shown
-                .nth(MAX_EXPANDED)
-                .is_none_or(|(_, next)| is_destruction(entry) && !is_destruction(next))
-    }
-
-    fn is_read_only(&self) -> bool {
-        self.layout
-            .visitor
-            .as_ref()
-            .is_some_and(|visitor| visitor.access.is_read_only())
-    }
-
-    /// The review of `digest`, compared with `since`.
-    fn comparison_link(&self, digest: &str, since: &str) -> String {
-        let key = &self.header.summary.key;
-        let query = ReviewQuery {
-            since: Some(since.to_owned()),
-            ..self.query.without_filters()
-        };
-        link(&self.layout.urls.plan(&key.namespace, &key.name, digest), &query)
-    }
-
-    fn action_link(&self, action: &str) -> String {
-        link(
-            &self.url,
-            &ReviewQuery {
-                action: action.to_owned(),
-                ..self.query.without_filters()
-            },
-        )
-    }
-
-    fn text_link(&self, entry: Option<usize>) -> String {
-        link(
-            &format!("{}/text", self.url),
-            &ReviewQuery {
-                entry,
-                ..self.query.without_filters()
-            },
-        )
-    }
-
-    /// For a user who cannot approve here. Each part has been validated, so it needs no quotes.
-    fn command(&self) -> String {
-        let key = &self.header.summary.key;
-        let preview = self
-            .subject
-            .pull_request
-            .map(|object| format!(" --pull-request {}", object.spec.number));
-        let digest = String::from_iter(
-            self.subject
-                .digest
-                .chars()
-                .filter(|c| c.is_ascii_alphanumeric() || *c == ':'),
-        );
-        format!(
-            "kubectl ashlar approve {} -n {}{} --digest {digest}",
-            key.name,
-            key.namespace,
-            preview.unwrap_or_default()
-        )
-    }
 }

@@ -14,6 +14,7 @@ use crate::{
 };
 
 const PAGE_SIZE: usize = 100;
+const MAX_MODULE_BYTES: usize = 500;
 const MAX_LISTED_MODULES: usize = 200;
 /// Names the root module in a query. No module has this address.
 pub(super) const ROOT: &str = "root";
@@ -87,6 +88,7 @@ impl<'a> Selection<'a> {
             .for_each(|entry| *actions.entry(entry.action).or_default() += 1);
         let modules = BTreeSet::from_iter(list.entries.iter().map(module_id))
             .into_iter()
+            .filter(|module| module.len() <= MAX_MODULE_BYTES)
             .take(MAX_LISTED_MODULES);
         Self {
             is_filtered: selected.len() < list.entries.len(),

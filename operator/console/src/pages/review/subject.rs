@@ -1,18 +1,23 @@
 //! Finds the plan that a digest names: the Workspace's own, a preview, or one that only a Run records.
 
 use ashlar_api::{
-    ApprovalState, Basis, Mode, PlanKind, PlanRef, PlanStatus, PreviewPhase, PullRequest, PullRequestState,
-    RuleResult, Run, RunOutcome, RunType, Standing, Workspace,
+    Basis, Mode, PlanKind, PlanRef, PlanStatus, PreviewPhase, PullRequest, PullRequestState, RuleResult, Run,
+    RunApproval, RunOutcome, RunType, Standing, Workspace,
 };
-use ashlar_client::{diff, plan, workspace};
+use ashlar_client::{plan, workspace};
 use jiff::Timestamp;
 use kube::ResourceExt;
 
 use crate::{
-    cluster::{access::Access, diffs::DiffKey},
+    cluster::{
+        access::Access,
+        diffs::{DiffKey, Diffs},
+    },
     model::summary::Counts,
     problem::Result,
 };
+
+pub(super) const UNPUBLISHED: &str = "It was not published, or has been pruned. See spec.history.plans.";
 
 /// What can still happen to a plan.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -22,8 +27,10 @@ pub(super) enum Stage {
     Denied,
     PlanOnly,
     NoChanges,
-    /// Its apply has started, and is not known to have succeeded.
+    /// Its apply has started, and its outcome is not known.
     Started,
+    /// Its apply failed or was stopped.
+    Incomplete,
     Applied,
     Replaced,
     /// Its pull request is merged or closed.
@@ -48,6 +55,8 @@ pub(super) struct Subject<'a> {
     pub(super) successor: Option<&'a str>,
     /// Its apply, or else the Run that created it.
     pub(super) run: Option<String>,
+    /// How its apply passed the approval gate.
+    pub(super) approval: Option<&'a RunApproval>,
     reference: Option<&'a PlanRef>,
     /// The name of its diff, if only a Run has that.
     diff_name: Option<&'a str>,
@@ -75,22 +84,23 @@ impl<'a> Records<'a> {
         let plan = status.plan.as_ref().filter(|plan| plan.digest == digest);
         let has_digest = |run: &&Run| run.spec.digest.as_deref() == Some(digest);
         let run = self.runs.iter().find(has_digest);
-        let apply = run
-            .filter(|run| run.spec.ty == RunType::Apply)
-            .map(|run| run.status.as_ref().map(|report| report.outcome));
+        let apply = run.filter(|run| run.spec.ty == RunType::Apply);
+        let outcome = apply
+            .and_then(|run| run.status.as_ref())
+            .map(|report| report.outcome);
+        let has_failed = matches!(outcome, Some(RunOutcome::Failed | RunOutcome::Interrupted));
+        let is_spent = status.spent_plans.iter().any(|spent| spent == digest);
         let is_current = plan::current(self.workspace).is_ok_and(|current| current.digest == digest);
-        let is_denied = status
-            .approval
-            .as_ref()
-            .is_some_and(|approval| approval.state == ApprovalState::Denied);
+        let is_applying = plan.is_some() && status.run.as_ref().is_some_and(|run| run.name.is_some());
         let stage = match plan.map(|plan| plan.standing) {
             Some(Standing::Applied) => Stage::Applied,
-            _ if apply == Some(Some(RunOutcome::Succeeded)) && !is_current => Stage::Applied,
+            _ if outcome == Some(RunOutcome::Succeeded) && !is_current => Stage::Applied,
             Some(Standing::Empty) if is_current => Stage::NoChanges,
-            _ if status.spent_plans.iter().any(|spent| spent == digest) => Stage::Started,
+            _ if has_failed && (is_spent || !is_current) => Stage::Incomplete,
+            _ if is_applying || is_spent => Stage::Started,
             _ if !is_current => Stage::Replaced,
             _ if plan::pending(self.workspace, None).is_err() => Stage::PlanOnly,
-            _ if is_denied => Stage::Denied,
+            _ if plan::ensure_approvable(self.workspace).is_err() => Stage::Denied,
             _ => Stage::Open,
         };
         let earlier = self
@@ -101,10 +111,9 @@ impl<'a> Records<'a> {
         Some(Subject {
             digest,
             stage,
-            counts: Counts::parse(
-                plan.map(|plan| &plan.summary.text)
-                    .or(run.and_then(|run| run.spec.summary.as_ref()))?,
-            ),
+            counts: plan
+                .map(|plan| Counts::of(&plan.summary))
+                .or(run.and_then(|run| run.spec.summary.as_deref()).map(Counts::parse))?,
             kind: plan.map(|plan| plan.kind).or(run.map(|run| run.spec.plan_kind))?,
             created_at: plan.map(|plan| plan.created_at.0).or(self
                 .runs
@@ -127,12 +136,13 @@ impl<'a> Records<'a> {
                 .map(|latest| &*latest.digest)
                 .filter(|latest| *latest != digest),
             run: run.map(ResourceExt::name_any),
+            approval: apply.and_then(|run| run.spec.approval.as_ref()),
             reference: plan.and_then(|plan| plan.diff.as_ref()),
             diff_name: run.and_then(|run| run.spec.plan.as_deref()),
         })
     }
 
-    pub(super) fn preview(&self, digest: &'a str) -> Option<Subject<'a>> {
+    fn preview(&self, digest: &'a str) -> Option<Subject<'a>> {
         let status = self.pull_request?.status.as_ref()?;
         let entry = status
             .workspaces
@@ -162,6 +172,7 @@ impl<'a> Records<'a> {
             predecessor: plans.next().map(|earlier| &*earlier.digest),
             successor: latest.filter(|_| !is_latest),
             run: entry.run.clone().filter(|_| is_latest),
+            approval: None,
             reference: plan.diff.as_ref(),
             diff_name: None,
         })
@@ -173,17 +184,21 @@ impl Subject<'_> {
         matches!(self.stage, Stage::Open | Stage::Denied)
     }
 
+    pub(super) fn has_started(&self) -> bool {
+        matches!(self.stage, Stage::Started | Stage::Incomplete | Stage::Applied)
+    }
+
     /// Returns `None` if the diff was not published, or has been pruned.
-    pub(super) async fn diff_key(&self, access: &Access, workspace: &Workspace) -> Result<Option<DiffKey>> {
+    pub(super) async fn diff_key(
+        &self,
+        diffs: &Diffs,
+        access: &Access,
+        workspace: &Workspace,
+    ) -> Result<Option<DiffKey>> {
         let namespace = workspace::key(workspace).namespace;
-        let reference = match (
-            self.reference,
-            self.diff_name.filter(|name| workspace::is_valid_name(name)),
-        ) {
+        let reference = match (self.reference, self.diff_name) {
             // A decision relies only on the full checksum in a status.
-            (None, Some(name)) if !self.is_decidable() => {
-                diff::find(&access.client(&namespace), name).await?
-            }
+            (None, Some(name)) if !self.is_decidable() => diffs.find(access, &namespace, name).await?,
             (reference, _) => reference.cloned(),
         };
         Ok(reference.map(|reference| DiffKey::new(&namespace, self.digest, reference)))

@@ -94,7 +94,7 @@ impl Publisher {
     async fn publish_queue(&mut self, reporter: &Reporter<'_>, store: &Store) -> Result<(), HostError> {
         for (commit, (number, posted)) in &mut self.queued {
             let wanted = store.requests.get(number).filter(|tracked| tracked.is_open());
-            let wanted = wanted.map(|tracked| reporter.commit_status(&tracked.status));
+            let wanted = wanted.map(|tracked| reporter.commit_status(tracked));
             if let Some(status) = wanted.filter(|status| Some(status) != posted.as_ref()) {
                 match reporter.host.set_status(commit, &status).await {
                     Err(error) if error.kind != HostErrorKind::Rejected => return Err(error),

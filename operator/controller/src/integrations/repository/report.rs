@@ -76,7 +76,8 @@ impl<'a> Reporter<'a> {
         Some(console.pull_request(&self.task.namespace, &tracked.object.spec.object_name()))
     }
 
-    pub(super) fn commit_status(&self, status: &PullRequestStatus) -> CommitStatus {
+    pub(super) fn commit_status(&self, tracked: &Tracked) -> CommitStatus {
+        let status = &tracked.status;
         let own = (status.result, status.message.clone());
         let (result, message) = self.results.get(&status.head_commit).cloned().unwrap_or(own);
         let state = match result {
@@ -84,7 +85,9 @@ impl<'a> Reporter<'a> {
             PreviewResult::Succeeded => StatusState::Success,
             PreviewResult::Failed => StatusState::Failure,
         };
-        CommitStatus::new(self.context(), state, message)
+        let mut wanted = CommitStatus::new(self.context(), state, message);
+        wanted.target_url = self.link(tracked);
+        wanted
     }
 
     /// Attempts both writes, so that a comment that cannot be written does not block the merge.
@@ -104,10 +107,7 @@ impl<'a> Reporter<'a> {
 
     /// Returns the host's time, if it posted the status.
     async fn write_status(&self, tracked: &mut Tracked) -> Result<Option<Timestamp>, Failure> {
-        let link = self.link(tracked);
-        let status = &mut tracked.status;
-        let mut wanted = self.commit_status(status);
-        wanted.target_url = link;
+        let (wanted, status) = (self.commit_status(tracked), &mut tracked.status);
         let digests = Vec::from_iter(
             status
                 .workspaces
@@ -297,7 +297,7 @@ impl<'a> Reporter<'a> {
             return Ok(());
         };
         let tracked = open.swap_remove(index);
-        let (wanted, status) = (self.commit_status(&tracked.status), &mut tracked.status);
+        let (wanted, status) = (self.commit_status(tracked), &mut tracked.status);
         match status.report.comment_id.filter(|_| turn.is_multiple_of(2)) {
             Some(id) => {
                 let comment = self.host.comment(tracked.object.spec.number, id).await?;

@@ -17,7 +17,8 @@ use crate::{
         result::{Outcome, RunError},
         run_state::Run,
         state::{
-            api_int, entry_count, has_managed_resources, has_provider_objects, state_identity, state_status,
+            api_int, entry_count, has_managed_resources, has_provider_objects, managed_addresses,
+            state_identity, state_status,
         },
         state_conflict::{self, Conflict},
         state_record::StateRecord,
@@ -115,6 +116,14 @@ pub(super) fn merge(
                 .is_none_or(|state| state.resource_count == 0);
         continuation::merge_state(status, &stored, keys);
         merge_state(status, spec, &read.slot, &stored, now);
+        // The status of an earlier release lists no addresses. Only a run adds them, because an older CRD drops them again.
+        if let Some(state) = status
+            .state
+            .as_mut()
+            .filter(|state| run.is_some() && state.addresses.is_empty())
+        {
+            (state.addresses, state.omitted_addresses) = managed_addresses(&stored);
+        }
         // In a read-only mode, another tool may be managing the state.
         found.is_edited = state_edits::track(status, &stored, keys)
             && !run.is_some_and(may_have_changed_objects)

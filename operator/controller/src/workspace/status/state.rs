@@ -29,12 +29,7 @@ pub(crate) fn merge_state(
         record_started_apply(status, digest);
     }
     let recorded = status.state.as_ref().map(|state| (&state.lineage, state.serial));
-    // The status of an earlier release lists no addresses.
-    let lacks_addresses = (status.state.as_ref())
-        .is_some_and(|state| state.addresses.is_empty() && state.omitted_addresses.is_none());
-    if recorded != Some((&stored.state.lineage, api_int(stored.state.serial)))
-        || (lacks_addresses && has_managed_resources(stored))
-    {
+    if recorded != Some((&stored.state.lineage, api_int(stored.state.serial))) {
         status.state = state_status(slot, stored);
     }
     let versions = stored

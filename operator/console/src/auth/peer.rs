@@ -1,0 +1,87 @@
+//! Refuses connections from other users of this computer, where `/proc` shows who owns a socket.
+//!
+//! A cookie is not enough: a browser also sends it to another user's server on a different port of loopback.
+
+use std::{env, fs, io, net::SocketAddr, os::unix::fs::MetadataExt};
+
+use axum::serve::Listener;
+use tokio::net::{TcpListener, TcpStream};
+
+const TABLES: [&str; 2] = ["/proc/net/tcp", "/proc/net/tcp6"];
+/// Root can read the kubeconfig anyway, and runs the port forwarding of WSL and Docker.
+const ROOT: u32 = 0;
+/// A read can skip rows while other sockets open and close.
+const MAX_READS: usize = 5;
+
+pub(crate) struct OwnUserListener(pub(crate) TcpListener);
+
+impl Listener for OwnUserListener {
+    type Io = TcpStream;
+    type Addr = SocketAddr;
+
+    async fn accept(&mut self) -> (TcpStream, SocketAddr) {
+        loop {
+            let (stream, peer) = Listener::accept(&mut self.0).await;
+            let ports = [peer.port(), self.local_addr().map_or(0, |address| address.port())];
+            if is_own(ports) {
+                return (stream, peer);
+            }
+        }
+    }
+
+    fn local_addr(&self) -> io::Result<SocketAddr> {
+        self.0.local_addr()
+    }
+}
+
+fn is_own(ports: [u16; 2]) -> bool {
+    let own = fs::metadata("/proc/self").map_or(ROOT, |process| process.uid());
+    for _ in 0..MAX_READS {
+        let tables = String::from_iter(TABLES.iter().filter_map(|path| fs::read_to_string(path).ok()));
+        let users = Vec::from_iter(owners(&tables, ports));
+        if !users.is_empty() {
+            return users.iter().all(|&uid| uid == own || uid == ROOT);
+        }
+    }
+    // On WSL, the socket of a Windows browser can be in no table.
+    !cfg!(target_os = "linux") || env::var_os("WSL_DISTRO_NAME").is_some()
+}
+
+/// The user IDs of the sockets with this local and this remote port.
+fn owners(table: &str, ports: [u16; 2]) -> impl Iterator<Item = u32> {
+    let [from, to] = ports.map(|port| format!(":{port:04X}"));
+    table
+        .lines()
+        .filter_map(move |line| match Vec::from_iter(line.split_whitespace())[..] {
+            [_, local, remote, _, _, _, _, uid, ..] if local.ends_with(&from) && remote.ends_with(&to) => {
+                uid.parse().ok()
+            }
+            _ => None,
+        })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_owner_of_the_connecting_socket_is_found() {
+        let table =
+            "  sl  local_address rem_address   st tx_queue rx_queue tr tm->when retrnsmt   uid  timeout inode
+   0: 0100007F:2116 0100007F:9C40 01 00000000:00000000 00:00000000 00000000  1000        0 1
+   1: 0100007F:9C40 0100007F:2116 01 00000000:00000000 00:00000000 00000000  1001        0 2";
+        assert_eq!(Vec::from_iter(owners(table, [40000, 8470])), [1001]);
+        assert_eq!(owners(table, [40001, 8470]).count(), 0);
+    }
+
+    #[test]
+    #[cfg(target_os = "linux")]
+    fn only_a_known_socket_is_accepted() -> io::Result<()> {
+        let listener = std::net::TcpListener::bind("127.0.0.1:0")?;
+        let stream = std::net::TcpStream::connect(listener.local_addr()?)?;
+        let port = listener.local_addr()?.port();
+        assert!(is_own([stream.local_addr()?.port(), port]));
+        assert_eq!(is_own([1, port]), env::var_os("WSL_DISTRO_NAME").is_some());
+        Ok(())
+    }
+}
