@@ -142,9 +142,16 @@ impl Namespace {
 
     /// Applies a manifest.
     pub fn apply(&self, manifest: &str) -> Result<()> {
-        self.bench
-            .kubectl_with(&["--namespace", &self.name, "apply", "-f", "-"], manifest)
-            .map(drop)
+        // Parsing the OpenAPI description for a patch doubles kubectl's CPU time.
+        let arguments = [
+            "--namespace",
+            &self.name,
+            "apply",
+            "--openapi-patch=false",
+            "-f",
+            "-",
+        ];
+        self.bench.kubectl_with(&arguments, manifest).map(drop)
     }
 
     /// One object; `None` if there is none.

@@ -3,6 +3,7 @@
 mod approvals;
 mod authors;
 mod clusters;
+mod console;
 mod gitops;
 mod integrations;
 mod monitoring;

@@ -44,6 +44,7 @@ mod migration;
 mod module_backend;
 mod monitoring;
 mod notifiers;
+mod older_crds;
 mod operations;
 mod ordering;
 mod plan_diff;

@@ -138,7 +138,6 @@ impl HostedConsole {
         // The API server reads the issuer's keys some seconds after its start.
         eventually("the user is signed in", || {
             if !browser.has(".user")? {
-                eprintln!("{}", browser.text("main")?);
                 browser.open(&self.url(path))?;
             }
             Ok(browser.text(".user")? == email(user))

@@ -32,11 +32,13 @@ fn a_link_signs_in_once_and_only_on_loopback() -> Result<()> {
     for (path, status) in [
         ("/namespaces/a%2F..%2Fb/runs/c", 400),
         ("/?namespace=A", 400),
+        ("/workspaces?page=x", 400),
         ("/namespaces/default/workspaces/absent", 404),
     ] {
+        let reply = send(&format!("GET {path}"), &[("Cookie", cookie)])?;
         assert_eq!(
-            send(&format!("GET {path}"), &[("Cookie", cookie)])?.status,
-            status,
+            (reply.status, reply.header("content-type")),
+            (status, "text/html; charset=utf-8"),
             "{path}"
         );
     }
@@ -61,11 +63,11 @@ fn a_form_keeps_its_digest_when_the_plan_is_replaced() -> Result<()> {
     team.user("author").write("\"unseen\"", json!({}))?;
     let replacement = namespace.pending(APP, &reviewed)?;
     browser.wait_for("#replaced a", "See what changed")?;
-    assert!(browser.has("#decision[disabled]")?);
+    assert!(browser.has("#approve[disabled]")?);
     browser.run("document.getElementById('decision').disabled = false")?;
     assert_eq!(approval_form(&browser)?, form);
     browser.run(
-        "document.getElementById('decision').disabled = false; document.getElementById('approve').click()",
+        "document.getElementById('decision').disabled = false; Object.assign(document.getElementById('approve'), {disabled: false}).click()",
     )?;
     browser.wait_for("h1", "Your decision was not recorded")?;
     assert!(list(namespace, "planapprovals")?.is_empty());
@@ -99,6 +101,16 @@ fn a_form_keeps_its_digest_when_the_plan_is_replaced() -> Result<()> {
     browser.open(&console.url(&app_path(namespace, "/plan")))?;
     browser.wait_for("main", "Do not rely on Plan")?;
     assert!(browser.has("#reject")? && !browser.has("#approve")?);
+
+    // Nor can a plan whose author has turned off the diff.
+    team.user("author")
+        .write("\"hidden\"", json!({"history": {"plans": 0}}))?;
+    namespace.pending(APP, &replacement)?;
+    browser.open(&console.url(&app_path(namespace, "/plan")))?;
+    browser.wait_for("#decisions", "An approval here needs the diff")?;
+    browser.run("Object.assign(document.getElementById('reject'), {value: 'Approve'}).click()")?;
+    browser.wait_for(".problem", "It was not published")?;
+    assert_eq!(list(namespace, "planapprovals")?.len(), 1);
     Ok(())
 }
 
@@ -123,6 +135,7 @@ fn every_page_is_accessible_live_and_shows_markup_as_text() -> Result<()> {
     browser.click("#approve")?;
     browser.wait_for("blockquote", MARKUP)?;
     check_markup(&browser, ".change")?;
+    let review = browser.url()?;
     browser.click("#decisions a")?;
     browser.wait_for(".timeline", "Running")?;
     browser.wait_for("#log", &format!("(local-exec): {MARKUP}"))?;
@@ -134,8 +147,12 @@ fn every_page_is_accessible_live_and_shows_markup_as_text() -> Result<()> {
     })?;
     assert_eq!(list(namespace, "operations")?[0]["spec"]["requester"], "bob");
     std::fs::write(gate, "")?;
+    browser.wait_for("#tab", "Cancelled by bob")?;
+    browser.click("#reconcile")?;
     browser.wait_for("#heading", "Needs approval")?;
-    check_markup(&browser, "#tab")?;
+    check_page(&browser)?;
+    browser.open(&review)?;
+    browser.wait_for("#summary", "Apply incomplete")?;
 
     browser.open(&console.url(&app_path(namespace, "/plan")))?;
     browser.click("#approve")?;
@@ -190,10 +207,7 @@ fn use_buttons(browser: &Browser, namespace: &Namespace) -> Result<()> {
     browser.wait_for("#heading", "Suspended")?;
     assert_eq!(namespace.workspace(APP)?["spec"]["suspend"], true);
     browser.click("#resume")?;
-    browser.click("#reconcile")?;
-    namespace.wait(APP, "the request is handled", |workspace| {
-        workspace["status"].get("lastHandledReconcileAt").map(drop)
-    })
+    browser.wait_for("#heading", "Ready")
 }
 
 fn visit_other_pages(browser: &Browser, console: &LocalConsole, namespace: &Namespace) -> Result<()> {

@@ -4,6 +4,7 @@ mod access;
 mod deployment;
 mod hosted;
 mod local;
+mod plans;
 
 use anyhow::{Result, ensure};
 use ashlar_e2e::Namespace;

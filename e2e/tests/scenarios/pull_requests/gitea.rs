@@ -262,6 +262,7 @@ fn check_hostile_request(fixture: &Fixture, bob: &User<'_>) -> Result<()> {
     fixture.wait_status(&commit, StatusState::Success)?;
     host.edit_comment(comment.id, OWNER, "Nothing is destroyed.")?;
     let forged = Status {
+        target_url: None,
         state: StatusState::Failure,
         description: "Forged".to_owned(),
     };

@@ -24,7 +24,7 @@ const SAMPLES: usize = 5;
 /// Measure the console's first pages.
 #[derive(clap::Args)]
 pub(crate) struct Args {
-    /// Number of Workspaces, each with a pending plan of 5 changes.
+    /// Number of Workspaces, each with 40 resources and a pending plan of 5 changes.
     #[arg(long, default_value_t = 2000)]
     workspaces: usize,
     /// Number of changes in the large plan.
@@ -94,13 +94,23 @@ pub(super) fn run(args: &Args) -> Result<()> {
 fn populate(testbed: &mut Testbed, args: &Args) -> Result<String> {
     testbed.start_replicas(1)?;
     (0..NAMESPACES).try_for_each(|index| testbed.create_namespace(&format!("team-{index}")))?;
-    for index in 0..args.workspaces {
-        let spec = spec(if index == 0 { args.changes } else { 5 });
-        testbed.api.create_workspace(
-            &format!("team-{}", index % NAMESPACES),
-            &format!("w{index}"),
-            &spec,
-        )?;
+    let names =
+        (0..args.workspaces).map(|index| (format!("team-{}", index % NAMESPACES), format!("w{index}")));
+    for (namespace, name) in names.clone() {
+        testbed
+            .api
+            .create_workspace(&namespace, &name, &spec(0, "Auto"))?;
+    }
+    testbed.wait("Workspaces applied", args.workspaces, |testbed| {
+        Ok(testbed
+            .watch
+            .count(|workspace| workspace.reason() == Some("Applied")))
+    })?;
+    for (namespace, name) in names {
+        let spec = spec(if name == "w0" { args.changes } else { 5 }, "Manual");
+        testbed
+            .api
+            .patch_workspace(&namespace, &name, &json!({"spec": spec}))?;
     }
     testbed.wait("Workspaces planned", args.workspaces, |testbed| {
         Ok(testbed
@@ -117,11 +127,13 @@ fn populate(testbed: &mut Testbed, args: &Args) -> Result<String> {
 }
 
 /// Each change has 20 attributes, like a typical cloud resource.
-fn spec(changes: usize) -> Value {
+fn spec(changes: usize, policy: &str) -> Value {
     let input = r#"{ for n in range(20) : "attribute_${n}" => "value-${count.index}-${n}" }"#;
     let module =
         format!("resource \"terraform_data\" \"item\" {{\n  count = {changes}\n  input = {input}\n}}\n");
-    json!({"source": {"inline": {"files": {"main.tf": module}}}, "interval": "24h"})
+    let existing = r#"resource "terraform_data" "existing_resource_with_a_typical_name" { count = 40 }"#;
+    let files = json!({"main.tf": module, "existing.tf": existing});
+    json!({"source": {"inline": {"files": files}}, "interval": "24h", "approval": {"policy": policy}})
 }
 
 /// The first response of a new process, the second one, and then a page load in the browser.

@@ -248,6 +248,8 @@ pub struct Status {
     pub state: StatusState,
     /// The description, which is empty if there is none.
     pub description: String,
+    /// The link to the details.
+    pub target_url: Option<String>,
 }
 
 /// The state of a commit status.

@@ -1,7 +1,7 @@
 //! The review of a preview in the console.
 
 use anyhow::{Context, Result};
-use ashlar_xtask::git_hosts::DEFAULT_BRANCH;
+use ashlar_xtask::git_hosts::{DEFAULT_BRANCH, StatusState};
 use serde_json::json;
 
 use super::{add_resource, check_requests, create_app, merge, propose_resource, start_github, wait_preview};
@@ -23,7 +23,7 @@ fn a_comment_links_to_the_console_whose_approval_survives_the_merge() -> Result<
     create_app(&fixture, json!({}))?;
     fixture.user("bob", "approver")?;
     let console = open_local(&browser, namespace, "bob")?;
-    let approve = |name: &str| -> Result<(u64, String)> {
+    let review = |name: &str| -> Result<(u64, String)> {
         let (number, head) = propose_resource(host, name)?;
         let digest = wait_preview(&fixture, number, &head)?;
         let comment = fixture.wait_comment(number, &[ORIGIN, "Planned"])?;
@@ -32,19 +32,33 @@ fn a_comment_links_to_the_console_whose_approval_survives_the_merge() -> Result<
             .split(ORIGIN)
             .nth(1)
             .and_then(|rest| rest.split(')').next());
-        browser.open(&console.url(path.context("the comment has no link")?))?;
+        let path = path.context("the comment has no link")?;
+        let status = fixture.wait_status(&head, StatusState::Success)?;
+        assert_eq!(status.target_url, Some(format!("{ORIGIN}{path}")));
+        browser.open(&console.url(path))?;
         check_page(&browser)?;
         browser.click(".rows .button")?;
         browser.wait_for(".change", &format!("terraform_data.{name}"))?;
+        Ok((number, digest))
+    };
+    let approve = |name: &str| -> Result<(u64, String)> {
+        let reviewed = review(name)?;
         browser.click("#approve")?;
         browser.wait_for("#decisions", "bob")?;
-        Ok((number, digest))
+        Ok(reviewed)
     };
 
     let (number, digest) = approve("first")?;
     merge(host, number)?;
     fixture.wait_applied(APP, &digest)?;
     browser.wait_for("#summary", "Applied")?;
+
+    // A page that stays open during the merge approves the Workspace's own plan.
+    let (number, digest) = review("late")?;
+    merge(host, number)?;
+    browser.wait_for("#summary", "Needs approval")?;
+    browser.click("#approve")?;
+    fixture.wait_applied(APP, &digest)?;
 
     // Another commit changes the plan, and the review says how.
     let (number, digest) = approve("second")?;

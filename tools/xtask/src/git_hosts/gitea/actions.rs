@@ -187,6 +187,10 @@ impl GitHost for Gitea {
         Ok(Some(Status {
             state: StatusState::parse(text(&status["status"])?)?,
             description: text(&status["description"])?.to_owned(),
+            target_url: status["target_url"]
+                .as_str()
+                .filter(|url| !url.is_empty())
+                .map(str::to_owned),
         }))
     }
 

@@ -199,6 +199,7 @@ impl GitHost for StandIn {
         Ok(Some(Status {
             state: StatusState::parse(&latest.state)?,
             description: latest.description.clone().unwrap_or_default(),
+            target_url: latest.target_url.clone(),
         }))
     }
 

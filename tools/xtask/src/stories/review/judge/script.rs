@@ -138,7 +138,11 @@ fn record_report(kind: &str, number: usize, words: &[&str], now: &mut Situation)
                 _ => StatusState::Failure,
             };
             let description = names.join(", ");
-            page.status = Some(Status { state, description });
+            page.status = Some(Status {
+                state,
+                description,
+                target_url: None,
+            });
         }
         _ => panic!("unknown result {kind} {words:?}"),
     }
