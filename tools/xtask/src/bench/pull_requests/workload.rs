@@ -31,6 +31,7 @@ resource "aws_cloudwatch_log_group" "item" {
   tags  = { Revision = "REVISION" }
 }
 "#;
+/// It has no `endpoints` block, which the provider needs several seconds to validate.
 const AWS_PROVIDER: &str = r#"provider "aws" {
   region                      = "us-east-1"
   access_key                  = "benchmark"
@@ -40,19 +41,13 @@ const AWS_PROVIDER: &str = r#"provider "aws" {
   skip_metadata_api_check     = true
   skip_region_validation      = true
   skip_requesting_account_id  = true
-
-  endpoints {
-    cloudwatchlogs = "ENDPOINT"
-    iam            = "ENDPOINT"
-    sts            = "ENDPOINT"
-  }
 }
 "#;
 
 pub(super) struct Workload {
     module: &'static str,
     /// The provider block of each root module.
-    provider: String,
+    provider: &'static str,
     /// The `spec.env` of each Workspace.
     env: Value,
 }
@@ -61,7 +56,7 @@ impl Workload {
     pub(super) fn random() -> Self {
         Self {
             module: RANDOM_MODULE,
-            provider: String::new(),
+            provider: "",
             env: json!([]),
         }
     }
@@ -70,7 +65,7 @@ impl Workload {
     pub(super) fn aws(endpoint: &str) -> Self {
         Self {
             module: AWS_MODULE,
-            provider: AWS_PROVIDER.replace("ENDPOINT", endpoint),
+            provider: AWS_PROVIDER,
             env: json!([
                 {"name": "AWS_ENDPOINT_URL", "value": endpoint},
                 {"name": "AWS_EC2_METADATA_DISABLED", "value": "true"},
