@@ -30,12 +30,20 @@ use crate::{
 
 /// A watch outlasts the last page that uses it by this long.
 const IDLE_TIME: Duration = Duration::from_secs(120);
+/// After this time, a page shows the Workspaces that have been listed so far.
+const LIST_PATIENCE: Duration = Duration::from_millis(500);
+const LIST_PAGE_SIZE: usize = 500;
 
 type Summaries = BTreeMap<WorkspaceKey, Arc<Summary>>;
-/// `None` until the first list is complete.
-type Snapshot = Option<Result<Summaries>>;
+/// `None` until the first list, or the first page of it, has arrived.
+type Snapshot = Option<Result<Listed>>;
 /// A user, and a namespace that is empty for the whole cluster.
 type Scope = (Arc<User>, String);
+
+struct Listed {
+    all: Summaries,
+    is_complete: bool,
+}
 
 #[derive(Clone, Default)]
 pub(crate) struct Fleets(Arc<Mutex<BTreeMap<Scope, Entry>>>);
@@ -108,18 +116,41 @@ impl Fleets {
 }
 
 fn apply(event: Event<Summarized>, listed: &mut Summaries, snapshot: &Sender<Snapshot>) {
+    let publish = |all, is_complete| drop(snapshot.send_replace(Some(Ok(Listed { all, is_complete }))));
     let (summary, exists) = match event {
         Event::Init => return listed.clear(),
-        Event::InitApply(object) => return drop(listed.insert(object.summary.key.clone(), object.summary)),
-        Event::InitDone => return drop(snapshot.send_replace(Some(Ok(std::mem::take(listed))))),
+        Event::InitApply(object) => {
+            listed.insert(object.summary.key.clone(), object.summary);
+            // While the list is repeated, the earlier one is better than a part.
+            if listed.len().is_multiple_of(LIST_PAGE_SIZE) && !is_final(&snapshot.borrow()) {
+                publish(listed.clone(), false);
+            }
+            return;
+        }
+        Event::InitDone => return publish(std::mem::take(listed), true),
         Event::Apply(object) => (object.summary, true),
         Event::Delete(object) => (object.summary, false),
     };
     snapshot.send_if_modified(|snapshot| match snapshot {
-        Some(Ok(all)) if exists => all.insert(summary.key.clone(), summary.clone()) != Some(summary),
-        Some(Ok(all)) => all.remove(&summary.key).is_some(),
+        Some(Ok(Listed { all, .. })) if exists => {
+            all.insert(summary.key.clone(), summary.clone()) != Some(summary)
+        }
+        Some(Ok(Listed { all, .. })) => all.remove(&summary.key).is_some(),
         _ => false,
     });
+}
+
+fn is_final(snapshot: &Snapshot) -> bool {
+    matches!(
+        snapshot,
+        Some(
+            Err(_)
+                | Ok(Listed {
+                    is_complete: true,
+                    ..
+                })
+        )
+    )
 }
 
 fn problem(error: Error) -> Problem {
@@ -132,18 +163,21 @@ fn problem(error: Error) -> Problem {
 }
 
 impl Fleet {
-    pub(crate) async fn summaries(mut self) -> Result<Vec<Arc<Summary>>> {
+    /// Also returns whether these are all. The API server needs more than a second to list thousands.
+    pub(crate) async fn summaries(mut self) -> Result<(Vec<Arc<Summary>>, bool)> {
+        drop(tokio::time::timeout(LIST_PATIENCE, self.0.wait_for(is_final)).await);
         let snapshot = self
             .0
             .wait_for(Option::is_some)
             .await
             .map_err(anyhow::Error::new)?;
-        let all = snapshot
+        let listed = snapshot
             .as_ref()
             .map(Result::as_ref)
             .transpose()
             .map_err(Problem::clone)?;
-        Ok(all.into_iter().flat_map(BTreeMap::values).cloned().collect())
+        let all = listed.into_iter().flat_map(|listed| listed.all.values());
+        Ok((all.cloned().collect(), is_final(&snapshot)))
     }
 
     pub(crate) fn changes(mut self) -> Changes {
@@ -188,5 +222,37 @@ impl<'de> Deserialize<'de> for Summarized {
             metadata,
             summary: Arc::new(summary),
         })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+
+    #[tokio::test]
+    async fn a_slow_first_list_is_shown_in_part() {
+        let (snapshot, mut listed) = (Sender::new(None), Summaries::new());
+        let mut list = |count: usize, last: Option<Event<Summarized>>| {
+            let objects = (0..count).map(|index| {
+                let text = json!({"metadata": {"name": format!("w{index}"), "namespace": "a"}}).to_string();
+                Event::InitApply(serde_json::from_str(&text).unwrap())
+            });
+            for event in [Event::Init].into_iter().chain(objects).chain(last) {
+                apply(event, &mut listed, &snapshot);
+            }
+            let fleet = Fleet(snapshot.subscribe());
+            async {
+                fleet
+                    .summaries()
+                    .await
+                    .map(|(all, is_complete)| (all.len(), is_complete))
+                    .unwrap()
+            }
+        };
+        assert_eq!(list(700, None).await, (500, false));
+        assert_eq!(list(700, Some(Event::InitDone)).await, (700, true));
+        assert_eq!(list(500, None).await, (700, true));
     }
 }

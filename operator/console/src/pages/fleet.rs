@@ -38,6 +38,8 @@ const INBOX_GROUP_SIZE: usize = 10;
 pub(super) struct Listing {
     visitor: Visitor,
     all: Vec<Arc<Summary>>,
+    /// False while more Workspaces are being listed.
+    is_complete: bool,
     filter: Filter,
     /// False if no namespace is known in which the user may list Workspaces.
     has_access: bool,
@@ -60,13 +62,13 @@ impl FromRequestParts<Arc<Console>> for Listing {
         filter.namespace = filter.namespace.trim().to_owned();
         let scope::Scope { fleets, found } =
             scope::open(console, &visitor.access, &parts.headers, &filter.namespace).await?;
+        let lists = try_join_all(fleets.into_iter().map(Fleet::summaries)).await?;
         Ok(Self {
             visitor,
-            has_access: !fleets.is_empty(),
+            has_access: !lists.is_empty(),
+            is_complete: lists.iter().all(|(_, is_complete)| *is_complete),
             found,
-            all: try_join_all(fleets.into_iter().map(Fleet::summaries))
-                .await?
-                .concat(),
+            all: lists.into_iter().flat_map(|(all, _)| all).collect(),
             cookie: scope::remember(&parts.headers, &filter.namespace),
             filter,
         })

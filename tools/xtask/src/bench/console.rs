@@ -20,6 +20,9 @@ const TARGET_TIME: Duration = Duration::from_secs(1);
 const TARGET_BYTES: u64 = 150_000_000;
 const NAMESPACES: usize = 20;
 const SAMPLES: usize = 5;
+/// The column without a target.
+const COMPLETE: usize = 1;
+const COMPLETION_TIMEOUT: Duration = Duration::from_secs(30);
 
 /// Measure the console's first pages.
 #[derive(clap::Args)]
@@ -65,7 +68,7 @@ pub(super) fn run(args: &Args) -> Result<()> {
         ),
     ];
     let mut section = format!(
-        "{}\n\n| page | first response | later response | later page in Chromium | peak memory |\n|---|---:|---:|---:|---:|\n",
+        "{}\n\n| page | first response | complete | later response | later page in Chromium | peak memory |\n|---|---:|---:|---:|---:|---:|\n",
         measure::machine()?
     );
     for (label, path, expected) in pages {
@@ -77,14 +80,15 @@ pub(super) fn run(args: &Args) -> Result<()> {
         }
         let median = |column: usize| {
             let time = measure::middle(samples.iter().map(|times| times[column])).unwrap_or_default();
-            mark(seconds(time), time >= TARGET_TIME)
+            mark(seconds(time), column != COMPLETE && time >= TARGET_TIME)
         };
         let memory = mark(megabytes(peak), peak >= TARGET_BYTES);
         section += &format!(
-            "| {label} | {} | {} | {} | {memory} |\n",
+            "| {label} | {} | {} | {} | {} | {memory} |\n",
             median(0),
             median(1),
-            median(2)
+            median(2),
+            median(3)
         );
     }
     table::publish("console", &section, args.write)
@@ -136,25 +140,34 @@ fn spec(changes: usize, policy: &str) -> Value {
     json!({"source": {"inline": {"files": files}}, "interval": "24h", "approval": {"policy": policy}})
 }
 
-/// The first response of a new process, the second one, and then a page load in the browser.
+/// The first response of a new process, the first complete one, the next one, and then a page load in the browser.
 fn sample(
     console: &mut LocalConsole,
     browser: &Browser,
     path: &str,
     expected: &str,
-) -> Result<[Duration; 3]> {
+) -> Result<[Duration; 4]> {
     let cookie = console.sign_in()?;
-    let respond = || {
-        let start = Instant::now();
-        let reply = http::send(console.port, &format!("GET {path}"), &[("Cookie", &cookie)], "")?;
+    let get = || http::send(console.port, &format!("GET {path}"), &[("Cookie", &cookie)], "");
+    let start = Instant::now();
+    let mut reply = get()?;
+    let first = start.elapsed();
+    ensure!(
+        reply.text().contains("/workspaces/w"),
+        "{path} shows no Workspace: {}",
+        reply.text()
+    );
+    while !reply.text().contains(expected) {
         ensure!(
-            reply.text().contains(expected),
+            start.elapsed() < COMPLETION_TIMEOUT,
             "{path} lacks {expected:?}: {}",
             reply.text()
         );
-        Ok(start.elapsed())
-    };
-    let (first, later) = (respond()?, respond()?);
+        reply = get()?;
+    }
+    let complete = start.elapsed();
+    get()?;
+    let later = start.elapsed() - complete;
     browser.open(&console.new_link()?)?;
     browser.open(&console.url(path))?;
     browser.wait_for("main", expected)?;
@@ -162,6 +175,7 @@ fn sample(
     browser.open("about:blank")?;
     Ok([
         first,
+        complete,
         later,
         Duration::from_secs_f64(millis.as_f64().unwrap_or_default() / 1000.0),
     ])
