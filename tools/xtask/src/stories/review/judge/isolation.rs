@@ -32,12 +32,20 @@ pub(super) fn check(moment: Moment<'_>, verdict: &mut Verdict) {
         );
         let detail = step.writes.join(", ");
         verdict.require(
-            step.writes.is_empty(),
+            step.writes.is_empty() || may_hold_changes(moment),
             index,
             "an open pull request caused a write",
             detail,
         );
     }
+}
+
+/// A user's rejection of a preview holds its changes in the Workspace's pending plan, and the state stores that hold.
+fn may_hold_changes(moment: Moment<'_>) -> bool {
+    let is_pending =
+        |stack: &Stack| !matches!(&*moment.before.workspace(*stack).reason, "NoChanges" | "Applied");
+    matches!(moment.event, Event::RejectPreview { .. })
+        && moment.before.decided_plans(moment.event).keys().any(is_pending)
 }
 
 fn concerns_only_a_pull_request(moment: Moment<'_>) -> bool {
@@ -101,6 +109,20 @@ mod tests {
             25,
             "an open pull request caused an apply",
             "open update app: apply app d1",
+        );
+    }
+
+    #[test]
+    fn a_rejection_writes_only_for_a_pending_plan() {
+        let (preview, rejection) = (
+            "open update app: preview 1 app d2",
+            "reject-preview 1 app: write secrets/state",
+        );
+        keeps(25, &format!("{preview}, app is ApprovalRejected d1; {rejection}"));
+        breaks(
+            25,
+            "an open pull request caused a write",
+            &format!("{preview}; {rejection}"),
         );
     }
 
