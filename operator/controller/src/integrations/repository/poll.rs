@@ -3,8 +3,8 @@
 use std::{cmp::Reverse, collections::BTreeMap};
 
 use ashlar_api::{
-    CHECK_SOURCE, ForkPolicy, GitProvider, PullRequestSettings, PullRequestState, Repository, RepositorySpec,
-    WorkspaceKey, escape_line,
+    CHECK_SOURCE, ForkPolicy, GitProvider, PullRequestSettings, PullRequestState, PullRequestStatus,
+    Repository, RepositorySpec, WorkspaceKey, escape_line,
 };
 use ashlar_githost::{Host, HostError, HostErrorKind, Request};
 use jiff::Timestamp;
@@ -184,6 +184,7 @@ async fn update(
     // The approvals are gone before the status says so, and before the pull request can be reopened.
     if request.state == PullRequestState::Closed && status.state != PullRequestState::Closed {
         tracked.withdraw_approvals(task).await?;
+        withdraw_reviews(&mut tracked.status);
     }
     let status = &mut tracked.status;
     if status.head_commit != request.head_commit {
@@ -209,6 +210,15 @@ async fn update(
         request_fetch(task, targets, tracked).await;
     }
     Ok(())
+}
+
+/// The host retains its reviews. They count only if they follow the report of a plan, so each plan must be reported again.
+fn withdraw_reviews(status: &mut PullRequestStatus) {
+    for entry in &mut status.workspaces {
+        for plan in entry.plan.iter_mut().chain(&mut entry.earlier_plans) {
+            plan.published_at = None;
+        }
+    }
 }
 
 /// Asks the Workspaces that a merge affects to fetch it now. If that fails, they find it with their next poll.
