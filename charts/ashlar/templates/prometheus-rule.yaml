@@ -62,6 +62,14 @@
   labels: {severity: warning}
   annotations:
     summary: {{ $workspace }} is stalled. See its Ready condition.
+- alert: AshlarChecksLate
+  expr: >-
+    histogram_quantile(0.9, sum by (job, le) (rate(ashlar_check_delay_seconds_bucket{ {{- $job }}}[15m])))
+    > {{ mul 60 .checkDelayMinutes }}
+  for: 30m
+  labels: {severity: warning}
+  annotations:
+    summary: {{ .job }} cannot keep up with its periodic checks.
 - alert: AshlarNotificationsFailing
   expr: sum by (job) (increase(ashlar_notification_total{ {{- $job }}, result="failed"}[30m])) > 0
   labels: {severity: warning}

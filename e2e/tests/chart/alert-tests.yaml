@@ -157,3 +157,17 @@ tests:
           - exp_labels: {job: ops/ashlar, severity: warning}
             exp_annotations:
               summary: ops/ashlar repeatedly fails to poll a Git host. Run kubectl get repositories.ashlar.dev --all-namespaces.
+
+  # Every check is over 15 minutes late from the 20th minute.
+  - interval: 1m
+    input_series:
+      - {series: 'ashlar_check_delay_seconds_bucket{job="ops/ashlar", le="900.0"}', values: 0+100x19 1900+0x60}
+      - {series: 'ashlar_check_delay_seconds_bucket{job="ops/ashlar", le="3600.0"}', values: 0+100x80}
+      - {series: 'ashlar_check_delay_seconds_bucket{job="ops/ashlar", le="+Inf"}', values: 0+100x80}
+    alert_rule_test:
+      - {alertname: AshlarChecksLate, eval_time: 45m}
+      - alertname: AshlarChecksLate
+        eval_time: 55m
+        exp_alerts:
+          - exp_labels: {job: ops/ashlar, severity: warning}
+            exp_annotations: {summary: ops/ashlar cannot keep up with its periodic checks.}

@@ -66,6 +66,7 @@ mod rights;
 mod runs;
 mod s3_stack;
 mod secrets;
+mod shared_checks;
 mod shared_state;
 mod sidecars;
 mod source_files;

@@ -12,7 +12,7 @@
 //!
 //! - A crash, timeout or invalid response becomes an error that names the provider and the call.
 //! - Responses and logs use bounded memory.
-//! - A process is reused only by the same Workspace with the same inputs, and never after a failure.
+//! - A process is reused only by the same tenant with the same inputs, and never after a failure.
 //! - Shared schemas come from a process that received no tenant data.
 //! - A sidecar serves one run at a time. A run never reconnects, so no request is sent twice.
 //!
@@ -50,9 +50,9 @@ mod sidecar;
 pub use builtin::{Builtin, UuidGenerator, decode_backend};
 #[doc(hidden)]
 pub use compat::*;
-pub use memory::{MemoryGate, container_memory_limit, container_memory_percent};
+pub use memory::{MemoryGate, container_memory_limit, container_memory_percent, has_spare_memory};
 pub use plugins::{DEFAULT_KUBECONFIG, Plugins, PrivateInputs};
-pub use pool::{KeepAlive, PoolMetrics, StopReason, WarmLimits, WarmPool};
+pub use pool::{KeepAlive, PoolMetrics, Purpose, StopReason, WarmLimits, WarmPool};
 pub use process::{Environment, LaunchOptions, Launcher, Program, ProgramOutcome, Redactor};
 pub use proto::ListenAddress;
 // The generated clients refer to `crate::codec`.
@@ -61,7 +61,7 @@ pub use rpc::{PluginOptions, SecretListener, Timeouts};
 #[cfg(target_os = "linux")]
 pub use sandbox::FilterError;
 pub use sandbox::{CgroupLimits, LaunchError, ProcessLimits, Sandbox, SandboxError, SandboxMode};
-pub use schema::{Binary, BlockType, FileDigest, SchemaCache};
+pub use schema::{Binary, BlockType, FileDigest, SchemaCache, UpstreamSchemas};
 pub use sidecar::{
     ProviderLog, REATTACH_VARIABLE, RelayOutcome, Sidecar, SidecarGuard, SidecarLocks, relay,
     relay_with_launcher, relay_with_log,

@@ -13,7 +13,7 @@ use ashlar_eval::with_run_budget;
 use ashlar_install::InUse;
 use ashlar_plan::{FunctionResults, ProviderPin, Schemas, fetch_schemas};
 use ashlar_port::HostServices;
-use ashlar_provider::{Environment, LaunchOptions, PluginOptions, Plugins, Redactor, Timeouts};
+use ashlar_provider::{Environment, LaunchOptions, PluginOptions, Plugins, Purpose, Redactor, Timeouts};
 use ashlar_provisioner::LocalExecPolicy;
 use ashlar_state::State;
 use ashlar_value::Value;
@@ -45,6 +45,8 @@ pub(crate) struct RunContext<'a> {
     /// Additional environment variables for providers, provisioners and remote state backends.
     pub(crate) env: Vec<(OsString, OsString)>,
     pub(crate) extensions: Extensions<'a>,
+    /// Only a plan sets this, so an apply never uses a shared process.
+    pub(crate) purpose: Purpose,
     redaction: Redaction,
     pub(crate) sources: &'a mut Sources,
     pub(crate) diags: Diags,
@@ -100,6 +102,7 @@ impl<'a> RunContext<'a> {
             started_at,
             env: Vec::new(),
             extensions: Extensions::default(),
+            purpose: Purpose::default(),
             redaction: Redaction::none(),
             sources,
             diags: Diags::new(),
@@ -226,6 +229,7 @@ impl<'a> RunContext<'a> {
             .with_file_digest(Arc::new(move |path| installer.digests().sha256(path)))
             .with_private_inputs(private_inputs.unwrap_or_default())
             .with_dialect(tree.root().dialect)
+            .with_purpose(self.purpose.clone())
             .with_sidecars(selected.sidecars, settings.turns.clone());
         if let Some(ProviderReuse { pool, tenant, anchor }) = settings.warm.clone() {
             // A pooled process outlives the run, so it must also protect its executable from eviction.

@@ -1,6 +1,7 @@
 //! Optional settings of a plan or an apply.
 
 use ashlar_plan::{Hooks, NoHooks};
+use ashlar_provider::Purpose;
 
 /// Optional settings for [`plan_with`](crate::plan_with) and [`apply_with`](crate::apply_with).
 #[derive(Clone, Copy)]
@@ -9,6 +10,7 @@ pub struct Extensions<'a> {
     pub(crate) secrets: &'a [String],
     pub(crate) hooks: &'a dyn Hooks,
     pub(crate) hides_time: bool,
+    pub(crate) purpose: Option<&'a Purpose>,
 }
 
 impl Default for Extensions<'_> {
@@ -18,6 +20,7 @@ impl Default for Extensions<'_> {
             secrets: &[],
             hooks: &NoHooks,
             hides_time: false,
+            purpose: None,
         }
     }
 }
@@ -41,5 +44,11 @@ impl<'a> Extensions<'a> {
     /// Sets whether `plantimestamp()` is unknown. Such a plan is only for comparison with another one.
     pub fn with_unknown_time(self, hides_time: bool) -> Self {
         Self { hides_time, ..self }
+    }
+
+    /// Sets the purpose of a plan. An apply ignores it. The stored form of a shared check's plan is empty.
+    pub fn with_purpose(self, purpose: &'a Purpose) -> Self {
+        let purpose = Some(purpose);
+        Self { purpose, ..self }
     }
 }

@@ -66,7 +66,10 @@ pub use filesystem::{
     FileResults, Omission, RunFiles, SourceView, change_directory, check_files, entry_names, open_beneath,
 };
 pub use host::SystemHost;
-pub use limits::{EvaluationSettings, Preemptible, THREAD_STACK, make_preemptible, with_evaluation_limits};
+pub use limits::{
+    EvaluationSettings, LargePlanPermit, Preemptible, THREAD_STACK, admit_large_apply, make_preemptible,
+    with_evaluation_limits,
+};
 pub use modules::{
     DirectoryResolver, InMemoryResolver, ModuleInstaller, ModuleLocations, Modules, Pins, RemoteModules,
     ResolveError, StoredPins, load_module, read_config_files,

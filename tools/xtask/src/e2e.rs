@@ -51,6 +51,7 @@ const IN_PROCESS_ONLY: &[&str] = &[
     "restore::a_restored_workspace",
     "continuation::the_remaining",
     "crash::",
+    "shared_checks::",
     "sidecars::",
     "warm::",
     "identity::credential_files",

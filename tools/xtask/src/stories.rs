@@ -74,6 +74,9 @@ pub(crate) struct Args {
     /// Maximum number of concurrent stories. The default suits two cores.
     #[arg(long, default_value_t = 12, value_parser = clap::value_parser!(u16).range(1..))]
     concurrency: u16,
+    /// An additional chart value, such as `warmProviders.shareForChecks=true`.
+    #[arg(long = "set", value_name = "NAME=VALUE")]
+    values: Vec<String>,
     /// Test this binary instead of building one.
     #[arg(long, value_name = "PROGRAM")]
     ashlar: Option<PathBuf>,
@@ -93,6 +96,8 @@ pub(crate) fn run(args: &Args) -> Result<()> {
 pub(crate) fn sample(shard: Shard) -> Result<Count> {
     let mut args = Args::try_parse_from(["stories", "--count=6", "--events=20", "--no-shrink"])?;
     args.paths.push(layout::root().join(COMMITTED));
+    // This also covers private checks, which follow every apply and every shared check that finds a change.
+    args.values.push("warmProviders.shareForChecks=true".to_owned());
     let reviews = Args::try_parse_from(["stories", "--family=review", "--seed=7", "--count=2"])?;
     let (mut families, mut skipped) = (select_all(&args)?, 0);
     for selection in &mut families {
@@ -115,7 +120,7 @@ fn campaign(args: &Args, families: &[Selection<'_>]) -> Result<Count> {
     let tools = tools::build(&[Group::Kube, Group::Helm, Group::Providers, Group::Hosts])?;
     let (mut passed, mut errors) = (0, Vec::new());
     for selection in families.iter().filter(|selection| !selection.stories.is_empty()) {
-        let result = with_environment(selection.family, &tools, &ashlar, |environment| {
+        let result = with_environment(selection.family, &tools, &ashlar, &args.values, |environment| {
             let outcomes = play_all(environment, selection, args);
             let count = outcomes
                 .iter()
@@ -142,6 +147,7 @@ fn with_environment(
     family: Family,
     tools: &Tools,
     ashlar: &Path,
+    more_values: &[String],
     work: impl FnOnce(&Environment<'_>) -> Result<()>,
 ) -> Result<()> {
     let scratch = Scratch::new()?;
@@ -151,6 +157,7 @@ fn with_environment(
     if family == Family::Fleet {
         values.push("jobs.mode=optional,identity.serviceAccounts=optional".to_owned());
     }
+    values.extend_from_slice(more_values);
     let cluster = Cluster::up(&scratch.cluster(), tools)?;
     let testbed = Testbed::install(scratch, cluster, tools, ashlar, &values)?;
     if family != Family::Fleet {

@@ -15,6 +15,12 @@ pub(crate) struct Measurements {
     /// The durations of resource operations, by action.
     pub(crate) operations: BTreeMap<String, Durations>,
     pub(crate) took_over_lock: bool,
+    /// The time from when a periodic check was due until it began.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) check_delay_ms: Option<u64>,
+    /// Whether an attempt with shared provider processes found that nothing had changed.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) shared_check: Option<bool>,
 }
 
 /// A histogram whose size does not depend on the number of operations.

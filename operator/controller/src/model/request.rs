@@ -100,6 +100,9 @@ pub(crate) struct RunInfo {
     pub(crate) annotations: HandledAnnotations,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) preview: Option<PreviewInfo>,
+    /// Whether this is a periodic check that no apply is waiting for.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub(crate) is_low_priority: bool,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -280,6 +283,17 @@ pub(crate) struct PlanParams {
     /// The digest that an earlier release gave the pending plan. An identical new plan keeps this digest.
     #[serde(default)]
     pub(crate) unbound_digest: Option<String>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) check: Option<Check>,
+}
+
+/// Describes a plan that is a periodic check.
+#[derive(Clone, Copy, Serialize, Deserialize)]
+pub(crate) struct Check {
+    pub(crate) due: Timestamp,
+    pub(crate) interval: Duration,
+    /// Whether it would suffice to learn that nothing has changed since the latest plan.
+    pub(crate) may_share: bool,
 }
 
 #[derive(Serialize, Deserialize)]

@@ -67,7 +67,7 @@ pub(crate) enum Outcome {
         #[serde(default)]
         contents: Option<PlanContents>,
     },
-    /// The plan that awaits approval is still valid.
+    /// The latest plan is still valid: one that awaits approval, or an empty one after a check with shared providers.
     Rechecked {
         drift: Option<DriftStatus>,
         #[serde(default)]

@@ -67,6 +67,14 @@ pub(crate) struct Capabilities {
     pub(crate) sidecars: Sidecars,
     pub(crate) jobs: JobPolicy,
     pub(crate) previews: preview::PreviewPolicy,
+    pub(crate) shared_checks: bool,
+}
+
+impl Capabilities {
+    /// Whether the periodic checks of this Workspace can share provider processes with others.
+    pub(crate) fn shares_providers(&self, spec: &ashlar_api::WorkspaceSpec) -> bool {
+        self.shared_checks && self.jobs.select(spec, false) == Ok(None)
+    }
 }
 
 pub(crate) fn resolve(

@@ -7,8 +7,11 @@ use ashlar_api::{OutputStatus, Reason};
 use ashlar_diag::Sources;
 use ashlar_plan::{Action, Change};
 use ashlar_port::StopFlag;
-use ashlar_provider::SidecarGuard;
-use ashlar_runner::{ApplyOutcome, ApplyRequest, Extensions, apply_with, is_limit_error, until_stopped};
+use ashlar_provider::{SidecarGuard, container_memory_limit};
+use ashlar_runner::{
+    ApplyOutcome, ApplyRequest, Extensions, LargePlanPermit, admit_large_apply, apply_with, is_limit_error,
+    until_stopped,
+};
 use ashlar_store::{Recovered, kube::peek};
 use jiff::SignedDuration;
 use tokio::sync::Notify;
@@ -23,7 +26,7 @@ use super::{
     output_guard::{GuardedStore, OutputGuard, providers},
     outputs,
     remote_states::RemoteStates,
-    session::{RunSession, cancelled_in_queue, require_inputs, run_blocking},
+    session::{Admission, RunSession, cancelled_in_queue, require_inputs, run_blocking},
     stored_plan::{self, StoredPlan},
     transfer::{replica::Replica, vacancy},
     variables,
@@ -51,7 +54,7 @@ pub(super) async fn run(session: &RunSession, params: &ApplyParams) -> Result<Ru
     let sidecars = until_stopped(&session.handle.stop, Box::pin(reserve_sidecars(session, params)))
         .await
         .ok_or_else(cancelled_in_queue)?;
-    let _permit = session.admit().await?;
+    let _admission = admit(session, params).await?;
     let mut replica = None;
     // Thousands of runs can be queued, so the large future is allocated only now.
     let result = Box::pin(run_admitted(session, params, sidecars, &mut replica)).await;
@@ -119,6 +122,30 @@ async fn check_backends(
     };
     let problem = replica.check(&locked.store, &locked.stored.state).await.err();
     Ok(problem.filter(|problem| problem.phase.holds_applies()))
+}
+
+/// Waits for a slot. A large apply first waits for other large runs, without occupying one.
+async fn admit(
+    session: &RunSession,
+    params: &ApplyParams,
+) -> Result<(Admission, Option<LargePlanPermit>), RunError> {
+    let admission = session.admit().await?;
+    if !Box::pin(is_large(session, params)).await {
+        return Ok((admission, None));
+    }
+    drop(admission);
+    let stop = &session.handle.stop;
+    let turn = until_stopped(stop, admit_large_apply())
+        .await
+        .ok_or_else(cancelled_in_queue)?;
+    Ok((session.admit().await?, Some(turn)))
+}
+
+/// Nothing is large without a memory limit. A plan that cannot be loaded is reported later, under the lock.
+async fn is_large(session: &RunSession, params: &ApplyParams) -> bool {
+    let evaluation = &session.env.shared.runner.evaluation;
+    container_memory_limit().is_some()
+        && matches!(stored_plan::size(session, &params.digest).await, Ok(Some(size)) if evaluation.is_large_plan(size))
 }
 
 /// Waits for exclusive use of the plan's sidecars. Errors are reported later, under the lock.

@@ -9,7 +9,7 @@ use ashlar_sources::Fetcher;
 use ashlar_store::kube::{Presence, WorkspaceKeys};
 use kube::Client;
 
-use super::{credentials::CredentialStore, queue::FairQueue, workdir::Workdirs};
+use super::{credentials::CredentialStore, queue::FairQueue, sharing::Sharing, workdir::Workdirs};
 
 pub(crate) struct RunEnv {
     pub(crate) shared: Arc<SharedResources>,
@@ -39,6 +39,8 @@ pub(crate) struct SharedResources {
     pub(crate) sidecars: BTreeMap<Provider, Sidecar>,
     /// Idle provider processes, if reuse is enabled.
     pub(crate) pool: Option<Arc<WarmPool>>,
+    /// Set if periodic checks share provider processes, which requires `pool`.
+    pub(crate) sharing: Option<Sharing>,
     pub(crate) fetcher: Fetcher,
     pub(crate) credentials: CredentialStore,
     pub(crate) active_runs: ActiveRuns,
@@ -66,6 +68,9 @@ impl SharedResources {
     pub(crate) fn stop_idle_providers(&self, namespace: &str, workspace_uid: &str) {
         if let Some(pool) = &self.pool {
             pool.evict_tenant(&pool_tenant(namespace, workspace_uid));
+        }
+        if let Some(sharing) = &self.sharing {
+            sharing.eligibility.forget(workspace_uid);
         }
     }
 }

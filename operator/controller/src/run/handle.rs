@@ -18,6 +18,7 @@ use super::log_line::log_line;
 use crate::{
     model::{
         change_set::{self, CREATE, DELETE, INVOKE, UPDATE},
+        measurements::Measurements,
         request::RunKind,
         result::{RunError, RunResult},
         run_state::{RunState, StopCause},
@@ -108,6 +109,10 @@ impl RunHandle {
 
     pub(super) fn record_lock_takeover(&self) {
         self.inner().transcript.measurements.took_over_lock = true;
+    }
+
+    pub(super) fn measure_check(&self, record: impl FnOnce(&mut Measurements)) {
+        record(&mut self.inner().transcript.measurements);
     }
 
     /// Publishes the progress if it changed. It is not published continuously, because each change is a status update.

@@ -23,7 +23,9 @@ pub(crate) mod plan;
 pub(crate) mod precedence;
 pub(crate) mod queue;
 pub(crate) mod remote_states;
+mod retention;
 mod session;
+pub(crate) mod sharing;
 mod state_ops;
 mod stored_edit;
 mod stored_plan;
@@ -51,6 +53,10 @@ pub(crate) async fn execute(env: RunEnv, request: RunRequest, handle: Arc<RunHan
         timeout,
         review,
     } = request;
+    let check = match &action {
+        RunAction::Plan(params) => params.check,
+        _ => None,
+    };
     let session = RunSession {
         env,
         handle,
@@ -60,6 +66,7 @@ pub(crate) async fn execute(env: RunEnv, request: RunRequest, handle: Arc<RunHan
         timeout,
         review,
         preview: info.preview,
+        is_low_priority: info.is_low_priority,
         claims: Default::default(),
     };
     let result = match action {
@@ -89,6 +96,7 @@ pub(crate) async fn execute(env: RunEnv, request: RunRequest, handle: Arc<RunHan
         .into()),
     };
     let mut result = result.unwrap_or_else(|error| Err(error).into());
+    session.expire_providers(info.kind, check, &result.outcome);
     if result.outcome.is_err() {
         result.completed = session.handle.completed();
     }

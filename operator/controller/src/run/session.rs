@@ -10,11 +10,12 @@ use std::{
 use ashlar_api::Reason;
 use ashlar_diag::Diags;
 use ashlar_plan::Plan;
-use ashlar_provider::container_memory_percent;
+use ashlar_provider::{KeepAlive, container_memory_percent};
 use ashlar_runner::{ProviderReuse, Settings, until_stopped};
 use ashlar_state::State;
 use ashlar_store::kube::{PlanStore, Slot};
 use ashlar_value::Dialect;
+use jiff::Timestamp;
 use kube::Client;
 
 use super::{
@@ -22,7 +23,9 @@ use super::{
     env::{ActiveRun, RunEnv, pool_tenant},
     handle::RunHandle,
     precedence::Claim,
-    queue::Permit,
+    queue::{Permit, Priority},
+    retention::{self, FinishedRun},
+    sharing::Group,
     workdir::{Snapshot, Workdir, format_1_name},
 };
 use crate::model::{
@@ -31,15 +34,20 @@ use crate::model::{
     impersonation::impersonate,
     inputs::{InputError, RunInputs},
     preview::PreviewInfo,
-    request::{History, Inputs, ReviewContext, RunSettings},
-    result::RunError,
+    request::{Check, History, Inputs, ReviewContext, RunKind, RunSettings},
+    result::{Outcome, RunError},
     workspace_ref::WorkspaceRef,
 };
 
 const BUSY_MEMORY_PERCENT: u64 = 75;
+/// Lower, so that memory which becomes free goes to other runs first.
+const BUSY_MEMORY_PERCENT_FOR_CHECKS: u64 = 70;
 /// Limits the wait for memory, which the allocator may retain throughout a long apply.
 const MAX_MEMORY_WAIT: Duration = Duration::from_secs(60);
 const MEMORY_POLL: Duration = Duration::from_millis(200);
+
+/// Counts a run as active until it is dropped.
+pub(super) type Admission = (Permit, ActiveRun);
 
 pub(super) struct RunSession {
     pub(super) env: RunEnv,
@@ -50,6 +58,7 @@ pub(super) struct RunSession {
     pub(super) timeout: Duration,
     pub(super) review: ReviewContext,
     pub(super) preview: Option<PreviewInfo>,
+    pub(super) is_low_priority: bool,
     /// The working directories that the run has used, by name.
     pub(super) claims: Mutex<BTreeMap<PathBuf, Claim>>,
 }
@@ -82,22 +91,72 @@ impl RunSession {
     }
 
     /// Waits for a concurrency slot, and for memory while other runs can free some.
-    pub(super) async fn admit(&self) -> Result<(Permit, ActiveRun), RunError> {
+    pub(super) async fn admit(&self) -> Result<Admission, RunError> {
+        self.admit_as(Priority::Normal, Timestamp::MAX).await
+    }
+
+    pub(super) async fn admit_as(&self, priority: Priority, due: Timestamp) -> Result<Admission, RunError> {
         let admission = async {
-            let permit = self.env.queue.admit(&self.workspace.namespace).await;
-            let is_short = || container_memory_percent().is_some_and(|used| used >= BUSY_MEMORY_PERCENT);
-            let deadline = Instant::now() + MAX_MEMORY_WAIT;
-            while self.env.shared.active_runs.count() > 0 && is_short() && Instant::now() < deadline {
-                if self.preview.is_none() {
-                    self.env.shared.precedence.stop_previews();
-                }
-                tokio::time::sleep(MEMORY_POLL).await;
-            }
+            let permit = self
+                .env
+                .queue
+                .admit_as(priority, &self.workspace.namespace, due)
+                .await;
+            self.wait_for_memory(priority).await;
             (permit, self.env.shared.active_runs.enter())
         };
         until_stopped(&self.handle.stop, admission)
             .await
             .ok_or_else(cancelled_in_queue)
+    }
+
+    async fn wait_for_memory(&self, priority: Priority) {
+        let shared = &self.env.shared;
+        let busy = match priority {
+            Priority::Normal => BUSY_MEMORY_PERCENT,
+            Priority::Check => BUSY_MEMORY_PERCENT_FOR_CHECKS,
+        };
+        let is_short = || container_memory_percent().is_some_and(|used| used >= busy);
+        let deadline = Instant::now() + MAX_MEMORY_WAIT;
+        while shared.active_runs.count() > 0 && is_short() && Instant::now() < deadline {
+            let is_reclaiming = shared
+                .pool
+                .as_ref()
+                .is_some_and(|pool| pool.reclaim(&self.tenant()));
+            if !is_reclaiming && self.preview.is_none() && priority == Priority::Normal {
+                shared.precedence.stop_previews();
+            }
+            tokio::time::sleep(MEMORY_POLL).await;
+        }
+    }
+
+    fn tenant(&self) -> String {
+        pool_tenant(&self.workspace.namespace, &self.workspace.uid)
+    }
+
+    /// Limits how long the Workspace's provider processes stay after this run.
+    pub(super) fn expire_providers(
+        &self,
+        kind: RunKind,
+        check: Option<Check>,
+        outcome: &Result<Outcome, RunError>,
+    ) {
+        let shared = &self.env.shared;
+        let sharing = shared.sharing.as_ref();
+        let run = FinishedRun {
+            kind,
+            mode: self.settings.mode,
+            outcome,
+            check,
+            shares_next: sharing.is_some_and(|sharing| {
+                !sharing
+                    .eligibility
+                    .skips_next(&self.workspace.uid, Instant::now())
+            }),
+        };
+        if let (Some(pool), None, Some(period)) = (&shared.pool, &self.preview, retention::of_private(&run)) {
+            pool.expire_after(&self.tenant(), period);
+        }
     }
 
     /// The client for objects that the Workspace's author selects, as opposed to its own state and plans.
@@ -229,7 +288,28 @@ impl RunSession {
         workdir: &Arc<Workdir>,
         credentials: &Credentials,
     ) -> Settings {
-        let WorkspaceRef { namespace, uid, .. } = &self.workspace;
+        let mut settings = self.pooled_settings(inputs, credentials, &self.tenant(), workdir.clone());
+        settings.writable.push(workdir.path().to_owned());
+        settings
+    }
+
+    /// Runner settings with the provider processes of a group, which cannot write to the run's directory.
+    pub(super) fn shared_settings(
+        &self,
+        inputs: &RunInputs,
+        group: &Arc<Group>,
+        credentials: &Credentials,
+    ) -> Settings {
+        self.pooled_settings(inputs, credentials, &group.name, group.clone())
+    }
+
+    fn pooled_settings(
+        &self,
+        inputs: &RunInputs,
+        credentials: &Credentials,
+        tenant: &str,
+        anchor: KeepAlive,
+    ) -> Settings {
         let mut settings = self.sidecar_settings(inputs);
         let pins = self.history.record.providers.iter();
         settings.pinned_versions = pins
@@ -237,13 +317,12 @@ impl RunSession {
             .collect();
         settings.evaluation.stop = self.handle.stop.clone();
         settings.credentials = credentials.files();
-        settings.writable.push(workdir.path().to_owned());
         // A process that has run unreviewed code is never reused.
         let pool = self.env.shared.pool.clone().filter(|_| self.preview.is_none());
         settings.warm = pool.map(|pool| ProviderReuse {
             pool,
-            tenant: pool_tenant(namespace, uid).into(),
-            anchor: workdir.clone(),
+            tenant: tenant.into(),
+            anchor,
         });
         settings
     }

@@ -89,6 +89,12 @@ pub(super) async fn load_notes(session: &RunSession, digest: &str) -> Result<Opt
         .map(|envelope| envelope.notes))
 }
 
+/// The size of the plan in the engine's format, which includes the state.
+pub(super) async fn size(session: &RunSession, digest: &str) -> Result<Option<u64>, Diags> {
+    let envelope = load_envelope(session, digest).await?;
+    Ok(envelope.map(|envelope| envelope.open().0.len() as u64))
+}
+
 pub(super) async fn load(session: &RunSession, digest: &str) -> Result<Option<StoredPlan>, Diags> {
     let Some(mut envelope) = load_envelope(session, digest).await? else {
         return Ok(None);

@@ -40,6 +40,8 @@ pub(crate) struct RunMetrics {
     operations: OperationDurations,
     approvals: Family<[Label; 2], Counter>,
     lock_takeovers: Counter,
+    check_delay: Histogram,
+    shared_checks: Family<[Label; 1], Counter>,
 }
 
 struct KindMetrics {
@@ -86,7 +88,19 @@ impl RunMetrics {
             ))),
             approvals: Family::default(),
             lock_takeovers: Counter::default(),
+            check_delay: Histogram::new(DURATION_BOUNDS),
+            shared_checks: result_counters(
+                registry,
+                "ashlar_shared_check",
+                "Periodic checks that tried shared provider processes, and found no change or were repeated with private ones",
+                &["unchanged", "repeated"],
+            ),
         };
+        registry.register(
+            "ashlar_check_delay_seconds",
+            "Time from when a periodic check was due until it began, recorded when it ends",
+            metrics.check_delay.clone(),
+        );
         for approval in APPROVALS {
             metrics.approval(approval);
         }
@@ -115,6 +129,16 @@ impl RunMetrics {
         self.operations.merge(&transcript.measurements.operations);
         self.lock_takeovers
             .inc_by(transcript.measurements.took_over_lock.into());
+        // An abandoned check is repeated, for example every few seconds while the state is locked.
+        if let Some(delay_ms) = transcript.measurements.check_delay_ms
+            && result_label(result) != "abandoned"
+        {
+            self.check_delay.observe(delay_ms as f64 / 1000.0);
+        }
+        if let Some(is_unchanged) = transcript.measurements.shared_check {
+            let result = if is_unchanged { "unchanged" } else { "repeated" };
+            self.shared_checks.get_or_create(&[("result", result)]).inc();
+        }
         let kind = match run.info.kind {
             RunKind::Plan(..) => &self.plans,
             RunKind::Apply(_) => &self.applies,

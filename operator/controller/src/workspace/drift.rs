@@ -106,6 +106,6 @@ pub(super) fn reschedule(
     if mode(spec) == DriftMode::Disabled && plan.deferred.is_empty() {
         status.next_run_at = None;
     } else if status.next_run_at.as_ref().is_none_or(|due| due.0 > latest.0) {
-        status.next_run_at = Some(status_time_after(now, schedule.jittered_interval()));
+        status.next_run_at = Some(status_time_after(now, schedule.until_check(now)));
     }
 }

@@ -63,10 +63,11 @@ use tracing::Instrument;
 use self::{
     act::{ActionOutcome, act},
     context::Context,
-    decide::{background, decide, preempts_replica_check},
+    decide::{background, decide, preempts_drift_check, preempts_replica_check},
     decision::{Decision, Wait},
     error::ReconcileError,
     memo::Memo,
+    observation::Observation,
     observe::{Observed, observe},
     read::{Uncached, read_snapshot, watched_objects},
     schedule::{Schedule, requeue_after},
@@ -182,8 +183,10 @@ async fn reconcile_decoded(context: &Context, mut workspace: Workspace) -> Resul
     }
     let now = Timestamp::now();
     let memo = context.memos.update(&workspace, run.as_ref(), now);
-    let is_check = |run: &&Run| run.info.kind == RunKind::Replicate && run.result().is_none();
-    if let Some(check) = run.as_ref().filter(is_check) {
+    let mut next_poll = None;
+    if let Some(check) = &run
+        && let Some(is_preempted) = preemption_rule(check)
+    {
         // A snapshot with an active run has no inputs or approvals, so this one omits the run.
         let snapshot = read_snapshot(
             context,
@@ -193,8 +196,12 @@ async fn reconcile_decoded(context: &Context, mut workspace: Workspace) -> Resul
             memo.clone(),
             now,
         );
-        if preempts_replica_check(&observe(Box::pin(snapshot).await).observation) {
+        let idle = observe(Box::pin(snapshot).await).observation;
+        if is_preempted(&idle) {
             context.executor.cancel(&check.info).await?;
+        } else if check.info.is_low_priority {
+            let waiting = Decision::Watch(check.info.kind);
+            next_poll = Some(requeue_after(&idle, &waiting, Schedule::of(&workspace)));
         }
     }
     let mut observed = read_and_observe(context, workspace, run, memo, now).await;
@@ -224,12 +231,23 @@ async fn reconcile_decoded(context: &Context, mut workspace: Workspace) -> Resul
     let poll = observed.run.as_ref().filter(|run| run.is_job).map(|_| JOB_POLL);
     let delay = retry
         .or(poll)
+        .or(next_poll)
         .unwrap_or_else(|| requeue_after(&observed.observation, &decision, schedule));
     let is_blocked = matches!(decision, Decision::Wait(Wait::Unreadable(_) | Wait::Outputs(_)))
         || (matches!(decision, Decision::Wait(Wait::Inputs(_)))
             && observed.observation.has_unreadable_outputs);
     let early = context.memos.early_retry(&uid, is_blocked, now);
     Ok(Action::requeue(early.map_or(delay, |early| early.min(delay))))
+}
+
+/// Returns the rule by which a run gives way to other work, if it is a check that no user waits for.
+fn preemption_rule(run: &Run) -> Option<fn(&Observation) -> bool> {
+    match (run.info.kind, &run.state) {
+        (_, RunState::Finished(_)) => None,
+        (RunKind::Replicate, _) => Some(preempts_replica_check),
+        (_, RunState::Started) if run.info.is_low_priority && !run.is_job => Some(preempts_drift_check),
+        _ => None,
+    }
 }
 
 /// Reads from the cache, except for a deletion and after a Job. A problem that a delayed watch could explain is verified before it is reported.

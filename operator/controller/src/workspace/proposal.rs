@@ -138,6 +138,7 @@ impl<'a> Proposal<'a> {
             rules: policy::rules(&policies.map_err(unreadable)?, &spec.approval)?,
             defer_lock: false,
             recheck: None,
+            check: None,
             unbound_digest: None,
         };
         let cause = Some(Cause::PullRequest.as_str().to_owned());
@@ -157,6 +158,7 @@ impl<'a> Proposal<'a> {
                 precondition: None,
                 annotations: Default::default(),
                 preview: Some(change.preview),
+                is_low_priority: false,
             },
             action: RunAction::Preview(Box::new(PreviewParams {
                 plan,

@@ -7,6 +7,7 @@ use serde_json::json;
 use sha2::{Digest, Sha256};
 
 use super::{
+    decide::is_low_priority,
     decision::{Decision, PlanFrom, last_applied_inputs},
     holds::state_edits::hold_operation,
     observation::{Observation, ObservedState},
@@ -20,9 +21,9 @@ use crate::model::{
     operation::StateOperation,
     origin,
     request::{
-        ApplyParams, BackendParams, Cause, Configuration, FormatVersion, HandledAnnotations, History, Inputs,
-        OperationApplyParams, OperationPlanParams, PlanParams, PlanScope, Precondition, ReviewContext,
-        RunAction, RunId, RunInfo, RunRequest, RunSettings,
+        ApplyParams, BackendParams, Cause, Check, Configuration, FormatVersion, HandledAnnotations, History,
+        Inputs, OperationApplyParams, OperationPlanParams, PlanParams, PlanScope, Precondition,
+        ReviewContext, RunAction, RunId, RunInfo, RunRequest, RunSettings,
     },
     state_record::StateRecord,
     variables::value_parts,
@@ -151,6 +152,7 @@ pub(super) fn run_request(observed: &Observed, decision: &Decision) -> Option<Ru
             precondition,
             annotations,
             preview: None,
+            is_low_priority: is_low_priority(&observed.observation, decision),
         },
         action,
         settings,
@@ -263,6 +265,26 @@ fn defers_lock(observation: &Observation, cause: Cause) -> bool {
     }
 }
 
+fn check(
+    Observed {
+        workspace,
+        status,
+        observation,
+        ..
+    }: &Observed,
+) -> Option<Check> {
+    let (due, schedule) = (observation.due?, Schedule::of(workspace));
+    let is_empty = status
+        .plan
+        .as_ref()
+        .is_some_and(|plan| plan.standing == Standing::Empty);
+    Some(Check {
+        due,
+        interval: schedule.interval,
+        may_share: is_empty && status.last_failure.is_none(),
+    })
+}
+
 fn action(observed: &Observed, decision: &Decision) -> Option<RunAction> {
     let Observed {
         observation, status, ..
@@ -311,6 +333,7 @@ fn action(observed: &Observed, decision: &Decision) -> Option<RunAction> {
                 inputs_digest,
                 rules: observed.rules.clone(),
                 defer_lock: defers_lock(observation, *cause),
+                check: check(observed).filter(|_| *cause == Cause::Interval),
                 recheck: observation
                     .reviewed_plan()
                     .filter(|_| *cause == Cause::Interval)

@@ -25,6 +25,8 @@ pub(super) struct Schedule {
     pub(super) timeout: Duration,
     /// A number from 0 to 1 that is derived from the UID. It spreads Workspaces over time.
     pub(super) jitter: f64,
+    /// If set, checks are due when the Unix time minus this number is a multiple of the interval.
+    pub(super) phase: Option<u64>,
 }
 
 impl Schedule {
@@ -35,12 +37,32 @@ impl Schedule {
             retry: spec_duration(&spec.retry_interval, 60, 1),
             timeout: spec_duration(&spec.timeout, 3600, 10),
             jitter: f64::from(Sha256::digest(workspace.uid().unwrap_or_default())[0]) / 255.0,
+            phase: None,
         }
     }
 
-    /// The interval, shortened by up to a tenth.
-    pub(super) fn jittered_interval(self) -> Duration {
-        self.interval.mul_f64(1.0 - 0.1 * self.jitter)
+    /// Makes the checks of all Workspaces with the same namespace, ServiceAccount and interval due together.
+    pub(super) fn aligned(self, workspace: &Workspace) -> Self {
+        let account = workspace.spec.service_account_name.as_deref().unwrap_or_default();
+        let hash = Sha256::digest(format!("{}/{account}", workspace.namespace().unwrap_or_default()));
+        let phase = Some(u32::from_be_bytes([hash[0], hash[1], hash[2], hash[3]]).into());
+        Self { phase, ..self }
+    }
+
+    /// The time until the next check: at most the interval, which is shortened by up to a tenth unless checks are aligned.
+    pub(super) fn until_check(self, now: Timestamp) -> Duration {
+        let Some(phase) = self.phase else {
+            return self.interval.mul_f64(1.0 - 0.1 * self.jitter);
+        };
+        let period = self.interval.as_secs().max(1);
+        let mut seconds =
+            period - (now.as_second().unsigned_abs() % period + period - phase % period) % period;
+        // Directly after an apply, an eventually consistent API could report drift.
+        if seconds < period / 10 {
+            seconds += period / 2;
+        }
+        let fraction = Duration::from_nanos(now.subsec_nanosecond().unsigned_abs().into());
+        Duration::from_secs(seconds).saturating_sub(fraction)
     }
 
     /// The retry interval, doubled for each earlier consecutive failure.
@@ -98,4 +120,28 @@ pub(super) fn requeue_after(observed: &Observation, decision: &Decision, schedul
         .chain(observed.verdict.recheck_at)
         .chain(background);
     deadlines.map(until).fold(delay, Duration::min)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::model::time::status_time_after;
+
+    const SCHEDULE: Schedule = Schedule {
+        interval: Duration::from_secs(600),
+        retry: Duration::ZERO,
+        timeout: Duration::ZERO,
+        jitter: 0.3,
+        phase: Some(1300),
+    };
+
+    #[test]
+    fn aligned_checks_are_due_together_but_not_right_after_a_run() {
+        let due = |millis| {
+            let now = Timestamp::from_millisecond(millis).unwrap();
+            status_time_after(now, SCHEDULE.until_check(now)).0.as_second()
+        };
+        assert_eq!([6_100_000, 6_100_400, 6_333_333, 6_640_000].map(due), [6700; 4]);
+        assert_eq!([6_699_000, 7_000_000].map(due), [7000, 7300]);
+    }
 }

@@ -30,6 +30,8 @@ const RESERVATION_PERIOD: Duration = Duration::from_secs(30);
 /// The estimate for a binary that has not been measured. It suffices for the large cloud providers.
 const DEFAULT_ESTIMATE: u64 = 256 << 20;
 const MAX_ESTIMATES: usize = 256;
+/// The bit that ranks a run behind all runs without it.
+const DEFERRED: RunId = 1 << 63;
 
 /// Admits provider starts within the memory limit of one cgroup. All runs in that cgroup share it.
 pub struct MemoryGate {
@@ -131,6 +133,24 @@ impl RunGate {
             run: gate.next_id(),
             gate,
             timed_out: AtomicBool::new(false),
+        }
+    }
+
+    /// Ranks this run as if it were newer than every run that is not deferred.
+    pub(crate) fn defer_to_other_runs(&mut self) {
+        self.run |= DEFERRED;
+    }
+
+    /// Waits while a run that is not deferred waits for memory, which joining a shared process would keep in use.
+    pub(crate) async fn yield_to_other_runs(&self) {
+        let must_wait = || {
+            let state = self.gate.state.lock();
+            state.waiting.values().any(|run| run & DEFERRED == 0)
+                && state.active.values().all(|process| process.run != self.run)
+        };
+        let since = Instant::now();
+        while must_wait() && since.elapsed() < self.gate.max_wait {
+            tokio::time::sleep(POLL_INTERVAL).await;
         }
     }
 

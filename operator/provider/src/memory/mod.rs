@@ -6,5 +6,5 @@ mod usage;
 
 pub use gate::MemoryGate;
 pub(crate) use gate::{Admission, RunGate};
-pub use usage::{container_memory_limit, container_memory_percent};
+pub use usage::{container_memory_limit, container_memory_percent, has_spare_memory};
 pub(crate) use usage::{is_under_pressure, private_memory};

@@ -57,6 +57,15 @@ pub fn container_memory_percent() -> Option<u64> {
     usage.used.saturating_mul(100).checked_div(usage.limit)
 }
 
+/// Whether the container has 40% of its memory available, and the host 25%, if `reclaimable` bytes were freed.
+pub fn has_spare_memory(reclaimable: u64) -> bool {
+    let meminfo = fs::read_to_string("/proc/meminfo").unwrap_or_default();
+    let host = parse_size(&meminfo, "MemAvailable:").zip(parse_size(&meminfo, "MemTotal:"));
+    let container = MemoryCgroup::current().and_then(|cgroup| cgroup.usage());
+    host.is_some_and(|(available, total)| available + reclaimable >= total / 4)
+        && container.is_none_or(|usage| usage.used.saturating_sub(reclaimable) <= usage.limit / 10 * 6)
+}
+
 /// Whether the host or the container has less than 10% of its memory available.
 pub(crate) fn is_under_pressure() -> bool {
     let is_host_low = fs::read_to_string("/proc/meminfo").is_ok_and(|text| is_host_memory_low(&text));

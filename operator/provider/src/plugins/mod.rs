@@ -4,6 +4,7 @@
 //! once. With a pool, processes are taken from it and returned to it.
 
 mod default_kubeconfig;
+mod go_runtime;
 mod private_inputs;
 mod schemas;
 mod start;
@@ -24,9 +25,10 @@ use async_trait::async_trait;
 use crate::{
     builtin::{Builtin, UuidGenerator},
     diagnostics::{has_errors, to_diags},
-    memory::{MemoryGate, RunGate},
+    memory::{Admission, MemoryGate, RunGate, container_memory_limit},
     pool::{
-        KeepAlive, PoolKey, ValidationCache, WarmPool, config_digest, launch_digest, request_digest, validate,
+        KeepAlive, PoolKey, Purpose, ValidationCache, WarmPool, config_digest, launch_digest, request_digest,
+        validate,
     },
     proto::wire::hash_parts,
     rpc::{PluginOptions, SidecarConfigDigest},
@@ -34,6 +36,7 @@ use crate::{
     sidecar::{Sidecar, SidecarGuard, SidecarLocks},
 };
 
+use self::start::Configuration;
 pub use self::{default_kubeconfig::DEFAULT_KUBECONFIG, private_inputs::PrivateInputs};
 
 /// Matches no configuration, so that a process that was started for one configuration is not reused for another.
@@ -50,7 +53,10 @@ pub struct Plugins {
     states: Arc<dyn RemoteStateReader>,
     dialect: ashlar_value::Dialect,
     warm: Option<PoolAccess>,
+    purpose: Purpose,
     memory: RunGate,
+    /// One for each shared process that the run has joined.
+    shared_admissions: parking_lot::Mutex<Vec<Admission>>,
     sidecar_locks: Arc<SidecarLocks>,
     /// The locks on all of the run's sidecars, acquired when the first one is needed.
     sidecar_guard: tokio::sync::Mutex<Option<SidecarGuard>>,
@@ -122,7 +128,9 @@ impl Plugins {
             states,
             dialect: ashlar_value::Dialect::default(),
             warm: None,
+            purpose: Purpose::default(),
             memory: RunGate::new(MemoryGate::shared()),
+            shared_admissions: Default::default(),
             sidecar_locks: Arc::default(),
             sidecar_guard: tokio::sync::Mutex::default(),
         }
@@ -147,7 +155,7 @@ impl Plugins {
     }
 
     /// Gives each of these providers inputs that the others do not receive. Pooled processes are not matched on them, so the
-    /// run's environment must change whenever they do.
+    /// run's environment or its tenant must change whenever they do.
     pub fn with_private_inputs(mut self, private: BTreeMap<ashlar_addr::Provider, PrivateInputs>) -> Self {
         self.private = private;
         self
@@ -157,6 +165,9 @@ impl Plugins {
         let mut options = self.options.clone();
         if let Some(private) = self.private.get(provider) {
             private.add_to(&mut options.launch);
+        }
+        if self.purpose.is_check() {
+            go_runtime::tune(&mut options.launch, container_memory_limit());
         }
         options
     }
@@ -175,7 +186,23 @@ impl Plugins {
         self
     }
 
-    /// Reuses processes through `pool`. `tenant` identifies the Workspace, which must have no other run at the same
+    /// Sets the run's purpose, which must precede [`Self::with_pool`]. Checks wait for memory behind other runs.
+    pub fn with_purpose(mut self, purpose: Purpose) -> Self {
+        if let Purpose::SharedCheck { directory } = &purpose {
+            // No Workspace's files may be visible to a shared process.
+            let launch = &mut self.options.launch;
+            let module = std::mem::replace(&mut launch.working_folder, directory.to_path_buf());
+            launch.readable.retain(|path| !module.starts_with(path));
+            launch.readable.push(directory.to_path_buf());
+        }
+        if purpose.is_check() {
+            self.memory.defer_to_other_runs();
+        }
+        self.purpose = purpose;
+        self
+    }
+
+    /// Reuses processes through `pool`. Except in shared checks, `tenant` must have no other run at the same
     /// time. `keep_alive` is retained until all processes that this run starts have exited.
     pub fn with_pool(mut self, pool: Arc<WarmPool>, tenant: Arc<str>, keep_alive: KeepAlive) -> Self {
         let launch = launch_digest(&self.options);
@@ -229,6 +256,9 @@ impl Plugins {
         config: &Value,
         unconfigured: impl Future<Output = Result<Arc<dyn Provider>, Diags>>,
     ) -> Result<Vec<ProviderDiag>, Diags> {
+        if self.purpose.is_shared() {
+            return Ok(Vec::new());
+        }
         let Some((cache, slot)) = self.validations(provider).zip(self.slots.get(provider)) else {
             return Ok(validate(&*unconfigured.await?, block, config).await);
         };
@@ -252,8 +282,14 @@ impl Plugins {
         let Backend::Local(binary) = &slot.backend else {
             return None;
         };
-        let pooled = || warm.pool.validations(&warm.key(provider, binary, None));
-        Some(slot.validations.get_or_init(|| pooled().unwrap_or_default()))
+        Some(slot.validations.get_or_init(|| {
+            let key = warm.key(provider, binary, None);
+            let pooled = || warm.pool.validations(&key).unwrap_or_default();
+            match &self.purpose {
+                Purpose::Check { inputs } => warm.pool.history.get(&key, inputs, pooled),
+                _ => pooled(),
+            }
+        }))
     }
 
     fn slot(&self, provider: &ashlar_addr::Provider) -> Result<&ProviderSlot, Diags> {
@@ -307,7 +343,7 @@ impl Providers for Plugins {
             }
         };
         if let Some((unconfigured, _)) = self.take_pooled(provider, None) {
-            return Ok(unconfigured);
+            return Ok(Arc::new(unconfigured));
         }
         self.start_process(provider, binary, &self.options_for(provider), loaded, None)
             .await
@@ -334,8 +370,11 @@ impl Providers for Plugins {
     }
 
     async fn plain(&self, provider: &ashlar_addr::Provider) -> Result<Arc<dyn Provider>, Diags> {
+        if let Some(shared) = self.join_shared(provider, None).await {
+            return Ok(shared);
+        }
         match self.take_pooled(provider, None) {
-            Some((lease, _)) => Ok(lease),
+            Some((lease, _)) => Ok(Arc::new(lease)),
             None => self.start(provider).await,
         }
     }
@@ -351,7 +390,16 @@ impl Providers for Plugins {
         }
         let schema = self.schema(provider).await.ok()?;
         let digest = config_digest(&schema, config, deferral_allowed)?;
-        self.take_pooled(provider, Some(digest))
+        let configuration = Configuration {
+            value: config,
+            digest,
+            deferral_allowed,
+        };
+        if let Some(shared) = self.join_shared(provider, Some(configuration)).await {
+            return Some((shared, Vec::new()));
+        }
+        let (lease, diags) = self.take_pooled(provider, Some(digest))?;
+        Some((Arc::new(lease), diags))
     }
 }
 

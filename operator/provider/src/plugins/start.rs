@@ -7,15 +7,24 @@ use std::{
 
 use ashlar_diag::{Diag, Diags};
 use ashlar_port::{Provider, ProviderDiag};
+use ashlar_value::Value;
 
-use super::{Backend, Plugins};
+use super::{Backend, Plugins, PoolAccess, UNMATCHED_DIGEST, default_kubeconfig};
 use crate::{
-    diagnostics::to_diags,
+    diagnostics::{has_errors, to_diags},
     pool::{Lease, PooledProcess, RedactionHandle},
     rpc::{Plugin, PluginOptions, SidecarConfigDigest},
     schema::{Binary, LoadedSchema},
     sidecar::Sidecar,
 };
+
+/// The configuration of a shared process.
+#[derive(Clone, Copy)]
+pub(super) struct Configuration<'a> {
+    pub(super) value: &'a Value,
+    pub(super) digest: [u8; 32],
+    pub(super) deferral_allowed: bool,
+}
 
 impl Plugins {
     /// Locks all of the run's sidecars, and then connects to this one.
@@ -73,9 +82,26 @@ impl Plugins {
             plugin.load_schema().await.map_err(to_diags)?;
             return Ok(Arc::new(plugin));
         };
+        let lease = self.start_lease(warm, provider, binary, options, loaded, pooled_as);
+        Ok(Arc::new(lease.await?))
+    }
+
+    async fn start_lease(
+        &self,
+        warm: &PoolAccess,
+        provider: &ashlar_addr::Provider,
+        binary: &Binary,
+        options: &PluginOptions,
+        loaded: Option<Arc<LoadedSchema>>,
+        pooled_as: Option<[u8; 32]>,
+    ) -> Result<Lease, Diags> {
         let validations = self.validations(provider).cloned().unwrap_or_default();
         let redaction =
             RedactionHandle::new(self.options.launch.redact.clone(), self.options.secrets.clone());
+        // One check's redactor does not know the secrets of the others.
+        if self.purpose.is_shared() {
+            redaction.mute();
+        }
         let plugin = self
             .launch(provider, binary, &redaction.wrap(options), loaded)
             .await?;
@@ -95,8 +121,49 @@ impl Plugins {
             keep_alive: warm.keep_alive.clone(),
             validations,
             config_address: None,
+            is_for_checks: self.purpose.is_check(),
         };
-        Ok(Arc::new(Lease::new(process, warm.pool.clone())))
+        Ok(Lease::new(process, warm.pool.clone(), self.purpose.clone()))
+    }
+
+    /// Returns the process that concurrent checks use, or `None` if this is no shared check or the process fails to start.
+    pub(super) async fn join_shared(
+        &self,
+        provider: &ashlar_addr::Provider,
+        config: Option<Configuration<'_>>,
+    ) -> Option<Arc<dyn Provider>> {
+        let warm = self.warm.as_ref().filter(|_| self.purpose.is_shared())?;
+        let slot = self.slots.get(provider)?;
+        let Backend::Local(binary) = &slot.backend else {
+            return None;
+        };
+        let digest = config.map(|config| config.digest);
+        let obtain = async {
+            if let Some((lease, _)) = self.take_pooled(provider, digest) {
+                return Some(lease);
+            }
+            let mut options = self.options_for(provider);
+            if let Some(config) = config {
+                default_kubeconfig::withhold(&mut options.launch.environment, config.value);
+            }
+            let (loaded, pooled_as) = (slot.loaded.get().cloned(), digest.and(Some(UNMATCHED_DIGEST)));
+            let lease = self.start_lease(warm, provider, binary, &options, loaded, pooled_as);
+            let lease = lease.await.ok()?;
+            let diags = match config {
+                Some(config) => lease.configure(config.value, config.deferral_allowed).await,
+                None => Vec::new(),
+            };
+            (!has_errors(&diags)).then_some(lease)
+        };
+        let key = warm.key(provider, binary, digest);
+        self.memory.yield_to_other_runs().await;
+        let lease = warm.pool.shared.join(key, obtain).await?;
+        // The process can outlive this run, but the gate must know exactly which runs are active.
+        let admission = lease
+            .take_admission()
+            .unwrap_or_else(|| self.memory.admit_running(&binary.path));
+        self.shared_admissions.lock().push(admission);
+        Some(lease)
     }
 
     pub(super) fn count_failed_start(&self) {
@@ -110,12 +177,14 @@ impl Plugins {
         &self,
         provider: &ashlar_addr::Provider,
         config: Option<[u8; 32]>,
-    ) -> Option<(Arc<dyn Provider>, Vec<ProviderDiag>)> {
+    ) -> Option<(Lease, Vec<ProviderDiag>)> {
         let (warm, slot) = self.warm.as_ref().zip(self.slots.get(provider))?;
         let Backend::Local(binary) = &slot.backend else {
             return None;
         };
-        let mut process = warm.pool.take(&warm.key(provider, binary, config))?;
+        let mut process = warm
+            .pool
+            .take(&warm.key(provider, binary, config), self.purpose.is_check())?;
         process
             .plugin
             .set_admission(self.memory.admit_running(&binary.path));
@@ -125,11 +194,16 @@ impl Plugins {
             .clone();
         slot.reused_configured
             .fetch_or(config.is_some(), Ordering::Relaxed);
-        let (redact, secrets) = (self.options.launch.redact.clone(), self.options.secrets.clone());
-        process.redaction.switch(redact, secrets);
+        if !self.purpose.is_shared() {
+            let (redact, secrets) = (self.options.launch.redact.clone(), self.options.secrets.clone());
+            process.redaction.switch(redact, secrets);
+        }
         process.plugin.log.use_current_span();
         let diags = process.diags.clone();
-        Some((Arc::new(Lease::new(process, warm.pool.clone())), diags))
+        Some((
+            Lease::new(process, warm.pool.clone(), self.purpose.clone()),
+            diags,
+        ))
     }
 }
 

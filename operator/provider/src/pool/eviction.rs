@@ -56,7 +56,7 @@ pub enum StopReason {
     Stopped,
     /// The process is not reusable, for example because its configuration failed or must not outlive the run.
     Unkept,
-    /// The process exceeded the idle time limit.
+    /// The process exceeded the idle time limit, or no run is expected soon.
     Idle,
     /// The process exceeded the age limit.
     Age,

@@ -16,6 +16,8 @@ use parking_lot::Mutex;
 use super::{
     PoolKey, PoolMetrics, RedactionHandle, StopReason, ValidationCache, WarmLimits,
     eviction::{Candidate, select_evictions},
+    shared::SharedLeases,
+    validation_history::ValidationHistory,
 };
 use crate::{
     memory::{is_under_pressure, private_memory},
@@ -41,23 +43,29 @@ pub(crate) struct PooledProcess {
     pub(crate) validations: Arc<ValidationCache>,
     /// The address of the provider configuration that the process last served.
     pub(crate) config_address: Option<Arc<str>>,
+    /// Its soft memory limit could slow other runs down, so only checks use it.
+    pub(crate) is_for_checks: bool,
 }
 
 struct IdleEntry {
     id: u64,
     since: Instant,
+    /// When the process is no longer worth keeping, if that is before the idle limit.
+    expires: Option<Instant>,
     process: PooledProcess,
 }
 
 /// A pool of idle provider processes for later runs to reuse.
 pub struct WarmPool {
-    limits: WarmLimits,
+    pub(super) limits: WarmLimits,
     entries: Mutex<Vec<IdleEntry>>,
     next_id: AtomicU64,
     closed: AtomicBool,
     /// The number of evicted processes that have not exited yet.
     stopping: Arc<AtomicUsize>,
     pub(crate) metrics: PoolMetrics,
+    pub(crate) shared: SharedLeases,
+    pub(crate) history: ValidationHistory,
 }
 
 impl WarmPool {
@@ -70,6 +78,8 @@ impl WarmPool {
             closed: AtomicBool::new(false),
             stopping: Arc::default(),
             metrics: PoolMetrics::default(),
+            shared: SharedLeases::default(),
+            history: ValidationHistory::default(),
         })
     }
 
@@ -79,11 +89,12 @@ impl WarmPool {
     }
 
     /// Takes the most recently used matching process, whose memory is the least likely to be paged out.
-    pub(crate) fn take(self: &Arc<Self>, key: &PoolKey) -> Option<PooledProcess> {
+    pub(crate) fn take(self: &Arc<Self>, key: &PoolKey, is_check: bool) -> Option<PooledProcess> {
         // Record crashes first, so that a replacement counts as a restart.
         self.evict_where(StopReason::Crashed, |entry| entry.plugin.has_exited());
         let mut entries = self.entries.lock();
-        let matches = |entry: &IdleEntry| entry.process.key == *key;
+        let matches =
+            |entry: &IdleEntry| entry.process.key == *key && (is_check || !entry.process.is_for_checks);
         let index = entries.iter().rposition(matches)?;
         let taken = entries.remove(index);
         self.metrics.set_idle(entries.len());
@@ -106,7 +117,7 @@ impl WarmPool {
 
     /// Stops an idle process to free memory for a run of `tenant`, unless one is already stopping. Returns whether
     /// memory is being freed.
-    pub(crate) fn reclaim(&self, tenant: &str) -> bool {
+    pub fn reclaim(&self, tenant: &str) -> bool {
         if self.stopping.load(Ordering::SeqCst) > 0 {
             return true;
         }
@@ -129,7 +140,12 @@ impl WarmPool {
         let since = Instant::now();
         {
             let mut entries = self.entries.lock();
-            entries.push(IdleEntry { id, since, process });
+            entries.push(IdleEntry {
+                id,
+                since,
+                expires: None,
+                process,
+            });
             self.metrics.set_idle(entries.len());
         }
         // Check after the insertion, so that a concurrent `close` cannot miss the process.
@@ -161,6 +177,23 @@ impl WarmPool {
     /// Stops the idle processes of a tenant, for example after its Workspace is deleted.
     pub fn evict_tenant(self: &Arc<Self>, tenant: &str) {
         self.evict_where(StopReason::Tenant, |entry| &*entry.key.tenant == tenant);
+        self.history.forget(tenant);
+    }
+
+    /// Stops the tenant's idle processes unless a run takes them within `period`. It extends no earlier period.
+    pub fn expire_after(self: &Arc<Self>, tenant: &str, period: Duration) {
+        let expires = Instant::now().checked_add(period);
+        for entry in self.entries.lock().iter_mut() {
+            if &*entry.process.key.tenant == tenant {
+                entry.expires = entry.expires.or(expires);
+            }
+        }
+        self.evict_expired();
+    }
+
+    fn evict_expired(&self) {
+        let now = Instant::now();
+        self.evict(|entry| (entry.expires? <= now).then_some(StopReason::Idle));
     }
 
     /// Periodically stops the processes that exceed the limits. Never returns.
@@ -170,7 +203,9 @@ impl WarmPool {
             let under_pressure = tokio::task::spawn_blocking(is_under_pressure)
                 .await
                 .unwrap_or(false);
+            self.evict_expired();
             self.enforce_limits(under_pressure);
+            self.history.prune(Instant::now());
         }
     }
 

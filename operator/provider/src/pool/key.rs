@@ -14,7 +14,7 @@ use crate::{
 };
 
 /// A process is reused only by a run with an equal key. The key contains digests, because the inputs may be secret.
-#[derive(Clone, PartialEq, Eq)]
+#[derive(Clone, PartialEq, Eq, Hash)]
 pub(crate) struct PoolKey {
     pub(crate) tenant: Arc<str>,
     /// The result of [`launch_digest`].

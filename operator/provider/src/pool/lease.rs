@@ -3,6 +3,8 @@
 //! A failed or canceled call, a call that is still running, or a stop request causes the process to be discarded. This
 //! includes ordinary provider errors, because expired credentials look the same. A new process is cheap compared with
 //! one that fails every run.
+//!
+//! Shared checks use one lease together. None of them can stop or close it, and the last one releases it by dropping it.
 
 use std::sync::{
     Arc, OnceLock,
@@ -20,13 +22,17 @@ use ashlar_value::{Value, schema::ProviderSchema};
 use async_trait::async_trait;
 use parking_lot::Mutex;
 
-use super::{PooledProcess, StopReason, WarmPool, config_digest, outcome::CallOutcome};
-use crate::{diagnostics::has_errors, rpc::Plugin};
+use super::{
+    PooledProcess, Purpose, StopReason, WarmPool, config_digest, outcome::CallOutcome, request_digest,
+    validate,
+};
+use crate::{diagnostics::has_errors, memory::Admission, rpc::Plugin, schema::BlockType};
 
 /// A pooled process while a run uses it.
 pub(crate) struct Lease {
     plugin: Arc<Plugin>,
     pool: Arc<WarmPool>,
+    purpose: Purpose,
     /// The entry that returns to the pool. Configuring the provider updates its key and diagnostics.
     process: Mutex<PooledProcess>,
     /// The first reason found for not reusing the process.
@@ -40,11 +46,12 @@ pub(crate) struct Lease {
 }
 
 impl Lease {
-    pub(crate) fn new(process: PooledProcess, pool: Arc<WarmPool>) -> Self {
+    pub(crate) fn new(process: PooledProcess, pool: Arc<WarmPool>, purpose: Purpose) -> Self {
         pool.metrics.record_lease();
         Self {
             plugin: process.plugin.clone(),
             pool,
+            purpose,
             process: Mutex::new(process),
             discard_reason: Mutex::new(None),
             active_calls: AtomicUsize::new(0),
@@ -53,6 +60,22 @@ impl Lease {
             is_released: AtomicBool::new(false),
             config_address: OnceLock::new(),
         }
+    }
+
+    pub(crate) fn take_admission(&self) -> Option<Admission> {
+        self.plugin.take_admission()
+    }
+
+    /// Returns whether another check may use this shared process, and counts it if so.
+    pub(super) fn admit_user(&self) -> bool {
+        if self.process.lock().started.elapsed() >= self.pool.limits.age {
+            self.discard(StopReason::Age);
+        }
+        let is_usable = self.discard_reason.lock().is_none() && !self.plugin.has_exited();
+        if is_usable {
+            self.pool.metrics.record_reuse();
+        }
+        is_usable
     }
 
     fn discard(&self, reason: StopReason) {
@@ -74,6 +97,50 @@ impl Lease {
 
     async fn track<T: CallOutcome>(&self, call: impl Future<Output = T>) -> T {
         self.track_as(StopReason::Failed, call).await
+    }
+
+    /// A shared check validates nothing, because a plan with private processes has validated the same inputs.
+    async fn validate_block(&self, block: BlockType<'_>, config: &Value) -> Vec<ProviderDiag> {
+        if self.purpose.is_shared() {
+            return Vec::new();
+        }
+        self.track(validate(&*self.plugin, block, config)).await
+    }
+
+    /// Validates the provider's configuration, unless this is a check and an earlier one has done so.
+    async fn validate_config(&self, config: &Value) -> Vec<ProviderDiag> {
+        let cache = self.process.lock().validations.clone();
+        let mut digest = None;
+        if self.purpose.is_check()
+            && !self.is_single_use.load(Ordering::SeqCst)
+            && let Ok(loaded) = self.plugin.load_schema().await
+        {
+            digest = request_digest(loaded, BlockType::Provider, config);
+        }
+        if let Some(diags) = digest.and_then(|digest| cache.get(&digest)) {
+            return diags;
+        }
+        let call = self.plugin.validate_provider(config);
+        let diags = self.track_as(StopReason::Unkept, call).await;
+        if let Some(digest) = digest.filter(|_| !has_errors(&diags)) {
+            cache.insert(digest, &diags);
+        }
+        diags
+    }
+
+    /// Returns the process to the pool if it can be reused. Otherwise, the caller must stop or drop it.
+    fn release(&self) -> bool {
+        self.pool.metrics.record_release();
+        let reason = self.stop_reason();
+        let mut process = self.process.lock().clone();
+        match reason {
+            Some(reason) => self.pool.metrics.record_stop(&process.key, reason),
+            None => {
+                process.config_address = self.config_address.get().cloned();
+                self.pool.put(process);
+            }
+        }
+        reason.is_none()
     }
 
     /// Evicts the idle processes that served this provider configuration with other values.
@@ -102,12 +169,15 @@ impl Lease {
 
 impl Drop for Lease {
     fn drop(&mut self) {
-        if !*self.is_released.get_mut() {
-            // The run was canceled. The process is killed when its last reference is dropped.
-            self.pool.metrics.record_release();
-            let reason = self.stop_reason().unwrap_or(StopReason::Stopped);
-            self.pool.metrics.record_stop(&self.process.lock().key, reason);
+        if *self.is_released.get_mut() {
+            return;
         }
+        // A private lease is dropped without being closed only if its run was canceled.
+        if !self.purpose.is_shared() {
+            self.discard(self.stop_reason().unwrap_or(StopReason::Stopped));
+        }
+        // A process that does not return to the pool is killed when its last reference is dropped.
+        self.release();
     }
 }
 
@@ -137,6 +207,10 @@ impl Provider for Lease {
     }
 
     fn stands_for(&self, configuration: &str) {
+        // The Workspaces of a group can use the same address for different configurations.
+        if self.purpose.is_shared() {
+            return;
+        }
         let _ = self.config_address.set(configuration.into());
         if self.process.lock().key.config.is_some() {
             self.supersede();
@@ -144,8 +218,7 @@ impl Provider for Lease {
     }
 
     async fn validate_provider(&self, config: &Value) -> Vec<ProviderDiag> {
-        let call = self.plugin.validate_provider(config);
-        let diags = self.track_as(StopReason::Unkept, call).await;
+        let diags = self.validate_config(config).await;
         self.process.lock().diags.clone_from(&diags);
         diags
     }
@@ -170,15 +243,15 @@ impl Provider for Lease {
     }
 
     async fn validate_resource(&self, kind: &str, config: &Value) -> Vec<ProviderDiag> {
-        self.track(self.plugin.validate_resource(kind, config)).await
+        self.validate_block(BlockType::Resource(kind), config).await
     }
 
     async fn validate_data(&self, kind: &str, config: &Value) -> Vec<ProviderDiag> {
-        self.track(self.plugin.validate_data(kind, config)).await
+        self.validate_block(BlockType::Data(kind), config).await
     }
 
     async fn validate_ephemeral(&self, kind: &str, config: &Value) -> Vec<ProviderDiag> {
-        self.track(self.plugin.validate_ephemeral(kind, config)).await
+        self.validate_block(BlockType::Ephemeral(kind), config).await
     }
 
     async fn open_ephemeral(
@@ -208,7 +281,7 @@ impl Provider for Lease {
     }
 
     async fn validate_action(&self, kind: &str, config: &Value) -> Vec<ProviderDiag> {
-        self.track(self.plugin.validate_action(kind, config)).await
+        self.validate_block(BlockType::Action(kind), config).await
     }
 
     async fn plan_action(&self, kind: &str, config: &Value) -> ProviderResponse<Option<Deferred>> {
@@ -253,7 +326,7 @@ impl Provider for Lease {
     }
 
     async fn validate_list(&self, kind: &str, config: &Value) -> Vec<ProviderDiag> {
-        self.track(self.plugin.validate_list(kind, config)).await
+        self.validate_block(BlockType::List(kind), config).await
     }
 
     async fn list(&self, request: ListRequest<'_>) -> ProviderResponse<Vec<ListedObject>> {
@@ -281,26 +354,17 @@ impl Provider for Lease {
     }
 
     async fn stop(&self) {
-        self.discard(StopReason::Stopped);
-        self.plugin.stop().await;
+        // The request would cancel the calls of all users.
+        if !self.purpose.is_shared() {
+            self.discard(StopReason::Stopped);
+            self.plugin.stop().await;
+        }
     }
 
     /// Returns the process to the pool, or stops it if it cannot be reused. The caller must make no further calls.
     async fn close(&self) {
-        if self.is_released.swap(true, Ordering::SeqCst) {
-            return;
-        }
-        self.pool.metrics.record_release();
-        match self.stop_reason() {
-            Some(reason) => {
-                self.pool.metrics.record_stop(&self.process.lock().key, reason);
-                self.plugin.close().await;
-            }
-            None => {
-                let mut process = self.process.lock().clone();
-                process.config_address = self.config_address.get().cloned();
-                self.pool.put(process);
-            }
+        if !self.purpose.is_shared() && !self.is_released.swap(true, Ordering::SeqCst) && !self.release() {
+            self.plugin.close().await;
         }
     }
 }

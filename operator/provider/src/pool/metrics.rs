@@ -102,6 +102,11 @@ impl PoolMetrics {
         self.stopped[reason as usize].load(Relaxed)
     }
 
+    /// Returns the private memory of the idle processes, in bytes.
+    pub fn idle_memory(&self) -> u64 {
+        self.idle_memory.load(Relaxed)
+    }
+
     /// Returns the number of processes in use and the number of idle processes.
     pub fn process_counts(&self) -> (usize, usize) {
         (self.in_use.load(Relaxed), self.idle.load(Relaxed))
@@ -133,7 +138,7 @@ impl PoolMetrics {
                 ),
                 (
                     "ashlar_provider_reused",
-                    "Times a run reused an idle provider process.",
+                    "Times a run reused an idle provider process or joined a shared one.",
                     self.reused_total(),
                 ),
                 (
@@ -149,7 +154,7 @@ impl PoolMetrics {
             ],
             stopped: StopReason::ALL.map(|reason| (reason.as_str(), self.stopped_total(reason))),
             processes: [("in_use", in_use), ("idle", idle)],
-            idle_memory: self.idle_memory.load(Relaxed),
+            idle_memory: self.idle_memory(),
         }
     }
 }

@@ -1,7 +1,7 @@
-//! Reuses provider processes between the runs of one tenant, which is a Workspace.
+//! Reuses provider processes between the runs of one tenant: a Workspace, or a group of Workspaces in shared checks.
 //!
-//! A process serves one run at a time, through a [`Lease`]. Its sandbox and environment are fixed when it starts, so
-//! it is reused only for an equal [`PoolKey`], and never by another tenant.
+//! A process serves one run at a time through a [`Lease`], except in a [`Purpose::SharedCheck`]. Its sandbox and
+//! environment are fixed when it starts, so it is reused only for an equal [`PoolKey`], and never by another tenant.
 
 mod eviction;
 mod idle;
@@ -9,8 +9,11 @@ mod key;
 mod lease;
 mod metrics;
 mod outcome;
+mod purpose;
 mod redaction;
+mod shared;
 mod validation;
+mod validation_history;
 
 pub use eviction::{StopReason, WarmLimits};
 pub(crate) use idle::PooledProcess;
@@ -18,6 +21,6 @@ pub use idle::{KeepAlive, WarmPool};
 pub(crate) use key::{PoolKey, config_digest, launch_digest};
 pub(crate) use lease::Lease;
 pub use metrics::PoolMetrics;
+pub use purpose::Purpose;
 pub(crate) use redaction::RedactionHandle;
-
 pub(crate) use validation::{ValidationCache, request_digest, validate};

@@ -10,7 +10,7 @@ use crate::{
     rpc::{PluginOptions, SecretListener},
 };
 
-const WITHHELD_OUTPUT: &str = "(output of an idle provider withheld)";
+const WITHHELD_OUTPUT: &str = "(output of an idle or shared provider withheld)";
 
 /// Refers to the redactor and secret listener of the run that currently uses a process.
 #[derive(Clone)]
@@ -30,7 +30,7 @@ impl RedactionHandle {
     }
 
     /// Releases the last run's secrets. All output is then withheld, because it can no longer be redacted.
-    pub(super) fn mute(&self) {
+    pub(crate) fn mute(&self) {
         self.switch(Arc::new(|_| WITHHELD_OUTPUT.to_owned()), Arc::new(|_, _| {}));
     }
 

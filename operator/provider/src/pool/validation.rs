@@ -2,7 +2,7 @@
 //!
 //! A configured process may validate differently, so it cannot replace an unconfigured one. Instead, the results are
 //! cached with the Workspace's processes. They serve only the same Workspace, files, environment and binary, and are
-//! dropped with the last of those processes.
+//! dropped with the last of those processes, unless a periodic check has added them to the `ValidationHistory`.
 
 use std::collections::HashMap;
 
@@ -68,6 +68,10 @@ impl ValidationCache {
         self.0.lock().results.get(digest).cloned()
     }
 
+    pub(crate) fn size(&self) -> usize {
+        self.0.lock().size
+    }
+
     /// Caches the warnings of a successful validation, unless they exceed a size limit.
     pub(crate) fn insert(&self, digest: [u8; 32], diags: &[ProviderDiag]) {
         let bytes: usize = diags
@@ -76,7 +80,7 @@ impl ValidationCache {
             .sum();
         let mut entries = self.0.lock();
         let size = entries.size + 1 + diags.len();
-        if bytes <= MAX_RESULT_BYTES && size <= MAX_CACHE_SIZE {
+        if bytes <= MAX_RESULT_BYTES && size <= MAX_CACHE_SIZE && !entries.results.contains_key(&digest) {
             entries.results.insert(digest, diags.to_vec());
             entries.size = size;
         }

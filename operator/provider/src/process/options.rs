@@ -24,7 +24,7 @@ pub enum Environment {
 }
 
 impl Environment {
-    pub(super) fn contains(&self, name: &str) -> bool {
+    pub(crate) fn contains(&self, name: &str) -> bool {
         let (Self::Inherited(variables) | Self::Only(variables)) = self;
         let is_inherited = matches!(self, Self::Inherited(_)) && std::env::var_os(name).is_some();
         is_inherited || variables.iter().any(|(other, _)| other == name)

@@ -14,7 +14,7 @@ use ashlar_config::{
 use ashlar_diag::{Diags, Sources};
 use ashlar_plan::{FunctionResults, Inputs, Options, Plan, Schemas, locate_generated, wire};
 use ashlar_port::{NoProgress, Progress};
-use ashlar_provider::Redactor;
+use ashlar_provider::{Purpose, Redactor};
 use ashlar_state::State;
 
 use crate::{
@@ -92,7 +92,8 @@ pub async fn plan_with(
     progress: &dyn Progress,
     extensions: Extensions<'_>,
 ) -> PlanOutcome {
-    plan_and_encode(settings, request, progress, extensions, true).await
+    let is_stored = !matches!(extensions.purpose, Some(Purpose::SharedCheck { .. }));
+    plan_and_encode(settings, request, progress, extensions, is_stored).await
 }
 
 /// Like [`plan`], for a plan that will not be saved or applied. Its stored form is empty.
@@ -112,6 +113,7 @@ async fn plan_and_encode(
     let mut context = RunContext::new(settings, &request.folder, mode, &mut sources);
     context.env.clone_from(&request.env);
     context.extensions = extensions;
+    context.purpose = extensions.purpose.cloned().unwrap_or_default();
     if extensions.hides_time {
         context.files.plan_timestamp.clear();
     }

@@ -1,4 +1,4 @@
-//! Limits concurrent large plans in one process. The evaluation limits fit one run into the container, but not several.
+//! Limits concurrent large plans and applies in one process. The evaluation limits fit one run into the container, but not several.
 
 use std::{
     sync::Arc,
@@ -28,8 +28,9 @@ struct State {
     preemptible: Vec<StopFlag>,
 }
 
-/// Counts as a large plan until it is dropped.
-pub(crate) struct LargePlanPermit(Arc<LargePlans>);
+/// Counts as a large run until it is dropped.
+#[must_use]
+pub struct LargePlanPermit(Arc<LargePlans>);
 
 /// Makes a plan give way to other large plans until it is dropped.
 #[must_use]
@@ -53,8 +54,7 @@ impl LargePlans {
         while Instant::now() < deadline {
             let mut state = self.0.lock();
             if stop.is_set() || state.admits(container_memory_percent(), Instant::now()) {
-                (state.active, state.last_admitted) = (state.active + 1, Some(Instant::now()));
-                return Some(LargePlanPermit(self.clone()));
+                return Some(self.permit(&mut state));
             }
             if !state.preemptible.iter().any(|other| other.is_same(stop)) {
                 state.preemptible.iter().for_each(StopFlag::set);
@@ -63,6 +63,24 @@ impl LargePlans {
             std::thread::sleep(POLL_INTERVAL);
         }
         None
+    }
+
+    /// An apply holds no lock or slot yet, so it can wait for long. It therefore stops no preemptible plan.
+    pub(crate) async fn admit_apply(self: &Arc<Self>) -> LargePlanPermit {
+        loop {
+            {
+                let mut state = self.0.lock();
+                if state.admits(container_memory_percent(), Instant::now()) {
+                    return self.permit(&mut state);
+                }
+            }
+            tokio::time::sleep(POLL_INTERVAL).await;
+        }
+    }
+
+    fn permit(self: &Arc<Self>, state: &mut State) -> LargePlanPermit {
+        (state.active, state.last_admitted) = (state.active + 1, Some(Instant::now()));
+        LargePlanPermit(self.clone())
     }
 }
 

@@ -16,8 +16,8 @@ use ashlar_funcs::{
 use ashlar_port::StopFlag;
 use ashlar_syntax::enclosing_block;
 
-pub use self::large_plans::Preemptible;
-use self::large_plans::{LargePlanPermit, LargePlans};
+use self::large_plans::LargePlans;
+pub use self::large_plans::{LargePlanPermit, Preemptible};
 
 /// The stack size of a thread that runs plans and applies, in bytes. In an unoptimized build, the deepest expression that
 /// the parser accepts needs nearly all of Tokio's default of 2 MiB.
@@ -48,6 +48,11 @@ impl EvaluationSettings {
         }
     }
 
+    /// Whether the apply of a stored plan of `size` bytes should wait for [`admit_large_apply`].
+    pub fn is_large_plan(&self, size: u64) -> bool {
+        size > self.limits.planned_bytes / 8
+    }
+
     pub(crate) fn budget(&self) -> Arc<Budget> {
         new_budget(self.limits, &self.stop, Duration::ZERO, true)
     }
@@ -60,6 +65,11 @@ impl EvaluationSettings {
 /// Runs `work` with limits on the constants that it evaluates: those of the enclosing run, or else of the process.
 pub fn with_evaluation_limits<T>(work: impl FnOnce() -> T) -> T {
     with_run_budget(&ConstantContext.budget().unwrap_or_else(process_budget), work)
+}
+
+/// Waits for the other large plans and applies of this process. Keep the result until the apply has ended.
+pub async fn admit_large_apply() -> LargePlanPermit {
+    LARGE_PLANS.admit_apply().await
 }
 
 /// Sets `stop` if a plan that is not preemptible has to wait for memory.
@@ -87,7 +97,7 @@ struct SystemMonitor {
     start: Instant,
     stop: StopFlag,
     grace: Duration,
-    /// `None` except in a plan. An apply never waits for admission, because it must record the operations in progress.
+    /// `None` except in a plan. An apply is admitted before it begins, because it must never wait with operations in progress.
     admission: Option<OnceLock<Option<LargePlanPermit>>>,
 }
 

@@ -123,6 +123,8 @@ fn options(now: &Situation, last: &Event) -> Vec<(Topic, usize, &'static str)> {
         (Drift, when(is_reported, 8), "output"),
         (Drift, when(is_reported, 8), "move CONFIGURED FREE"),
         (Drift, 3, "outside-delete MANAGED"),
+        // Only a check that follows an empty plan shares providers.
+        (Drift, when(!is_pending && !is_idle, 6), "wait"),
         (Drift, when(spec.drift_mode != DriftMode::Report, 7), "drift-mode report"),
         (Drift, 2, "drift-mode correct|disabled"),
         (Drift, 4 + when(spec.ignore.is_empty(), 6), "ignore MANAGED glaze|glaze|glaze|clay|"),

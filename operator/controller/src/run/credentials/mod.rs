@@ -79,8 +79,14 @@ impl CredentialStore {
         inputs: &RunInputs,
     ) -> Result<Credentials, CredentialError> {
         let base = self.base.join(&workspace.namespace);
-        self.write_below(Credentials::default(), &base, client, workspace, inputs)
-            .await
+        self.write_below(
+            Credentials::default(),
+            (&base, &workspace.name),
+            client,
+            &workspace.namespace,
+            inputs,
+        )
+        .await
     }
 
     /// Writes the files apart from those of the Workspace's own runs, in a directory that is removed with them.
@@ -93,33 +99,60 @@ impl CredentialStore {
     ) -> Result<Credentials, CredentialError> {
         let (mut credentials, base) = (Credentials::default(), self.base.join(directory));
         credentials.temporary = Some(base.clone());
-        self.write_below(credentials, &base, client, workspace, inputs)
-            .await
+        self.write_below(
+            credentials,
+            (&base, &workspace.name),
+            client,
+            &workspace.namespace,
+            inputs,
+        )
+        .await
+    }
+
+    /// Writes the files of checks that share providers. The caller removes `directory`, which is a [`Self::path`].
+    pub(super) async fn write_in(
+        &self,
+        directory: &Path,
+        client: &Client,
+        namespace: &str,
+        inputs: &RunInputs,
+    ) -> Result<Credentials, CredentialError> {
+        self.write_below(
+            Credentials::default(),
+            (directory, "shared"),
+            client,
+            namespace,
+            inputs,
+        )
+        .await
+    }
+
+    pub(super) fn path(&self, name: &str) -> PathBuf {
+        self.base.join(name)
     }
 
     async fn write_below(
         &self,
         mut credentials: Credentials,
-        base: &Path,
+        (base, owner): (&Path, &str),
         client: &Client,
-        workspace: &WorkspaceRef,
+        namespace: &str,
         inputs: &RunInputs,
     ) -> Result<Credentials, CredentialError> {
         if inputs.files.is_empty() && inputs.providers.is_empty() {
             return Ok(credentials);
         }
-        let namespace = &workspace.namespace;
         credentials.variables = self
             .fill(
                 &mut credentials,
-                &base.join(&workspace.name),
+                &base.join(owner),
                 client,
                 namespace,
                 &inputs.files,
             )
             .await?;
         if let Some(name) = default_kubeconfig(inputs) {
-            let path = base.join(&workspace.name).join(name);
+            let path = base.join(owner).join(name);
             credentials.variables.push((DEFAULT_KUBECONFIG.to_owned(), path));
         }
         for private in &inputs.providers {
@@ -128,10 +161,7 @@ impl CredentialStore {
                 .parse()
                 .map_err(|_| io::Error::other("a provider address is invalid"))?;
             // No Workspace's name starts with a dot.
-            let directory = base
-                .join(".providers")
-                .join(&workspace.name)
-                .join(&private.provider);
+            let directory = base.join(".providers").join(owner).join(&private.provider);
             let paths = self
                 .fill(&mut credentials, &directory, client, namespace, &private.files)
                 .await?;
@@ -202,7 +232,7 @@ impl CredentialStore {
 }
 
 /// The name of the kubeconfig file, unless the Workspace requests it explicitly.
-fn default_kubeconfig(inputs: &RunInputs) -> Option<&str> {
+pub(super) fn default_kubeconfig(inputs: &RunInputs) -> Option<&str> {
     let mut files = inputs.files.iter();
     let file = files.find(|file| matches!(file.content, FileContent::Kubeconfig { .. }))?;
     (!inputs.settings.contains_key("providers.kubeconfig")).then_some(file.name.as_str())

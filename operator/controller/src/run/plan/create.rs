@@ -1,6 +1,9 @@
 //! Runs the engine once, and returns its plan.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    sync::Arc,
+};
 
 use ashlar_addr::ProviderConfig;
 use ashlar_api::{PlanKind, Reason};
@@ -8,6 +11,7 @@ use ashlar_config::{Files, Tree};
 use ashlar_diag::{Diag, DiagKind, Diags, Sources};
 use ashlar_plan::{Plan, Schemas};
 use ashlar_port::{NoProgress, Progress};
+use ashlar_provider::Purpose;
 use ashlar_runner::{Extensions, PlanOutcome, PlanRequest, is_limit_error, is_memory_shortage, plan_with};
 use ashlar_store::{Recovered, kube::Slot};
 use ashlar_value::Value;
@@ -16,6 +20,7 @@ use super::{options::plan_options, prepare::prepare, provider_inputs};
 use crate::{
     model::{
         bundle::Bundle,
+        inputs::CREDENTIALS_VERSION,
         message::Redactor,
         request::{Configuration, PlanParams},
         result::RunError,
@@ -29,6 +34,7 @@ use crate::{
         output_guard::{Exposure, providers},
         remote_states::RemoteStates,
         session::{RunSession, require_inputs},
+        sharing::Membership,
         variables::is_unavailable,
         workdir::{Changes, Snapshot},
     },
@@ -44,6 +50,8 @@ pub(super) struct Variant {
     pub(super) preserved: Preserved,
     /// Plans against the stored objects, without a refresh. Such a plan is only compared, so its progress is not reported.
     pub(super) is_hypothetical: bool,
+    /// Uses the provider processes and credential files of a group. Such a plan is not reported either.
+    pub(super) shared: Option<Arc<Membership>>,
 }
 
 /// A plan that the engine has created, and that is not stored yet.
@@ -101,7 +109,31 @@ pub(super) async fn create(
     let workdir_name = session.workdir_name(&bundle, &stored.state);
     let workdir = session.workdir(&workdir_name, &initial_files, Reason::PlanFailed)?;
 
-    let credentials = session.credentials(inputs, Reason::PlanFailed).await?;
+    let own_credentials;
+    let (credentials, env, mut settings, purpose) = match &variant.shared {
+        Some(membership) => {
+            let Membership {
+                credentials, group, ..
+            } = &**membership;
+            let mut env = credentials.env(inputs);
+            env.retain(|(name, _)| name != CREDENTIALS_VERSION);
+            (
+                credentials,
+                env,
+                session.shared_settings(inputs, group, credentials),
+                group.purpose(),
+            )
+        }
+        None => {
+            own_credentials = session.credentials(inputs, Reason::PlanFailed).await?;
+            let settings = session.runner_settings(inputs, &workdir, &own_credentials);
+            let purpose = params.check.map_or(Purpose::Change, |_| Purpose::Check {
+                inputs: params.inputs_digest.as_str().into(),
+            });
+            (&own_credentials, own_credentials.env(inputs), settings, purpose)
+        }
+    };
+    let is_reported = !variant.is_hypothetical && variant.shared.is_none();
 
     let refreshes_all = options.refresh && options.selection.is_whole();
     let request = PlanRequest {
@@ -109,7 +141,7 @@ pub(super) async fn create(
         modules: prepared.modules,
         inputs: prepared.variables,
         sources: Sources::new(),
-        env: credentials.env(inputs),
+        env,
         options,
         state: stored.state.clone(),
         folder: workdir.root(&bundle),
@@ -118,7 +150,6 @@ pub(super) async fn create(
         upgrade: false,
         generate: None,
     };
-    let mut settings = session.runner_settings(inputs, &workdir, &credentials);
     let remote_states = RemoteStates::for_run(session, &stored.state, scope.kind == PlanKind::Destroy).await;
     settings.states = Some(remote_states.clone());
     let secrets = Vec::from_iter(inputs.withheld.iter().map(|secret| secret.text.clone()));
@@ -129,11 +160,12 @@ pub(super) async fn create(
         .with_public_env(&public_env)
         .with_secrets(&secrets)
         .with_hooks(&hooks)
+        .with_purpose(&purpose)
         .with_unknown_time(variant.is_hypothetical);
-    let progress: &dyn Progress = if variant.is_hypothetical {
-        &NoProgress
-    } else {
+    let progress: &dyn Progress = if is_reported {
         &*session.handle
+    } else {
+        &NoProgress
     };
     let PlanOutcome {
         plan,
@@ -160,7 +192,7 @@ pub(super) async fn create(
         ));
     }
     let redactor = inputs.redactor.with_engine(redact);
-    if !variant.is_hypothetical {
+    if is_reported {
         session
             .handle
             .set_diagnostics(redactor.diagnostics(&diags, &sources));
@@ -188,7 +220,7 @@ pub(super) async fn create(
     external_state::check(session, slot, stored, &plan, &bundle).await?;
 
     let mut written = Changes::default();
-    if plan.wants_approval() && !variant.is_hypothetical {
+    if plan.wants_approval() && is_reported {
         written = workdir
             .changes(&initial_files, session.env.shared.plan_files_limit)
             .map_err(|error| {
@@ -201,7 +233,7 @@ pub(super) async fn create(
     }
     let of_providers = providers::storable(&hooks.provider_arguments(), &schemas);
     let unmarked = [inputs.withheld.clone(), remote_states.withheld(), of_providers].concat();
-    let tree = prepared.tree.as_ref().filter(|_| !variant.is_hypothetical);
+    let tree = prepared.tree.as_ref().filter(|_| is_reported);
     Ok(Created {
         is_from_last_applied: prepared.is_from_last_applied,
         exposure: tree.map(|tree| Exposure::of_plan(&plan, tree, &schemas, unmarked)),

@@ -20,6 +20,7 @@ mod publish;
 mod record;
 mod review;
 mod secret_copies;
+mod shared_check;
 mod source_text;
 mod state;
 mod stored_change;
@@ -30,7 +31,7 @@ use ashlar_addr::Mode;
 use ashlar_api::Reason;
 use ashlar_plan::Plan;
 use ashlar_runner::until_stopped;
-use jiff::SignedDuration;
+use jiff::{SignedDuration, Timestamp};
 use tokio::time::{Instant, timeout_at};
 
 use self::{
@@ -40,6 +41,7 @@ use self::{
     state::PlanState,
 };
 use super::{
+    queue::Priority,
     session::{RunSession, run_blocking},
     stored_plan,
     transfer::{superseded, trial, vacancy},
@@ -50,7 +52,18 @@ use crate::model::{
 };
 
 pub(super) async fn run(session: &RunSession, params: PlanParams) -> Result<RunResult, RunError> {
-    let _permit = session.admit().await?;
+    let admitted = match params.check.filter(|_| session.is_low_priority) {
+        Some(check) => session.admit_as(Priority::Check, check.due).await,
+        None => session.admit().await,
+    };
+    // A queued check gives way to another run of its Workspace, and remains due.
+    let _permit = admitted.map_err(|error| params.check.map_or(error, |_| RunError::Abandoned))?;
+    if let Some(check) = params.check {
+        let delay = u64::try_from(Timestamp::now().duration_since(check.due).as_millis());
+        session
+            .handle
+            .measure_check(|measured| measured.check_delay_ms = Some(delay.unwrap_or(0)));
+    }
     // Thousands of runs can be queued, so the large future is allocated only now.
     Box::pin(run_admitted(session, params)).await
 }
@@ -70,8 +83,18 @@ async fn run_admitted(session: &RunSession, params: PlanParams) -> Result<RunRes
         // Only the engine sees the state of a trial. The basis and the outputs are those of the Workspace's own state.
         let planned = external.as_ref().unwrap_or(state.stored());
         session.handle.set_total(planned.state.objects().count());
+        let attempt =
+            async { Ok(external.is_none() && shared_check::finds_no_change(session, &state, &params).await) };
+        if run_until(session, deadline, Box::pin(attempt))? {
+            state.verify(session, false).await?;
+            return Ok(Outcome::Rechecked {
+                drift: None,
+                contents: None,
+            });
+        }
         let work = Box::pin(explain(session, state.slot(), planned, &params));
         let explained = run_until(session, deadline, work)?;
+        shared_check::record_private_plan(session, &explained.created.plan);
         let work = retained_plan(session, &state, &params, &explained.created);
         if let Some(pending) = run_until(session, deadline, work)? {
             return Ok(Outcome::Rechecked {

@@ -46,6 +46,7 @@ fn deserialize_content<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Arc
 }
 
 /// Every entry of a directory tree, by relative path. A directory sorts before its contents.
+#[derive(Default)]
 pub(crate) struct Snapshot(pub(super) BTreeMap<String, Entry>);
 
 /// The entries that were created or modified (`Some`) and deleted (`None`), by relative path.

@@ -17,7 +17,7 @@ use super::{
     decision::{Decision, Idle, Wait},
     observation::{Freshness, Observation},
 };
-use crate::model::request::{RunKind, plan_kind};
+use crate::model::request::{Cause, RunKind, plan_kind};
 
 pub(super) fn decide(observed: &Observation) -> Decision {
     let decision = next_step(observed);
@@ -51,6 +51,23 @@ pub(super) fn decide_under_lock(observed: &Observation) -> Decision {
         source.freshness = Freshness::NothingToFetch;
     }
     next_step(&observed)
+}
+
+/// Whether `decision` starts a periodic check that no apply is waiting for.
+pub(super) fn is_low_priority(observed: &Observation, decision: &Decision) -> bool {
+    matches!(
+        decision,
+        Decision::Plan {
+            cause: Cause::Interval,
+            ..
+        }
+    ) && !matches!(decide_under_lock(observed), Decision::Apply { .. })
+}
+
+/// Whether a queued drift check delays another run, or has become urgent. `observed` is the Workspace without that check.
+pub(super) fn preempts_drift_check(observed: &Observation) -> bool {
+    let next = next_step(observed);
+    next.run_kind().is_some() && !is_low_priority(observed, &next)
 }
 
 /// The run to start after `decision` is reported. Other runs come first; an apply stores the holds and writes the replica itself.

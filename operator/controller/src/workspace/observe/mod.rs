@@ -105,7 +105,10 @@ pub(super) fn observe(snapshot: Snapshot<'_>) -> Observed {
         contents,
         operations,
     } = snapshot;
-    let (spec, schedule) = (&workspace.spec, Schedule::of(&workspace));
+    let (spec, mut schedule) = (&workspace.spec, Schedule::of(&workspace));
+    if capabilities.shares_providers(spec) {
+        schedule = schedule.aligned(&workspace);
+    }
     let annotation = |key: &str| workspace.annotations().get(key).cloned();
     let mut status = workspace.status.clone().unwrap_or_default();
     continuation::discard_forged(&mut status, &keys);

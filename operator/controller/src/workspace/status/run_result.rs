@@ -294,7 +294,7 @@ impl Merge<'_> {
     /// Deferred changes are planned immediately after an apply, but only while that makes progress. A configuration that uses
     /// `timestamp()` would otherwise be applied in a loop.
     fn next_plan(&self) -> Time {
-        let interval = self.schedule.jittered_interval();
+        let interval = self.schedule.until_check(self.now);
         let deferring = self.status.plan.as_ref().filter(|plan| !plan.deferred.is_empty());
         match deferring.map(|plan| (plan.standing, plan.deferred_again)) {
             Some((Standing::Applied, false)) => status_time(self.now),

@@ -59,6 +59,7 @@ fn merge(mut status: WorkspaceStatus, result: RunResult) -> WorkspaceStatus {
             ..HandledAnnotations::default()
         },
         preview: None,
+        is_low_priority: false,
     };
     let schedule = Schedule {
         jitter: 0.0,

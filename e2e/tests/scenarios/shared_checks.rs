@@ -1,0 +1,142 @@
+//! Periodic checks that share provider processes.
+
+use std::net::TcpListener;
+
+use anyhow::Result;
+use ashlar_e2e::{Bench, Namespace, Operator, condition, eventually, scrape};
+use serde_json::{Value, json};
+
+use crate::kiln;
+
+const DUE: &str = "2000-01-01T00:00:00Z";
+const READS_FILE: &str = r#"
+terraform {
+  required_providers {
+    snoop = { source = "forge.test/studio/snoop" }
+  }
+}
+data "snoop_read" "module" { path = "main.tf" }
+output "length" { value = try(length(data.snoop_read.module.content), 0) }
+"#;
+
+const WATCHES_POT: &str = r#"
+data "kiln_pot" "b" { name = "b" }
+check "glaze" {
+  assert {
+    condition     = data.kiln_pot.b.glaze == "blue"
+    error_message = "The glaze has faded."
+  }
+}
+"#;
+
+fn make_due(namespace: &Namespace, name: &str) -> Result<()> {
+    let path = format!(
+        "/apis/ashlar.dev/v1alpha1/namespaces/{}/workspaces/{name}/status",
+        namespace.name
+    );
+    namespace
+        .api()
+        .patch(&path, &json!({"status": {"nextRunAt": DUE}}))
+}
+
+fn wait_checked(namespace: &Namespace, name: &str) -> Result<Value> {
+    namespace.wait(name, "the check has ended", |workspace| {
+        (workspace["status"]["nextRunAt"] != DUE).then(|| workspace.clone())
+    })
+}
+
+fn check(namespace: &Namespace, name: &str) -> Result<Value> {
+    make_due(namespace, name)?;
+    wait_checked(namespace, name)
+}
+
+#[test]
+fn only_equal_identities_share_a_process_and_drift_is_found() -> Result<()> {
+    let bench = Bench::open()?;
+    let other = Namespace::without_release(&bench, "other")?;
+    let values = [
+        "warmProviders.shareForChecks=true".to_owned(),
+        format!("watchNamespaces[1]={}", other.name),
+    ];
+    let team = Namespace::with_values(&bench, "sharing", &values)?;
+    let address = TcpListener::bind("127.0.0.1:0")?.local_addr()?.to_string();
+    let _operator = Operator::start(&team, &["--metrics-address", &address])?;
+    let metric = |series: &str| -> Result<u64> {
+        let page = scrape(&address)?;
+        let value = page.lines().find_map(|line| line.strip_prefix(series));
+        Ok(value.unwrap_or("0").trim().parse()?)
+    };
+    let attempts = |result: &str| metric(&format!("ashlar_shared_check_total{{result=\"{result}\"}}"));
+
+    let pot = |name: &str| {
+        format!(
+            "{}resource \"kiln_pot\" \"it\" {{\n name = \"{name}\"\n glaze = \"blue\"\n}}",
+            kiln::PROVIDERS
+        )
+    };
+    // The first check after an apply is private.
+    let create = |namespace: &Namespace, name: &str, account: &str, module: &str| {
+        let spec = json!({
+            "source": {"inline": {"files": {"main.tf": module}}},
+            "env": [{"name": "KILN_DIR", "value": team.world.path()}, {"name": "ACCOUNT", "value": account}],
+            "approval": {"policy": "Auto"},
+            "driftDetection": {"mode": "Report"},
+            "interval": "6h",
+        });
+        namespace.apply_workspace(name, &spec)?;
+        namespace.wait_for(name, "Ready", "True")?;
+        check(namespace, name)
+    };
+    let pots = [
+        (&team, "a", "one"),
+        (&team, "b", "one"),
+        (&team, "c", "two"),
+        (&other, "d", "one"),
+    ];
+    for (namespace, name, account) in pots {
+        create(namespace, name, account, &pot(name))?;
+    }
+    let state = team.workspace("a")?["status"]["state"].take();
+
+    team.world.faults(&json!([{"op": "read", "block": true}]))?;
+    for (namespace, name, _) in pots {
+        make_due(namespace, name)?;
+    }
+    eventually("all four checks are reading", || {
+        Ok(team.world.count("blocked", "read", "")? == 4)
+    })?;
+    // One process serves `a` and `b`. `c` has other credentials, and `d` another namespace.
+    assert_eq!(metric("ashlar_provider_processes{state=\"in_use\"}")?, 3);
+    team.world.faults(&json!([]))?;
+    eventually("the checks have found no change", || {
+        Ok(attempts("unchanged")? == 4)
+    })?;
+    assert_eq!(wait_checked(&team, "a")?["status"]["state"], state);
+
+    // Without its directory, this provider gives another result, which must not be reported.
+    create(&team, "files", "one", READS_FILE)?;
+    let files = check(&team, "files")?;
+    assert_eq!(files["status"]["plan"]["standing"], "Empty", "{files:#}");
+    assert_eq!(ashlar_e2e::output(&files, "length")?, READS_FILE.len());
+    eventually("that check was repeated", || Ok(attempts("repeated")? >= 1))?;
+
+    create(
+        &team,
+        "watcher",
+        "one",
+        &format!("{}{WATCHES_POT}", kiln::PROVIDERS),
+    )?;
+    let mut drifted = team.world.pot("pot-b-1")?;
+    drifted["attributes"]["glaze"] = json!("red");
+    team.world.put_pot("pot-b-1", &drifted)?;
+    check(&team, "b")?;
+    team.wait_for("b", "Drifted", "True")?;
+    assert_ne!(condition(&check(&team, "a")?, "Drifted").as_deref(), Some("True"));
+    let warnings = check(&team, "watcher")?["status"]["plan"]["warnings"].to_string();
+    assert!(warnings.contains("The glaze has faded"), "{warnings}");
+
+    assert!(metric("ashlar_check_delay_seconds_count")? >= 10);
+    eventually("no process stays until the next check", || {
+        Ok(metric("ashlar_provider_processes{state=\"idle\"}")? == 0)
+    })
+}

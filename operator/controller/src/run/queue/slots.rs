@@ -1,0 +1,144 @@
+//! Decides, without I/O, whether a queue has room for another run.
+//!
+//! Periodic checks mostly wait for a cloud API, so they get additional slots while CPU and memory are free.
+
+/// The number of additional slots that one measurement can open. A new run needs time to show its cost.
+const GROWTH: usize = 2;
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Priority {
+    Normal,
+    /// A periodic check, for which no user is waiting.
+    Check,
+}
+
+/// Which resources have been available recently.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Headroom {
+    pub(super) cpu: bool,
+    pub(super) memory: bool,
+}
+
+#[derive(Debug, Default)]
+pub(super) struct Slots {
+    regular: usize,
+    /// The maximum and the current number of additional slots for checks.
+    max_extra: usize,
+    extra: usize,
+    is_cpu_busy: bool,
+    normal_runs: usize,
+    checks: usize,
+}
+
+impl Slots {
+    pub(super) fn new(regular: usize, max_extra: usize) -> Self {
+        Self {
+            regular,
+            max_extra,
+            ..Self::default()
+        }
+    }
+
+    pub(super) fn has_room(&self, priority: Priority) -> bool {
+        match priority {
+            // Checks count against the additional slots first, so that an edit does not wait for them.
+            Priority::Normal => self.normal_runs + self.checks.saturating_sub(self.max_extra) < self.regular,
+            // Checks leave a busy CPU to other runs, but one continues, because such a run can be long.
+            Priority::Check if self.is_cpu_busy && self.normal_runs > 0 && self.checks > 0 => false,
+            Priority::Check => self.normal_runs + self.checks < self.regular + self.extra,
+        }
+    }
+
+    pub(super) fn running(&mut self, priority: Priority) -> &mut usize {
+        match priority {
+            Priority::Normal => &mut self.normal_runs,
+            Priority::Check => &mut self.checks,
+        }
+    }
+
+    /// Ensures that a later burst of checks is measured before it gets additional slots.
+    pub(super) fn close_unused(&mut self) {
+        self.extra = self.extra.min(self.used_extra());
+    }
+
+    fn used_extra(&self) -> usize {
+        (self.normal_runs + self.checks).saturating_sub(self.regular)
+    }
+
+    pub(super) fn adapt(&mut self, headroom: Headroom) {
+        let used = self.used_extra();
+        self.is_cpu_busy = !headroom.cpu;
+        self.extra = match headroom.cpu && headroom.memory {
+            true => (used + GROWTH).min(self.max_extra),
+            false => used.min(self.extra).saturating_sub(1),
+        };
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::{Priority::*, *};
+
+    const FREE: Headroom = Headroom {
+        cpu: true,
+        memory: true,
+    };
+
+    /// Admits as many runs as possible, and returns their number.
+    fn fill(slots: &mut Slots, priority: Priority) -> usize {
+        let mut count = 0;
+        while slots.has_room(priority) {
+            *slots.running(priority) += 1;
+            count += 1;
+        }
+        count
+    }
+
+    #[test]
+    fn checks_get_more_slots_only_while_cpu_and_memory_are_free() {
+        let mut slots = Slots::new(4, 5);
+        assert_eq!(fill(&mut slots, Check), 4);
+        let short_of_memory = Headroom {
+            memory: false,
+            ..FREE
+        };
+        let short_of_cpu = Headroom { cpu: false, ..FREE };
+        for (headroom, admitted) in [
+            (short_of_memory, 0),
+            (short_of_cpu, 0),
+            (FREE, 2),
+            (FREE, 2),
+            (FREE, 1),
+            (FREE, 0),
+        ] {
+            slots.adapt(headroom);
+            assert_eq!(fill(&mut slots, Check), admitted);
+        }
+        slots.adapt(short_of_cpu);
+        *slots.running(Check) -= 2;
+        assert_eq!(fill(&mut slots, Check), 1);
+
+        *slots.running(Check) = 0;
+        slots.close_unused();
+        assert_eq!(fill(&mut slots, Check), 4);
+    }
+
+    #[test]
+    fn checks_delay_other_runs_only_without_additional_slots() {
+        for (max_extra, admitted) in [(0, 0), (1, 1), (16, 4)] {
+            let mut slots = Slots::new(4, max_extra);
+            fill(&mut slots, Check);
+            assert_eq!(fill(&mut slots, Normal), admitted);
+        }
+    }
+
+    #[test]
+    fn a_busy_cpu_is_left_to_other_runs() {
+        let mut slots = Slots::new(4, 16);
+        slots.adapt(Headroom { cpu: false, ..FREE });
+        *slots.running(Normal) += 1;
+        assert_eq!(fill(&mut slots, Check), 1);
+        *slots.running(Normal) -= 1;
+        assert_eq!(fill(&mut slots, Check), 3);
+    }
+}

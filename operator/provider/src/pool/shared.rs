@@ -1,0 +1,47 @@
+//! Lets concurrent checks of one tenant use the same process.
+
+use std::{
+    collections::HashMap,
+    sync::{Arc, Weak},
+    time::Duration,
+};
+
+use parking_lot::Mutex;
+
+use super::{Lease, PoolKey};
+
+/// How long a check waits for another one to start their process.
+const MAX_WAIT: Duration = Duration::from_secs(60);
+
+/// Locked while a check obtains the process, so that checks which begin together start only one.
+type Slot = tokio::sync::Mutex<Weak<Lease>>;
+
+/// The shared processes that are in use. Each returns to the pool when its last user drops it.
+#[derive(Default)]
+pub(crate) struct SharedLeases(Mutex<HashMap<PoolKey, Arc<Slot>>>);
+
+impl SharedLeases {
+    /// Returns the lease that other checks use for `key`. If it is missing, failed or too old, `obtain` replaces it.
+    pub(crate) async fn join(
+        &self,
+        key: PoolKey,
+        obtain: impl Future<Output = Option<Lease>>,
+    ) -> Option<Arc<Lease>> {
+        let slot = self.slot(key);
+        let mut current = tokio::time::timeout(MAX_WAIT, slot.lock()).await.ok()?;
+        if let Some(lease) = current.upgrade().filter(|lease| lease.admit_user()) {
+            return Some(lease);
+        }
+        let lease = Arc::new(obtain.await?);
+        *current = Arc::downgrade(&lease);
+        Some(lease)
+    }
+
+    fn slot(&self, key: PoolKey) -> Arc<Slot> {
+        let mut slots = self.0.lock();
+        slots.retain(|_, slot| {
+            Arc::strong_count(slot) > 1 || slot.try_lock().is_ok_and(|lease| lease.strong_count() > 0)
+        });
+        slots.entry(key).or_default().clone()
+    }
+}
