@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use ashlar_addr::{ModuleInstance, ResourceInstance};
 use ashlar_config::{LoadedModule, Tree};
+use ashlar_graph::Graph;
 
 use crate::{
     graph::Node,
@@ -59,14 +60,24 @@ fn declaration_of(address: &str) -> String {
     }
 }
 
-/// A destroy evaluates no conditions, so all results are unknown. Only removed root outputs are listed as instances.
-pub(super) fn unknown_checks(tree: &Tree, selection: &Selection) -> BTreeMap<String, Check> {
+/// The results of a destroy, which validates only the variables that are `needed` for it. All other results are unknown,
+/// and of those only the removed root outputs are listed as instances.
+pub(super) fn destroy_checks(
+    tree: &Tree,
+    selection: &Selection,
+    needed: &Graph<Node>,
+    mut checks: BTreeMap<String, Check>,
+) -> BTreeMap<String, Check> {
+    checks.retain(|address, _| {
+        matches!(
+            parse_check_address(address),
+            Some((module, "var", name)) if needed.contains(&Node::Validation(module.config(), name.into()))
+        )
+    });
     let outputs = tree.root().outputs.iter();
     let checked = outputs.filter(|(_, output)| selection.is_whole() && !output.preconditions.is_empty());
     let address = |name: &str| check_address(&ModuleInstance::root(), "output", name);
-    let mut checks = checked
-        .map(|(name, _)| (address(name), Check::of(CheckStatus::Unknown)))
-        .collect();
+    checks.extend(checked.map(|(name, _)| (address(name), Check::of(CheckStatus::Unknown))));
     add_empty_declarations(tree, |_| CheckStatus::Unknown, &mut checks);
     checks
 }

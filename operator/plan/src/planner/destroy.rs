@@ -15,8 +15,9 @@ use ashlar_state::{Object, State};
 use ashlar_value::{Type, Value};
 use futures::{StreamExt, stream::FuturesUnordered};
 
-use super::{checks::unknown_checks, walk::results::WalkResults};
+use super::{checks::destroy_checks, walk::results::WalkResults};
 use crate::{
+    graph::Node,
     model::{Action, Change, Selection},
     runtime::{
         Engine,
@@ -109,12 +110,18 @@ pub(crate) async fn plan_removals(
     engine: &Engine<'_>,
     mut results: WalkResults,
     selection: &Selection,
+    needed: &Graph<Node>,
     moved: Option<&BTreeMap<ResourceInstance, ResourceInstance>>,
 ) -> WalkResults {
     // The walk only served to refresh the state, which now includes the drift.
     results.changes.clear();
     results.drift.clear();
-    results.checks = unknown_checks(engine.tree, selection);
+    results.checks = destroy_checks(
+        engine.tree,
+        selection,
+        needed,
+        std::mem::take(&mut results.checks),
+    );
     let state = &results.refreshed;
     let removed_outputs = state.outputs.iter().filter(|_| selection.is_whole());
     results.outputs = removed_outputs

@@ -97,7 +97,7 @@ impl<'w> WalkRunner<'w> {
                 return Err(self.with_validation(diags));
             }
             if !reconfigures {
-                results = plan_removals(&engine, results, selection, moved).await;
+                results = plan_removals(&engine, results, selection, &needed, moved).await;
             }
             Ok(results)
         };
@@ -115,7 +115,7 @@ impl<'w> WalkRunner<'w> {
         let second_walk = async {
             let walk = self.walk(&engine, &needed, &results.refreshed, PlanScope::Nothing);
             into_result(walk.await.diags)?;
-            Ok(plan_removals(&engine, results, selection, moved).await)
+            Ok(plan_removals(&engine, results, selection, &needed, moved).await)
         };
         self.run_and_close(&engine, second_walk).await
     }

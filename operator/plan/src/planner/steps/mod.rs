@@ -26,7 +26,7 @@ use self::{
 };
 use crate::{
     graph::{GraphInputs, Node, ReferencedKeys, add_releases, is_ephemeral},
-    model::{Action, Change, Invocation, Mode, Op, Reason, Step, StepId, describe},
+    model::{Action, Change, Invocation, Mode, Op, Step, StepId, describe},
 };
 
 pub(crate) struct StepInputs<'a> {
@@ -53,7 +53,7 @@ pub(crate) fn build(
     invoke::link(&mut graph, &mut joins, inputs, &change_ops);
     link_configuration(&mut graph, &mut joins, config_graph, inputs, &change_ops);
     destroy::link(&mut graph, &mut joins, &change_ops, stored, inputs.mode);
-    link_checks(&mut graph, &change_ops);
+    link_checks(&mut graph, inputs, &change_ops);
     let release = |op: &Op| match op {
         Op::Open(resource) => Some(Op::Release(resource.clone())),
         _ => None,
@@ -130,8 +130,17 @@ fn add_operations(
 }
 
 /// Makes the data sources of `check` blocks wait until all managed resources are created or updated.
-fn link_checks(graph: &mut Graph<Op>, change_ops: &[ChangeOp<'_>]) {
-    let reads = |change_op: &&ChangeOp<'_>| change_op.change.reason == Some(Reason::ReadBecauseCheckNested);
+fn link_checks(graph: &mut Graph<Op>, inputs: &StepInputs<'_>, change_ops: &[ChangeOp<'_>]) {
+    // The read can have another reason, such as an unknown argument.
+    let reads = |ChangeOp { change, .. }: &&ChangeOp<'_>| {
+        let config = || {
+            inputs
+                .graph_inputs
+                .tree
+                .resource(&change.address.resource.config())
+        };
+        change.action == Action::Read && config().is_some_and(|config| config.check.is_some())
+    };
     let nested: Vec<&Op> = change_ops
         .iter()
         .filter(reads)
