@@ -15,6 +15,15 @@ spec:
   {{- end }}
 {{- end }}
 
+{{- /* The API server reports only one denial, so a policy ignores the dry runs that test another release's policy. */}}
+{{- define "ashlar.ignoreOtherTests" -}}
+matchConditions:
+  - name: not-a-test-of-another-policy
+    expression: >-
+      !request.?dryRun.orValue(false) ||
+      object.metadata.?annotations[?'ashlar.dev/tested-policy'].orValue('{{ . }}') == '{{ . }}'
+{{- end }}
+
 {{- $values := include "ashlar.values" . | fromJson }}
 {{- $name := include "ashlar.clusterName" . }}
 {{- if $values.clusterResources }}
@@ -34,6 +43,7 @@ spec:
     resourceRules:
       - {apiGroups: [ashlar.dev], apiVersions: ["*"], resources: [planapprovals], operations: [CREATE, UPDATE]}
       - {apiGroups: [ashlar.dev], apiVersions: ["*"], resources: [workspaces], operations: [CREATE, UPDATE]}
+  {{- include "ashlar.ignoreOtherTests" (print $name "-identity") | nindent 2 }}
   variables:
     - name: isApproval
       expression: request.resource.resource == 'planapprovals'
@@ -95,6 +105,7 @@ spec:
   matchConstraints:
     resourceRules:
       - {apiGroups: [ashlar.dev], apiVersions: ["*"], resources: [operations], operations: [CREATE]}
+  {{- include "ashlar.ignoreOtherTests" (print $name "-identity-operations") | nindent 2 }}
   variables:
     - name: verb
       expression: >-

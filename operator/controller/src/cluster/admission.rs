@@ -7,7 +7,7 @@ use k8s_openapi::api::admissionregistration::v1::{
     ValidatingAdmissionPolicy, ValidatingAdmissionPolicyBinding,
 };
 use kube::{
-    Api, Client, Resource,
+    Api, Client, Resource, ResourceExt,
     api::{ObjectMeta, PostParams},
     core::NamespaceResourceScope,
 };
@@ -19,6 +19,9 @@ const ACTIVATION_DELAY: SignedDuration = SignedDuration::from_secs(2);
 
 /// An annotation of the admission policy. Edits up to this generation did not interrupt its enforcement.
 const TRUSTED_GENERATIONS: &str = "ashlar.dev/trusted-generations";
+
+/// An annotation of the test object, which makes the policies of other shards ignore it.
+const TESTED_POLICY: &str = "ashlar.dev/tested-policy";
 
 pub(super) enum Enforcement {
     Since(Timestamp),
@@ -62,13 +65,17 @@ where
         }
         Err(error) => return Err(error),
     };
+    let mut forged = forged.clone();
+    forged
+        .annotations_mut()
+        .insert(TESTED_POLICY.to_owned(), name.to_owned());
     let options = PostParams {
         dry_run: true,
         ..PostParams::default()
     };
     Ok(
         match Api::<K>::namespaced(client.clone(), namespace)
-            .create(&options, forged)
+            .create(&options, &forged)
             .await
         {
             Ok(_) => Enforcement::Absent("does not deny a forged username in this namespace"),
