@@ -2,6 +2,25 @@
 {{- (.Values.jobs | default dict).mode | default "disabled" }}
 {{- end }}
 
+{{- /* The `jobs.providerCache` values and the name of the Service, as JSON. Values from an older chart lack the defaults. */ -}}
+{{- define "ashlar.providerCache" -}}
+{{- $values := include "ashlar.values" . | fromJson }}
+{{- $service := include "ashlar.fullname" . | trunc 53 | trimSuffix "-" | printf "%s-providers" }}
+{{- $cache := mergeOverwrite (dict "port" 9393 "service" $service) (dig "jobs" "providerCache" dict $values) }}
+{{- if $cache.enabled }}
+{{- if eq (include "ashlar.jobMode" .) "disabled" }}
+{{- fail "jobs.providerCache needs Jobs: set jobs.mode to optional, default or required" }}
+{{- end }}
+{{- $webhooks := include "ashlar.webhooks" . | fromJson }}
+{{- range $name, $port := dict "health" $values.health.port "metrics" $values.metrics.port "webhooks" (and $webhooks.enabled $webhooks.port) }}
+{{- if eq (int $port) (int $cache.port) }}
+{{- fail (printf "jobs.providerCache.port and %s.port are both %d: set them to different ports" $name (int $port)) }}
+{{- end }}
+{{- end }}
+{{- end }}
+{{- toJson $cache }}
+{{- end }}
+
 {{- /* The Pod template of Jobs. The operator adds each Workspace's settings to it. */ -}}
 {{- define "ashlar.jobTemplate" -}}
 {{- $values := include "ashlar.values" . | fromJson }}

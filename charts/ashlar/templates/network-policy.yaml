@@ -6,6 +6,7 @@
 {{- $policy := $root.Values.networkPolicy | default dict }}
 {{- if $policy.enabled }}
 {{- $webhooks := include "ashlar.webhooks" $root | fromJson }}
+{{- $providerCache := include "ashlar.providerCache" $root | fromJson }}
 {{- $restrictsEgress := or $policy.apiServerCIDRs $policy.cilium }}
 {{- if and $policy.egress (not $restrictsEgress) }}
 {{- fail "networkPolicy.egress would block the API server: set networkPolicy.apiServerCIDRs or networkPolicy.cilium" }}
@@ -19,7 +20,7 @@ spec:
     matchLabels:
       {{- toYaml $podLabels | nindent 6 }}
   policyTypes: [Ingress{{ if $restrictsEgress }}, Egress{{ end }}]
-  {{- if or $root.Values.metrics.port $webhooks.enabled }}
+  {{- if or $root.Values.metrics.port $webhooks.enabled $providerCache.enabled }}
   ingress:
     {{- if $root.Values.metrics.port }}
     - ports:
@@ -36,6 +37,13 @@ spec:
       from:
         {{- toYaml . | nindent 8 }}
       {{- end }}
+    {{- end }}
+    {{- if $providerCache.enabled }}
+    - ports:
+        - {protocol: TCP, port: {{ int $providerCache.port }}}
+      from:
+        - namespaceSelector: {}
+          podSelector: {matchLabels: {app.kubernetes.io/name: ashlar-job}}
     {{- end }}
   {{- end }}
   {{- if $restrictsEgress }}

@@ -8,6 +8,7 @@ mod gitops;
 mod integrations;
 mod monitoring;
 mod network;
+mod provider_cache;
 mod reference;
 
 use std::path::Path;

@@ -255,3 +255,27 @@ fn a_job_checks_a_pending_plan_again() -> Result<()> {
     namespace.wait_reason(NAME, "Applied")?;
     Ok(())
 }
+
+#[test]
+fn jobs_get_their_provider_and_schema_from_the_operator() -> Result<()> {
+    let values = ["jobs.mode=optional,jobs.providerCache.enabled=true".to_owned()];
+    let namespace = Namespace::with_values(&Bench::open()?, "cache", &values)?;
+    let operator = Operator::start(&namespace, &[])?;
+    let module = r#"resource "kiln_pot" "base" { name = "base" }"#;
+    namespace.apply(&kiln::workspace(
+        &namespace,
+        module,
+        json!({"execution": {"mode": "Job"}}),
+    ))?;
+    namespace.approve(NAME, &namespace.pending(NAME, "")?)?;
+    namespace.wait_reason(NAME, "Applied")?;
+    assert_eq!(namespace.world.pots()?.len(), 1);
+
+    // The plan's Job requested the schema from the provider, and the apply's Job received it from the cache.
+    let log = std::fs::read_to_string(operator.log())?;
+    let lines = |text| log.lines().filter(move |line| line.contains(text));
+    assert!(lines("sent a provider to a Job").count() >= 2, "{log}");
+    let found = Vec::from_iter(lines("a Job requested a schema").map(|line| line.contains("found=true")));
+    assert!(found.starts_with(&[false, true]), "{log}");
+    Ok(())
+}

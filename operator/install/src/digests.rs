@@ -1,13 +1,15 @@
-//! Caches the SHA-256 of package files, in memory and optionally on disk.
+//! Caches the digests of package files, in memory and optionally on disk.
 //!
 //! A digest is reused only if the file's device, inode, size, mtime and ctime are unchanged. A process cannot set the
-//! ctime, so it cannot hide a modification.
+//! ctime, so it cannot hide a modification. Threads that need the same digest wait for the first to compute it.
 
 use std::{
     collections::HashMap,
-    fs, io,
+    fs::{self, File},
+    io,
     os::unix::fs::{MetadataExt, OpenOptionsExt},
     path::{Path, PathBuf},
+    sync::Arc,
 };
 
 use parking_lot::Mutex;
@@ -23,9 +25,35 @@ const MIN_PERSISTED_FILE_BYTES: u64 = if cfg!(test) { 1 } else { 1 << 20 };
 /// A cache of file digests.
 #[derive(Default)]
 pub struct Digests {
-    entries: Mutex<HashMap<PathBuf, CachedDigest>>,
-    /// The directory that stores the digests of large files.
+    entries: Mutex<HashMap<PathBuf, Arc<Entry>>>,
+    /// The directory that stores the SHA-256 of large files.
     dir: Option<PathBuf>,
+}
+
+/// The digests of one path.
+#[derive(Default)]
+struct Entry {
+    sha256: Slot,
+    blake3: Slot,
+}
+
+/// A digest, which is locked while it is computed.
+#[derive(Default)]
+struct Slot(Mutex<Option<CachedDigest>>);
+
+impl Slot {
+    /// Returns the digest of `file`. If the slot does not have it, `load` provides it.
+    fn get_or_load(
+        &self,
+        file: &File,
+        load: impl FnOnce() -> io::Result<CachedDigest>,
+    ) -> io::Result<String> {
+        let mut slot = self.0.lock();
+        match &*slot {
+            Some(cached) if cached.fingerprint == fingerprint(&file.metadata()?) => Ok(cached.digest.clone()),
+            _ => Ok(slot.insert(load()?).digest.clone()),
+        }
+    }
 }
 
 /// The digest of a file, with the metadata that the file had before it was read.
@@ -33,14 +61,31 @@ pub struct Digests {
 pub(crate) struct CachedDigest {
     fingerprint: String,
     pub(crate) digest: String,
+    /// Whether the digest must not outlive this process.
+    is_volatile: bool,
 }
 
 impl CachedDigest {
-    /// Reads the whole file.
+    /// Computes the SHA-256 of the whole file.
     pub(crate) fn compute(path: &Path) -> io::Result<Self> {
+        Self::compute_with(&File::open(path)?, hash::file_sha256)
+    }
+
+    fn compute_with(file: &File, hash: fn(&File) -> io::Result<String>) -> io::Result<Self> {
         Ok(Self {
-            fingerprint: fingerprint(path)?,
-            digest: hash::file_sha256(path)?,
+            fingerprint: fingerprint(&file.metadata()?),
+            digest: hash(file)?,
+            is_volatile: false,
+        })
+    }
+
+    /// The SHA-256 of a file that was just written and verified in another way. It is never stored on disk, because
+    /// the file is not synced.
+    pub(crate) fn assume(file: &File, digest: String) -> io::Result<Self> {
+        Ok(Self {
+            fingerprint: fingerprint(&file.metadata()?),
+            digest,
+            is_volatile: true,
         })
     }
 }
@@ -56,42 +101,66 @@ impl Digests {
 
     /// Returns the hexadecimal SHA-256 of a file. On a cache miss, this blocks while it reads the whole file.
     pub fn sha256(&self, path: &Path) -> io::Result<String> {
-        // All symbolic links to a file share one entry.
-        let path = path.canonicalize()?;
-        let fingerprint = fingerprint(&path)?;
-        if let Some(cached) = self
-            .entries
-            .lock()
-            .get(&path)
-            .filter(|cached| cached.fingerprint == fingerprint)
-        {
-            return Ok(cached.digest.clone());
-        }
-        if let Some(digest) = self
-            .record_path(&path)
-            .and_then(|record| read_record(&record, &path, &fingerprint))
-        {
-            let cached = CachedDigest {
-                fingerprint,
-                digest: digest.clone(),
-            };
-            self.entries.lock().insert(path, cached);
-            return Ok(digest);
-        }
-        let cached = CachedDigest::compute(&path)?;
-        self.insert(&path, &cached);
-        Ok(cached.digest)
+        self.sha256_of(&File::open(path)?, path)
     }
 
-    /// Caches a digest for `path`. It is used only while the file there has the recorded metadata.
+    /// Returns the SHA-256 of the file that was opened at `path`, even if another file has replaced it since.
+    pub(crate) fn sha256_of(&self, file: &File, path: &Path) -> io::Result<String> {
+        // All symbolic links to a file share one entry.
+        let path = path.canonicalize()?;
+        self.entry(&path).sha256.get_or_load(file, || {
+            let fingerprint = fingerprint(&file.metadata()?);
+            let record = self.record_path(&path);
+            if let Some(digest) = record.and_then(|record| read_record(&record, &path, &fingerprint)) {
+                return Ok(CachedDigest {
+                    fingerprint,
+                    digest,
+                    is_volatile: false,
+                });
+            }
+            let cached = CachedDigest::compute_with(file, hash::file_sha256)?;
+            self.persist(&path, &cached);
+            Ok(cached)
+        })
+    }
+
+    /// Returns the SHA-256 and the BLAKE3 digest of the same content of the file that was opened at `path`.
+    pub(crate) fn sha256_and_blake3(&self, file: &File, path: &Path) -> io::Result<(String, String)> {
+        let before = fingerprint(&file.metadata()?);
+        let sha256 = self.sha256_of(file, path)?;
+        let compute = || CachedDigest::compute_with(file, hash::file_blake3);
+        let blake3 = self
+            .entry(&path.canonicalize()?)
+            .blake3
+            .get_or_load(file, compute)?;
+        if fingerprint(&file.metadata()?) != before {
+            return Err(io::Error::other("the file changed while it was read"));
+        }
+        Ok((sha256, blake3))
+    }
+
+    /// Caches the SHA-256 of `path`, unless the file there lacks the recorded metadata.
     pub(crate) fn insert(&self, path: &Path, cached: &CachedDigest) {
         let Ok(path) = path.canonicalize() else { return };
-        if let Some(record) = self.record_path(&path)
-            && let Err(error) = write_record(&record, &path, &cached.fingerprint, &cached.digest)
+        if fs::metadata(&path).is_ok_and(|metadata| fingerprint(&metadata) == cached.fingerprint) {
+            let entry = self.entry(&path);
+            let mut slot = entry.sha256.0.lock();
+            self.persist(&path, cached);
+            *slot = Some(cached.clone());
+        }
+    }
+
+    fn entry(&self, path: &Path) -> Arc<Entry> {
+        self.entries.lock().entry(path.to_owned()).or_default().clone()
+    }
+
+    fn persist(&self, path: &Path, cached: &CachedDigest) {
+        if !cached.is_volatile
+            && let Some(record) = self.record_path(path)
+            && let Err(error) = write_record(&record, path, &cached.fingerprint, &cached.digest)
         {
             tracing::debug!(%error, note = %record.display(), "failed to cache the digest of a provider binary");
         }
-        self.entries.lock().insert(path, cached.clone());
     }
 
     /// Returns where the digest of `path` is stored, unless the file is small.
@@ -101,9 +170,8 @@ impl Digests {
     }
 }
 
-fn fingerprint(path: &Path) -> io::Result<String> {
-    let metadata = fs::metadata(path)?;
-    Ok(format!(
+fn fingerprint(metadata: &fs::Metadata) -> String {
+    format!(
         "{}:{} {} {}.{} {}.{}",
         metadata.dev(),
         metadata.ino(),
@@ -112,7 +180,7 @@ fn fingerprint(path: &Path) -> io::Result<String> {
         metadata.mtime_nsec(),
         metadata.ctime(),
         metadata.ctime_nsec()
-    ))
+    )
 }
 
 fn record_name(path: &Path) -> String {
@@ -183,6 +251,41 @@ mod tests {
     }
 
     #[test]
+    fn concurrent_threads_compute_a_digest_once() {
+        let (slot, file) = (Slot::default(), tempfile::tempfile().unwrap());
+        let (start, loads) = (std::sync::Barrier::new(8), Mutex::new(0));
+        let load = || {
+            assert!(slot.0.is_locked(), "the other threads wait");
+            *loads.lock() += 1;
+            CachedDigest::compute_with(&file, hash::file_sha256)
+        };
+        std::thread::scope(|scope| {
+            for _ in 0..8 {
+                scope.spawn(|| {
+                    start.wait();
+                    let digest = slot.get_or_load(&file, load).unwrap();
+                    assert_eq!(digest, hex::encode(Sha256::digest("")));
+                });
+            }
+        });
+        assert_eq!(*loads.lock(), 1);
+    }
+
+    #[test]
+    fn an_assumed_digest_is_not_stored_or_replaced_by_that_of_a_copy() {
+        let root = tempfile::tempdir().unwrap();
+        let path = |name: &str| root.path().join(name);
+        fs::write(path("binary"), "one").unwrap();
+        fs::write(path("copy"), "one").unwrap();
+        let digests = Digests::persistent(path("records"));
+        let assumed = CachedDigest::assume(&File::open(path("binary")).unwrap(), "assumed".to_owned());
+        digests.insert(&path("binary"), &assumed.unwrap());
+        digests.insert(&path("binary"), &CachedDigest::compute(&path("copy")).unwrap());
+        assert_eq!(digests.sha256(&path("binary")).unwrap(), "assumed");
+        assert!(!path("records").exists());
+    }
+
+    #[test]
     fn a_digest_is_recomputed_only_if_the_file_or_record_changed() {
         let root = tempfile::tempdir().unwrap();
         let dir = root.path().canonicalize().unwrap();
@@ -193,7 +296,7 @@ mod tests {
         assert_eq!(first, hex::encode(Sha256::digest("one")));
         // A forged digest shows that the record is used.
         let record = fs::read_dir(&records).unwrap().next().unwrap().unwrap().path();
-        let fingerprint = fingerprint(&binary).unwrap();
+        let fingerprint = fingerprint(&fs::metadata(&binary).unwrap());
         write_record(&record, &binary, &fingerprint, "noted").unwrap();
         assert_eq!(sha256(), "noted");
         // A corrupt record is ignored.

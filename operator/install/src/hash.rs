@@ -49,24 +49,36 @@ pub(crate) fn archive_h1(archive: &File) -> io::Result<String> {
 /// Hashes the name and digest of each entry. `None` represents an entry that is not a file.
 fn h1(entries: impl Iterator<Item = io::Result<Option<(String, String)>>>) -> io::Result<String> {
     let files: BTreeMap<_, _> = entries.filter_map(Result::transpose).collect::<Result<_, _>>()?;
-    let listing = String::from_iter(files.iter().flat_map(|(name, sum)| [sum, "  ", name, "\n"]));
-    Ok(format!("h1:{}", BASE64_STANDARD.encode(Sha256::digest(listing))))
+    Ok(listing_h1(files.iter()))
+}
+
+/// Computes the `h1:` hash from the name and SHA-256 of each file, sorted by name.
+pub(crate) fn listing_h1<'a>(files: impl Iterator<Item = (&'a String, &'a String)>) -> String {
+    let listing = String::from_iter(files.flat_map(|(name, sum)| [sum, "  ", name, "\n"]));
+    format!("h1:{}", BASE64_STANDARD.encode(Sha256::digest(listing)))
 }
 
 /// Computes the `zh:` hash of an archive, and rewinds the file.
 pub(crate) fn archive_zh(file: &mut File) -> io::Result<String> {
-    file.rewind()?;
-    let sum = sha256(&*file)?;
-    file.rewind()?;
-    Ok(zh_from_hex(&sum))
+    Ok(zh_from_hex(&file_sha256(file)?))
 }
 
 pub(crate) fn zh_from_hex(sum: &str) -> String {
     format!("zh:{}", sum.to_ascii_lowercase())
 }
 
-pub(crate) fn file_sha256(path: &Path) -> io::Result<String> {
-    sha256(File::open(path)?)
+/// Computes the SHA-256 of a whole file, and rewinds it.
+pub(crate) fn file_sha256(mut file: &File) -> io::Result<String> {
+    file.rewind()?;
+    let sum = sha256(file)?;
+    file.rewind()?;
+    Ok(sum)
+}
+
+/// Computes the BLAKE3 digest of a whole file.
+pub(crate) fn file_blake3(mut file: &File) -> io::Result<String> {
+    file.rewind()?;
+    Ok(blake3::Hasher::new().update_reader(file)?.finalize().to_string())
 }
 
 fn sha256(reader: impl io::Read) -> io::Result<String> {
@@ -93,6 +105,10 @@ pub(crate) fn is_sha256_hex(text: &str) -> bool {
 mod tests {
     use super::*;
 
+    fn path_sha256(path: &Path) -> io::Result<String> {
+        file_sha256(&File::open(path)?)
+    }
+
     #[test]
     fn the_directory_hash_matches_gos_dirhash() {
         let root = tempfile::tempdir().unwrap();
@@ -105,7 +121,7 @@ mod tests {
              2c8b08da5ce60398e1f19af0e5dccc744df274b826abe585eaba68c525434806  docs/a\n",
         );
         assert_eq!(
-            dir_h1(root.path(), file_sha256).unwrap(),
+            dir_h1(root.path(), path_sha256).unwrap(),
             format!("h1:{}", BASE64_STANDARD.encode(want))
         );
     }
@@ -139,7 +155,7 @@ mod tests {
         let empty = hex::encode(Sha256::digest(""));
         let sum = Sha256::digest(format!("{empty}  a.b\n{empty}  a/b\n"));
         let want = format!("h1:{}", BASE64_STANDARD.encode(sum));
-        assert_eq!(dir_h1(root.path(), file_sha256).unwrap(), want);
+        assert_eq!(dir_h1(root.path(), path_sha256).unwrap(), want);
         assert_eq!(archive_h1(&zip.finish().unwrap()).unwrap(), want);
     }
 }

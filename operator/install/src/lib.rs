@@ -3,7 +3,8 @@
 //! An [`Installation`], usually parsed from a [`CliConfig`], lists the [`Method`]s that supply each provider: its
 //! origin registry, or a filesystem, network or OCI mirror. The [`Installer`] lists the available versions,
 //! downloads the one that the caller selects, verifies it and unpacks it into the [`Cache`]. The result is
-//! [`Installed`], whose [`InUse`] guard prevents eviction.
+//! [`Installed`], whose [`InUse`] guard prevents eviction. An installer in a Job obtains its packages from the operator's,
+//! which is its [`UpstreamCache`].
 //!
 //! All HTTP requests use `ashlar_sources`, with its address checks, proxy support and retries. This crate does not
 //! start providers or write the dependency lock file.
@@ -17,6 +18,7 @@
 //! | `method` | Installation methods, provider patterns and OCI repository templates |
 //! | `error` | [`InstallError`] and its diagnostics |
 //! | `cache` | Unpacks archives into the provider cache, within its size limit |
+//! | `upstream` | The messages between an installer and its [`UpstreamCache`] |
 //! | `checksum_file`, `signature`, `digests` | `SHA256SUMS`, its OpenPGP signature, and cached file digests |
 //! | `hash`, `platform` | `h1:` and `zh:` hashes, and platform names |
 //!
@@ -42,6 +44,7 @@ mod mirror;
 mod platform;
 mod remote;
 mod signature;
+mod upstream;
 
 pub use cache::{Cache, InUse, unpack::UnpackError};
 pub use checksum_file::ChecksumFileError;
@@ -54,7 +57,7 @@ pub use error::{
     mirror::{MirrorError, MirrorWriteError},
 };
 pub use hash::Hashes;
-pub use installer::{InstallEvent, Installed, Installer, opentofu_address, portable_hashes};
+pub use installer::{ExportedPackage, InstallEvent, Installed, Installer, opentofu_address, portable_hashes};
 pub use method::{
     Installation, Location, Method,
     pattern::{Pattern, PatternError},
@@ -63,3 +66,4 @@ pub use method::{
 pub use mirror::{Mirrors, Package, providers_in, write::write_index};
 pub use platform::{Platform, PlatformError};
 pub use signature::SignatureError;
+pub use upstream::{CacheMiss, PackageManifest, PackageQuery, ProviderQuery, UpstreamCache};

@@ -62,6 +62,10 @@ impl Release {
             let field = variable["valueFrom"]["fieldRef"]["fieldPath"].as_str();
             match (variable["value"].as_str(), field) {
                 (Some(_), None) if name == "ASHLAR_WEBHOOK_ADDRESS" => command.env(name, FREE_PORT),
+                (Some(_), None) if name == "ASHLAR_JOB_PROVIDER_CACHE_ADDRESS" => {
+                    command.env(name, FREE_PORT)
+                }
+                (Some(_), None) if name == "ASHLAR_JOB_PROVIDER_CACHE_HOST" => command.env(name, "127.0.0.1"),
                 (Some(value), None) => command.env(name, value),
                 (None, Some("metadata.namespace")) => command.env(name, &self.namespace),
                 (None, Some("metadata.name")) => command.env(name, format!("{NAME}-pod")),

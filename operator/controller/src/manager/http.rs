@@ -93,17 +93,20 @@ pub(super) async fn serve(
     }
     let mut servers = JoinSet::new();
     for (address, router) in by_port.into_values() {
-        let listener = match TcpListener::bind(address).await {
-            // The node may have IPv6 disabled.
-            Err(_) if address.ip() == Ipv6Addr::UNSPECIFIED => {
-                TcpListener::bind((Ipv4Addr::UNSPECIFIED, address.port())).await
-            }
-            bound => bound,
-        };
-        let listener = listener.with_context(|| {
+        let listener = listen(address).await.with_context(|| {
             format!("failed to listen on {address}; check --health-address, --metrics-address and --webhook-address")
         })?;
         servers.spawn(axum::serve(listener, router).into_future());
     }
     Ok(servers)
+}
+
+pub(super) async fn listen(address: SocketAddr) -> std::io::Result<TcpListener> {
+    match TcpListener::bind(address).await {
+        // The node may have IPv6 disabled.
+        Err(_) if address.ip() == Ipv6Addr::UNSPECIFIED => {
+            TcpListener::bind((Ipv4Addr::UNSPECIFIED, address.port())).await
+        }
+        bound => bound,
+    }
 }

@@ -16,7 +16,12 @@ use ashlar_sources::{Client, Credentials, EgressPolicy, Keyring, Limits};
 use super::args::OperatorArgs;
 
 /// The keys under which the provider Secret can hold a CLI configuration.
-pub(super) const CLI_CONFIG_NAMES: [&str; 3] = ["terraformrc", "terraformrc.json", ".terraformrc"];
+const CLI_CONFIG_NAMES: [&str; 3] = ["terraformrc", "terraformrc.json", ".terraformrc"];
+
+/// The keys of the provider Secret that can hold credentials.
+pub(super) fn credential_files() -> impl Iterator<Item = &'static str> {
+    CLI_CONFIG_NAMES.into_iter().chain([".dockerconfigjson"])
+}
 
 /// The installer that all runs share.
 pub(super) fn installer(args: &OperatorArgs, cache: PathBuf) -> anyhow::Result<Installer> {

@@ -1,7 +1,7 @@
 //! The Secret through which the operator and a Job communicate.
 //!
 //! A Workspace has at most one, apart from those of its previews. It exists from the start of a run until its result is in the status. Neither side needs the
-//! other to be running, except to read shared outputs.
+//! other to be running, except to read shared outputs and the provider cache.
 //! A Job can outlive an operator upgrade, so the keys and their formats must remain readable.
 
 use ashlar_api::ServiceAccountToken;
@@ -28,6 +28,8 @@ pub(crate) mod key {
     pub(crate) const WORKSPACE_KEYS: &str = "keys";
     /// A kubeconfig for the storage account. Its token expires with the Secret.
     pub(crate) const KUBECONFIG: &str = "kubeconfig";
+    /// The `Ticket` for the operator's provider cache, if that is enabled.
+    pub(crate) const PROVIDER_CACHE: &str = "provider-cache";
     /// Commands to the Job, whose values do not matter.
     pub(crate) const CONFIRMED: &str = "confirmed";
     pub(crate) const CANCELLED: &str = "cancelled";

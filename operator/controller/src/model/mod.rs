@@ -27,6 +27,7 @@ pub(crate) mod ownership;
 pub(crate) mod path;
 pub(crate) mod policies;
 pub(crate) mod preview;
+pub(crate) mod provider_cache;
 pub(crate) mod pull_request;
 pub(crate) mod quantity;
 pub(crate) mod replica;

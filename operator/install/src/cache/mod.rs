@@ -2,12 +2,13 @@
 //!
 //! Each [`ContentStore`] entry is named after the SHA-256 of its archive, and its marker records its size and `h1:`
 //! hash. The index maps a source, provider, version and platform to an archive. Callers must verify the entries that
-//! they use.
+//! they use. A package from an upstream cache has no archive, so its entry is named after the SHA-256 of its `h1:` hash.
 //!
 //! Space is reserved before unpacking, and a package that does not fit is rejected. The reservations of other processes
 //! are not visible until their packages are committed.
 
 mod budget;
+mod receive;
 pub(crate) mod unpack;
 
 use std::{
@@ -20,14 +21,16 @@ use std::{
 
 use ashlar_sources::content_store::{ContentStore, StagingDir, read_marker};
 use serde::{Deserialize, Serialize};
+use sha2::{Digest, Sha256};
 
 use self::{
     budget::{Reservation, UnpackBudget},
-    unpack::{ProviderZip, UnpackError},
+    unpack::{ProviderZip, UnpackError, size_on_disk},
 };
 use crate::{
     digests::{CachedDigest, Digests},
     hash::{self, Hashes},
+    upstream::PackageManifest,
 };
 
 /// A handle to the provider cache. It is cheap to clone.
@@ -163,13 +166,59 @@ impl Cache {
     /// Unpacks an archive into a staging directory. Blocks until the unpack budget allows it.
     pub(crate) fn unpack(&self, archive: &File, archive_hash: &str) -> Result<StagedPackage, UnpackError> {
         let write_error = |error| self.write_error(error);
-        let target = self.entry_path(archive_hash).ok_or_else(|| {
-            write_error(io::Error::other(format!(
-                "{archive_hash:?} is not a SHA-256 hash"
-            )))
-        })?;
         let zip = ProviderZip::open(archive)?;
-        let (size, limit) = (zip.size(), self.budget.limit());
+        self.stage(archive_hash, zip.size(), |files| {
+            zip.extract(files)?;
+            let root = files.canonicalize().map_err(write_error)?;
+            let mut file_digests = Vec::new();
+            let digest = |path: &Path| {
+                let cached = CachedDigest::compute(path)?;
+                let file = path.strip_prefix(&root).map_err(io::Error::other)?;
+                file_digests.push((file.to_owned(), cached.clone()));
+                Ok(cached.digest)
+            };
+            let h1 = hash::dir_h1(&root, digest).map_err(write_error)?;
+            Ok((h1, file_digests))
+        })
+    }
+
+    /// Adds the package that a manifest describes, unless it is cached. `content` has its files in order.
+    pub(crate) fn receive(
+        &self,
+        manifest: &PackageManifest,
+        content: impl io::Read,
+        digests: &Digests,
+    ) -> Result<CachedPackage, UnpackError> {
+        let write_error = |error| self.write_error(error);
+        let h1 = manifest.h1();
+        let name = hash::zh_from_hex(&hex::encode(Sha256::digest(&h1)));
+        if let Some(cached) = self.find(&name).map_err(write_error)? {
+            if hash::dir_h1(&cached.dir, |path| digests.sha256(path)).is_ok_and(|found| found == h1) {
+                return Ok(cached);
+            }
+            self.discard(&cached).map_err(write_error)?;
+        }
+        let sizes = manifest.files.values().map(|file| size_on_disk(file.size));
+        let staged = self.stage(&name, sizes.fold(0, u64::saturating_add), |files| {
+            Ok((h1, receive::write_files(manifest, content, files)?))
+        })?;
+        let cached = self.commit(staged)?;
+        cached.share_digests(digests);
+        Ok(cached)
+    }
+
+    /// Reserves `size` bytes, and lets `fill` write the files of an entry and return its `h1:` hash.
+    fn stage(
+        &self,
+        name: &str,
+        size: u64,
+        fill: impl FnOnce(&Path) -> Result<(String, FileDigests), UnpackError>,
+    ) -> Result<StagedPackage, UnpackError> {
+        let write_error = |error| self.write_error(error);
+        let target = self
+            .entry_path(name)
+            .ok_or_else(|| write_error(io::Error::other(format!("{name:?} is not a SHA-256 hash"))))?;
+        let limit = self.budget.limit();
         if size > limit {
             return Err(UnpackError::Large {
                 wanted: size,
@@ -180,16 +229,7 @@ impl Cache {
         let staging = self.staging_dir().map_err(write_error)?;
         let files = staging.path().join("files");
         fs::create_dir(&files).map_err(write_error)?;
-        zip.extract(&files)?;
-        let root = files.canonicalize().map_err(write_error)?;
-        let mut file_digests = Vec::new();
-        let digest = |path: &Path| {
-            let cached = CachedDigest::compute(path)?;
-            let file = path.strip_prefix(&root).map_err(io::Error::other)?;
-            file_digests.push((file.to_owned(), cached.clone()));
-            Ok(cached.digest)
-        };
-        let h1 = hash::dir_h1(&root, digest).map_err(write_error)?;
+        let (h1, file_digests) = fill(&files)?;
         Ok(StagedPackage {
             staging,
             files,

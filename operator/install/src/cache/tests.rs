@@ -41,7 +41,7 @@ fn packages_are_cached_by_archive_hash() {
     assert_eq!((again.dir, again.h1.clone()), (cached.dir.clone(), cached.h1));
     assert_eq!(
         again.h1.unwrap(),
-        hash::dir_h1(&cached.dir, &hash::file_sha256).unwrap()
+        hash::dir_h1(&cached.dir, |path| Digests::default().sha256(path)).unwrap()
     );
     assert!(cache.find("zh:../../etc").unwrap().is_none());
     assert!(names(&root.path().join("c"), "half-").is_empty());

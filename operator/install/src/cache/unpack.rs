@@ -77,7 +77,7 @@ fn mib(bytes: u64) -> u64 {
     bytes.div_ceil(1 << 20)
 }
 
-fn size_on_disk(bytes: u64) -> u64 {
+pub(super) fn size_on_disk(bytes: u64) -> u64 {
     bytes
         .max(1)
         .checked_next_multiple_of(BLOCK_BYTES)

@@ -259,6 +259,11 @@ impl InstallError {
         self
     }
 
+    /// The message, followed by those of its causes.
+    pub(crate) fn with_causes(&self) -> String {
+        chain(self)
+    }
+
     /// Whether a later attempt may succeed without a configuration change.
     pub fn is_transient(&self) -> bool {
         match self {
@@ -295,7 +300,7 @@ impl From<InstallError> for Diag {
             | InstallError::Lay(_)
             | InstallError::Override { .. } => "Failed to install provider",
         };
-        let mut detail = chain(&error);
+        let mut detail = error.with_causes();
         if let Some(first) = detail.get(..1) {
             let first = first.to_uppercase();
             detail.replace_range(..1, &first);

@@ -40,7 +40,7 @@ impl Installer {
         request: &PackageRequest,
     ) -> Result<Installed> {
         let request = self.request_at(location, request);
-        let mutex = self.package_lock(&IndexKey::new(location, &request).0.join("\n"));
+        let mutex = self.package_lock(location, &request);
         // A concurrent install of the same package waits here, and then finds it in the cache.
         let _guard = mutex.lock().await;
         let (installer, source, lookup) = (self.clone(), location.clone(), request.clone());
@@ -95,14 +95,19 @@ impl Installer {
         self.0.requires_signatures && *location == Location::Direct
     }
 
-    fn package_lock(&self, key: &str) -> Arc<tokio::sync::Mutex<()>> {
+    pub(super) fn package_lock(
+        &self,
+        location: &Location,
+        request: &PackageRequest,
+    ) -> Arc<tokio::sync::Mutex<()>> {
+        let key = IndexKey::new(location, request).0.join("\n");
         let mut package_locks = self.0.package_locks.lock();
         package_locks.retain(|_, mutex| mutex.strong_count() > 0);
-        if let Some(mutex) = package_locks.get(key).and_then(Weak::upgrade) {
+        if let Some(mutex) = package_locks.get(&key).and_then(Weak::upgrade) {
             return mutex;
         }
         let mutex = Arc::default();
-        package_locks.insert(key.to_owned(), Arc::downgrade(&mutex));
+        package_locks.insert(key, Arc::downgrade(&mutex));
         mutex
     }
 

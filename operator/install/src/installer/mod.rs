@@ -5,7 +5,9 @@
 //!
 //! Behavior reference: Terraform `internal/providercache/installer.go` and `internal/getproviders/multi_source.go`.
 
+mod export;
 mod fetch;
+mod import;
 mod plugin_cache;
 mod public;
 mod request;
@@ -22,7 +24,7 @@ use ashlar_addr::{Provider, Version};
 use ashlar_sources::{Client, PublicRegistry};
 use parking_lot::Mutex;
 
-use self::{request::PackageRequest, versions::VersionCache};
+use self::{import::Upstream, request::PackageRequest, versions::VersionCache};
 use crate::{
     cache::{Cache, InUse},
     digests::Digests,
@@ -33,7 +35,7 @@ use crate::{
     platform::Platform,
 };
 
-pub use self::public::{opentofu_address, portable_hashes};
+pub use self::{export::ExportedPackage, public::opentofu_address, request::portable_hashes};
 
 /// The time limit for requests other than package downloads.
 const METADATA_TIMEOUT: Duration = Duration::from_secs(30);
@@ -53,7 +55,7 @@ type Listener = dyn Fn(InstallEvent) + Send + Sync;
 
 /// Installs providers. It is cheap to clone, and all runs of a process should share one.
 #[derive(Clone)]
-pub struct Installer(Arc<Inner>, PublicRegistry);
+pub struct Installer(Arc<Inner>, PublicRegistry, Option<Arc<Upstream>>);
 
 struct Inner {
     installation: Installation,
@@ -69,7 +71,7 @@ struct Inner {
     version_lists: Mutex<VersionCache>,
     /// Limits concurrent downloads across all runs.
     download_slots: Arc<tokio::sync::Semaphore>,
-    /// One lock for each package that is being installed, so that it is downloaded only once.
+    /// One lock for each package that is being installed, so that it is downloaded and unpacked only once.
     package_locks: Mutex<HashMap<String, Weak<tokio::sync::Mutex<()>>>>,
 }
 
@@ -115,7 +117,7 @@ impl Installer {
             download_slots: Arc::new(tokio::sync::Semaphore::new(Self::MAX_CONCURRENT_DOWNLOADS)),
             package_locks: Mutex::default(),
         };
-        Self(Arc::new(inner), PublicRegistry::default())
+        Self(Arc::new(inner), PublicRegistry::default(), None)
     }
 
     /// Creates an installer with only filesystem mirrors, in order of precedence.
@@ -262,6 +264,13 @@ impl Installer {
     }
 
     async fn install_from(&self, location: &Location, request: &PackageRequest) -> Result<Installed> {
+        match &self.2 {
+            Some(upstream) => Box::pin(self.import_package(upstream, location, request)).await,
+            None => self.install_directly(location, request).await,
+        }
+    }
+
+    async fn install_directly(&self, location: &Location, request: &PackageRequest) -> Result<Installed> {
         match location {
             Location::Filesystem(dir) => self.install_from_dir(dir, request).await,
             location => self.install_remote(location, request).await,
@@ -276,9 +285,13 @@ impl Installer {
     }
 
     async fn install_from_dir(&self, dir: &Path, request: &PackageRequest) -> Result<Installed> {
+        let lock = self.package_lock(&Location::Filesystem(dir.to_owned()), request);
+        let guard = lock.lock_owned().await;
         let (installer, mirrors, request) = (self.clone(), self.mirrors(dir), request.clone());
         let origin = dir.display().to_string();
         run_blocking(move || {
+            // The task owns the lock, because unpacking continues if the caller is canceled.
+            let _guard = guard;
             let mut packages = mirrors.packages_for(&request.provider, &request.platform)?;
             let package = packages
                 .remove(&request.version)

@@ -16,22 +16,11 @@ pub fn opentofu_address(provider: &Provider) -> Option<Provider> {
     })
 }
 
-/// The checksums from one public registry that are valid for the other.
-///
-/// OpenTofu compiles the `hashicorp` providers itself. For all others, both registries link to the author's packages.
-pub fn portable_hashes(provider: &Provider, hashes: &Hashes) -> Hashes {
-    if &*provider.namespace == "hashicorp" {
-        Hashes::new()
-    } else {
-        hashes.clone()
-    }
-}
-
 impl Installer {
     /// Selects the registry for providers on the default host. [`Installed::provider`] has the host that was used.
     #[must_use]
     pub fn with_public_registry(self, registry: PublicRegistry) -> Self {
-        Self(self.0, registry)
+        Self(self.0, registry, self.2)
     }
 
     /// The registry for providers on the default host.
@@ -74,11 +63,6 @@ impl Installer {
 
     /// The package to request from a location.
     pub(super) fn request_at(&self, location: &Location, request: &PackageRequest) -> PackageRequest {
-        let provider = self.address_at(location, &request.provider);
-        if provider == request.provider {
-            return request.clone();
-        }
-        let hashes = portable_hashes(&provider, &request.locked);
-        PackageRequest::new(&provider, &request.version, &request.platform, &hashes)
+        request.published_as(self.address_at(location, &request.provider))
     }
 }

@@ -32,6 +32,15 @@ impl PackageRequest {
         }
     }
 
+    /// The same package under its address at a registry, with the locked hashes that are valid there.
+    pub(crate) fn published_as(&self, provider: Provider) -> Self {
+        if provider == self.provider {
+            return self.clone();
+        }
+        let hashes = portable_hashes(&provider, &self.locked);
+        Self::new(&provider, &self.version, &self.platform, &hashes)
+    }
+
     pub(crate) fn not_found(&self, origin: String) -> InstallError {
         InstallError::Platform {
             provider: self.provider.clone(),
@@ -82,6 +91,17 @@ impl PackageRequest {
             vouched: trusted_hashes,
             in_use,
         }
+    }
+}
+
+/// The checksums from one public registry that are valid for the other.
+///
+/// OpenTofu compiles the `hashicorp` providers itself. For all others, both registries link to the author's packages.
+pub fn portable_hashes(provider: &Provider, hashes: &Hashes) -> Hashes {
+    if &*provider.namespace == "hashicorp" {
+        Hashes::new()
+    } else {
+        hashes.clone()
     }
 }
 

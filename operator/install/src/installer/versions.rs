@@ -12,6 +12,7 @@ use super::{InstallEvent, Installer, run_blocking};
 use crate::{
     error::{InstallError, Result, mirror::MirrorError},
     method::{Location, Method},
+    platform::Platform,
     remote::{Remote, metadata::VersionList},
 };
 
@@ -31,7 +32,14 @@ impl Installer {
     pub async fn versions(&self, provider: &Provider) -> Result<Vec<Version>> {
         let mut replies = Vec::new();
         for (index, method) in self.methods(provider) {
-            match self.list_versions(index, method, provider).await {
+            let listed = match &self.2 {
+                Some(upstream) => Box::pin(self.import_versions(upstream, index, method, provider)).await,
+                None => {
+                    self.list_versions(index, method, provider, &Platform::current())
+                        .await
+                }
+            };
+            match listed {
                 Err(error) if !error.is_not_found() => return Err(error),
                 reply => replies.push(reply),
             }
@@ -79,15 +87,17 @@ impl Installer {
         }
     }
 
-    async fn list_versions(
+    /// Lists the versions of one method. Only a filesystem mirror's list depends on the platform.
+    pub(super) async fn list_versions(
         &self,
         method_index: usize,
         method: &Method,
         provider: &Provider,
+        platform: &Platform,
     ) -> Result<Arc<VersionList>> {
         if let Location::Filesystem(dir) = &method.location {
-            let (mirrors, provider) = (self.mirrors(dir), provider.clone());
-            let packages = run_blocking(move || Ok(mirrors.packages(&provider)?)).await?;
+            let (mirrors, provider, platform) = (self.mirrors(dir), provider.clone(), platform.clone());
+            let packages = run_blocking(move || Ok(mirrors.packages_for(&provider, &platform)?)).await?;
             return Ok(Arc::new(packages.into_keys().collect()));
         }
         let provider = &self.address_at(&method.location, provider);

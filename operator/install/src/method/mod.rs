@@ -56,10 +56,7 @@ impl Method {
     }
 
     pub(crate) fn mirror_dir(&self) -> Option<PathBuf> {
-        match &self.location {
-            Location::Filesystem(dir) => Some(dir.clone()),
-            _ => None,
-        }
+        self.location.mirror_dir().cloned()
     }
 
     /// Whether `provider` is included and not excluded.
@@ -73,6 +70,13 @@ impl Location {
     /// Whether the location needs network access.
     pub fn is_remote(&self) -> bool {
         !matches!(self, Self::Filesystem(_))
+    }
+
+    pub(crate) fn mirror_dir(&self) -> Option<&PathBuf> {
+        match self {
+            Self::Filesystem(dir) => Some(dir),
+            _ => None,
+        }
     }
 
     /// Describes the location for messages, without credentials.

@@ -149,13 +149,8 @@ impl Mirrors {
             },
             Layout::Zip(zip) => {
                 let unpack = || {
-                    let sum = hash::zh_from_hex(&digests.sha256(zip).map_err(UnpackError::Read)?);
-                    if let Some(cached) = self.cache.find(&sum).map_err(UnpackError::Read)? {
-                        return Ok((cached, sum));
-                    }
-                    // Hash the open file, because the path may have been replaced since its digest was cached.
-                    let mut file = fs::File::open(zip).map_err(UnpackError::Read)?;
-                    let sum = hash::archive_zh(&mut file).map_err(UnpackError::Read)?;
+                    let file = fs::File::open(zip).map_err(UnpackError::Read)?;
+                    let sum = hash::zh_from_hex(&digests.sha256_of(&file, zip).map_err(UnpackError::Read)?);
                     Ok((self.cache.insert(&file, &sum)?, sum))
                 };
                 let (cached, sum) = unpack().map_err(|error| MirrorError::Unpack(zip.clone(), error))?;

@@ -14,3 +14,4 @@ mod direct;
 mod many;
 mod opentofu;
 mod site;
+mod upstream;

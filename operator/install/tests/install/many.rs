@@ -21,7 +21,7 @@ fn version(text: &str) -> Version {
 }
 
 /// Creates a filesystem mirror with these versions in the unpacked layout.
-fn filesystem_mirror(world: &World, versions: &[&str]) -> Method {
+pub(crate) fn filesystem_mirror(world: &World, versions: &[&str]) -> Method {
     let root = world.root.path().join("mirror");
     fs::create_dir_all(&root).unwrap();
     for version in versions {

@@ -229,7 +229,7 @@ impl World {
         Cache::new(self.root.path().join("cache"), Cache::DEFAULT_MAX_BYTES)
     }
 
-    fn client(&self, token: Option<&str>) -> Client {
+    pub(crate) fn client(&self, token: Option<&str>) -> Client {
         let mut keyring = Keyring::default();
         let ca_only = Credentials {
             authorities: Some(self.authority.clone()),

@@ -6,35 +6,44 @@
 
 use std::{
     collections::HashMap,
-    fs,
-    io::{self, Read, Write},
+    fs, io,
     path::{Path, PathBuf},
-    sync::{Arc, Weak},
-    time::{Duration, SystemTime},
+    sync::{Arc, OnceLock, Weak},
 };
 
 use ashlar_value::schema::ProviderSchema;
+use async_trait::async_trait;
 use bytes::Bytes;
 use parking_lot::Mutex;
 use tokio::sync::OwnedMutexGuard;
 
-use super::{Binary, BinaryId, FileDigest, LoadedSchema, unpack};
+use super::{
+    Binary, BinaryId, FileDigest, LoadedSchema,
+    directory::{SUFFIX, is_digest, read_file, write_file},
+    unpack,
+};
 
-/// The schema of a large provider takes about 1 MiB.
-const MAX_DIRECTORY_BYTES: u64 = 256 << 20;
 /// Maximum number of schemas in memory.
 const MAX_LOADED: usize = 64;
-/// A larger file is treated as corrupt.
-const MAX_FILE_BYTES: u64 = 256 << 20;
-/// A temporary file of this age is no longer being written.
-const STALE_TEMP_FILE_AGE: Duration = Duration::from_secs(600);
-const SUFFIX: &str = ".schema";
+
+/// A cache of packed schemas in another process. `digest` is the hexadecimal SHA-256 of a provider's executable.
+///
+/// An implementation must authenticate what it returns. It ignores failures, because a schema can be requested again.
+#[async_trait]
+pub trait UpstreamSchemas: Send + Sync {
+    /// Returns a schema if the cache has it.
+    async fn get(&self, digest: &str) -> Option<Vec<u8>>;
+
+    /// Offers the schema that the executable has returned.
+    async fn put(&self, digest: &str, packed: &[u8]);
+}
 
 /// A cache of provider schemas, shared by all runs in this process.
 #[derive(Default)]
 pub struct SchemaCache {
     loaded: Mutex<HashMap<BinaryId, Arc<LoadedSchema>>>,
-    directory: Option<PathBuf>,
+    pub(super) directory: Option<PathBuf>,
+    upstream: OnceLock<Arc<dyn UpstreamSchemas>>,
     /// One lock for each schema that is being loaded or requested.
     requests: Mutex<HashMap<RequestKey, Weak<tokio::sync::Mutex<()>>>>,
 }
@@ -54,6 +63,11 @@ impl SchemaCache {
             directory: Some(directory),
             ..Self::default()
         }
+    }
+
+    /// Also exchanges the schemas of the directory with `upstream`. Only the first call has an effect.
+    pub fn use_upstream(&self, upstream: Arc<dyn UpstreamSchemas>) {
+        self.upstream.get_or_init(|| upstream);
     }
 
     /// Whether other processes can read the cached schemas.
@@ -82,13 +96,19 @@ impl SchemaCache {
         lock.lock_owned().await
     }
 
-    /// Returns the binary's schema from memory or from disk.
+    /// Returns the binary's schema from memory, from disk or from the upstream cache.
     pub(crate) async fn get(&self, binary: &Binary, id: &BinaryId) -> Option<Arc<LoadedSchema>> {
         if let Some(loaded) = self.loaded(id) {
             return Some(loaded);
         }
         let file = self.file(binary, id)?;
-        let read = tokio::task::spawn_blocking(move || read(&file)).await.ok()??;
+        let read = match tokio::task::spawn_blocking(move || read(&file)).await.ok()? {
+            Some(read) => read,
+            None => {
+                let (upstream, digest) = self.upstream(binary, id)?;
+                unpack(upstream.get(digest).await?.into()).ok()?
+            }
+        };
         let loaded = Arc::new(LoadedSchema::new(read).ok()?);
         // If another run loaded the schema first, share its copy and the types that it has decoded.
         Some(self.insert_loaded(id, loaded))
@@ -114,44 +134,58 @@ impl SchemaCache {
         digest: FileDigest,
     ) {
         self.insert_loaded(&id, loaded);
-        let Some((directory, file)) = self.directory.clone().zip(self.file(binary, &id)) else {
+        let Some(file) = self.file(binary, &id) else {
             return;
         };
-        let binary = binary.clone();
+        let upstream = self.upstream(binary, &id);
+        let (binary, content) = (binary.clone(), packed.clone());
         let written = tokio::task::spawn_blocking(move || {
-            if is_unchanged(&binary, &id, &digest)? {
-                write_schema(&directory, &file, &packed)?;
+            let is_valid = is_unchanged(&binary, &id, &digest)?;
+            if is_valid {
+                write_file(&file, &content)?;
             }
-            io::Result::Ok(())
+            io::Result::Ok(is_valid)
         })
         .await;
-        if let Err(error) = written.unwrap_or_else(|error| Err(io::Error::other(error))) {
-            tracing::warn!(%error, "failed to cache a provider schema; it will be requested again");
+        match (
+            written.unwrap_or_else(|error| Err(io::Error::other(error))),
+            upstream,
+        ) {
+            (Ok(true), Some((upstream, digest))) => upstream.put(digest, &packed).await,
+            (Ok(_), _) => {}
+            (Err(error), _) => {
+                tracing::warn!(%error, "failed to cache a provider schema; it will be requested again");
+            }
         }
     }
 
+    /// The upstream cache and the key for it, unless the schema depends on more than the binary.
+    fn upstream<'a>(
+        &'a self,
+        binary: &'a Binary,
+        id: &BinaryId,
+    ) -> Option<(&'a dyn UpstreamSchemas, &'a str)> {
+        let upstream = self.upstream.get().filter(|_| id.variables.is_empty())?;
+        Some((&**upstream, hex_digest(binary)?))
+    }
+
     fn file(&self, binary: &Binary, id: &BinaryId) -> Option<PathBuf> {
-        let digest = binary.digest.as_deref()?.strip_prefix("sha256:")?;
-        let is_digest = digest.len() == 64 && digest.bytes().all(|byte| byte.is_ascii_hexdigit());
-        let directory = self.directory.as_ref().filter(|_| is_digest)?;
-        Some(directory.join(match &*id.variables {
+        let digest = hex_digest(binary)?;
+        Some(self.directory.as_ref()?.join(match &*id.variables {
             "" => format!("{digest}{SUFFIX}"),
             hash => format!("{digest}.{hash}{SUFFIX}"),
         }))
     }
 }
 
+fn hex_digest(binary: &Binary) -> Option<&str> {
+    let digest = binary.digest.as_deref()?.strip_prefix("sha256:")?;
+    is_digest(digest).then_some(digest)
+}
+
 /// Reads a cache file, and removes it if it is corrupt.
 fn read(file: &Path) -> Option<ProviderSchema> {
-    let opened = fs::File::open(file).ok()?;
-    let length = usize::try_from(opened.metadata().ok()?.len().min(MAX_FILE_BYTES)).ok()?;
-    // The extra byte lets `read_to_end` detect the end without reallocating.
-    let mut bytes = Vec::with_capacity(length.saturating_add(1));
-    let read = (&opened).take(MAX_FILE_BYTES + 1).read_to_end(&mut bytes);
-    let is_complete = read.is_ok() && bytes.len() as u64 <= MAX_FILE_BYTES;
-    if is_complete && let Ok(schema) = unpack(bytes.into()) {
-        // Record the use for eviction. Errors are ignored, so that a read-only cache still works.
-        let _ = opened.set_modified(SystemTime::now());
+    if let Ok(schema) = unpack(read_file(file)?.into()) {
         return Some(schema);
     }
     tracing::warn!(file = %file.display(), "cached provider schema is corrupt or outdated; requesting it again");
@@ -163,47 +197,6 @@ fn read(file: &Path) -> Option<ProviderSchema> {
 fn is_unchanged(binary: &Binary, id: &BinaryId, digest: &FileDigest) -> io::Result<bool> {
     let digest = format!("sha256:{}", digest(&binary.path)?);
     Ok(binary.digest.as_deref() == Some(&*digest) && BinaryId::of(&binary.path)?.is_same_file(id))
-}
-
-/// Evicts old schemas and writes the new one atomically.
-fn write_schema(directory: &Path, file: &Path, packed: &[u8]) -> io::Result<()> {
-    fs::create_dir_all(directory)?;
-    evict(directory, packed.len() as u64)?;
-    // The name is random because replicas can have the same process ID.
-    let mut temporary = tempfile::Builder::new().prefix(".").tempfile_in(directory)?;
-    temporary.write_all(packed)?;
-    temporary.as_file().sync_all()?;
-    temporary.persist(file)?;
-    Ok(())
-}
-
-/// Removes stale temporary files, and then the least recently used schemas until `needed` more bytes fit.
-fn evict(directory: &Path, needed: u64) -> io::Result<()> {
-    let mut files = Vec::new();
-    for entry in fs::read_dir(directory)? {
-        let entry = entry?;
-        let Ok(metadata) = entry.metadata() else { continue };
-        let used = metadata.modified().unwrap_or(SystemTime::UNIX_EPOCH);
-        let name = entry.file_name();
-        let name = name.to_string_lossy();
-        if name.starts_with('.') {
-            if used.elapsed().is_ok_and(|age| age > STALE_TEMP_FILE_AGE) {
-                let _ = fs::remove_file(entry.path());
-            }
-        } else if name.ends_with(SUFFIX) {
-            files.push((used, metadata.len(), entry.path()));
-        }
-    }
-    let mut total = needed + files.iter().map(|(_, length, _)| length).sum::<u64>();
-    files.sort();
-    for (_, length, path) in files {
-        if total <= MAX_DIRECTORY_BYTES {
-            break;
-        }
-        fs::remove_file(path)?;
-        total -= length;
-    }
-    Ok(())
 }
 
 #[cfg(test)]
@@ -220,6 +213,7 @@ mod tests {
     struct Setup {
         root: tempfile::TempDir,
         binary: Binary,
+        upstream: Option<Arc<Upstream>>,
     }
 
     impl Setup {
@@ -229,7 +223,19 @@ mod tests {
             fs::write(&path, "program").unwrap();
             let digest = Some(format!("sha256:{}", hex::encode(Sha256::digest("program"))));
             let binary = Binary { path, digest };
-            Self { root, binary }
+            Self {
+                root,
+                binary,
+                upstream: None,
+            }
+        }
+
+        fn cache(&self) -> SchemaCache {
+            let cache = SchemaCache::with_directory(self.directory());
+            if let Some(upstream) = &self.upstream {
+                cache.use_upstream(upstream.clone());
+            }
+            cache
         }
 
         fn directory(&self) -> PathBuf {
@@ -253,8 +259,7 @@ mod tests {
             };
             let packed: Bytes = pack(response, HashMap::new()).unwrap().into();
             let loaded = LoadedSchema::new(unpack(packed.clone()).unwrap()).unwrap();
-            let cache = SchemaCache::with_directory(self.directory());
-            cache
+            self.cache()
                 .put(
                     &self.binary,
                     self.id(),
@@ -267,8 +272,7 @@ mod tests {
 
         /// Whether a new cache finds the schema on disk.
         async fn is_cached(&self) -> bool {
-            let cache = SchemaCache::with_directory(self.directory());
-            let loaded = cache.get(&self.binary, &self.id()).await;
+            let loaded = self.cache().get(&self.binary, &self.id()).await;
             loaded.is_some_and(|loaded| loaded.schema.resources.get("a_pot").is_some())
         }
     }
@@ -330,26 +334,32 @@ mod tests {
         assert!(unnamed.files().is_empty());
     }
 
-    #[test]
-    fn evicts_the_least_recently_used_schema() {
-        let root = tempfile::tempdir().unwrap();
-        let put = |name: &str, length: u64, age: u64| {
-            let file = fs::File::create(root.path().join(name)).unwrap();
-            file.set_len(length).unwrap();
-            let then = SystemTime::now() - Duration::from_secs(age);
-            file.set_modified(then).unwrap();
+    #[derive(Default)]
+    struct Upstream(Mutex<HashMap<String, Vec<u8>>>);
+
+    #[async_trait]
+    impl UpstreamSchemas for Upstream {
+        async fn get(&self, digest: &str) -> Option<Vec<u8>> {
+            self.0.lock().get(digest).cloned()
+        }
+
+        async fn put(&self, digest: &str, packed: &[u8]) {
+            self.0.lock().insert(digest.to_owned(), packed.to_vec());
+        }
+    }
+
+    #[tokio::test]
+    async fn an_empty_directory_gets_the_schema_from_upstream() {
+        let upstream = Arc::new(Upstream::default());
+        let setup = || Setup {
+            upstream: Some(upstream.clone()),
+            ..Setup::new()
         };
-        put("old.schema", MAX_DIRECTORY_BYTES / 2, 90);
-        put("used.schema", MAX_DIRECTORY_BYTES / 2, 10);
-        put(".1-1", 1, 2 * STALE_TEMP_FILE_AGE.as_secs());
-        put(".2-1", 1, 1);
-        put("other", MAX_DIRECTORY_BYTES, 900);
-        evict(root.path(), 1).unwrap();
-        let mut remaining: Vec<_> = fs::read_dir(root.path())
-            .unwrap()
-            .map(|entry| entry.unwrap().file_name().into_string().unwrap())
-            .collect();
-        remaining.sort();
-        assert_eq!(remaining, [".2-1", "other", "used.schema"]);
+        let replaced = setup();
+        fs::write(&replaced.binary.path, "other program").unwrap();
+        replaced.put().await;
+        assert!(!setup().is_cached().await);
+        setup().put().await;
+        assert!(setup().is_cached().await);
     }
 }

@@ -146,6 +146,12 @@ pub(crate) async fn select(
     if diags.has_errors() {
         return Err(diags);
     }
+    if let Some(reason) = installer.upstream_failure() {
+        let detail = format!("A request to the operator's provider cache failed: {reason}.");
+        selected
+            .warnings
+            .push(Diag::warning("Provider cache unavailable", detail));
+    }
     let used: Vec<String> = installer
         .overrides()
         .iter()

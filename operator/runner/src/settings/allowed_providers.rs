@@ -20,7 +20,8 @@ impl AllowedProviders {
         if errors.has_errors() { Err(errors) } else { Ok(()) }
     }
 
-    fn allows(&self, provider: &Provider) -> bool {
+    /// Whether runs may use this provider.
+    pub fn allows(&self, provider: &Provider) -> bool {
         self.0.is_empty() || self.0.iter().any(|pattern| pattern.matches(provider))
     }
 

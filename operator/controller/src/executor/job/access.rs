@@ -23,10 +23,12 @@ use crate::model::{
 };
 
 /// Covers the start of the Pod, and saving the state after a timeout.
-const TOKEN_MARGIN: Duration = Duration::from_secs(2 * 3600);
+pub(super) const TOKEN_MARGIN: Duration = Duration::from_secs(2 * 3600);
 
-pub(super) async fn ensure_account(client: &Client, namespace: &str) -> kube::Result<()> {
-    apply::<ServiceAccount>(client, namespace, json!({"automountServiceAccountToken": false})).await?;
+/// Creates or repairs the storage account, and returns its UID.
+pub(super) async fn ensure_account(client: &Client, namespace: &str) -> kube::Result<String> {
+    let account =
+        apply::<ServiceAccount>(client, namespace, json!({"automountServiceAccountToken": false})).await?;
     let rules = json!([
         {"apiGroups": [""], "resources": ["secrets"], "verbs": ["get", "list", "watch", "create", "update", "patch", "delete"]},
         {"apiGroups": ["coordination.k8s.io"], "resources": ["leases"], "verbs": ["get", "create", "update"]},
@@ -37,11 +39,12 @@ pub(super) async fn ensure_account(client: &Client, namespace: &str) -> kube::Re
         "roleRef": {"apiGroup": "rbac.authorization.k8s.io", "kind": "Role", "name": STORAGE_ACCOUNT},
         "subjects": [{"kind": "ServiceAccount", "name": STORAGE_ACCOUNT, "namespace": namespace}],
     });
-    apply::<RoleBinding>(client, namespace, binding).await
+    apply::<RoleBinding>(client, namespace, binding).await?;
+    Ok(account.metadata.uid.unwrap_or_default())
 }
 
 /// Server-side apply lets RBAC restrict even the creation to this name.
-async fn apply<K>(client: &Client, namespace: &str, mut object: Value) -> kube::Result<()>
+async fn apply<K>(client: &Client, namespace: &str, mut object: Value) -> kube::Result<K>
 where
     K: Resource<DynamicType = (), Scope = NamespaceResourceScope> + Clone + Debug + DeserializeOwned,
 {
@@ -52,7 +55,6 @@ where
     let api = Api::<K>::namespaced(client.clone(), namespace);
     api.patch(STORAGE_ACCOUNT, &patch_params().force(), &Patch::Apply(object))
         .await
-        .map(drop)
 }
 
 /// A token that is valid for a run with this timeout, and only while `secret` exists.

@@ -3,6 +3,7 @@
 use ashlar_api::{Execution, PULL_REQUEST_LABEL, Reason, WORKSPACE_LABEL};
 use ashlar_diag::Diags;
 use ashlar_store::kube::{Payload, WorkspaceKeys, lock_holder};
+use jiff::Timestamp;
 use k8s_openapi::{
     ByteString,
     api::{
@@ -11,7 +12,7 @@ use k8s_openapi::{
     },
 };
 use kube::{
-    Api, Resource,
+    Api, Resource, ResourceExt,
     api::{ListParams, ObjectMeta},
 };
 
@@ -21,6 +22,7 @@ use crate::model::{
     job::{self, key},
     kubeconfig::kubeconfig,
     message::{api_error, format_errors},
+    provider_cache::Claims,
     request::{RunInfo, RunRequest},
     result::RunError,
 };
@@ -57,14 +59,19 @@ impl JobExecutor {
         if let Some(holder) = lock_holder(&self.client, &workspace.slot()?).await? {
             return Err(LaunchError::Failed(RunError::lock_held(holder, workspace)));
         }
-        access::ensure_account(&self.client, &workspace.namespace).await?;
+        let account_uid = access::ensure_account(&self.client, &workspace.namespace).await?;
         let api: Api<Secret> = Api::namespaced(self.client.clone(), &workspace.namespace);
-        let secret = match api.create(&post_params(), &self.new_secret(&request.info)).await {
+        let mut secret = match api.create(&post_params(), &self.new_secret(&request.info)).await {
             Err(kube::Error::Api(status)) if status.is_already_exists() => {
                 return Err(self.explain_conflict(&request.info).await);
             }
             result => result?,
         };
+        if let Some(tickets) = &self.tickets {
+            let ticket = tickets.issue(&claims(request, &secret, account_uid));
+            let data = secret.data.get_or_insert_default();
+            data.insert(key::PROVIDER_CACHE.to_owned(), job::encode(&ticket));
+        }
         let result = self.create_job(secret.clone(), request, execution, keys).await;
         if result.is_err() {
             // If this fails too, the Job's missing Pod is noticed later.
@@ -163,5 +170,20 @@ impl JobExecutor {
             .create(&post_params(), &job)
             .await?;
         Ok(())
+    }
+}
+
+fn claims(request: &RunRequest, secret: &Secret, account_uid: String) -> Claims {
+    let lifetime = request.timeout + access::TOKEN_MARGIN;
+    Claims {
+        namespace: request.info.workspace.namespace.clone(),
+        secret_name: secret.name_any(),
+        secret_uid: secret.uid().unwrap_or_default(),
+        expires_at: Timestamp::now().checked_add(lifetime).unwrap_or(Timestamp::MAX),
+        // Jobs with the same storage account can already falsify each other's plans. Unlike the namespace's name, the
+        // account's UID does not pass to a later tenant.
+        schema_scope: account_uid,
+        // A preview runs unreviewed code.
+        may_store_schemas: request.info.preview.is_none(),
     }
 }

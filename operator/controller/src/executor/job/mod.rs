@@ -28,6 +28,7 @@ use self::progress::{PodCreation, checked, reported_state};
 use crate::model::{
     field_manager::patch_params,
     job::{self, JobReport, key},
+    provider_cache::TicketIssuer,
     request::{RunInfo, RunKind},
     run_state::{Run, RunState},
 };
@@ -41,6 +42,8 @@ pub(crate) struct JobExecutor {
     pub(crate) sign: Signer,
     /// Reads the settings again for each Job, so that rotated files take effect.
     pub(crate) settings: Arc<dyn Fn() -> JobSettings + Send + Sync>,
+    /// Set if the provider cache is enabled.
+    pub(crate) tickets: Option<TicketIssuer>,
 }
 
 impl JobExecutor {

@@ -7,12 +7,13 @@ use serde_json::{Value, json};
 use crate::model::quantity;
 
 const STORAGE: &str = "ephemeral-storage";
+const MEMORY: &str = "memory";
 const KINDS: [&str; 2] = ["requests", "limits"];
 
 /// The Workspace's resources replace the template's, except for ephemeral storage that the Workspace does not mention.
 /// If a LimitRange would reject the template's storage, it is omitted, so that the LimitRange's defaults apply.
 pub(super) fn select(template: &Value, own: Option<&JobResources>, ranges: &[LimitRange]) -> Value {
-    let mut resources = own.map_or_else(|| template.clone(), |own| json!(own));
+    let mut resources = own.map_or_else(|| with_fitting_memory(template, ranges), |own| json!(own));
     if own.is_some() && KINDS.iter().any(|kind| !resources[kind][STORAGE].is_null()) {
         return resources;
     }
@@ -28,12 +29,36 @@ pub(super) fn select(template: &Value, own: Option<&JobResources>, ranges: &[Lim
     resources
 }
 
+/// Lowers the memory request to the container's limit, which may be a LimitRange's default. The chart's default request
+/// would otherwise make the Pod invalid.
+fn with_fitting_memory(template: &Value, ranges: &[LimitRange]) -> Value {
+    let mut resources = template.clone();
+    let limits = match &template["limits"][MEMORY] {
+        Value::Null => Vec::from_iter(items(ranges).map(|item| item["default"][MEMORY].clone())),
+        limit => vec![limit.clone()],
+    };
+    for limit in limits {
+        let sizes = bytes(&limit).zip(bytes(&resources["requests"][MEMORY]));
+        if sizes.is_some_and(|(limit, request)| limit < request) {
+            resources["requests"][MEMORY] = limit;
+        }
+    }
+    resources
+}
+
+fn bytes(size: &Value) -> Option<f64> {
+    quantity::parse(size.as_str()?)
+}
+
+fn items(ranges: &[LimitRange]) -> impl Iterator<Item = Value> {
+    let specs = ranges.iter().filter_map(|range| range.spec.as_ref());
+    specs.flat_map(|spec| &spec.limits).map(|item| json!(item))
+}
+
 /// Whether the LimitRanges accept the ephemeral storage of a container, after they have added their default limit.
 fn is_admitted(resources: &Value, ranges: &[LimitRange]) -> bool {
-    let size = |quantities: &Value| quantity::parse(quantities[STORAGE].as_str()?);
-    let specs = ranges.iter().filter_map(|range| range.spec.as_ref());
-    let items = Vec::from_iter(specs.flat_map(|spec| &spec.limits).map(|item| json!(item)));
-    let all = |field: &str| Vec::from_iter(items.iter().filter_map(|item| size(&item[field])));
+    let size = |quantities: &Value| bytes(&quantities[STORAGE]);
+    let all = |field: &str| Vec::from_iter(items(ranges).filter_map(|item| size(&item[field])));
     let [request, limit] = KINDS.map(|kind| size(&resources[kind]));
     let Some(request) = request.or(limit) else {
         return true;
@@ -92,6 +117,21 @@ mod tests {
                 json!([null, null])
             };
             assert_eq!(storage(limit, Value::Null, &bounds), expected, "{bounds}");
+        }
+    }
+
+    #[test]
+    fn the_default_memory_request_does_not_exceed_a_limit() {
+        for (limit, default, expected) in [
+            (None, "2Gi", "768Mi"),
+            (None, "512Mi", "512Mi"),
+            (Some("600Mi"), "512Mi", "600Mi"),
+            (Some("1Gi"), "512Mi", "768Mi"),
+        ] {
+            let template = json!({"requests": {MEMORY: "768Mi"}, "limits": {MEMORY: limit}});
+            let item = json!({"type": "Container", "default": {MEMORY: default}});
+            let range = serde_json::from_value(json!({"metadata": {}, "spec": {"limits": [item]}})).unwrap();
+            assert_eq!(select(&template, None, &[range])["requests"][MEMORY], expected);
         }
     }
 

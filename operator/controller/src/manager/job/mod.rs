@@ -1,6 +1,7 @@
 //! The process in a Job's Pod: executes one run, and exchanges its state and commands with the operator through a Secret.
 
 pub(super) mod orphans;
+mod provider_cache;
 pub(super) mod settings;
 
 use std::{path::PathBuf, pin::pin, sync::Arc, time::Duration};
@@ -67,7 +68,8 @@ pub async fn run_job(mut args: OperatorArgs) -> anyhow::Result<()> {
     // The operator's volumes exist here only if the administrator has mounted them in Jobs too.
     args.writable.retain(|directory| directory.exists());
     let work = WorkRoot::claim(&args.work_dir)?;
-    let resources = resources(&args, &work, &config, &client, &request).await?;
+    let mut resources = resources(&args, &work, &config, &client, &request).await?;
+    provider_cache::connect(&mut resources.runner, &args.providers, &mailbox.secret);
     let changed = Arc::new(Notify::new());
     let notify = changed.clone();
     let limits = ConcurrencyLimits {

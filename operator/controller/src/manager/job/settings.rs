@@ -10,7 +10,7 @@ use crate::{
     executor::job::{JobSettings, Setting},
     manager::{
         args::OperatorArgs,
-        installer::{CLI_CONFIG_NAMES, read_cli_config},
+        installer::{credential_files, read_cli_config},
     },
 };
 
@@ -83,8 +83,7 @@ fn files(args: &OperatorArgs) -> BTreeMap<&'static str, BTreeMap<String, Vec<u8>
         .job_ca_file
         .iter()
         .filter_map(|path| read("ca.crt", path));
-    let credentials = CLI_CONFIG_NAMES.into_iter().chain([".dockerconfigjson"]);
-    let names = credentials
+    let names = credential_files()
         .filter(|_| args.jobs.job_share_provider_secret)
         .chain(["ca.crt"]);
     let providers =

@@ -1,0 +1,67 @@
+//! Connects a Job to the operator's provider cache.
+
+use std::{fs, sync::Arc};
+
+use ashlar_runner::Settings;
+use k8s_openapi::api::core::v1::Secret;
+
+use crate::{
+    manager::{args::ProviderArgs, installer::credential_files, provider_cache::CacheClient},
+    model::job::{self, key},
+};
+
+/// Does nothing if the Job's Secret has no ticket.
+pub(super) fn connect(settings: &mut Settings, args: &ProviderArgs, secret: &Secret) {
+    let Some(ticket) = job::decode(secret, key::PROVIDER_CACHE) else {
+        return;
+    };
+    let client = Arc::new(CacheClient(ticket));
+    settings.schemas.use_upstream(client.clone());
+    if has_own_settings(args, secret) {
+        tracing::info!(
+            "installing providers without the cache, because this Job has its own credentials or methods"
+        );
+    } else {
+        settings.installer = settings.installer.clone().with_upstream(client);
+    }
+}
+
+/// Whether the image or the Pod template supplies settings that did not come from the operator. With those, a registry
+/// could give the Job other answers than it gives the operator.
+fn has_own_settings(args: &ProviderArgs, secret: &Secret) -> bool {
+    let files =
+        credential_files().filter_map(|name| fs::read(args.provider_secret_dir.as_ref()?.join(name)).ok());
+    let installation = args.provider_installation.clone().map(String::into_bytes);
+    let mut settings = files.chain(installation);
+    settings.any(|bytes| secret.data.iter().flatten().all(|(_, value)| value.0 != bytes))
+}
+
+#[cfg(test)]
+mod tests {
+    use clap::{Args, Command, FromArgMatches};
+    use k8s_openapi::ByteString;
+
+    use super::*;
+
+    #[test]
+    fn only_settings_that_the_secret_lacks_are_the_jobs_own() {
+        let directory = tempfile::tempdir().unwrap();
+        let secret = Secret {
+            data: Some([("a".to_owned(), ByteString(b"inherited".to_vec()))].into()),
+            ..Secret::default()
+        };
+        let check = |installation: &str, credentials: &str| {
+            fs::write(directory.path().join("terraformrc"), credentials).unwrap();
+            let matches = ProviderArgs::augment_args(Command::new("job")).get_matches_from(["job"]);
+            let args = ProviderArgs {
+                provider_installation: Some(installation.to_owned()),
+                provider_secret_dir: Some(directory.path().to_owned()),
+                ..ProviderArgs::from_arg_matches(&matches).unwrap()
+            };
+            has_own_settings(&args, &secret)
+        };
+        assert!(!check("inherited", "inherited"));
+        assert!(check("own", "inherited"));
+        assert!(check("inherited", "own"));
+    }
+}

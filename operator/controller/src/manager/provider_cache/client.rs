@@ -1,0 +1,101 @@
+//! The Job's side of the provider cache. It connects directly, never through a proxy.
+
+use std::{
+    io::{self, Read},
+    time::Duration,
+};
+
+use ashlar_install::{CacheMiss, PackageManifest, PackageQuery, ProviderQuery, UpstreamCache};
+use ashlar_provider::UpstreamSchemas;
+use async_trait::async_trait;
+use serde::de::DeserializeOwned;
+use serde_bytes::{ByteBuf, Bytes};
+use tokio::net::TcpStream;
+
+use super::channel::{Channel, IDLE_TIMEOUT, MAX_MESSAGE_BYTES, Reply, Request, within};
+use crate::model::provider_cache::Ticket;
+
+/// Allows for one lost DNS query.
+const CONNECT_TIMEOUT: Duration = Duration::from_secs(8);
+
+pub(in crate::manager) struct CacheClient(pub(in crate::manager) Ticket);
+
+impl CacheClient {
+    async fn request<T: DeserializeOwned>(
+        &self,
+        request: Request,
+    ) -> Result<(T, Channel<TcpStream>), CacheMiss> {
+        let send = async {
+            let stream = within(CONNECT_TIMEOUT, TcpStream::connect((&*self.0.host, self.0.port))).await?;
+            stream.set_nodelay(true)?;
+            let mut channel = Channel::open(stream, &self.0).await?;
+            channel.send(&request).await?;
+            Ok(channel)
+        };
+        let mut channel = send.await.map_err(|error| self.unreachable(error))?;
+        Ok((self.result(&mut channel).await?, channel))
+    }
+
+    async fn result<T: DeserializeOwned>(&self, channel: &mut Channel<TcpStream>) -> Result<T, CacheMiss> {
+        loop {
+            let reply = channel.receive(MAX_MESSAGE_BYTES).await;
+            if let Reply::Done(result) = reply.map_err(|error| self.unreachable(error))? {
+                return result;
+            }
+        }
+    }
+
+    async fn store_schema(&self, digest: &str, packed: &[u8]) -> Result<(), CacheMiss> {
+        let ((), mut channel) = self.request(Request::StoreSchema(digest.to_owned())).await?;
+        let sent = channel.send(&Bytes::new(packed)).await;
+        sent.map_err(|error| self.unreachable(error))?;
+        self.result(&mut channel).await
+    }
+
+    fn unreachable(&self, error: io::Error) -> CacheMiss {
+        let Ticket { host, port, .. } = &self.0;
+        CacheMiss::Unreachable(format!(
+            "the connection to {host}:{port} failed: {error}. Check that the operator is ready, and that \
+             NetworkPolicies allow the connection"
+        ))
+    }
+}
+
+#[async_trait]
+impl UpstreamCache for CacheClient {
+    async fn versions(&self, query: &ProviderQuery) -> Result<Vec<String>, CacheMiss> {
+        Ok(self.request(Request::Versions(query.clone())).await?.0)
+    }
+
+    async fn package(
+        &self,
+        query: &PackageQuery,
+    ) -> Result<(PackageManifest, Box<dyn Read + Send>), CacheMiss> {
+        let (manifest, channel) = self.request(Request::Package(query.clone())).await?;
+        let content = channel.stream.into_std().and_then(|stream| {
+            stream.set_nonblocking(false)?;
+            stream.set_read_timeout(Some(IDLE_TIMEOUT))?;
+            Ok(stream)
+        });
+        Ok((
+            manifest,
+            Box::new(content.map_err(|error| self.unreachable(error))?),
+        ))
+    }
+}
+
+#[async_trait]
+impl UpstreamSchemas for CacheClient {
+    async fn get(&self, digest: &str) -> Option<Vec<u8>> {
+        let result = self.request::<ByteBuf>(Request::Schema(digest.to_owned())).await;
+        let result =
+            result.inspect_err(|miss| tracing::info!(?miss, "the provider cache supplied no schema"));
+        Some(result.ok()?.0.into_vec())
+    }
+
+    async fn put(&self, digest: &str, packed: &[u8]) {
+        if let Err(miss) = self.store_schema(digest, packed).await {
+            tracing::info!(?miss, "the provider cache did not store a schema");
+        }
+    }
+}

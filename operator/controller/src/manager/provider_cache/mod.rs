@@ -1,0 +1,65 @@
+//! The endpoint from which Jobs receive the operator's providers and schemas, and its client.
+//!
+//! A connection carries one request. The Job sends the claims of its ticket, and from then on every message has a MAC
+//! under the ticket's key. A package's files follow its manifest as raw bytes, which the Job verifies.
+//!
+//! The protocol is not HTTP or TLS, so that the kernel can send a gigabyte from the page cache without the operator
+//! reading or encrypting it. The operator never starts a provider for a Job, and never decodes a Job's schema.
+
+mod channel;
+mod client;
+mod server;
+mod transfer;
+
+use std::sync::Arc;
+
+use anyhow::{Context as _, ensure};
+use ashlar_runner::Settings;
+use ashlar_store::kube::OperatorKey;
+use kube::Client;
+use tokio::task::JoinSet;
+
+pub(super) use self::client::CacheClient;
+use self::server::CacheServer;
+use super::{args::JobArgs, http::listen};
+use crate::{model::provider_cache::TicketIssuer, resolve::execution::JobMode};
+
+/// Starts the endpoint if it is enabled. It runs until the returned task is dropped.
+pub(super) async fn start(
+    args: &JobArgs,
+    key: &OperatorKey,
+    client: &Client,
+    settings: &Settings,
+) -> anyhow::Result<Option<(TicketIssuer, JoinSet<()>)>> {
+    let (Some(address), Some(host)) = (args.job_provider_cache_address, &args.job_provider_cache_host) else {
+        return Ok(None);
+    };
+    ensure!(
+        args.jobs != JobMode::Disabled,
+        "--job-provider-cache-address needs Jobs; set --jobs"
+    );
+    let listener = listen(address)
+        .await
+        .with_context(|| format!("failed to listen on {address}; check --job-provider-cache-address"))?;
+    let tickets = TicketIssuer {
+        host: host.clone(),
+        port: listener.local_addr()?.port(),
+        // This is not a valid UID, so no Workspace has the same key.
+        key: *key.workspace("provider-cache").hash_key(),
+    };
+    let server = CacheServer {
+        tickets: tickets.clone(),
+        client: client.clone(),
+        installer: settings.installer.clone(),
+        allowed: settings.allowed_providers.clone(),
+        schemas: settings.schemas.clone(),
+        slots: Default::default(),
+    };
+    Ok(Some((
+        tickets,
+        JoinSet::from_iter([Arc::new(server).serve(listener)]),
+    )))
+}
+
+#[cfg(test)]
+mod tests;

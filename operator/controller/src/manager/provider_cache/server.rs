@@ -1,0 +1,224 @@
+//! The operator's side of the provider cache: admits the requests of running Jobs, within limits, and answers them.
+
+use std::{
+    collections::BTreeMap,
+    io,
+    pin::pin,
+    sync::{Arc, Mutex, PoisonError, Weak},
+    time::Duration,
+};
+
+use ashlar_addr::Provider;
+use ashlar_install::{CacheMiss, ExportedPackage, Installer};
+use ashlar_provider::SchemaCache;
+use ashlar_runner::AllowedProviders;
+use jiff::Timestamp;
+use k8s_openapi::api::core::v1::Secret;
+use kube::{Api, Client};
+use serde::Serialize;
+use serde_bytes::ByteBuf;
+use tokio::{
+    net::{TcpListener, TcpStream},
+    sync::{Semaphore, SemaphorePermit},
+    task::{JoinSet, spawn_blocking},
+    time::{sleep, timeout},
+};
+
+use super::{
+    channel::{Channel, MAX_MESSAGE_BYTES, Reply, Request, within},
+    transfer::send_files,
+};
+use crate::model::{
+    message::api_error,
+    provider_cache::{Claims, TicketIssuer},
+};
+
+/// Open connections, including those that wait or are not authenticated yet.
+const MAX_CONNECTIONS: usize = 512;
+const MAX_CONNECTIONS_PER_NAMESPACE: usize = 128;
+/// Requests that are being served. Each can use a thread.
+const MAX_ACTIVE: usize = 32;
+const MAX_ACTIVE_PER_NAMESPACE: usize = 4;
+
+const AUTHENTICATION_TIMEOUT: Duration = Duration::from_secs(5);
+/// How often a Job learns that its request is still in progress.
+const HEARTBEAT_INTERVAL: Duration = Duration::from_secs(5);
+
+type Connection = Channel<TcpStream>;
+
+pub(super) struct CacheServer {
+    pub(super) tickets: TicketIssuer,
+    pub(super) client: Client,
+    pub(super) installer: Installer,
+    pub(super) allowed: AllowedProviders,
+    pub(super) schemas: Arc<SchemaCache>,
+    pub(super) slots: Slots,
+}
+
+/// Limits the active requests.
+pub(super) struct Slots {
+    all: Semaphore,
+    /// Each connection holds one reference.
+    namespaces: Mutex<BTreeMap<String, Weak<Semaphore>>>,
+}
+
+impl Default for Slots {
+    fn default() -> Self {
+        Self {
+            all: Semaphore::new(MAX_ACTIVE),
+            namespaces: Mutex::default(),
+        }
+    }
+}
+
+impl Slots {
+    /// Returns the slots of a namespace, unless it has too many connections.
+    fn of_namespace(&self, namespace: &str) -> Option<Arc<Semaphore>> {
+        let mut namespaces = self.namespaces.lock().unwrap_or_else(PoisonError::into_inner);
+        namespaces.retain(|_, slots| slots.strong_count() > 0);
+        let slots = namespaces.get(namespace).and_then(Weak::upgrade);
+        let slots = slots.unwrap_or_else(|| Arc::new(Semaphore::new(MAX_ACTIVE_PER_NAMESPACE)));
+        namespaces.insert(namespace.to_owned(), Arc::downgrade(&slots));
+        (Arc::strong_count(&slots) <= MAX_CONNECTIONS_PER_NAMESPACE).then_some(slots)
+    }
+}
+
+impl CacheServer {
+    pub(super) async fn serve(self: Arc<Self>, listener: TcpListener) {
+        let mut connections = JoinSet::new();
+        loop {
+            let accepted = tokio::select! {
+                Some(_) = connections.join_next() => continue,
+                accepted = listener.accept(), if connections.len() < MAX_CONNECTIONS => accepted,
+            };
+            match accepted {
+                Ok((stream, peer)) => {
+                    let server = self.clone();
+                    connections.spawn(async move {
+                        if let Err(error) = server.handle(stream).await {
+                            tracing::debug!(%peer, %error, "a connection to the provider cache failed");
+                        }
+                    });
+                }
+                Err(error) => {
+                    tracing::warn!(%error, "failed to accept a connection to the provider cache");
+                    sleep(Duration::from_secs(1)).await;
+                }
+            }
+        }
+    }
+
+    async fn handle(&self, stream: TcpStream) -> io::Result<()> {
+        stream.set_nodelay(true)?;
+        let accepted = within(AUTHENTICATION_TIMEOUT, Channel::accept(stream, &self.tickets));
+        let (mut channel, claims, request) = accepted.await?;
+        let Some(slots) = self.slots.of_namespace(&claims.namespace) else {
+            let miss = CacheMiss::Unreachable("this namespace has too many requests in progress".to_owned());
+            return reply::<()>(&mut channel, Err(miss)).await;
+        };
+        match with_heartbeat(&mut channel, self.admit(&claims, &slots)).await? {
+            Ok(_permits) => self.answer(channel, claims, request).await,
+            Err(miss) => reply::<()>(&mut channel, Err(miss)).await,
+        }
+    }
+
+    /// Waits for a slot, and checks that the ticket's run has not ended.
+    async fn admit<'a>(
+        &'a self,
+        claims: &Claims,
+        slots: &'a Semaphore,
+    ) -> Result<[SemaphorePermit<'a>; 2], CacheMiss> {
+        let closed = |_| CacheMiss::Declined;
+        let permits = [
+            slots.acquire().await.map_err(closed)?,
+            self.slots.all.acquire().await.map_err(closed)?,
+        ];
+        let api = Api::<Secret>::namespaced(self.client.clone(), &claims.namespace);
+        let secret = api.get_opt(&claims.secret_name).await.map_err(|error| {
+            CacheMiss::Unreachable(format!(
+                "the operator failed to read the Job's Secret: {}",
+                api_error(&error)
+            ))
+        })?;
+        let uid = secret.and_then(|secret| secret.metadata.uid);
+        if uid.as_ref() != Some(&claims.secret_uid) || claims.expires_at < Timestamp::now() {
+            return Err(CacheMiss::Failed("the Job's run has ended".to_owned()));
+        }
+        Ok(permits)
+    }
+
+    async fn answer(&self, mut channel: Connection, claims: Claims, request: Request) -> io::Result<()> {
+        let is_allowed = |provider: &Provider| self.allowed.allows(provider);
+        let (schemas, scope) = (self.schemas.clone(), claims.schema_scope);
+        match request {
+            Request::Versions(query) => {
+                let versions = self.installer.export_versions(&query, is_allowed);
+                let versions = with_heartbeat(&mut channel, versions).await?;
+                reply(&mut channel, versions).await
+            }
+            Request::Package(query) => {
+                let package = self.installer.export_package(&query, is_allowed);
+                let package = with_heartbeat(&mut channel, package).await?;
+                let manifest = package.as_ref().map(ExportedPackage::manifest);
+                reply(&mut channel, manifest.map_err(CacheMiss::clone)).await?;
+                let Ok(package) = package else { return Ok(()) };
+                send_files(channel.stream, package.files()).await?;
+                tracing::debug!(namespace = claims.namespace, "sent a provider to a Job");
+                Ok(())
+            }
+            Request::Schema(digest) => {
+                let packed = spawn_blocking(move || schemas.read_scoped(&scope, &digest)).await?;
+                let packed = packed.map(ByteBuf::from).ok_or(CacheMiss::NotFound);
+                tracing::debug!(
+                    namespace = claims.namespace,
+                    found = packed.is_ok(),
+                    "a Job requested a schema"
+                );
+                reply(&mut channel, packed).await
+            }
+            Request::StoreSchema(_) if !claims.may_store_schemas => {
+                reply::<()>(&mut channel, Err(CacheMiss::Declined)).await
+            }
+            Request::StoreSchema(digest) => {
+                reply(&mut channel, Ok(())).await?;
+                let packed: ByteBuf = channel.receive(MAX_MESSAGE_BYTES).await?;
+                let written = spawn_blocking(move || schemas.write_scoped(&scope, &digest, &packed)).await?;
+                reply(
+                    &mut channel,
+                    written.map_err(|error| CacheMiss::Failed(error.to_string())),
+                )
+                .await
+            }
+        }
+    }
+}
+
+async fn reply<T: Serialize>(channel: &mut Connection, result: Result<T, CacheMiss>) -> io::Result<()> {
+    channel.send(&Reply::Done(result)).await
+}
+
+/// Completes `work`, unless the Job disconnects first.
+async fn with_heartbeat<T>(channel: &mut Connection, work: impl Future<Output = T>) -> io::Result<T> {
+    let mut work = pin!(work);
+    loop {
+        match timeout(HEARTBEAT_INTERVAL, &mut work).await {
+            Ok(result) => return Ok(result),
+            Err(_) => channel.send(&Reply::<()>::Waiting).await?,
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_namespace_with_too_many_connections_does_not_block_another() {
+        let slots = Slots::default();
+        let mut held = Vec::from_iter(std::iter::from_fn(|| slots.of_namespace("a")).take(1000));
+        assert_eq!(held.len(), MAX_CONNECTIONS_PER_NAMESPACE);
+        assert!(slots.of_namespace("b").is_some());
+        held.pop();
+        assert!(slots.of_namespace("a").is_some());
+    }
+}

@@ -1,0 +1,173 @@
+//! Answers the queries of an installer that uses this one as its upstream cache.
+//!
+//! Queries are untrusted. They can install only what a run in this process could: an allowed provider, from one of this
+//! installer's methods, with its credentials, checks and limits.
+
+use std::{
+    collections::BTreeMap,
+    fs::File,
+    io,
+    os::unix::fs::PermissionsExt,
+    path::{Path, PathBuf},
+};
+
+use ashlar_addr::Provider;
+use ashlar_sources::PublicRegistry;
+
+use super::{Installed, Installer, opentofu_address, request::PackageRequest, run_blocking};
+use crate::{
+    error::{InstallError, mirror::MirrorError},
+    hash,
+    method::{Location, Method},
+    platform::Platform,
+    upstream::{CacheMiss, FileManifest, PackageManifest, PackageQuery, ProviderQuery},
+};
+
+/// A package to send. It cannot be evicted while this value exists.
+#[derive(Debug)]
+pub struct ExportedPackage {
+    installed: Installed,
+    manifest: PackageManifest,
+}
+
+impl ExportedPackage {
+    /// The manifest, which must reach the receiver unaltered.
+    pub fn manifest(&self) -> &PackageManifest {
+        &self.manifest
+    }
+
+    /// The path and size of each file, in the order in which the receiver expects them.
+    pub fn files(&self) -> Vec<(PathBuf, u64)> {
+        let (dir, files) = (&self.installed.folder, self.manifest.files.iter());
+        files.map(|(name, file)| (dir.join(name), file.size)).collect()
+    }
+}
+
+/// A query that this installer accepts.
+struct Accepted<'a> {
+    /// Uses the requested public registry.
+    installer: Installer,
+    method_index: usize,
+    method: &'a Method,
+    provider: Provider,
+    platform: Platform,
+}
+
+impl Installer {
+    /// Lists versions for [`UpstreamCache::versions`](crate::UpstreamCache::versions).
+    pub async fn export_versions(
+        &self,
+        query: &ProviderQuery,
+        is_allowed: impl Fn(&Provider) -> bool,
+    ) -> Result<Vec<String>, CacheMiss> {
+        let Accepted {
+            installer,
+            method_index,
+            method,
+            provider,
+            platform,
+        } = self.accept(query, is_allowed).ok_or(CacheMiss::Declined)?;
+        let listed = installer.list_versions(method_index, method, &provider, &platform);
+        let listed = listed.await.map_err(into_miss)?;
+        Ok(listed.versions.keys().map(ToString::to_string).collect())
+    }
+
+    /// Installs a package for [`UpstreamCache::package`](crate::UpstreamCache::package). The provider is not started.
+    pub async fn export_package(
+        &self,
+        query: &PackageQuery,
+        is_allowed: impl Fn(&Provider) -> bool,
+    ) -> Result<ExportedPackage, CacheMiss> {
+        let Accepted {
+            installer,
+            method,
+            provider,
+            platform,
+            ..
+        } = self
+            .accept(&query.source, is_allowed)
+            .ok_or(CacheMiss::Declined)?;
+        let version = query.version.parse().ok().ok_or(CacheMiss::Declined)?;
+        let request = PackageRequest::new(&provider, &version, &platform, &query.locked);
+        let installed = installer.install_directly(&method.location, &request).await;
+        let installed = installed.map_err(into_miss)?;
+        let exported = run_blocking(move || {
+            let manifest = installer.manifest(&installed);
+            let manifest = manifest.map_err(|error| MirrorError::Read(installed.folder.clone(), error))?;
+            Ok(ExportedPackage { installed, manifest })
+        });
+        exported.await.map_err(into_miss)
+    }
+
+    fn accept(&self, query: &ProviderQuery, is_allowed: impl Fn(&Provider) -> bool) -> Option<Accepted<'_>> {
+        let provider: Provider = query.provider.parse().ok()?;
+        let registry: PublicRegistry = query.public_registry.parse().ok()?;
+        let installer = self.clone().with_public_registry(registry);
+        let mut methods = self.0.installation.methods.iter().enumerate();
+        let (method_index, method) = methods.find(|(_, method)| {
+            method.serves(&provider) && method.location.describe(&provider) == query.location
+        })?;
+        let is_acceptable = if method.location == Location::Direct {
+            // A lock file can select OpenTofu's registry, unless the methods exclude it.
+            let may_use_registry = registry == self.public_registry()
+                || opentofu_address(&provider).is_none_or(|address| {
+                    registry == PublicRegistry::OpenTofu && self.uses_registry_for(&address)
+                });
+            is_allowed(&provider)
+                && may_use_registry
+                && (self.0.requires_signatures || !query.requires_signatures)
+        } else {
+            // For a lock entry from OpenTofu, mirrors are also searched under that address.
+            let original = Provider {
+                host: Provider::DEFAULT_HOST.into(),
+                ..provider.clone()
+            };
+            is_allowed(&provider)
+                || (opentofu_address(&original).as_ref() == Some(&provider) && is_allowed(&original))
+        };
+        is_acceptable.then_some(Accepted {
+            installer,
+            method_index,
+            method,
+            provider,
+            platform: query.platform.parse().ok()?,
+        })
+    }
+
+    fn manifest(&self, installed: &Installed) -> io::Result<PackageManifest> {
+        let root = installed.folder.canonicalize()?;
+        let mut files = BTreeMap::new();
+        let describe = |path: &Path| {
+            let file = File::open(path)?;
+            let (sha256, blake3) = self.0.digests.sha256_and_blake3(&file, path)?;
+            let metadata = file.metadata()?;
+            let name = path.strip_prefix(&root).map_err(io::Error::other)?;
+            let entry = FileManifest {
+                size: metadata.len(),
+                is_executable: metadata.permissions().mode() & 0o111 != 0,
+                sha256: sha256.clone(),
+                blake3,
+            };
+            files.insert(name.to_string_lossy().into_owned(), entry);
+            Ok(sha256)
+        };
+        if !installed.hashes.contains(&hash::dir_h1(&root, describe)?) {
+            return Err(io::Error::other("the package changed after it was verified"));
+        }
+        Ok(PackageManifest {
+            provider: installed.provider.to_string(),
+            hashes: installed.hashes.clone(),
+            trusted_hashes: installed.vouched.clone(),
+            files,
+        })
+    }
+}
+
+fn into_miss(error: InstallError) -> CacheMiss {
+    match error {
+        InstallError::Unknown { .. } => CacheMiss::UnknownProvider,
+        InstallError::Locked { .. } => CacheMiss::Locked,
+        error if error.is_not_found() => CacheMiss::NotFound,
+        error => CacheMiss::Failed(error.with_causes()),
+    }
+}

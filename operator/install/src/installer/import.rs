@@ -1,0 +1,264 @@
+//! Asks an upstream cache to act for each installation method, and decides when to use the method directly.
+//!
+//! The cache's answer that a remote location lacks a package is final, so the next method needs no network either. A
+//! failure of the cache never counts as such an answer, because the next method might supply a different package.
+
+use std::{
+    io::Read,
+    sync::{Arc, OnceLock},
+    time::Duration,
+};
+
+use ashlar_addr::{Provider, Version};
+use ashlar_sources::{FetchError, FetchErrorKind};
+use tokio::time::{Instant, sleep};
+
+use super::{Installed, Installer, request::PackageRequest};
+use crate::{
+    cache::unpack::UnpackError,
+    error::{InstallError, Result},
+    method::{Location, Method},
+    platform::Platform,
+    remote::metadata::VersionList,
+    upstream::{CacheMiss, PackageManifest, PackageQuery, ProviderQuery, UpstreamCache},
+};
+
+const CACHE_NAME: &str = "the operator's provider cache";
+
+/// How long to wait for an unreachable cache before using a method directly. It covers the restart of a container.
+const GRACE: Duration = Duration::from_secs(15);
+/// How long to wait if the method cannot be used directly. It covers the replacement of a Pod.
+const PATIENCE: Duration = Duration::from_secs(120);
+const RETRY_INTERVAL: Duration = Duration::from_secs(2);
+
+pub(super) struct Upstream {
+    cache: Arc<dyn UpstreamCache>,
+    /// When the cache was first unreachable. All waits count from then, so that they do not add up.
+    outage: OnceLock<Instant>,
+    /// The first failure after which a method was used directly.
+    failure: OnceLock<String>,
+}
+
+impl Upstream {
+    /// Repeats a request while the cache is unreachable, until the outage has lasted for `limit`.
+    async fn retry<T, F: Future<Output = Result<T, CacheMiss>>>(
+        &self,
+        limit: Duration,
+        ask: &impl Fn() -> F,
+    ) -> Result<T, CacheMiss> {
+        loop {
+            match ask().await {
+                Err(CacheMiss::Unreachable(_)) if self.outage.get_or_init(Instant::now).elapsed() < limit => {
+                }
+                result => return result,
+            }
+            sleep(RETRY_INTERVAL).await;
+        }
+    }
+}
+
+/// What the cache is asked for: a package, or else the versions of the provider.
+struct Subject<'a> {
+    location: &'a Location,
+    provider: &'a Provider,
+    package: Option<&'a PackageRequest>,
+}
+
+impl Installer {
+    /// Obtains versions and packages from `cache`. A method is used directly only if the cache cannot act for it.
+    #[must_use]
+    pub fn with_upstream(mut self, cache: Arc<dyn UpstreamCache>) -> Self {
+        self.2 = Some(Arc::new(Upstream {
+            cache,
+            outage: OnceLock::new(),
+            failure: OnceLock::new(),
+        }));
+        self
+    }
+
+    /// Why this installer had to continue without its upstream cache, if it did.
+    pub fn upstream_failure(&self) -> Option<&str> {
+        self.2.as_ref()?.failure.get().map(String::as_str)
+    }
+
+    pub(super) async fn import_versions(
+        &self,
+        upstream: &Upstream,
+        method_index: usize,
+        method: &Method,
+        provider: &Provider,
+    ) -> Result<Arc<VersionList>> {
+        let (location, platform) = (&method.location, &Platform::current());
+        let query = &self.query(location, provider, platform);
+        let ask = || async move {
+            let listed = upstream.cache.versions(query).await?;
+            let versions = listed.iter().filter_map(|text| text.parse::<Version>().ok());
+            Ok(Arc::new(VersionList::from_iter(versions)))
+        };
+        let directly = || self.list_versions(method_index, method, provider, platform);
+        let subject = Subject {
+            location,
+            provider,
+            package: None,
+        };
+        let listed = self.import(upstream, &subject, ask, Box::pin(directly())).await?;
+        if location.is_remote() {
+            return Ok(listed);
+        }
+        // The image can have further packages in the same directory.
+        let local = Box::pin(directly()).await?;
+        let versions = listed.versions.keys().chain(local.versions.keys());
+        Ok(Arc::new(versions.cloned().collect()))
+    }
+
+    pub(super) async fn import_package(
+        &self,
+        upstream: &Upstream,
+        location: &Location,
+        request: &PackageRequest,
+    ) -> Result<Installed> {
+        let query = &PackageQuery {
+            source: self.query(location, &request.provider, &request.platform),
+            version: request.version.to_string(),
+            locked: request.locked.clone(),
+        };
+        let ask = || async move {
+            let (manifest, content) = upstream.cache.package(query).await?;
+            let (installer, request) = (self.clone(), request.clone());
+            let received =
+                tokio::task::spawn_blocking(move || installer.receive(&request, manifest, content));
+            received
+                .await
+                .map_err(|error| CacheMiss::Failed(error.to_string()))?
+        };
+        let subject = Subject {
+            location,
+            provider: &request.provider,
+            package: Some(request),
+        };
+        let directly = Box::pin(self.install_directly(location, request));
+        self.import(upstream, &subject, ask, directly).await
+    }
+
+    fn query(&self, location: &Location, provider: &Provider, platform: &Platform) -> ProviderQuery {
+        ProviderQuery {
+            provider: provider.to_string(),
+            platform: platform.to_string(),
+            location: location.describe(provider),
+            public_registry: self.public_registry().to_string(),
+            requires_signatures: self.0.requires_signatures,
+        }
+    }
+
+    fn receive(
+        &self,
+        request: &PackageRequest,
+        manifest: PackageManifest,
+        content: Box<dyn Read + Send>,
+    ) -> Result<Installed, CacheMiss> {
+        let provider = manifest.provider.parse().ok();
+        let provider = provider.filter(|_| manifest.hashes.contains(&manifest.h1()));
+        let provider =
+            provider.ok_or_else(|| CacheMiss::Failed("the package's manifest is invalid".to_owned()))?;
+        let request = request.published_as(provider);
+        request.check(&manifest.hashes).map_err(|_| CacheMiss::Locked)?;
+        let cached = self.0.cache.receive(&manifest, content, &self.0.digests);
+        let cached = cached.map_err(|error| match error {
+            UnpackError::Read(error) => CacheMiss::Unreachable(format!("the transfer failed: {error}")),
+            error => CacheMiss::Failed(request.cache_error(error).with_causes()),
+        })?;
+        Ok(request.installed(
+            cached.dir,
+            manifest.hashes,
+            manifest.trusted_hashes,
+            Some(cached.in_use),
+        ))
+    }
+
+    /// Returns the cache's result, or else that of using the method `directly`.
+    async fn import<T, F: Future<Output = Result<T, CacheMiss>>>(
+        &self,
+        upstream: &Upstream,
+        subject: &Subject<'_>,
+        ask: impl Fn() -> F,
+        directly: impl Future<Output = Result<T>>,
+    ) -> Result<T> {
+        let miss = match upstream.retry(GRACE, &ask).await {
+            Ok(found) => return Ok(found),
+            Err(miss) => miss,
+        };
+        let is_mounted = subject.location.mirror_dir().is_some_and(|dir| dir.is_dir());
+        let error = match &miss {
+            CacheMiss::Declined => return directly.await,
+            CacheMiss::Failed(reason) | CacheMiss::Unreachable(reason) => {
+                if is_mounted || subject.location.is_remote() {
+                    tracing::warn!(provider = %subject.provider, reason, "continuing without the provider cache");
+                    upstream.failure.get_or_init(|| reason.clone());
+                    match directly.await {
+                        Err(error) if lacks_access(&error) => {
+                            let text = format!("{reason}. Without the cache: {error}");
+                            cache_error(subject.provider, text)
+                        }
+                        result => return result,
+                    }
+                } else {
+                    self.miss_error(subject, &miss)
+                }
+            }
+            _ if is_mounted => match directly.await {
+                Err(error) if error.is_not_found() => self.miss_error(subject, &miss),
+                result => return result,
+            },
+            _ => self.miss_error(subject, &miss),
+        };
+        if !matches!(miss, CacheMiss::Unreachable(_)) {
+            return Err(error);
+        }
+        upstream.retry(PATIENCE, &ask).await.map_err(|miss| match miss {
+            CacheMiss::Unreachable(_) | CacheMiss::Declined => error,
+            miss => self.miss_error(subject, &miss),
+        })
+    }
+
+    fn miss_error(&self, subject: &Subject<'_>, miss: &CacheMiss) -> InstallError {
+        let provider = self.address_at(subject.location, subject.provider);
+        let place = subject.location.describe(&provider);
+        match (miss, subject.package) {
+            (CacheMiss::Failed(reason) | CacheMiss::Unreachable(reason), _) => {
+                cache_error(subject.provider, reason.clone())
+            }
+            (CacheMiss::UnknownProvider, _) => InstallError::Unknown { provider },
+            (CacheMiss::Locked, Some(request)) => InstallError::Locked {
+                provider,
+                version: request.version.clone(),
+            },
+            (_, Some(request)) => request.published_as(provider).not_found(place),
+            (_, None) => InstallError::NotFound {
+                provider,
+                places: vec![place],
+            },
+        }
+    }
+}
+
+/// Whether the cause may be that only the cache has the network access or credentials for a location.
+fn lacks_access(error: &InstallError) -> bool {
+    matches!(
+        error,
+        InstallError::Host { .. }
+            | InstallError::Query { .. }
+            | InstallError::Fetch { .. }
+            | InstallError::Unknown { .. }
+    )
+}
+
+fn cache_error(provider: &Provider, text: String) -> InstallError {
+    InstallError::Query {
+        provider: provider.clone(),
+        place: CACHE_NAME.to_owned(),
+        fault: FetchError {
+            kind: FetchErrorKind::Unreachable,
+            text,
+        },
+    }
+}

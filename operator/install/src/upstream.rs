@@ -1,0 +1,91 @@
+//! The messages with which one installer obtains packages from the cache of another.
+//!
+//! The upstream installer downloads and verifies a package, and describes its files in a manifest. The receiver checks
+//! the files with BLAKE3, which is several times faster than SHA-256, and accepts their SHA-256 from the manifest.
+
+use std::{collections::BTreeMap, io::Read};
+
+use async_trait::async_trait;
+use serde::{Deserialize, Serialize};
+
+use crate::hash::{self, Hashes};
+
+/// A connection to [`Installer::export_versions`](crate::Installer::export_versions) and
+/// [`Installer::export_package`](crate::Installer::export_package) in another process.
+///
+/// An implementation must authenticate every result except the content of a package. It does not retry.
+#[async_trait]
+pub trait UpstreamCache: Send + Sync {
+    /// Lists the versions that one installation method has.
+    async fn versions(&self, query: &ProviderQuery) -> Result<Vec<String>, CacheMiss>;
+
+    /// Returns a package's manifest, and a blocking reader for the concatenated content of its files.
+    async fn package(
+        &self,
+        query: &PackageQuery,
+    ) -> Result<(PackageManifest, Box<dyn Read + Send>), CacheMiss>;
+}
+
+/// Identifies a provider at one installation method.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub struct ProviderQuery {
+    pub(crate) provider: String,
+    pub(crate) platform: String,
+    /// The description of the method's location. It only selects one of the upstream installer's own methods.
+    pub(crate) location: String,
+    pub(crate) public_registry: String,
+    pub(crate) requires_signatures: bool,
+}
+
+/// Identifies a package at one installation method.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub struct PackageQuery {
+    pub(crate) source: ProviderQuery,
+    pub(crate) version: String,
+    pub(crate) locked: Hashes,
+}
+
+/// The hashes and files of a verified package.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub struct PackageManifest {
+    /// The address at the registry that supplied the package.
+    pub(crate) provider: String,
+    pub(crate) hashes: Hashes,
+    /// The hashes for all platforms, from the registry's checksum file.
+    pub(crate) trusted_hashes: Hashes,
+    /// The files by relative path. Their content is sent in this order.
+    pub(crate) files: BTreeMap<String, FileManifest>,
+}
+
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub(crate) struct FileManifest {
+    pub(crate) size: u64,
+    pub(crate) is_executable: bool,
+    pub(crate) sha256: String,
+    pub(crate) blake3: String,
+}
+
+impl PackageManifest {
+    /// The `h1:` hash of the listed files.
+    pub(crate) fn h1(&self) -> String {
+        hash::listing_h1(self.files.iter().map(|(name, file)| (name, &file.sha256)))
+    }
+}
+
+/// Why an upstream cache did not supply a package or a list of versions.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub enum CacheMiss {
+    /// The upstream installer does not have this method, or does not allow the provider.
+    Declined,
+    /// The registry has no such provider.
+    UnknownProvider,
+    /// The location does not have the provider or package.
+    NotFound,
+    /// The package matches none of the locked hashes.
+    Locked,
+    /// The request failed for this reason.
+    Failed(String),
+    /// The connection failed for this reason, and a later attempt may succeed.
+    Unreachable(String),
+}
