@@ -13,12 +13,16 @@ use serde_json::Value;
 
 const MAX_HEADERS: usize = 64;
 
-pub(crate) struct Request {
-    pub(crate) method: String,
+/// A request that a server has received, or that the client will send.
+pub struct Request {
+    /// The method, such as `GET`.
+    pub method: String,
     /// The path and query, percent-encoded.
-    pub(crate) target: String,
-    pub(crate) headers: Vec<(String, String)>,
-    pub(crate) body: Vec<u8>,
+    pub target: String,
+    /// The names keep their case.
+    pub headers: Vec<(String, String)>,
+    /// The body, without its transfer and content encodings.
+    pub body: Vec<u8>,
 }
 
 impl Request {
@@ -42,7 +46,7 @@ impl Request {
     }
 
     /// Reads a request. Git compresses large bodies, and sends very large ones in chunks.
-    pub(crate) fn read(reader: &mut impl BufRead) -> Result<Self> {
+    pub fn read(reader: &mut impl BufRead) -> Result<Self> {
         let head = read_head(reader)?;
         let mut headers = [httparse::EMPTY_HEADER; MAX_HEADERS];
         let mut parsed = httparse::Request::new(&mut headers);
@@ -71,7 +75,8 @@ impl Request {
             .map(|reply| (reply.status, reply.body))
     }
 
-    pub(crate) fn exchange(&self, address: SocketAddr, timeout: Duration) -> Result<Reply> {
+    /// Sends the request on a new connection, and adds the headers `Content-Length` and `Connection`.
+    pub fn exchange(&self, address: SocketAddr, timeout: Duration) -> Result<Reply> {
         let mut head = format!("{} {} HTTP/1.1\r\n", self.method, self.target);
         if self.header("host").is_none() {
             head += &format!("Host: {address}\r\n");
@@ -87,7 +92,8 @@ impl Request {
             .with_context(|| format!("cannot read the response from {address}"))
     }
 
-    pub(crate) fn header(&self, name: &str) -> Option<&str> {
+    /// The first value of a header.
+    pub fn header(&self, name: &str) -> Option<&str> {
         let found = self
             .headers
             .iter()

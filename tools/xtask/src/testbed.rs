@@ -25,7 +25,7 @@ use ashlar_xtask::tools::Tools;
 use serde_json::json;
 
 pub(crate) use ashlar_xtask::cluster::Api;
-use exit_hook::ExitHook;
+pub(crate) use exit_hook::ExitHook;
 pub(crate) use git::{GitServer, Repository};
 pub(crate) use launcher::Launcher;
 pub(crate) use replica::Replica;

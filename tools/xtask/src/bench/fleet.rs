@@ -1,6 +1,7 @@
 //! `cargo xtask bench fleet`: the operator's API requests, memory and latency with many Workspaces.
 
 mod audit;
+mod aws;
 mod phases;
 mod report;
 
@@ -48,6 +49,8 @@ pub(crate) struct Args {
     /// Update the results in benches/README.md.
     #[arg(long)]
     write: bool,
+    #[command(flatten)]
+    aws: aws::Options,
 }
 
 fn positive() -> RangedU64ValueParser<usize> {
@@ -55,6 +58,9 @@ fn positive() -> RangedU64ValueParser<usize> {
 }
 
 pub(super) fn run(args: &Args) -> Result<()> {
+    if let Some(mode) = args.aws.mode {
+        return aws::run(mode, args);
+    }
     let ashlar = ashlar_or_build(args.ashlar.as_deref(), args.profile)?;
     let tools = tools::build(&[Group::Kube, Group::Helm, Group::Providers])?;
     let machine = measure::machine()?;

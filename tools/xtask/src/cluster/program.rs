@@ -45,7 +45,12 @@ impl Cluster {
 
     /// Whether the program runs now.
     pub fn is_running(&self, program: Program) -> bool {
-        Process::load(&self.pid_file(program)).is_some_and(|process| process.is_running())
+        self.process(program).is_some()
+    }
+
+    /// The process of a program that is running.
+    pub fn process(&self, program: Program) -> Option<Process> {
+        Process::load(&self.pid_file(program)).filter(Process::is_running)
     }
 
     /// Starts one program, unless it runs, without waiting until it serves.

@@ -10,6 +10,8 @@ use rustix::process::{Pid, Signal, kill_process};
 
 /// How long a process may take to exit after SIGKILL.
 const KILL_TIMEOUT: Duration = Duration::from_secs(30);
+/// The unit of the times in `/proc/PID/stat`.
+const TICK: Duration = Duration::from_millis(10);
 
 /// A process that was running when it was found.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -72,6 +74,16 @@ impl Process {
     /// Whether the process still runs.
     pub fn is_running(&self) -> bool {
         Self::find(self.id) == Some(*self)
+    }
+
+    /// The user and system time of the process so far, without its children.
+    pub fn cpu_time(&self) -> Result<Duration> {
+        let stat = fs::read_to_string(format!("/proc/{}/stat", self.id)).unwrap_or_default();
+        let ticks = || {
+            let mut fields = stat.rsplit_once(')')?.1.split_whitespace().skip(11);
+            Some(fields.next()?.parse::<u32>().ok()? + fields.next()?.parse::<u32>().ok()?)
+        };
+        Ok(TICK * ticks().with_context(|| format!("cannot read the CPU time of process {}", self.id))?)
     }
 
     /// The process ID and the command line, for messages.

@@ -9,10 +9,10 @@ use anyhow::{Context, Result};
 use ashlar_xtask::cluster::Api;
 
 /// A shell in its own process group. It runs a script when its standard input closes: on drop, or when this process dies.
-pub(super) struct ExitHook(Child);
+pub(crate) struct ExitHook(Child);
 
 impl ExitHook {
-    pub(super) fn new(script: &str, arguments: &[&Path]) -> Result<Self> {
+    pub(crate) fn new(script: &str, arguments: &[&Path]) -> Result<Self> {
         Command::new("sh")
             .args(["-c", &format!("read -r line; {script}"), "sh"])
             .args(arguments)

@@ -6,7 +6,7 @@ use std::thread::sleep;
 use std::time::{Duration, Instant};
 
 use anyhow::{Context, Result, ensure};
-use ashlar_xtask::process;
+use ashlar_xtask::process::{self, Process};
 use ashlar_xtask::tools::Tools;
 
 const START_TIMEOUT: Duration = Duration::from_secs(120);
@@ -44,6 +44,10 @@ impl Moto {
             sleep(Duration::from_millis(100));
         }
         Ok(moto)
+    }
+
+    pub(crate) fn process(&self) -> Result<Process> {
+        Process::find(self.child.id().cast_signed()).context("moto has exited")
     }
 }
 

@@ -147,6 +147,7 @@ pub(crate) struct Status {
     pub(crate) lock: Option<Lock>,
     pub(crate) state: Option<serde::de::IgnoredAny>,
     pub(crate) plan: Option<Plan>,
+    pub(crate) last_failure: Option<Failure>,
     conditions: Vec<Condition>,
     next_run_at: Option<String>,
 }
@@ -164,6 +165,15 @@ struct Condition {
 pub(crate) struct Plan {
     pub(crate) digest: String,
     pub(crate) diff: Option<PlanRef>,
+    pub(crate) standing: String,
+    #[serde(default)]
+    pub(crate) warnings: Vec<String>,
+    pub(crate) drift: Option<serde::de::IgnoredAny>,
+}
+
+#[derive(Deserialize)]
+pub(crate) struct Failure {
+    pub(crate) message: String,
 }
 
 #[derive(Clone, Deserialize)]
