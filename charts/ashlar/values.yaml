@@ -42,6 +42,9 @@ keySecret: ""
 concurrency:
   # Maximum number of concurrent plans per replica.
   plan: 8
+  # Maximum number of periodic checks that run in addition to `concurrency.plan` while CPU and memory are free. -1 means
+  # four times `concurrency.plan`, or 0 if that is below 8.
+  check: -1
   # Maximum number of concurrent applies per replica.
   apply: 8
   # Maximum number of concurrent source downloads, and of state replica checks, per operator replica.
@@ -193,9 +196,12 @@ providers:
 # Additional directories that providers can write to, such as mounted volumes. All Workspaces share them.
 writableFolders: []
 
-# Reuse of provider processes between runs of the same Workspace.
+# Reuse of provider processes between runs. See docs/providers.md.
 warmProviders:
-  # Seconds before an idle provider process is stopped. Idle processes hold credentials in memory. 0 disables reuse.
+  # Let the periodic checks of Workspaces with the same namespace, ServiceAccount, credentials and provider configuration
+  # use one process. That process sees the resources and secrets of all these Workspaces. See docs/scaling.md.
+  shareForChecks: false
+  # Maximum seconds before an idle provider process is stopped. Idle processes hold credentials in memory. 0 disables reuse.
   idleSeconds: 600
   # Maximum age of a process that is reused, in seconds. Keep it below the lifetime of the tokens that providers obtain
   # when they are configured, which can be 20 minutes.
@@ -244,6 +250,8 @@ metrics:
     approvalMinutes: 1440
     # Minutes that drift can last before `AshlarDrifted` fires.
     driftMinutes: 30
+    # Minutes by which a tenth of the periodic checks can be late before `AshlarChecksLate` fires.
+    checkDelayMinutes: 15
   # Grafana dashboard.
   dashboard:
     # Create a ConfigMap with the dashboard, for Grafana's sidecar to load.
@@ -353,7 +361,8 @@ console:
 
 # NetworkPolicy for the operator's Pods, including their providers. It does not select Jobs.
 networkPolicy:
-  # Create the NetworkPolicy. It denies all ingress except to `metrics.port` and, if enabled, `webhooks.port`.
+  # Create the NetworkPolicy. It denies all ingress except to `metrics.port` and, if enabled, `webhooks.port` and
+  # `jobs.providerCache.port`.
   enabled: false
   # Peers that may connect to `metrics.port`, as in the `from` field of an ingress rule. If empty, all.
   metricsFrom: []
@@ -451,12 +460,18 @@ jobs:
   allowedImages: []
   # Copy the registry credentials of `providers.secret` to the namespace of each Job. If false, Jobs get only its `ca.crt`.
   shareProviderSecret: false
-  # Resource requests and limits of Jobs whose Workspace sets none. Unless you set `ephemeral-storage`, Jobs request 1Gi
-  # of it. See docs/scaling.md.
+  # The operator's provider cache, as a source for Jobs.
+  providerCache:
+    # Send providers and their schemas from the operator to Jobs, through a Service. If false, each Job downloads them.
+    enabled: false
+    # Container port and Service port of the cache.
+    port: 9393
+  # Resource requests and limits of Jobs whose Workspace sets none. The memory request covers one `aws` provider, and is
+  # lowered to a smaller limit. Unless you set `ephemeral-storage`, Jobs request 1Gi of it. See docs/scaling.md.
   resources:
     requests:
       cpu: 100m
-      memory: 256Mi
+      memory: 768Mi
   # Secrets for pulling images, such as `[{name: registry}]`. They must exist in each Workspace's namespace.
   imagePullSecrets: []
   # Annotations for the Pods of Jobs.

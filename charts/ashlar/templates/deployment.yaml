@@ -1,6 +1,7 @@
 {{- $values := include "ashlar.values" . | fromJson -}}
 {{- $healthPort := int $values.health.port -}}
 {{- $webhooks := include "ashlar.webhooks" . | fromJson -}}
+{{- $providerCache := include "ashlar.providerCache" . | fromJson -}}
 {{- $network := include "ashlar.network" $values | fromYaml -}}
 {{- $extra := dict "env" .Values.extraEnv "volumeMounts" .Values.extraVolumeMounts -}}
 {{- include "ashlar.addNetwork" (list $extra $network) -}}
@@ -110,6 +111,12 @@ spec:
             - name: ASHLAR_JOB_SHARE_PROVIDER_SECRET
               value: "true"
             {{- end }}
+            {{- if $providerCache.enabled }}
+            - name: ASHLAR_JOB_PROVIDER_CACHE_ADDRESS
+              value: {{ printf "[::]:%d" (int $providerCache.port) | quote }}
+            - name: ASHLAR_JOB_PROVIDER_CACHE_HOST
+              value: {{ $providerCache.service }}.{{ .Release.Namespace }}.svc
+            {{- end }}
             {{- if $network.volumes }}
             - name: ASHLAR_JOB_CA_FILE
               value: /etc/ssl/ashlar/ca.crt
@@ -192,6 +199,10 @@ spec:
               value: {{ int64 $values.work.planFilesMiB | quote }}
             - name: ASHLAR_CONCURRENCY_PLAN
               value: {{ .Values.concurrency.plan | quote }}
+            {{- if and (hasKey .Values.concurrency "check") (ge (int .Values.concurrency.check) 0) }}
+            - name: ASHLAR_CONCURRENCY_CHECK
+              value: {{ int .Values.concurrency.check | quote }}
+            {{- end }}
             - name: ASHLAR_CONCURRENCY_APPLY
               value: {{ .Values.concurrency.apply | quote }}
             - name: ASHLAR_CONCURRENCY_FETCH
@@ -274,6 +285,13 @@ spec:
               value: {{ int .perWorkspace | quote }}
             - name: ASHLAR_WARM_COUNT
               value: {{ int .count | quote }}
+            {{- if .shareForChecks }}
+            {{- if not (int .idleSeconds) }}
+            {{- fail "warmProviders.shareForChecks needs process reuse: set warmProviders.idleSeconds above 0" }}
+            {{- end }}
+            - name: ASHLAR_WARM_SHARE_FOR_CHECKS
+              value: "true"
+            {{- end }}
             {{- end }}
             {{- if .Values.metrics.port }}
             - name: ASHLAR_METRICS_ADDRESS
@@ -324,7 +342,7 @@ spec:
             {{- with $extra.env }}
             {{- toYaml . | nindent 12 }}
             {{- end }}
-          {{- if or .Values.metrics.port $healthPort $webhooks.enabled }}
+          {{- if or .Values.metrics.port $healthPort $webhooks.enabled $providerCache.enabled }}
           ports:
             {{- if .Values.metrics.port }}
             - name: metrics
@@ -337,6 +355,10 @@ spec:
             {{- if $webhooks.enabled }}
             - name: webhooks
               containerPort: {{ int $webhooks.port }}
+            {{- end }}
+            {{- if $providerCache.enabled }}
+            - name: providers
+              containerPort: {{ int $providerCache.port }}
             {{- end }}
           {{- end }}
           {{- with include "ashlar.probes" $values | trim }}

@@ -46,6 +46,10 @@ pub struct OperatorArgs {
     /// Maximum number of concurrent plans.
     #[arg(long, env = "ASHLAR_CONCURRENCY_PLAN", default_value_t = 8, value_parser = clap::value_parser!(u16).range(1..=1000))]
     pub concurrency_plan: u16,
+    /// Maximum number of periodic checks that run in addition to `--concurrency-plan` while CPU and memory are free.
+    /// The default is four times that value, or 0 if it is below 8.
+    #[arg(long, env = "ASHLAR_CONCURRENCY_CHECK", value_parser = clap::value_parser!(u16).range(0..=4000))]
+    pub concurrency_check: Option<u16>,
     /// Maximum number of concurrent applies.
     #[arg(long, env = "ASHLAR_CONCURRENCY_APPLY", default_value_t = 8, value_parser = clap::value_parser!(u16).range(1..=1000))]
     pub concurrency_apply: u16,
@@ -190,6 +194,12 @@ pub struct JobArgs {
     /// Copy the credentials in --provider-secret-dir to the namespace of each Job. Otherwise, Jobs get only its ca.crt.
     #[arg(long, env = "ASHLAR_JOB_SHARE_PROVIDER_SECRET")]
     pub job_share_provider_secret: bool,
+    /// Address at which Jobs receive providers and schemas from the operator's cache, such as 0.0.0.0:9393. Disabled by default.
+    #[arg(long, env = "ASHLAR_JOB_PROVIDER_CACHE_ADDRESS", requires = "job_provider_cache_host")]
+    pub job_provider_cache_address: Option<SocketAddr>,
+    /// Host name under which Jobs reach the port of --job-provider-cache-address, such as that of a Service.
+    #[arg(long, env = "ASHLAR_JOB_PROVIDER_CACHE_HOST", value_name = "HOST")]
+    pub job_provider_cache_host: Option<String>,
 }
 
 /// Approval and policy settings.
@@ -392,6 +402,9 @@ pub struct WarmArgs {
     /// Maximum total number of idle provider processes.
     #[arg(long, env = "ASHLAR_WARM_COUNT", default_value_t = 64)]
     pub warm_count: u16,
+    /// Let the periodic checks of Workspaces with the same namespace, identity and provider configuration share a process.
+    #[arg(long, env = "ASHLAR_WARM_SHARE_FOR_CHECKS")]
+    pub warm_share_for_checks: bool,
 }
 
 impl WarmArgs {

@@ -7,6 +7,7 @@ mod http;
 mod installer;
 pub(crate) mod job;
 mod process;
+mod provider_cache;
 mod rescue;
 mod retained_states;
 mod settings;
@@ -59,7 +60,12 @@ use crate::{
         execution::{JobMode, JobPolicy},
         preview::PreviewPolicy,
     },
-    run::{credentials::CredentialStore, env::SharedResources, queue::FairQueue},
+    run::{
+        credentials::CredentialStore,
+        env::SharedResources,
+        queue::{CheckPolicy, FairQueue},
+        sharing::Sharing,
+    },
     telemetry::{metrics::Metrics, otlp::TraceSpan},
     workspace::{
         context::{Context, Options},
@@ -79,6 +85,11 @@ pub async fn run(args: OperatorArgs) -> anyhow::Result<()> {
     settings::report_sandbox(&args);
     let sidecars = args.offered_sidecars()?;
     let warm_limits = args.warm.limits();
+    let shared_checks = args.warm.warm_share_for_checks;
+    anyhow::ensure!(
+        warm_limits.is_some() || !shared_checks,
+        "--warm-share-for-checks needs process reuse; set --warm-idle (warmProviders.idleSeconds in the chart) above 0"
+    );
     let pool = warm_limits.map(|limits| WarmPool::new(limits.within(container_memory_limit())));
     let metrics = Arc::new(Metrics::new(pool.clone()));
     let traces = args.otlp_endpoint.as_deref().map(Exporter::traces).transpose()?;
@@ -113,19 +124,24 @@ pub async fn run(args: OperatorArgs) -> anyhow::Result<()> {
     let resources = Arc::new(SharedResources {
         sidecars: sidecars.clone(),
         pool: pool.clone(),
+        sharing: shared_checks.then(Sharing::default),
         ..run_settings.into_resources(
             [client.clone(), cached_client.clone()],
             presence.clone(),
             credentials,
         )
     });
+    let plans = plan_queue(&args, &metrics);
     let executor = executor(
         &args,
         resources.clone(),
+        plans.clone(),
         &metrics,
         traces.as_ref(),
         trigger.clone(),
     );
+    let provider_cache = provider_cache::start(&args.jobs, &key, &cached_client, &resources.runner).await?;
+    let (tickets, _provider_cache) = provider_cache.unzip();
     let jobs = job_settings.map(|settings| {
         // "jobs" is not a valid UID, so no Workspace has the same keys.
         let keys = key.workspace("jobs");
@@ -134,6 +150,7 @@ pub async fn run(args: OperatorArgs) -> anyhow::Result<()> {
             cached_client: cached_client.clone(),
             sign: Box::new(move |bytes: &[u8]| keys.keyed_hash(bytes)),
             settings,
+            tickets,
         })
     });
     let dispatcher: Arc<dyn Executor> = match jobs.clone() {
@@ -159,6 +176,7 @@ pub async fn run(args: OperatorArgs) -> anyhow::Result<()> {
         operator_namespace: args.operator_namespace.clone(),
         capabilities: Capabilities {
             sidecars,
+            shared_checks,
             jobs: JobPolicy {
                 mode: args.jobs.jobs,
                 allowed_images: args.jobs.job_allowed_images.clone(),
@@ -211,7 +229,8 @@ pub async fn run(args: OperatorArgs) -> anyhow::Result<()> {
     .await?;
 
     tracing::info!(replica = presence.id(), "starting the operator");
-    let _pool_maintenance: JoinSet<_> = pool.iter().map(|pool| pool.clone().run_eviction()).collect();
+    let mut maintenance: JoinSet<_> = pool.iter().map(|pool| pool.clone().run_eviction()).collect();
+    maintenance.spawn(plans.adapt(pool.clone()));
     let counts = args
         .metrics_address
         .iter()
@@ -305,9 +324,21 @@ pub async fn run(args: OperatorArgs) -> anyhow::Result<()> {
     Ok(())
 }
 
+fn plan_queue(args: &OperatorArgs, metrics: &Metrics) -> Arc<FairQueue> {
+    let slots = args.concurrency_plan;
+    // An administrator who has lowered the limit may be protecting a cloud API.
+    let default = if slots < 8 { 0 } else { slots * 4 };
+    let checks = CheckPolicy {
+        extra_slots: args.concurrency_check.unwrap_or(default).into(),
+        shares_providers: args.warm.warm_share_for_checks,
+    };
+    FairQueue::with_checks(slots.into(), checks, Some(metrics.queue("plan")))
+}
+
 fn executor(
     args: &OperatorArgs,
     resources: Arc<SharedResources>,
+    plan: Arc<FairQueue>,
     metrics: &Metrics,
     traces: Option<&Exporter<TraceSpan>>,
     trigger: ReconcileTrigger,
@@ -316,7 +347,7 @@ fn executor(
     let limits = ConcurrencyLimits {
         fetch: slots("fetch", args.concurrency_fetch),
         replicate: slots("replicate", args.concurrency_fetch),
-        plan: slots("plan", args.concurrency_plan),
+        plan,
         apply: slots("apply", args.concurrency_apply),
     };
     let spans = traces.map(|traces| traces.queue.clone());

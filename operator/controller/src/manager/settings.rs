@@ -117,6 +117,7 @@ impl LocalSettings {
             plan_files_limit,
             sidecars: Default::default(),
             pool: None,
+            sharing: None,
             fetcher,
             credentials,
             active_runs: Default::default(),
