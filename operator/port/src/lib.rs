@@ -48,4 +48,4 @@ pub use provider::{OutputSink, Provider, Providers};
 pub use provisioner::{ProvisionRequest, Provisioners};
 pub use remote_state::{BackendLocation, ClusterAccess, RemoteStateLocation, RemoteStateReader};
 pub use stop::StopFlag;
-pub use store::{DeposedKeyChange, Intent, Outcome, Record, RunStore, Subject};
+pub use store::{DeposedKeyChange, Intent, Outcome, Record, RunStore, StateEncoder, Subject};

@@ -75,6 +75,10 @@ pub enum Record {
     Moved(DeposedKeyChange),
 }
 
+/// Encodes a state as version 4 JSON, and passes the consecutive pieces of that file to its argument. After an error, the
+/// pieces must be discarded.
+pub type StateEncoder = Box<dyn FnOnce(&mut dyn FnMut(&[u8])) -> Result<(), Diags> + Send>;
+
 /// Durable storage for one run. Only the holder of the state lock may use it.
 #[async_trait]
 pub trait RunStore: Send + Sync {
@@ -90,4 +94,11 @@ pub trait RunStore: Send + Sync {
     /// The state contains the first `covered` records of this run's journal, so the store may drop them, except for
     /// intents without an outcome. A remote store retries for minutes, for as long as it may still hold the lock.
     async fn save(&self, state: Vec<u8>, covered: usize) -> Result<(), Diags>;
+
+    /// Like [`Self::save`]. A store can override this to save a large state without holding its file in memory.
+    async fn save_streamed(&self, encode: StateEncoder, covered: usize) -> Result<(), Diags> {
+        let mut state = Vec::new();
+        encode(&mut |piece| state.extend_from_slice(piece))?;
+        self.save(state, covered).await
+    }
 }

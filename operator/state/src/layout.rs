@@ -10,6 +10,9 @@ use ashlar_value::{Value, json};
 /// The nesting limit. The size of indented output is quadratic in the depth, and real types stay far below this.
 const MAX_DEPTH: usize = 128;
 
+/// The size at which [`IndentedStream`] passes on its output.
+const PIECE_BYTES: usize = 64 << 10;
+
 /// Removes whitespace between tokens, and escapes `<`, `>`, `&`, U+2028 and U+2029. Returns `None` above the nesting
 /// limit.
 pub(crate) fn compact(text: &str) -> Option<Vec<u8>> {
@@ -23,8 +26,8 @@ pub(crate) fn compact(text: &str) -> Option<Vec<u8>> {
 
 /// Lays out JSON that arrives in pieces. A piece must not end inside a UTF-8 sequence.
 #[derive(Default)]
-pub(crate) struct Writer {
-    pub(crate) out: Vec<u8>,
+struct Writer {
+    out: Vec<u8>,
     is_indented: bool,
     depth: usize,
     in_string: bool,
@@ -33,7 +36,7 @@ pub(crate) struct Writer {
 
 impl Writer {
     /// A writer that puts each element on its own line, with two spaces per level.
-    pub(crate) fn indented() -> Self {
+    fn indented() -> Self {
         Self {
             is_indented: true,
             ..Self::default()
@@ -108,10 +111,36 @@ impl Writer {
     }
 }
 
-impl io::Write for Writer {
+/// Indents the JSON that is written to it, and passes the result to a sink in pieces.
+pub(crate) struct IndentedStream<'a> {
+    writer: Writer,
+    sink: &'a mut dyn FnMut(&[u8]),
+}
+
+impl<'a> IndentedStream<'a> {
+    pub(crate) fn new(sink: &'a mut dyn FnMut(&[u8])) -> Self {
+        let writer = Writer::indented();
+        Self { writer, sink }
+    }
+
+    /// Passes on the remaining output and a final newline.
+    pub(crate) fn finish(mut self) {
+        self.writer.out.push(b'\n');
+        (self.sink)(&self.writer.out);
+    }
+}
+
+impl io::Write for IndentedStream<'_> {
     fn write(&mut self, json: &[u8]) -> io::Result<usize> {
-        let pushed = self.push(json).map(|()| json.len());
-        pushed.ok_or_else(|| io::ErrorKind::InvalidData.into())
+        self.writer.push(json).ok_or(io::ErrorKind::InvalidData)?;
+        let out = &mut self.writer.out;
+        if out.len() > PIECE_BYTES {
+            // The last byte remains, because it determines the whitespace that follows.
+            let end = out.len() - 1;
+            (self.sink)(&out[..end]);
+            out.drain(..end);
+        }
+        Ok(json.len())
     }
 
     fn flush(&mut self) -> io::Result<()> {

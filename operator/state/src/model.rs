@@ -79,7 +79,7 @@ impl ResourceState {
 }
 
 /// One remote object as last known. Its attributes may be secrets: `Debug` does not show them.
-#[derive(Clone, PartialEq)]
+#[derive(Clone)]
 pub struct Object {
     /// Version of the schema the attributes follow.
     pub schema_version: i64,
@@ -102,6 +102,37 @@ pub struct Object {
     /// The resource identity.
     pub identity: Option<Identity>,
 }
+
+impl PartialEq for Object {
+    fn eq(&self, other: &Self) -> bool {
+        let Self {
+            schema_version,
+            attributes,
+            is_flat,
+            sensitive,
+            private,
+            status,
+            dependencies,
+            create_before_destroy,
+            skip_destroy,
+            identity,
+        } = self;
+        *schema_version == other.schema_version
+            && *attributes == other.attributes
+            && *is_flat == other.is_flat
+            && *sensitive == other.sensitive
+            && *private == other.private
+            && *status == other.status
+            // This list can be long, and is usually shared. `==` would not compare the pointers of slices.
+            && (Arc::ptr_eq(dependencies, &other.dependencies) || *dependencies == other.dependencies)
+            && *create_before_destroy == other.create_before_destroy
+            && *skip_destroy == other.skip_destroy
+            && *identity == other.identity
+    }
+}
+
+/// With `Eq`, two `Arc`s of one object are equal without a comparison of its fields.
+impl Eq for Object {}
 
 /// The identity of an object.
 #[derive(Clone, PartialEq)]
@@ -281,6 +312,20 @@ impl State {
                 objects.map(move |(deposed, object)| (resource.instance(key.clone()), deposed, object))
             })
         })
+    }
+
+    /// Replaces each object by the one at its address in `other`, if they are equal. This only saves memory.
+    pub fn share_objects(&mut self, other: &State) {
+        for (address, resource) in &mut self.resources {
+            let Some(others) = other.resources.get(address) else {
+                continue;
+            };
+            for (key, instance) in &mut resource.instances {
+                if let Some(equal) = others.instances.get(key).filter(|other| **other == *instance) {
+                    instance.clone_from(equal);
+                }
+            }
+        }
     }
 
     /// Whether the state has no resources and no outputs.

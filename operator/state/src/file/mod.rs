@@ -133,6 +133,19 @@ fn read_output(name: &str, output: &Output<'_>) -> Result<OutputState, Diags> {
 /// Encodes a state file. Fails if the state cannot be represented, as with an unknown output value or attributes that
 /// are not valid JSON.
 pub fn write(state: &State, terraform_version: &str) -> Result<Vec<u8>, Diags> {
+    let mut bytes = Vec::new();
+    write_streamed(state, terraform_version, &mut |piece| {
+        bytes.extend_from_slice(piece)
+    })?;
+    Ok(bytes)
+}
+
+/// Like [`write()`], but passes the file to `sink` in pieces. After an error, the pieces must be discarded.
+pub fn write_streamed(
+    state: &State,
+    terraform_version: &str,
+    sink: &mut dyn FnMut(&[u8]),
+) -> Result<(), Diags> {
     let mut outputs = BTreeMap::new();
     for (name, output) in &state.outputs {
         outputs.insert(Cow::Borrowed(&**name), write_output(name, output)?);
@@ -153,14 +166,14 @@ pub fn write(state: &State, terraform_version: &str) -> Result<Vec<u8>, Diags> {
         resources: Some(&resources),
         check_results: check_results.filter(|results| !results.is_empty()),
     };
-    let mut writer = layout::Writer::indented();
+    let mut writer = layout::IndentedStream::new(sink);
     serde_json::to_writer(&mut writer, &file).map_err(|error| match resources.error.take() {
         Some(diags) => diags,
         None if error.is_io() => encoding_error("a value that exceeds the nesting limit").into(),
         None => encoding_error("the state").into(),
     })?;
-    writer.out.push(b'\n');
-    Ok(writer.out)
+    writer.finish();
+    Ok(())
 }
 
 fn write_output<'a>(name: &str, output: &'a OutputState) -> Result<Output<'a>, Diags> {
@@ -186,15 +199,23 @@ pub fn same_content(a: &State, b: &State) -> bool {
     if a.resources == b.resources && a.outputs == b.outputs && a.check_results == b.check_results {
         return true;
     }
-    let body = |state: &State| {
-        let shallow = State {
-            lineage: String::new(),
-            serial: 0,
-            ..state.clone()
+    // Each resource is encoded on its own, so those that are equal in both states cannot make a difference.
+    let hash = |state: &State, other: &State| {
+        let resources = state.resources.iter();
+        let differing = resources.filter(|(address, stored)| other.resources.get(*address) != Some(*stored));
+        let rest = State {
+            resources: differing
+                .map(|(address, stored)| (address.clone(), stored.clone()))
+                .collect(),
+            outputs: state.outputs.clone(),
+            check_results: state.check_results.clone(),
+            ..State::default()
         };
-        write(&shallow, "").ok()
+        let mut hasher = Sha256::new();
+        write_streamed(&rest, "", &mut |piece| hasher.update(piece)).ok()?;
+        Some(hasher.finalize())
     };
-    matches!((body(a), body(b)), (Some(a), Some(b)) if a == b)
+    matches!((hash(a, b), hash(b, a)), (Some(a), Some(b)) if a == b)
 }
 
 #[cfg(test)]

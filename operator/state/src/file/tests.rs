@@ -245,3 +245,71 @@ fn a_missing_lineage_is_derived_from_the_content() {
     assert_eq!(lineage(&deep), lineage(&deep));
     assert_ne!(lineage(&deep), lineage("{\"version\":4}"));
 }
+
+/// A state whose only resource has one instance for each ID.
+fn with_ids(ids: impl IntoIterator<Item = String>) -> State {
+    let instance =
+        |(index, id)| format!(r#"{{"index_key":{index},"attributes":{{"id":"{id}","a":[{{}},[]]}}}}"#);
+    let instances: Vec<String> = ids.into_iter().enumerate().map(instance).collect();
+    read(with_instances(&instances.join(",")).as_bytes()).unwrap()
+}
+
+#[test]
+fn a_large_state_is_written_in_small_pieces_with_the_same_layout() {
+    let state = with_ids((0..2000).map(|index| "x".repeat(index % 97)));
+    let mut pieces = Vec::new();
+    write_streamed(&state, "1.15.5", &mut |piece| pieces.push(piece.to_vec())).unwrap();
+    assert!(pieces.len() > 5 && pieces.iter().all(|piece| piece.len() < 70_000));
+    // Without characters that Go escapes, the layout is that of `serde_json`, which would also sort the members.
+    let file = String::from_utf8(pieces.concat()).unwrap();
+    let pretty = format!(
+        "{:#}\n",
+        serde_json::from_str::<serde_json::Value>(&file).unwrap()
+    );
+    let lines = |text: &str| {
+        let mut lines = Vec::from_iter(text.lines().map(|line| line.trim_end_matches(',').to_owned()));
+        lines.sort();
+        lines
+    };
+    assert!(file.len() == pretty.len() && lines(&file) == lines(&pretty));
+    assert_eq!(read(file.as_bytes()).unwrap(), state);
+}
+
+#[test]
+fn content_is_compared_by_its_encoding() {
+    let state = with_ids(["a".to_owned()]);
+    let (address, _, object) = state.objects().next().unwrap();
+    let provider = state.resources[&address.resource].provider.clone();
+    let with = |address: &str, attributes: &str| {
+        let object = crate::Object {
+            attributes: attributes.as_bytes().into(),
+            ..crate::Object::clone(object)
+        };
+        let mut changed = State {
+            serial: 9,
+            ..state.clone()
+        };
+        changed.set(&address.parse().unwrap(), None, &provider, Some(object.into()));
+        changed
+    };
+    let check = |other: State, expected| {
+        assert_eq!(
+            [same_content(&state, &other), same_content(&other, &state)],
+            [expected; 2]
+        );
+    };
+    check(with("t.n[0]", r#"{ "id": "a", "a": [{}, []] }"#), true);
+    check(with("t.n[0]", r#"{"id":"b","a":[{},[]]}"#), false);
+    check(with("t.other", "{}"), false);
+}
+
+#[test]
+fn only_equal_objects_are_shared() {
+    let other = with_ids(["a", "b"].map(String::from));
+    let mut state = with_ids(["a", "c", "d"].map(String::from));
+    let before = state.clone();
+    state.share_objects(&other);
+    let pairs = state.objects().zip(other.objects());
+    let shared = Vec::from_iter(pairs.map(|((.., one), (.., other))| Arc::ptr_eq(one, other)));
+    assert_eq!((shared, state), (vec![true, false], before));
+}
