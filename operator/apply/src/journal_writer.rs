@@ -2,9 +2,16 @@
 //!
 //! Each step queues its record, and the step that acquires the write lock writes the whole queue. After a failed write,
 //! all intents are rejected, so no new change starts. Records of completed changes stay queued and are retried.
+//!
+//! No step waits for the outcome of a change without external effects. It is encoded only when a batch includes it, and is
+//! discarded if a saved state includes it first.
 
+use std::sync::Arc;
+
+use ashlar_addr::{DeposedKey, ProviderConfig, ResourceInstance};
 use ashlar_diag::Diags;
-use ashlar_port::{Intent, Record, RunStore};
+use ashlar_port::{Intent, Outcome, Record, RunStore, Subject};
+use ashlar_state::{Object, encode_journal_object};
 use parking_lot::Mutex;
 
 pub(crate) struct JournalWriter<'a> {
@@ -13,9 +20,41 @@ pub(crate) struct JournalWriter<'a> {
     write_lock: async_lock::Mutex<()>,
 }
 
+/// An outcome that is not encoded yet. It shares its object with the state.
+pub(crate) struct ObjectOutcome {
+    pub(crate) address: ResourceInstance,
+    pub(crate) deposed: Option<DeposedKey>,
+    pub(crate) provider: ProviderConfig,
+    pub(crate) object: Option<Arc<Object>>,
+}
+
+impl ObjectOutcome {
+    pub(crate) fn encode(&self) -> Result<Record, Diags> {
+        let encode = |object| encode_journal_object(&self.address, self.deposed, &self.provider, object);
+        Ok(Record::Outcome(Outcome {
+            subject: Subject::Object(self.address.clone(), self.deposed),
+            object: self.object.as_deref().map(encode).transpose()?,
+        }))
+    }
+}
+
+enum QueuedRecord {
+    Encoded(Record),
+    WithoutEffects(ObjectOutcome),
+}
+
+impl QueuedRecord {
+    fn encode(&self) -> Result<Record, Diags> {
+        match self {
+            Self::Encoded(record) => Ok(record.clone()),
+            Self::WithoutEffects(outcome) => outcome.encode(),
+        }
+    }
+}
+
 #[derive(Default)]
 struct Queue {
-    records: Vec<Record>,
+    records: Vec<QueuedRecord>,
     /// The sequence number of the last queued record. Numbers start at 1.
     last_sequence: usize,
     /// Every record up to this sequence number is durable or was discarded.
@@ -71,10 +110,33 @@ impl<'a> JournalWriter<'a> {
 
     /// Queues a record for the next write, and returns its sequence number. No later record becomes durable before it.
     pub(crate) fn enqueue(&self, record: Record) -> usize {
+        self.queue.lock().push(QueuedRecord::Encoded(record))
+    }
+
+    /// Like [`Self::enqueue`], for the outcome of a change that had no external effects.
+    pub(crate) fn enqueue_without_effects(&self, outcome: ObjectOutcome) {
+        self.queue.lock().push(QueuedRecord::WithoutEffects(outcome));
+    }
+
+    /// Returns the last sequence number if all unwritten records are outcomes without effects. A save that starts now can
+    /// take their place: see [`Self::discard_saved`].
+    ///
+    /// Crash safety: if a later record causes them to be written after all, they can be replayed over the saved state,
+    /// because each only sets an object. That is not true of a move.
+    pub(crate) fn replaceable_by_save(&self) -> Option<usize> {
+        let queue = self.queue.lock();
+        let has_no_effects = |record: &QueuedRecord| matches!(record, QueuedRecord::WithoutEffects(_));
+        (queue.is_idle() && queue.records.iter().all(has_no_effects)).then_some(queue.last_sequence)
+    }
+
+    /// Discards the records up to a result of [`Self::replaceable_by_save`], unless a write has taken them since.
+    pub(crate) fn discard_saved(&self, sequence: usize) {
         let mut queue = self.queue.lock();
-        queue.records.push(record);
-        queue.last_sequence += 1;
-        queue.last_sequence
+        if queue.is_idle() && queue.processed < sequence {
+            let count = sequence - queue.processed;
+            queue.records.drain(..count);
+            queue.processed = sequence;
+        }
     }
 
     /// Writes the whole queue, unless another step has already written the record with this sequence number.
@@ -90,7 +152,11 @@ impl<'a> JournalWriter<'a> {
             }
             (std::mem::take(&mut queue.records), queue.last_sequence)
         };
-        let result = self.store.journal(records.clone()).await;
+        let encoded: Result<Vec<Record>, Diags> = records.iter().map(QueuedRecord::encode).collect();
+        let result = match encoded {
+            Ok(encoded) => self.store.journal(encoded).await,
+            Err(diags) => Err(diags),
+        };
         let mut queue = self.queue.lock();
         match result {
             Ok(()) => {
@@ -124,15 +190,26 @@ impl<'a> JournalWriter<'a> {
 }
 
 impl Queue {
+    fn push(&mut self, record: QueuedRecord) -> usize {
+        self.records.push(record);
+        self.last_sequence += 1;
+        self.last_sequence
+    }
+
+    /// Whether no write has failed or is in progress, so that `records` are exactly those after `processed`.
+    fn is_idle(&self) -> bool {
+        self.failure.is_none() && self.processed + self.records.len() == self.last_sequence
+    }
+
     /// The changes of these intents will not start. Writing the intents later would report them as uncertain.
     fn discard_intents(&mut self) {
-        self.records.retain(|record| !matches!(record, Record::Intent(_)));
+        self.records
+            .retain(|record| !matches!(record, QueuedRecord::Encoded(Record::Intent(_))));
     }
 }
 
 #[cfg(test)]
 mod tests {
-    use ashlar_port::{Outcome, Subject};
     use futures::executor::block_on;
 
     use super::*;
@@ -172,6 +249,39 @@ mod tests {
             assert!(journal.write_intent(intent("t.d")).await.is_err());
             journal.write_record(outcome("t.e")).await;
             assert_eq!(store.journal_summary(), "t.a? t.a t.c t.e");
+        });
+    }
+
+    #[test]
+    fn a_save_replaces_only_outcomes_without_effects_that_no_write_has_taken() {
+        let store = FakeStore::default();
+        let journal = JournalWriter::new(&store);
+        let enqueue = |address: &str| {
+            journal.enqueue_without_effects(ObjectOutcome {
+                address: address.parse().unwrap(),
+                deposed: None,
+                provider: "provider[\"h.example/n/t\"]".parse().unwrap(),
+                object: None,
+            });
+            journal.replaceable_by_save()
+        };
+        block_on(async {
+            let saved = enqueue("t.saved").unwrap();
+            let overtaken = enqueue("t.a").unwrap();
+            journal.discard_saved(saved);
+            let during_write = async {
+                assert_eq!(enqueue("t.c"), None);
+                journal.discard_saved(overtaken);
+            };
+            futures::join!(journal.write_record(outcome("t.b")), during_write);
+            journal.discard_saved(overtaken);
+            journal.enqueue(outcome("t.d"));
+            assert_eq!(journal.replaceable_by_save(), None);
+            journal.flush().await;
+            assert_eq!(
+                (&*store.journal_summary(), journal.durable_count()),
+                ("t.a t.b t.c t.d", 4)
+            );
         });
     }
 

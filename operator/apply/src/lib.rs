@@ -6,7 +6,8 @@
 //! 1. Plan the instance again with the values that are now known, and compare the result with the approved change.
 //! 2. Write the intent to the journal.
 //! 3. Call the provider and check its response.
-//! 4. Write the outcome to the journal and schedule a state save.
+//! 4. Write the outcome to the journal and schedule a state save. The outcome of a change without external effects is
+//!    not written if a save includes it first.
 //!
 //! | Module (imports only those below it) | Responsibility |
 //! |---|---|

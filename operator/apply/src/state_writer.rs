@@ -8,11 +8,14 @@ use std::sync::Arc;
 
 use ashlar_addr::{DeposedKey, ProviderConfig, ResourceInstance};
 use ashlar_diag::{Diag, Diags};
-use ashlar_port::{DeposedKeyChange, HostServices, Outcome, Record, RunStore, Subject};
+use ashlar_port::{DeposedKeyChange, HostServices, Record, RunStore, StateEncoder};
 use ashlar_state::{Object, State};
 use parking_lot::Mutex;
 
-use crate::{Persistence, journal_writer::JournalWriter};
+use crate::{
+    Persistence,
+    journal_writer::{JournalWriter, ObjectOutcome},
+};
 
 /// The longest pause between two saves, and the delay before a retry.
 const MAX_SAVE_DELAY_MS: u64 = 5_000;
@@ -28,7 +31,8 @@ pub(crate) struct StateWriter<'a> {
 
 #[derive(Default)]
 struct Inner {
-    state: State,
+    /// Shared with a save while it is encoded.
+    state: Arc<State>,
     dirty: bool,
     /// The earliest start of the next save, in monotonic milliseconds.
     not_before: u64,
@@ -48,7 +52,7 @@ impl<'a> StateWriter<'a> {
         dirty: bool,
     ) -> Self {
         let inner = Inner {
-            state,
+            state: Arc::new(state),
             dirty,
             ..Inner::default()
         };
@@ -77,11 +81,13 @@ impl<'a> StateWriter<'a> {
     /// Modifies the state without a journal record. A crash before the next save loses the modification.
     pub(crate) fn update(&self, update: impl FnOnce(&mut State)) {
         let mut inner = self.inner.lock();
-        update(&mut inner.state);
+        update(Arc::make_mut(&mut inner.state));
         inner.dirty = true;
     }
 
     /// Records the result of a provider call in the state and the journal. An `object` of `None` removes the object.
+    ///
+    /// Waits for the journal write only if the change had external effects.
     pub(crate) async fn record_outcome(
         &self,
         address: &ResourceInstance,
@@ -90,29 +96,21 @@ impl<'a> StateWriter<'a> {
         object: Option<Arc<Object>>,
         has_effects: bool,
     ) -> Result<(), Diags> {
-        let bytes = object
-            .as_ref()
-            .map(|object| ashlar_state::encode_journal_object(address, deposed, provider, object))
-            .transpose()?;
-        let record = Record::Outcome(Outcome {
-            subject: Subject::Object(address.clone(), deposed),
-            object: bytes,
-        });
+        let outcome = ObjectOutcome {
+            address: address.clone(),
+            deposed,
+            provider: provider.clone(),
+            object: object.clone(),
+        };
+        let record = has_effects.then(|| outcome.encode()).transpose()?;
         // Crash safety: update the state first. A save lets the store drop every durable record, so the state must
         // contain a change before its record can become durable.
         self.update(|state| state.set(address, deposed, provider, object));
-        self.record(record, has_effects).await;
-        Ok(())
-    }
-
-    /// Waits for the journal write only if the change had external effects. Other records are written with the next
-    /// batch.
-    async fn record(&self, record: Record, has_effects: bool) {
-        if has_effects {
-            self.journal.write_record(record).await;
-        } else {
-            self.journal.enqueue(record);
+        match record {
+            Some(record) => self.journal.write_record(record).await,
+            None => self.journal.enqueue_without_effects(outcome),
         }
+        Ok(())
     }
 
     /// Deposes an object or restores it. A single record covers the move, so a crash neither duplicates nor loses the
@@ -136,7 +134,11 @@ impl<'a> StateWriter<'a> {
             to,
             object,
         };
-        self.record(Record::Moved(moved), has_effects).await;
+        if has_effects {
+            self.journal.write_record(Record::Moved(moved)).await;
+        } else {
+            self.journal.enqueue(Record::Moved(moved));
+        }
         Ok(())
     }
 
@@ -153,40 +155,50 @@ impl<'a> StateWriter<'a> {
             .then(|| inner.not_before.saturating_sub(self.host.monotonic_ms()))
     }
 
-    /// Flushes the journal and saves the current state.
+    /// Saves the current state. Each queued record is then in the saved state or the journal, unless that write fails too.
     pub(crate) async fn save(&self) {
-        self.journal.flush().await;
-        let started = self.host.monotonic_ms();
-        // Crash safety: count the durable records before encoding the state, so that it contains all that it covers.
-        let covered = self.journal.durable_count();
-        let bytes = {
-            let mut inner = self.inner.lock();
-            inner.dirty = false;
-            inner.state.serial += 1;
-            ashlar_state::write(&inner.state, self.version)
-        };
-        let result = match bytes {
-            Ok(bytes) => self.store.save(bytes, covered).await,
-            Err(diags) => Err(diags),
-        };
-        let ended = self.host.monotonic_ms();
-        {
-            let mut inner = self.inner.lock();
-            let pause = match &result {
-                Ok(()) => ended.saturating_sub(started) * 4,
-                Err(_) => MAX_SAVE_DELAY_MS,
-            };
-            inner.not_before = ended + pause.min(MAX_SAVE_DELAY_MS);
-            inner.dirty |= result.is_err();
-            inner.failed |= result.is_err();
-            inner.last_error = result.err();
-            if inner.last_error.is_some() {
-                return;
-            }
+        let replaced = self.journal.replaceable_by_save();
+        if replaced.is_none() {
+            self.journal.flush().await;
         }
-        // The store works, so retry any unwritten outcomes. Without them, their intents would be reported as uncertain
-        // even though the state contains the results.
-        self.journal.flush().await;
+        let started = self.host.monotonic_ms();
+        // Crash safety: count the durable records before taking the state, so that it contains all that it covers.
+        let covered = self.journal.durable_count();
+        let encoder = self.start_save();
+        let result = self.store.save_streamed(encoder, covered).await;
+        let is_saved = result.is_ok();
+        self.finish_save(result, started);
+        if let Some(sequence) = replaced.filter(|_| is_saved) {
+            self.journal.discard_saved(sequence);
+        }
+        // If the store works, retry any unwritten outcomes. Without them, their intents would be reported as uncertain
+        // even though the state contains the results. If the save failed, write the records that it was to replace.
+        if is_saved || replaced.is_some() {
+            self.journal.flush().await;
+        }
+    }
+
+    /// Increments the serial, and returns an encoder of the state as it is now.
+    fn start_save(&self) -> StateEncoder {
+        let mut inner = self.inner.lock();
+        inner.dirty = false;
+        Arc::make_mut(&mut inner.state).serial += 1;
+        let (state, version) = (inner.state.clone(), self.version.to_owned());
+        Box::new(move |sink| ashlar_state::write_streamed(&state, &version, sink))
+    }
+
+    /// Records the result of a save, and schedules the next one.
+    fn finish_save(&self, result: Result<(), Diags>, started: u64) {
+        let ended = self.host.monotonic_ms();
+        let pause = match &result {
+            Ok(()) => ended.saturating_sub(started) * 4,
+            Err(_) => MAX_SAVE_DELAY_MS,
+        };
+        let mut inner = self.inner.lock();
+        inner.not_before = ended + pause.min(MAX_SAVE_DELAY_MS);
+        inner.dirty |= result.is_err();
+        inner.failed |= result.is_err();
+        inner.last_error = result.err();
     }
 
     /// Saves the remaining changes. Returns the state, where it was stored, and any storage diagnostics.
@@ -210,7 +222,7 @@ impl<'a> StateWriter<'a> {
             (None, None) if inner.failed => delayed_save_warning(&Diags::new()),
             (None, None) => Diags::new(),
         };
-        (inner.state, persistence, diags)
+        (Arc::unwrap_or_clone(inner.state), persistence, diags)
     }
 }
 
@@ -284,6 +296,27 @@ mod tests {
             record_create(&state_writer, "t.b").await;
             assert_eq!(store.journal_summary(), "t.a t.b");
         });
+    }
+
+    #[test]
+    fn an_outcome_without_effects_is_journaled_only_if_the_save_fails() {
+        for (fails, saved, journal, expected) in [
+            (false, "1 t.a", "", Persistence::State),
+            (true, "", "t.a", Persistence::Journal),
+        ] {
+            let store = FakeStore::default();
+            let state_writer = state_writer(&store);
+            let provider = "provider[\"terraform.io/builtin/terraform\"]".parse().unwrap();
+            block_on(async {
+                state_writer
+                    .record_outcome(&"t.a".parse().unwrap(), None, &provider, Some(object("a")), false)
+                    .await
+                    .unwrap();
+                store.fail(usize::from(fails));
+                assert_eq!(state_writer.finish().await.1, expected);
+            });
+            assert_eq!((&*store.saved(), &*store.journal_summary()), (saved, journal));
+        }
     }
 
     #[test]
