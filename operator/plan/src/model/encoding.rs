@@ -1,10 +1,10 @@
 //! Serializes paths, and values with their types and marks. Stored plans and hashes depend on the exact encoding.
 
 use ashlar_diag::{Diag, Diags};
-use ashlar_value::{Marks, Path, PathStep, Value, json, msgpack};
+use ashlar_value::{Marks, Path, PathStep, Type, Value, json, msgpack};
 use serde::{Deserialize, Serialize};
 
-#[derive(Serialize, Deserialize)]
+#[derive(PartialEq, Serialize, Deserialize)]
 pub(crate) struct ValueWire {
     #[serde(with = "serde_bytes")]
     pub(crate) ty: Vec<u8>,
@@ -15,7 +15,7 @@ pub(crate) struct ValueWire {
 
 pub(crate) type PathWire = Vec<PathStepWire>;
 
-#[derive(Serialize, Deserialize)]
+#[derive(PartialEq, Serialize, Deserialize)]
 pub(crate) enum PathStepWire {
     Attr(String),
     Key(String),
@@ -48,8 +48,16 @@ pub(crate) fn encode_value(value: &Value) -> Result<ValueWire, Diags> {
 }
 
 pub(crate) fn decode_value(wire: &ValueWire) -> Result<Value, Diags> {
-    let ty = json::type_from_text(&wire.ty).map_err(|error| corrupt_plan_error(&error.message))?;
-    let value = msgpack::decode(&wire.data, &ty).map_err(|error| corrupt_plan_error(&error.message))?;
+    decode_value_as(wire, &decode_type(wire)?)
+}
+
+pub(crate) fn decode_type(wire: &ValueWire) -> Result<Type, Diags> {
+    json::type_from_text(&wire.ty).map_err(|error| corrupt_plan_error(&error.message))
+}
+
+/// `ty` must equal the result of [`decode_type`].
+pub(crate) fn decode_value_as(wire: &ValueWire, ty: &Type) -> Result<Value, Diags> {
+    let value = msgpack::decode(&wire.data, ty).map_err(|error| corrupt_plan_error(&error.message))?;
     let mut marks = Vec::with_capacity(wire.marks.len());
     for (path, sensitive, ephemeral) in &wire.marks {
         let sensitive = if *sensitive { Marks::SENSITIVE } else { Marks::NONE };

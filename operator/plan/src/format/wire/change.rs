@@ -1,8 +1,12 @@
 //! The stored form of resource changes, output changes and action invocations.
 
-use ashlar_addr::ResourceInstance;
+use std::collections::HashMap;
+
+use ashlar_addr::{ProviderConfig, ResourceInstance};
 use ashlar_config::TriggerEvent;
 use ashlar_diag::Diags;
+use ashlar_value::{Type, Value};
+use foldhash::fast::RandomState;
 use serde::{Deserialize, Serialize};
 
 use super::{
@@ -12,7 +16,8 @@ use super::{
 use crate::model::{
     Action, Change, DeferredChange, DeferredReason, Importing, Invocation, OutputChange, Reason, Trigger,
     encoding::{
-        PathWire, ValueWire, corrupt_plan_error, decode_path, decode_value, encode_path, encode_value,
+        PathWire, ValueWire, corrupt_plan_error, decode_path, decode_type, decode_value, decode_value_as,
+        encode_path, encode_value,
     },
 };
 
@@ -136,12 +141,6 @@ pub(super) fn encode_change(change: &Change) -> Result<ChangeWire, Diags> {
     })
 }
 
-pub(super) fn decode_changes(wires: Vec<ChangeWire>) -> Result<Vec<Change>, Diags> {
-    let mut lists = DependencyCache::default();
-    let change = |wire: ChangeWire| decode_change(parse(&wire.address)?, &wire, &mut lists);
-    wires.into_iter().map(change).collect()
-}
-
 pub(super) fn encode_deferred(deferred: &DeferredChange) -> Result<(u8, ChangeWire), Diags> {
     Ok((
         encode_variant(&DeferredReason::ALL, &deferred.reason),
@@ -151,50 +150,96 @@ pub(super) fn encode_deferred(deferred: &DeferredChange) -> Result<(u8, ChangeWi
 
 pub(super) fn decode_deferred((reason, wire): &(u8, ChangeWire)) -> Result<DeferredChange, Diags> {
     let address = ResourceInstance::parse_with_wildcards(&wire.address);
+    let address = address.map_err(|error| corrupt_plan_error(&error.to_string()))?;
     Ok(DeferredChange {
         reason: decode_variant(&DeferredReason::ALL, *reason)?,
-        change: decode_change(
-            address.map_err(|error| corrupt_plan_error(&error.to_string()))?,
-            wire,
-            &mut DependencyCache::default(),
-        )?,
+        change: ChangeDecoder::default().decode_at(address, wire)?,
     })
 }
 
-fn decode_change(
-    address: ResourceInstance,
-    wire: &ChangeWire,
-    lists: &mut DependencyCache,
-) -> Result<Change, Diags> {
-    Ok(Change {
-        address,
-        deposed: wire.deposed.map(ashlar_addr::DeposedKey),
-        previous_address: wire.previous_address.as_deref().map(parse).transpose()?,
-        importing: match &wire.importing {
-            None => None,
-            Some(ImportingWire::Id(id)) => Some(Importing::Id(decode_value(id)?)),
-            Some(ImportingWire::Identity(identity)) => Some(Importing::Identity(decode_value(identity)?)),
-        },
-        provider: parse(&wire.provider)?,
-        action: decode_variant(&ACTIONS, wire.action)?,
-        reason: wire
-            .reason
-            .map(|reason| decode_variant(&REASONS, reason))
-            .transpose()?,
-        before: decode_value(&wire.before)?,
-        after: decode_value(&wire.after)?,
-        replace_paths: wire
-            .replace_paths
-            .iter()
-            .map(decode_path)
-            .collect::<Result<_, _>>()?,
-        private: wire.private.clone().into(),
-        before_identity: wire.before_identity.as_ref().map(decode_value).transpose()?,
-        after_identity: wire.after_identity.as_ref().map(decode_value).transpose()?,
-        depose_as: wire.depose_as.map(ashlar_addr::DeposedKey),
-        dependencies: lists.parse(&wire.dependencies)?,
-        create_before_destroy: wire.create_before_destroy,
-    })
+/// Decodes changes so that they share the parts that they repeat.
+#[derive(Default)]
+pub(super) struct ChangeDecoder {
+    dependencies: DependencyCache,
+    providers: HashMap<String, ProviderConfig, RandomState>,
+    /// Recent types, by their text. Values take their attribute names from them.
+    types: HashMap<Vec<u8>, Type, RandomState>,
+}
+
+impl ChangeDecoder {
+    /// Changes are sorted by address, so those with one type are usually close together.
+    const MAX_TYPES: usize = 256;
+
+    pub(super) fn decode(&mut self, wire: &ChangeWire) -> Result<Change, Diags> {
+        self.decode_at(parse(&wire.address)?, wire)
+    }
+
+    fn decode_at(&mut self, address: ResourceInstance, wire: &ChangeWire) -> Result<Change, Diags> {
+        let before = self.value(&wire.before)?;
+        let after = match wire.after == wire.before {
+            true => before.clone(),
+            false => self.value(&wire.after)?,
+        };
+        let mut identity = |wire: &Option<ValueWire>| wire.as_ref().map(|wire| self.value(wire)).transpose();
+        let before_identity = identity(&wire.before_identity)?;
+        let after_identity = match wire.after_identity == wire.before_identity {
+            true => before_identity.clone(),
+            false => identity(&wire.after_identity)?,
+        };
+        Ok(Change {
+            address,
+            deposed: wire.deposed.map(ashlar_addr::DeposedKey),
+            previous_address: wire.previous_address.as_deref().map(parse).transpose()?,
+            importing: match &wire.importing {
+                None => None,
+                Some(ImportingWire::Id(id)) => Some(Importing::Id(decode_value(id)?)),
+                Some(ImportingWire::Identity(identity)) => Some(Importing::Identity(decode_value(identity)?)),
+            },
+            provider: self.provider(&wire.provider)?,
+            action: decode_variant(&ACTIONS, wire.action)?,
+            reason: wire
+                .reason
+                .map(|reason| decode_variant(&REASONS, reason))
+                .transpose()?,
+            before,
+            after,
+            replace_paths: wire
+                .replace_paths
+                .iter()
+                .map(decode_path)
+                .collect::<Result<_, _>>()?,
+            private: wire.private.clone().into(),
+            before_identity,
+            after_identity,
+            depose_as: wire.depose_as.map(ashlar_addr::DeposedKey),
+            dependencies: self.dependencies.parse(&wire.dependencies)?,
+            create_before_destroy: wire.create_before_destroy,
+        })
+    }
+
+    fn provider(&mut self, text: &str) -> Result<ProviderConfig, Diags> {
+        if let Some(provider) = self.providers.get(text) {
+            return Ok(provider.clone());
+        }
+        Ok(self
+            .providers
+            .entry(text.to_owned())
+            .or_insert(parse(text)?)
+            .clone())
+    }
+
+    fn value(&mut self, wire: &ValueWire) -> Result<Value, Diags> {
+        if let Some(ty) = self.types.get(&wire.ty) {
+            return decode_value_as(wire, ty);
+        }
+        if self.types.len() == Self::MAX_TYPES {
+            self.types.clear();
+        }
+        decode_value_as(
+            wire,
+            self.types.entry(wire.ty.clone()).or_insert(decode_type(wire)?),
+        )
+    }
 }
 
 pub(super) fn encode_invocation(invocation: &Invocation) -> Result<InvocationWire, Diags> {

@@ -3,7 +3,7 @@
 //! The model's types do not implement serde traits, so changing them does not change the format. The bytes contain
 //! secrets in plain text, which the caller must protect. A plan with another format version is rejected.
 
-use std::{collections::BTreeMap, sync::Arc};
+use std::{cell::Cell, collections::BTreeMap, mem::take, sync::Arc};
 
 use ashlar_diag::{Diag, Diags};
 use ashlar_state::State;
@@ -11,20 +11,24 @@ use ashlar_value::Dialect;
 use serde::{Deserialize, Serialize};
 
 use crate::model::{
-    CallSite, Check, CheckStatus, FunctionResults, LocalFiles, Mode, Options, PackagePin, Plan, ProviderPin,
-    Selection, Step, StepId,
+    CallSite, Change, Check, CheckStatus, FunctionResults, LocalFiles, Mode, Options, PackagePin, Plan,
+    ProviderPin, Selection, Step, StepId,
     encoding::{ValueWire, corrupt_plan_error, decode_value, encode_value},
 };
 
 mod change;
+mod change_list;
 mod convert;
 mod dependencies;
 mod op;
+#[cfg(test)]
+mod tests;
 
 use change::{
-    ChangeWire, InvocationWire, OutputWire, decode_changes, decode_deferred, decode_invocation,
-    decode_output, encode_change, encode_deferred, encode_invocation, encode_output,
+    ChangeDecoder, ChangeWire, InvocationWire, OutputWire, decode_deferred, decode_invocation, decode_output,
+    encode_change, encode_deferred, encode_invocation, encode_output,
 };
+use change_list::{ChangeListEncoder, DecodedChanges};
 use convert::{
     decode_map, decode_module, decode_variant, encode_map, encode_module, encode_variant, parse, parse_all,
     to_strings,
@@ -38,8 +42,9 @@ const FORMAT_VERSION: u32 = 8;
 /// their own limit.
 const MAX_DEPTH: usize = 64;
 
+/// `C` converts a sequence of [`ChangeWire`]s.
 #[derive(Serialize, Deserialize)]
-struct PlanWire {
+struct PlanWire<'a, C> {
     format: u32,
     mode: u8,
     refresh: bool,
@@ -51,12 +56,12 @@ struct PlanWire {
     modules: Vec<(Vec<String>, String)>,
     packages: Vec<(Vec<String>, PackageWire)>,
     variables: Vec<(String, ValueWire)>,
-    #[serde(with = "serde_bytes")]
-    previous_state: Vec<u8>,
-    #[serde(with = "serde_bytes")]
-    prior_state: Vec<u8>,
-    changes: Vec<ChangeWire>,
-    drift: Vec<ChangeWire>,
+    #[serde(borrow, with = "serde_bytes")]
+    previous_state: &'a [u8],
+    #[serde(borrow, with = "serde_bytes")]
+    prior_state: &'a [u8],
+    changes: C,
+    drift: C,
     outputs: Vec<(String, OutputWire)>,
     checks: Vec<(String, u8, Vec<String>, bool)>,
     steps: Vec<(OpWire, Vec<u32>)>,
@@ -142,6 +147,39 @@ pub fn check(plan: &Plan, terraform_version: &str) -> Result<(), Diags> {
         .map_err(write_error)
 }
 
+/// Returns the result of encoding and decoding a plan, without ever holding its stored form.
+///
+/// The stored form omits details of values, such as the precision of numbers. An apply must not depend on whether its plan was saved.
+pub fn round_trip(mut plan: Plan, terraform_version: &str) -> Result<Plan, Diags> {
+    // Objects and steps are stored without loss, so it is enough to check that new objects can be stored.
+    if plan.prior_state.resources != plan.previous_state.resources {
+        ashlar_state::write_streamed(&plan.prior_state, terraform_version, &mut |_| {})
+            .map_err(write_error)?;
+    }
+    let resources = [&mut plan.previous_state, &mut plan.prior_state].map(|state| take(&mut state.resources));
+    let (changes, drift, steps) = (
+        take(&mut plan.changes),
+        take(&mut plan.drift),
+        take(&mut plan.steps),
+    );
+    let mut decoded = Plan {
+        changes: round_trip_changes(changes)?,
+        drift: round_trip_changes(drift)?,
+        steps,
+        ..decode(&encode(&plan, terraform_version)?)?
+    };
+    [decoded.previous_state.resources, decoded.prior_state.resources] = resources;
+    Ok(decoded)
+}
+
+fn round_trip_changes(mut changes: Vec<Change>) -> Result<Vec<Change>, Diags> {
+    let mut decoder = ChangeDecoder::default();
+    for change in &mut changes {
+        *change = decoder.decode(&encode_change(change).map_err(write_error)?)?;
+    }
+    Ok(changes)
+}
+
 fn write_error(errors: Diags) -> Diags {
     errors.map(|error| {
         let detail = format!("The plan cannot be saved or applied: {}", error.detail);
@@ -151,10 +189,10 @@ fn write_error(errors: Diags) -> Diags {
 
 fn write(plan: &Plan, terraform_version: &str) -> Result<Vec<u8>, Diags> {
     let previous_state = ashlar_state::write(&plan.previous_state, terraform_version)?;
-    let prior_state = match plan.prior_state == plan.previous_state {
-        true => previous_state.clone(),
-        false => ashlar_state::write(&plan.prior_state, terraform_version)?,
-    };
+    let refreshed_state = (plan.prior_state != plan.previous_state)
+        .then(|| ashlar_state::write(&plan.prior_state, terraform_version))
+        .transpose()?;
+    let error = &Cell::new(None);
     let wire = PlanWire {
         format: FORMAT_VERSION,
         mode: encode_variant(&MODES, &plan.options.mode),
@@ -180,15 +218,21 @@ fn write(plan: &Plan, terraform_version: &str) -> Result<Vec<u8>, Diags> {
             .map(|(path, pin)| (encode_module(path), encode_package(pin.clone())))
             .collect(),
         variables: encode_map(&plan.variables, encode_value)?,
-        previous_state,
-        prior_state,
-        changes: plan.changes.iter().map(encode_change).collect::<Result<_, _>>()?,
+        previous_state: &previous_state,
+        prior_state: refreshed_state.as_ref().unwrap_or(&previous_state),
+        changes: ChangeListEncoder {
+            changes: &plan.changes,
+            error,
+        },
         deferred: plan
             .deferred
             .iter()
             .map(encode_deferred)
             .collect::<Result<_, _>>()?,
-        drift: plan.drift.iter().map(encode_change).collect::<Result<_, _>>()?,
+        drift: ChangeListEncoder {
+            changes: &plan.drift,
+            error,
+        },
         outputs: encode_map(&plan.outputs, encode_output)?,
         checks: plan
             .checks
@@ -237,14 +281,19 @@ fn write(plan: &Plan, terraform_version: &str) -> Result<Vec<u8>, Diags> {
             .map(|(module, names)| (module.to_string(), to_strings(names)))
             .collect(),
     };
-    rmp_serde::to_vec(&wire).map_err(|error| corrupt_plan_error(&error.to_string()))
+    rmp_serde::to_vec(&wire).map_err(|cause| {
+        error
+            .take()
+            .unwrap_or_else(|| corrupt_plan_error(&cause.to_string()))
+    })
 }
 
 /// Reads a plan.
 pub fn decode(bytes: &[u8]) -> Result<Plan, Diags> {
     let mut reader = rmp_serde::Deserializer::from_read_ref(bytes);
     reader.set_max_depth(MAX_DEPTH);
-    let wire = PlanWire::deserialize(&mut reader).map_err(|error| corrupt_plan_error(&error.to_string()))?;
+    let wire = PlanWire::<DecodedChanges>::deserialize(&mut reader)
+        .map_err(|error| corrupt_plan_error(&error.to_string()))?;
     if wire.format != FORMAT_VERSION {
         return Err(corrupt_plan_error(&format!(
             "its format version is {}, but version {FORMAT_VERSION} is required",
@@ -281,12 +330,12 @@ pub fn decode(bytes: &[u8]) -> Result<Plan, Diags> {
     let mut functions = FunctionResults::from_bytes(&wire.functions)
         .ok_or_else(|| corrupt_plan_error("the recorded function results are truncated"))?;
     functions.local_files = wire.local_files.map(decode_local_files);
-    let previous_state = ashlar_state::read(&wire.previous_state)?;
-    let prior_state = match wire.prior_state == wire.previous_state {
+    let previous_state = ashlar_state::read(wire.previous_state)?;
+    let mut prior_state = match wire.prior_state == wire.previous_state {
         true => previous_state.clone(),
-        false => ashlar_state::read(&wire.prior_state)?,
+        false => ashlar_state::read(wire.prior_state)?,
     };
-    drop((wire.previous_state, wire.prior_state));
+    prior_state.share_objects(&previous_state);
     Ok(Plan {
         options: Options {
             mode: decode_variant(&MODES, wire.mode)?,
@@ -320,13 +369,13 @@ pub fn decode(bytes: &[u8]) -> Result<Plan, Diags> {
         variables,
         previous_state,
         prior_state,
-        changes: decode_changes(wire.changes)?,
+        changes: wire.changes.0?,
         deferred: wire
             .deferred
             .iter()
             .map(decode_deferred)
             .collect::<Result<_, _>>()?,
-        drift: decode_changes(wire.drift)?,
+        drift: wire.drift.0?,
         outputs,
         checks,
         steps: steps.collect::<Result<_, Diags>>()?,

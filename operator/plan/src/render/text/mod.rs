@@ -29,6 +29,9 @@ use crate::{
     render::show::{Counts, is_visible},
 };
 
+/// The size at which [`render_streamed`] passes on its text.
+const PIECE_BYTES: usize = 64 << 10;
+
 /// The legend, in Terraform's order.
 const LEGEND: [(Action, &str); 8] = [
     (Action::Create, "create"),
@@ -49,6 +52,19 @@ pub fn render(plan: &Plan, schemas: &Schemas, style: Style) -> String {
 
 /// Like [`render`], but uses the plan's configuration, if given, to omit drift that no planned change refers to.
 pub fn render_with_config(plan: &Plan, config: Option<&Tree>, schemas: &Schemas, style: Style) -> String {
+    let mut text = String::new();
+    render_streamed(plan, config, schemas, style, &mut |piece| text.push_str(piece));
+    text
+}
+
+/// Like [`render_with_config`], but passes the text to `sink` in pieces that consist of whole lines.
+pub fn render_streamed(
+    plan: &Plan,
+    config: Option<&Tree>,
+    schemas: &Schemas,
+    style: Style,
+    sink: &mut dyn FnMut(&str),
+) {
     let painter = Painter(style);
     let changes: Vec<_> = plan.changes.iter().filter(|change| is_visible(change)).collect();
     let legend: String = LEGEND
@@ -77,6 +93,10 @@ pub fn render_with_config(plan: &Plan, config: Option<&Tree>, schemas: &Schemas,
             let content = schema_of(change, schemas).map(|schema| compare::change(change, &schema.block));
             out.push_str(&resource::render(change, content.as_ref(), Origin::Plan, painter));
             action::write_triggered(plan, change, schemas, painter, &mut out);
+            if out.len() >= PIECE_BYTES {
+                sink(&out);
+                out.clear();
+            }
         }
         out.push_str(&action::render_direct(plan, schemas, painter));
         let _ = writeln!(out, "\n{} {}", painter.bold("Plan:"), Counts::of(plan));
@@ -89,7 +109,7 @@ pub fn render_with_config(plan: &Plan, config: Option<&Tree>, schemas: &Schemas,
         }
     }
     write_deferred(plan, painter, &mut out);
-    out
+    sink(&out);
 }
 
 /// Says why a plan has no changes, unless the drift section does.

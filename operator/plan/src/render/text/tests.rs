@@ -35,6 +35,29 @@ const FULL: &str = r#"{"id": "pot-1", "name": "a", "size": 12, "fired": true, "p
     "rule": [{"port": 80, "via": "tcp"}], "zone": {"z": {"port": 1}}}"#;
 
 #[test]
+fn a_large_plan_is_rendered_in_small_pieces() {
+    let creations = |count| plan(vec![change("kiln_pot.a", Action::Create, "", FULL); count]);
+    let mut pieces = Vec::new();
+    render_streamed(&creations(500), None, &schemas(), Style::Plain, &mut |piece| {
+        pieces.push(piece.to_owned())
+    });
+    assert!(
+        pieces.len() > 2
+            && pieces
+                .iter()
+                .all(|piece| piece.len() < 70_000 && piece.ends_with('\n'))
+    );
+    let one = render(&creations(1), &schemas(), Style::Plain);
+    let diff = &one[one.find("\n  # kiln_pot.a").unwrap()..one.find("\nPlan:").unwrap()];
+    assert!(
+        pieces.concat()
+            == one
+                .replace(diff, &diff.repeat(500))
+                .replace("1 to add", "500 to add")
+    );
+}
+
+#[test]
 fn creation_shows_all_that_is_set() {
     let after = FULL.replace("pot-1", "?");
     let mut with_data = change(
