@@ -203,9 +203,10 @@ fn is_release(plan: &Plan, id: StepId) -> bool {
 fn step_graph(plan: &Plan) -> Graph<StepId> {
     let mut graph = Graph::new();
     for (step, id) in plan.steps.iter().zip(0..) {
-        graph.add(StepId(id));
+        let node = graph.insert(StepId(id));
         for after in &step.after {
-            graph.depend(StepId(id), *after);
+            let dependency = graph.index_of(after).unwrap_or_else(|| graph.insert(*after));
+            graph.link(node, dependency);
         }
     }
     graph

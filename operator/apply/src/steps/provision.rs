@@ -58,7 +58,9 @@ impl ApplyContext<'_> {
         let resource = change.address.resource.config();
         let tree = self.engine.tree;
         let declared = tree.resource(&resource).zip(tree.members.get(&resource.module));
-        let (member, provisioners, connection) = match (declared, tree.removed(&resource)) {
+        // Finding a `removed` block takes time in proportion to the number of modules.
+        let removed = declared.is_none().then(|| tree.removed(&resource)).flatten();
+        let (member, provisioners, connection) = match (declared, removed) {
             (Some((config, member)), _) => (member, &config.provisioners, config.connection.as_ref()),
             (None, Some((member, removed))) => (member, &removed.provisioners, removed.connection.as_ref()),
             (None, None) => return diags,

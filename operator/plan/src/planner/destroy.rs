@@ -3,7 +3,7 @@
 //! Behavior reference: Terraform `internal/terraform/context_plan.go`.
 
 use std::{
-    collections::{BTreeMap, HashSet},
+    collections::{BTreeMap, HashMap, HashSet},
     hash::Hash,
     sync::Arc,
 };
@@ -45,7 +45,7 @@ pub(crate) fn objects_to_destroy(
     let graph = destruction_order(state, keys(), extra_dependencies);
     let named = graph.nodes().filter(|node| match node {
         DestroyNode::Object(key) => selection.includes_directly(&key.0) != selection.targets.is_empty(),
-        DestroyNode::Dependents(..) => false,
+        DestroyNode::Dependents(..) | DestroyNode::Peers(_) => false,
     });
     let reached = if selection.targets.is_empty() {
         graph.transitive_dependents(named)
@@ -57,7 +57,7 @@ pub(crate) fn objects_to_destroy(
     removed
         .filter_map(|node| match node {
             DestroyNode::Object(key) => Some((**key).clone()),
-            DestroyNode::Dependents(..) => None,
+            DestroyNode::Dependents(..) | DestroyNode::Peers(_) => None,
         })
         .collect()
 }
@@ -68,6 +68,8 @@ enum DestroyNode {
     Object(Box<ObjectKey>),
     /// All objects that depend on a resource, in one instance of its module or outside of it.
     Dependents(ConfigResource, Option<ModuleInstance>),
+    /// The objects of one module instance that share a list of dependencies. They need only one edge for each of its entries.
+    Peers(usize),
 }
 
 /// Orders objects by `extra_dependencies` and by the dependencies recorded for each instance's current object.
@@ -77,21 +79,29 @@ fn destruction_order(
     extra_dependencies: impl Fn(&ConfigResource) -> Arc<[ConfigResource]>,
 ) -> Graph<DestroyNode> {
     let mut graph = Graph::new();
+    // Each entry retains its list, so that no other list can get the same pointer.
+    let mut groups = HashMap::new();
     for (address, deposed) in keys {
         let (module, resource) = (&address.resource.module, address.resource.config());
         let object = graph.insert(DestroyNode::Object(Box::new((address.clone(), deposed))));
         let recorded = state
             .current(&address)
             .map(|current| current.dependencies.clone());
-        for dependency in recorded
-            .iter()
-            .flat_map(|all| all.iter())
-            .chain(extra_dependencies(&resource).iter())
-        {
-            // Instances of one module do not depend on each other.
-            let within = (dependency.module == resource.module).then(|| module.clone());
-            let dependents = graph.insert(DestroyNode::Dependents(dependency.clone(), within));
-            graph.link(dependents, object);
+        let lists = recorded.into_iter().chain([extra_dependencies(&resource)]);
+        for list in lists.filter(|list| !list.is_empty()) {
+            let (peers, _) = groups
+                .entry((Arc::as_ptr(&list), module.clone()))
+                .or_insert_with(|| {
+                    let peers = graph.insert(DestroyNode::Peers(graph.len()));
+                    for dependency in list.iter() {
+                        // Instances of one module do not depend on each other.
+                        let within = (dependency.module == resource.module).then(|| module.clone());
+                        let dependents = graph.insert(DestroyNode::Dependents(dependency.clone(), within));
+                        graph.link(dependents, peers);
+                    }
+                    (peers, list.clone())
+                });
+            graph.link(*peers, object);
         }
         for within in [None, Some(module.clone())] {
             let dependents = graph.insert(DestroyNode::Dependents(resource.clone(), within));
@@ -112,7 +122,9 @@ pub(crate) async fn plan_removals(
     moved: Option<&BTreeMap<ResourceInstance, ResourceInstance>>,
 ) -> WalkResults {
     // The walk only served to refresh the state, which now includes the drift.
-    results.changes.clear();
+    let changes = std::mem::take(&mut results.changes).into_iter();
+    let unchanged = changes.filter(|change| change.action == Action::NoOp);
+    let evaluated: HashMap<_, _> = unchanged.map(|change| (change.address, change.after)).collect();
     results.drift.clear();
     results.checks = unknown_checks(engine.tree, selection);
     let state = &results.refreshed;
@@ -130,7 +142,9 @@ pub(crate) async fn plan_removals(
             && let Some(turn) = walk.next_ready()
         {
             match turn {
-                ReadyNode::Run(node @ DestroyNode::Dependents(..)) => walk.done(&node, true),
+                ReadyNode::Run(node @ (DestroyNode::Dependents(..) | DestroyNode::Peers(_))) => {
+                    walk.done(&node, true)
+                }
                 ReadyNode::Skip(node) => walk.done(&node, false),
                 ReadyNode::Run(DestroyNode::Object(key)) => running.push(async move {
                     let result = plan_removal(engine, state, (*key).clone()).await;
@@ -143,6 +157,13 @@ pub(crate) async fn plan_removals(
         };
         let (planned, diags) = result.unwrap_or_else(|diags| (None, diags));
         if let Some(PlannedRemoval { mut change, upgraded }) = planned {
+            // The engine retains the values of the walk, so sharing them halves the memory.
+            if let Some(value) = evaluated
+                .get(&key.0)
+                .filter(|value| value.has_identical_content(&change.before))
+            {
+                change.before = value.clone();
+            }
             change.previous_address = moved.and_then(|moved| moved.get(&key.0)).cloned();
             upgrades.extend(upgraded.map(|object| (results.changes.len(), object)));
             results.changes.push(change);
@@ -230,4 +251,53 @@ async fn plan_removal(
     };
     diags.extend(errors.into_iter().flatten());
     Ok((Some(PlannedRemoval { change, upgraded }), diags))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// Twenty resources `t.base*`, and fifty instances of `t.top` that depend on all of them.
+    fn state() -> State {
+        let resource = |name: &str, instances: &[String]| {
+            let instances = instances.join(",");
+            format!(
+                r#"{{"mode":"managed","type":"t","name":"{name}","provider":"provider[\"h.example/n/t\"]","instances":[{instances}]}}"#
+            )
+        };
+        let list = Vec::from_iter((0..20).map(|index| format!("t.base{index}")));
+        let tops = (0..50).map(|index| format!(r#"{{"index_key":{index},"dependencies":{list:?}}}"#));
+        let bases = (0..20).map(|index| resource(&format!("base{index}"), &["{}".to_owned()]));
+        let resources = Vec::from_iter(bases.chain([resource("top", &Vec::from_iter(tops))])).join(",");
+        ashlar_state::read(format!(r#"{{"version":4,"resources":[{resources}]}}"#).as_bytes()).unwrap()
+    }
+
+    #[test]
+    fn objects_with_one_list_of_dependencies_share_their_edges() {
+        let order = planning_order(&state(), &Selection::default());
+        let edges: usize = (0..order.len())
+            .map(|node| order.dependency_indexes(node).count())
+            .sum();
+        // Two for each object, one for each dependent object, and one for each entry of the list.
+        assert_eq!(edges, 2 * 70 + 50 + 20);
+        let names = order.order().unwrap().into_iter().filter_map(|node| match node {
+            DestroyNode::Object(key) => Some(key.0.resource.resource.name.clone()),
+            DestroyNode::Dependents(..) | DestroyNode::Peers(_) => None,
+        });
+        assert_eq!(names.take_while(|name| &**name == "top").count(), 50);
+    }
+
+    #[test]
+    fn a_shared_list_does_not_select_other_objects() {
+        let count = |targets: &[&str], excludes: &[&str]| {
+            let parse = |texts: &[&str]| texts.iter().map(|text| text.parse().unwrap()).collect();
+            let selection = Selection {
+                targets: parse(targets),
+                excludes: parse(excludes),
+            };
+            objects_to_destroy(&state(), &selection, |_| Arc::default()).len()
+        };
+        assert_eq!((count(&["t.top[0]"], &[]), count(&["t.base0"], &[])), (1, 51));
+        assert_eq!((count(&[], &["t.top[0]"]), count(&[], &["t.base0"])), (49, 69));
+    }
 }

@@ -11,35 +11,45 @@ impl Value {
     /// Whether no operation can distinguish the values. Except for very small ones, collections are identical only if
     /// one is a clone of the other.
     pub fn is_identical(&self, other: &Self) -> bool {
-        self.marks() == other.marks()
-            && match (self.data(), other.data()) {
-                (Data::Number(a), Data::Number(b)) => a.is_identical(b),
-                (Data::String(a), Data::String(b)) => Arc::ptr_eq(a, b) || a == b,
-                (Data::Unknown(a_type, Some(a)), Data::Unknown(b_type, Some(b))) => {
-                    Arc::ptr_eq(a, b) && a_type == b_type
-                }
-                (Data::List(a_type, a), Data::List(b_type, b))
-                | (Data::Set(a_type, a), Data::Set(b_type, b)) => identical_items(a, b) && a_type == b_type,
-                (Data::Map(a_type, a), Data::Map(b_type, b)) => identical_entries(a, b) && a_type == b_type,
-                (Data::Tuple(a), Data::Tuple(b)) => identical_items(a, b),
-                (Data::Object(a), Data::Object(b)) => identical_entries(a, b),
-                (a, b) => a == b,
-            }
+        identical(self, other, MAX_COMPARED_WEIGHT)
+    }
+
+    /// Like [`Self::is_identical`], but compares collections of any size element by element.
+    pub fn has_identical_content(&self, other: &Self) -> bool {
+        identical(self, other, u64::MAX)
     }
 }
 
-fn identical_items(a: &Items, b: &Items) -> bool {
-    std::ptr::eq(a, b)
-        || (a.weight() <= MAX_COMPARED_WEIGHT
-            && a.len() == b.len()
-            && a.iter().zip(b.iter()).all(|(a, b)| a.is_identical(b)))
-}
-
-fn identical_entries(a: &Entries, b: &Entries) -> bool {
-    std::ptr::eq(a, b)
-        || (a.weight() <= MAX_COMPARED_WEIGHT
-            && a.keys().eq(b.keys())
-            && a.values().zip(b.values()).all(|(a, b)| a.is_identical(b)))
+fn identical(one: &Value, other: &Value, max_weight: u64) -> bool {
+    let items = |a: &Items, b: &Items| {
+        std::ptr::eq(a, b)
+            || (a.weight() <= max_weight
+                && a.len() == b.len()
+                && a.iter().zip(b.iter()).all(|(a, b)| identical(a, b, max_weight)))
+    };
+    let entries = |a: &Entries, b: &Entries| {
+        std::ptr::eq(a, b)
+            || (a.weight() <= max_weight
+                && a.keys().eq(b.keys())
+                && a.values()
+                    .zip(b.values())
+                    .all(|(a, b)| identical(a, b, max_weight)))
+    };
+    one.marks() == other.marks()
+        && match (one.data(), other.data()) {
+            (Data::Number(a), Data::Number(b)) => a.is_identical(b),
+            (Data::String(a), Data::String(b)) => Arc::ptr_eq(a, b) || a == b,
+            (Data::Unknown(a_type, Some(a)), Data::Unknown(b_type, Some(b))) => {
+                Arc::ptr_eq(a, b) && a_type == b_type
+            }
+            (Data::List(a_type, a), Data::List(b_type, b)) | (Data::Set(a_type, a), Data::Set(b_type, b)) => {
+                items(a, b) && a_type == b_type
+            }
+            (Data::Map(a_type, a), Data::Map(b_type, b)) => entries(a, b) && a_type == b_type,
+            (Data::Tuple(a), Data::Tuple(b)) => items(a, b),
+            (Data::Object(a), Data::Object(b)) => entries(a, b),
+            (a, b) => a == b,
+        }
 }
 
 #[cfg(test)]
@@ -53,6 +63,7 @@ mod tests {
         let large = tuple(100);
         assert!(large.is_identical(&large.clone()) && !large.is_identical(&tuple(100)));
         assert!(!large.is_identical(&large.clone().with_marks(Marks::SENSITIVE)));
+        assert!(large.has_identical_content(&tuple(100)) && !large.has_identical_content(&tuple(101)));
         assert!(tuple(2).is_identical(&tuple(2)) && !tuple(2).is_identical(&tuple(3)));
         let object = |number| Value::object([("a", Value::number(number))]);
         let parsed = |text| object(Number::parse(text).unwrap());

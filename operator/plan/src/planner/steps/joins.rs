@@ -19,8 +19,12 @@ impl Joins {
         }
         if waiting.len() * awaited.len() <= waiting.len() + awaited.len() {
             for op in waiting {
+                let step = graph.insert(op.clone());
                 for other in awaited {
-                    graph.depend(op.clone(), other.clone());
+                    let other = graph
+                        .index_of(other)
+                        .unwrap_or_else(|| graph.insert(other.clone()));
+                    graph.link(step, other);
                 }
             }
             return;
