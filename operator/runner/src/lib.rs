@@ -49,13 +49,13 @@ pub use ashlar_funcs::{EvaluationLimits, is_limit_error, is_memory_shortage};
 pub use ashlar_sources::{BackendClient, BackendLock, ObjectVersion, StateObject, WriteOutcome};
 pub use commands::{
     apply::{
-        ApplyOutcome, ApplyRequest, apply, apply_with, apply_with_public_env, check_apply_inputs,
-        planned_inputs,
+        ApplyOutcome, ApplyRequest, apply, apply_decoded, apply_with, apply_with_public_env,
+        check_apply_inputs, planned_inputs,
     },
     evaluate::{EvaluateRequest, StateEvaluator, evaluate_state},
     inspect::{config_of_plan, schemas_of_plan, schemas_of_state},
     lock_providers::{LockChange, LockedPackage, lock_providers, provider_versions},
-    plan::{PlanOutcome, PlanRequest, plan, plan_unsaved, plan_with, plan_with_public_env},
+    plan::{PlanOutcome, PlanRequest, plan, plan_for_apply, plan_unsaved, plan_with, plan_with_public_env},
     query::{QueryOutcome, QueryRequest, query, read_queries},
     validate::{ValidateOutcome, validate},
 };

@@ -1,6 +1,6 @@
 //! Applies a stored plan.
 
-use std::{collections::BTreeMap, ffi::OsString, path::PathBuf, sync::Arc};
+use std::{borrow::Cow, collections::BTreeMap, ffi::OsString, path::PathBuf, sync::Arc};
 
 use ashlar_apply::{Counts, GracePeriods, Inputs, Persistence};
 use ashlar_config::{Input, InputValue, Origin, Tree, variables_at_apply};
@@ -89,6 +89,28 @@ pub async fn apply_with_public_env(
 /// Like [`apply`], with optional settings.
 pub async fn apply_with(
     settings: &Settings,
+    request: ApplyRequest<'_>,
+    progress: &dyn Progress,
+    extensions: Extensions<'_>,
+) -> ApplyOutcome {
+    decode_and_apply(settings, None, request, progress, extensions).await
+}
+
+/// Like [`apply_with`], for a caller that has the result of [`wire::decode`] or [`wire::round_trip`]. This avoids a second copy of
+/// the plan. [`ApplyRequest::plan`] is not read, and can be empty.
+pub async fn apply_decoded(
+    settings: &Settings,
+    plan: &Plan,
+    request: ApplyRequest<'_>,
+    progress: &dyn Progress,
+    extensions: Extensions<'_>,
+) -> ApplyOutcome {
+    decode_and_apply(settings, Some(plan), request, progress, extensions).await
+}
+
+async fn decode_and_apply(
+    settings: &Settings,
+    decoded: Option<&Plan>,
     mut request: ApplyRequest<'_>,
     progress: &dyn Progress,
     extensions: Extensions<'_>,
@@ -109,7 +131,13 @@ pub async fn apply_with(
     context.env.clone_from(&request.env);
     context.extensions = extensions;
     context.files.budget = settings.evaluation.apply_budget(request.stop);
-    run(&mut context, request, progress, &mut outcome).await;
+    let plan = match decoded {
+        Some(plan) => Some(Cow::Borrowed(plan)),
+        None => context.diags.take(wire::decode(request.plan)).map(Cow::Owned),
+    };
+    if let Some(plan) = plan {
+        run(&mut context, &plan, request, progress, &mut outcome).await;
+    }
     outcome.redact = context.redactor();
     let diags = context.finish();
     outcome.interrupted |= diags.iter().any(is_cancellation);
@@ -161,19 +189,19 @@ fn load_planned(
 
 async fn run(
     context: &mut RunContext<'_>,
+    plan: &Plan,
     request: ApplyRequest<'_>,
     progress: &dyn Progress,
     outcome: &mut ApplyOutcome,
 ) -> Option<()> {
-    let plan = context.diags.take(wire::decode(request.plan))?;
-    let (tree, variables) = load_planned(context, &plan, &request.inputs)?;
+    let (tree, variables) = load_planned(context, plan, &request.inputs)?;
     context.files.plan_timestamp.clone_from(&plan.timestamp);
     context.files.applying = true;
-    context.files.results = Some(FileResults::for_apply(&plan, &request.folder));
+    context.files.results = Some(FileResults::for_apply(plan, &request.folder));
 
     // Installing and starting providers can be slow, and is safe to cancel because no change has started.
     let locks = context.read_lock_file().unwrap_or_default();
-    let selected = until_stopped(request.stop, select_planned(context.settings, &plan, &locks)).await;
+    let selected = until_stopped(request.stop, select_planned(context.settings, plan, &locks)).await;
     outcome.interrupted = selected.is_none();
     let selected = context.diags.take(selected?)?;
     context.register_secrets(&variables, &plan.prior_state);
@@ -190,7 +218,7 @@ async fn run(
         Some(Err(diags)) => context.diags.extend(diags),
         Some(Ok(schemas)) => {
             let inputs = Inputs {
-                plan: &plan,
+                plan,
                 variables: &variables,
                 tree: &tree,
                 schemas: &schemas,

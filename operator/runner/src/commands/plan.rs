@@ -92,12 +92,30 @@ pub async fn plan_with(
     progress: &dyn Progress,
     extensions: Extensions<'_>,
 ) -> PlanOutcome {
-    plan_and_encode(settings, request, progress, extensions, true).await
+    plan_and_encode(settings, request, progress, extensions, Purpose::Store).await
 }
 
 /// Like [`plan`], for a plan that will not be saved or applied. Its stored form is empty.
 pub async fn plan_unsaved(settings: &Settings, request: PlanRequest, progress: &dyn Progress) -> PlanOutcome {
-    plan_and_encode(settings, request, progress, Extensions::default(), false).await
+    plan_and_encode(settings, request, progress, Extensions::default(), Purpose::Show).await
+}
+
+/// Like [`plan`], for a plan that this process will apply without saving it. Its stored form is empty: pass the plan through
+/// [`wire::round_trip`] to [`apply_decoded`](crate::apply_decoded).
+pub async fn plan_for_apply(
+    settings: &Settings,
+    request: PlanRequest,
+    progress: &dyn Progress,
+) -> PlanOutcome {
+    plan_and_encode(settings, request, progress, Extensions::default(), Purpose::Apply).await
+}
+
+/// How the caller will use a plan.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Purpose {
+    Show,
+    Apply,
+    Store,
 }
 
 async fn plan_and_encode(
@@ -105,7 +123,7 @@ async fn plan_and_encode(
     mut request: PlanRequest,
     progress: &dyn Progress,
     extensions: Extensions<'_>,
-    is_stored: bool,
+    purpose: Purpose,
 ) -> PlanOutcome {
     let mut sources = mem::take(&mut request.sources);
     let mode = RunMode::new(request.confines.clone(), request.held.clone());
@@ -117,7 +135,7 @@ async fn plan_and_encode(
     }
     // Holding the budget keeps a large plan's memory admission until it has been encoded.
     let budget = context.files.budget.clone();
-    let (plan, schemas) = run(&mut context, request, progress, is_stored)
+    let (plan, schemas) = run(&mut context, request, progress, purpose != Purpose::Show)
         .await
         .unwrap_or_default();
     let redact = context.redactor();
@@ -125,9 +143,9 @@ async fn plan_and_encode(
     // A partial plan that reached a limit is too large to be worth encoding and showing.
     let plan = plan.filter(|_| budget.check().is_ok()).and_then(|plan| {
         let version = plan.options.dialect.version();
-        let bytes = match is_stored {
-            true => wire::encode(&plan, version),
-            false => wire::check(&plan, version).map(|()| Vec::new()),
+        let bytes = match purpose {
+            Purpose::Store => wire::encode(&plan, version),
+            Purpose::Show | Purpose::Apply => wire::check(&plan, version).map(|()| Vec::new()),
         };
         Some((plan, diags.take(bytes)?))
     });
@@ -145,7 +163,7 @@ async fn run(
     context: &mut RunContext<'_>,
     request: PlanRequest,
     progress: &dyn Progress,
-    is_stored: bool,
+    may_be_applied: bool,
 ) -> Option<(Option<Plan>, Schemas)> {
     let (state, options) = (request.state, request.options);
     let root = RootModule::new(&request.files, options.dialect, &request.inputs);
@@ -180,7 +198,7 @@ async fn run(
     if let Some(plan) = &mut planned.plan {
         plan.functions = providers.functions.results();
         plan.functions
-            .merge(file_results.finish(&context.files, context.sources, is_stored));
+            .merge(file_results.finish(&context.files, context.sources, may_be_applied));
         plan.given = supplied_values;
     }
     providers.close().await;
