@@ -1,7 +1,7 @@
 //! Combines a saved state with the journal of an interrupted run.
 
 use ashlar_diag::{Diag, Diags};
-use ashlar_port::{Intent, Record, Subject};
+use ashlar_port::{Intent, Record, StateEncoder, Subject};
 use ashlar_state::{Journal, State, replay, uncertain_changes};
 use serde::{Deserialize, Serialize};
 use sha2::{Digest, Sha256};
@@ -94,6 +94,16 @@ pub(crate) struct Checkpoint {
 /// The digest by which a journal identifies a state file.
 pub(crate) fn digest(bytes: &[u8]) -> String {
     hex::encode(Sha256::digest(bytes))
+}
+
+/// Like [`digest`], for a state file that is passed on to `sink` in pieces.
+pub(crate) fn digest_streamed(encode: StateEncoder, mut sink: impl FnMut(&[u8])) -> Result<String, Diags> {
+    let mut hasher = Sha256::new();
+    encode(&mut |piece: &[u8]| {
+        hasher.update(piece);
+        sink(piece);
+    })?;
+    Ok(hex::encode(hasher.finalize()))
 }
 
 /// Replays the journal over the state file `bytes`, but only if the journal or the checkpoint names that file's digest.

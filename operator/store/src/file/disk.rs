@@ -51,33 +51,76 @@ pub(super) fn write(
     bytes: &[u8],
     before_rename: impl FnOnce(&File) -> io::Result<()>,
 ) -> Result<File, DiskError> {
-    let mut temporary = path.as_os_str().to_owned();
-    temporary.push(".new");
-    let temporary = PathBuf::from(temporary);
-    let attempt = || -> io::Result<File> {
-        // An existing temporary file could be a link, so remove it instead of writing through it.
-        match fs::remove_file(&temporary) {
-            Err(error) if error.kind() != io::ErrorKind::NotFound => return Err(error),
-            _ => {}
-        }
-        let mut file = OpenOptions::new()
-            .read(true)
-            .write(true)
-            .create_new(true)
-            .mode(MODE)
-            .open(&temporary)?;
-        if let Ok(old) = fs::metadata(path) {
-            file.set_permissions(fs::Permissions::from_mode(old.permissions().mode() & 0o777))?;
-        }
-        file.write_all(bytes)?;
-        file.sync_all()?;
-        before_rename(&file)?;
-        fs::rename(&temporary, path)?;
-        Ok(file)
-    };
-    let file = attempt().map_err(|error| DiskError::new("write", path, error))?;
-    sync_parent(path)?;
-    Ok(file)
+    let mut new = NewFile::create(path)?;
+    new.fill(|file| file.write_all(bytes))?;
+    new.commit(before_rename)
+}
+
+/// The steps of [`write()`], for contents that are not in memory. Dropping it leaves `path` unchanged.
+pub(super) struct NewFile {
+    path: PathBuf,
+    file: File,
+    temporary: TemporaryPath,
+}
+
+/// Removes the file when dropped, unless it has been renamed.
+struct TemporaryPath(PathBuf);
+
+impl Drop for TemporaryPath {
+    fn drop(&mut self) {
+        // The next write removes a file that remains.
+        let _ = fs::remove_file(&self.0);
+    }
+}
+
+impl NewFile {
+    pub(super) fn create(path: &Path) -> Result<Self, DiskError> {
+        let mut temporary = path.as_os_str().to_owned();
+        temporary.push(".new");
+        let temporary = TemporaryPath(temporary.into());
+        let attempt = || -> io::Result<File> {
+            // An existing temporary file could be a link, so remove it instead of writing through it.
+            match fs::remove_file(&temporary.0) {
+                Err(error) if error.kind() != io::ErrorKind::NotFound => return Err(error),
+                _ => {}
+            }
+            let file = OpenOptions::new()
+                .read(true)
+                .write(true)
+                .create_new(true)
+                .mode(MODE)
+                .open(&temporary.0)?;
+            if let Ok(old) = fs::metadata(path) {
+                file.set_permissions(fs::Permissions::from_mode(old.permissions().mode() & 0o777))?;
+            }
+            Ok(file)
+        };
+        let file = attempt().map_err(|error| DiskError::new("write", path, error))?;
+        let path = path.to_owned();
+        Ok(Self {
+            path,
+            file,
+            temporary,
+        })
+    }
+
+    pub(super) fn fill(&mut self, write: impl FnOnce(&mut File) -> io::Result<()>) -> Result<(), DiskError> {
+        write(&mut self.file).map_err(|error| DiskError::new("write", &self.path, error))
+    }
+
+    /// Syncs the file and renames it.
+    pub(super) fn commit(
+        self,
+        before_rename: impl FnOnce(&File) -> io::Result<()>,
+    ) -> Result<File, DiskError> {
+        self.file
+            .sync_all()
+            .and_then(|()| before_rename(&self.file))
+            .and_then(|()| fs::rename(&self.temporary.0, &self.path))
+            .map_err(|error| DiskError::new("write", &self.path, error))?;
+        sync_parent(&self.path)?;
+        Ok(self.file)
+    }
 }
 
 /// Syncs the directory that contains `path`, which makes a creation, rename or removal durable.

@@ -2,22 +2,22 @@
 
 use std::{
     fs::{File, OpenOptions},
-    io::{Read, Seek, Write},
+    io::{self, Read, Seek, Write},
     path::Path,
 };
 
 use ashlar_diag::{Diag, Diags};
-use ashlar_port::Record;
+use ashlar_port::{Record, StateEncoder};
 use ashlar_state::Journal;
 
 use super::{
-    disk::{self, DiskError},
+    disk::{self, DiskError, NewFile},
     lock::{self, Lock, OpenError},
     paths::{Paths, create_ignored_directory},
 };
 use crate::{
     LockInfo, Recovered,
-    recovery::{digest, recover},
+    recovery::{digest, digest_streamed, recover},
 };
 
 /// How many times a reader without the lock tries to get a consistent state and journal.
@@ -30,8 +30,8 @@ pub(super) struct LockedState {
     pub(super) paths: Paths,
     /// The open state file, which holds Terraform's lock. `None` if it does not exist yet.
     state_file: Option<File>,
-    /// Whether the state file is still the one that this run started with.
-    needs_backup: bool,
+    /// The digest of the state file that this run started with, until a save replaces it. `None` if it is missing or empty.
+    initial_digest: Option<String>,
     pub(super) journal: Journal,
     /// The open journal file, and the length of its complete lines.
     log: Option<(File, u64)>,
@@ -41,8 +41,16 @@ pub(super) struct LockedState {
     _lock: Lock,
 }
 
-impl LockedState {
-    pub(super) fn open(paths: Paths, info: &LockInfo) -> Result<(Self, Recovered), OpenError> {
+/// A state file that has been locked and read, but not decoded.
+struct LockedFile {
+    prior: Option<Vec<u8>>,
+    state_file: Option<File>,
+    /// Declared last, so that it is released after the file is closed.
+    lock: Lock,
+}
+
+impl LockedFile {
+    fn open(paths: &Paths, info: &LockInfo) -> Result<Self, OpenError> {
         let create_error = |error| DiskError::new("create", &paths.data_dir, error).diags(lock::SUMMARY);
         create_ignored_directory(&paths.data_dir).map_err(create_error)?;
         // Take Ashlar's lock first. If this process already had the state open, a second descriptor would release
@@ -53,7 +61,7 @@ impl LockedState {
                 lock::lock_state(&file).map_err(|_| lock::locked_error(&paths.lock_info))?;
                 Some(file)
             }
-            Err(error) if error.kind() == std::io::ErrorKind::NotFound => None,
+            Err(error) if error.kind() == io::ErrorKind::NotFound => None,
             Err(error) => {
                 return Err(DiskError::new("open", &paths.state, error)
                     .diags(READ_FAILED)
@@ -65,25 +73,64 @@ impl LockedState {
             Some(file) => Some(read_locked(file, &paths.state)?),
             None => None,
         };
+        Ok(Self {
+            prior,
+            state_file,
+            lock,
+        })
+    }
+}
+
+impl LockedState {
+    pub(super) fn open(paths: Paths, info: &LockInfo) -> Result<(Self, Recovered), OpenError> {
+        let file = LockedFile::open(&paths, info)?;
+        Ok(Self::recover(paths, file)?)
+    }
+
+    /// Like [`Self::open`], but returns only a guard for the lock. Without a journal, the state need not be hashed.
+    pub(super) fn open_read_only(
+        paths: Paths,
+        info: &LockInfo,
+    ) -> Result<(Box<dyn Send>, Recovered), OpenError> {
+        let mut file = LockedFile::open(&paths, info)?;
+        if matches!(paths.journal.try_exists(), Ok(false)) {
+            let recovered = recover_files(&paths, file.prior.take().as_deref(), &Journal::default())?;
+            return Ok((Box::new(file), recovered));
+        }
+        let (locked, recovered) = Self::recover(paths, file)?;
+        Ok((Box::new(locked), recovered))
+    }
+
+    /// Replays the journal, saves its changes, and restarts it from the stored state.
+    fn recover(paths: Paths, mut file: LockedFile) -> Result<(Self, Recovered), Diags> {
+        let prior = file.prior.take();
         let lines = disk::read(&paths.journal).map_err(|error| error.diags(READ_FAILED))?;
         let (journal, valid_len) = Journal::read(&lines.unwrap_or_default())?;
-        let mut recovered = recover_files(&paths, prior.as_deref(), &journal)?;
-        let mut stored = digest(prior.as_deref().unwrap_or_default());
+        // Hashing a large state can take as long as decoding it.
+        let hash = || digest(prior.as_deref().unwrap_or_default());
+        let (recovered, hashed) = std::thread::scope(|scope| {
+            let hashing = std::thread::Builder::new().spawn_scoped(scope, hash);
+            let recovered = recover_files(&paths, prior.as_deref(), &journal);
+            (recovered, hashing.ok().and_then(|thread| thread.join().ok()))
+        });
+        let (mut recovered, mut stored) = (recovered?, hashed.unwrap_or_else(hash));
         let mut inner = Self {
             paths,
-            state_file,
-            needs_backup: true,
+            state_file: file.state_file,
+            initial_digest: prior
+                .is_some_and(|bytes| !bytes.is_empty())
+                .then(|| stored.clone()),
             log: None,
             base_record: journal.last(),
             journal,
-            _lock: lock,
+            _lock: file.lock,
         };
         if inner.paths.journal.exists() {
             inner.open_log(valid_len as u64)?;
         }
         if let Some(bytes) = recovered.take_unsaved()? {
-            inner.save(&bytes, 0)?;
             stored = digest(&bytes);
+            inner.save(encoder_of(bytes), 0)?;
         }
         inner
             .journal
@@ -143,7 +190,7 @@ impl LockedState {
         Ok(())
     }
 
-    pub(super) fn save(&mut self, state: &[u8], covered: usize) -> Result<(), Diags> {
+    pub(super) fn save(&mut self, encode: StateEncoder, covered: usize) -> Result<(), Diags> {
         let covered = self.base_record + covered as u64;
         if covered > self.journal.last() {
             return Err(Diag::error(
@@ -153,7 +200,7 @@ impl LockedState {
             )
             .into());
         }
-        let digest = digest(state);
+        let (new_state, digest) = write_state(&self.paths.state, encode)?;
         if !self.journal.is_empty() {
             // If the process crashes before it rewrites the journal, this marker shows which records the new state
             // includes.
@@ -161,14 +208,15 @@ impl LockedState {
             self.append_lines(&marker)?;
         }
         let save_error = |error: DiskError| error.diags(SAVE_FAILED);
-        if let Some(state_file) = self.state_file.as_ref().filter(|_| self.needs_backup) {
-            let prior = read_locked(state_file, &self.paths.state)?;
-            if !prior.is_empty() && prior != state {
-                disk::write(&self.paths.backup, &prior, |_| Ok(())).map_err(save_error)?;
-            }
+        let needs_backup = self
+            .initial_digest
+            .as_ref()
+            .is_some_and(|initial| *initial != digest);
+        if let Some(state_file) = self.state_file.as_ref().filter(|_| needs_backup) {
+            back_up(state_file, &self.paths.backup).map_err(save_error)?;
         }
-        let file = disk::write(&self.paths.state, state, lock::lock_state).map_err(save_error)?;
-        self.needs_backup = false;
+        let file = new_state.commit(lock::lock_state).map_err(save_error)?;
+        self.initial_digest = None;
         self.state_file = Some(file);
         let has_records = !self.journal.is_empty();
         self.journal.drop_covered(&digest, covered);
@@ -177,6 +225,38 @@ impl LockedState {
         }
         Ok(())
     }
+}
+
+/// An encoder for a state file that is already in memory.
+pub(super) fn encoder_of(bytes: Vec<u8>) -> StateEncoder {
+    Box::new(move |sink: &mut dyn FnMut(&[u8])| {
+        sink(&bytes);
+        Ok(())
+    })
+}
+
+/// Writes the file that is to replace `path`, and returns it with its digest.
+fn write_state(path: &Path, encode: StateEncoder) -> Result<(NewFile, String), Diags> {
+    let save_error = |error: DiskError| error.diags(SAVE_FAILED);
+    let mut new = NewFile::create(path).map_err(save_error)?;
+    let mut written = Ok(());
+    let digest = digest_streamed(encode, |piece| {
+        if written.is_ok() {
+            written = new.fill(|file| file.write_all(piece));
+        }
+    })?;
+    written.map_err(save_error)?;
+    Ok((new, digest))
+}
+
+/// Copies the state through the handle that holds the lock.
+fn back_up(mut state: &File, backup: &Path) -> Result<(), DiskError> {
+    let mut new = NewFile::create(backup)?;
+    new.fill(|file| {
+        state.rewind()?;
+        io::copy(&mut state, file).map(drop)
+    })?;
+    new.commit(|_| Ok(())).map(drop)
 }
 
 /// Reads through the handle that holds the lock.

@@ -12,7 +12,7 @@ mod workspaces;
 use std::sync::Arc;
 
 use ashlar_diag::{Diag, Diags};
-use ashlar_port::{Record, RunStore};
+use ashlar_port::{Record, RunStore, StateEncoder};
 use async_trait::async_trait;
 use parking_lot::Mutex;
 
@@ -24,7 +24,7 @@ pub use self::{
     workspaces::{DEFAULT, Workspaces, is_workspace_name},
 };
 use self::{
-    locked::{LockedState, SAVE_FAILED, read_unlocked},
+    locked::{LockedState, SAVE_FAILED, encoder_of, read_unlocked},
     paths::Paths,
 };
 use crate::{LockInfo, PulledState, Recovered};
@@ -49,12 +49,7 @@ impl FileStore {
         file: impl Into<StateFile>,
         operation: &str,
     ) -> Result<(Self, Recovered), OpenError> {
-        let file = file.into();
-        let paths = Paths::of(&file);
-        let info = LockInfo {
-            path: file.name,
-            ..LockInfo::here(operation)
-        };
+        let (paths, info) = lock_request(file.into(), operation);
         let (inner, recovered) = blocking(move || Ok(LockedState::open(paths, &info))).await??;
         let inner = Arc::new(Mutex::new(inner));
         Ok((Self { inner }, recovered))
@@ -134,8 +129,38 @@ impl RunStore for FileStore {
     }
 
     async fn save(&self, state: Vec<u8>, covered: usize) -> Result<(), Diags> {
-        self.with_inner(move |inner| inner.save(&state, covered)).await
+        self.save_streamed(encoder_of(state), covered).await
     }
+
+    async fn save_streamed(&self, encode: StateEncoder, covered: usize) -> Result<(), Diags> {
+        self.with_inner(move |inner| inner.save(encode, covered)).await
+    }
+}
+
+/// The lock on a local state that this process only reads. Dropping it releases the lock.
+pub struct StateLock {
+    _guard: Box<dyn Send>,
+}
+
+impl StateLock {
+    /// Like [`FileStore::try_open`], but faster for a large state. It also saves the changes of an interrupted run.
+    pub async fn try_open(
+        file: impl Into<StateFile>,
+        operation: &str,
+    ) -> Result<(Self, Recovered), OpenError> {
+        let (paths, info) = lock_request(file.into(), operation);
+        let (guard, recovered) = blocking(move || Ok(LockedState::open_read_only(paths, &info))).await??;
+        Ok((Self { _guard: guard }, recovered))
+    }
+}
+
+fn lock_request(file: StateFile, operation: &str) -> (Paths, LockInfo) {
+    let paths = Paths::of(&file);
+    let info = LockInfo {
+        path: file.name,
+        ..LockInfo::here(operation)
+    };
+    (paths, info)
 }
 
 async fn blocking<T: Send + 'static>(

@@ -282,3 +282,62 @@ async fn each_manual_edit_has_its_own_backup() {
         3
     );
 }
+
+#[tokio::test]
+async fn a_streamed_state_replaces_the_file_only_if_it_is_complete() {
+    let directory = tempfile::tempdir().unwrap();
+    let read = |suffix: &str| fs::read(directory.path().join(format!("{STATE}{suffix}"))).ok();
+    fs::write(directory.path().join(STATE), state(1)).unwrap();
+    let (store, _) = FileStore::open(directory.path(), APPLY).await.unwrap();
+    let encoder = |result: Result<(), Diags>| -> StateEncoder {
+        Box::new(move |sink: &mut dyn FnMut(&[u8])| {
+            state(2).chunks(7).for_each(sink);
+            result
+        })
+    };
+    let failure = Err(Diag::error("Failed to serialize state", "").into());
+    assert!(store.save_streamed(encoder(failure), 0).await.is_err());
+    assert_eq!(
+        [read(""), read(".new"), read(".backup")],
+        [Some(state(1)), None, None]
+    );
+    store.save_streamed(encoder(Ok(())), 0).await.unwrap();
+    // The journal names the state by the digest of all pieces.
+    store.journal(vec![outcome("t.a")]).await.unwrap();
+    drop(store);
+    assert_eq!([read(""), read(".backup")], [Some(state(2)), Some(state(1))]);
+    check(directory.path(), "3 t.a").await;
+}
+
+#[tokio::test]
+async fn an_unchanged_or_empty_state_has_no_backup() {
+    for initial in [state(1), Vec::new()] {
+        let directory = tempfile::tempdir().unwrap();
+        fs::write(directory.path().join(STATE), initial).unwrap();
+        let (store, _) = FileStore::open(directory.path(), APPLY).await.unwrap();
+        store.save(state(1), 0).await.unwrap();
+        assert!(!directory.path().join("terraform.tfstate.backup").exists());
+    }
+}
+
+#[tokio::test]
+async fn a_reader_holds_the_lock_and_saves_an_interrupted_run() {
+    let directory = tempfile::tempdir().unwrap();
+    let path = directory.path().join(STATE);
+    fs::write(&path, state(1)).unwrap();
+    for (expected, serial) in [("1 ", 1), ("2 t.a", 2)] {
+        let (lock, recovered) = StateLock::try_open(directory.path(), "OperationTypePlan")
+            .await
+            .unwrap();
+        assert_eq!(summarize(&recovered), expected);
+        let result = FileStore::try_open(directory.path(), APPLY).await.map(drop);
+        assert!(matches!(result, Err(OpenError::Locked(_))), "{result:?}");
+        drop(lock);
+        assert_eq!(
+            ashlar_state::read(&fs::read(&path).unwrap()).unwrap().serial,
+            serial
+        );
+        let (store, _) = FileStore::open(directory.path(), APPLY).await.unwrap();
+        store.journal(vec![outcome("t.a")]).await.unwrap();
+    }
+}
