@@ -18,7 +18,9 @@ use crate::{
 pub(crate) async fn run(args: &PlanArgs, printer: &Printer) -> anyhow::Result<ExitCode> {
     let compared = args.compare.as_deref().map(compare::read).transpose()?;
     let session = Session::open(&args.run.root, Scope::BackendFiles, printer)?;
-    let (store, mut recovered) = session.lock("OperationTypePlan", args.run.lock_timeout).await?;
+    let (lock, mut recovered) = session
+        .lock_read_only("OperationTypePlan", args.run.lock_timeout)
+        .await?;
     let params = PlanParams {
         run: &args.run,
         options: &args.options,
@@ -30,7 +32,7 @@ pub(crate) async fn run(args: &PlanArgs, printer: &Printer) -> anyhow::Result<Ex
     };
     let state = std::mem::take(&mut recovered.state);
     let prepared = session.plan(state, params).await?.print(printer)?;
-    drop(store);
+    drop(lock);
     if args.steps {
         printer.result(&plan_text::steps(&prepared.plan));
     }

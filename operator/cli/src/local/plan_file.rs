@@ -174,7 +174,7 @@ pub(crate) fn open(
     }
     Ok(PreparedPlan {
         plan,
-        bytes: stored.to_vec(),
+        bytes: Vec::new(),
         digest: None,
         inputs,
         sources,

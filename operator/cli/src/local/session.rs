@@ -10,14 +10,15 @@ use std::{
 use anyhow::Context;
 use ashlar_config::{Files, Input};
 use ashlar_diag::{Diag, Diags, Sources};
-use ashlar_plan::{Hooks, Mode, Options, Plan, Selection, generated_file};
+use ashlar_plan::{Hooks, Mode, Options, Plan, Schemas, Selection, generated_file};
 use ashlar_runner::{
-    Extensions, Modules, PlanOutcome, PlanRequest, THREAD_STACK, plan, plan_unsaved, plan_with,
+    Extensions, Modules, PlanOutcome, PlanRequest, THREAD_STACK, plan, plan_for_apply, plan_unsaved,
+    plan_with,
 };
 use ashlar_state::State;
 use ashlar_store::{
     Recovered,
-    file::{FileStore, OpenError},
+    file::{FileStore, OpenError, StateLock},
 };
 
 use super::{
@@ -55,25 +56,21 @@ pub(crate) struct PreparedPlan {
     pub(crate) sources: Sources,
 }
 
-/// The result of planning, which has not been printed yet.
+/// The result of planning. Only the text of the plan has been printed.
 pub(crate) struct PlanResult {
     /// After an error, the plan is partial or absent.
     pub(crate) prepared: Option<PreparedPlan>,
-    pub(crate) text: String,
     pub(crate) diags: Diags,
     pub(crate) sources: Sources,
 }
 
 impl PlanResult {
-    /// Prints the plan and its diagnostics. Fails if there is not even a partial plan.
+    /// Prints the diagnostics, after the plan in JSON mode. Fails if there is not even a partial plan.
     pub(crate) fn print(self, printer: &Printer) -> anyhow::Result<PreparedPlan> {
-        match &self.prepared {
-            Some(prepared) if printer.is_json() => {
-                for message in messages::from_plan(&prepared.plan) {
-                    printer.message(message);
-                }
+        if let Some(prepared) = self.prepared.as_ref().filter(|_| printer.is_json()) {
+            for message in messages::from_plan(&prepared.plan) {
+                printer.message(message);
             }
-            _ => printer.result(&self.text),
         }
         printer.diags(&self.diags, &self.sources);
         Ok(self.prepared.ok_or(AlreadyReported)?)
@@ -98,8 +95,10 @@ pub(crate) struct PlanParams<'a> {
 pub(crate) enum Purpose {
     /// It is only printed.
     Show,
-    /// It is saved or applied.
+    /// It is saved.
     Store,
+    /// It is applied by this process.
+    Apply,
     /// It reads the objects that it imports, and does not compare them with the configuration.
     Import,
 }
@@ -129,15 +128,37 @@ impl<'a> Session<'a> {
         operation: &str,
         timeout: Duration,
     ) -> anyhow::Result<(FileStore, Recovered)> {
+        let open = || FileStore::try_open(self.workspace.state.clone(), operation);
+        self.wait_for_lock(timeout, open).await
+    }
+
+    /// Like [`Self::lock`], for a command that does not write the state.
+    pub(crate) async fn lock_read_only(
+        &self,
+        operation: &str,
+        timeout: Duration,
+    ) -> anyhow::Result<(StateLock, Recovered)> {
+        let open = || StateLock::try_open(self.workspace.state.clone(), operation);
+        self.wait_for_lock(timeout, open).await
+    }
+
+    async fn wait_for_lock<T, F>(
+        &self,
+        timeout: Duration,
+        open: impl Fn() -> F,
+    ) -> anyhow::Result<(T, Recovered)>
+    where
+        F: Future<Output = Result<(T, Recovered), OpenError>>,
+    {
         let deadline = Instant::now() + timeout;
-        let mut opened = FileStore::try_open(self.workspace.state.clone(), operation).await;
+        let mut opened = open().await;
         if matches!(opened, Err(OpenError::Locked(_))) && !timeout.is_zero() {
             self.printer
                 .note("Waiting for another process to release the state lock...");
         }
         while matches!(opened, Err(OpenError::Locked(_))) && Instant::now() < deadline {
             tokio::time::sleep(LOCK_RETRY_INTERVAL).await;
-            opened = FileStore::try_open(self.workspace.state.clone(), operation).await;
+            opened = open().await;
         }
         let (store, recovered) = opened
             .map_err(OpenError::into_diags)
@@ -147,7 +168,7 @@ impl<'a> Session<'a> {
         Ok((store, recovered))
     }
 
-    /// Creates a plan. Only progress and invalid inputs are printed.
+    /// Creates a plan. Prints progress, invalid inputs and, except for an import, the text of the plan.
     pub(crate) async fn plan(&self, state: State, params: PlanParams<'_>) -> anyhow::Result<PlanResult> {
         let PlanParams {
             run,
@@ -238,6 +259,7 @@ impl<'a> Session<'a> {
         } = match purpose {
             Purpose::Show => plan_unsaved(&self.workdir.settings, request, &*progress).await,
             Purpose::Store => plan(&self.workdir.settings, request, &*progress).await,
+            Purpose::Apply => plan_for_apply(&self.workdir.settings, request, &*progress).await,
             Purpose::Import => {
                 let extensions = Extensions::default().with_hooks(&ImportHooks);
                 plan_with(&self.workdir.settings, request, &*progress, extensions).await
@@ -253,16 +275,10 @@ impl<'a> Session<'a> {
         if let Some((file, text)) = generate.zip(generated) {
             std::fs::write(file, text).with_context(|| format!("Failed to write {}", file.display()))?;
         }
-        let (text, digest) = plan.as_ref().map_or_else(Default::default, |(plan, _)| {
-            let identity = &self.identity;
-            std::thread::scope(|scope| {
-                let hash = || plan.wants_apply().then(|| identity.digest(plan, last_begun));
-                let thread = std::thread::Builder::new().stack_size(THREAD_STACK);
-                let hashing = thread.spawn_scoped(scope, hash);
-                let text = plan_text::render(plan, &self.workdir.path, &schemas, self.printer.style());
-                (text, hashing.ok().and_then(|thread| thread.join().ok()?))
-            })
-        });
+        let digest = match (&plan, purpose) {
+            (None, _) | (_, Purpose::Import) => None,
+            (Some((plan, _)), _) => self.print_and_hash(plan, &schemas, last_begun),
+        };
         let prepared = plan.map(|(plan, bytes)| PreparedPlan {
             digest,
             plan,
@@ -272,9 +288,22 @@ impl<'a> Session<'a> {
         });
         Ok(PlanResult {
             prepared,
-            text,
             diags,
             sources,
+        })
+    }
+
+    /// Prints the text of a plan, except in JSON mode. Meanwhile computes its digest, if it needs approval.
+    fn print_and_hash(&self, plan: &Plan, schemas: &Schemas, last_begun: Option<&str>) -> Option<String> {
+        let identity = &self.identity;
+        std::thread::scope(|scope| {
+            let hash = || plan.wants_apply().then(|| identity.digest(plan, last_begun));
+            let thread = std::thread::Builder::new().stack_size(THREAD_STACK);
+            let hashing = thread.spawn_scoped(scope, hash);
+            if !self.printer.is_json() {
+                plan_text::print(plan, &self.workdir.path, schemas, self.printer);
+            }
+            hashing.ok().and_then(|thread| thread.join().ok()?)
         })
     }
 

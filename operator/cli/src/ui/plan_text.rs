@@ -4,14 +4,22 @@ use std::path::Path;
 
 use ashlar_plan::{Plan, Schemas, StepId, StepLine, text};
 
-/// Renders a plan with only its relevant drift, or with all drift if its configuration cannot be loaded.
-pub(crate) fn render(plan: &Plan, dir: &Path, schemas: &Schemas, style: text::Style) -> String {
+use super::Printer;
+
+/// Prints a plan with only its relevant drift, or with all drift if its configuration cannot be loaded.
+pub(crate) fn print(plan: &Plan, dir: &Path, schemas: &Schemas, printer: &Printer) {
     let config = if plan.drift.is_empty() {
         None
     } else {
         ashlar_runner::config_of_plan(dir, plan).ok()
     };
-    text::render_with_config(plan, config.as_ref(), schemas, style)
+    text::render_streamed(
+        plan,
+        config.as_ref(),
+        schemas,
+        printer.style(),
+        &mut |piece: &str| printer.result(piece),
+    );
 }
 
 /// Formats the apply steps, one per line.

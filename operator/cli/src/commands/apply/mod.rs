@@ -8,9 +8,9 @@ use std::{collections::BTreeSet, process::ExitCode};
 use anyhow::bail;
 use ashlar_config::Files;
 use ashlar_diag::{Diag, Diags};
-use ashlar_plan::{Plan, Reason};
+use ashlar_plan::{Plan, Reason, wire};
 use ashlar_port::{Record, RunStore, StopFlag};
-use ashlar_runner::{ApplyRequest, GracePeriods, apply, check_files};
+use ashlar_runner::{ApplyRequest, Extensions, GracePeriods, apply_decoded, check_files};
 use ashlar_state::State;
 use ashlar_store::{Recovered, file::FileStore};
 
@@ -95,13 +95,12 @@ pub(crate) async fn run(args: &ApplyArgs, destroy: bool, printer: &Printer) -> a
         }
     }
     let deferred = prepared.plan.deferred.len();
-    // The apply decodes its own copy of the plan.
-    drop((prepared.plan, recovered));
+    drop(recovered);
     let stop = StopFlag::new();
     prompt::delegate_interrupts();
     let watcher = tokio::spawn(stop_on_interrupt(stop.clone(), *printer));
     let request = ApplyRequest {
-        plan: &prepared.bytes,
+        plan: &[],
         inputs: prepared.inputs,
         sources: prepared.sources,
         env: Vec::new(),
@@ -113,7 +112,18 @@ pub(crate) async fn run(args: &ApplyArgs, destroy: bool, printer: &Printer) -> a
         // There is no deadline: the user can interrupt again to stop waiting.
         patience: GracePeriods::default(),
     };
-    let outcome = apply(&session.workdir.settings, request, &*progress::reporter(printer)).await;
+    let (settings, reporter) = (&session.workdir.settings, progress::reporter(printer));
+    let outcome = apply_decoded(
+        settings,
+        &prepared.plan,
+        request,
+        &*reporter,
+        Extensions::default(),
+    )
+    .await;
+    drop(reporter);
+    // The process is about to end, and freeing a large plan takes time.
+    std::mem::forget(prepared.plan);
     watcher.abort();
     let is_complete = !outcome.diags.has_errors() && !outcome.interrupted;
     printer.diags(&redact_diags(outcome.diags, &outcome.redact), &outcome.sources);
@@ -152,7 +162,7 @@ async fn create_plan(
         generate: None,
         extra_files: Files::new(),
         last_begun: recovered.begun.as_deref(),
-        purpose: Purpose::Store,
+        purpose: Purpose::Apply,
     };
     // The state is needed again only to acknowledge uncertain changes.
     let state = match recovered.uncertain.is_empty() {
@@ -174,7 +184,10 @@ async fn create_plan(
             result.diags = without_check_warnings(result.diags, &prepared.plan);
         }
     }
-    result.print(session.printer)
+    let mut prepared = result.print(session.printer)?;
+    let version = prepared.plan.options.dialect.version();
+    prepared.plan = wire::round_trip(prepared.plan, version).map_err(session.printer.reporter())?;
+    Ok(prepared)
 }
 
 /// Removes the warnings of `check` blocks that the apply evaluates again. They matter only to a user who reviews the plan.

@@ -208,7 +208,7 @@ fn report(
                 printer.message(message);
             }
         } else {
-            printer.result(&plan_text::render(plan, root, &schemas, printer.style()));
+            plan_text::print(plan, root, &schemas, printer);
         }
         if args.steps {
             printer.result(&plan_text::steps(plan));
