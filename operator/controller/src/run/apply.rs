@@ -8,7 +8,7 @@ use ashlar_diag::Sources;
 use ashlar_plan::{Action, Change};
 use ashlar_port::StopFlag;
 use ashlar_provider::SidecarGuard;
-use ashlar_runner::{ApplyOutcome, ApplyRequest, Extensions, apply_with, is_limit_error, until_stopped};
+use ashlar_runner::{ApplyOutcome, ApplyRequest, Extensions, apply_decoded, is_limit_error, until_stopped};
 use ashlar_store::{Recovered, kube::peek};
 use jiff::SignedDuration;
 use tokio::sync::Notify;
@@ -173,12 +173,13 @@ async fn apply(
     report: &mut Option<ReplicaReport>,
 ) -> Result<Applied, RunError> {
     let StoredPlan {
-        plan,
-        encoded,
+        mut plan,
         bundle,
         written,
         notes,
     } = load_verified(session, &locked.stored, params).await?;
+    plan.previous_state.share_objects(&locked.stored.state);
+    plan.prior_state.share_objects(&plan.previous_state);
     // The plan may have been created in PlanOnly mode, which skips this check.
     external_state::check(session, &locked.slot, &locked.stored, &plan, &bundle).await?;
     let inputs = require_inputs(&params.inputs, Reason::ApplyFailed)?;
@@ -238,7 +239,7 @@ async fn apply(
         record: &record,
     };
     let request = ApplyRequest {
-        plan: &encoded,
+        plan: &[],
         inputs: ephemeral,
         sources: Sources::new(),
         env: credentials.env(inputs),
@@ -259,7 +260,7 @@ async fn apply(
     let watchdog = tokio::spawn(stop_after(session.timeout, handle.clone()));
     let work = Box::pin(async {
         tokio::select! {
-            outcome = apply_with(&settings, request, &**handle, extensions) => Ok(outcome),
+            outcome = apply_decoded(&settings, &plan, request, &**handle, extensions) => Ok(outcome),
             error = abort_when_overdue(&handle.stop) => Err(error),
         }
     });

@@ -23,8 +23,6 @@ use crate::model::{
 
 pub(super) struct StoredPlan {
     pub(super) plan: Plan,
-    /// The plan in the engine's format.
-    pub(super) encoded: Vec<u8>,
     pub(super) bundle: Bundle,
     /// What earlier applies and planning wrote to the working directory. `None` in format 1.
     pub(super) written: Option<Changes>,
@@ -57,47 +55,50 @@ pub(super) async fn save(
     written: Changes,
     notes: PlanNotes,
 ) -> Result<(), Diags> {
-    let envelope = Envelope {
+    let bytes = Envelope {
         notes,
-        ..Envelope::new(encoded, bundle, written)
-    };
-    let bytes = envelope.encode()?;
+        ..Envelope::new(&encoded, bundle, written)
+    }
+    .encode()?;
+    drop(encoded);
     session.plans(session.client()).save(digest, &bytes).await
 }
 
-async fn load_envelope(session: &RunSession, digest: &str) -> Result<Option<Envelope>, Diags> {
+/// Returns an encoded [`Envelope`].
+async fn load_bytes(session: &RunSession, digest: &str) -> Result<Option<Vec<u8>>, Diags> {
     // A plan is authenticated, so a cached copy is valid. Only its absence could be outdated.
     let bytes = match session.plans(session.cached_client()).load(digest).await {
         Ok(Some(bytes)) => Some(bytes),
         _ => session.plans(session.client()).load(digest).await?,
     };
-    let bytes = match (bytes, &session.workspace.relocation) {
+    match (bytes, &session.workspace.relocation) {
         (None, Some(_)) => {
             session
                 .plans_in(session.client(), &session.workspace.namespace)
                 .load(digest)
-                .await?
+                .await
         }
-        (bytes, _) => bytes,
-    };
-    bytes.map(|bytes| Envelope::decode(&bytes)).transpose()
+        (bytes, _) => Ok(bytes),
+    }
 }
 
 pub(super) async fn load_notes(session: &RunSession, digest: &str) -> Result<Option<PlanNotes>, Diags> {
-    Ok(load_envelope(session, digest)
-        .await?
-        .map(|envelope| envelope.notes))
+    let Some(bytes) = load_bytes(session, digest).await? else {
+        return Ok(None);
+    };
+    let envelope = Envelope::decode(&bytes)?;
+    Ok(Some(envelope.notes))
 }
 
 pub(super) async fn load(session: &RunSession, digest: &str) -> Result<Option<StoredPlan>, Diags> {
-    let Some(mut envelope) = load_envelope(session, digest).await? else {
+    let Some(bytes) = load_bytes(session, digest).await? else {
         return Ok(None);
     };
+    let mut envelope = Envelope::decode(&bytes)?;
     let (written, notes) = (envelope.written.take(), std::mem::take(&mut envelope.notes));
     let (encoded, bundle) = envelope.open();
     Ok(Some(StoredPlan {
-        plan: wire::decode(&encoded)?,
-        encoded,
+        plan: wire::decode(encoded)?,
         bundle,
         written,
         notes,
@@ -157,9 +158,9 @@ pub(super) fn digest(
 
 /// The MessagePack document that the plan store encrypts. The names and order of its fields are a stored format.
 #[derive(Serialize, Deserialize)]
-struct Envelope {
-    #[serde(with = "serde_bytes")]
-    plan: Vec<u8>,
+struct Envelope<'a> {
+    #[serde(borrow, with = "serde_bytes")]
+    plan: &'a [u8],
     files: BTreeMap<String, ByteBuf>,
     #[serde(default = "top_directory")]
     root: String,
@@ -185,8 +186,8 @@ fn top_directory() -> String {
     ".".to_owned()
 }
 
-impl Envelope {
-    fn new(plan: Vec<u8>, bundle: Bundle, written: Changes) -> Self {
+impl<'a> Envelope<'a> {
+    fn new(plan: &'a [u8], bundle: Bundle, written: Changes) -> Self {
         let (mut files, mut duplicates) = (BTreeMap::new(), BTreeMap::new());
         let mut first_paths = HashMap::<Arc<[u8]>, String>::new();
         for (path, bytes) in bundle.files {
@@ -213,7 +214,7 @@ impl Envelope {
         }
     }
 
-    fn open(self) -> (Vec<u8>, Bundle) {
+    fn open(self) -> (&'a [u8], Bundle) {
         let files = self.files.into_iter();
         let mut files: BTreeMap<String, Arc<[u8]>> = files
             .map(|(path, bytes)| (path, bytes.into_vec().into()))
@@ -240,7 +241,7 @@ impl Envelope {
             .map_err(|error| Diag::error("Failed to store the plan", format!("{error}.")).into())
     }
 
-    fn decode(bytes: &[u8]) -> Result<Self, Diags> {
+    fn decode(bytes: &'a [u8]) -> Result<Self, Diags> {
         let envelope = rmp_serde::from_slice::<Self>(bytes).ok();
         envelope
             .filter(|envelope| !envelope.root.starts_with('/') && !escapes(&clean(&envelope.root)))
@@ -267,11 +268,11 @@ mod tests {
             variable_files: vec!["x.zip".to_owned()],
             ..Bundle::default()
         };
-        let envelope = Envelope::new(vec![1, 2, 255], bundle.clone(), Changes::default());
+        let envelope = Envelope::new(&[1, 2, 255], bundle.clone(), Changes::default());
         let encoded = envelope.encode().unwrap();
         assert!(encoded.len() < 6000, "equal files are stored once");
         let read = Envelope::decode(&encoded).unwrap();
-        assert_eq!(read.open(), (vec![1, 2, 255], bundle));
+        assert_eq!(read.open(), (&[1_u8, 2, 255][..], bundle));
         assert!(Envelope::decode(b"nonsense").is_err());
     }
 
@@ -280,6 +281,9 @@ mod tests {
         let files = BTreeMap::from([("t/x.tpl", "x")]);
         let old = rmp_serde::to_vec(&(ByteBuf::from([1, 2, 255]), files)).unwrap();
         let bundle = Bundle::of_texts([("t/x.tpl".to_owned(), "x".to_owned())].into());
-        assert_eq!(Envelope::decode(&old).unwrap().open(), (vec![1, 2, 255], bundle));
+        assert_eq!(
+            Envelope::decode(&old).unwrap().open(),
+            (&[1_u8, 2, 255][..], bundle)
+        );
     }
 }
