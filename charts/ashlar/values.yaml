@@ -56,8 +56,8 @@ evaluation:
   maxInstances: 0
   # Maximum total size of planned values, in MiB. 0 means 256, or 1/64 of `resources.limits.memory` if that is less.
   maxPlannedMiB: 0
-  # Maximum total size of the strings and collections that expressions create, in MiB. 0 means 1024, or 1/4 of
-  # `resources.limits.memory` if that is less.
+  # Maximum total size of the strings and collections that expressions hold at one time, in MiB. 0 means 1024, or
+  # 1/4 of `resources.limits.memory` if that is less.
   maxMemoryMiB: 0
   # Maximum nesting depth of a value, up to 1024. 0 means 512.
   maxValueDepth: 0

@@ -130,6 +130,8 @@ impl CheckRule {
         let message = Message::evaluate(&self.error_message, scope, &mut diags);
         match (is_violated(&condition), message.text) {
             (Ok(true), Some(text)) => {
+                // Each instance stores a copy of the message. If that exceeds the budget, the run reports it.
+                scope.caps().grant(text.len());
                 let values = describe_references(&self.condition, scope, ErrorCause::Content);
                 diags.extend(message.error);
                 diags.push(
@@ -187,8 +189,6 @@ struct Message {
 impl Message {
     fn evaluate(expr: &Expr, scope: &dyn Scope, diags: &mut Diags) -> Self {
         let (value, own_diags) = evaluate(expr, scope);
-        // Each instance can store a copy of the message. If that exceeds the budget, the run reports it.
-        scope.caps().grant(value.as_str().map_or(0, |text| text.len()));
         let absent = own_diags.has_errors() || value.is_null();
         diags.extend(own_diags);
         let marks = value.marks_deep();

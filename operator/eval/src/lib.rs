@@ -23,7 +23,7 @@
 //!
 //! # Invariants
 //!
-//! - The evaluator retains no state between calls, except in the scope's [`ExprCache`]. All I/O goes through
+//! - The evaluator retains no state between calls, except in the scope's [`ExprCache`] and the budget. All I/O goes through
 //!   [`ashlar_funcs::FunctionContext`].
 //! - Steps, memory, nesting and time are limited. `try` and `can` cannot suppress these limits.
 //! - Diagnostics never show sensitive or ephemeral values, even in loops and templates that remove their marks.

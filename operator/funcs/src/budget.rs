@@ -6,7 +6,7 @@
 use std::{
     fmt,
     sync::{
-        Arc,
+        Arc, Weak,
         atomic::{AtomicBool, Ordering},
     },
     time::Duration,
@@ -16,6 +16,7 @@ use ashlar_diag::{Diag, Span};
 use parking_lot::Mutex;
 
 use crate::limits::{EvaluationLimits, cancellation_error, shortage_error};
+use crate::memory::{Evictable, Memory, Reservations};
 
 /// The clock and the cancellation signal of a run.
 pub trait RunMonitor: Send + Sync {
@@ -44,6 +45,7 @@ pub struct Budget {
     failed: AtomicBool,
     is_large: AtomicBool,
     usage: Mutex<Usage>,
+    memory: Memory,
 }
 
 #[derive(Default)]
@@ -111,7 +113,28 @@ impl Budget {
         })
     }
 
-    /// Checks the total size of the strings and collections created so far.
+    /// Adds memory, before it is allocated. It counts until the run ends, unless it is assigned to a value.
+    pub fn reserve(&self, bytes: u64) -> Result<(), Exhausted> {
+        self.check_memory(self.memory.reserve(bytes, self.limits.memory_bytes))
+    }
+
+    /// Starts collecting the reservations for a value. Calls can be nested.
+    #[inline]
+    pub fn reservations(&self) -> Reservations<'_> {
+        self.memory.reservations(self.limits.memory_bytes)
+    }
+
+    /// Lets the budget measure and empty a cache.
+    pub fn add_cache(&self, cache: Weak<dyn Evictable>) {
+        self.memory.add_cache(cache);
+    }
+
+    /// Adds to the [overhead](Evictable::overhead) of a cache. The next reservation enforces the limit.
+    pub fn grow_cache(&self, bytes: u64) {
+        self.memory.grow_cache(bytes);
+    }
+
+    /// Checks the total size of the strings and collections that are in use.
     pub fn check_memory(&self, total: u64) -> Result<(), Exhausted> {
         self.require(self.fits(total, self.limits.memory_bytes), || {
             self.limits.memory_error(total)
@@ -172,8 +195,9 @@ impl Budget {
         (usage.instances, usage.planned_bytes) = (0, 0);
     }
 
-    /// Resets the time and the error, so that a console can continue with the next expression.
+    /// Resets the time, the memory and the error, so that a console can continue with the next expression.
     pub fn resume(&self) {
+        self.memory.reset();
         let mut usage = self.usage.lock();
         (usage.elapsed, usage.error) = (Duration::ZERO, None);
         self.failed.store(false, Ordering::Relaxed);

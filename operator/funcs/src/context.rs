@@ -42,6 +42,17 @@ pub enum FileKind {
     Other,
 }
 
+/// Identifies one state of a file's contents or of a directory's entries.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct FileVersion([u64; 5]);
+
+impl FileVersion {
+    /// Combines numbers of which at least one differs after any change, such as an inode number and timestamps.
+    pub fn new(parts: [u64; 5]) -> Self {
+        Self(parts)
+    }
+}
+
 /// A call of a filesystem function with known arguments.
 #[derive(Clone, Copy)]
 pub struct FileCall<'a> {
@@ -82,6 +93,17 @@ pub trait FunctionContext: Send + Sync {
 
     /// Lists the entries of a directory in any order. Broken links may be omitted.
     fn list_dir(&self, path: &str) -> Result<Vec<(String, FileKind)>, FileError>;
+
+    /// The version of a file or directory, after following symbolic links. Returns `None` unless every later change is
+    /// certain to give another version. Functions then access the path again in each call.
+    fn file_version(&self, _path: &str) -> Option<FileVersion> {
+        None
+    }
+
+    /// The names of the symbolic links in a directory, or `None` if they are not known.
+    fn list_links(&self, _path: &str) -> Option<Vec<String>> {
+        None
+    }
 
     /// Fails if the result could differ from that on the complete source, because the run received only part of it.
     ///
@@ -127,7 +149,8 @@ pub trait FunctionContext: Send + Sync {
     }
 
     /// Reserves memory for new strings and collections, and returns false if that exceeds the limit. This prevents one
-    /// Workspace from exhausting the memory of a shared process.
+    /// Workspace from exhausting the memory of a shared process. The memory of temporary values is released again only
+    /// if this calls [`Budget::reserve`].
     fn grant(&self, _bytes: usize) -> bool {
         true
     }

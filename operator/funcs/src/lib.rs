@@ -11,10 +11,11 @@
 //!
 //! Imports point downward in this list.
 //!
+//! - `watch`: detects that the result of a filesystem function has changed.
 //! - `registry`, `call`: lookup by name, and the steps common to every call.
 //! - `text`, `numeric`, `files` and the other families, with their helpers `gzip`, `rsa`, `scan`, `shape` and `explain`.
 //! - `builtin`, `args`: function definitions, and the arguments that an implementation receives.
-//! - `context`, `budget`, `limits`, `error`: the environment of a call, evaluation limits and errors.
+//! - `context`, `budget`, `memory`, `limits`, `error`: the environment of a call, evaluation limits and errors.
 //!
 //! # Invariants
 //!
@@ -40,6 +41,7 @@ mod gzip;
 mod limits;
 mod mapping;
 mod marks;
+mod memory;
 mod net;
 mod numeric;
 mod regex;
@@ -51,6 +53,7 @@ mod sets;
 mod shape;
 mod text;
 mod time;
+mod watch;
 mod yaml;
 
 pub use args::Args;
@@ -59,8 +62,10 @@ pub use builtin::{Builtin, Code, Param, Purity, Ty, TypeRule};
 pub use call::{call, call_redacted};
 #[doc(hidden)]
 pub use compat::*;
-pub use context::{EmptyContext, FileAccess, FileCall, FileError, FileKind, FunctionContext};
+pub use context::{EmptyContext, FileAccess, FileCall, FileError, FileKind, FileVersion, FunctionContext};
 pub use error::{FuncError, FuncErrorKind};
 pub use files::path::clean as clean_path;
 pub use limits::{EvaluationLimits, is_cancellation, is_limit_error, is_memory_shortage};
+pub use memory::{Evictable, Reservations};
 pub use registry::{Family, all, families, find};
+pub use watch::FileWatch;

@@ -13,7 +13,7 @@ pub struct EvaluationLimits {
     pub instances: u64,
     /// Total size of resource arguments, data source results and root outputs. Shared values count each time.
     pub planned_bytes: u64,
-    /// Total size of the strings and collections that expressions create, including temporary ones.
+    /// Total size of the strings and collections that expressions have created and that are still in use.
     pub memory_bytes: u64,
     /// Levels of collections in one value.
     pub depth: u32,

@@ -195,7 +195,8 @@ impl<'a> RunContext<'a> {
 
     /// Registers the run's secrets for redaction. Must precede [`Self::open_providers`], which captures the redactor.
     pub(crate) fn register_secrets(&mut self, variables: &BTreeMap<Arc<str>, Value>, state: &State) {
-        self.redaction = redactor(variables.values(), state, &self.env, self.extensions);
+        let budget = Arc::downgrade(&self.files.budget);
+        self.redaction = redactor(variables.values(), state, &self.env, self.extensions, budget);
         if let Some(credentials) = &self.settings.credentials {
             let (redact_files, redact_values) = (credentials.redact.clone(), self.redactor());
             self.redaction.redact = Arc::new(move |text| redact_values(&redact_files(text)));

@@ -151,8 +151,9 @@ fn the_type_of_an_unknown_or_null_value_counts() {
         let shared =
             resource("a", &["count = 20", "input = local.v"]) + tuple + &format!("locals {{ v = {value} }}");
         Project::new(&shared, "").fails("plan --max-planned-mib 1", &["terraform_data.a increases"]);
-        let repeated = resource("a", &["count = 20", &format!("input = {value}")]) + tuple;
-        Project::new(&repeated, "").fails("plan --max-evaluation-mib 1", &["--max-evaluation-mib"]);
+        let input = format!("input = {condition} ? null : [for i in range(1000) : count.index]");
+        Project::new(&resource("a", &["count = 20", &input]), "")
+            .fails("plan --max-evaluation-mib 1", &["--max-evaluation-mib"]);
     }
 }
 

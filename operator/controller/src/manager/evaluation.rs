@@ -16,8 +16,8 @@ pub struct EvaluationArgs {
     /// is less.
     #[arg(long, env = "ASHLAR_MAX_PLANNED_MIB", value_name = "MIB", value_parser = clap::value_parser!(u32).range(1..))]
     pub max_planned_mib: Option<u32>,
-    /// Maximum total size of the strings and collections that expressions create, in MiB. One value can use an eighth
-    /// of it. Defaults to 1024, or 1/4 of the container's memory limit if that is less.
+    /// Maximum total size of the strings and collections that expressions hold at one time, in MiB. One value can use
+    /// an eighth of it. Defaults to 1024, or 1/4 of the container's memory limit if that is less.
     #[arg(long, env = "ASHLAR_MAX_EVALUATION_MIB", value_name = "MIB", value_parser = clap::value_parser!(u32).range(1..))]
     pub max_evaluation_mib: Option<u32>,
     /// Maximum nesting depth of a value, up to 1024. Defaults to 512.

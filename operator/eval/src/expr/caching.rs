@@ -1,14 +1,16 @@
 //! Decides which subexpressions to store in an [`ExprCache`], and computes their inputs.
 
-use ashlar_funcs::Purity;
+use std::sync::Arc;
+
+use ashlar_diag::Diags;
 use ashlar_syntax::{Expr, ExprKind};
 use ashlar_value::Value;
 
 use super::evaluator::Evaluator;
 use super::resolve::{Binding, Frame, RootNames};
 use crate::access;
-use crate::reference::find::{calls, traversals};
-use crate::scope::cache::{ExprCache, Inputs, ResultKind, cache_key};
+use crate::reference::find::traversals;
+use crate::scope::cache::{ExprCache, Inputs, Outcome, ResultKind, cache_key};
 
 /// Less work than this is cheaper to repeat than to cache. One unit is 64 bytes of an intermediate value.
 const MIN_WORK: u64 = 256;
@@ -32,21 +34,41 @@ impl Evaluator<'_> {
         ) {
             return None;
         }
-        // The syntax tree of a template is temporary, so it must not enter the scope's cache.
         let shared = match &self.root {
             RootNames::Module { scope, .. } => scope.cache(),
-            RootNames::Plain { .. } | RootNames::Constant => None,
+            // The syntax tree of a template is temporary, so it must not enter the scope's cache.
+            RootNames::Plain { .. } | RootNames::Constant => self.template_cache,
         };
         let in_loop = frame.parent.is_some() || !matches!(frame.binding, Binding::List([]));
         shared.or(in_loop.then_some(&self.loop_cache))
     }
 
-    /// Returns the stored result for the current inputs.
-    pub(crate) fn cached_result(&self, cache: &ExprCache, expr: &Expr, frame: &Frame<'_>) -> Option<Value> {
-        cache.get(cache_key(expr, ResultKind::Value), || self.inputs(expr, frame))
+    /// Returns the stored result for the current inputs and files.
+    pub(crate) fn cached_result(
+        &self,
+        cache: &ExprCache,
+        expr: &Expr,
+        frame: &Frame<'_>,
+        diags: &mut Diags,
+    ) -> Option<Value> {
+        let outcome = cache.get(cache_key(expr, ResultKind::Value), || self.inputs(expr, frame))?;
+        // The reads up to the first changed one are those that a new evaluation would make.
+        if !outcome.reads.iter().all(|read| self.repeat_read(read)) {
+            return None;
+        }
+        if !self.take_step(expr.span, diags) {
+            return Some(Value::dynamic());
+        }
+        let reservations = self.reservations();
+        let value = self.enforce_result_limits(outcome.value, expr, diags);
+        if let Some(reservations) = reservations {
+            reservations.assign(Some(&value), 0);
+        }
+        Some(value)
     }
 
-    /// Records an evaluation that had no diagnostics and took the given amount of `work`.
+    /// Records an evaluation that had no diagnostics. It took the given amount of `work`, and started at `position` in
+    /// the effects.
     pub(crate) fn cache_result(
         &self,
         cache: &ExprCache,
@@ -54,13 +76,25 @@ impl Evaluator<'_> {
         frame: &Frame<'_>,
         result: &Value,
         work: u64,
+        position: usize,
     ) {
-        if work < MIN_WORK || self.has_failed() {
+        let effects = &self.file_calls.effects;
+        if work < MIN_WORK || self.has_failed() || !effects.is_repeatable_since(position) {
             return;
         }
+        let outcome = || Outcome {
+            value: result.clone(),
+            reads: effects.reads_since(position),
+        };
         let key = cache_key(expr, ResultKind::Value);
-        let is_cacheable = || self.is_pure(expr) && !uses_splat_element(expr);
-        cache.record(key, is_cacheable, || self.inputs(expr, frame), result);
+        let is_cacheable = || !uses_splat_element(expr);
+        cache.record(
+            self.budget(),
+            key,
+            is_cacheable,
+            || self.inputs(expr, frame),
+            outcome,
+        );
     }
 
     /// Caches one step of an expression, if its `operands` are large. They alone must determine the result.
@@ -79,10 +113,14 @@ impl Evaluator<'_> {
         let inputs = || Inputs(operands.iter().copied().cloned().map(Some).collect());
         let key = cache_key(expr, kind);
         if let Some(result) = cache.get(key, inputs) {
-            return Ok(result);
+            return Ok(result.value);
         }
         let result = compute()?;
-        cache.record(key, || true, inputs, &result);
+        let outcome = || Outcome {
+            value: result.clone(),
+            reads: Arc::default(),
+        };
+        cache.record(self.budget(), key, || true, inputs, outcome);
         Ok(result)
     }
 
@@ -91,20 +129,9 @@ impl Evaluator<'_> {
             let (start, consumed) = self.root_value(traversal, frame)?;
             access::follow(start, traversal.steps.get(consumed..)?).ok()
         });
-        Inputs(values.collect())
-    }
-
-    /// Whether the expression calls only built-in functions whose results are fixed for the run. Each call of a
-    /// filesystem function must be checked against the plan, and a template can call any function.
-    fn is_pure(&self, expr: &Expr) -> bool {
-        calls(expr).into_iter().all(|expr| {
-            let ExprKind::Call(call) = &expr.kind else {
-                return false;
-            };
-            ashlar_funcs::find(&call.name.name, self.dialect()).is_some_and(|builtin| {
-                matches!(builtin.purity, Purity::Pure | Purity::PlanTime) && builtin.name != "templatestring"
-            })
-        })
+        // These two also determine which reads are reported to the run, and how.
+        let context = Value::bool(self.reads_skipped_files()).with_marks(self.inherited.get());
+        Inputs(values.chain([Some(context)]).collect())
     }
 }
 

@@ -8,16 +8,13 @@ use ashlar_syntax::{Expr, ExprKind, Literal, Step, Traversal};
 use ashlar_value::{Dialect, Marks, Value};
 
 use super::call::files::FileCalls;
-use super::limits::{CLOCK_INTERVAL, Progress, start_timer};
+use super::limits::{CLOCK_INTERVAL, Progress, diagnostic_bytes, start_timer};
 use super::resolve::{Frame, RootNames, address, resolve_references};
 use crate::access;
 use crate::scope::{Scope, cache::ExprCache, constant::ConstantContext, unknown_name};
 
 /// Limits the nesting of expressions, so that no input can overflow the stack. Chains of binary operators do not count.
 pub(crate) const MAX_DEPTH: u32 = 400;
-
-/// The approximate size of one element of a new collection.
-const ELEMENT_BYTES: usize = 64;
 
 /// Which functions may be called.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -48,6 +45,8 @@ pub(crate) struct Evaluator<'a> {
     pub(crate) total_work: Cell<u64>,
     /// The cache for loops, if the scope has none.
     pub(crate) loop_cache: ExprCache,
+    /// The cache of the template that is being rendered.
+    pub(crate) template_cache: Option<&'a ExprCache>,
 }
 
 impl<'a> Evaluator<'a> {
@@ -63,6 +62,7 @@ impl<'a> Evaluator<'a> {
             block_bytes: Cell::default(),
             total_work: Cell::default(),
             loop_cache: ExprCache::default(),
+            template_cache: None,
         };
         eval.timer = start_timer(eval.caps());
         eval
@@ -84,12 +84,14 @@ impl<'a> Evaluator<'a> {
         &'t self,
         names: &'t BTreeMap<Arc<str>, Value>,
         functions: FunctionSet,
+        cache: &'t ExprCache,
     ) -> Evaluator<'t> {
         let scope = self.scope();
         Evaluator {
             progress: self.progress.clone(),
             inherited: self.inherited.clone(),
             file_calls: self.file_calls.clone(),
+            template_cache: Some(cache),
             ..Evaluator::new(RootNames::Plain { names, scope }, functions)
         }
     }
@@ -136,16 +138,15 @@ impl<'a> Evaluator<'a> {
         let Some(cache) = self.cache_for(expr, frame) else {
             return self.compute(expr, frame, diags);
         };
-        if let Some(value) = self.cached_result(cache, expr, frame) {
-            return match self.take_step(expr.span, diags) {
-                true => self.enforce_result_limits(value, expr, diags),
-                false => Value::dynamic(),
-            };
+        if let Some(value) = self.cached_result(cache, expr, frame, diags) {
+            return value;
         }
         let (work_before, reported) = (self.total_work.get(), diags.len());
+        let position = self.file_calls.effects.position();
         let value = self.compute(expr, frame, diags);
         if diags.len() == reported {
-            self.cache_result(cache, expr, frame, &value, self.total_work.get() - work_before);
+            let work = self.total_work.get() - work_before;
+            self.cache_result(cache, expr, frame, &value, work, position);
         }
         value
     }
@@ -165,7 +166,7 @@ impl<'a> Evaluator<'a> {
             return Value::dynamic();
         }
         self.progress.depth.set(depth + 1);
-        let reported = diags.len();
+        let (reported, reservations) = (diags.len(), self.reservations());
         let value = match &expr.kind {
             ExprKind::Literal(literal) | ExprKind::JsonScalar(literal) => self.literal(literal, expr.span),
             ExprKind::Traversal(traversal) => self.traversal(traversal, frame, diags),
@@ -209,18 +210,12 @@ impl<'a> Evaluator<'a> {
         if diags.len() > reported {
             self.attach_values(expr, frame, reported, diags);
         }
-        if matches!(
-            expr.kind,
-            ExprKind::Tuple { .. } | ExprKind::Object { .. } | ExprKind::For(_) | ExprKind::Splat { .. }
-        ) {
-            let elements = value.as_items().map(<[Value]>::len);
-            let elements = elements.or_else(|| value.as_entries().map(BTreeMap::len));
-            let is_map = value.as_entries().is_some_and(|entries| !entries.is_empty());
-            let overhead = if is_map { Value::MAP_OVERHEAD } else { 0 };
-            let bytes = elements.unwrap_or(0).saturating_mul(ELEMENT_BYTES) + overhead;
-            self.charge(bytes, expr.span, diags);
+        self.charge_collection(&value, expr, diags);
+        let value = self.enforce_result_limits(value, expr, diags);
+        if let Some(reservations) = reservations {
+            reservations.assign(Some(&value), diagnostic_bytes(diags, reported) as u64);
         }
-        self.enforce_result_limits(value, expr, diags)
+        value
     }
 
     /// Terraform accepts the numbers that are out of range here, so `try` must not recover from that error.

@@ -2,11 +2,12 @@
 
 use std::{
     cell::{Cell, RefCell},
+    collections::BTreeMap,
     time::Duration,
 };
 
 use ashlar_diag::{Diag, DiagKind, Diags, Span};
-use ashlar_funcs::{Budget, Exhausted, FunctionContext, Timer};
+use ashlar_funcs::{Budget, Exhausted, FunctionContext, Reservations, Timer};
 use ashlar_syntax::{Expr, ExprKind};
 use ashlar_value::Value;
 
@@ -35,6 +36,17 @@ pub(crate) const CLOCK_INTERVAL: u64 = 4096;
 /// The approximate size of a diagnostic, excluding its detail.
 const DIAGNOSTIC_BYTES: usize = 512;
 
+/// The approximate size of one element of a new collection.
+const ELEMENT_BYTES: usize = 64;
+
+/// The approximate size of the diagnostics after the first `skip`.
+pub(super) fn diagnostic_bytes(diags: &mut Diags, skip: usize) -> usize {
+    diags
+        .since(skip)
+        .map(|diag| DIAGNOSTIC_BYTES + diag.detail.len())
+        .sum()
+}
+
 /// Counts evaluation time until the result is dropped.
 pub(crate) fn start_timer(caps: &dyn FunctionContext) -> Option<Timer> {
     caps.budget().map(Budget::start_timer)
@@ -49,6 +61,15 @@ pub(crate) fn untimed<T>(caps: &dyn FunctionContext, wait: impl FnOnce() -> T) -
 }
 
 impl Evaluator<'_> {
+    pub(crate) fn budget(&self) -> Option<&Budget> {
+        self.timer.as_ref().map(Timer::budget)
+    }
+
+    /// Starts collecting the memory that is charged for a result.
+    pub(crate) fn reservations(&self) -> Option<Reservations<'_>> {
+        self.budget().map(Budget::reservations)
+    }
+
     /// Runs a check, and stops the evaluation if it fails. Without a budget, every check passes.
     fn enforce(
         &self,
@@ -56,7 +77,7 @@ impl Evaluator<'_> {
         diags: &mut Diags,
         check: impl FnOnce(&Budget) -> Result<(), Exhausted>,
     ) -> bool {
-        let Some(budget) = self.timer.as_ref().map(Timer::budget) else {
+        let Some(budget) = self.budget() else {
             return true;
         };
         let passed = check(budget).is_ok();
@@ -105,10 +126,7 @@ impl Evaluator<'_> {
     /// Charges for the diagnostics after the first `skip`. A loop or `count` can repeat an error millions of times.
     pub(crate) fn charge_diagnostics(&self, skip: usize, span: Span, diags: &mut Diags) {
         if diags.len() > skip && !self.is_exhausted() {
-            let bytes = diags
-                .since(skip)
-                .map(|diag| DIAGNOSTIC_BYTES + diag.detail.len())
-                .sum();
+            let bytes = diagnostic_bytes(diags, skip);
             self.charge(bytes, span, diags);
         }
     }
@@ -160,6 +178,21 @@ impl Evaluator<'_> {
             self.stop_at_limit(Diag::error(DiagKind::MemoryLimit, detail).at(span), diags);
         }
         granted
+    }
+
+    /// Charges for the elements of a result, if the expression constructs a collection.
+    pub(super) fn charge_collection(&self, value: &Value, expr: &Expr, diags: &mut Diags) {
+        if matches!(
+            expr.kind,
+            ExprKind::Tuple { .. } | ExprKind::Object { .. } | ExprKind::For(_) | ExprKind::Splat { .. }
+        ) {
+            let elements = value.as_items().map(<[Value]>::len);
+            let elements = elements.or_else(|| value.as_entries().map(BTreeMap::len));
+            let is_map = value.as_entries().is_some_and(|entries| !entries.is_empty());
+            let overhead = if is_map { Value::MAP_OVERHEAD } else { 0 };
+            let bytes = elements.unwrap_or(0).saturating_mul(ELEMENT_BYTES) + overhead;
+            self.charge(bytes, expr.span, diags);
+        }
     }
 
     /// Rejects a value that could exhaust memory when it is copied or serialized. Shared parts count each time they

@@ -100,20 +100,32 @@ pub(crate) fn traversals_without<'h, 'a: 'h>(expr: &'a Expr, shadowed: &[&'h str
 /// Every function call in an expression.
 pub fn calls(expr: &Expr) -> Vec<&Expr> {
     let mut calls = Vec::new();
-    walk(expr, &[], |call| calls.push(call));
+    walk(expr, &[], |node| {
+        if matches!(node.kind, ExprKind::Call(_)) {
+            calls.push(node);
+        }
+    });
     calls
+}
+
+/// The number of nodes in an expression.
+pub(crate) fn node_count(expr: &Expr) -> usize {
+    let mut count = 0;
+    walk(expr, &[], |_| count += 1);
+    count
 }
 
 fn walk<'h, 'a: 'h>(
     expr: &'a Expr,
     shadowed: &[&'h str],
-    mut on_call: impl FnMut(&'a Expr),
+    mut on_node: impl FnMut(&'a Expr),
 ) -> Vec<&'a Traversal> {
     let mut output = Vec::new();
     let mut scopes: Vec<LoopNames<'a>> = Vec::new();
     let mut pending: Vec<(&Expr, Option<usize>)> = Vec::new();
     let mut first = Some((expr, None));
     while let Some((expr, scope)) = first.take().or_else(|| pending.pop()) {
+        on_node(expr);
         // Pushed in reverse, so that parts are visited in order.
         let mut push = |parts: &[&'a Expr]| pending.extend(parts.iter().rev().map(|part| (*part, scope)));
         match &expr.kind {
@@ -132,7 +144,6 @@ fn walk<'h, 'a: 'h>(
             ExprKind::Index { collection, key, .. } => push(&[collection, key]),
             ExprKind::Splat { source, each, .. } => push(&[source, each]),
             ExprKind::Call(call) => {
-                on_call(expr);
                 pending.extend(call.args.iter().rev().map(|arg| (arg, scope)));
             }
             ExprKind::Conditional { condition, yes, no } => push(&[condition, yes, no]),

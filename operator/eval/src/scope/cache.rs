@@ -2,21 +2,40 @@
 //!
 //! A result is stored with its *inputs*, the values of the traversals in the subexpression, and is reused only for
 //! [identical](Value::is_identical) inputs. `count`, `each`, `self`, iterators and values that change during an apply
-//! therefore need no special handling. Results with diagnostics are not stored.
+//! therefore need no special handling. The result also lists the files that were read, which the evaluator checks before
+//! each reuse. Results with diagnostics are not stored.
 
-use std::collections::{BTreeMap, VecDeque};
+pub(crate) mod files;
+mod store;
+
+use std::{
+    collections::{BTreeMap, VecDeque},
+    sync::Arc,
+};
 
 use ashlar_diag::Span;
+use ashlar_funcs::Budget;
 use ashlar_syntax::Expr;
 use ashlar_value::Value;
-use parking_lot::Mutex;
+
+use self::files::{FileCache, FileRead};
+use self::store::{Contents, Store};
 
 /// How many sets of inputs are retained for one subexpression. Instances of different modules can alternate.
 const MAX_RESULTS: usize = 8;
 
 /// The results of subexpressions of one configuration. See [`Scope::cache`](crate::Scope::cache).
 #[derive(Default)]
-pub struct ExprCache(Mutex<BTreeMap<Key, Entry>>);
+pub struct ExprCache {
+    entries: Store<Entries>,
+    pub(crate) files: FileCache,
+}
+
+#[derive(Default)]
+struct Entries {
+    by_key: BTreeMap<Key, Entry>,
+    overhead: u64,
+}
 
 /// The address and the source range of an expression. The range guards against the reuse of an address.
 type Key = (usize, Span, ResultKind);
@@ -44,7 +63,14 @@ struct Results(VecDeque<Evaluation>);
 struct Evaluation {
     inputs: Inputs,
     /// Set when the inputs occur for the second time, so that a result that is needed only once is not retained.
-    result: Option<Value>,
+    result: Option<Outcome>,
+}
+
+/// A result, which is valid as long as the reads are.
+#[derive(Clone)]
+pub(crate) struct Outcome {
+    pub(crate) value: Value,
+    pub(crate) reads: Arc<[FileRead]>,
 }
 
 /// The value of each traversal, or `None` if it has an error.
@@ -62,7 +88,7 @@ impl Inputs {
 
 impl Results {
     /// Calls `inputs` only if there is a result to compare with.
-    fn get(&self, inputs: impl FnOnce() -> Inputs) -> Option<Value> {
+    fn get(&self, inputs: impl FnOnce() -> Inputs) -> Option<Outcome> {
         if self.0.iter().all(|earlier| earlier.result.is_none()) {
             return None;
         }
@@ -74,46 +100,67 @@ impl Results {
         earlier.result.clone()
     }
 
-    fn record(&mut self, inputs: Inputs, result: &Value) {
+    fn record(&mut self, inputs: Inputs, result: impl FnOnce() -> Outcome) {
         match self
             .0
             .iter_mut()
             .find(|earlier| earlier.inputs.is_identical(&inputs))
         {
-            Some(earlier) => earlier.result = Some(result.clone()),
+            Some(earlier) => earlier.result = Some(result()),
             None => {
                 self.0.truncate(MAX_RESULTS - 1);
                 self.0.push_front(Evaluation { inputs, result: None });
             }
         }
     }
+
+    fn overhead(&self) -> u64 {
+        let size = |evaluation: &Evaluation| {
+            let reads = evaluation
+                .result
+                .as_ref()
+                .map_or(0, |result| size_of_val(&*result.reads));
+            size_of::<Evaluation>() + size_of_val(&*evaluation.inputs.0) + reads
+        };
+        self.0.iter().map(size).sum::<usize>() as u64
+    }
+}
+
+impl Contents for Entries {
+    fn overhead(&self) -> u64 {
+        self.overhead
+    }
 }
 
 impl ExprCache {
     /// Returns the result that is stored for identical inputs.
-    pub(crate) fn get(&self, key: Key, inputs: impl FnOnce() -> Inputs) -> Option<Value> {
-        match self.0.lock().get(&key)? {
+    pub(crate) fn get(&self, key: Key, inputs: impl FnOnce() -> Inputs) -> Option<Outcome> {
+        self.entries.read(|entries| match entries.by_key.get(&key)? {
             Entry::Results(results) => results.get(inputs),
             Entry::Uncacheable => None,
-        }
+        })
     }
 
     /// Records an evaluation. `is_cacheable` is called once for each key.
     pub(crate) fn record(
         &self,
+        budget: Option<&Budget>,
         key: Key,
         is_cacheable: impl FnOnce() -> bool,
         inputs: impl FnOnce() -> Inputs,
-        result: &Value,
+        result: impl FnOnce() -> Outcome,
     ) {
-        let mut entries = self.0.lock();
-        let entry = entries.entry(key).or_insert_with(|| match is_cacheable() {
-            true => Entry::Results(Results::default()),
-            false => Entry::Uncacheable,
+        self.entries.update(budget, |entries| {
+            let entry = entries.by_key.entry(key).or_insert_with(|| match is_cacheable() {
+                true => Entry::Results(Results::default()),
+                false => Entry::Uncacheable,
+            });
+            if let Entry::Results(results) = entry {
+                entries.overhead -= results.overhead();
+                results.record(inputs(), result);
+                entries.overhead += results.overhead();
+            }
         });
-        if let Entry::Results(results) = entry {
-            results.record(inputs(), result);
-        }
     }
 }
 

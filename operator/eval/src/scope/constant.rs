@@ -37,10 +37,7 @@ pub fn with_run_budget<T>(budget: &Arc<Budget>, work: impl FnOnce() -> T) -> T {
         }
     }
     let _restore = Restore(BUDGET.replace(Some(budget.clone())));
-    with_budget(
-        usize::try_from(budget.limits().memory_bytes).unwrap_or(usize::MAX),
-        work,
-    )
+    work()
 }
 
 /// The function context for constants. It applies this thread's budget, and has no files, clock or randomness.
@@ -48,28 +45,21 @@ pub struct ConstantContext;
 
 impl FunctionContext for ConstantContext {
     fn grant(&self, bytes: usize) -> bool {
-        match REMAINING_BYTES.get() {
-            None => true,
-            Some(remaining) => {
-                REMAINING_BYTES.set(Some(remaining.saturating_sub(bytes)));
-                if bytes > remaining
-                    && let Some(budget) = self.budget()
-                {
-                    let total = budget
-                        .limits()
-                        .memory_bytes
-                        .saturating_add((bytes - remaining) as u64);
-                    return budget.check_memory(total).is_ok();
-                }
-                bytes <= remaining
-            }
-        }
+        let remaining = REMAINING_BYTES.get();
+        REMAINING_BYTES.set(remaining.map(|remaining| remaining.saturating_sub(bytes)));
+        remaining.is_none_or(|remaining| bytes <= remaining)
+            && self
+                .budget()
+                .is_none_or(|budget| budget.reserve(bytes as u64).is_ok())
     }
 
     fn largest(&self) -> u64 {
+        let limit = self
+            .budget()
+            .map_or(u64::MAX, |budget| budget.limits().value_bytes());
         REMAINING_BYTES
             .get()
-            .map_or(u64::MAX, |remaining| remaining as u64)
+            .map_or(limit, |remaining| limit.min(remaining as u64))
     }
 
     fn budget(&self) -> Option<Arc<Budget>> {

@@ -73,6 +73,17 @@ impl ModuleValues<'_> {
         self.enforce(span, Budget::check)
     }
 
+    /// Charges for the parts of a value that a type conversion has copied, for as long as they are in use.
+    pub(crate) fn charge_copy(&self, value: &Value, span: Span) -> Result<(), Diags> {
+        let budget = self.scope().caps().budget();
+        let reservations = budget.as_deref().map(Budget::reservations);
+        let result = self.charge_memory(value.own_size(), span);
+        if let Some(reservations) = reservations {
+            reservations.assign(Some(value), 0);
+        }
+        result
+    }
+
     /// Charges for the tables that hold the values of each instance of a called module.
     pub(crate) fn charge_modules(
         &self,

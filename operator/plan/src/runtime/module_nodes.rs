@@ -96,7 +96,7 @@ pub fn evaluate_variable<'a>(
             diags.extend(errors);
             // Type conversion copies the argument.
             let span = expr.map_or(variable.declared, |expr| expr.span);
-            diags.take(caller.charge_memory(value.own_size(), span));
+            diags.take(caller.charge_copy(&value, span));
             let value = variable.marked(value);
             last = diags.is_empty().then(|| (argument, value.clone()));
             instance.set_variable(name, value);

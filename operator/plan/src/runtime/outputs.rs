@@ -92,6 +92,7 @@ fn evaluate_value(
         );
         Diags::from(Diag::error("Invalid output value", detail).at(output.value.span))
     })?;
+    module.charge_copy(&value, output.value.span)?;
     let marks = value.marks_deep();
     let is_root = module.address.is_root();
     if is_root && marks.contains(Mark::Sensitive) && !output.sensitive {

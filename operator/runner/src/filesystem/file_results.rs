@@ -187,14 +187,12 @@ fn key<'a>(class: &'a str, (function, args): &'a Call) -> Vec<&'a str> {
 
 /// Repeats a call. Returns `None` if it fails.
 fn repeat((function, args): &Call, dialect: Dialect, files: &RunFiles) -> Option<Value> {
-    // The run has already been charged for this call.
-    let files = RunFiles {
-        made: Arc::default(),
-        ..files.clone()
-    };
     let args: Vec<Value> = args.iter().map(|arg| Value::string(arg.as_str())).collect();
-    let result = ashlar_funcs::call(ashlar_funcs::find(function, dialect)?, &args, &files);
-    result.ok().as_ref().map(comparable)
+    let builtin = ashlar_funcs::find(function, dialect)?;
+    let reservations = files.budget.reservations();
+    let result = ashlar_funcs::call(builtin, &args, files).ok();
+    reservations.assign(result.as_ref(), 0);
+    result.as_ref().map(comparable)
 }
 
 /// The call's path, relative to the root module if it is inside. A plan can be applied in a copy of its directory.

@@ -6,6 +6,7 @@ mod mode;
 mod paths;
 mod run_files;
 mod source_view;
+mod version;
 
 pub use beneath::{entry_names, open_beneath};
 pub use file_results::{FileResults, check_files};

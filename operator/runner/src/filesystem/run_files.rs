@@ -11,13 +11,16 @@ use std::{
         Arc,
         atomic::{AtomicUsize, Ordering},
     },
+    time::SystemTime,
 };
 
 use ashlar_addr::Provider;
 use ashlar_funcs::{
-    Budget, EmptyContext, FileAccess, FileCall, FileError, FileKind, FuncError, FunctionContext, clean_path,
+    Budget, EmptyContext, FileAccess, FileCall, FileError, FileKind, FileVersion, FuncError, FunctionContext,
+    clean_path,
 };
 use ashlar_value::Value;
+use rustix::fs::{AtFlags, FileType, statat};
 
 use super::{
     beneath::{entry_names, open_beneath},
@@ -25,6 +28,7 @@ use super::{
     mode::RunMode,
     paths,
     source_view::SourceView,
+    version::file_version,
 };
 use crate::{host::timestamp, provider_functions::ProviderFunctions};
 
@@ -48,7 +52,8 @@ pub struct RunFiles {
     pub plan_timestamp: String,
     /// Whether impure functions such as `timestamp()` and `uuid()` return known values, as they do during an apply.
     pub applying: bool,
-    /// The total size of the strings and collections that the run has created, in bytes.
+    /// The total size of the strings and collections that the run has created, in bytes. The limit applies only to
+    /// those that are still in use, which `budget` counts.
     pub made: Arc<AtomicUsize>,
     /// The evaluation limits of the run.
     pub budget: Arc<Budget>,
@@ -117,6 +122,11 @@ impl RunFiles {
         File::open(&top)
             .and_then(|top| open_beneath(&top, inner))
             .map_err(access_error)
+    }
+
+    fn open_directory(&self, path: &str) -> Result<File, FileError> {
+        // The trailing dot makes anything but a directory fail immediately, including a named pipe.
+        self.open(&Path::new(path).join(".").to_string_lossy())
     }
 
     fn resolve(&self, path: &str) -> Result<PathBuf, FileError> {
@@ -190,11 +200,8 @@ fn directory_text(directory: &Path) -> Result<String, FileError> {
 
 impl FunctionContext for RunFiles {
     fn grant(&self, bytes: usize) -> bool {
-        let total = self
-            .made
-            .fetch_add(bytes, Ordering::Relaxed)
-            .saturating_add(bytes);
-        self.budget.check_memory(total as u64).is_ok()
+        self.made.fetch_add(bytes, Ordering::Relaxed);
+        self.budget.reserve(bytes as u64).is_ok()
     }
 
     fn call_provider(&self, provider: &Provider, name: &str, args: &[Value]) -> Result<Value, FuncError> {
@@ -250,8 +257,7 @@ impl FunctionContext for RunFiles {
 
     fn list_dir(&self, path: &str) -> Result<Vec<(String, FileKind)>, FileError> {
         let mut entries = Vec::new();
-        // The trailing dot makes anything but a directory fail immediately, including a named pipe.
-        let directory = self.open(&Path::new(path).join(".").to_string_lossy())?;
+        let directory = self.open_directory(path)?;
         for name in entry_names(&directory).map_err(access_error)? {
             let Ok(name) = name.map_err(access_error)?.into_string() else {
                 continue;
@@ -264,6 +270,24 @@ impl FunctionContext for RunFiles {
             }
         }
         Ok(entries)
+    }
+
+    fn file_version(&self, path: &str) -> Option<FileVersion> {
+        let now = SystemTime::now();
+        file_version(&self.resolve(path).ok()?.metadata().ok()?, now)
+    }
+
+    fn list_links(&self, path: &str) -> Option<Vec<String>> {
+        let mut links = Vec::new();
+        let directory = self.open_directory(path).ok()?;
+        for name in entry_names(&directory).ok()? {
+            let name = name.ok()?;
+            let entry = statat(&directory, &name, AtFlags::SYMLINK_NOFOLLOW).ok()?;
+            if FileType::from_raw_mode(entry.st_mode) == FileType::Symlink {
+                links.extend(name.into_string().ok());
+            }
+        }
+        Some(links)
     }
 
     fn check_available(&self, access: FileAccess<'_>) -> Result<(), String> {

@@ -2,10 +2,16 @@
 
 mod secret_forms;
 
-use std::{collections::HashSet, ffi::OsString, ops::Range, sync::Arc};
+use std::{
+    collections::HashSet,
+    ffi::OsString,
+    ops::Range,
+    sync::{Arc, Weak},
+};
 
 use aho_corasick::AhoCorasick;
 use ashlar_addr::{ProviderConfig, ResourceInstance};
+use ashlar_funcs::Budget;
 use ashlar_plan::Hooks;
 use ashlar_provider::{Redactor, SecretListener};
 use ashlar_state::{State, sensitive_texts};
@@ -91,11 +97,14 @@ struct PatternSet {
 }
 
 /// Redacts the sensitive parts of `values` and `state`, the non-public values in `env`, and any additional secrets.
+///
+/// The secrets that are added later are charged to `budget`, because their copies outlive the values.
 pub(crate) fn redactor<'a>(
     values: impl IntoIterator<Item = &'a Value>,
     state: &State,
     env: &[(OsString, OsString)],
     extensions: Extensions<'_>,
+    budget: Weak<Budget>,
 ) -> Redaction {
     let mut texts: Vec<String> = extensions.secrets.to_vec();
     // A secret that becomes a value is normalized to NFC.
@@ -125,14 +134,20 @@ pub(crate) fn redactor<'a>(
             collect_secrets(config, true, &mut configured);
             collect_secrets(result, true, &mut returned);
             returned.retain(|text| !configured.contains(text));
-            shared.lock().add(returned);
+            let bytes = shared.lock().add(returned);
+            if let Some(budget) = budget.upgrade().filter(|_| bytes > 0) {
+                // If this exceeds the budget, the run reports it.
+                let _ = budget.reserve(bytes);
+            }
         }),
     }
 }
 
 impl Secrets {
-    /// Also adds each line of a multi-line secret, because logs are redacted line by line.
-    fn add(&mut self, texts: Vec<String>) {
+    /// Also adds each line of a multi-line secret, because logs are redacted line by line. Returns the size of the
+    /// texts that are new.
+    fn add(&mut self, texts: Vec<String>) -> u64 {
+        let mut bytes = 0;
         for text in texts {
             if !self.expanded.insert(text.clone()) {
                 continue;
@@ -144,7 +159,9 @@ impl Secrets {
             }
             secret_forms(&text).iter().for_each(|form| self.add_one(form));
             self.add_one(&text);
+            bytes += text.len() as u64;
         }
+        bytes
     }
 
     fn add_one(&mut self, text: &str) {
@@ -239,6 +256,7 @@ mod tests {
             &State::default(),
             &[],
             Extensions::default().with_secrets(&secrets),
+            Weak::new(),
         );
         assert!(!(redaction.redact)("cafe\u{301}-token caf\u{e9}-token").contains("token"));
     }
@@ -255,6 +273,7 @@ mod tests {
             &State::default(),
             &env,
             Extensions::default().with_public_env(&public),
+            Weak::new(),
         );
         assert_eq!((redaction.redact)("north hunter2"), "north (sensitive value)");
     }
@@ -273,6 +292,7 @@ mod tests {
             &state,
             &[("TOKEN".into(), "abcdef".into())],
             Extensions::default(),
+            Weak::new(),
         );
         assert_eq!(
             (redact.redact)("hunter22 public public2 abcdef: secret line."),
@@ -282,7 +302,7 @@ mod tests {
 
     #[test]
     fn ephemeral_results_are_redacted_once_reported() {
-        let redact = redactor([], &State::default(), &[], Extensions::default());
+        let redact = redactor([], &State::default(), &[], Extensions::default(), Weak::new());
         assert_eq!((redact.redact)("at north: token-1"), "at north: token-1");
         let object = |token: Value| {
             Value::object(vec![
@@ -307,6 +327,7 @@ mod tests {
             &State::default(),
             &[("A".into(), "north".into())],
             Extensions::default(),
+            Weak::new(),
         );
         let null = Value::null(Type::Dynamic);
         // The first contains a known secret, and the second overlaps with the first.

@@ -2,7 +2,9 @@
 #![allow(clippy::unwrap_used, reason = "a failed setup should fail the test")]
 
 mod context;
+mod memory;
 mod opentofu;
+mod unsaved_apply;
 
 use std::path::Path;
 

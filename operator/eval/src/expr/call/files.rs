@@ -3,20 +3,25 @@
 //! A changed result is an ordinary error, which an unused branch of a conditional discards. `try` and `can` do not
 //! catch it, because their fallback was not planned either. Where an unknown value makes planning skip an expression,
 //! the files that it names are read early.
+//!
+//! A repeated call reuses its result while its files are unchanged, and is then not reported again.
 
 use std::{cell::Cell, collections::BTreeMap, sync::Arc};
 
 use ashlar_diag::{Diags, Span};
-use ashlar_funcs::{Builtin, FileCall, FuncError, Purity};
+use ashlar_funcs::{Builtin, FileCall, FileWatch, FuncError, Purity};
 use ashlar_syntax::{Expr, ExprKind};
 use ashlar_value::{Mark, Marks, Type, Value, convert, describe};
 
-use super::{errors::call_error, render::Template};
+use super::{effects::Effects, errors::call_error};
 use crate::expr::{
     evaluator::{Evaluator, FunctionSet},
     resolve::Frame,
 };
 use crate::reference::find::calls;
+use crate::scope::cache::files::{Call, FileCache, FileRead, FileResult, Slot};
+
+type CallResult = Result<Value, Vec<FuncError>>;
 
 /// Shared by an evaluation and the templates that it renders.
 #[derive(Default)]
@@ -27,6 +32,9 @@ pub(crate) struct FileCalls {
     is_early: Cell<bool>,
     /// See [`FileCall::span`].
     span: Cell<Option<Span>>,
+    pub(crate) effects: Effects,
+    /// The cache for loops, if the scope has none.
+    cache: FileCache,
 }
 
 impl FileCalls {
@@ -49,46 +57,136 @@ impl FileCalls {
 }
 
 impl Evaluator<'_> {
-    /// Calls a built-in function with evaluated arguments.
-    pub(crate) fn call_builtin(&self, builtin: &Builtin, args: &[Value]) -> Result<Value, Vec<FuncError>> {
-        let result = ashlar_funcs::call_redacted(builtin, args, self.caps(), self.inherited.get());
-        if builtin.purity != Purity::Files || !self.tracks_files() {
-            return result;
-        }
-        let marks = args
-            .iter()
-            .map(Value::marks)
-            .fold(self.inherited.get(), Marks::union);
+    pub(super) fn call_file_function(&self, builtin: &Builtin, args: &[Value]) -> CallResult {
         let text = |arg: &Value| convert(arg, &Type::String).ok()?.unmark().0.as_str().cloned();
-        let texts: Option<Vec<Arc<str>>> = args.iter().map(text).collect();
-        // An ephemeral path may differ in each run, and must not affect the plan.
-        let Some(texts) = texts.filter(|_| !marks.contains(Mark::Ephemeral)) else {
-            return result;
+        let Some(texts) = args.iter().map(text).collect() else {
+            // An unknown or invalid argument prevents any access.
+            return ashlar_funcs::call_redacted(builtin, args, self.caps(), self.inherited.get());
         };
-        if self.caps().is_consistent(FileCall {
+        let call = Call {
             function: builtin.name,
-            args: &texts,
-            result: result.as_ref().ok(),
-            is_early: self.file_calls.is_early.get(),
-            is_sensitive: !marks.is_empty(),
-            span: self.file_calls.span.get(),
-        }) {
-            return result;
+            args: texts,
+        };
+        self.read_and_report(builtin, &call, args).0
+    }
+
+    /// Repeats a call of a cached expression, and returns whether it has the same result.
+    pub(crate) fn repeat_read(&self, read: &FileRead) -> bool {
+        let call = &*read.revision;
+        let Some(builtin) = ashlar_funcs::find(call.function, self.dialect()) else {
+            return false;
+        };
+        let args: Vec<Value> = call.args.iter().map(Value::shared_string).collect();
+        let _redaction = self.redact(read.marks);
+        let repeat = || self.read_and_report(builtin, call, &args).1;
+        let revision = match read.is_early {
+            true => self.with_early_reads(repeat),
+            false => repeat(),
+        };
+        revision.is_some_and(|revision| Arc::ptr_eq(&revision, &read.revision))
+    }
+
+    pub(super) fn file_cache(&self) -> &FileCache {
+        let shared = self.scope().and_then(|scope| scope.cache());
+        shared.map_or(&self.file_calls.cache, |shared| &shared.files)
+    }
+
+    /// Also returns the revision of the result, if it is stored and consistent.
+    fn read_and_report(
+        &self,
+        builtin: &Builtin,
+        call: &Call,
+        args: &[Value],
+    ) -> (CallResult, Option<Arc<Call>>) {
+        let own_marks = args.iter().map(Value::marks).fold(Marks::NONE, Marks::union);
+        let marks = own_marks.union(self.inherited.get());
+        let reservations = self.reservations();
+        let (result, stored) = self.read(builtin, call, args);
+        let result = result.map(|value| value.with_marks(own_marks));
+        if let Some(reservations) = reservations {
+            reservations.assign(result.as_ref().ok(), 0);
         }
-        self.file_calls.changed.update(|count| count + 1);
-        result?;
-        let path = describe::string(&texts.join("/"), marks);
-        Err(vec![call_error(format!(
-            "inconsistent result: {path} changed after planning. Create a new plan. To read a file that the \
-             run itself writes, use a data source with depends_on"
-        ))])
+        let effects = &self.file_calls.effects;
+        if !self.is_consistent(call, result.as_ref().ok(), marks, stored.as_deref()) {
+            effects.add_unrepeatable();
+            self.file_calls.changed.update(|count| count + 1);
+            let path = describe::string(&call.args.join("/"), marks);
+            let error = call_error(format!(
+                "inconsistent result: {path} changed after planning. Create a new plan. To read a file that the \
+                 run itself writes, use a data source with depends_on"
+            ));
+            return (result.and(Err(vec![error])), None);
+        }
+        let revision = stored.map(|stored| stored.revision.clone());
+        match revision.clone() {
+            Some(revision) => effects.add_read(FileRead {
+                revision,
+                marks,
+                is_early: self.file_calls.is_early.get(),
+            }),
+            None => effects.add_unrepeatable(),
+        }
+        (result, revision)
+    }
+
+    /// Calls the function, unless the cache has its current result. The result can lack the marks of the arguments.
+    fn read(&self, builtin: &Builtin, call: &Call, args: &[Value]) -> (CallResult, Option<Arc<FileResult>>) {
+        let (cache, context, inherited) = (self.file_cache(), self.caps(), self.inherited.get());
+        match cache.look_up(self.budget(), call) {
+            Slot::Counted(_) => (
+                ashlar_funcs::call_redacted(builtin, args, context, inherited),
+                None,
+            ),
+            Slot::Stored(ref stored)
+                if let (Some(value), Some(watch)) = (&stored.value, &stored.watch)
+                    && watch.is_unchanged(context) =>
+            {
+                (Ok(value.clone()), Some(stored.clone()))
+            }
+            Slot::Stored(_) | Slot::Wanted => {
+                let (result, watch) = FileWatch::call(builtin, args, context, inherited);
+                let value = result.as_ref().ok().map(|value| value.clone().unmark().0);
+                let stored = cache.store(self.budget(), call, value, watch);
+                (stored.value.clone().map_or(result, Ok), Some(stored))
+            }
+        }
+    }
+
+    /// The run compares whole results, so a stored one is reported only once.
+    fn is_consistent(
+        &self,
+        call: &Call,
+        result: Option<&Value>,
+        marks: Marks,
+        stored: Option<&FileResult>,
+    ) -> bool {
+        // An ephemeral path may differ in each run, and must not affect the plan.
+        if !self.tracks_files() || marks.contains(Mark::Ephemeral) {
+            return true;
+        }
+        let usage @ (is_early, is_sensitive) = (self.file_calls.is_early.get(), !marks.is_empty());
+        if stored.is_some_and(|stored| stored.accepted.lock().contains(&usage)) {
+            return true;
+        }
+        let is_consistent = self.caps().is_consistent(FileCall {
+            function: call.function,
+            args: &call.args,
+            result,
+            is_early,
+            is_sensitive,
+            span: self.file_calls.span.get(),
+        });
+        if let Some(stored) = stored.filter(|_| is_consistent) {
+            stored.accepted.lock().push(usage);
+        }
+        is_consistent
     }
 
     /// Reads the text of a template, with the checks of the `file` function.
     pub(crate) fn read_template(&self, path: &Value, is_early: bool) -> Result<Value, FuncError> {
         let unavailable = || call_error("file access is not available in this context");
         let file = ashlar_funcs::find("file", self.dialect()).ok_or_else(unavailable)?;
-        let read = || self.call_builtin(file, std::slice::from_ref(path));
+        let read = || self.call_file_function(file, std::slice::from_ref(path));
         let result = if is_early {
             self.with_early_reads(read)
         } else {
@@ -97,9 +195,14 @@ impl Evaluator<'_> {
         result.map_err(|errors| errors.into_iter().next().unwrap_or_else(unavailable))
     }
 
+    /// Whether [`Self::read_early`] has any effect.
+    pub(crate) fn reads_skipped_files(&self) -> bool {
+        self.tracks_files() && !self.file_calls.is_early.get()
+    }
+
     /// Reads the files that a skipped expression names, as far as their paths are known.
     pub(crate) fn read_early(&self, skipped: &Expr, frame: &Frame<'_>) {
-        if self.tracks_files() && !self.file_calls.is_early.get() {
+        if self.reads_skipped_files() {
             self.with_early_reads(|| self.evaluate_file_calls(skipped, frame));
         }
     }
@@ -115,10 +218,10 @@ impl Evaluator<'_> {
         // A template may include itself in OpenTofu, so this descends only one level.
         if self.functions == FunctionSet::All
             && let Some(text) = text.unmark().0.as_str()
-            && let Ok(template) = Template::parse("", text, Marks::NONE)
+            && let Ok(template) = self.parse_template("", text, Marks::NONE)
         {
             let names = BTreeMap::new();
-            let inner = self.for_template(&names, FunctionSet::TemplateFile);
+            let inner = self.for_template(&names, FunctionSet::TemplateFile, &template.cache);
             self.with_early_reads(|| inner.evaluate_file_calls(&template.expr, &Frame::EMPTY));
         }
     }

@@ -6,6 +6,7 @@
 //! Behavior reference: HCL `FunctionCallExpr`.
 
 mod arguments;
+mod effects;
 mod errors;
 pub(crate) mod files;
 mod provider;
@@ -45,6 +46,7 @@ impl Evaluator<'_> {
             self.file_calls.leave(is_outermost);
             result
         } else if name.starts_with(PROVIDER_PREFIX) {
+            self.file_calls.effects.add_unrepeatable();
             self.provider_function(expr, call, frame, &mut errors)
         } else {
             errors.extend(
@@ -105,6 +107,25 @@ impl Evaluator<'_> {
                 }
                 None
             }
+        }
+    }
+
+    /// Calls a built-in function with evaluated arguments.
+    fn call_builtin(&self, builtin: &Builtin, args: &[Value]) -> Result<Value, Vec<FuncError>> {
+        let call = || ashlar_funcs::call_redacted(builtin, args, self.caps(), self.inherited.get());
+        match (builtin.purity, args) {
+            (Purity::Files, _) => self.call_file_function(builtin, args),
+            (Purity::Impure, _) => {
+                self.file_calls.effects.add_unrepeatable();
+                call()
+            }
+            // A file is decoded once, even if the expression that names it differs between instances.
+            (Purity::Pure, [arg]) if let Some(text) = arg.as_str() => {
+                let derivation = (builtin.name, arg.marks());
+                self.file_cache()
+                    .derive(self.budget(), text, derivation, call, |_| 0)
+            }
+            (Purity::Pure | Purity::PlanTime, _) => call(),
         }
     }
 

@@ -16,7 +16,11 @@ use crate::expr::{
     evaluator::{Evaluator, FunctionSet},
     resolve::Frame,
 };
-use crate::reference::find::traversals;
+use crate::reference::find::{node_count, traversals};
+use crate::scope::cache::ExprCache;
+
+/// The approximate size of a node in a syntax tree.
+const NODE_BYTES: usize = 256;
 
 /// A parsed template with the text it came from.
 pub(crate) struct Template {
@@ -24,17 +28,45 @@ pub(crate) struct Template {
     sources: Sources,
     /// The marks of the template text, which error details can quote.
     marks: Marks,
+    /// The results of the subexpressions, for later renderings.
+    pub(crate) cache: ExprCache,
+}
+
+impl Evaluator<'_> {
+    /// Parses a template, but only once for a file that is read repeatedly. The error describes the first syntax error
+    /// and its location.
+    pub(super) fn parse_template(
+        &self,
+        name: &str,
+        text: &Arc<str>,
+        marks: Marks,
+    ) -> Result<Arc<Template>, String> {
+        // The text and the marks determine the name, except in an early read, which has none.
+        let derivation = match name {
+            "" => ("unnamed template", marks),
+            _ => ("template", marks),
+        };
+        let parse = || Template::parse(name, text, marks).map(Arc::new);
+        let size =
+            |template: &Arc<Template>| (2 * text.len() + NODE_BYTES * node_count(&template.expr)) as u64;
+        self.file_cache()
+            .derive(self.budget(), text, derivation, parse, size)
+    }
 }
 
 impl Template {
-    /// Parses a template. The error describes the first syntax error and its location.
-    pub(crate) fn parse(name: &str, text: &str, marks: Marks) -> Result<Template, String> {
+    fn parse(name: &str, text: &str, marks: Marks) -> Result<Template, String> {
         let mut sources = Sources::new();
         let file = sources.add(name, text);
         let (expr, diags) = parse_template(&sources, file);
         match diags.iter().find(|diag| diag.is_error()) {
             Some(diag) => Err(format_error(diag, &sources, marks)),
-            None => Ok(Template { expr, sources, marks }),
+            None => Ok(Template {
+                expr,
+                sources,
+                marks,
+                cache: ExprCache::default(),
+            }),
         }
     }
 
@@ -51,9 +83,10 @@ impl Template {
             .bindings(&vars, eval.inherited.get())
             .map_err(|message| arg_error(1, message))?;
         let mut diags = Diags::new();
-        let result = eval
-            .for_template(names, functions)
-            .expr(&self.expr, &Frame::EMPTY, &mut diags);
+        let inner = eval.for_template(names, functions, &self.cache);
+        let result = inner.expr(&self.expr, &Frame::EMPTY, &mut diags);
+        eval.total_work
+            .update(|total| total.saturating_add(inner.total_work.get()));
         match (diags.iter().find(|diag| diag.is_error()), eval.dialect()) {
             (Some(error), _) => Err(call_error(format_error(error, &self.sources, self.marks))),
             (None, Dialect::Terraform) if result.is_null() => {

@@ -5,6 +5,7 @@
 use std::{
     iter::successors,
     ops::ControlFlow::{self, Break, Continue},
+    sync::Arc,
 };
 
 use ashlar_diag::Diags;
@@ -129,16 +130,15 @@ impl FormCall<'_> {
         }
     }
 
-    /// The template is boxed to keep the stack frames of recursive templates small.
-    fn parse(&self, source: Source, first: &Value, text: &str) -> Result<Box<Template>, FuncError> {
+    fn parse(&self, source: Source, first: &Value, text: &Arc<str>) -> Result<Arc<Template>, FuncError> {
         let marks = first.marks().union(self.eval.inherited.get());
         let name = match (source, first.as_str()) {
             (Source::File, Some(path)) if marks.is_empty() => path,
             (Source::File, _) => "(sensitive path)",
             _ => "<template>",
         };
-        Template::parse(name, text, marks)
-            .map(Box::new)
+        self.eval
+            .parse_template(name, text, marks)
             .map_err(|reason| match source {
                 Source::File => call_error(format!("invalid template {name}: {reason}")),
                 Source::Reference => arg_error(0, format!("invalid template: {reason}")),

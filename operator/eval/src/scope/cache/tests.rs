@@ -225,9 +225,13 @@ fn a_result_that_is_needed_once_is_not_retained() {
         &vec![known(300); 20],
         Some(&cache),
     );
-    let entries = cache.0.lock();
-    let [Entry::Results(Results(results))] = entries.values().collect::<Vec<_>>()[..] else {
-        panic!("expected one entry");
-    };
-    assert!(results.len() == MAX_RESULTS && results.iter().all(|earlier| earlier.result.is_none()));
+    let retained = cache.entries.read(|entries| {
+        let [Entry::Results(Results(results))] = entries.by_key.values().collect::<Vec<_>>()[..] else {
+            return None;
+        };
+        Some(Vec::from_iter(
+            results.iter().map(|earlier| earlier.result.is_some()),
+        ))
+    });
+    assert_eq!(retained, Some(vec![false; MAX_RESULTS]));
 }

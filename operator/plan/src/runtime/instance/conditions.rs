@@ -83,6 +83,8 @@ pub fn check(
         diags.extend(rule_diags);
         if outcome.status == CheckStatus::Fail {
             let detail = outcome.problems.first().map_or(NO_MESSAGE, String::as_str);
+            // Each instance stores a copy of the message. If that exceeds the budget, the run reports it.
+            scope.caps().grant(detail.len());
             let diag = Diag {
                 severity,
                 ..Diag::error(summary, detail)

@@ -376,3 +376,55 @@ fn a_file_that_the_run_did_not_receive_ends_the_run() {
         assert_eq!(check(text), Ok(Value::bool(true)), "{text}");
     }
 }
+
+#[test]
+fn a_watch_ends_with_any_change_to_its_result() {
+    let directory = tempfile::tempdir().unwrap();
+    let at = |name: &str| directory.path().join(name);
+    for name in ["added", "linked", "outside"] {
+        std::fs::create_dir(at(name)).unwrap();
+        std::fs::write(at(name).join("x"), "").unwrap();
+    }
+    symlink("../outside/x", at("linked/link")).unwrap();
+    for name in ["edited", "replaced", "other"] {
+        std::fs::write(at(name), [b'a'; 8192]).unwrap();
+    }
+    let files = confined(directory.path());
+    let watch = |function, args: &[&str]| {
+        let builtin = ashlar_funcs::find(function, Dialect::Terraform).unwrap();
+        let args = Vec::from_iter(args.iter().map(Value::string));
+        // A new file has no version yet.
+        let attempt = |_| {
+            std::thread::sleep(std::time::Duration::from_millis(10));
+            ashlar_funcs::FileWatch::call(builtin, &args, &files, ashlar_value::Marks::NONE).1
+        };
+        (0..1000).find_map(attempt).unwrap()
+    };
+    let watches = [
+        watch("file", &["edited"]),
+        watch("filemd5", &["replaced"]),
+        watch("fileset", &["added", "**"]),
+        watch("fileset", &["linked", "*"]),
+        watch("fileset", &["missing", "*"]),
+    ];
+    let check = |changed: usize| {
+        let unchanged = watches.iter().map(|watch| watch.is_unchanged(&files));
+        assert!(
+            unchanged.eq((0..watches.len()).map(|index| index >= changed)),
+            "{changed}"
+        );
+    };
+    check(0);
+    let modified = at("edited").metadata().unwrap().modified().unwrap();
+    std::fs::write(at("edited"), [b'b'; 8192]).unwrap();
+    File::open(at("edited")).unwrap().set_modified(modified).unwrap();
+    check(1);
+    std::fs::rename(at("other"), at("replaced")).unwrap();
+    check(2);
+    std::fs::write(at("added/y"), "").unwrap();
+    check(3);
+    std::fs::remove_file(at("outside/x")).unwrap();
+    check(4);
+    std::fs::create_dir(at("missing")).unwrap();
+    check(5);
+}

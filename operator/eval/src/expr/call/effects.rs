@@ -1,0 +1,55 @@
+//! Records what an evaluation depends on apart from its references: the files that it reads, and the calls that can
+//! return a different result each time.
+
+use std::{
+    cell::{Cell, RefCell},
+    collections::BTreeSet,
+    sync::Arc,
+};
+
+use crate::scope::cache::files::FileRead;
+
+/// Limits the memory of the log. Expressions that read files more often are not cached.
+const MAX_READS: usize = 1 << 16;
+
+#[derive(Default)]
+pub(crate) struct Effects {
+    reads: RefCell<Vec<FileRead>>,
+    /// The position of the first of `reads`. No earlier position can be repeated.
+    start: Cell<usize>,
+}
+
+impl Effects {
+    /// The position for [`Self::reads_since`].
+    pub(crate) fn position(&self) -> usize {
+        self.start.get() + self.reads.borrow().len()
+    }
+
+    pub(crate) fn add_read(&self, read: FileRead) {
+        if self.reads.borrow().len() == MAX_READS {
+            self.add_unrepeatable();
+        }
+        self.reads.borrow_mut().push(read);
+    }
+
+    /// Prevents the expressions that are being evaluated from being cached.
+    pub(crate) fn add_unrepeatable(&self) {
+        self.start.set(self.position() + 1);
+        self.reads.borrow_mut().clear();
+    }
+
+    pub(crate) fn is_repeatable_since(&self, position: usize) -> bool {
+        position >= self.start.get()
+    }
+
+    /// The distinct reads in their original order, given that they are repeatable.
+    pub(crate) fn reads_since(&self, position: usize) -> Arc<[FileRead]> {
+        let mut seen = BTreeSet::new();
+        let reads = self.reads.borrow();
+        let reads = reads.iter().skip(position.saturating_sub(self.start.get()));
+        reads
+            .filter(|read| seen.insert((Arc::as_ptr(&read.revision), read.marks, read.is_early)))
+            .cloned()
+            .collect()
+    }
+}

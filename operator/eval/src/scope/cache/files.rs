@@ -1,0 +1,204 @@
+//! Stores the results of filesystem functions that are called repeatedly, and what is computed from a file's text.
+//!
+//! Files can change during a run. A result is reused only after its [`FileWatch`] shows that they have not.
+
+use std::{any::Any, collections::BTreeMap, sync::Arc};
+
+use ashlar_funcs::{Budget, FileWatch};
+use ashlar_value::{Marks, Value};
+use parking_lot::Mutex;
+
+use super::store::{Contents, Store};
+
+/// A result is stored from this call onward, so that the files that only one instance uses are not retained.
+const MIN_CALLS: u32 = 4;
+
+/// The approximate size of an entry, excluding its arguments and its watch.
+const ENTRY_BYTES: u64 = 192;
+
+/// The results of the filesystem functions in scopes that have the same files.
+#[derive(Default)]
+pub(crate) struct FileCache(Store<Files>);
+
+#[derive(Default)]
+struct Files {
+    calls: BTreeMap<Call, Slot>,
+    /// What was computed from each stored string, by its address. The slot keeps that address in use.
+    derived: BTreeMap<usize, Vec<Derived>>,
+    overhead: u64,
+}
+
+/// A function and its unmarked arguments.
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) struct Call {
+    pub(crate) function: &'static str,
+    pub(crate) args: Vec<Arc<str>>,
+}
+
+/// What the cache knows about a call.
+#[derive(Clone)]
+pub(crate) enum Slot {
+    /// The number of calls so far.
+    Counted(u32),
+    /// The next result is to be stored.
+    Wanted,
+    Stored(Arc<FileResult>),
+}
+
+/// The latest result of a call.
+pub(crate) struct FileResult {
+    /// The call. Its address identifies the result without retaining it.
+    pub(crate) revision: Arc<Call>,
+    /// The unmarked value, or `None` if the call failed.
+    pub(crate) value: Option<Value>,
+    pub(crate) watch: Option<FileWatch>,
+    /// The combinations of `is_early` and `is_sensitive` with which the run has accepted this result as consistent.
+    pub(crate) accepted: Mutex<Vec<(bool, bool)>>,
+}
+
+/// A call that an expression made, with what is needed to repeat it.
+#[derive(Clone)]
+pub(crate) struct FileRead {
+    /// See [`FileResult::revision`].
+    pub(crate) revision: Arc<Call>,
+    /// The marks of the arguments, including inherited ones.
+    pub(crate) marks: Marks,
+    pub(crate) is_early: bool,
+}
+
+/// The name of a computation on a text, and the marks that it depends on.
+pub(crate) type Derivation = (&'static str, Marks);
+
+struct Derived {
+    derivation: Derivation,
+    result: Box<dyn Any + Send>,
+    overhead: u64,
+}
+
+impl FileCache {
+    /// Counts a call.
+    pub(crate) fn look_up(&self, budget: Option<&Budget>, call: &Call) -> Slot {
+        self.0.update(budget, |files| match files.calls.get_mut(call) {
+            Some(slot) => {
+                if let Slot::Counted(count) = *slot {
+                    *slot = match count + 1 {
+                        MIN_CALLS => Slot::Wanted,
+                        count => Slot::Counted(count),
+                    };
+                }
+                slot.clone()
+            }
+            None => {
+                files.replace(call, Slot::Counted(1));
+                Slot::Counted(1)
+            }
+        })
+    }
+
+    /// Stores a new result. If it equals the previous one, it retains that one's revision and memory.
+    pub(crate) fn store(
+        &self,
+        budget: Option<&Budget>,
+        call: &Call,
+        value: Option<Value>,
+        watch: Option<FileWatch>,
+    ) -> Arc<FileResult> {
+        self.0.update(budget, |files| {
+            let (revision, value) = match files.calls.get(call) {
+                Some(Slot::Stored(old)) if old.value == value => (old.revision.clone(), old.value.clone()),
+                _ => (Arc::new(call.clone()), value),
+            };
+            let result = Arc::new(FileResult {
+                revision,
+                value,
+                watch,
+                accepted: Mutex::default(),
+            });
+            files.replace(call, Slot::Stored(result.clone()));
+            result
+        })
+    }
+
+    /// Runs `compute`, but only once if `text` is a stored result. `overhead` gives the size of the result's parts
+    /// that are not values.
+    pub(crate) fn derive<T: Any + Clone + Send, E>(
+        &self,
+        budget: Option<&Budget>,
+        text: &Arc<str>,
+        derivation: Derivation,
+        compute: impl FnOnce() -> Result<T, E>,
+        overhead: impl FnOnce(&T) -> u64,
+    ) -> Result<T, E> {
+        let earlier = self.0.read(|files| {
+            let mut derived = files.derived.get(&address(text))?.iter();
+            let found = derived.find(|derived| derived.derivation == derivation);
+            Some(found.and_then(|derived| derived.result.downcast_ref::<T>().cloned()))
+        });
+        let result = match earlier {
+            None => return compute(),
+            Some(Some(result)) => return Ok(result),
+            Some(None) => compute()?,
+        };
+        self.0.update(budget, |files| {
+            if let Some(derived) = files.derived.get_mut(&address(text)) {
+                let overhead = ENTRY_BYTES + overhead(&result);
+                files.overhead += overhead;
+                derived.push(Derived {
+                    derivation,
+                    result: Box::new(result.clone()),
+                    overhead,
+                });
+            }
+        });
+        Ok(result)
+    }
+}
+
+impl Files {
+    fn replace(&mut self, call: &Call, slot: Slot) {
+        let text = slot.text_address();
+        self.overhead += slot.overhead(call);
+        if let Some(text) = text {
+            self.derived.entry(text).or_default();
+        }
+        let Some(old) = self.calls.insert(call.clone(), slot) else {
+            return;
+        };
+        let outdated = old.text_address().filter(|old| Some(*old) != text);
+        let derived = outdated.and_then(|old| self.derived.remove(&old));
+        let derived: u64 = derived.iter().flatten().map(|derived| derived.overhead).sum();
+        self.overhead -= old.overhead(call) + derived;
+    }
+}
+
+impl Contents for Files {
+    fn overhead(&self) -> u64 {
+        self.overhead
+    }
+}
+
+impl Slot {
+    fn stored(&self) -> Option<&FileResult> {
+        match self {
+            Self::Stored(result) => Some(result),
+            Self::Counted(_) | Self::Wanted => None,
+        }
+    }
+
+    fn text_address(&self) -> Option<usize> {
+        self.stored()?.value.as_ref()?.as_str().map(address)
+    }
+
+    fn overhead(&self, call: &Call) -> u64 {
+        let watch = self.stored().and_then(|result| result.watch.as_ref());
+        let args: usize = call.args.iter().map(|arg| arg.len()).sum();
+        ENTRY_BYTES + args as u64 + watch.map_or(0, FileWatch::size)
+    }
+}
+
+fn address(text: &Arc<str>) -> usize {
+    Arc::as_ptr(text).addr()
+}
+
+#[cfg(test)]
+mod tests;

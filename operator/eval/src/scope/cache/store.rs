@@ -1,0 +1,55 @@
+//! The storage of a cache, which the run's budget counts and can empty.
+
+use std::sync::{Arc, OnceLock};
+
+use ashlar_funcs::{Budget, Evictable};
+use parking_lot::Mutex;
+
+/// The contents of a [`Store`].
+pub(super) trait Contents: Default + Send + 'static {
+    /// See [`Evictable::overhead`]. Takes constant time.
+    fn overhead(&self) -> u64;
+}
+
+/// Allocates its contents on the first update. The closures that access them must not reserve memory, because that
+/// can empty the store.
+#[derive(Default)]
+pub(super) struct Store<T>(OnceLock<Arc<Shared<T>>>);
+
+#[derive(Default)]
+struct Shared<T>(Mutex<T>);
+
+impl<T: Contents> Store<T> {
+    pub(super) fn read<R>(&self, read: impl FnOnce(&T) -> Option<R>) -> Option<R> {
+        read(&self.0.get()?.0.lock())
+    }
+
+    pub(super) fn update<R>(&self, budget: Option<&Budget>, update: impl FnOnce(&mut T) -> R) -> R {
+        let shared = self.0.get_or_init(|| {
+            let shared = Arc::<Shared<T>>::default();
+            if let Some(budget) = budget {
+                budget.add_cache(Arc::<Shared<T>>::downgrade(&shared));
+            }
+            shared
+        });
+        let mut contents = shared.0.lock();
+        let before = contents.overhead();
+        let result = update(&mut contents);
+        let growth = contents.overhead().saturating_sub(before);
+        drop(contents);
+        if let Some(budget) = budget.filter(|_| growth > 0) {
+            budget.grow_cache(growth);
+        }
+        result
+    }
+}
+
+impl<T: Contents> Evictable for Shared<T> {
+    fn overhead(&self) -> u64 {
+        self.0.lock().overhead()
+    }
+
+    fn evict(&self) {
+        *self.0.lock() = T::default();
+    }
+}

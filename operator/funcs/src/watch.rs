@@ -1,0 +1,150 @@
+//! Records what a filesystem function looked at, so that a later call can tell cheaply that its result is unchanged.
+
+use std::{collections::BTreeMap, sync::Arc};
+
+use ashlar_value::{Marks, Value};
+use parking_lot::Mutex;
+
+use crate::{
+    Budget, Builtin, FileAccess, FileError, FileKind, FileVersion, FuncError, FunctionContext, call_redacted,
+    files::path,
+};
+
+/// The approximate size of an observation, excluding its path.
+const OBSERVATION_BYTES: usize = 128;
+
+/// The state of the files and directories that determine the result of one call.
+#[derive(Debug, Default)]
+pub struct FileWatch(BTreeMap<String, Observation>);
+
+#[derive(Debug)]
+enum Observation {
+    /// The contents of a file, or the names in a directory.
+    Version(FileVersion),
+    /// The target of a link, or a path that could not be listed.
+    Kind(Result<FileKind, FileError>),
+}
+
+impl FileWatch {
+    /// Like [`call_redacted`]. The watch is `None` if only another call can show whether the result has changed.
+    pub fn call(
+        builtin: &Builtin,
+        args: &[Value],
+        context: &dyn FunctionContext,
+        inherited: Marks,
+    ) -> (Result<Value, Vec<FuncError>>, Option<Self>) {
+        // `fileexists` is as cheap as checking a watch.
+        let watch = Mutex::new((builtin.name != "fileexists").then(Self::default));
+        let recorder = Recorder { context, watch };
+        let result = call_redacted(builtin, args, &recorder, inherited);
+        let watch = recorder.watch.into_inner().filter(|_| result.is_ok());
+        (result, watch)
+    }
+
+    /// Whether the call would still have the same result.
+    pub fn is_unchanged(&self, context: &dyn FunctionContext) -> bool {
+        self.0.iter().all(|(path, observation)| match observation {
+            Observation::Version(version) => context.file_version(path) == Some(*version),
+            Observation::Kind(kind) => context.file_kind(path) == *kind,
+        })
+    }
+
+    /// The approximate size in bytes.
+    pub fn size(&self) -> u64 {
+        self.0
+            .keys()
+            .map(|path| (OBSERVATION_BYTES + path.len()) as u64)
+            .sum()
+    }
+
+    fn add_version(&mut self, context: &dyn FunctionContext, path: &str) -> Option<()> {
+        let version = context.file_version(path)?;
+        self.0.insert(path.to_owned(), Observation::Version(version));
+        Some(())
+    }
+
+    /// Watches the names and kinds of a directory's entries. Only a link can change its kind without changing the
+    /// directory.
+    fn add_directory(&mut self, context: &dyn FunctionContext, directory: &str) -> Option<()> {
+        if let Some(Observation::Version(_)) = self.0.get(directory) {
+            return Some(());
+        }
+        let watched = match context.file_kind(directory) {
+            Ok(FileKind::Directory) => {
+                self.add_version(context, directory)?;
+                let links = context.list_links(directory)?;
+                links.iter().map(|name| path::join(directory, name)).collect()
+            }
+            _ => vec![directory.to_owned()],
+        };
+        for path in watched {
+            let observe = |path: &String| Observation::Kind(context.file_kind(path));
+            self.0.entry(path).or_insert_with_key(observe);
+        }
+        Some(())
+    }
+}
+
+/// Observes each path before it is accessed, so that a change during the call invalidates the watch.
+struct Recorder<'a> {
+    context: &'a dyn FunctionContext,
+    watch: Mutex<Option<FileWatch>>,
+}
+
+impl Recorder<'_> {
+    fn record(&self, add: impl FnOnce(&mut FileWatch) -> Option<()>) {
+        let mut watch = self.watch.lock();
+        if watch.as_mut().and_then(add).is_none() {
+            *watch = None;
+        }
+    }
+}
+
+impl FunctionContext for Recorder<'_> {
+    fn read_file(&self, path: &str) -> Result<Vec<u8>, FileError> {
+        self.record(|watch| watch.add_version(self.context, path));
+        self.context.read_file(path)
+    }
+
+    fn file_kind(&self, path: &str) -> Result<FileKind, FileError> {
+        self.record(|watch| watch.add_directory(self.context, &path::dir(path)));
+        self.context.file_kind(path)
+    }
+
+    fn list_dir(&self, path: &str) -> Result<Vec<(String, FileKind)>, FileError> {
+        self.record(|watch| watch.add_directory(self.context, path));
+        self.context.list_dir(path)
+    }
+
+    fn check_available(&self, access: FileAccess<'_>) -> Result<(), String> {
+        self.context.check_available(access)
+    }
+
+    fn cwd(&self) -> Result<String, FileError> {
+        self.context.cwd()
+    }
+
+    fn home(&self) -> Result<String, FileError> {
+        self.context.home()
+    }
+
+    fn timestamp(&self) -> Option<String> {
+        self.context.timestamp()
+    }
+
+    fn plan_timestamp(&self) -> Option<String> {
+        self.context.plan_timestamp()
+    }
+
+    fn random(&self) -> Option<[u8; 16]> {
+        self.context.random()
+    }
+
+    fn grant(&self, bytes: usize) -> bool {
+        self.context.grant(bytes)
+    }
+
+    fn budget(&self) -> Option<Arc<Budget>> {
+        self.context.budget()
+    }
+}
