@@ -9,8 +9,8 @@ use ashlar_plan::{Action, Change};
 use ashlar_port::StopFlag;
 use ashlar_provider::{SidecarGuard, container_memory_limit};
 use ashlar_runner::{
-    ApplyOutcome, ApplyRequest, Extensions, LargePlanPermit, admit_large_apply, apply_with, is_limit_error,
-    until_stopped,
+    ApplyOutcome, ApplyRequest, Extensions, LargePlanPermit, admit_large_apply, apply_decoded,
+    is_limit_error, until_stopped,
 };
 use ashlar_store::{Recovered, kube::peek};
 use jiff::SignedDuration;
@@ -200,12 +200,13 @@ async fn apply(
     report: &mut Option<ReplicaReport>,
 ) -> Result<Applied, RunError> {
     let StoredPlan {
-        plan,
-        encoded,
+        mut plan,
         bundle,
         written,
         notes,
     } = load_verified(session, &locked.stored, params).await?;
+    plan.previous_state.share_objects(&locked.stored.state);
+    plan.prior_state.share_objects(&plan.previous_state);
     // The plan may have been created in PlanOnly mode, which skips this check.
     external_state::check(session, &locked.slot, &locked.stored, &plan, &bundle).await?;
     let inputs = require_inputs(&params.inputs, Reason::ApplyFailed)?;
@@ -265,7 +266,7 @@ async fn apply(
         record: &record,
     };
     let request = ApplyRequest {
-        plan: &encoded,
+        plan: &[],
         inputs: ephemeral,
         sources: Sources::new(),
         env: credentials.env(inputs),
@@ -286,7 +287,7 @@ async fn apply(
     let watchdog = tokio::spawn(stop_after(session.timeout, handle.clone()));
     let work = Box::pin(async {
         tokio::select! {
-            outcome = apply_with(&settings, request, &**handle, extensions) => Ok(outcome),
+            outcome = apply_decoded(&settings, &plan, request, &**handle, extensions) => Ok(outcome),
             error = abort_when_overdue(&handle.stop) => Err(error),
         }
     });

@@ -92,13 +92,34 @@ pub async fn plan_with(
     progress: &dyn Progress,
     extensions: Extensions<'_>,
 ) -> PlanOutcome {
-    let is_stored = !matches!(extensions.purpose, Some(Purpose::SharedCheck { .. }));
-    plan_and_encode(settings, request, progress, extensions, is_stored).await
+    let usage = match extensions.purpose {
+        Some(Purpose::SharedCheck { .. }) => Usage::Show,
+        _ => Usage::Store,
+    };
+    plan_and_encode(settings, request, progress, extensions, usage).await
 }
 
 /// Like [`plan`], for a plan that will not be saved or applied. Its stored form is empty.
 pub async fn plan_unsaved(settings: &Settings, request: PlanRequest, progress: &dyn Progress) -> PlanOutcome {
-    plan_and_encode(settings, request, progress, Extensions::default(), false).await
+    plan_and_encode(settings, request, progress, Extensions::default(), Usage::Show).await
+}
+
+/// Like [`plan`], for a plan that this process will apply without saving it. Its stored form is empty: pass the plan through
+/// [`wire::round_trip`] to [`apply_decoded`](crate::apply_decoded).
+pub async fn plan_for_apply(
+    settings: &Settings,
+    request: PlanRequest,
+    progress: &dyn Progress,
+) -> PlanOutcome {
+    plan_and_encode(settings, request, progress, Extensions::default(), Usage::Apply).await
+}
+
+/// How the caller will use a plan.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Usage {
+    Show,
+    Apply,
+    Store,
 }
 
 async fn plan_and_encode(
@@ -106,7 +127,7 @@ async fn plan_and_encode(
     mut request: PlanRequest,
     progress: &dyn Progress,
     extensions: Extensions<'_>,
-    is_stored: bool,
+    usage: Usage,
 ) -> PlanOutcome {
     let mut sources = mem::take(&mut request.sources);
     let mode = RunMode::new(request.confines.clone(), request.held.clone());
@@ -119,7 +140,7 @@ async fn plan_and_encode(
     }
     // Holding the budget keeps a large plan's memory admission until it has been encoded.
     let budget = context.files.budget.clone();
-    let (plan, schemas) = run(&mut context, request, progress, is_stored)
+    let (plan, schemas) = run(&mut context, request, progress, usage != Usage::Show)
         .await
         .unwrap_or_default();
     let redact = context.redactor();
@@ -127,9 +148,9 @@ async fn plan_and_encode(
     // A partial plan that reached a limit is too large to be worth encoding and showing.
     let plan = plan.filter(|_| budget.check().is_ok()).and_then(|plan| {
         let version = plan.options.dialect.version();
-        let bytes = match is_stored {
-            true => wire::encode(&plan, version),
-            false => wire::check(&plan, version).map(|()| Vec::new()),
+        let bytes = match usage {
+            Usage::Store => wire::encode(&plan, version),
+            Usage::Show | Usage::Apply => wire::check(&plan, version).map(|()| Vec::new()),
         };
         Some((plan, diags.take(bytes)?))
     });
@@ -147,7 +168,7 @@ async fn run(
     context: &mut RunContext<'_>,
     request: PlanRequest,
     progress: &dyn Progress,
-    is_stored: bool,
+    may_be_applied: bool,
 ) -> Option<(Option<Plan>, Schemas)> {
     let (state, options) = (request.state, request.options);
     let root = RootModule::new(&request.files, options.dialect, &request.inputs);
@@ -182,7 +203,7 @@ async fn run(
     if let Some(plan) = &mut planned.plan {
         plan.functions = providers.functions.results();
         plan.functions
-            .merge(file_results.finish(&context.files, context.sources, is_stored));
+            .merge(file_results.finish(&context.files, context.sources, may_be_applied));
         plan.given = supplied_values;
     }
     providers.close().await;
