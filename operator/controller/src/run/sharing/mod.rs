@@ -230,7 +230,7 @@ mod tests {
             key("a", None, |inputs| inputs.providers.push(private("two"))),
         ];
         assert_eq!(
-            keys[0],
+            key("a", None, |_| {}),
             key("a", None, |inputs| inputs.env[1].value = "2".to_owned())
         );
         keys.sort();
