@@ -32,7 +32,7 @@ metadata:
 spec:
   shareProcessNamespace: true
   terminationGracePeriodSeconds: {{ int $values.terminationGracePeriodSeconds }}
-  hostAliases: {{ toJson $values.hostAliases }}
+  hostAliases: {{ $values.hostAliases | default list | toJson }}
   securityContext: {{ toJson $values.podSecurityContext }}
   {{- range $field, $value := pick $jobs "imagePullSecrets" "nodeSelector" "tolerations" "affinity" "priorityClassName" "runtimeClassName" }}
   {{- if $value }}
