@@ -37,4 +37,4 @@ jobs:
         with:
           path: ~/.cache/ashlar/tools
           key: tools-${{ hashFiles('tools/xtask/src/tools/*.rs', '**/go.sum', '**/*.go') }}
-      - run: .ci/run
+      - run: .ci/run --all

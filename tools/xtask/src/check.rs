@@ -44,7 +44,10 @@ pub(crate) fn steps() -> Vec<Step> {
         step::counted(command).map(Some)
     });
     steps.extend(Step::during(
-        &[("plugin protocol", || step::counted(Suite::Protocol.command()?))],
+        vec![(
+            "plugin protocol",
+            Box::new(|| step::counted(Suite::Protocol.command()?)),
+        )],
         vec![
             unit_tests,
             Step::new("generated files", || generate::check().map(|()| None)),

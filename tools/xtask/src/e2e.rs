@@ -11,8 +11,9 @@ use ashlar_xtask::cluster::Cluster;
 use ashlar_xtask::tools::{self, Group, Tools};
 use ashlar_xtask::{layout, process};
 
-use crate::cargo::{Profile, ashlar_or_build};
-use crate::step::{self, Count};
+use crate::cargo::{Profile, WORKSPACE, ashlar_or_build, cargo};
+use crate::shard::Shard;
+use crate::step::Count;
 use crate::targets::Suite;
 use crate::{node, supervise};
 
@@ -82,7 +83,7 @@ pub(crate) fn run(args: &Args) -> Result<()> {
             args.dir.is_none(),
             "the node tests start their own cluster: omit --dir"
         );
-        return node::test(args.filter.as_deref(), ashlar).map(drop);
+        return node::test(args.filter.as_deref(), ashlar, Shard::All).map(drop);
     }
     ensure!(
         args.filter.is_none(),
@@ -92,7 +93,7 @@ pub(crate) fn run(args: &Args) -> Result<()> {
         is_plain: args.plain,
         ..Bench::build(ashlar)?
     };
-    let tests = |cluster: &Cluster| bench.tests(names, args.jobs, cluster);
+    let tests = |cluster: &Cluster| bench.tests(names, args.jobs, Shard::All, cluster);
     match &args.dir {
         Some(folder) => tests(&bench.start(folder)?).map(drop),
         None => on_fresh(|folder| bench.start(folder), tests).map(drop),
@@ -100,16 +101,16 @@ pub(crate) fn run(args: &Args) -> Result<()> {
 }
 
 /// Runs the tests against a strict control plane of their own.
-pub(crate) fn fresh(names: &[&str], jobs: bool, ashlar: Option<&Path>) -> Result<Count> {
-    let bench = Bench::build(ashlar)?;
+pub(crate) fn fresh(names: &[&str], jobs: bool, shard: Shard) -> Result<Count> {
+    let bench = Bench::build(None)?;
     on_fresh(
         |folder| bench.start(folder),
-        |cluster| bench.tests(names, jobs, cluster),
+        |cluster| bench.tests(names, jobs, shard, cluster),
     )
 }
 
 /// The stores' tests against a control plane of their own.
-pub(crate) fn stores() -> Result<Count> {
+pub(crate) fn stores(shard: Shard) -> Result<Count> {
     let tools = tools::build(&[Group::Kube])?;
     on_fresh(
         |folder| Cluster::up(folder, &tools),
@@ -117,7 +118,7 @@ pub(crate) fn stores() -> Result<Count> {
             let mut command = Suite::Stores.command()?;
             set_threads(&mut command);
             command.env("KUBECONFIG", cluster.kubeconfig());
-            step::counted(command)
+            shard.run(command, Suite::Stores.command()?)
         },
     )
 }
@@ -160,7 +161,7 @@ impl Bench {
         }
     }
 
-    fn tests(&self, names: &[&str], jobs: bool, cluster: &Cluster) -> Result<Count> {
+    fn tests(&self, names: &[&str], jobs: bool, shard: Shard, cluster: &Cluster) -> Result<Count> {
         let mut command = Suite::EndToEnd.command()?;
         set_threads(&mut command);
         if names == ["long"] {
@@ -180,7 +181,10 @@ impl Bench {
             .env("KUBECONFIG", cluster.kubeconfig())
             .env("ASHLAR_BIN", &self.ashlar);
         self.tools.set(&mut command);
-        step::counted(supervise::wrap(&command)?)
+        // The chart tests are quick, so only the scenarios are divided.
+        let mut scenarios = cargo(&format!("test {WORKSPACE} --test scenarios --"));
+        scenarios.args(names);
+        shard.run(supervise::wrap(&command)?, scenarios)
     }
 }
 

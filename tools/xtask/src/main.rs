@@ -26,6 +26,7 @@ mod publish;
 mod quickstart;
 mod record_api;
 mod screenshots;
+mod shard;
 mod step;
 mod stories;
 mod supervise;

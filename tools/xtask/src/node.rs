@@ -21,6 +21,7 @@ use ashlar_xtask::{layout, process};
 
 use self::daemon::Daemon;
 use crate::cargo::{self, Profile};
+use crate::shard::Shard;
 use crate::step::{self, Count};
 
 /// Address of the node and gateway of its Pods. Mock servers listen here.
@@ -72,7 +73,7 @@ pub(crate) struct Args {
 }
 
 /// Runs the node tests whose names contain `filter`. The long tests run only if it contains `long`.
-pub(crate) fn test(filter: Option<&str>, ashlar: Option<&Path>) -> Result<Count> {
+pub(crate) fn test(filter: Option<&str>, ashlar: Option<&Path>, shard: Shard) -> Result<Count> {
     check_prerequisites()?;
     let ashlar = cargo::ashlar_or_build(ashlar, Profile::Dev)?;
     let tests = cargo::build("--test node", Profile::Dev)?;
@@ -81,21 +82,21 @@ pub(crate) fn test(filter: Option<&str>, ashlar: Option<&Path>) -> Result<Count>
         .arg(cargo::this_program()?)
         .args(["node", "--ashlar"])
         .arg(ashlar);
-    command.arg("--").arg(tests).arg("--test-threads=1").args(filter);
+    command.arg("--").arg(&tests).arg("--test-threads=1").args(filter);
     if filter.is_some_and(|filter| filter.contains("long")) {
         command.args(["--ignored", "--nocapture"]);
     }
-    step::counted(command)
+    shard.run(command, Command::new(tests))
 }
 
 /// Runs the node tests if `CI=true`, and reports them as skipped otherwise.
-pub(crate) fn test_in_ci() -> Result<Count> {
+pub(crate) fn test_in_ci(shard: Shard) -> Result<Count> {
     if env::var_os("CI").is_none_or(|value| value != "true") {
         bail!(step::Skipped(
             "needs root: run `cargo xtask e2e node`, or set CI=true"
         ));
     }
-    test(None, None)
+    test(None, None, shard)
 }
 
 /// Fails with a remedy if this machine cannot run a node.

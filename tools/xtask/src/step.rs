@@ -42,7 +42,7 @@ impl Count {
 }
 
 /// Runs tests and counts them.
-type Tests = fn() -> Result<Count>;
+type Tests = Box<dyn FnOnce() -> Result<Count> + Send>;
 
 /// Work with a name. It answers with its tests, or `None` when it is itself the test.
 pub(crate) struct Step {
@@ -66,10 +66,10 @@ impl Step {
 
     /// Starts the `background` steps, which mostly wait, when the first of `others` starts. They run in order on one
     /// thread, and are reported after `others`.
-    pub(crate) fn during(background: &[(&str, Tests)], mut others: Vec<Self>) -> Vec<Self> {
+    pub(crate) fn during(background: Vec<(&str, Tests)>, mut others: Vec<Self>) -> Vec<Self> {
         let first = others.remove(0);
         let mut queue = Vec::new();
-        for &(name, work) in background {
+        for (name, work) in background {
             let (sender, receiver) = mpsc::channel();
             queue.push(move || drop(sender.send(timed(|| work().map(Some)))));
             let wait = move || {

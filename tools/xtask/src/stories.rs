@@ -36,6 +36,7 @@ use ashlar_xtask::tools::{self, Group, Tools};
 use clap::Parser;
 
 use crate::cargo::{Profile, ashlar_or_build};
+use crate::shard::Shard;
 use crate::step::Count;
 use crate::testbed::{GitServer, Launcher, Scratch, Testbed, kiln, pool};
 use family::{Family, Story};
@@ -89,17 +90,22 @@ pub(crate) fn run(args: &Args) -> Result<()> {
 }
 
 /// The committed stories and the fixed sample that `cargo xtask test` runs.
-pub(crate) fn sample() -> Result<Count> {
+pub(crate) fn sample(shard: Shard) -> Result<Count> {
     let mut args = Args::try_parse_from(["stories", "--count=6", "--events=20", "--no-shrink"])?;
     args.paths.push(layout::root().join(COMMITTED));
     let reviews = Args::try_parse_from(["stories", "--family=review", "--seed=7", "--count=2"])?;
-    let mut families = select_all(&args)?;
+    let (mut families, mut skipped) = (select_all(&args)?, 0);
     for selection in &mut families {
-        selection
-            .stories
-            .extend(select(selection.family, &reviews)?.stories);
+        let mut stories = std::mem::take(&mut selection.stories);
+        stories.extend(select(selection.family, &reviews)?.stories);
+        for (index, story) in stories.into_iter().enumerate() {
+            match shard.contains(index) {
+                true => selection.stories.push(story),
+                false => skipped += 1,
+            }
+        }
     }
-    campaign(&args, &families)
+    campaign(&args, &families).map(|count| Count { skipped, ..count })
 }
 
 fn campaign(args: &Args, families: &[Selection<'_>]) -> Result<Count> {

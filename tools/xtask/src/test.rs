@@ -1,7 +1,6 @@
-//! `cargo xtask test`: everything the project can say about itself, in one run. This is what continuous integration
-//! runs; its last line is `N passed, N failed, N skipped`.
+//! `cargo xtask test`: the checks and tests that CI runs. The last line is `N passed, N failed, N skipped`.
 //!
-//! Every step is run, whatever became of the ones before, and any failure fails the run.
+//! Every step runs, even after a failure, and any failure fails the run.
 
 use std::process::Command;
 use std::rc::Rc;
@@ -10,13 +9,21 @@ use anyhow::Result;
 use ashlar_xtask::tools::{self, Group};
 
 use crate::cargo::{self, Profile, build_ashlar};
+use crate::shard::{SHARDS, Shard};
 use crate::step::{self, Count, Step};
 use crate::targets::Suite;
 use crate::{check, dist, e2e, faults, lint, node, quickstart, stories};
 
-/// Run all checks and tests, including the end-to-end tests.
+/// Run all checks and tests, with one shard of the tests that need a cluster.
 #[derive(clap::Args)]
-pub(crate) struct Args {}
+pub(crate) struct Args {
+    /// Run every shard.
+    #[arg(long, conflicts_with = "shard")]
+    all: bool,
+    /// The shard to run. By default, the current commit selects it.
+    #[arg(long, value_name = "N", value_parser = clap::value_parser!(u8).range(1..=i64::from(SHARDS)))]
+    shard: Option<u8>,
+}
 
 /// Kinds of recorded behaviour of Terraform, each with the folder of its cases.
 const ORACLES: [(&str, &str); 9] = [
@@ -34,7 +41,14 @@ const ORACLES: [(&str, &str); 9] = [
     ("validate --dialect opentofu", "tests/oracle/validate-opentofu"),
 ];
 
-pub(crate) fn run(Args {}: &Args) -> Result<()> {
+pub(crate) fn run(args: &Args) -> Result<()> {
+    let shard = match (args.all, args.shard) {
+        (true, _) => Shard::All,
+        (false, shard) => shard.map_or_else(Shard::of_commit, Shard::Only),
+    };
+    if let Shard::Only(shard) = shard {
+        eprintln!("Running shard {shard} of {SHARDS} of the cluster tests. Use --all to run every shard.");
+    }
     let mut steps = vec![Step::new("tools", || tools::build(&Group::DEFAULT).map(|_| None))];
     steps.extend(lint::steps());
     steps.extend(check::steps());
@@ -61,24 +75,30 @@ pub(crate) fn run(Args {}: &Args) -> Result<()> {
         }),
     ]);
     steps.extend(Step::during(
-        &[
-            ("stores on a cluster", e2e::stores),
-            ("upgrades", || e2e::fresh(&[e2e::UPGRADE], false, None)),
+        vec![
+            ("stores on a cluster", Box::new(move || e2e::stores(shard))),
+            (
+                "upgrades",
+                Box::new(|| e2e::fresh(&[e2e::UPGRADE], false, Shard::All)),
+            ),
         ],
         engine,
     ));
-    let scenarios = Step::new("end to end", || {
-        e2e::fresh(&["--skip", e2e::UPGRADE], false, None).map(Some)
+    let scenarios = Step::new("end to end", move || {
+        e2e::fresh(&["--skip", e2e::UPGRADE], false, shard).map(Some)
     });
     steps.extend(Step::during(
-        &[("fault injection sample", faults::sample)],
+        vec![("fault injection sample", Box::new(faults::sample))],
         vec![scenarios],
     ));
-    let on_node = Step::new("end to end on a node", || node::test_in_ci().map(Some));
+    let on_node = Step::new("end to end on a node", move || node::test_in_ci(shard).map(Some));
     steps.extend(Step::during(
-        &[
-            ("end to end with Jobs", || e2e::fresh(e2e::JOB_SAMPLE, true, None)),
-            ("stories", stories::sample),
+        vec![
+            (
+                "end to end with Jobs",
+                Box::new(|| e2e::fresh(e2e::JOB_SAMPLE, true, Shard::All)),
+            ),
+            ("stories", Box::new(move || stories::sample(shard))),
         ],
         vec![on_node],
     ));
