@@ -106,7 +106,11 @@ pub(crate) async fn edit(session: &Session, number: i64, id: i64, text: &str) ->
     };
     let (path, body) = (item_path(session, number, id), json!({"body": text}));
     let reply = session.write(&action, method, &path, &body).await?;
-    Ok(reply.optional::<WireComment>()?.map(Comment::from))
+    Ok(reply.optional::<WireComment>()?.map(|mut comment| {
+        // Gitea and GitLab keep the earlier time if the text is unchanged.
+        comment.updated_at = comment.updated_at.max(reply.host_time());
+        comment.into()
+    }))
 }
 
 fn collection_path(session: &Session, number: i64) -> String {

@@ -229,6 +229,12 @@ async fn comments(host: &dyn GitHost, client: &Host) -> Result<()> {
         stored[1].author == BOT && stored[1].text == long && stored[1].edits.is_none_or(|edits| edits == 1)
     );
 
+    // The time of an edit decides which reviews count, so it must advance even if the text is the same.
+    let before = jiff::Timestamp::now();
+    tokio::time::sleep(std::time::Duration::from_millis(1100)).await;
+    let repeated = client.edit_comment(pull.number, id, &long).await?;
+    assert!(repeated.is_some_and(|comment| comment.updated_at > before));
+
     host.edit_comment(id.try_into()?, "bob", &text("Altered"))?;
     let altered = client.comment(pull.number, id).await?;
     assert_eq!(altered.map(|comment| comment.text), Some(text("Altered")));

@@ -35,6 +35,23 @@ fn a_gitlab_merge_request_is_previewed_and_applied_by_polling() -> Result<()> {
     approve_and_merge(&fixture, number, &head)
 }
 
+#[test]
+fn a_merge_is_noticed_if_the_reopening_was_not() -> Result<()> {
+    let fixture = start_gitlab("reopened", &[])?;
+    let (number, _) = open_and_report(&fixture)?;
+    fixture.host.close(number)?;
+    fixture.wait_comment(number, &["closed without a merge"])?;
+
+    fixture.host.reopen(number)?;
+    merge(&fixture.host, number)?;
+    fixture.namespace.request(APP, "merged")?;
+    let status = fixture.wait_request(number, "the merge is recorded", |status| {
+        status["state"] == "Merged" && entry(status, APP)["outcome"]["phase"] == "AwaitingApproval"
+    })?;
+    assert_eq!(status["mergeCommit"], fixture.host.head(DEFAULT_BRANCH)?);
+    Ok(())
+}
+
 /// Opens a pull request, and waits for its comment and its commit status. Returns its number and its head commit.
 fn open_and_report(fixture: &Fixture<StandIn>) -> Result<(u64, String)> {
     create_app(fixture, json!({}))?;

@@ -171,6 +171,9 @@ impl Worker<'_> {
         // A new revision is often a merge, which must be known before its pull request is previewed again.
         if targets.refresh(task, changed).await? {
             connection.poll_soon();
+            for tracked in store.requests.values_mut() {
+                tracked.is_state_current = false;
+            }
         }
         store.refresh(task, changed).await?;
         if connection.is_poll_due() {

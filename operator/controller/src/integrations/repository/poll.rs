@@ -85,6 +85,14 @@ async fn poll(
             Some(request) => Some(request),
             // A listing can skip an entry if it changes between two pages, so only this answer closes a pull request.
             None if tracked.status.state == PullRequestState::Open => host.request(number).await?,
+            None if may_be_merged(tracked) => {
+                let request = host.request(number).await?;
+                tracked.is_state_current = true;
+                match request.filter(|request| request.state == PullRequestState::Merged) {
+                    Some(merged) => Some(merged),
+                    None => continue,
+                }
+            }
             None => continue,
         };
         match request.filter(|request| !request.fork || settings.forks != ForkPolicy::Never) {
@@ -133,6 +141,14 @@ async fn poll(
     }
     connection.excess = excess;
     Ok(())
+}
+
+/// A closed pull request can be reopened and merged between two polls, so that no listing contains it.
+fn may_be_merged(tracked: &Tracked) -> bool {
+    let status = &tracked.status;
+    status.state == PullRequestState::Closed
+        && !tracked.is_state_current
+        && status.workspaces.iter().any(is_followed)
 }
 
 /// The pull requests to start tracking, and how many more exceed the limit. Forks come last, because anyone can open them.
@@ -186,6 +202,7 @@ async fn update(
         tracked.withdraw_approvals(task).await?;
         withdraw_reviews(&mut tracked.status);
     }
+    tracked.is_state_current = true;
     let status = &mut tracked.status;
     if status.head_commit != request.head_commit {
         status

@@ -48,6 +48,8 @@ pub(super) struct Tracked {
     pub(super) needs_pruning: bool,
     /// When the reviews were last read.
     pub(super) reviews_read_at: Option<Timestamp>,
+    /// Whether the host has reported the pull request since a Workspace last fetched a new commit.
+    pub(super) is_state_current: bool,
 }
 
 /// How far the report on one pull request is. Only the hashes in its status survive a restart.
@@ -78,6 +80,7 @@ impl Tracked {
             contains_merge: BTreeMap::new(),
             needs_pruning: true,
             reviews_read_at: None,
+            is_state_current: false,
         }
     }
 

@@ -263,7 +263,9 @@ impl State {
     pub(super) fn edit_note(&mut self, id: u64, text: &str) -> Result<Note> {
         let note = self.notes.iter_mut().find(|note| note.id == id);
         let note = note.with_context(|| format!("there is no comment {id}"))?;
-        (note.text, note.updated) = (text.to_owned(), clock::now());
+        if note.text != text {
+            (note.text, note.updated) = (text.to_owned(), clock::now());
+        }
         note.edits += 1;
         let note = note.clone();
         self.update_pull(note.number, |_| ())?;
