@@ -106,6 +106,8 @@ async function update() {
     }
   }
   showRelativeTimes();
+  // The event that completes the list is missed if the stream comes from another replica.
+  if (page.getElementById("loading")) setTimeout(refresh, 1000);
 }
 
 /** Events that arrive during an update cause one more. @returns {Promise<void>} */
