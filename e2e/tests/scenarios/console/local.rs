@@ -142,8 +142,11 @@ fn every_page_is_accessible_live_and_shows_markup_as_text() -> Result<()> {
     check_markup(&browser, ".timeline")?;
     browser.click(".confirm summary")?;
     browser.click(".confirm button")?;
-    eventually("the cancellation is requested", || {
-        Ok(!list(namespace, "operations")?.is_empty())
+    eventually("the operator has accepted the cancellation", || {
+        let operations = list(namespace, "operations")?;
+        Ok(operations
+            .iter()
+            .any(|cancel| cancel["status"]["phase"] == "Running"))
     })?;
     assert_eq!(list(namespace, "operations")?[0]["spec"]["requester"], "bob");
     std::fs::write(gate, "")?;
