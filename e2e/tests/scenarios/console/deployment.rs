@@ -65,6 +65,9 @@ pub(super) fn start(bench: &Bench) -> Result<(Issuer, HostedConsole, HostedConso
         trusted.namespace.name
     );
     let read_only = HostedConsole::start(bench, &issuer.url, &issuer.clients[1], second, values)?;
+    // The API server reports only one denial, so this policy could hide the one that the operator tests.
+    let binding = format!("second-{}-identity", read_only.namespace.name);
+    bench.kubectl(&["delete", "validatingadmissionpolicybinding", &binding])?;
     Ok((issuer, trusted, read_only))
 }
 
