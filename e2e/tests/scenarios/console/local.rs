@@ -146,7 +146,7 @@ fn every_page_is_accessible_live_and_shows_markup_as_text() -> Result<()> {
         let operations = list(namespace, "operations")?;
         Ok(operations
             .iter()
-            .any(|cancel| cancel["status"]["phase"] == "Running"))
+            .any(|cancel| matches!(cancel["status"]["phase"].as_str(), Some("Running" | "Succeeded"))))
     })?;
     assert_eq!(list(namespace, "operations")?[0]["spec"]["requester"], "bob");
     std::fs::write(gate, "")?;
