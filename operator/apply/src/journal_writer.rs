@@ -122,7 +122,7 @@ impl<'a> JournalWriter<'a> {
     /// take their place: see [`Self::discard_saved`].
     ///
     /// Crash safety: if a later record causes them to be written after all, they can be replayed over the saved state,
-    /// because each only sets an object. That is not true of a move.
+    /// because each only sets an object.
     pub(crate) fn replaceable_by_save(&self) -> Option<usize> {
         let queue = self.queue.lock();
         let has_no_effects = |record: &QueuedRecord| matches!(record, QueuedRecord::WithoutEffects(_));

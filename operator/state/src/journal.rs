@@ -34,6 +34,9 @@ pub fn replay(mut state: State, records: &[Record]) -> Result<(State, Vec<Intent
                     state.set(address, *deposed, &provider, None);
                 }
             }
+            // Crash safety: a state that was saved while this record was being written contains the move without
+            // covering it. Restoring the source would duplicate the object.
+            Record::Moved(moved) if state.object(&moved.address, moved.to).is_some() => {}
             Record::Moved(moved) => {
                 // Use the recorded object, because the saved state may lack the result of a refresh.
                 restore_object(&mut state, &moved.address, moved.from, &moved.object)?;

@@ -230,6 +230,26 @@ fn interrupted_replacement_neither_loses_nor_duplicates_an_object() {
 }
 
 #[test]
+fn a_move_that_the_saved_state_contains_does_not_duplicate_the_object() {
+    let address: ResourceInstance = "t.a".parse().unwrap();
+    let provider = "provider[\"h.example/n/t\"]".parse().unwrap();
+    let key = Some(DeposedKey(7));
+    for (from, to) in [(None, key), (key, None)] {
+        let mut saved = State::default();
+        saved.set(&address, to, &provider, Some(object("old").into()));
+        let record = Record::Moved(Moved {
+            address: address.clone(),
+            from,
+            to,
+            object: encode_journal_object(&address, from, &provider, &object("old")).unwrap(),
+        });
+        let (state, _) = replay(saved, &[record]).unwrap();
+        let keys = Vec::from_iter(state.objects().map(|(_, deposed, _)| deposed));
+        assert_eq!(keys, [to]);
+    }
+}
+
+#[test]
 fn changes_missing_from_an_unrelated_state_are_uncertain() {
     let check = |records: &[Record], stored: &[(&str, &str)], want: &[&str]| {
         let provider = "provider[\"h.example/n/t\"]".parse().unwrap();
