@@ -22,6 +22,9 @@ use crate::scope::cache::ExprCache;
 /// The approximate size of a node in a syntax tree.
 const NODE_BYTES: usize = 256;
 
+/// The file name in the errors of `templatestring`.
+pub(super) const STRING_TEMPLATE_NAME: &str = "<template>";
+
 /// A parsed template with the text it came from.
 pub(crate) struct Template {
     pub(crate) expr: Expr,
@@ -41,9 +44,11 @@ impl Evaluator<'_> {
         text: &Arc<str>,
         marks: Marks,
     ) -> Result<Arc<Template>, String> {
-        // The text and the marks determine the name, except in an early read, which has none.
+        // An early read, `templatestring` and `templatefile` differ in the name and in the functions that they allow, so
+        // they must not share results. For a file, the text and the marks determine the name.
         let derivation = match name {
             "" => ("unnamed template", marks),
+            STRING_TEMPLATE_NAME => ("string template", marks),
             _ => ("template", marks),
         };
         let parse = || Template::parse(name, text, marks).map(Arc::new);

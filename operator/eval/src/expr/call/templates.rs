@@ -14,7 +14,7 @@ use ashlar_syntax::ExprKind;
 use ashlar_value::{Data, Dialect, Type, Value, convert, ops};
 
 use super::errors::{arg_error, call_error, null_argument};
-use super::render::Template;
+use super::render::{STRING_TEMPLATE_NAME, Template};
 use super::special::{FormCall, FormError, LazyArg};
 use crate::expr::evaluator::FunctionSet;
 
@@ -135,7 +135,7 @@ impl FormCall<'_> {
         let name = match (source, first.as_str()) {
             (Source::File, Some(path)) if marks.is_empty() => path,
             (Source::File, _) => "(sensitive path)",
-            _ => "<template>",
+            _ => STRING_TEMPLATE_NAME,
         };
         self.eval
             .parse_template(name, text, marks)

@@ -242,6 +242,17 @@ fn a_reused_result_has_the_marks_of_each_call() {
 }
 
 #[test]
+fn templatestring_does_not_reuse_the_file_reads_of_templatefile() {
+    let from_file = r#"templatefile("one.tpl", { key = each.key })"#;
+    let from_string = "can(templatestring(text, { key = each.key }))";
+    let text = format!(r#"[for text in [file("one.tpl")] : [{from_file}, {from_string}]][0][1]"#);
+    assert_eq!(
+        Directory::new(300).evaluate(&fixture::expr(&text), 20, true),
+        vec![Value::bool(false); 20]
+    );
+}
+
+#[test]
 fn a_template_is_parsed_once_and_a_file_that_is_used_once_is_not_retained() {
     let directory = Directory::new(20);
     let text =
