@@ -1,7 +1,7 @@
 //! The operator's side of the provider cache: admits the requests of running Jobs, within limits, and answers them.
 
 use std::{
-    collections::BTreeMap,
+    collections::{BTreeMap, VecDeque},
     io,
     pin::pin,
     sync::{Arc, Mutex, PoisonError, Weak},
@@ -20,7 +20,7 @@ use serde_bytes::ByteBuf;
 use tokio::{
     net::{TcpListener, TcpStream},
     sync::{Semaphore, SemaphorePermit},
-    task::{JoinSet, spawn_blocking},
+    task::{AbortHandle, JoinSet, spawn_blocking},
     time::{sleep, timeout},
 };
 
@@ -33,7 +33,9 @@ use crate::model::{
     provider_cache::{Claims, TicketIssuer},
 };
 
-/// Open connections, including those that wait or are not authenticated yet.
+/// Connections that are not authenticated yet. A further one displaces the oldest, so that idle ones cannot block Jobs.
+pub(super) const MAX_HANDSHAKES: usize = 128;
+/// No connection is accepted while this many are authenticated, including those that wait for a slot.
 const MAX_CONNECTIONS: usize = 512;
 const MAX_CONNECTIONS_PER_NAMESPACE: usize = 128;
 /// Requests that are being served. Each can use a thread.
@@ -85,20 +87,39 @@ impl Slots {
 
 impl CacheServer {
     pub(super) async fn serve(self: Arc<Self>, listener: TcpListener) {
-        let mut connections = JoinSet::new();
+        let mut handshakes = JoinSet::<io::Result<(Connection, Claims, Request)>>::new();
+        let mut oldest_first = VecDeque::<AbortHandle>::new();
+        let mut connections = JoinSet::<()>::new();
         loop {
             let accepted = tokio::select! {
                 Some(_) = connections.join_next() => continue,
+                Some(handshake) = handshakes.join_next() => {
+                    if let Ok(Ok((channel, claims, request))) = handshake {
+                        let server = self.clone();
+                        connections.spawn(async move {
+                            if let Err(error) = server.handle(channel, claims, request).await {
+                                tracing::debug!(%error, "a request to the provider cache failed");
+                            }
+                        });
+                    }
+                    continue;
+                }
                 accepted = listener.accept(), if connections.len() < MAX_CONNECTIONS => accepted,
             };
             match accepted {
                 Ok((stream, peer)) => {
+                    oldest_first.retain(|handshake| !handshake.is_finished());
+                    if oldest_first.len() >= MAX_HANDSHAKES
+                        && let Some(oldest) = oldest_first.pop_front()
+                    {
+                        oldest.abort();
+                    }
                     let server = self.clone();
-                    connections.spawn(async move {
-                        if let Err(error) = server.handle(stream).await {
+                    oldest_first.push_back(handshakes.spawn(async move {
+                        server.authenticate(stream).await.inspect_err(|error| {
                             tracing::debug!(%peer, %error, "a connection to the provider cache failed");
-                        }
-                    });
+                        })
+                    }));
                 }
                 Err(error) => {
                     tracing::warn!(%error, "failed to accept a connection to the provider cache");
@@ -108,10 +129,12 @@ impl CacheServer {
         }
     }
 
-    async fn handle(&self, stream: TcpStream) -> io::Result<()> {
+    async fn authenticate(&self, stream: TcpStream) -> io::Result<(Connection, Claims, Request)> {
         stream.set_nodelay(true)?;
-        let accepted = within(AUTHENTICATION_TIMEOUT, Channel::accept(stream, &self.tickets));
-        let (mut channel, claims, request) = accepted.await?;
+        within(AUTHENTICATION_TIMEOUT, Channel::accept(stream, &self.tickets)).await
+    }
+
+    async fn handle(&self, mut channel: Connection, claims: Claims, request: Request) -> io::Result<()> {
         let Some(slots) = self.slots.of_namespace(&claims.namespace) else {
             let miss = CacheMiss::Unreachable("this namespace has too many requests in progress".to_owned());
             return reply::<()>(&mut channel, Err(miss)).await;

@@ -1,6 +1,6 @@
 //! A server and its clients on loopback.
 
-use std::{convert::Infallible, fs, os::unix::fs::PermissionsExt};
+use std::{convert::Infallible, fs, os::unix::fs::PermissionsExt, time::Duration};
 
 use ashlar_addr::Provider;
 use ashlar_install::{Cache, CacheMiss, Hashes, Installer, Platform};
@@ -11,11 +11,13 @@ use kube::client::Body;
 use serde_json::json;
 use tokio::{
     io::{AsyncReadExt, AsyncWriteExt, duplex},
-    net::TcpListener,
+    net::{TcpListener, TcpStream},
+    time::timeout,
 };
 
 use super::{
     channel::{Channel, MAX_MESSAGE_BYTES, Reply, Request},
+    server::MAX_HANDSHAKES,
     *,
 };
 use crate::model::{job, provider_cache::Claims};
@@ -123,6 +125,23 @@ async fn a_schema_reaches_only_running_jobs_of_its_scope() {
     for client in others.into_iter().chain([altered]) {
         assert_eq!(client.get(&digest).await, None);
     }
+}
+
+#[tokio::test]
+async fn idle_connections_give_way_to_a_job() {
+    let (operator, digest) = (Operator::start().await, "1".repeat(64));
+    let address = ("127.0.0.1", operator.tickets.port);
+    let mut idle = Vec::new();
+    for _ in 0..MAX_HANDSHAKES {
+        idle.push(TcpStream::connect(address).await.unwrap());
+    }
+    let job = operator.client(claims("a"));
+    assert_eq!(job.get(&digest).await, None);
+    // This is sooner than the time limit for authentication.
+    let read = timeout(Duration::from_secs(2), idle[0].read_u8()).await;
+    assert!(read.unwrap().is_err(), "the oldest connection is closed");
+    job.put(&digest, b"schema").await;
+    assert_eq!(job.get(&digest).await.unwrap(), b"schema");
 }
 
 #[tokio::test]
