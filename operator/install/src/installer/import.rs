@@ -11,6 +11,7 @@ use std::{
 
 use ashlar_addr::{Provider, Version};
 use ashlar_sources::{FetchError, FetchErrorKind};
+use parking_lot::Mutex;
 use tokio::time::{Instant, sleep};
 
 use super::{Installed, Installer, request::PackageRequest};
@@ -33,8 +34,8 @@ const RETRY_INTERVAL: Duration = Duration::from_secs(2);
 
 pub(super) struct Upstream {
     cache: Arc<dyn UpstreamCache>,
-    /// When the cache was first unreachable. All waits count from then, so that they do not add up.
-    outage: OnceLock<Instant>,
+    /// When the current outage of the cache began. All waits count from then, so that they do not add up.
+    outage: Mutex<Option<Instant>>,
     /// The first failure after which a method was used directly.
     failure: OnceLock<String>,
 }
@@ -47,10 +48,14 @@ impl Upstream {
         ask: &impl Fn() -> F,
     ) -> Result<T, CacheMiss> {
         loop {
-            match ask().await {
-                Err(CacheMiss::Unreachable(_)) if self.outage.get_or_init(Instant::now).elapsed() < limit => {
-                }
-                result => return result,
+            let result = ask().await;
+            if !matches!(result, Err(CacheMiss::Unreachable(_))) {
+                *self.outage.lock() = None;
+                return result;
+            }
+            let began = *self.outage.lock().get_or_insert_with(Instant::now);
+            if began.elapsed() >= limit {
+                return result;
             }
             sleep(RETRY_INTERVAL).await;
         }
@@ -70,7 +75,7 @@ impl Installer {
     pub fn with_upstream(mut self, cache: Arc<dyn UpstreamCache>) -> Self {
         self.2 = Some(Arc::new(Upstream {
             cache,
-            outage: OnceLock::new(),
+            outage: Mutex::default(),
             failure: OnceLock::new(),
         }));
         self

@@ -7,6 +7,7 @@ use std::{
         Arc,
         atomic::{AtomicUsize, Ordering},
     },
+    time::Duration,
 };
 
 use ashlar_addr::Provider;
@@ -22,7 +23,7 @@ struct Operator {
     installer: Installer,
     allows_providers: bool,
     /// The number of transfers that are still to be corrupted.
-    corruptions: AtomicUsize,
+    corruptions: Arc<AtomicUsize>,
 }
 
 impl Operator {
@@ -30,7 +31,7 @@ impl Operator {
         Self {
             installer,
             allows_providers: true,
-            corruptions: 0.into(),
+            corruptions: Arc::default(),
         }
     }
 }
@@ -159,15 +160,19 @@ async fn the_operator_uses_only_its_own_methods_and_rules() {
 async fn a_corrupt_transfer_is_repeated() {
     let world = World::new().await;
     let methods = vec![filesystem_mirror(&world, &["1.0.0"])];
-    let operator = Operator {
-        corruptions: 2.into(),
-        ..Operator::new(world.installer(methods.clone(), None))
-    };
-    let installed = install(&world, &job(&world, methods, operator), "1.0.0")
-        .await
-        .unwrap();
-    assert!(installed.folder.starts_with(world.root.path().join("job")));
-    assert_eq!(content(&installed), "from the mirror");
+    let operator = Operator::new(world.installer(methods.clone(), None));
+    let corruptions = operator.corruptions.clone();
+    let job = job(&world, methods, operator);
+    // An outage that has ended does not shorten the wait for the next.
+    for _ in 0..2 {
+        corruptions.store(2, Ordering::SeqCst);
+        let installed = install(&world, &job, "1.0.0").await.unwrap();
+        assert!(installed.folder.starts_with(world.root.path().join("job")));
+        assert_eq!(content(&installed), "from the mirror");
+        fs::write(installed.binary().unwrap(), "needs another transfer").unwrap();
+        tokio::time::sleep(Duration::from_secs(600)).await;
+    }
+    assert_eq!(job.upstream_failure(), None);
 }
 
 #[tokio::test]
