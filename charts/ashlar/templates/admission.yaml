@@ -100,6 +100,9 @@ metadata:
   name: {{ $name }}-identity-operations
   labels:
     {{- include "ashlar.selector" . | nindent 4 }}
+  annotations:
+    # Every release of this policy verifies requesters, so replacing the first generation fails no Operation.
+    ashlar.dev/trusted-generations: "2"
 spec:
   failurePolicy: Fail
   matchConstraints:

@@ -4,7 +4,7 @@ use std::{env, process::Command};
 
 use anyhow::{Context, Result};
 use ashlar_xtask::{layout, process};
-use serde_json::Value;
+use serde_json::{Value, json};
 
 /// Renders the chart without its CRDs, and returns the cluster-scoped objects.
 pub(super) fn cluster_objects(namespace: &str, values: &str) -> Result<Vec<Value>> {
@@ -63,6 +63,32 @@ fn only_the_viewer_editor_and_integrator_are_aggregated() -> Result<()> {
         ]
     );
     assert_eq!(aggregated("rbac.aggregate=false")?, [""; 0]);
+    Ok(())
+}
+
+/// Any user can set the annotation, so it must have no effect on a request that is stored.
+#[test]
+fn the_identity_policies_skip_only_dry_runs_that_test_another_policy() -> Result<()> {
+    let mut policies = cluster_objects("a", "watchNamespaces={a},approvals.restrictSpec=true")?;
+    policies.retain(|object| {
+        object["kind"] == "ValidatingAdmissionPolicy" && object.to_string().contains("tested-policy")
+    });
+    let names = ["ashlar-a-identity", "ashlar-a-identity-operations"];
+    assert_eq!(policies.len(), names.len());
+    for (policy, name) in policies.iter().zip(names) {
+        assert_eq!(policy["metadata"]["name"], name);
+        let expression = format!(
+            "!request.?dryRun.orValue(false) || \
+             object.metadata.?annotations[?'ashlar.dev/tested-policy'].orValue('{name}') == '{name}'"
+        );
+        assert_eq!(
+            policy["spec"]["matchConditions"],
+            json!([{"name": "not-a-test-of-another-policy", "expression": expression}])
+        );
+        // The released policies lack this condition, so an upgrade creates their second generation.
+        let annotations = &policy["metadata"]["annotations"];
+        assert_eq!(annotations["ashlar.dev/trusted-generations"], "2");
+    }
     Ok(())
 }
 
