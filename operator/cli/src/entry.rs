@@ -49,6 +49,9 @@ pub fn main(arguments: Vec<OsString>) -> ExitCode {
             };
         }
     };
+    if matches!(cli.command, Command::Run(_)) {
+        ashlar_heap::configure();
+    }
     log::init(&cli.command);
     let env_no_color = std::env::var_os("NO_COLOR").is_some_and(|value| !value.is_empty());
     let mut printer = Printer::new(cli.no_color || env_no_color);

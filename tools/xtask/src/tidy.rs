@@ -57,14 +57,12 @@ pub(crate) fn check() -> Result<()> {
     {
         complaints.extend(cycles::check(&files, &format!("{}/src/", member.directory))?);
     }
-    complaints.extend(
-        members
-            .iter()
-            .filter(|member| !inherits_lints(&member.manifest))
-            .map(|member| format!("{}: its manifest lacks `[lints] workspace = true`", member.name)),
-    );
     complaints.extend(heads(&files));
     let allowed = allowances(&fs::read_to_string(layout::root().join(ALLOW))?)?;
+    let own_lints = members.iter().filter(|member| !inherits_lints(&member.manifest));
+    let complaint = "its manifest lacks `[lints] workspace = true`";
+    let own_lints = own_lints.map(|member| (member.directory.clone(), complaint.to_owned()));
+    complaints.extend(excepted("lints", own_lints.collect(), &allowed));
     complaints.extend(excepted("size", sizes(&files), &allowed));
     complaints.extend(excepted("path", machine_paths(&files), &allowed));
     complaints.extend(excepted("unused", unused(&members, &files), &allowed));
@@ -318,7 +316,9 @@ fn allowances(text: &str) -> Result<BTreeSet<(String, String)>> {
         .lines()
         .filter(|line| !line.trim().is_empty() && !line.starts_with('#'));
     let read = |line: &str| match line.split_whitespace().collect::<Vec<_>>().as_slice() {
-        [rule @ ("size" | "path" | "unused"), path, _reason, ..] => Ok((rule.to_string(), path.to_string())),
+        [rule @ ("size" | "path" | "unused" | "lints"), path, _reason, ..] => {
+            Ok((rule.to_string(), path.to_string()))
+        }
         _ => bail!("{ALLOW}: not RULE PATH REASON: {line}"),
     };
     lines.map(read).collect()

@@ -195,7 +195,11 @@ pub struct JobArgs {
     #[arg(long, env = "ASHLAR_JOB_SHARE_PROVIDER_SECRET")]
     pub job_share_provider_secret: bool,
     /// Address at which Jobs receive providers and schemas from the operator's cache, such as 0.0.0.0:9393. Disabled by default.
-    #[arg(long, env = "ASHLAR_JOB_PROVIDER_CACHE_ADDRESS", requires = "job_provider_cache_host")]
+    #[arg(
+        long,
+        env = "ASHLAR_JOB_PROVIDER_CACHE_ADDRESS",
+        requires = "job_provider_cache_host"
+    )]
     pub job_provider_cache_address: Option<SocketAddr>,
     /// Host name under which Jobs reach the port of --job-provider-cache-address, such as that of a Service.
     #[arg(long, env = "ASHLAR_JOB_PROVIDER_CACHE_HOST", value_name = "HOST")]

@@ -231,6 +231,7 @@ pub async fn run(args: OperatorArgs) -> anyhow::Result<()> {
     tracing::info!(replica = presence.id(), "starting the operator");
     let mut maintenance: JoinSet<_> = pool.iter().map(|pool| pool.clone().run_eviction()).collect();
     maintenance.spawn(plans.adapt(pool.clone()));
+    maintenance.spawn(process::release_free_memory());
     let counts = args
         .metrics_address
         .iter()

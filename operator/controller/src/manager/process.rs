@@ -1,4 +1,6 @@
-//! What the operator's process and a Job's process both need: API clients and termination signals.
+//! Process-wide resources of the operator and of a Job: API clients, termination signals and the heap.
+
+use std::time::Duration;
 
 use anyhow::anyhow;
 use ashlar_diag::Diags;
@@ -10,6 +12,8 @@ use tokio::{
 };
 
 use crate::model::message::format_errors;
+
+const TRIM_INTERVAL: Duration = Duration::from_secs(10);
 
 /// Returns a client for requests, which time out, and one for watches, which can be silent for a long time.
 pub(super) fn clients(config: Config) -> anyhow::Result<(Client, Client)> {
@@ -29,6 +33,14 @@ pub(super) fn shutdown_signal() -> std::io::Result<watch::Receiver<bool>> {
         sender.send_replace(true);
     });
     Ok(receiver)
+}
+
+/// Returns the memory of finished runs to the operating system. Never returns.
+pub(super) async fn release_free_memory() {
+    loop {
+        tokio::time::sleep(TRIM_INTERVAL).await;
+        let _ = tokio::task::spawn_blocking(ashlar_heap::trim).await;
+    }
 }
 
 pub(super) fn store_error(diags: Diags) -> anyhow::Error {

@@ -42,7 +42,7 @@ use crate::model::{
 const BUSY_MEMORY_PERCENT: u64 = 75;
 /// Lower, so that memory which becomes free goes to other runs first.
 const BUSY_MEMORY_PERCENT_FOR_CHECKS: u64 = 70;
-/// Limits the wait for memory, which the allocator may retain throughout a long apply.
+/// Limits the wait for memory, which a long apply can hold throughout.
 const MAX_MEMORY_WAIT: Duration = Duration::from_secs(60);
 const MEMORY_POLL: Duration = Duration::from_millis(200);
 

@@ -6,7 +6,7 @@ use tokio::process::Command;
 
 use super::{
     Environment, LaunchOptions,
-    log::{SDK_LEVEL_VARIABLE, sdk_level},
+    log::{level_variables, sdk_level},
     private_directory::PrivateDirectory,
 };
 use crate::{
@@ -15,6 +15,7 @@ use crate::{
 };
 
 pub(super) fn plugin_command(
+    name: &str,
     binary: &Path,
     certificate: &str,
     options: &LaunchOptions,
@@ -34,8 +35,10 @@ pub(super) fn plugin_command(
         .envs(handshake::PORTS)
         .env("PLUGIN_UNIX_SOCKET_DIR", private.tmp())
         .env(handshake::CLIENT_CERTIFICATE, certificate);
-    if !options.environment.contains(SDK_LEVEL_VARIABLE) {
-        command.env(SDK_LEVEL_VARIABLE, sdk_level());
+    for variable in level_variables(name) {
+        if !options.environment.contains(&variable) {
+            command.env(variable, sdk_level());
+        }
     }
     command
 }

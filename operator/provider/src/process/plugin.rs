@@ -105,7 +105,7 @@ impl Process {
         let private = PrivateDirectory::new(options, &[])
             .map_err(|source| StartError::Scratch(options.scratch.clone(), source))?;
         let is_supervised = options.fence.is_supervised();
-        let command = plugin_command(binary, certificate, options, &private);
+        let command = plugin_command(name, binary, certificate, options, &private);
         let spawned = ChildProcess::start(command, is_supervised).await;
         let mut spawned = spawned.map_err(StartError::Spawn)?;
         let log = PluginLog::new(name.clone(), options.redact.clone());

@@ -196,7 +196,7 @@ impl Previews {
             ensure!(!are_named, "No decision was recorded. {obstacle}");
             ensure!(
                 is_harmless,
-                "No decision was recorded. To approve only some Workspaces, name them. {obstacle}"
+                "No decision was recorded. {obstacle}\nTo approve only other Workspaces, name them."
             );
             omissions.push(obstacle);
         }

@@ -252,9 +252,13 @@ fn is_enabled(level: Level) -> bool {
     }
 }
 
-/// The variable that sets the log level of HashiCorp's provider SDKs. Without it they log at the trace level, which
-/// can take more than half of a provider's CPU time.
-pub(crate) const SDK_LEVEL_VARIABLE: &str = "TF_LOG_SDK";
+/// The variables that set the log levels of HashiCorp's SDKs and of the provider's own code. Without them, both log at
+/// the trace level, which can take more than half of a provider's CPU time. `name` ends with the provider's type.
+pub(crate) fn level_variables(name: &str) -> [String; 2] {
+    let provider_type = name.rsplit('/').next().unwrap_or(name);
+    let suffix = provider_type.to_uppercase().replace('-', "_");
+    ["TF_LOG_SDK".to_owned(), format!("TF_LOG_PROVIDER_{suffix}")]
+}
 
 /// Returns the most verbose hclog level that the subscriber records.
 pub(crate) fn sdk_level() -> &'static str {
@@ -287,6 +291,12 @@ mod tests {
 
     fn log() -> PluginLog {
         PluginLog::new("test".into(), Arc::new(|text| text.replace("secret", "***")))
+    }
+
+    #[test]
+    fn each_provider_has_its_own_level_variable() {
+        let expected = ["TF_LOG_SDK", "TF_LOG_PROVIDER_GOOGLE_BETA"];
+        assert_eq!(level_variables("hashicorp/google-beta"), expected);
     }
 
     #[test]

@@ -1,0 +1,61 @@
+//! Returns freed memory to the operating system. This is the only crate with unsafe code.
+//!
+//! glibc's allocator retains freed memory that lies below a live allocation, in each of up to eight arenas per core of
+//! the node. A long-running process therefore stays near the sum of its arenas' peaks. jemalloc and mimalloc would raise
+//! the peak of a large plan by a tenth or more. With another C library, these functions do nothing.
+
+/// Limits the number of arenas and the free memory at their ends, which [`trim`] cannot release.
+///
+/// Call this before the process starts a thread.
+#[cfg_attr(all(target_os = "linux", target_env = "gnu"), expect(unsafe_code))]
+pub fn configure() {
+    #[cfg(all(target_os = "linux", target_env = "gnu"))]
+    {
+        const THRESHOLD: libc::c_int = 1 << 20;
+        // Unlike glibc's default, this respects the container's CPU limit.
+        let cores = std::thread::available_parallelism().map_or(1, usize::from);
+        for (parameter, value) in [
+            (libc::M_ARENA_MAX, (2 * cores).try_into().unwrap_or(0)),
+            (libc::M_MMAP_THRESHOLD, THRESHOLD),
+            (libc::M_TRIM_THRESHOLD, THRESHOLD),
+        ] {
+            // SAFETY: The call takes no pointers, and only sets a limit for later allocations.
+            unsafe { libc::mallopt(parameter, value) };
+        }
+    }
+}
+
+/// Releases the free pages of all arenas. This blocks for some milliseconds if the heap is large.
+#[cfg_attr(all(target_os = "linux", target_env = "gnu"), expect(unsafe_code))]
+pub fn trim() {
+    // SAFETY: The call takes no pointers, is thread-safe, and does not touch live allocations.
+    #[cfg(all(target_os = "linux", target_env = "gnu"))]
+    unsafe {
+        libc::malloc_trim(0);
+    }
+}
+
+#[cfg(all(test, target_os = "linux", target_env = "gnu"))]
+mod tests {
+    fn resident_mebibytes() -> usize {
+        let status = std::fs::read_to_string("/proc/self/status").unwrap();
+        let size = status.lines().find_map(|line| line.strip_prefix("VmRSS:"));
+        size.unwrap()
+            .trim_end_matches("kB")
+            .trim()
+            .parse::<usize>()
+            .unwrap()
+            >> 10
+    }
+
+    #[test]
+    fn memory_below_a_live_allocation_is_released() {
+        let mut blocks = Vec::from_iter((0..50_000).map(|_| vec![1_u8; 1000]));
+        let last = blocks.pop();
+        drop(std::hint::black_box(blocks));
+        let retained = resident_mebibytes();
+        super::trim();
+        assert!(resident_mebibytes() + 40 < retained);
+        assert_eq!(last, Some(vec![1; 1000]));
+    }
+}
