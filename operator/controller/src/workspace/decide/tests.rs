@@ -13,6 +13,7 @@ use crate::{
 };
 
 mod fleet;
+mod priority;
 mod safety;
 mod sources;
 

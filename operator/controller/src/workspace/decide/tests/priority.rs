@@ -1,0 +1,27 @@
+//! When a periodic check gives way to other work.
+
+use super::*;
+
+#[test]
+fn a_queued_check_gives_way_to_an_edit_a_request_or_an_approval() {
+    let edit = |observed: &mut Observation| observed.inputs = Some(Ok("i2".to_owned()));
+    let request = |observed: &mut Observation| observed.requested = true;
+    let cases: [(Change<'_>, bool); 4] = [
+        (&|_| {}, false),
+        (&edit, true),
+        (&request, true),
+        (&approve, true),
+    ];
+    for (index, (change, is_preempted)) in cases.into_iter().enumerate() {
+        let mut observed = pending();
+        observed.due = Some(observed.now);
+        change(&mut observed);
+        assert_eq!(preempts_drift_check(&observed), is_preempted, "{index}");
+        // Otherwise, the run that replaces the check would be preempted too.
+        assert_eq!(
+            is_low_priority(&observed, &decide(&observed)),
+            !is_preempted,
+            "{index}"
+        );
+    }
+}
