@@ -1,4 +1,8 @@
 //! `cargo xtask bench console`: the time to the first page and the console's memory, for a large fleet and a large plan.
+//!
+//! Each sample starts `kubectl ashlar ui`, so the first response includes listing the Workspaces, or reading and verifying the diff.
+//! After half a second, a page shows the Workspaces that have been listed so far. It is complete when it has all of them.
+//! Times are medians, and the memory is the maximum of all samples.
 
 use std::path::PathBuf;
 use std::time::{Duration, Instant};

@@ -1,6 +1,9 @@
 //! `cargo xtask bench engine`: plan, apply, no-change plan and destroy of large configurations, beside Terraform and OpenTofu.
 //!
 //! The programs run one at a time. Each measurement is saved at once, so a run can be split or resumed.
+//!
+//! Each program writes its usual output to a file, where the benchmark checks the resource count. The peers' update checks are off.
+//! Their no-change plan and destroy start from a state that Ashlar wrote, which is stored in the tool cache.
 
 mod report;
 mod results;
@@ -66,7 +69,7 @@ pub(crate) struct Args {
     /// Write the configurations to DIR/SHAPE-SIZE, overwriting earlier ones, without measuring.
     #[arg(long, value_name = "DIR", conflicts_with_all = ["render", "resume", "write"])]
     emit: Option<PathBuf>,
-    /// Update the results in benches/README.md.
+    /// Store a summary of the results in benches/README.md. --sizes must include 10000.
     #[arg(long)]
     write: bool,
     /// Measure this program instead of building one.
@@ -84,6 +87,11 @@ pub(super) fn run(args: &Args) -> Result<()> {
     let mut sizes = args.sizes.clone();
     sizes.sort_unstable();
     sizes.dedup();
+    anyhow::ensure!(
+        !args.write || sizes.contains(&report::MAIN_SIZE),
+        "--write stores the figures at {0} resources; add {0} to --sizes",
+        report::MAIN_SIZE
+    );
     let mut cases = shapes
         .iter()
         .flat_map(|&shape| sizes.iter().map(move |&size| (shape, size)));
@@ -126,9 +134,20 @@ pub(super) fn run(args: &Args) -> Result<()> {
             }
         }
     }
-    let section = report::markdown(&results, &shapes, &sizes)
-        .with_context(|| format!("{} has no measurements at sizes {sizes:?} of these shapes; pass the --sizes and --shapes of its run", file.display()))?;
-    table::publish("engine", &section, args.write)
+    let missing = |sizes: &[usize]| {
+        format!(
+            "{} has no measurements at sizes {sizes:?} of these shapes; pass the --sizes and --shapes of its run",
+            file.display()
+        )
+    };
+    let tables = report::markdown(&results, &shapes, &sizes).with_context(|| missing(&sizes))?;
+    print!("{tables}");
+    if args.write {
+        let summary =
+            report::summary(&results, &shapes, &sizes).with_context(|| missing(&[report::MAIN_SIZE]))?;
+        table::store("engine", &summary)?;
+    }
+    Ok(())
 }
 
 struct Bench<'a> {

@@ -2,6 +2,7 @@
 //!
 //! Each stands in an output of a module without resources, which both programs plan. What a plan costs without any
 //! evaluation is a row of its own, and is taken off the others for the last columns. Both results must be the same.
+//! The last columns are empty if Ashlar's remaining time is within noise.
 
 use std::fmt::Write as _;
 use std::fs;
@@ -27,7 +28,7 @@ pub(crate) struct Args {
     /// Runs per expression; the median is reported.
     #[arg(long, default_value_t = 3, value_parser = clap::value_parser!(u32).range(1..))]
     runs: u32,
-    /// Update the results in benches/README.md.
+    /// Store the lowest, median and highest ratio in benches/README.md.
     #[arg(long, conflicts_with = "only")]
     write: bool,
     /// Measure this program instead of building one.
@@ -49,8 +50,13 @@ pub(super) fn run(args: &Args) -> Result<()> {
     let machine = measure::machine()?;
     let outcome = bench.all(&args.only);
     process::remove_folder(&bench.scratch)?;
-    let section = format!("{machine}\n\n{}", outcome?);
-    table::publish("eval", &section, args.write)
+    let (text, rows) = outcome?;
+    print!("{machine}\n\n{text}");
+    if args.write {
+        let summary = summary(rows).context("no expression was measured")?;
+        table::store("eval", &format!("{machine}\n\n{summary}"))?;
+    }
+    Ok(())
 }
 
 struct Bench {
@@ -63,18 +69,25 @@ struct Bench {
 /// Ours and the peer's.
 type Both = (Cost, Cost);
 
+/// An expression's name and costs.
+type Measured = (&'static str, Both);
+
 impl Bench {
-    fn all(&self, only: &str) -> Result<String> {
+    /// The full table, and the figures of its expressions.
+    fn all(&self, only: &str) -> Result<(String, Vec<Measured>)> {
         let mut text = String::from(
             "| expression | Ashlar: wall | CPU | peak | Terraform: wall | CPU | peak | ratio: wall | CPU | peak | \
              without start-up: wall | CPU |\n|---|---:|---:|---:|---:|---:|---:|---:|---:|---:|---:|---:|\n",
         );
         let start_up = self.row(&START_UP)?;
         line(&mut text, START_UP.name, &start_up, None);
+        let mut rows = Vec::new();
         for row in ROWS.iter().filter(|row| row.name.contains(only)) {
-            line(&mut text, row.name, &self.row(row)?, Some(&start_up));
+            let both = self.row(row)?;
+            line(&mut text, row.name, &both, Some(&start_up));
+            rows.push((row.name, both));
         }
-        Ok(text)
+        Ok((text, rows))
     }
 
     /// The medians of one row.
@@ -149,6 +162,27 @@ fn milliseconds(time: Duration) -> f64 {
     time.as_secs_f64() * 1e3
 }
 
+/// The expressions with the lowest, median and highest ratio of wall time, or `None` without expressions.
+fn summary(mut rows: Vec<Measured>) -> Option<String> {
+    let ratio = |(ours, peer): &Both| peer.wall.div_duration_f64(ours.wall);
+    rows.sort_by(|a, b| ratio(&a.1).total_cmp(&ratio(&b.1)));
+    let last = rows.len().checked_sub(1)?;
+    let mut text = format!(
+        "| of {} | expression | Ashlar: wall | ratio |\n|---|---|---:|---:|\n",
+        rows.len()
+    );
+    for (rank, index) in [("lowest", 0), ("median", last / 2), ("highest", last)] {
+        let (name, both) = rows.get(index)?;
+        let _ = writeln!(
+            text,
+            "| {rank} | {name} | {:.1} ms | {:.1} |",
+            milliseconds(both.0.wall),
+            ratio(both)
+        );
+    }
+    Some(text)
+}
+
 /// Appends a line of the table. A ratio is the peer's figure divided by ours.
 fn line(text: &mut String, name: &str, (ours, peer): &Both, start_up: Option<&Both>) {
     let _ = write!(text, "| {name} |");
@@ -187,6 +221,21 @@ fn line(text: &mut String, name: &str, (ours, peer): &Both, start_up: Option<&Bo
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn the_summary_ranks_expressions_by_ratio() {
+        let cost = |wall| Cost {
+            wall: Duration::from_millis(wall),
+            cpu: Duration::ZERO,
+            peak: 0,
+        };
+        let rows =
+            [("a", 90), ("b", 20), ("c", 50), ("d", 30)].map(|(name, peer)| (name, (cost(10), cost(peer))));
+        let text = summary(rows.to_vec()).unwrap();
+        let expected = "| lowest | b | 10.0 ms | 2.0 |\n| median | d | 10.0 ms | 3.0 |\n| highest | a | 10.0 ms | 9.0 |\n";
+        assert!(text.ends_with(expected), "{text}");
+        assert_eq!(summary(Vec::new()), None);
+    }
 
     #[test]
     fn start_up_is_taken_off() {

@@ -1,4 +1,7 @@
 //! `cargo xtask bench fleet`: the operator's API requests, memory and latency with many Workspaces.
+//!
+//! Each size and replica count has a new control plane. The replicas are processes with the chart's settings and ServiceAccount.
+//! The Workspaces are spread over 20 namespaces. Each has five resources, the `Auto` policy and an interval of 24 hours.
 
 mod audit;
 mod aws;
@@ -40,7 +43,7 @@ pub(crate) struct Args {
     /// Measure this binary instead of building one.
     #[arg(long, value_name = "PROGRAM")]
     ashlar: Option<PathBuf>,
-    /// Cargo profile of the build.
+    /// Cargo profile of the build. --write needs `optimized` or `release`.
     #[arg(long, value_enum, default_value = "optimized", conflicts_with = "ashlar")]
     profile: Profile,
     /// Print each phase's requests by verb and resource.
@@ -58,6 +61,7 @@ fn positive() -> RangedU64ValueParser<usize> {
 }
 
 pub(super) fn run(args: &Args) -> Result<()> {
+    table::check_profile(args.profile, args.write)?;
     if let Some(mode) = args.aws.mode {
         return aws::run(mode, args);
     }

@@ -1,4 +1,7 @@
 //! `cargo xtask bench providers`: how the CPU time divides between the engine and real providers.
+//!
+//! Engine CPU is the time of the command's own process. Provider CPU is that of all its descendants, including any that outlive it,
+//! with a resolution of 20 ms. The engine's peak is sampled every 5 ms. The backends are those of the engine benchmark.
 
 use std::net::TcpListener;
 use std::path::{Path, PathBuf};
@@ -8,7 +11,7 @@ use anyhow::{Context, Result, ensure};
 use ashlar_xtask::tools::{self, Group, Tools};
 use clap::value_parser;
 
-use super::measure;
+use super::measure::{self, Cost};
 use super::provider_configs::{self, AWS_UNIT, RANDOM_UNIT};
 use super::shapes::Files;
 use super::table::{self, mark, megabytes, seconds, thousands};
@@ -41,7 +44,7 @@ pub(crate) struct Args {
     /// Write the configurations to DIR/random and DIR/aws without measuring.
     #[arg(long, value_name = "DIR", conflicts_with = "write")]
     emit: Option<PathBuf>,
-    /// Update the results in benches/README.md.
+    /// Store a summary of the results in benches/README.md.
     #[arg(long)]
     write: bool,
     /// Measure this program instead of building one.
@@ -91,10 +94,13 @@ pub(super) fn run(args: &Args) -> Result<()> {
 
     let ashlar = ashlar_or_build(args.ashlar.as_deref(), Profile::Optimized)?;
     let tools = tools::build(&[Group::Terraform, Group::Clouds])?;
+    let machine = measure::machine()?;
     let mut section = format!(
-        "{}\n\n| resources | step | program | wall | engine CPU | provider CPU | engine's share | engine peak |\n\
-         |---|---|---|---:|---:|---:|---:|---:|\n",
-        measure::machine()?
+        "{machine}\n\n| resources | step | program | wall | engine CPU | provider CPU | engine's share | engine peak |\n\
+         |---|---|---|---:|---:|---:|---:|---:|\n"
+    );
+    let mut summary = format!(
+        "{machine}\n\n| resources | step | Ashlar | Terraform | OpenTofu |\n|---|---|---:|---:|---:|\n"
     );
     for config in configs {
         let mut rows = Vec::new();
@@ -114,8 +120,38 @@ pub(super) fn run(args: &Args) -> Result<()> {
         rows.sort_by_key(|row| config.steps.iter().position(|&step| step == row.step));
         let label = format!("{} `{}`", thousands(config.size), config.name);
         section.extend(rows.iter().filter_map(|row| row.markdown(&label)));
+        summary += &summary_rows(&label, &rows);
     }
-    table::publish("providers", &section, args.write)
+    print!("{section}");
+    if args.write {
+        table::store("providers", &summary)?;
+    }
+    Ok(())
+}
+
+/// One line for each step, with the programs in columns. A cold cache has its own line.
+fn summary_rows(label: &str, rows: &[Row]) -> String {
+    let mut text = String::new();
+    for step in Step::ALL {
+        for (cold, suffix) in [(true, ", cold cache"), (false, "")] {
+            let cells = [Program::Ashlar, Program::Terraform, Program::Tofu].map(|program| {
+                let row = rows
+                    .iter()
+                    .find(|row| (row.step, row.program, row.cold) == (step, program, cold))?;
+                let (cost, _, share) = row.figures()?;
+                Some(format!(
+                    "{}, {share}, {}",
+                    seconds(cost.wall),
+                    megabytes(cost.peak)
+                ))
+            });
+            if cells.iter().any(Option::is_some) {
+                let cells = cells.map(|cell| cell.unwrap_or_else(|| "-".into()));
+                text += &format!("| {label} | {}{suffix} | {} |\n", step.name(), cells.join(" | "));
+            }
+        }
+    }
+    text
 }
 
 fn measure_program(
@@ -174,20 +210,25 @@ fn measure_program(
 }
 
 impl Row {
-    fn markdown(&self, label: &str) -> Option<String> {
+    /// The medians of the engine's cost and of the providers' CPU time, and the engine's formatted share.
+    fn figures(&self) -> Option<(Cost, Duration, String)> {
         let cost = measure::median(&self.runs.iter().map(|run| run.cost).collect::<Vec<_>>())?;
         let providers = measure::middle(self.runs.iter().map(|run| run.provider_cpu))?;
         let share = 100.0 * cost.cpu.div_duration_f64(cost.cpu + providers);
         let missed = self.program == Program::Ashlar && !self.cold && share > SHARE_TARGET;
+        Some((cost, providers, mark(format!("{share:.1}%"), missed)))
+    }
+
+    fn markdown(&self, label: &str) -> Option<String> {
+        let (cost, providers, share) = self.figures()?;
         Some(format!(
-            "| {label} | {} | {}{} | {} | {} | {} | {} | {} |\n",
+            "| {label} | {} | {}{} | {} | {} | {} | {share} | {} |\n",
             self.step.name(),
             self.program.name(),
             if self.cold { ", cold cache" } else { "" },
             seconds(cost.wall),
             seconds(cost.cpu),
             seconds(providers),
-            mark(format!("{share:.1}%"), missed),
             megabytes(cost.peak),
         ))
     }
@@ -196,29 +237,44 @@ impl Row {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::bench::measure::Cost;
+
+    fn row(program: Program, cold: bool, provider_seconds: u32) -> Row {
+        let second = Duration::from_secs(1);
+        let runs = vec![Usage {
+            cost: Cost {
+                wall: second,
+                cpu: second,
+                peak: 0,
+            },
+            provider_cpu: second * provider_seconds,
+            timed_out: false,
+        }];
+        Row {
+            step: Step::Plan,
+            program,
+            cold,
+            runs,
+        }
+    }
+
+    #[test]
+    fn the_summary_has_the_programs_in_columns() {
+        let rows = [
+            row(Program::Tofu, false, 1),
+            row(Program::Ashlar, true, 3),
+            row(Program::Ashlar, false, 9),
+        ];
+        assert_eq!(
+            summary_rows("x", &rows),
+            "| x | plan, cold cache | 1.00 s, 25.0%, 0 MB | - | - |\n\
+             | x | plan | 1.00 s, 10.0%, 0 MB | - | 1.00 s, 50.0%, 0 MB |\n"
+        );
+    }
 
     #[test]
     fn the_target_applies_to_ashlar_with_a_warm_cache() {
         let check = |program, cold, provider_seconds, expected: &str| {
-            let second = Duration::from_secs(1);
-            let runs = vec![Usage {
-                cost: Cost {
-                    wall: second,
-                    cpu: second,
-                    peak: 0,
-                },
-                provider_cpu: second * provider_seconds,
-                timed_out: false,
-            }];
-            let text = Row {
-                step: Step::Plan,
-                program,
-                cold,
-                runs,
-            }
-            .markdown("x")
-            .unwrap();
+            let text = row(program, cold, provider_seconds).markdown("x").unwrap();
             assert!(text.contains(expected), "{text}");
         };
         check(Program::Ashlar, false, 9, "| 1.00 s | 9.00 s | 10.0% |");

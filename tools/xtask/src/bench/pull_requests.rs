@@ -1,4 +1,8 @@
 //! `cargo xtask bench pull-requests`: the time from a push to the comment with its result, on a real Gitea.
+//!
+//! Gitea sends webhooks to one replica. Each push changes a module that 3 of 10 applied Workspaces call. The module has five
+//! `random_pet` resources, or five `aws_cloudwatch_log_group` resources in moto on loopback. One warm-up push is not measured, and
+//! each push starts two seconds after the previous comment. The comment is read every 50 ms.
 
 mod pushes;
 mod workload;

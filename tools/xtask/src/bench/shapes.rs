@@ -12,13 +12,21 @@ pub(super) type Files = Vec<(&'static str, String)>;
 )]
 #[serde(rename_all = "kebab-case")]
 pub(super) enum Shape {
+    /// Layers of 100 resource blocks. Each resource refers to one of the first ten in the previous layer.
     Layers,
+    /// Two resources with `count`. The second reads `a[count.index].id`.
     Pairs,
+    /// Like pairs, with `element(a[*].id, count.index)`.
     Splat,
+    /// Four resources, each with `for_each` over the previous one.
     Chain,
+    /// `for_each` over a module with four instances. A root resource reads its output by key.
     Modules,
+    /// Calls of a module with ten resources, in `depends_on` chains of five. Each chain depends on one shared call.
     DependsOn,
+    /// Each instance reads two local maps that have one entry per instance.
     Lookup,
+    /// Each instance adds 10 kB to the state.
     LargeState,
 }
 

@@ -1,4 +1,7 @@
 //! `cargo xtask bench state`: saving, loading and restoring a large state in a cluster.
+//!
+//! Save is `ashlar state push` over the existing state, and load is `ashlar state pull`. Restore is `kubectl ashlar state restore`
+//! until it succeeds, including its plan and archiving the replaced state.
 
 use std::fmt::Write as _;
 use std::fs::{self, File};
@@ -28,7 +31,7 @@ pub(crate) struct Args {
     /// Measure this binary instead of building one.
     #[arg(long, value_name = "PROGRAM")]
     ashlar: Option<PathBuf>,
-    /// Cargo profile of the build.
+    /// Cargo profile of the build. --write needs `optimized` or `release`.
     #[arg(long, value_enum, default_value = "optimized", conflicts_with = "ashlar")]
     profile: Profile,
     /// Update the results in benches/README.md.
@@ -37,6 +40,7 @@ pub(crate) struct Args {
 }
 
 pub(super) fn run(args: &Args) -> Result<()> {
+    table::check_profile(args.profile, args.write)?;
     let ashlar = ashlar_or_build(args.ashlar.as_deref(), args.profile)?;
     let tools = tools::build(&[Group::Kube, Group::Helm])?;
     let mut text = format!(

@@ -3,9 +3,11 @@
 use std::fs;
 use std::time::Duration;
 
-use anyhow::{Context, Result};
+use anyhow::{Context, Result, ensure};
 
 use ashlar_xtask::layout;
+
+use crate::cargo::Profile;
 
 const PAGE: &str = "benches/README.md";
 
@@ -39,16 +41,31 @@ pub(super) fn mark(figure: String, missed: bool) -> String {
     }
 }
 
-/// Prints a section, and puts it into its place in the page if that is wanted.
+/// Rejects `--write` with an unoptimized build, whose figures do not belong in the page.
+pub(super) fn check_profile(profile: Profile, write: bool) -> Result<()> {
+    ensure!(
+        !write || matches!(profile, Profile::Optimized | Profile::Release),
+        "--write needs an optimized build; omit --write or --profile"
+    );
+    Ok(())
+}
+
+/// Prints a section, and stores it in the page if `write` is set.
 pub(super) fn publish(name: &str, section: &str, write: bool) -> Result<()> {
     print!("{section}");
     if write {
-        let file = layout::root().join(PAGE);
-        let page = fs::read_to_string(&file).with_context(|| format!("cannot read {PAGE}"))?;
-        let page = replace(&page, name, section).context(PAGE)?;
-        fs::write(&file, page).with_context(|| format!("cannot write {PAGE}"))?;
-        eprintln!("wrote {PAGE}");
+        store(name, section)?;
     }
+    Ok(())
+}
+
+/// Replaces a section of the page.
+pub(super) fn store(name: &str, section: &str) -> Result<()> {
+    let file = layout::root().join(PAGE);
+    let page = fs::read_to_string(&file).with_context(|| format!("cannot read {PAGE}"))?;
+    let page = replace(&page, name, section).context(PAGE)?;
+    fs::write(&file, page).with_context(|| format!("cannot write {PAGE}"))?;
+    eprintln!("wrote {PAGE}");
     Ok(())
 }
 
@@ -73,6 +90,15 @@ mod tests {
             [999, 10_050, 1_000_000].map(thousands),
             ["999", "10,050", "1,000,000"]
         );
+    }
+
+    #[test]
+    fn only_optimized_builds_are_stored() {
+        assert!(check_profile(Profile::Optimized, true).is_ok());
+        assert!(check_profile(Profile::Release, true).is_ok());
+        assert!(check_profile(Profile::Dev, false).is_ok());
+        assert!(check_profile(Profile::Dev, true).is_err());
+        assert!(check_profile(Profile::Quickstart, true).is_err());
     }
 
     #[test]

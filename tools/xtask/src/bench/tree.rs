@@ -1,6 +1,7 @@
 //! `cargo xtask bench tree`: a configuration of 2,000 modules and 10,000 blocks, validated by `ashlar` and by Terraform.
 //!
-//! Half of the leaves hold a resource of a plugin, which both programs start; its memory is told apart from theirs.
+//! The root calls 40 groups of 49 leaf modules, and each leaf uses the previous leaf's output. Half of the leaves use the `kiln` test
+//! provider, and half use the built-in provider. Provider memory is reported separately, as the maximum of all runs.
 
 use std::fmt::Write as _;
 use std::fs;

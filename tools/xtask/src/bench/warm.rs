@@ -3,7 +3,7 @@
 
 use std::fmt::Write as _;
 use std::fs;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::time::Duration;
 
@@ -12,7 +12,7 @@ use ashlar_xtask::process;
 use ashlar_xtask::tools::{self, Group, Tools};
 
 use super::{measure, table};
-use crate::cargo::{Profile, build, build_ashlar};
+use crate::cargo::{Profile, ashlar_or_build, build};
 
 /// Measure repeated plans that reuse provider processes.
 #[derive(clap::Args)]
@@ -27,9 +27,15 @@ pub(crate) struct Args {
     #[arg(long, default_value_t = 8, value_parser = clap::value_parser!(u32).range(1..))]
     tenants: u32,
     /// Use the unoptimized profile, which builds faster.
-    #[arg(long)]
+    #[arg(long, conflicts_with = "write")]
     dev: bool,
-    /// Update the results in benches/README.md.
+    /// Start providers with this program instead of building one. The plans run in the program of --example.
+    #[arg(long, value_name = "PROGRAM")]
+    ashlar: Option<PathBuf>,
+    /// Measure this build of operator/runner/examples/warm.rs instead of building one.
+    #[arg(long, value_name = "FILE")]
+    example: Option<PathBuf>,
+    /// Store a summary of the results in benches/README.md.
     #[arg(long)]
     write: bool,
 }
@@ -52,18 +58,40 @@ pub(super) fn run(args: &Args) -> Result<()> {
     } else {
         Profile::Optimized
     };
-    let ashlar = build_ashlar(profile)?;
-    let example = build("--example warm", profile)?;
+    let ashlar = ashlar_or_build(args.ashlar.as_deref(), profile)?;
+    let example = match &args.example {
+        Some(file) => fs::canonicalize(file).with_context(|| {
+            format!(
+                "cannot find --example {}; omit the option to build it",
+                file.display()
+            )
+        })?,
+        None => build("--example warm", profile)?,
+    };
     let tools = tools::build(&[Group::Terraform, Group::Providers])?;
     // Short: sockets lie below.
     let scratch = std::env::temp_dir().join(format!("w{}", std::process::id()));
     let machine = measure::machine()?;
-    let section = measured(args, &ashlar, &example, &tools, &scratch);
+    let report = measured(args, &ashlar, &example, &tools, &scratch);
     process::remove_folder(&scratch)?;
-    table::publish("warm", &format!("{machine}\n\n{}", section?), args.write)
+    let Report { times, usage, growth } = report?;
+    print!("{machine}\n\n{times}\n{usage}");
+    if args.write {
+        table::store("warm", &format!("{machine}\n\n{times}{growth}"))?;
+    }
+    Ok(())
 }
 
-fn measured(args: &Args, ashlar: &Path, example: &Path, tools: &Tools, scratch: &Path) -> Result<String> {
+/// The parts of the results, in Markdown.
+struct Report {
+    times: String,
+    /// The table of resource use during the consecutive plans.
+    usage: String,
+    /// A paragraph that summarizes `usage`. It is empty if the plans were too few for a sample.
+    growth: String,
+}
+
+fn measured(args: &Args, ashlar: &Path, example: &Path, tools: &Tools, scratch: &Path) -> Result<Report> {
     let folder = scratch.join("terraform");
     fs::create_dir_all(&folder)?;
     fs::write(folder.join("main.tf"), CONFIG)?;
@@ -99,13 +127,13 @@ fn measured(args: &Args, ashlar: &Path, example: &Path, tools: &Tools, scratch: 
     ])
     .args([args.plans.to_string(), args.tenants.to_string()]);
     let told = process::output(&mut ours)?;
-    section(&told, peer.wall)
+    report(&told, peer.wall)
 }
 
-/// What the example told, as tables.
-fn section(told: &str, peer: Duration) -> Result<String> {
+/// Formats the example's output.
+fn report(told: &str, peer: Duration) -> Result<Report> {
     let (mut first, mut warm, mut started, mut rows) = (None, Vec::new(), None, String::new());
-    let mut memory = Vec::new();
+    let (mut samples, mut remaining) = (Vec::new(), None);
     for line in told.lines() {
         match line.split(' ').collect::<Vec<_>>()[..] {
             ["first", took] => first = took.parse::<f64>().ok(),
@@ -126,7 +154,9 @@ fn section(told: &str, peer: Duration) -> Result<String> {
                 };
                 let resident = resident.parse::<f64>()? / 1e6;
                 if kind == "row" {
-                    memory.push((at, resident));
+                    samples.push((at, resident, descriptors, children));
+                } else {
+                    remaining = Some(children);
                 }
                 // Writing to a String cannot fail.
                 let _ = writeln!(
@@ -143,31 +173,27 @@ fn section(told: &str, peer: Duration) -> Result<String> {
         bail!("figures are missing in:\n{told}");
     };
     let peer = peer.as_secs_f64() * 1e3;
-    Ok(format!(
+    let times = format!(
         "| plan without changes | wall | processes started | ratio |\n|---|---:|---:|---:|\n\
          | Ashlar, first run | {first:.1} ms | all | {:.1} |\n\
          | Ashlar, later runs | {median:.1} ms | {started} | {:.1} |\n\
-         | Terraform | {peer:.1} ms | all | 1 |\n\n\
-         | plans | last plan, ms | Ashlar's memory | file descriptors | provider processes | provider files |\n\
-         |---:|---:|---:|---:|---:|---:|\n{rows}\n{}",
+         | Terraform | {peer:.1} ms | all | 1 |\n",
         peer / first,
         peer / median,
-        graph(&memory)
-    ))
-}
-
-/// Megabytes by the number of plans, as a Mermaid chart whose axis begins at nought.
-fn graph(memory: &[(&str, f64)]) -> String {
-    let (plans, sizes): (Vec<&str>, Vec<String>) = memory
-        .iter()
-        .map(|(at, size)| (*at, format!("{size:.1}")))
-        .unzip();
-    let top = memory.iter().map(|(_, size)| size * 1.5).fold(1.0, f64::max);
-    format!(
-        "```mermaid\nxychart-beta\n  x-axis \"plans\" [{}]\n  y-axis \"resident MB\" 0 --> {top:.0}\n  line [{}]\n```\n",
-        plans.join(", "),
-        sizes.join(", ")
-    )
+    );
+    let usage = format!(
+        "| plans | last plan, ms | Ashlar's memory | file descriptors | provider processes | provider files |\n\
+         |---:|---:|---:|---:|---:|---:|\n{rows}"
+    );
+    let growth = match (samples.first(), samples.last(), remaining) {
+        (Some(from), Some(to), Some(remaining)) => format!(
+            "\nFrom plan {} to {}, memory goes from {:.1} to {:.1} MB, file descriptors from {} to {}, and provider \
+             processes from {} to {} ({remaining} after shutdown).\n",
+            from.0, to.0, from.1, to.1, from.2, to.2, from.3, to.3
+        ),
+        _ => String::new(),
+    };
+    Ok(Report { times, usage, growth })
 }
 
 #[cfg(test)]
@@ -176,8 +202,9 @@ mod tests {
 
     #[test]
     fn figures_become_tables() {
-        let told = "first 100.0\nwarm 3.0\nwarm 1.0\nwarm 2.0\nstarted 0\nrow 50 2.5 1000000 20 4 9\nend 0 0 900000 12 0 0\n";
-        let text = section(told, Duration::from_millis(400)).unwrap();
+        let told = "first 100.0\nwarm 3.0\nwarm 1.0\nwarm 2.0\nstarted 0\nrow 50 2.5 1000000 20 4 9\nrow 100 2.5 1200000 21 5 9\nend 0 0 900000 12 0 0\n";
+        let Report { times, usage, growth } = report(told, Duration::from_millis(400)).unwrap();
+        let text = format!("{times}{usage}");
         assert!(
             text.contains("| Ashlar, later runs | 2.0 ms | 0 | 200.0 |"),
             "{text}"
@@ -187,8 +214,12 @@ mod tests {
             text.contains("| after shutdown | - | 0.9 MB | 12 | 0 | 0 |"),
             "{text}"
         );
-        assert!(text.contains("line [1.0]"), "{text}");
-        assert!(section("first 1\n", Duration::ZERO).is_err());
-        assert!(section("nonsense\n", Duration::ZERO).is_err());
+        assert_eq!(
+            growth,
+            "\nFrom plan 50 to 100, memory goes from 1.0 to 1.2 MB, file descriptors from 20 to 21, and provider \
+             processes from 4 to 5 (0 after shutdown).\n"
+        );
+        assert!(report("first 1\n", Duration::ZERO).is_err());
+        assert!(report("nonsense\n", Duration::ZERO).is_err());
     }
 }

@@ -1,4 +1,15 @@
 //! The phases of the benchmark for one size and replica count.
+//!
+//! | Phase | Method |
+//! |---|---|
+//! | Creation | Create all Workspaces and wait until they are Ready |
+//! | Rest | Change nothing for `--rest-seconds` |
+//! | Requested check | Set `ashlar.dev/requestedAt` on all Workspaces and wait for `status.lastHandledReconcileAt` |
+//! | Restart | Stop all replicas with SIGTERM and start new ones. Each change of `status.nextRunAt` counts as a plan that was not due |
+//! | Creation to plan | Create `--samples` `Manual` Workspaces, one at a time. Measure from the request until a watch delivers `status.plan` |
+//! | Periodic check | Set a 30-second interval on `--samples` Workspaces, then count requests until `status.nextRunAt` has advanced on each |
+//!
+//! A phase lasts until its requests stop, apart from fixed traffic. Memory is the highest resident peak of any replica in any phase.
 
 use std::thread::{self, sleep};
 use std::time::{Duration, Instant};
