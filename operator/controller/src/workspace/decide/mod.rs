@@ -64,10 +64,9 @@ pub(super) fn is_low_priority(observed: &Observation, decision: &Decision) -> bo
     ) && !matches!(decide_under_lock(observed), Decision::Apply { .. })
 }
 
-/// Whether a queued drift check delays another run, or has become urgent. `observed` is the Workspace without that check.
+/// Whether a queued drift check has become urgent, or is no longer the next step. `observed` is the Workspace without it.
 pub(super) fn preempts_drift_check(observed: &Observation) -> bool {
-    let next = next_step(observed);
-    next.run_kind().is_some() && !is_low_priority(observed, &next)
+    !is_low_priority(observed, &next_step(observed))
 }
 
 /// The run to start after `decision` is reported. Other runs come first; an apply stores the holds and writes the replica itself.

@@ -3,10 +3,15 @@
 use super::*;
 
 #[test]
-fn a_queued_check_gives_way_to_an_edit_a_request_or_an_approval() {
+fn a_queued_check_gives_way_to_any_other_step() {
     let edit = |observed: &mut Observation| observed.inputs = Some(Ok("i2".to_owned()));
     let request = |observed: &mut Observation| observed.requested = true;
-    let cases: [(Change<'_>, bool); 4] = [
+    let suspend = |observed: &mut Observation| observed.suspended = true;
+    let missing = InputError::Missing("Secret a was not found.".to_owned());
+    let lose_input = |observed: &mut Observation| observed.inputs = Some(Err(missing.clone()));
+    let cases: [(Change<'_>, bool); 6] = [
+        (&suspend, true),
+        (&lose_input, true),
         (&|_| {}, false),
         (&edit, true),
         (&request, true),
