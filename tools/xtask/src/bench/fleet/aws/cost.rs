@@ -63,7 +63,9 @@ impl Check {
             Self::New => &["warmProviders.idleSeconds=1"],
             Self::Shared => &[SHARE_PROVIDERS],
             Self::UncachedJob => &["jobs.providerCache.enabled=false"],
-            Self::Reused | Self::Job => &[],
+            // The default pool holds only about three processes whose heaps have reached their full size.
+            Self::Reused => &["warmProviders.memoryMiB=8192"],
+            Self::Job => &[],
         }
     }
 
