@@ -100,7 +100,12 @@ impl FairQueue {
         let _waiting = self.metrics.as_ref().map(QueueMetrics::enter);
         let (sender, receiver) = oneshot::channel();
         self.update(|state| {
-            let share = state.lanes.entry((priority, namespace.to_owned())).or_default();
+            // A new lane precedes only the latest admission. Otherwise, lanes that drain and return would starve the rest.
+            let new = Share {
+                last_turn: state.turn.saturating_sub(1),
+                ..Share::default()
+            };
+            let share = state.lanes.entry((priority, namespace.to_owned())).or_insert(new);
             let index = share.waiting.partition_point(|(other, _)| *other <= due);
             share.waiting.insert(index, (due, sender));
         });
@@ -266,6 +271,29 @@ mod tests {
         let runs = "A".repeat(34) + "BBa";
         let expected = format!("Aa{}BBAA", "A".repeat(31));
         assert_eq!(order(FairQueue::with_checks(1, checks, None), &runs), expected);
+    }
+
+    #[test]
+    fn namespaces_that_return_do_not_overtake_a_waiting_one() {
+        let queue = FairQueue::new(1);
+        let wait = |namespace: &'static str| {
+            let mut admission = queue.admit(namespace).boxed();
+            assert!((&mut admission).now_or_never().is_none());
+            admission
+        };
+        let mut running = queue.admit("a").now_or_never().unwrap();
+        let mut waiting = vec![wait("b"), wait("c"), wait("z")];
+        let mut order = String::new();
+        for _ in 0..4 {
+            let finished = ["a", "b", "c", "z"]
+                .into_iter()
+                .find(|name| *name == running.lane.1);
+            drop(running);
+            (running, _, waiting) = select_all(waiting).now_or_never().unwrap();
+            order += &running.lane.1;
+            waiting.push(wait(finished.unwrap()));
+        }
+        assert_eq!(order, "bcza");
     }
 
     #[test]
