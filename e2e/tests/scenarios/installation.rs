@@ -1,6 +1,6 @@
 //! Providers come from where the chart's values say, with the credentials of the chart's Secret.
 
-use std::{fs, io};
+use std::{fs, io, path::Path};
 
 use anyhow::{Context, Result};
 use ashlar_e2e::{Bench, Hosts, Namespace, Operator};
@@ -11,22 +11,29 @@ use crate::kiln;
 
 const KILN: &str = "forge.test/studio/kiln";
 
-/// Lays the test provider out as a network mirror serves it.
-fn publish(bench: &Bench, hosts: &Hosts) -> Result<()> {
+/// Writes the test provider to a packed mirror, which is valid both as a filesystem mirror and as a network mirror.
+pub(crate) fn write_mirror(bench: &Bench, mirror: &Path) -> Result<()> {
     let mut path = bench.mirror.join(KILN);
     let mut descend = || -> Result<String> {
         let entry = fs::read_dir(&path)?
             .next()
-            .context("an empty folder in the mirror")??;
+            .context("an empty directory in the mirror")??;
         path = entry.path();
         Ok(entry.file_name().to_string_lossy().into_owned())
     };
     let (version, platform, program) = (descend()?, descend()?, descend()?);
-    let index = json!({"versions": {&version: {}}});
-    hosts.write(&format!("mirror/{KILN}/index.json"), &index.to_string())?;
-    let archives = json!({"archives": {platform: {"url": "kiln.zip"}}});
-    hosts.write(&format!("mirror/{KILN}/{version}.json"), &archives.to_string())?;
-    let mut zip = ZipWriter::new(fs::File::create(hosts.path(&format!("mirror/{KILN}/kiln.zip")))?);
+    let (dir, archive) = (
+        mirror.join(KILN),
+        format!("terraform-provider-kiln_{version}_{platform}.zip"),
+    );
+    fs::create_dir_all(&dir)?;
+    fs::write(
+        dir.join("index.json"),
+        json!({"versions": {&version: {}}}).to_string(),
+    )?;
+    let archives = json!({"archives": {platform: {"url": archive}}});
+    fs::write(dir.join(format!("{version}.json")), archives.to_string())?;
+    let mut zip = ZipWriter::new(fs::File::create(dir.join(archive))?);
     let stored = SimpleFileOptions::default().compression_method(CompressionMethod::Stored);
     zip.start_file(program, stored.unix_permissions(0o755))?;
     io::copy(&mut fs::File::open(path)?, &mut zip)?;
@@ -38,7 +45,7 @@ fn publish(bench: &Bench, hosts: &Hosts) -> Result<()> {
 fn a_private_mirror_serves_once_the_secret_has_its_token() -> Result<()> {
     let bench = Bench::open()?;
     let hosts = Hosts::start(&bench)?;
-    publish(&bench, &hosts)?;
+    write_mirror(&bench, &hosts.path("mirror"))?;
     let host = hosts.address("modules");
     hosts.write("module-token", "right-token")?;
     // No kubelet runs here: a folder stands for the mounted Secret.

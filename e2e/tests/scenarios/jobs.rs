@@ -258,8 +258,14 @@ fn a_job_checks_a_pending_plan_again() -> Result<()> {
 
 #[test]
 fn jobs_get_their_provider_and_schema_from_the_operator() -> Result<()> {
-    let values = ["jobs.mode=optional,jobs.providerCache.enabled=true".to_owned()];
-    let namespace = Namespace::with_values(&Bench::open()?, "cache", &values)?;
+    // A Job would run the provider of an unpacked mirror without a transfer.
+    let (bench, mirror) = (Bench::open()?, tempfile::tempdir()?);
+    crate::installation::write_mirror(&bench, mirror.path())?;
+    let values = [
+        "jobs.mode=optional,jobs.providerCache.enabled=true".to_owned(),
+        format!("providerMirrors={{{}}}", mirror.path().display()),
+    ];
+    let namespace = Namespace::with_values(&bench, "cache", &values)?;
     let operator = Operator::start(&namespace, &[])?;
     let module = r#"resource "kiln_pot" "base" { name = "base" }"#;
     namespace.apply(&kiln::workspace(

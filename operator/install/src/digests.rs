@@ -79,8 +79,8 @@ impl CachedDigest {
         })
     }
 
-    /// The SHA-256 of a file that was just written and verified in another way. It is never stored on disk, because
-    /// the file is not synced.
+    /// The SHA-256 of a file that is verified in another way. It is never stored on disk, because the file may not be
+    /// synced.
     pub(crate) fn assume(file: &File, digest: String) -> io::Result<Self> {
         Ok(Self {
             fingerprint: fingerprint(&file.metadata()?),

@@ -3,12 +3,21 @@
 //! The upstream installer downloads and verifies a package, and describes its files in a manifest. The receiver checks
 //! the files with BLAKE3, which is several times faster than SHA-256, and accepts their SHA-256 from the manifest.
 
-use std::{collections::BTreeMap, io::Read};
+use std::{
+    collections::BTreeMap,
+    fs::File,
+    io::{self, Read},
+    os::unix::fs::PermissionsExt,
+    path::Path,
+};
 
 use async_trait::async_trait;
 use serde::{Deserialize, Serialize};
 
-use crate::hash::{self, Hashes};
+use crate::{
+    digests::{CachedDigest, Digests},
+    hash::{self, Hashes},
+};
 
 /// A connection to [`Installer::export_versions`](crate::Installer::export_versions) and
 /// [`Installer::export_package`](crate::Installer::export_package) in another process.
@@ -69,6 +78,31 @@ impl PackageManifest {
     /// The `h1:` hash of the listed files.
     pub(crate) fn h1(&self) -> String {
         hash::listing_h1(self.files.iter().map(|(name, file)| (name, &file.sha256)))
+    }
+
+    /// Whether `dir` has exactly the listed files. The SHA-256 of each matching file is added to `digests`.
+    pub(crate) fn describes(&self, dir: &Path, digests: &Digests) -> bool {
+        let Ok(root) = dir.canonicalize() else {
+            return false;
+        };
+        let verified_sha256 = |path: &Path| {
+            let name = path.strip_prefix(&root).ok().and_then(Path::to_str);
+            let expected = name.and_then(|name| self.files.get(name));
+            let expected = expected.ok_or(io::ErrorKind::NotFound)?;
+            let file = File::open(path)?;
+            // This records the metadata before the file is read, so that a concurrent write invalidates the digest.
+            let digest = CachedDigest::assume(&file, expected.sha256.clone())?;
+            let metadata = file.metadata()?;
+            let is_executable = metadata.permissions().mode() & 0o111 != 0;
+            if (metadata.len(), is_executable) != (expected.size, expected.is_executable)
+                || hash::file_blake3(&file)? != expected.blake3
+            {
+                return Err(io::ErrorKind::InvalidData.into());
+            }
+            digests.insert(path, &digest);
+            Ok(digest.digest)
+        };
+        hash::dir_h1(&root, verified_sha256).is_ok_and(|h1| h1 == self.h1())
     }
 }
 

@@ -5,6 +5,7 @@
 
 use std::{
     io::Read,
+    path::PathBuf,
     sync::{Arc, OnceLock},
     time::Duration,
 };
@@ -129,10 +130,9 @@ impl Installer {
         };
         let ask = || async move {
             let (manifest, content) = upstream.cache.package(query).await?;
-            let (installer, request) = (self.clone(), request.clone());
-            let received =
-                tokio::task::spawn_blocking(move || installer.receive(&request, manifest, content));
-            received
+            let (installer, location, request) = (self.clone(), location.clone(), request.clone());
+            let receive = move || installer.receive(&location, &request, manifest, content);
+            tokio::task::spawn_blocking(receive)
                 .await
                 .map_err(|error| CacheMiss::Failed(error.to_string()))?
         };
@@ -157,6 +157,7 @@ impl Installer {
 
     fn receive(
         &self,
+        location: &Location,
         request: &PackageRequest,
         manifest: PackageManifest,
         content: Box<dyn Read + Send>,
@@ -167,6 +168,9 @@ impl Installer {
             provider.ok_or_else(|| CacheMiss::Failed("the package's manifest is invalid".to_owned()))?;
         let request = request.published_as(provider);
         request.check(&manifest.hashes).map_err(|_| CacheMiss::Locked)?;
+        if let Some(dir) = self.find_identical(location, &request, &manifest) {
+            return Ok(request.installed(dir, manifest.hashes, manifest.trusted_hashes, None));
+        }
         let cached = self.0.cache.receive(&manifest, content, &self.0.digests);
         let cached = cached.map_err(|error| match error {
             UnpackError::Read(error) => CacheMiss::Unreachable(format!("the transfer failed: {error}")),
@@ -178,6 +182,19 @@ impl Installer {
             manifest.trusted_hashes,
             Some(cached.in_use),
         ))
+    }
+
+    /// Returns the directory of a package that needs no transfer, because the same mirror has it unpacked here too.
+    fn find_identical(
+        &self,
+        location: &Location,
+        request: &PackageRequest,
+        manifest: &PackageManifest,
+    ) -> Option<PathBuf> {
+        let mirrors = self.mirrors(location.mirror_dir()?);
+        let packages = mirrors.packages_for(&request.provider, &request.platform).ok()?;
+        let dir = packages.get(&request.version)?.unpacked_dir()?;
+        manifest.describes(dir, &self.0.digests).then(|| dir.to_owned())
     }
 
     /// Returns the cache's result, or else that of using the method `directly`.

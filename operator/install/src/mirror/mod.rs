@@ -54,6 +54,15 @@ enum Layout {
     Zip(PathBuf),
 }
 
+impl Package {
+    pub(crate) fn unpacked_dir(&self) -> Option<&Path> {
+        match &self.layout {
+            Layout::Unpacked(dir) => Some(dir),
+            Layout::Zip(_) => None,
+        }
+    }
+}
+
 impl Mirrors {
     /// All packages of a provider for this platform, by version.
     pub fn packages(&self, provider: &Provider) -> Result<BTreeMap<Version, Package>, MirrorError> {

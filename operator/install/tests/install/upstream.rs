@@ -3,6 +3,8 @@
 use std::{
     fs,
     io::{Cursor, Read},
+    os::unix::fs::PermissionsExt,
+    path::Path,
     sync::{
         Arc,
         atomic::{AtomicUsize, Ordering},
@@ -24,6 +26,8 @@ struct Operator {
     allows_providers: bool,
     /// The number of transfers that are still to be corrupted.
     corruptions: Arc<AtomicUsize>,
+    /// Alters the package's executable after it has been sent, so that a shared mirror differs for the Job.
+    alter: fn(&Path),
 }
 
 impl Operator {
@@ -32,6 +36,7 @@ impl Operator {
             installer,
             allows_providers: true,
             corruptions: Arc::default(),
+            alter: |_| (),
         }
     }
 }
@@ -51,6 +56,7 @@ impl UpstreamCache for Operator {
         let package = self.installer.export_package(query, is_allowed).await?;
         let files = package.files().into_iter();
         let mut content = Vec::from_iter(files.flat_map(|(path, _)| fs::read(path).unwrap()));
+        (self.alter)(&package.files().last().unwrap().0);
         let decrement = |count: usize| count.checked_sub(1);
         if self
             .corruptions
@@ -156,23 +162,56 @@ async fn the_operator_uses_only_its_own_methods_and_rules() {
     assert!(world.cache_entries().is_empty());
 }
 
-#[tokio::test(start_paused = true)]
+#[tokio::test]
 async fn a_corrupt_transfer_is_repeated() {
     let world = World::new().await;
-    let methods = vec![filesystem_mirror(&world, &["1.0.0"])];
-    let operator = Operator::new(world.installer(methods.clone(), None));
+    let installer = world.installer(direct(), None);
+    install(&world, &installer, "1.1.0").await.unwrap();
+    tokio::time::pause();
+    let operator = Operator::new(installer);
     let corruptions = operator.corruptions.clone();
-    let job = job(&world, methods, operator);
+    let job = job(&world, direct(), operator);
     // An outage that has ended does not shorten the wait for the next.
     for _ in 0..2 {
         corruptions.store(2, Ordering::SeqCst);
-        let installed = install(&world, &job, "1.0.0").await.unwrap();
+        let installed = install(&world, &job, "1.1.0").await.unwrap();
         assert!(installed.folder.starts_with(world.root.path().join("job")));
-        assert_eq!(content(&installed), "from the mirror");
+        assert_eq!(content(&installed), "1.1.0");
         fs::write(installed.binary().unwrap(), "needs another transfer").unwrap();
         tokio::time::sleep(Duration::from_secs(600)).await;
     }
     assert_eq!(job.upstream_failure(), None);
+}
+
+#[tokio::test]
+async fn a_job_runs_the_provider_from_its_own_mirror_only_if_that_is_identical() {
+    let alterations: [fn(&Path); 5] = [
+        |_| (),
+        |binary| fs::write(binary, "from the MIRROR").unwrap(),
+        |binary| fs::set_permissions(binary, fs::Permissions::from_mode(0o644)).unwrap(),
+        |binary| fs::write(binary.with_file_name("extra"), "").unwrap(),
+        |binary| fs::remove_file(binary).unwrap(),
+    ];
+    for (index, alter) in alterations.into_iter().enumerate() {
+        let world = World::new().await;
+        let methods = vec![filesystem_mirror(&world, &["1.0.0"])];
+        let installer = world.installer(methods.clone(), None);
+        let expected = install(&world, &installer, "1.0.0").await.unwrap();
+        let sha256 = installer.digests().sha256(&expected.binary().unwrap()).unwrap();
+        let operator = Operator {
+            alter,
+            ..Operator::new(installer)
+        };
+        let job = job(&world, methods, operator);
+        let installed = install(&world, &job, "1.0.0").await.unwrap();
+        assert_eq!(installed.folder == expected.folder, index == 0, "{index}");
+        assert_eq!(content(&installed), "from the mirror");
+        assert_eq!(installed.hashes, expected.hashes);
+        assert_eq!(
+            job.digests().sha256(&installed.binary().unwrap()).unwrap(),
+            sha256
+        );
+    }
 }
 
 #[tokio::test]

@@ -299,6 +299,13 @@ impl Provider for Lease {
     }
 
     async fn upgrade_state(&self, request: UpgradeRequest<'_>) -> ProviderResponse<Option<Value>> {
+        // For the current version, both SDKs only normalize the object, as they did before a private check saved it.
+        if self.purpose.is_shared()
+            && let Ok(loaded) = self.plugin.load_schema().await
+            && let Some(object) = loaded.decode_current(&request)
+        {
+            return ProviderResponse::ok(Some(object));
+        }
         self.track(self.plugin.upgrade_state(request)).await
     }
 

@@ -2,9 +2,10 @@
 
 use std::{collections::HashMap, sync::Arc};
 
+use ashlar_port::UpgradeRequest;
 use ashlar_value::{
     Type, Value,
-    json::WireError,
+    json::{self, WireError},
     schema::{Block, ProviderSchema},
 };
 use parking_lot::Mutex;
@@ -68,6 +69,14 @@ impl LoadedSchema {
         };
         cache.insert(name.clone(), types.clone());
         Some(types)
+    }
+
+    /// Decodes a stored object, unless it needs an upgrade or does not conform to the schema.
+    pub(crate) fn decode_current(&self, stored: &UpgradeRequest<'_>) -> Option<Value> {
+        if stored.is_flat || stored.version != self.schema.resources.get(stored.kind)?.version {
+            return None;
+        }
+        json::decode(stored.json, &self.resource(stored.kind)?.object).ok()
     }
 
     pub(crate) fn resource_block(&self, kind: &str) -> Option<&Block> {
@@ -135,8 +144,7 @@ mod tests {
 
     use super::*;
 
-    #[test]
-    fn provider_meta_is_sent_only_if_the_schema_declares_it() {
+    fn tag_block() -> Block {
         let attribute = Attribute {
             ty: AttributeType::Plain(Type::String),
             required: true,
@@ -146,10 +154,45 @@ mod tests {
             write_only: false,
             deprecated: None,
         };
-        let block = Block {
+        Block {
             attributes: [("tag".into(), attribute)].into(),
             ..Block::default()
+        }
+    }
+
+    #[test]
+    fn only_a_conforming_object_of_the_current_version_is_decoded() {
+        let resource = Schema {
+            version: 2,
+            block: tag_block(),
+            ..Schema::default()
         };
+        let schema = ProviderSchema {
+            resources: [(Arc::from("a"), resource)].into(),
+            ..ProviderSchema::default()
+        };
+        let loaded = LoadedSchema::new(schema).unwrap();
+        let decode = |kind, version, json: &str, is_flat| {
+            let json = json.as_bytes();
+            loaded.decode_current(&UpgradeRequest {
+                kind,
+                version,
+                json,
+                is_flat,
+            })
+        };
+        let stored = r#"{"tag": "x"}"#;
+        let expected = Value::object(vec![(Arc::from("tag"), Value::string("x"))]);
+        assert_eq!(decode("a", 2, stored, false), Some(expected));
+        assert_eq!(decode("a", 1, stored, false), None);
+        assert_eq!(decode("a", 2, stored, true), None);
+        assert_eq!(decode("b", 2, stored, false), None);
+        assert_eq!(decode("a", 2, r#"{"tag": []}"#, false), None);
+    }
+
+    #[test]
+    fn provider_meta_is_sent_only_if_the_schema_declares_it() {
+        let block = tag_block();
         let meta = Value::object(vec![(Arc::from("tag"), Value::string("mine"))]);
         let sent = |known: &LoadedSchema, meta| known.meta(meta).unwrap().map(|sent| sent.msgpack);
         let with_meta = ProviderSchema {

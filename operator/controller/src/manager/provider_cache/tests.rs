@@ -1,6 +1,6 @@
 //! A server and its clients on loopback.
 
-use std::{convert::Infallible, fs, os::unix::fs::PermissionsExt, time::Duration};
+use std::{convert::Infallible, fs, io::Write as _, time::Duration};
 
 use ashlar_addr::Provider;
 use ashlar_install::{Cache, CacheMiss, Hashes, Installer, Platform};
@@ -14,6 +14,7 @@ use tokio::{
     net::{TcpListener, TcpStream},
     time::timeout,
 };
+use zip::{ZipWriter, write::SimpleFileOptions};
 
 use super::{
     channel::{Channel, MAX_MESSAGE_BYTES, Reply, Request},
@@ -81,21 +82,22 @@ fn claims(scope: &str) -> Claims {
 async fn a_job_receives_a_copy_of_a_package() {
     let operator = Operator::start().await;
     let (root, provider) = (operator.root.path(), Provider::implied("kiln"));
-    let package = root.join(format!("mirror/{provider}/1.0.0/{}", Platform::current()));
+    let (mirror, platform) = (root.join(format!("mirror/{provider}")), Platform::current());
     let content = Vec::from_iter((0..700_001_u32).map(|index| (index % 251) as u8));
-    fs::create_dir_all(package.join("docs")).unwrap();
-    fs::write(package.join("docs/empty"), "").unwrap();
-    fs::write(package.join("terraform-provider-kiln"), &content).unwrap();
-    fs::set_permissions(
-        package.join("terraform-provider-kiln"),
-        fs::Permissions::from_mode(0o755),
-    )
-    .unwrap();
+    fs::create_dir_all(&mirror).unwrap();
+    let archive = mirror.join(format!("terraform-provider-kiln_1.0.0_{platform}.zip"));
+    let mut archive = ZipWriter::new(fs::File::create(archive).unwrap());
+    let options = SimpleFileOptions::default().unix_permissions(0o755);
+    archive.start_file("docs/empty", options).unwrap();
+    archive.start_file("terraform-provider-kiln", options).unwrap();
+    archive.write_all(&content).unwrap();
+    archive.finish().unwrap();
 
     let job = installer(root, "job").with_upstream(Arc::new(operator.client(claims("a"))));
     let version = job.versions(&provider).await.unwrap().remove(0);
     let installed = job.install(&provider, &version, &Hashes::new()).await.unwrap();
     assert!(installed.folder.starts_with(root.join("job")));
+    assert_eq!(job.upstream_failure(), None);
     assert!(fs::read(installed.binary().unwrap()).unwrap() == content);
     assert!(installed.folder.join("docs/empty").is_file());
 }

@@ -10,6 +10,8 @@ use tempfile::TempDir;
 
 use crate::testbed::ExitHook;
 
+/// The subcommand of a Job.
+pub(super) const JOB: &str = "job";
 const MOUNT: &str = "/sys/fs/cgroup";
 const HINT: &str = "this benchmark needs cgroups with the memory controller: run it as root, and in a container, use \
                     the host's cgroup namespace and a writable /sys/fs/cgroup";
@@ -134,12 +136,19 @@ impl Containers {
     }
 
     /// Returns a script that moves itself into a new container, and then becomes `program`.
-    pub(super) fn wrap(&self, program: &Path) -> Result<PathBuf> {
+    pub(super) fn wrap(&self, program: &Path, hidden_from_jobs: Option<&Path>) -> Result<PathBuf> {
         let quote = |path: &Path| format!("'{}'", path.display().to_string().replace('\'', r"'\''"));
         let Interface { limit, swap, .. } = self.cgroup.interface;
         let set_limit = self
             .limit
             .map(|bytes| format!("echo {bytes} > \"$memory/{limit}\""));
+        let start_job = hidden_from_jobs.map(|directory| {
+            format!(
+                r#"[ "$1" != {JOB} ] || exec unshare --mount sh -ec 'mount -t tmpfs none "$0"; exec "$@"' {} {} "$@""#,
+                quote(directory),
+                quote(program)
+            )
+        });
         let script = format!(
             r#"#!/bin/sh -e
 memory={}/"$1-$$" cpu={}/"$1-$$"
@@ -148,11 +157,13 @@ mkdir -p "$memory" "$cpu"
 [ ! -e "$memory/{swap}" ] || echo 0 > "$memory/{swap}"
 echo $$ > "$memory/cgroup.procs"
 echo $$ > "$cpu/cgroup.procs"
+{}
 exec {} "$@"
 "#,
             quote(&self.cgroup.memory),
             quote(&self.cgroup.cpu),
             set_limit.unwrap_or_default(),
+            start_job.unwrap_or_default(),
             quote(program),
         );
         let file = self.scripts.path().join(program.file_name().unwrap_or_default());

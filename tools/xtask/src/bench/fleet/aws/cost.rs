@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use anyhow::{Context, Result, ensure};
 
-use super::deployment::{Deployment, SHARE_PROVIDERS};
+use super::deployment::{Deployment, SHARE_PROVIDERS, Setup};
 use super::units::mebibytes;
 use super::window::Window;
 use super::{Bench, Executor};
@@ -23,9 +23,11 @@ pub(super) enum Check {
     Reused,
     /// A provider process that the Workspaces of a namespace share.
     Shared,
-    /// A Job with the provider cache.
+    /// A Job that copies the provider from the provider cache.
     Job,
-    /// A Job without the provider cache, which runs the provider from an unpacked mirror, as if its image had one.
+    /// A Job with the provider cache, which has the provider in an unpacked mirror, as if its image had one.
+    JobWithMirror,
+    /// A Job without the provider cache, which has the provider in an unpacked mirror.
     UncachedJob,
 }
 
@@ -35,8 +37,9 @@ impl Check {
             Self::New => "New private provider",
             Self::Reused => "Reused private provider",
             Self::Shared => "Shared provider",
-            Self::Job => "Job with the provider cache",
-            Self::UncachedJob => "Job with an unpacked mirror instead",
+            Self::Job => "Job, provider copied from the cache",
+            Self::JobWithMirror => "Job with the cache, provider in its image",
+            Self::UncachedJob => "Job without the cache, provider in its image",
         }
     }
 
@@ -45,7 +48,7 @@ impl Check {
         match self {
             Self::New => Some(15.0),
             Self::Shared => Some(50.0),
-            Self::Job => Some(5.0),
+            Self::Job | Self::JobWithMirror => Some(5.0),
             Self::Reused | Self::UncachedJob => None,
         }
     }
@@ -53,7 +56,15 @@ impl Check {
     fn executor(self) -> Executor {
         match self {
             Self::New | Self::Reused | Self::Shared => Executor::InProcess,
-            Self::Job | Self::UncachedJob => Executor::Job,
+            Self::Job | Self::JobWithMirror | Self::UncachedJob => Executor::Job,
+        }
+    }
+
+    fn setup(self) -> Setup {
+        Setup {
+            executor: self.executor(),
+            values: self.values(),
+            jobs_have_mirror: self != Self::Job,
         }
     }
 
@@ -65,7 +76,7 @@ impl Check {
             Self::UncachedJob => &["jobs.providerCache.enabled=false"],
             // The default pool holds only about three processes whose heaps have reached their full size.
             Self::Reused => &["warmProviders.memoryMiB=8192"],
-            Self::Job => &[],
+            Self::Job | Self::JobWithMirror => &[],
         }
     }
 
@@ -75,7 +86,7 @@ impl Check {
             Self::New => cost.starts >= 0.9 && cost.shared == 0.0,
             Self::Reused => cost.starts <= 0.1 && cost.shared == 0.0,
             Self::Shared => cost.shared >= 0.9,
-            Self::Job | Self::UncachedJob => cost.starts >= 0.9,
+            Self::Job | Self::JobWithMirror | Self::UncachedJob => cost.starts >= 0.9,
         }
     }
 }
@@ -95,7 +106,13 @@ struct Cost {
 }
 
 pub(super) fn measure(bench: &Bench, selected: &[Check]) -> Result<String> {
-    let defaults = [Check::New, Check::Reused, Check::Shared, Check::Job];
+    let defaults = [
+        Check::New,
+        Check::Reused,
+        Check::Shared,
+        Check::Job,
+        Check::JobWithMirror,
+    ];
     let mut checks = Vec::from(if selected.is_empty() {
         &defaults[..]
     } else {
@@ -123,7 +140,7 @@ pub(super) fn measure(bench: &Bench, selected: &[Check]) -> Result<String> {
     );
     for check in checks {
         eprintln!("fleet: {}", check.label());
-        let cost = Deployment::run(bench, check.executor(), check.values(), |deployment| {
+        let cost = Deployment::run(bench, &check.setup(), |deployment| {
             measure_check(deployment, check)
         })?;
         let row = row(check, &cost, baseline.cpu);

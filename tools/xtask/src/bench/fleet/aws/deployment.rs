@@ -19,6 +19,24 @@ use crate::testbed::{Scratch, Testbed};
 
 pub(super) const SHARE_PROVIDERS: &str = "warmProviders.shareForChecks=true";
 
+/// What differs between the deployments of the measurements.
+pub(super) struct Setup {
+    pub(super) executor: Executor,
+    pub(super) values: &'static [&'static str],
+    pub(super) jobs_have_mirror: bool,
+}
+
+impl Setup {
+    /// Uses the executor that the options select.
+    pub(super) fn new(bench: &Bench, values: &'static [&'static str]) -> Self {
+        Self {
+            executor: bench.settings.executor.unwrap_or(Executor::InProcess),
+            values,
+            jobs_have_mirror: false,
+        }
+    }
+}
+
 pub(super) struct Deployment<'a> {
     pub(super) bench: &'a Bench,
     pub(super) testbed: Testbed,
@@ -28,18 +46,17 @@ pub(super) struct Deployment<'a> {
 }
 
 impl<'a> Deployment<'a> {
-    /// Installs the chart with `values`, waits for the first plan of every Workspace, and calls `measure`.
+    /// Installs the chart, waits for the first plan of every Workspace, and calls `measure`.
     pub(super) fn run<T>(
         bench: &'a Bench,
-        executor: Executor,
-        values: &[&str],
+        setup: &Setup,
         measure: impl FnOnce(&mut Self) -> Result<T>,
     ) -> Result<T> {
-        let mut deployment = Self::install(bench, executor, values)?;
+        let mut deployment = Self::install(bench, setup)?;
         let result = (|| {
             let mut job_runners = Vec::new();
             for namespace in deployment.create_namespaces()? {
-                if executor == Executor::Job {
+                if setup.executor == Executor::Job {
                     job_runners.push(deployment.testbed.run_jobs(&namespace)?);
                 }
             }
@@ -56,7 +73,7 @@ impl<'a> Deployment<'a> {
         deployment.testbed.diagnose(result, &[])
     }
 
-    fn install(bench: &'a Bench, executor: Executor, own_values: &[&str]) -> Result<Self> {
+    fn install(bench: &'a Bench, setup: &Setup) -> Result<Self> {
         let containers = Containers::create(bench.settings.memory)?;
         let mirror = bench.tools.path("ASHLAR_CLOUD_MIRROR")?;
         let metrics_address = TcpListener::bind("127.0.0.1:0")?.local_addr()?;
@@ -64,10 +81,10 @@ impl<'a> Deployment<'a> {
             format!("providerMirrors={{{}}}", mirror.display()),
             format!("extraArgs={{--metrics-address,{metrics_address}}}"),
         ];
-        if executor == Executor::Job {
+        if setup.executor == Executor::Job {
             values.extend(["jobs.mode=required", "jobs.providerCache.enabled=true"].map(String::from));
         }
-        values.extend(own_values.iter().map(ToString::to_string));
+        values.extend(setup.values.iter().map(ToString::to_string));
         values.extend_from_slice(&bench.settings.values);
         if bench.settings.memory.is_some() {
             // Cached pages are charged to the cgroup that read them first. In a Pod, they would count against the limit.
@@ -89,7 +106,7 @@ impl<'a> Deployment<'a> {
         }
         let scratch = Scratch::new()?;
         let cluster = Cluster::up(&scratch.cluster(), &bench.tools)?;
-        let ashlar = containers.wrap(&bench.ashlar)?;
+        let ashlar = containers.wrap(&bench.ashlar, (!setup.jobs_have_mirror).then_some(mirror))?;
         Ok(Self {
             bench,
             testbed: Testbed::install(scratch, cluster, &bench.tools, &ashlar, &values)?,

@@ -4,18 +4,17 @@ use std::time::Duration;
 
 use anyhow::{Result, ensure};
 
-use super::deployment::Deployment;
+use super::Bench;
+use super::deployment::{Deployment, Setup};
 use super::units::mebibytes;
 use super::window::Window;
-use super::{Bench, Executor};
 use crate::bench::table::mark;
 
 /// The memory must be below this.
 const TARGET: u64 = 100 << 20;
 
 pub(super) fn measure(bench: &Bench) -> Result<String> {
-    let executor = bench.settings.executor.unwrap_or(Executor::InProcess);
-    Deployment::run(bench, executor, &[], observe)
+    Deployment::run(bench, &Setup::new(bench, &[]), observe)
 }
 
 fn observe(deployment: &mut Deployment) -> Result<String> {

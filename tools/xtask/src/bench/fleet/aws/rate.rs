@@ -7,11 +7,11 @@ use std::time::Duration;
 use anyhow::{Context, Result, ensure};
 
 use self::probes::{Change, Probes};
+use super::Bench;
 use super::containers::Memory;
-use super::deployment::{Deployment, SHARE_PROVIDERS};
+use super::deployment::{Deployment, SHARE_PROVIDERS, Setup};
 use super::units::mebibytes;
 use super::window::{Totals, Window};
-use super::{Bench, Executor};
 use crate::bench::measure::middle;
 use crate::bench::table::{mark, seconds};
 
@@ -24,8 +24,7 @@ const GROWTH_TARGET: f64 = 5.0;
 const GRACE: Duration = Duration::from_secs(600);
 
 pub(super) fn measure(bench: &Bench) -> Result<String> {
-    let executor = bench.settings.executor.unwrap_or(Executor::InProcess);
-    Deployment::run(bench, executor, &[SHARE_PROVIDERS], |deployment| {
+    Deployment::run(bench, &Setup::new(bench, &[SHARE_PROVIDERS]), |deployment| {
         Ok(observe(deployment)?.table())
     })
 }

@@ -33,7 +33,7 @@ impl Terraform {
         let mut terraform = Self {
             state: String::new(),
             directory: tempfile::tempdir()?,
-            program: containers.wrap(tools.path("ASHLAR_TERRAFORM")?)?,
+            program: containers.wrap(tools.path("ASHLAR_TERRAFORM")?, None)?,
             cli_config: tools.path("ASHLAR_CLOUD_TERRAFORM_CONFIG")?.to_owned(),
             containers,
         };

@@ -7,7 +7,7 @@ use std::time::{Duration, Instant};
 use anyhow::{Context, Result, ensure};
 use ashlar_xtask::process::{Process, Progress};
 
-use super::containers::Memory;
+use super::containers::{JOB, Memory};
 use super::deployment::Deployment;
 use super::metrics::Metrics;
 use super::stand_in::Traffic;
@@ -20,7 +20,6 @@ pub(super) const SAMPLE_INTERVAL: Duration = Duration::from_millis(100);
 const QUIET_CORES: f64 = 0.05;
 /// The subcommand of the replica. All other containers belong to Jobs.
 const REPLICA: &str = "run";
-const JOB: &str = "job";
 
 pub(super) struct Window {
     start: Instant,
