@@ -118,8 +118,8 @@ impl<'a> JournalWriter<'a> {
         self.queue.lock().push(QueuedRecord::WithoutEffects(outcome));
     }
 
-    /// Returns the last sequence number if all unwritten records are outcomes without effects. A save that starts now can
-    /// take their place: see [`Self::discard_saved`].
+    /// Returns the sequence number up to which a save that starts now can replace the queued records: see
+    /// [`Self::discard_saved`]. Returns `None` unless all unwritten records are outcomes without external effects.
     ///
     /// Crash safety: if a later record causes them to be written after all, they can be replayed over the saved state,
     /// because each only sets an object.

@@ -28,7 +28,8 @@ pub fn new(
     };
     PlanApproval {
         metadata: ObjectMeta {
-            // An author could make the garbage collector delete an owned rejection, with a foreground deletion.
+            // Only approvals get an owner. Otherwise an author could remove a rejection by deleting its owner with
+            // foreground propagation.
             owner_references: owner
                 .filter(|_| decision == ApprovalDecision::Approve)
                 .map(|owner| vec![owner]),

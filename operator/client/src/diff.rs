@@ -45,7 +45,7 @@ pub async fn find(client: &Client, name: &str) -> anyhow::Result<Option<PlanRef>
     Ok(PlanRef::of(name, &parts))
 }
 
-/// The operator publishes no diff if there are no changes.
+/// Returns a diff without changes, whose text is `explanation`. The operator publishes no diff for such a plan.
 pub fn empty(explanation: &str) -> PlanDiff {
     PlanDiff {
         text: format!("{explanation}\n"),

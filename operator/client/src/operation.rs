@@ -58,7 +58,8 @@ pub async fn create(
         .context("Failed to create the Operation")
 }
 
-/// The admission policy names the role `state-admin` for every verb, but only `approver` has the verb `preview`.
+/// Corrects the role in a denial of the verb `preview`. The admission policy's message names `state-admin` for every
+/// verb, but only `approver` grants this one.
 fn correct_preview_role(mut error: kube::Error) -> kube::Error {
     if let kube::Error::Api(status) = &mut error
         && status.message.contains("needs the verb preview ")

@@ -50,7 +50,9 @@ pub fn pending<'a>(workspace: &'a Workspace, wanted: Option<&String>) -> anyhow:
     Ok(plan)
 }
 
-/// A plan that is out of date can still be rejected, which holds its changes.
+/// Returns the digest of the unapplied plan that matches `wanted`, or of the newest one if `wanted` is `None`.
+///
+/// The plan may be out of date. A user can still reject it, which holds its changes.
 pub fn earlier<'a>(workspace: &'a Workspace, wanted: Option<&String>) -> Option<&'a String> {
     let mut digests = workspace
         .status

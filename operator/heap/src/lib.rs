@@ -11,13 +11,13 @@
 pub fn configure() {
     #[cfg(all(target_os = "linux", target_env = "gnu"))]
     {
-        const THRESHOLD: libc::c_int = 1 << 20;
+        const THRESHOLD_BYTES: libc::c_int = 1 << 20;
         // Unlike glibc's default, this respects the container's CPU limit.
         let cores = std::thread::available_parallelism().map_or(1, usize::from);
         for (parameter, value) in [
             (libc::M_ARENA_MAX, (2 * cores).try_into().unwrap_or(0)),
-            (libc::M_MMAP_THRESHOLD, THRESHOLD),
-            (libc::M_TRIM_THRESHOLD, THRESHOLD),
+            (libc::M_MMAP_THRESHOLD, THRESHOLD_BYTES),
+            (libc::M_TRIM_THRESHOLD, THRESHOLD_BYTES),
         ] {
             // SAFETY: The call takes no pointers, and only sets a limit for later allocations.
             unsafe { libc::mallopt(parameter, value) };

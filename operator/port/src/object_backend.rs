@@ -22,7 +22,8 @@ pub enum ObjectBackend {
 pub struct S3Storage {
     /// The location and credentials.
     pub backend: S3Backend,
-    /// OpenTofu's `assume_role_with_web_identity`, which variables complete. The role's ARN may be empty.
+    /// The role and token from `assume_role_with_web_identity` in an OpenTofu configuration. The role's ARN may be
+    /// empty and the token may be missing. Environment variables, such as `AWS_ROLE_ARN`, then supply them.
     pub partial_web_identity: Option<(AssumeRole, Option<WebIdentityToken>)>,
     /// Canned ACL of the state.
     pub acl: Option<String>,

@@ -235,7 +235,8 @@ impl Journal {
             .map(|(_, covered)| *covered)
     }
 
-    /// The last record that the journal's initial state covers.
+    /// Returns the sequence number of the last record that is already included in the state from which the journal
+    /// starts.
     pub fn covered(&self) -> u64 {
         self.bases.first().map_or(self.offset, |(_, covered)| *covered)
     }

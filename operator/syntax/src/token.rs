@@ -128,7 +128,8 @@ pub(crate) fn errors(text: &str, origin: &Origin<'_>, tokens: &[Token]) -> Vec<D
         .collect()
 }
 
-/// For a mistake that tends to repeat, the character under which it is counted and the occurrences to report.
+/// Limits the errors for an invalid character that tends to repeat. Returns the key under which `c` is counted, and
+/// which occurrences to report, counting from 1. Returns `None` if every occurrence is reported.
 fn sampling(c: char) -> Option<(char, &'static [usize])> {
     match c {
         // Every second quote closes a string that has been reported.

@@ -13,10 +13,10 @@ use tokio::task::JoinHandle;
 use super::messages;
 use crate::ui::Printer;
 
-/// The interval between reminders that a task is still running.
-const REMINDER_SECONDS: u64 = 10;
+/// The interval between the progress lines which report that a task is still running.
+const PROGRESS_INTERVAL_SECONDS: u64 = 10;
 
-/// Reminders omit the middle of an ID that has more characters than this.
+/// Periodic progress lines omit the middle of an ID that has more characters than this.
 const MAX_ID_LENGTH: usize = 80;
 
 /// How long refresh lines are buffered, so that many are written together.
@@ -47,9 +47,10 @@ pub(crate) fn reporter(printer: &Printer) -> Box<dyn Progress> {
     })
 }
 
-/// The tasks in progress, with a timer that prints reminders about them until this value is dropped.
+/// The tasks in progress, with a timer that prints periodic progress lines for them until this value is dropped.
 struct RunningTasks<K, V> {
-    /// Each task's start time and details. Events are printed under this lock, so no reminder follows a completion.
+    /// Each task's start time and details. Events are printed under this lock, so no progress line follows a
+    /// completion.
     tasks: Arc<Mutex<BTreeMap<K, (Instant, V)>>>,
     ticker: JoinHandle<()>,
 }
@@ -65,7 +66,7 @@ impl<K: Send + 'static, V: Send + 'static> RunningTasks<K, V> {
                 seconds.tick().await;
                 for (task, (start, details)) in &*shared.lock() {
                     let elapsed = start.elapsed().as_secs();
-                    if elapsed > 0 && elapsed.is_multiple_of(REMINDER_SECONDS) {
+                    if elapsed > 0 && elapsed.is_multiple_of(PROGRESS_INTERVAL_SECONDS) {
                         remind(task, details, elapsed);
                     }
                 }
@@ -227,23 +228,23 @@ fn reports_only_start(activity: Activity) -> bool {
     matches!(activity, Activity::Refresh | Activity::Find)
 }
 
-fn id_suffix(known_by: Option<&DisplayId>) -> String {
-    known_by.map_or_else(String::new, |id| {
+fn id_suffix(id: Option<&DisplayId>) -> String {
+    id.map_or_else(String::new, |id| {
         [" [", id.key, "=", &sanitize(&id.value), "]"].concat()
     })
 }
 
-/// Formats the ID that precedes the elapsed time in a reminder.
-fn id_prefix(known_by: &DisplayId) -> String {
-    let value = sanitize(&known_by.value);
+/// Formats the ID that precedes the elapsed time in a periodic progress line.
+fn id_prefix(id: &DisplayId) -> String {
+    let value = sanitize(&id.value);
     let count = value.chars().count();
     if count <= MAX_ID_LENGTH {
-        return format!("{}={value}, ", known_by.key);
+        return format!("{}={value}, ", id.key);
     }
     let half = MAX_ID_LENGTH / 2 - 1;
     let start: String = value.chars().take(half).collect();
     let end: String = value.chars().skip(count - half).collect();
-    format!("{}={start}...{end}, ", known_by.key)
+    format!("{}={start}...{end}, ", id.key)
 }
 
 /// Replaces control characters, so that text from a provider cannot control the terminal or start a new line.

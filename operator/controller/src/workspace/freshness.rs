@@ -18,8 +18,11 @@ use crate::{
     resolve::source::ResolvedSource,
 };
 
-/// Returns the value that `status.source.checkedFor` must have, and records a check that needs no fetch. A pinned source needs none.
-pub(super) fn merge_check(
+/// Updates `status.source.checkedFor`, and returns the value that it must have for the source to count as checked.
+///
+/// The field is set to that value if the check needs no fetch, and is cleared if it has another value. Returns `None`
+/// for a pinned source, which needs no check.
+pub(super) fn update_checked_for(
     status: &mut WorkspaceStatus,
     workspace: &Workspace,
     source: &ResolvedSource,

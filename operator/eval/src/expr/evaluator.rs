@@ -218,7 +218,8 @@ impl<'a> Evaluator<'a> {
         value
     }
 
-    /// Terraform accepts the numbers that are out of range here, so `try` must not recover from that error.
+    /// Evaluates a literal. A number that is out of range yields an unknown value and an error that `try` cannot catch.
+    /// Terraform accepts such a number, so a fallback value would silently differ from its result.
     fn literal(&self, literal: &Literal, span: Span) -> Value {
         access::literal(literal, span).unwrap_or_else(|error| {
             if self.progress.uncatchable_errors.borrow().is_empty() {

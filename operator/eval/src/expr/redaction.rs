@@ -14,12 +14,12 @@ use super::evaluator::Evaluator;
 
 /// Restores the previously inherited marks when dropped.
 #[must_use]
-pub(crate) struct Redaction<'e> {
+pub(crate) struct InheritedMarksGuard<'e> {
     inherited: &'e Cell<Marks>,
     previous: Marks,
 }
 
-impl Drop for Redaction<'_> {
+impl Drop for InheritedMarksGuard<'_> {
     fn drop(&mut self) {
         self.inherited.set(self.previous);
     }
@@ -27,9 +27,9 @@ impl Drop for Redaction<'_> {
 
 impl Evaluator<'_> {
     /// Applies `marks` to every value in a message until the guard is dropped.
-    pub(crate) fn redact(&self, marks: Marks) -> Redaction<'_> {
+    pub(crate) fn redact(&self, marks: Marks) -> InheritedMarksGuard<'_> {
         let previous = self.inherited.replace(self.inherited.get().union(marks));
-        Redaction {
+        InheritedMarksGuard {
             inherited: &self.inherited,
             previous,
         }

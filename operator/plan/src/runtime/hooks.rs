@@ -13,10 +13,12 @@ pub trait Hooks: Sync {
         Vec::new()
     }
 
-    /// Whether the plan only serves to read the objects that it imports into its targets. It must not be applied.
+    /// Whether to create a read-only plan, which only reads the objects to import into the targeted addresses. The
+    /// caller must not apply such a plan.
     ///
-    /// It plans no changes and no root outputs. Other managed instances have their stored values, or are unknown if the state
-    /// lacks them. Moves outside the targets are allowed, but an import that would prevent a move is an error.
+    /// The plan has no changes and no root outputs. Other managed instances have their stored values, or are unknown if
+    /// the state lacks them. Moves outside the targets are allowed, but an import that would prevent a move is an
+    /// error.
     fn only_reads(&self) -> bool {
         false
     }

@@ -34,7 +34,7 @@ pub(super) struct Unavailable {
 pub(super) enum Obstacle {
     Unknown,
     Masked,
-    /// Only the operator's plans have the value.
+    /// The plan's JSON lacks the field. For example, only the operator's plans have `change.cause`.
     Absent,
 }
 

@@ -144,7 +144,7 @@ fn enforce(request: &LaunchRequest, level: Level) -> Result<(), RulesetError> {
 fn packages(binary: &Path) -> Vec<PathBuf> {
     let real = binary.canonicalize().ok();
     let binaries = std::iter::once(binary).chain(real.as_deref());
-    // The whole package, but never the whole system if the binary is in the root directory.
+    // Allow the binary's directory. If that is `/`, allow only the binary.
     let allowed = binaries.map(|binary| match binary.parent() {
         Some(directory) if directory.parent().is_some() => directory.to_owned(),
         _ => binary.to_owned(),

@@ -165,7 +165,8 @@ impl PackageOrigin {
     }
 }
 
-/// The installer that replaces the entries of `earlier`. A lock file that OpenTofu wrote stays with OpenTofu's registry.
+/// Returns the installer with which to upgrade the providers in the lock file `earlier`. If OpenTofu wrote that file,
+/// the installer uses OpenTofu's registry. Otherwise it is a copy of `installer`.
 pub(crate) fn installer_for_upgrade(
     installer: &Installer,
     dialect: Dialect,

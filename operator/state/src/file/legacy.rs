@@ -175,8 +175,11 @@ fn upgrade_output(old: Json, version: u64) -> Json {
     json!({ "value": value, "type": inferred_type(value, true), "sensitive": sensitive })
 }
 
-/// With `collections`, an array or object whose members have the same type is a list or a map.
-fn inferred_type(value: &Json, collections: bool) -> Json {
+/// Infers the type of a JSON value, and returns it in the state file's notation.
+///
+/// An array is a tuple, and a JSON object is an object. With `prefer_collections`, they are a list and a map instead if
+/// they are not empty and all their members have the same type.
+fn inferred_type(value: &Json, prefer_collections: bool) -> Json {
     let (collection, structure, types, members): (_, _, Json, Vec<&Json>) = match value {
         Json::Null => return "dynamic".into(),
         Json::Bool(_) => return "bool".into(),
@@ -199,7 +202,7 @@ fn inferred_type(value: &Json, collections: bool) -> Json {
             .all(|pair| inferred_type(pair[0], false) == inferred_type(pair[1], false))
     };
     match members.first() {
-        Some(first) if collections && is_uniform() => json!([collection, inferred_type(first, true)]),
+        Some(first) if prefer_collections && is_uniform() => json!([collection, inferred_type(first, true)]),
         _ => json!([structure, types]),
     }
 }

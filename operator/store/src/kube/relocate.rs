@@ -48,6 +48,7 @@ pub struct StateCopy {
     name: String,
     /// The state whose chunks it may point to.
     source: Slot,
+    /// A valid state name derived from `name`, which identifies this copy when the caller chooses where to move it.
     alias: Slot,
 }
 

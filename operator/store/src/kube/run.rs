@@ -160,7 +160,10 @@ impl KubeStore {
         self.update_history(None, current, limit).await
     }
 
-    /// Like [`Self::archive`], but adds nothing if the attempt continues a failed change whose prior state is the newest version.
+    /// Adds the stored state to its history before an apply, like [`Self::archive`].
+    ///
+    /// Adds nothing if `attempt` continues a failed change and the newest version is the state from before that change.
+    /// Retries would otherwise push that version out of the history.
     pub async fn archive_before(
         &self,
         attempt: &Attempt,

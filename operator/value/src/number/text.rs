@@ -85,14 +85,14 @@ fn ratio(twos: i64, tens: i64) -> [UBig; 2] {
         .map(|(fives, twos)| UBig::from(5u8).pow(fives.max(0) as usize) << twos.max(0) as usize)
 }
 
-/// The least `n` for which `10^n` exceeds `2^twos`.
-fn place_above(twos: i64) -> i64 {
-    (twos as f64 * LOG10_2).floor() as i64 + 1
+/// The least `n` for which `10^n` exceeds `2^binary_exponent`.
+fn decimal_exponent_above(binary_exponent: i64) -> i64 {
+    (binary_exponent as f64 * LOG10_2).floor() as i64 + 1
 }
 
 /// The least `n` for which `10^n` exceeds the absolute value.
 fn decimal_point(float: &Float) -> i64 {
-    let estimate = place_above(float.magnitude() - 1);
+    let estimate = decimal_exponent_above(float.magnitude() - 1);
     let [scale, unit] = ratio(float.exponent, estimate);
     estimate + i64::from(&float.mantissa * scale >= unit)
 }
@@ -137,7 +137,7 @@ fn coarsest_multiple(float: &Float, precision: u32) -> (UBig, i64) {
     let spare_bits = (precision as usize).saturating_sub(float.mantissa.bit_len());
     let last_bit = float.exponent - spare_bits as i64;
     let halves = &float.mantissa << (spare_bits + 1);
-    let mut place = place_above(last_bit);
+    let mut place = decimal_exponent_above(last_bit);
     let [mut tolerance, unit] = ratio(last_bit - 1, place);
     let mut truncate = false;
     loop {

@@ -70,6 +70,7 @@ pub(super) struct Selection<'a> {
     /// The counts of the whole plan, whatever the filters.
     pub(super) actions: BTreeMap<Action, usize>,
     pub(super) modules: BTreeSet<&'a str>,
+    /// The causes that occur in the plan, each as its ID in the query string and its display label.
     pub(super) causes: BTreeSet<(&'static str, &'static str)>,
     pub(super) is_filtered: bool,
 }

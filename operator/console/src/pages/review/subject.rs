@@ -53,7 +53,7 @@ pub(super) struct Subject<'a> {
     pub(super) predecessor: Option<&'a str>,
     /// The plan that has replaced this one.
     pub(super) successor: Option<&'a str>,
-    /// Its apply, or else the Run that created it.
+    /// The name of the Run that applied this plan, or else of the Run that created it.
     pub(super) run: Option<String>,
     /// How its apply passed the approval gate.
     pub(super) approval: Option<&'a RunApproval>,

@@ -90,7 +90,7 @@ pub(crate) async fn find(
         .unwrap_or_else(|| Node::of(workspace));
     let mut namespaces = BTreeMap::from([(key.namespace, local)]);
     loop {
-        let unread = match search(&own, &namespaces) {
+        let unread = match find_dependents(&own, &namespaces) {
             Ok(dependents) => return Ok(dependents),
             Err(unread) => unread,
         };
@@ -168,8 +168,13 @@ async fn nodes(client: &Client, workspaces: &[Workspace], moved: &[StateEntry]) 
     Ok(nodes.collect())
 }
 
-/// Follows dependents without resources to their own dependents. The error is a namespace that must be read first.
-fn search(own: &Node, namespaces: &BTreeMap<String, Vec<Node>>) -> Result<Vec<WorkspaceKey>, String> {
+/// Returns the Workspaces that depend on `own` and may have resources, directly or through dependents without any.
+///
+/// The error is a namespace that the caller must add to `namespaces` before it calls again.
+fn find_dependents(
+    own: &Node,
+    namespaces: &BTreeMap<String, Vec<Node>>,
+) -> Result<Vec<WorkspaceKey>, String> {
     let (mut found, mut seen) = (BTreeSet::new(), BTreeSet::from([&own.key]));
     let mut pending = vec![(own, &own.key)];
     while let Some((used, shown)) = pending.pop() {
@@ -247,7 +252,7 @@ mod tests {
             let of =
                 |name: &str| Vec::from_iter(nodes.iter().filter(|node| node.key.namespace == name).cloned());
             let namespaces = BTreeMap::from(["a", "b", "c"].map(|name| (name.to_owned(), of(name))));
-            let found = search(&nodes[0], &namespaces).unwrap();
+            let found = find_dependents(&nodes[0], &namespaces).unwrap();
             assert_eq!(
                 Vec::from_iter(found.iter().map(ToString::to_string)).join(" "),
                 expected,

@@ -42,7 +42,8 @@ pub(super) struct Worker<'a> {
     sender: Sender,
     /// The request in progress. It has a task of its own, so that it continues during an update.
     attempt: Option<JoinHandle<Outcome>>,
-    /// Whether the stored status may lack an outcome, or have an unused claim. A write that failed can still have taken effect.
+    /// Whether [`Self::stop`] must write the status, to record an attempt's outcome or to release an unused claim on a
+    /// message. It is set before a claim is written, because a write that fails can still take effect.
     has_open_attempt: bool,
     /// The Secret of the last attempt, or the one with which the task started.
     used_secret: Option<ObjectData>,

@@ -130,7 +130,7 @@ impl Publisher {
         let result = if has_queue && (is_prompted || self.turn.is_multiple_of(2)) {
             self.read_queue(host).await
         } else if is_prompted {
-            // A push is waiting for its preview.
+            // Skip the audit: an event caused this poll, and the request would delay the preview of a push.
             Ok(())
         } else if read_at.elapsed() > DEFAULT_BRANCH_INTERVAL {
             self.default_branch_read = None;

@@ -56,7 +56,8 @@ impl Slots {
         }
     }
 
-    /// Ensures that a later burst of checks is measured before it gets additional slots.
+    /// Removes the additional slots that are not in use. A later burst of checks then gets additional slots only after
+    /// the free CPU and memory have been measured again.
     pub(super) fn close_unused(&mut self) {
         self.extra = self.extra.min(self.used_extra());
     }

@@ -34,8 +34,8 @@ pub(super) struct Facts<'a> {
     pub(super) rejected_previews: &'a [UnappliedPlan],
     /// Whether another tool has added, removed or moved objects in the state.
     pub(super) is_state_edited: bool,
-    /// Whether no Workspace has owned the state yet.
-    pub(super) is_state_adopted: bool,
+    /// Whether the Workspace is about to adopt a state from another tool.
+    pub(super) is_adopting_state: bool,
     pub(super) now: Timestamp,
 }
 
@@ -73,7 +73,7 @@ pub(super) fn update(status: &mut WorkspaceStatus, facts: &Facts<'_>) {
     if facts.is_state_edited {
         state_edits::hold_external(status, facts.now);
     }
-    if facts.is_state_adopted {
+    if facts.is_adopting_state {
         // The configuration may lack files that the other tool saw. The first complete plan narrows the hold.
         let deletions = change_set::all(&[change_set::DELETE]);
         begin::add(

@@ -242,7 +242,7 @@ pub(super) fn observe(snapshot: Snapshot<'_>) -> Observed {
             .unwrap_or_default(),
         rejected_previews: &merged.rejected,
         is_state_edited: stored.is_edited,
-        is_state_adopted: stored.is_adopted,
+        is_adopting_state: stored.is_adopting,
         now,
     };
     holds::update(&mut status, &facts);
@@ -258,7 +258,7 @@ pub(super) fn observe(snapshot: Snapshot<'_>) -> Observed {
         .and_then(|resolution| resolution.source.as_ref());
     if let Some(Ok(source)) = source {
         annotations.source_check =
-            freshness::merge_check(&mut status, &workspace, source, operations.current(), &keys);
+            freshness::update_checked_for(&mut status, &workspace, source, operations.current(), &keys);
     }
     let source = source.map(|source| freshness::observe(source, &status, &annotations, &memo, schedule));
     let correction = drift::correction(

@@ -53,7 +53,7 @@ pub(super) struct Stored {
     /// Whether another tool has changed addresses or IDs in the state.
     pub(super) is_edited: bool,
     /// Whether the Workspace is about to adopt the state from another tool.
-    pub(super) is_adopted: bool,
+    pub(super) is_adopting: bool,
     /// Whether the Workspace may update the state's record.
     pub(super) is_writable: bool,
 }
@@ -128,7 +128,7 @@ pub(super) fn merge(
         found.is_edited = state_edits::track(status, &stored, keys)
             && !run.is_some_and(may_have_changed_objects)
             && (spec.mode.changes_infrastructure() || !found.state.foreign);
-        found.is_adopted = spec.mode != Mode::PlanOnly
+        found.is_adopting = spec.mode != Mode::PlanOnly
             && found.state.has_managed_resources
             && if found.state.foreign {
                 stored.owner.is_none()

@@ -47,7 +47,8 @@ pub(crate) enum Slot {
 
 /// The latest result of a call.
 pub(crate) struct FileResult {
-    /// The call. Its address identifies the result without retaining it.
+    /// The function and its arguments. The `Arc` is replaced whenever the value changes, so its pointer identifies a
+    /// revision of the result without retaining the value.
     pub(crate) revision: Arc<Call>,
     /// The unmarked value, or `None` if the call failed.
     pub(crate) value: Option<Value>,
@@ -59,7 +60,7 @@ pub(crate) struct FileResult {
 /// A call that an expression made, with what is needed to repeat it.
 #[derive(Clone)]
 pub(crate) struct FileRead {
-    /// See [`FileResult::revision`].
+    /// The function and its arguments. The pointer identifies the result that was read: see [`FileResult::revision`].
     pub(crate) revision: Arc<Call>,
     /// The marks of the arguments, including inherited ones.
     pub(crate) marks: Marks,

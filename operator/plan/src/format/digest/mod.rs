@@ -24,7 +24,10 @@ const SEMANTICS_VERSION: u32 = 1;
 /// The inputs of the digest other than the plan.
 #[derive(Clone, Copy)]
 pub struct Seed<'a> {
-    /// The UID of the Workspace.
+    /// An opaque text that binds the digest to a workspace, and to any other context that an approval must cover.
+    ///
+    /// The CLI passes only the workspace's UID. The controller appends the hashes of the run's files, its
+    /// ServiceAccount, its bindings and a hash of the provider inputs.
     pub workspace_uid: &'a str,
     /// The digest of the last plan whose apply began.
     pub last_begun: Option<&'a str>,

@@ -49,9 +49,10 @@ impl LeaseStatus {
 /// What a client that wants the lock knows in addition to the Lease.
 #[derive(Clone, Copy)]
 pub(super) struct Contender<'a> {
-    /// `None` for a CLI command, which takes over only the locks of other commands, because it cannot read a replica's presence.
+    /// The client's replica ID, or `None` for a CLI command. A command takes over only the locks of other commands,
+    /// because it cannot read a replica's liveness Lease.
     pub(super) replica: Option<&'a str>,
-    /// Whether the presence of the holder's replica has expired.
+    /// Whether the liveness Lease of the holder's replica has expired.
     pub(super) is_holder_gone: bool,
     /// Whether the Lease remained unchanged during [`Step::Observe`]. `None` before that step.
     pub(super) is_unchanged: Option<bool>,
@@ -73,7 +74,7 @@ pub(super) fn next_step(status: LeaseStatus, contender: Contender<'_>) -> Step {
         LeaseStatus::Free => Step::Take(None),
         LeaseStatus::HeldBySelf => Step::Resume,
         LeaseStatus::Held(holder) => Step::Yield(holder),
-        // A command has no presence, so its Lease is the only evidence.
+        // A command has no liveness Lease, so the lock's Lease is the only evidence.
         LeaseStatus::Expired(holder) if holder.replica.is_none() => take_over(holder, contender.is_unchanged),
         LeaseStatus::Expired(holder) if contender.replica.is_none() => Step::Yield(holder),
         // A replica has one run per state, so an earlier run has failed to release the lock.

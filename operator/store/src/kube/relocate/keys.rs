@@ -24,7 +24,7 @@ pub(super) async fn copy_keys(
     spare: &SpareKeys,
 ) -> StoreResult<()> {
     let live = read(client, from, &reference.secret).await?;
-    let entries = with_spare(live.and_then(|secret| secret.data).unwrap_or_default(), spare);
+    let entries = add_missing_keys(live.and_then(|secret| secret.data).unwrap_or_default(), spare);
     if entries.is_empty() {
         return Ok(());
     }
@@ -39,8 +39,12 @@ pub(super) async fn copy_key_copy(client: &Client, from: &Slot, to: &Slot) -> St
     }
 }
 
-/// A key is found by its fingerprint, so one whose entry was overwritten can have any other name.
-fn with_spare(mut entries: BTreeMap<String, ByteString>, spare: &SpareKeys) -> BTreeMap<String, ByteString> {
+/// Adds each key in `spare` that `entries` lacks. If its name is taken, the key gets a new one. That is safe because
+/// keys are looked up by fingerprint.
+fn add_missing_keys(
+    mut entries: BTreeMap<String, ByteString>,
+    spare: &SpareKeys,
+) -> BTreeMap<String, ByteString> {
     for (name, key) in spare {
         if entries.values().any(|entry| entry.0 == *key) {
             continue;
@@ -62,7 +66,7 @@ mod tests {
     fn no_key_is_lost_or_repeated() {
         let live = [("same", 1), ("renamed", 2), ("overwritten", 3)];
         let spare = [("same", 1), ("original", 2), ("overwritten", 4), ("removed", 5)];
-        let merged = with_spare(
+        let merged = add_missing_keys(
             live.map(|(name, key)| (name.to_owned(), ByteString(vec![key])))
                 .into(),
             &spare.map(|(name, key)| (name.to_owned(), vec![key])).into(),

@@ -42,7 +42,10 @@ fn origin(original: &ObjectMeta) -> String {
     format!("{namespace}/{}", held::name(original))
 }
 
-/// Copies the Secret `name`, which has the state `from` or is a copy of that state's Secret. A copy has no journal.
+/// Copies the Secret `name` to the state that `lock` protects, without decoding it.
+///
+/// `name` is either the Secret of the state `from`, or a duplicate of that Secret, such as a user's backup. The journal
+/// is copied only in the first case, because a duplicate has none.
 ///
 /// The keys are copied first, so that the moved state is never without them.
 pub(super) async fn copy(
