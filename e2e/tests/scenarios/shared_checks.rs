@@ -98,6 +98,9 @@ fn only_equal_identities_share_a_process_and_drift_is_found() -> Result<()> {
     }
     let state = team.workspace("a")?["status"]["state"].take();
 
+    let upgrades = team.world.count("start", "upgrade", "")?;
+    assert!(upgrades > 0);
+
     team.world.faults(&json!([{"op": "read", "block": true}]))?;
     for (namespace, name, _) in pots {
         make_due(namespace, name)?;
@@ -112,6 +115,7 @@ fn only_equal_identities_share_a_process_and_drift_is_found() -> Result<()> {
         Ok(attempts("unchanged")? == 4)
     })?;
     assert_eq!(wait_checked(&team, "a")?["status"]["state"], state);
+    assert_eq!(team.world.count("start", "upgrade", "")?, upgrades);
 
     // Without its directory, this provider gives another result, which must not be reported.
     create(&team, "files", "one", READS_FILE)?;

@@ -7,7 +7,6 @@ use std::{
     collections::BTreeMap,
     fs::File,
     io::{self, Read},
-    os::unix::fs::PermissionsExt,
     path::Path,
 };
 
@@ -89,14 +88,19 @@ impl PackageManifest {
             let name = path.strip_prefix(&root).ok().and_then(Path::to_str);
             let expected = name.and_then(|name| self.files.get(name));
             let expected = expected.ok_or(io::ErrorKind::NotFound)?;
+            // Opening a FIFO would block.
+            let metadata = path.metadata()?;
+            if !metadata.is_file() || metadata.len() != expected.size {
+                return Err(io::ErrorKind::InvalidData.into());
+            }
+            if expected.is_executable {
+                // This also fails on a volume that is mounted with `noexec`.
+                rustix::fs::access(path, rustix::fs::Access::EXEC_OK)?;
+            }
             let file = File::open(path)?;
             // This records the metadata before the file is read, so that a concurrent write invalidates the digest.
             let digest = CachedDigest::assume(&file, expected.sha256.clone())?;
-            let metadata = file.metadata()?;
-            let is_executable = metadata.permissions().mode() & 0o111 != 0;
-            if (metadata.len(), is_executable) != (expected.size, expected.is_executable)
-                || hash::file_blake3(&file)? != expected.blake3
-            {
+            if hash::file_blake3(&file)? != expected.blake3 {
                 return Err(io::ErrorKind::InvalidData.into());
             }
             digests.insert(path, &digest);

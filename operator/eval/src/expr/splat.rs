@@ -1,6 +1,6 @@
 //! Splat expressions: `source.*` and `source[*]`.
 //!
-//! A source that is not a list, set or tuple counts as a one-element tuple, or as an empty tuple if it is null.
+//! A splat also accepts a value that is not a sequence: `null[*]` is `[]`, and `"a"[*]` is `["a"]`.
 //!
 //! Behavior reference: HCL `SplatExpr`.
 

@@ -129,12 +129,17 @@ impl Installer {
             locked: request.locked.clone(),
         };
         let ask = || async move {
+            if let Some(dir) = self.unpacked_dir(location, request) {
+                // The connection closes here, so that the cache does not wait while the files are verified.
+                let (manifest, _) = upstream.cache.package(query).await?;
+                let (installer, request) = (self.clone(), request.clone());
+                if let Some(installed) = blocking(move || installer.adopt(&request, manifest, dir)).await? {
+                    return Ok(installed);
+                }
+            }
             let (manifest, content) = upstream.cache.package(query).await?;
-            let (installer, location, request) = (self.clone(), location.clone(), request.clone());
-            let receive = move || installer.receive(&location, &request, manifest, content);
-            tokio::task::spawn_blocking(receive)
-                .await
-                .map_err(|error| CacheMiss::Failed(error.to_string()))?
+            let (installer, request) = (self.clone(), request.clone());
+            blocking(move || installer.receive(&request, manifest, content)).await
         };
         let subject = Subject {
             location,
@@ -155,22 +160,32 @@ impl Installer {
         }
     }
 
+    /// The package's directory, if the location is a filesystem mirror that has it unpacked in this container too.
+    fn unpacked_dir(&self, location: &Location, request: &PackageRequest) -> Option<PathBuf> {
+        let mirrors = self.mirrors(location.mirror_dir()?);
+        let packages = mirrors.packages_for(&request.provider, &request.platform).ok()?;
+        Some(packages.get(&request.version)?.unpacked_dir()?.to_owned())
+    }
+
+    /// Uses the files in `dir` without a transfer, if they are those of the manifest.
+    fn adopt(
+        &self,
+        request: &PackageRequest,
+        manifest: PackageManifest,
+        dir: PathBuf,
+    ) -> Result<Option<Installed>, CacheMiss> {
+        let request = check_manifest(request, &manifest)?;
+        let is_identical = manifest.describes(&dir, &self.0.digests);
+        Ok(is_identical.then(|| request.installed(dir, manifest.hashes, manifest.trusted_hashes, None)))
+    }
+
     fn receive(
         &self,
-        location: &Location,
         request: &PackageRequest,
         manifest: PackageManifest,
         content: Box<dyn Read + Send>,
     ) -> Result<Installed, CacheMiss> {
-        let provider = manifest.provider.parse().ok();
-        let provider = provider.filter(|_| manifest.hashes.contains(&manifest.h1()));
-        let provider =
-            provider.ok_or_else(|| CacheMiss::Failed("the package's manifest is invalid".to_owned()))?;
-        let request = request.published_as(provider);
-        request.check(&manifest.hashes).map_err(|_| CacheMiss::Locked)?;
-        if let Some(dir) = self.find_identical(location, &request, &manifest) {
-            return Ok(request.installed(dir, manifest.hashes, manifest.trusted_hashes, None));
-        }
+        let request = check_manifest(request, &manifest)?;
         let cached = self.0.cache.receive(&manifest, content, &self.0.digests);
         let cached = cached.map_err(|error| match error {
             UnpackError::Read(error) => CacheMiss::Unreachable(format!("the transfer failed: {error}")),
@@ -182,19 +197,6 @@ impl Installer {
             manifest.trusted_hashes,
             Some(cached.in_use),
         ))
-    }
-
-    /// Returns the directory of a package that needs no transfer, because the same mirror has it unpacked here too.
-    fn find_identical(
-        &self,
-        location: &Location,
-        request: &PackageRequest,
-        manifest: &PackageManifest,
-    ) -> Option<PathBuf> {
-        let mirrors = self.mirrors(location.mirror_dir()?);
-        let packages = mirrors.packages_for(&request.provider, &request.platform).ok()?;
-        let dir = packages.get(&request.version)?.unpacked_dir()?;
-        manifest.describes(dir, &self.0.digests).then(|| dir.to_owned())
     }
 
     /// Returns the cache's result, or else that of using the method `directly`.
@@ -261,6 +263,24 @@ impl Installer {
             },
         }
     }
+}
+
+/// Checks a manifest against the locked hashes. Returns the request with the address that supplied the package.
+fn check_manifest(request: &PackageRequest, manifest: &PackageManifest) -> Result<PackageRequest, CacheMiss> {
+    let provider = manifest.provider.parse().ok();
+    let provider = provider.filter(|_| manifest.hashes.contains(&manifest.h1()));
+    let provider =
+        provider.ok_or_else(|| CacheMiss::Failed("the package's manifest is invalid".to_owned()))?;
+    let request = request.published_as(provider);
+    request.check(&manifest.hashes).map_err(|_| CacheMiss::Locked)?;
+    Ok(request)
+}
+
+async fn blocking<T: Send + 'static>(
+    work: impl FnOnce() -> Result<T, CacheMiss> + Send + 'static,
+) -> Result<T, CacheMiss> {
+    let result = tokio::task::spawn_blocking(work).await;
+    result.map_err(|error| CacheMiss::Failed(error.to_string()))?
 }
 
 /// Whether the cause may be that only the cache has the network access or credentials for a location.

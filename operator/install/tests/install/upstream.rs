@@ -5,6 +5,7 @@ use std::{
     io::{Cursor, Read},
     os::unix::fs::PermissionsExt,
     path::Path,
+    process::Command,
     sync::{
         Arc,
         atomic::{AtomicUsize, Ordering},
@@ -15,9 +16,10 @@ use std::{
 use ashlar_addr::Provider;
 use ashlar_install::{
     Cache, CacheMiss, Hashes, InstallError, Installation, Installed, Installer, Location, Method,
-    PackageManifest, PackageQuery, ProviderQuery, UpstreamCache,
+    PackageManifest, PackageQuery, Platform, ProviderQuery, UpstreamCache,
 };
 use async_trait::async_trait;
+use serde_json::json;
 
 use crate::{many::filesystem_mirror, site::World};
 
@@ -26,8 +28,6 @@ struct Operator {
     allows_providers: bool,
     /// The number of transfers that are still to be corrupted.
     corruptions: Arc<AtomicUsize>,
-    /// Alters the package's executable after it has been sent, so that a shared mirror differs for the Job.
-    alter: fn(&Path),
 }
 
 impl Operator {
@@ -36,7 +36,6 @@ impl Operator {
             installer,
             allows_providers: true,
             corruptions: Arc::default(),
-            alter: |_| (),
         }
     }
 }
@@ -56,7 +55,6 @@ impl UpstreamCache for Operator {
         let package = self.installer.export_package(query, is_allowed).await?;
         let files = package.files().into_iter();
         let mut content = Vec::from_iter(files.flat_map(|(path, _)| fs::read(path).unwrap()));
-        (self.alter)(&package.files().last().unwrap().0);
         let decrement = |count: usize| count.checked_sub(1);
         if self
             .corruptions
@@ -66,6 +64,20 @@ impl UpstreamCache for Operator {
             content[0] ^= 1;
         }
         Ok((package.manifest().clone(), Box::new(Cursor::new(content))))
+    }
+}
+
+/// Supplies one package, whatever happens to the mirror that it came from.
+struct Snapshot(PackageManifest, Vec<u8>);
+
+#[async_trait]
+impl UpstreamCache for Snapshot {
+    async fn versions(&self, _: &ProviderQuery) -> Result<Vec<String>, CacheMiss> {
+        Err(CacheMiss::Declined)
+    }
+
+    async fn package(&self, _: &PackageQuery) -> Result<(PackageManifest, Box<dyn Read + Send>), CacheMiss> {
+        Ok((self.0.clone(), Box::new(Cursor::new(self.1.clone()))))
     }
 }
 
@@ -185,12 +197,16 @@ async fn a_corrupt_transfer_is_repeated() {
 
 #[tokio::test]
 async fn a_job_runs_the_provider_from_its_own_mirror_only_if_that_is_identical() {
-    let alterations: [fn(&Path); 5] = [
+    let alterations: [fn(&Path); 6] = [
         |_| (),
         |binary| fs::write(binary, "from the MIRROR").unwrap(),
         |binary| fs::set_permissions(binary, fs::Permissions::from_mode(0o644)).unwrap(),
         |binary| fs::write(binary.with_file_name("extra"), "").unwrap(),
         |binary| fs::remove_file(binary).unwrap(),
+        |binary| {
+            fs::remove_file(binary).unwrap();
+            assert!(Command::new("mkfifo").arg(binary).status().unwrap().success());
+        },
     ];
     for (index, alter) in alterations.into_iter().enumerate() {
         let world = World::new().await;
@@ -198,11 +214,21 @@ async fn a_job_runs_the_provider_from_its_own_mirror_only_if_that_is_identical()
         let installer = world.installer(methods.clone(), None);
         let expected = install(&world, &installer, "1.0.0").await.unwrap();
         let sha256 = installer.digests().sha256(&expected.binary().unwrap()).unwrap();
-        let operator = Operator {
-            alter,
-            ..Operator::new(installer)
-        };
-        let job = job(&world, methods, operator);
+        let query = json!({"version": "1.0.0", "locked": [], "source": {
+            "provider": world.provider.to_string(),
+            "platform": Platform::current().to_string(),
+            "location": installer.describe_locations(&world.provider)[0],
+            "public_registry": installer.public_registry().to_string(),
+            "requires_signatures": false,
+        }});
+        let query = serde_json::from_value(query).unwrap();
+        let package = installer.export_package(&query, |_| true).await.unwrap();
+        alter(&expected.binary().unwrap());
+        let job = job(
+            &world,
+            methods,
+            Snapshot(package.manifest().clone(), "from the mirror".into()),
+        );
         let installed = install(&world, &job, "1.0.0").await.unwrap();
         assert_eq!(installed.folder == expected.folder, index == 0, "{index}");
         assert_eq!(content(&installed), "from the mirror");

@@ -299,7 +299,8 @@ impl Provider for Lease {
     }
 
     async fn upgrade_state(&self, request: UpgradeRequest<'_>) -> ProviderResponse<Option<Value>> {
-        // For the current version, both SDKs only normalize the object, as they did before a private check saved it.
+        // At the current version, both SDKs only normalize the object. If that matters, the result of the read differs
+        // from the stored object, and the check is repeated with a private process.
         if self.purpose.is_shared()
             && let Ok(loaded) = self.plugin.load_schema().await
             && let Some(object) = loaded.decode_current(&request)

@@ -14,8 +14,9 @@ pub enum Purpose {
         /// Changes whenever the tenant's files, variables or environment do.
         inputs: Arc<str>,
     },
-    /// A periodic check that uses processes concurrently with the tenant's other such checks. It validates nothing and
-    /// withholds the providers' output, so the caller may conclude from its plan only that nothing has changed.
+    /// A periodic check that uses processes concurrently with the tenant's other such checks. It validates nothing,
+    /// upgrades only objects of older schema versions, and withholds the providers' output. The caller may therefore
+    /// conclude from its plan only that nothing has changed.
     SharedCheck {
         /// An empty directory, which replaces the module's as the working directory of providers.
         directory: Arc<Path>,

@@ -42,10 +42,10 @@ pub fn relocate(state: &mut State, from: &Target, to: &Target) -> Result<Vec<Rel
 /// Resolves the request. A module yields one pair for each module at or below it that has resources.
 fn resolve_moves(state: &State, from: &Target, to: &Target) -> Result<Vec<Relocated>, Diags> {
     let unkeyed = |resource: &AbsResource| Target::Instance(resource.instance(InstanceKey::None));
-    let mismatch = |subject: &str, expected: &str| {
+    let mismatch = |kind: &str| {
         reject(
             INVALID_TARGET,
-            format!("Cannot move {subject}{from} to {to}: the destination must {expected}."),
+            format!("{from} is {kind}, but {to} is not. Use two addresses of the same kind."),
         )
     };
     match (from, to) {
@@ -77,12 +77,9 @@ fn resolve_moves(state: &State, from: &Target, to: &Target) -> Result<Vec<Reloca
                 Ok(moves)
             }
         }
-        (Target::Module(_), _) => mismatch("", "also be a module address"),
-        (Target::Instance(_), _) => mismatch("", "also be a resource instance"),
-        (Target::Resource(_), _) => mismatch(
-            "all instances of ",
-            "be a resource address without an instance key",
-        ),
+        (Target::Module(_), _) => mismatch("a module"),
+        (Target::Instance(_), _) => mismatch("a resource instance"),
+        (Target::Resource(_), _) => mismatch("a whole resource"),
     }
 }
 
@@ -113,10 +110,13 @@ fn check_compatible(from: &AbsResource, to: &AbsResource) -> Result<(), Diags> {
     let (old, new) = (&from.resource, &to.resource);
     let reason = match (old.mode == new.mode, old.kind == new.kind) {
         (true, true) => return Ok(()),
-        (true, false) => "the resource types differ".to_owned(),
-        (false, _) => format!("the destination must also be a {} resource", old.mode.as_str()),
+        (true, false) => "its resource type",
+        (false, _) => "a managed resource into a data source, or the reverse",
     };
-    reject(INVALID_REQUEST, format!("Cannot move {from} to {to}: {reason}."))
+    reject(
+        INVALID_REQUEST,
+        format!("{from} cannot become {to}, because a move cannot change {reason}."),
+    )
 }
 
 fn exists(state: &State, address: &Target) -> bool {

@@ -40,7 +40,7 @@ const MAX_CONNECTIONS: usize = 512;
 const MAX_CONNECTIONS_PER_NAMESPACE: usize = 128;
 /// Requests that are being served. Each can use a thread.
 const MAX_ACTIVE: usize = 32;
-const MAX_ACTIVE_PER_NAMESPACE: usize = 4;
+pub(super) const MAX_ACTIVE_PER_NAMESPACE: usize = 4;
 
 const AUTHENTICATION_TIMEOUT: Duration = Duration::from_secs(5);
 /// How often a Job learns that its request is still in progress.

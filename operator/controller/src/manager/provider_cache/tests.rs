@@ -1,6 +1,6 @@
 //! A server and its clients on loopback.
 
-use std::{convert::Infallible, fs, io::Write as _, time::Duration};
+use std::{convert::Infallible, fs, io::Write as _, os::unix::fs::PermissionsExt, time::Duration};
 
 use ashlar_addr::Provider;
 use ashlar_install::{Cache, CacheMiss, Hashes, Installer, Platform};
@@ -17,8 +17,8 @@ use tokio::{
 use zip::{ZipWriter, write::SimpleFileOptions};
 
 use super::{
-    channel::{Channel, MAX_MESSAGE_BYTES, Reply, Request},
-    server::MAX_HANDSHAKES,
+    channel::{Channel, IDLE_TIMEOUT, MAX_MESSAGE_BYTES, Reply, Request},
+    server::{MAX_ACTIVE_PER_NAMESPACE, MAX_HANDSHAKES},
     *,
 };
 use crate::model::{job, provider_cache::Claims};
@@ -100,6 +100,26 @@ async fn a_job_receives_a_copy_of_a_package() {
     assert_eq!(job.upstream_failure(), None);
     assert!(fs::read(installed.binary().unwrap()).unwrap() == content);
     assert!(installed.folder.join("docs/empty").is_file());
+}
+
+#[tokio::test]
+async fn a_job_with_the_same_mirror_ends_the_transfer_and_frees_its_slot() {
+    let operator = Operator::start().await;
+    let (root, provider) = (operator.root.path(), Provider::implied("kiln"));
+    let package = root.join(format!("mirror/{provider}/1.0.0/{}", Platform::current()));
+    fs::create_dir_all(&package).unwrap();
+    let binary = fs::File::create(package.join("terraform-provider-kiln")).unwrap();
+    // This exceeds the socket's buffers.
+    binary.set_len(16 << 20).unwrap();
+    binary.set_permissions(fs::Permissions::from_mode(0o755)).unwrap();
+
+    let job = installer(root, "job").with_upstream(Arc::new(operator.client(claims("a"))));
+    let (version, locked) = ("1.0.0".parse().unwrap(), Hashes::new());
+    for _ in 0..=MAX_ACTIVE_PER_NAMESPACE {
+        let installed = timeout(IDLE_TIMEOUT / 2, job.install(&provider, &version, &locked)).await;
+        assert_eq!(installed.unwrap().unwrap().folder, package);
+    }
+    assert_eq!(job.upstream_failure(), None);
 }
 
 #[tokio::test]

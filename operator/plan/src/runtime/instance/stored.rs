@@ -1,7 +1,7 @@
 //! Converts between stored and decoded objects.
 //!
-//! The provider upgrades every object, even at the current schema version, so that it can repair data from its older
-//! releases. Behavior reference: Terraform `upgrade_resource_state.go`.
+//! The provider is asked to upgrade every object, even at the current schema version, so that it can repair data from
+//! its older releases. Behavior reference: Terraform `upgrade_resource_state.go`.
 
 use std::{borrow::Cow, cmp::Ordering, collections::BTreeMap, sync::Arc};
 

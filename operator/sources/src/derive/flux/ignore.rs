@@ -6,6 +6,8 @@
 //!   in an excluded directory, and including a directory also includes the files that earlier patterns excluded.
 //! - The name after `**` matches only its first occurrence in the path.
 //! - Only `^` negates a character class.
+//!
+//! Behavior reference: Flux `pkg/sourceignore`.
 
 use std::collections::BTreeMap;
 
@@ -14,11 +16,12 @@ use gix_glob::wildmatch::Mode;
 use crate::tree::parents;
 
 /// Always excluded, unless a later pattern includes them.
-const VCS_PATTERNS: &str = ".git/ .gitignore .gitmodules .gitattributes";
+const VCS_PATTERNS: &str = ".git/ .gitattributes .gitignore .gitmodules";
 /// Excluded only if neither a `.sourceignore` file nor `spec.ignore` has a pattern.
-const DEFAULT_PATTERNS: &str = "*.jpg *.jpeg *.gif *.png *.wmv *.flv *.tar.gz *.zip \
-    .github/ .circleci/ .travis.yml .gitlab-ci.yml appveyor.yml .drone.yml cloudbuild.yaml \
-    codeship-services.yml codeship-steps.yml **/.goreleaser.yml **/.sops.yaml **/.flux.yaml";
+const DEFAULT_PATTERNS: &str = "**/.flux.yaml **/.goreleaser.yml **/.sops.yaml \
+    *.flv *.gif *.jpeg *.jpg *.png *.tar.gz *.wmv *.zip \
+    .circleci/ .drone.yml .github/ .gitlab-ci.yml .travis.yml \
+    appveyor.yml cloudbuild.yaml codeship-services.yml codeship-steps.yml";
 
 /// The patterns of one GitRepository, in increasing order of priority.
 pub(super) struct IgnoreRules {
