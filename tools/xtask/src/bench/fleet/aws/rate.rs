@@ -121,7 +121,8 @@ impl Results {
         #[rustfmt::skip]
         let mut rows = vec![
             ("Checks per second", rate_target.as_str(), mark(format!("{rate:.2}"), is_slow)),
-            ("Checks without a private provider", "-", format!("{} of {}", totals.shared_checks(), self.checks)),
+            ("Checks without a private provider", "-", format!("{:.0}%", 100.0 * totals.shared_checks() / self.checks as f64)),
+            ("CPU per check, including the edits' share", "-", seconds(totals.cpu.div_f64(self.checks.max(1) as f64))),
             ("Failed plans", "0", mark(self.failures.to_string(), self.failures > 0)),
             ("Delay of checks: median, 99th percentile", "-", format!("{}, {}", delay(0.5), delay(0.99))),
             ("Longest time between two checks of a Workspace", "-", seconds(self.longest_gap)),
@@ -189,6 +190,7 @@ mod tests {
         for expected in [
             "second | 8.33, less 1% | **8.20 (missed)** |",
             "percentile | - | not reported, not reported |",
+            "share | - | 0.146 s |",
             "providers | - | 1.20 |",
             "maximum | ≤ 5s | 2.00 s, **6.00 s (missed)** |",
             "kills | 0 | **1 (missed)** |",
