@@ -493,3 +493,17 @@ fn winrm_is_rejected_before_any_change() {
     }
     assert!(!dir.join("terraform.tfstate").exists());
 }
+
+#[test]
+fn a_refresh_only_plan_that_only_removes_an_output_is_not_applyable() {
+    let temp = project("output \"kept\" { value = 1 }\noutput \"removed\" { value = 2 }\n");
+    let dir = temp.path();
+    run_ok(dir, &["apply", "-auto-approve"]);
+    for (value, is_applyable) in [(1, false), (3, true)] {
+        let module = format!("output \"kept\" {{ value = {value} }}\n");
+        std::fs::write(dir.join("main.tf"), module).unwrap();
+        run_ok(dir, &["plan", "-refresh-only", "-out=saved"]);
+        let json = run_ok(dir, &["show", "-json", "saved"]);
+        assert!(json.contains(&format!("\"applyable\":{is_applyable}")), "{json}");
+    }
+}

@@ -133,13 +133,15 @@ impl Plan {
             return false;
         }
         match self.options.mode {
-            // A move or an unknown output alone leaves nothing to record.
+            // A move, or an output that is unknown or removed, leaves nothing to record.
             Mode::RefreshOnly => {
-                let known = |output: &&OutputChange| output.after.is_wholly_known();
+                let is_recorded = |output: &&OutputChange| {
+                    output.action != Action::Delete && output.after.is_wholly_known()
+                };
                 self.drift.iter().any(|change| change.action != Action::NoOp)
                     || self.deposed_have_changed()
                     || self.data_have_changed()
-                    || self.changed_outputs().filter(known).count() > 0
+                    || self.changed_outputs().filter(is_recorded).count() > 0
                     || !self.invocations.is_empty()
                     || self.metadata_changed()
             }

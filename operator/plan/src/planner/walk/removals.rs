@@ -208,23 +208,28 @@ impl PlanWalk<'_, '_> {
         records: &mut Vec<Record>,
     ) -> Result<Diags, Diags> {
         let plans = self.options.mode != Mode::RefreshOnly && !configured.has_unknown_keys();
-        let outcome = removal.plan(object, self.options, plans).await?;
+        let mut outcome = removal.read(object, self.options, plans).await?;
         let refreshed = outcome
             .refreshed
             .as_ref()
             .map(|decoded| to_object(decoded, removal.schema))
             .transpose()?;
-        let (address, deposed, provider) = (removal.address, removal.deposed, removal.provider);
-        records.push(Record::state(&address, deposed, &provider, refreshed));
+        let (address, deposed, provider) = (&removal.address, removal.deposed, &removal.provider);
+        // The result of the refresh is reported even if planning the removal fails.
+        records.push(Record::state(address, deposed, provider, refreshed));
         if deposed.is_none() {
-            records.extend(self.drift(&address, &provider, &outcome.previous, outcome.refreshed.as_ref()));
+            records.extend(self.drift(address, provider, &outcome.previous, outcome.refreshed.as_ref()));
         }
-        if let Some(mut change) = outcome.change {
-            let is_destroyed = change.action.destroys() && !self.engine.is_deferred(&address);
-            change.previous_address = self.moves.from.get(&address).cloned();
+        if plans
+            && let Some(mut change) = removal
+                .plan_change(outcome.refreshed.as_ref(), &mut outcome.diags)
+                .await?
+        {
+            let is_destroyed = change.action.destroys() && !self.engine.is_deferred(address);
+            change.previous_address = self.moves.from.get(address).cloned();
             records.push(Record::Change(Box::new(change)));
             if let (Some(config), None) = (configured.config(), deposed) {
-                into_result(self.engine.check_prevent_destroy(&address, config, is_destroyed))?;
+                into_result(self.engine.check_prevent_destroy(address, config, is_destroyed))?;
             }
         }
         Ok(outcome.diags)

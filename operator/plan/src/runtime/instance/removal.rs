@@ -71,6 +71,22 @@ impl Removal<'_, '_> {
         options: &Options,
         plan: bool,
     ) -> Result<RemovalOutcome, Diags> {
+        let mut outcome = self.read(stored, options, plan).await?;
+        if plan {
+            outcome.change = self
+                .plan_change(outcome.refreshed.as_ref(), &mut outcome.diags)
+                .await?;
+        }
+        Ok(outcome)
+    }
+
+    /// Upgrades and refreshes the object. `plan` says whether its removal will be planned. The outcome has no change.
+    pub(crate) async fn read(
+        &self,
+        stored: &Object,
+        options: &Options,
+        plan: bool,
+    ) -> Result<RemovalOutcome, Diags> {
         let provider = &*self.engine.provider(&self.provider)?;
         let (previous, mut diags) =
             read_stored(self.engine, provider, &self.address, self.schema, stored, None).await?;
@@ -83,17 +99,26 @@ impl Removal<'_, '_> {
             diags.extend(new_diags);
             refreshed = decoded.present();
         }
-        let change = match &refreshed {
-            Some(decoded) if plan && self.forgets => Some(self.forget(decoded)),
-            Some(decoded) if plan => Some(self.plan_delete(provider, decoded, &mut diags).await?),
-            _ => None,
-        };
         Ok(RemovalOutcome {
             previous,
             refreshed,
-            change,
+            change: None,
             diags,
         })
+    }
+
+    /// Plans to forget or destroy the refreshed object, if it still exists.
+    pub(crate) async fn plan_change(
+        &self,
+        refreshed: Option<&DecodedObject>,
+        diags: &mut Diags,
+    ) -> Result<Option<Change>, Diags> {
+        let Some(object) = refreshed else { return Ok(None) };
+        if self.forgets {
+            return Ok(Some(self.forget(object)));
+        }
+        let provider = &*self.engine.provider(&self.provider)?;
+        self.plan_delete(provider, object, diags).await.map(Some)
     }
 
     /// Plans to destroy `object`. The provider is called only if it has the `plan_destroy` capability.
