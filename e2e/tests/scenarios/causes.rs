@@ -114,6 +114,22 @@ fn observed_drift_is_still_drift_in_manage_mode() -> Result<()> {
 }
 
 #[test]
+fn observe_mode_removes_an_output_that_the_module_no_longer_declares() -> Result<()> {
+    let kept = pots("a") + "output \"kept\" { value = 1 }\n";
+    let both = kept.clone() + "output \"removed\" { value = 2 }\n";
+    let app = Unattended::start("observed-output", &both, json!({"mode": "Observe"}))?;
+    let outputs = |workspace: Value| workspace["status"]["outputs"].to_string();
+    assert!(outputs(app.reconcile()?).contains("removed"));
+    let remaining = outputs(app.push(&kept)?);
+    assert!(
+        remaining.contains("kept") && !remaining.contains("removed"),
+        "{remaining}"
+    );
+    assert_eq!(app.reconcile()?["status"]["plan"]["standing"], "NoChanges");
+    Ok(())
+}
+
+#[test]
 fn a_correction_leaves_ignored_attributes_alone() -> Result<()> {
     let ignore = |preserve: Option<bool>| {
         let mut rule = json!({"address": "kiln_pot.a", "attributes": ["glaze"]});

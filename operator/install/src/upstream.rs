@@ -7,6 +7,7 @@ use std::{
     collections::BTreeMap,
     fs::File,
     io::{self, Read},
+    os::unix::fs::PermissionsExt,
     path::Path,
 };
 
@@ -88,12 +89,16 @@ impl PackageManifest {
             let name = path.strip_prefix(&root).ok().and_then(Path::to_str);
             let expected = name.and_then(|name| self.files.get(name));
             let expected = expected.ok_or(io::ErrorKind::NotFound)?;
-            // Opening a FIFO would block.
             let metadata = path.metadata()?;
-            if !metadata.is_file() || metadata.len() != expected.size {
+            let is_executable = metadata.permissions().mode() & 0o111 != 0;
+            // Opening a FIFO would block. The permissions decide which file is the provider's binary.
+            if !metadata.is_file()
+                || metadata.len() != expected.size
+                || is_executable != expected.is_executable
+            {
                 return Err(io::ErrorKind::InvalidData.into());
             }
-            if expected.is_executable {
+            if is_executable {
                 // This also fails on a volume that is mounted with `noexec`.
                 rustix::fs::access(path, rustix::fs::Access::EXEC_OK)?;
             }

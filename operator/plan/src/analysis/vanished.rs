@@ -8,7 +8,7 @@ use std::collections::HashMap;
 use ashlar_addr::{DeposedKey, Mode as ResourceMode, ResourceInstance};
 use ashlar_state::State;
 
-use crate::model::Plan;
+use crate::model::{Action, Plan};
 
 impl Plan {
     /// The managed objects that are in the stored state but not in the refreshed one, sorted by address. In a destroy
@@ -36,7 +36,16 @@ impl Plan {
 
     /// Whether an unattended run must pass the approval gate before it applies the plan.
     pub fn wants_approval(&self) -> bool {
-        self.wants_apply() || !self.vanished().is_empty()
+        self.wants_apply() || self.removes_output() || !self.vanished().is_empty()
+    }
+
+    /// Only an apply removes an output from the state, even if a refresh-only plan is not applyable.
+    fn removes_output(&self) -> bool {
+        !self.errored
+            && self
+                .outputs
+                .values()
+                .any(|output| output.action == Action::Delete)
     }
 }
 
@@ -49,7 +58,6 @@ fn managed(state: &State) -> impl Iterator<Item = (ResourceInstance, Option<Depo
 mod tests {
     use super::*;
     use crate::{
-        Action,
         format::digest::{Seed, digest},
         render::text::sample::{change, plan},
     };

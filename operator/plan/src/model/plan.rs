@@ -127,13 +127,13 @@ impl Plan {
         (current.serial != previous.serial).then(|| Diag::error("Saved plan is stale", detail))
     }
 
-    /// Whether the plan can be applied and would have an effect.
+    /// Whether the plan can be applied, and has changes that Terraform would ask to confirm.
     pub fn is_applyable(&self) -> bool {
         if self.errored {
             return false;
         }
         match self.options.mode {
-            // A move, or an output that is unknown or removed, leaves nothing to record.
+            // Terraform does not count a move, or an output that is unknown or removed.
             Mode::RefreshOnly => {
                 let is_recorded = |output: &&OutputChange| {
                     output.action != Action::Delete && output.after.is_wholly_known()

@@ -42,10 +42,10 @@ pub fn relocate(state: &mut State, from: &Target, to: &Target) -> Result<Vec<Rel
 /// Resolves the request. A module yields one pair for each module at or below it that has resources.
 fn resolve_moves(state: &State, from: &Target, to: &Target) -> Result<Vec<Relocated>, Diags> {
     let unkeyed = |resource: &AbsResource| Target::Instance(resource.instance(InstanceKey::None));
-    let mismatch = |kind: &str| {
+    let mismatch = |kind: &str, address: &str| {
         reject(
             INVALID_TARGET,
-            format!("{from} is {kind}, but {to} is not. Use two addresses of the same kind."),
+            format!("{from} is {kind}, but {to} is not. Use {address} as the destination."),
         )
     };
     match (from, to) {
@@ -77,9 +77,11 @@ fn resolve_moves(state: &State, from: &Target, to: &Target) -> Result<Vec<Reloca
                 Ok(moves)
             }
         }
-        (Target::Module(_), _) => mismatch("a module"),
-        (Target::Instance(_), _) => mismatch("a resource instance"),
-        (Target::Resource(_), _) => mismatch("a whole resource"),
+        (Target::Module(_), _) => mismatch("a module", "a module address"),
+        (Target::Instance(_), _) => mismatch("a resource instance", "a resource address"),
+        (Target::Resource(_), _) => {
+            mismatch("a whole resource", "a resource address without an instance key")
+        }
     }
 }
 
