@@ -125,7 +125,7 @@ fn observe_mode_removes_an_output_that_the_module_no_longer_declares() -> Result
         remaining.contains("kept") && !remaining.contains("removed"),
         "{remaining}"
     );
-    assert_eq!(app.reconcile()?["status"]["plan"]["standing"], "NoChanges");
+    assert_eq!(app.reconcile()?["status"]["plan"]["standing"], "Empty");
     Ok(())
 }
 

@@ -197,10 +197,17 @@ async fn a_corrupt_transfer_is_repeated() {
 
 #[tokio::test]
 async fn a_job_runs_the_provider_from_its_own_mirror_only_if_that_is_identical() {
-    let alterations: [fn(&Path); 6] = [
+    let alterations: [fn(&Path); 7] = [
         |_| (),
         |binary| fs::write(binary, "from the MIRROR").unwrap(),
         |binary| fs::set_permissions(binary, fs::Permissions::from_mode(0o644)).unwrap(),
+        |binary| {
+            fs::set_permissions(
+                binary.with_file_name("LICENSE"),
+                fs::Permissions::from_mode(0o755),
+            )
+            .unwrap()
+        },
         |binary| fs::write(binary.with_file_name("extra"), "").unwrap(),
         |binary| fs::remove_file(binary).unwrap(),
         |binary| {
@@ -211,6 +218,8 @@ async fn a_job_runs_the_provider_from_its_own_mirror_only_if_that_is_identical()
     for (index, alter) in alterations.into_iter().enumerate() {
         let world = World::new().await;
         let methods = vec![filesystem_mirror(&world, &["1.0.0"])];
+        let license = format!("mirror/{}/1.0.0/{}/LICENSE", world.provider, Platform::current());
+        fs::write(world.root.path().join(license), "").unwrap();
         let installer = world.installer(methods.clone(), None);
         let expected = install(&world, &installer, "1.0.0").await.unwrap();
         let sha256 = installer.digests().sha256(&expected.binary().unwrap()).unwrap();
