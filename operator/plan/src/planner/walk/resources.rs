@@ -6,7 +6,7 @@ use ashlar_addr::{AbsResource, ConfigResource, InstanceKey, ResourceInstance};
 use ashlar_config::ResourceConfig;
 use ashlar_diag::{Diag, Diags};
 use ashlar_state::State;
-use ashlar_value::Value;
+use ashlar_value::{Dialect, Value};
 
 use super::{
     PlanWalk,
@@ -51,8 +51,7 @@ impl<'a> PlanWalk<'_, 'a> {
                 Ok(Diags::new())
             }));
         }
-        let skips_imports = engine.hooks.only_reads() && self.options.selection.is_dependency(resource);
-        let imports = if self.options.mode == Mode::Normal && !skips_imports {
+        let imports = if self.evaluates_imports(resource) {
             imports::targets(engine, resource, &config.provider_config, |address| {
                 self.state.instance(address).is_some()
             })?
@@ -87,6 +86,17 @@ impl<'a> PlanWalk<'_, 'a> {
         };
         imports::reject_missing(context.imports.known.keys().filter(lacks_module))?;
         Ok(warnings)
+    }
+
+    fn evaluates_imports(&self, resource: &ConfigResource) -> bool {
+        match self.options.mode {
+            Mode::Normal => {
+                !(self.engine.hooks.only_reads() && self.options.selection.is_dependency(resource))
+            }
+            // Terraform's refresh before a destroy reports invalid import blocks, although it imports nothing.
+            Mode::Destroy => self.options.dialect != Dialect::OpenTofu,
+            Mode::RefreshOnly => false,
+        }
     }
 
     /// Visits a resource in one instance of its module.

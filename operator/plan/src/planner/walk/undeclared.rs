@@ -23,7 +23,7 @@ impl PlanWalk<'_, '_> {
         resource: &ConfigResource,
         records: &mut Vec<Record>,
     ) -> Result<Diags, Diags> {
-        if self.options.mode != Mode::Normal {
+        if self.options.mode == Mode::RefreshOnly || self.uses_stored_value(resource) {
             return Ok(Diags::new());
         }
         let tree = self.engine.tree;
@@ -35,7 +35,7 @@ impl PlanWalk<'_, '_> {
         // The target counts as declared, so it cannot also be the source of a move.
         let addresses = self.engine.values.resource_addresses(resource).into_iter();
         records.extend(addresses.map(|(_, address)| Record::Expansion(address, Expansion::Single)));
-        if self.inputs.generate.is_none() {
+        if self.inputs.generate.is_none() || self.options.mode == Mode::Destroy {
             return Err(imports::undeclared_error(import).into());
         }
         let targets = imports::targets(self.engine, resource, &provider_config, |_| false)?;
