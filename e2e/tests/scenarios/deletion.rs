@@ -1,5 +1,6 @@
 //! Deleting a Workspace together with its inputs or its namespace.
 
+mod imports;
 mod keys;
 mod obstacles;
 mod protection;

@@ -507,3 +507,17 @@ fn a_refresh_only_plan_that_only_removes_an_output_is_not_applyable() {
         assert!(json.contains(&format!("\"applyable\":{is_applyable}")), "{json}");
     }
 }
+
+#[test]
+fn only_the_terraform_dialect_evaluates_import_ids_before_a_destroy() {
+    let resource = "variable \"id\" { default = \"\" }\nresource \"terraform_data\" \"a\" {}\n";
+    let temp = project(resource);
+    let dir = temp.path();
+    run_ok(dir, &["apply", "-auto-approve"]);
+    let import = "import {\n  to = terraform_data.a\n  id = var.id\n}\n";
+    std::fs::write(dir.join("import.tf"), import).unwrap();
+    let error = run_err(dir, &["plan", "-destroy"]);
+    assert!(error.contains("Invalid import id argument"), "{error}");
+    let plan = run_ok(dir, &["plan", "-destroy", "--dialect", "opentofu"]);
+    assert!(plan.contains("1 to destroy"), "{plan}");
+}

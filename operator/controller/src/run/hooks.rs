@@ -77,6 +77,11 @@ impl Hooks for RunHooks<'_> {
         self.ignores_prevent_destroy
     }
 
+    /// An import ID can refer to an object that an earlier attempt destroyed. Evaluating it would fail every retry.
+    fn destroy_ignores_imports(&self) -> bool {
+        true
+    }
+
     fn provider_evaluated(&self, config: &ProviderConfig, arguments: &Value) {
         lock(&self.arguments).insert(config.clone(), arguments.clone());
     }

@@ -39,7 +39,7 @@ impl Plan {
         self.wants_apply() || self.removes_output() || !self.vanished().is_empty()
     }
 
-    /// Only an apply removes an output from the state, even if a refresh-only plan is not applyable.
+    /// A refresh-only plan that only removes an output is not applyable, but the state still needs that change.
     fn removes_output(&self) -> bool {
         !self.errored
             && self

@@ -123,8 +123,8 @@ pub(crate) fn unvisited_errors(tree: &Tree, visited: &Graph<Node>) -> Diags {
 
 pub(crate) fn undeclared_error(import: &Import) -> Diag {
     let detail = format!(
-        "The import target {} is not declared. Add a resource block, or generate one with `ashlar plan \
-         --generate-config-out=FILE`.",
+        "The import target {} is not declared. Add a resource block, generate one with `ashlar plan \
+         --generate-config-out=FILE`, or remove the import block.",
         import_resource(import)
     );
     Diag::error(DiagKind::UndeclaredImportTarget, detail).at(import.to.span)

@@ -29,6 +29,11 @@ pub trait Hooks: Sync {
         false
     }
 
+    /// Whether a destroy ignores `import` blocks. Otherwise its refresh reports invalid ones, although it imports nothing.
+    fn destroy_ignores_imports(&self) -> bool {
+        false
+    }
+
     /// Receives the evaluated arguments of a provider configuration, with their marks.
     fn provider_evaluated(&self, _config: &ProviderConfig, _arguments: &Value) {}
 

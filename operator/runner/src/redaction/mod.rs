@@ -61,6 +61,10 @@ impl Hooks for RedactingHooks<'_> {
         self.inner.ignores_prevent_destroy()
     }
 
+    fn destroy_ignores_imports(&self) -> bool {
+        self.inner.destroy_ignores_imports()
+    }
+
     fn provider_evaluated(&self, config: &ProviderConfig, arguments: &Value) {
         self.inner.provider_evaluated(config, arguments);
     }

@@ -70,8 +70,8 @@ impl<'a> PlanWalk<'_, 'a> {
             records.push(Record::Pending(resource.clone()));
         }
         let importing = context.imports.of(address);
-        let imports = self.options.mode == Mode::Normal && self.state.instance(address).is_none();
-        let importing = importing.filter(|_| imports);
+        let may_import = self.options.mode == Mode::Normal && self.state.instance(address).is_none();
+        let importing = importing.filter(|_| may_import);
         let outcome = instance
             .plan_managed(stored, importing.as_ref(), None, self.options, triggered, absent)
             .await?;

@@ -93,8 +93,10 @@ impl<'a> PlanWalk<'_, 'a> {
             Mode::Normal => {
                 !(self.engine.hooks.only_reads() && self.options.selection.is_dependency(resource))
             }
-            // Terraform's refresh before a destroy reports invalid import blocks, although it imports nothing.
-            Mode::Destroy => self.options.dialect != Dialect::OpenTofu,
+            // Before a destroy, OpenTofu only rejects imports into undeclared resources.
+            Mode::Destroy => {
+                self.options.dialect != Dialect::OpenTofu && !self.engine.hooks.destroy_ignores_imports()
+            }
             Mode::RefreshOnly => false,
         }
     }

@@ -23,7 +23,12 @@ impl PlanWalk<'_, '_> {
         resource: &ConfigResource,
         records: &mut Vec<Record>,
     ) -> Result<Diags, Diags> {
-        if self.options.mode == Mode::RefreshOnly || self.uses_stored_value(resource) {
+        let is_ignored = match self.options.mode {
+            Mode::Normal => false,
+            Mode::Destroy => self.engine.hooks.destroy_ignores_imports() || self.uses_stored_value(resource),
+            Mode::RefreshOnly => true,
+        };
+        if is_ignored {
             return Ok(Diags::new());
         }
         let tree = self.engine.tree;
