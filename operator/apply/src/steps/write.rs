@@ -66,6 +66,10 @@ impl ApplyContext<'_> {
             self.record_check(&change.address, preconditions);
             return Err(diags);
         }
+        // Without postconditions, the result is complete, even if the change fails.
+        if instance.config.has_conditions() && instance.config.lifecycle.postconditions.is_empty() {
+            self.record_check(&change.address, preconditions.clone());
+        }
         let planned = instance.plan_change(provider, prior.as_ref(), overrides).await?;
         verify_final_plan(instance, change, &planned)?;
         let (actual, config) = (planned.change, planned.config);

@@ -16,7 +16,9 @@ use super::{
 use crate::{
     graph::Node,
     model::{Action, Change, DeferredReason, Mode, Reason},
-    runtime::{Expansion, Instance, ModuleValues, instance::change::ChangeOverrides, module_nodes},
+    runtime::{
+        Expansion, Instance, ModuleValues, instance::change::ChangeOverrides, into_result, module_nodes,
+    },
 };
 
 impl<'a> PlanWalk<'_, 'a> {
@@ -124,7 +126,8 @@ impl<'a> PlanWalk<'_, 'a> {
 /// Plans the attributes that all instances would have in common.
 async fn preview(instance: &Instance<'_, '_>) -> Result<Value, Diags> {
     if instance.address.resource.resource.mode == ResourceMode::Data {
-        return Ok(instance.read_data(true).await?.value);
+        let outcome = instance.read_data(true).await?;
+        return into_result(outcome.diags).map(|_| outcome.value);
     }
     let provider = instance.engine.provider(&instance.provider)?;
     let planned = instance

@@ -57,12 +57,21 @@ impl Instance<'_, '_> {
             return Ok(DataOutcome::unread(check, diags));
         }
 
-        let config = self.evaluate_arguments(&mut diags)?;
+        let failure = |errors| {
+            let check = check
+                .clone()
+                .map(|check| check.and(self.skipped_postconditions()));
+            DataOutcome::unread(check, errors)
+        };
+        let config = match self.evaluate_arguments(&mut diags) {
+            Ok(config) => config,
+            Err(errors) => return Ok(failure(errors)),
+        };
         if config.marks_deep().contains(Mark::Ephemeral) {
             let detail = "Data source arguments are stored in the state, so they cannot be ephemeral. Use \
                 a non-ephemeral value.";
             diags.push(Diag::error("Invalid use of ephemeral value", detail).at(self.config.header));
-            return Err(diags);
+            return Ok(failure(diags));
         }
         let (plain, marks) = config.unmark_deep_with_paths();
         let known = plain.is_wholly_known();
@@ -82,7 +91,7 @@ impl Instance<'_, '_> {
             // The data source of a check is read again at the end of the apply.
             Some(_) => is_in_check.then_some(Reason::ReadBecauseCheckNested),
         };
-        let mut outcome = DataOutcome::unread(check, diags);
+        let mut outcome = DataOutcome::unread(check.clone(), diags);
         match read_result {
             None if self.engine.mode == Mode::RefreshOnly => {}
             None => outcome.value = mark(planned()),
@@ -98,12 +107,7 @@ impl Instance<'_, '_> {
                 outcome.value = mark(planned());
                 outcome.read = Some(DecodedObject::new(mark(unknown_as_null(planned()))));
             }
-            Some(Err(errors)) => {
-                let check = outcome
-                    .check
-                    .map(|check| check.and(self.skipped_postconditions()));
-                return Ok(DataOutcome::unread(check, errors));
-            }
+            Some(Err(errors)) => return Ok(failure(errors)),
         }
         Ok(self.finish_data(outcome, reason))
     }
