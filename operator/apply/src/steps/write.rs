@@ -66,7 +66,7 @@ impl ApplyContext<'_> {
             self.record_check(&change.address, preconditions);
             return Err(diags);
         }
-        // Without postconditions, the result is complete, even if the change fails.
+        // Without postconditions, the preconditions determine the check result, even if the change fails.
         if instance.config.has_conditions() && instance.config.lifecycle.postconditions.is_empty() {
             self.record_check(&change.address, preconditions.clone());
         }

@@ -29,7 +29,8 @@ pub trait Hooks: Sync {
         false
     }
 
-    /// Whether a destroy ignores `import` blocks. Otherwise its refresh reports invalid ones, although it imports nothing.
+    /// Whether a destroy ignores `import` blocks after static validation. Otherwise its refresh evaluates them and
+    /// reports their errors, although it imports nothing.
     fn destroy_ignores_imports(&self) -> bool {
         false
     }

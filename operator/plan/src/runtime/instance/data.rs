@@ -49,6 +49,8 @@ impl DataOutcome {
 
 impl Instance<'_, '_> {
     /// Reads the data source, unless its configuration is unknown or a dependency has `pending` changes.
+    ///
+    /// Errors in the conditions, the arguments and the read are returned in [`DataOutcome::diags`].
     pub async fn read_data(&self, pending: bool) -> Result<DataOutcome, Diags> {
         let provider = self.engine.provider(&self.provider)?;
         let (preconditions, mut diags) = check_preconditions(self);
