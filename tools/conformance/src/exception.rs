@@ -30,6 +30,7 @@ pub(crate) enum Exception {
     UnconfirmedDiagnostic,
     UnappliedPlan,
     ForgetCycle,
+    ApplyStepNames,
 }
 
 impl Exception {
@@ -55,6 +56,7 @@ impl Exception {
             Self::UnconfirmedDiagnostic => "Terraform cannot confirm the subject of a diagnostic",
             Self::UnappliedPlan => "Terraform declines to apply its own plan",
             Self::ForgetCycle => "Terraform reports a cycle through a forgotten resource",
+            Self::ApplyStepNames => "a cycle has the same resources, but other names for their apply steps",
         }
     }
 

@@ -1,6 +1,6 @@
 //! Holds what happened against the record, strictly: see the last part of the records' README.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use serde_json::{Value as Json, json};
 
@@ -243,7 +243,7 @@ fn diagnostics(phase: &str, wanted: &Json, got: &Json, used: &mut Exceptions) ->
             let equal = ["severity", "address"]
                 .iter()
                 .all(|name| want[*name] == have[*name]);
-            let equal = equal && summary(want) == summary(have);
+            let equal = equal && (summary(want) == summary(have) || is_same_apply_cycle(want, have));
             let equal = equal && *place(want) == have["range"];
             let detail = have["detail"].as_str().unwrap_or_default();
             let holds = |line: &Json| line.as_str().is_none_or(|line| detail.contains(line.trim()));
@@ -255,7 +255,11 @@ fn diagnostics(phase: &str, wanted: &Json, got: &Json, used: &mut Exceptions) ->
             equal && contained
         };
         match left.iter().position(matches) {
-            Some(at) => drop(left.remove(at)),
+            Some(at) => {
+                if summary(left.remove(at)) != summary(want) {
+                    used.insert(Exception::ApplyStepNames);
+                }
+            }
             None => return Err(shown()),
         }
     }
@@ -274,7 +278,24 @@ fn without_repeats(diags: &Json) -> Vec<&Json> {
     kept
 }
 
-/// The summary; of a cycle, which has no beginning, its members in their order.
+/// Whether Terraform reports a cycle through a deletion, and Ashlar reports one through the same resources.
+fn is_same_apply_cycle(want: &Json, have: &Json) -> bool {
+    let has_deletion = summary(want).iter().any(|member| member.contains(" (destroy"));
+    has_deletion && cycle_resources(want) == cycle_resources(have)
+}
+
+/// The addresses in the summary of a cycle, without their final instance keys.
+fn cycle_resources(diag: &Json) -> BTreeSet<&str> {
+    let words = summary(diag).into_iter().flat_map(|member| member.split(' '));
+    let addresses = words.filter(|word| word.contains('.') || *word == "Cycle");
+    let unkeyed = addresses.map(|address| match address.rsplit_once('[') {
+        Some((resource, _)) if address.ends_with(']') => resource,
+        _ => address,
+    });
+    unkeyed.collect()
+}
+
+/// The summary, or the sorted members of a cycle.
 fn summary(diag: &Json) -> Vec<&str> {
     let text = diag["summary"].as_str().unwrap_or_default();
     match text.strip_prefix("Cycle: ") {

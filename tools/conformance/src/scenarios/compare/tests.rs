@@ -184,6 +184,24 @@ fn cycle_order_and_wording_may_differ_but_members_and_user_text_may_not() {
 }
 
 #[test]
+fn a_cycle_of_apply_steps_must_have_the_same_resources() {
+    let cycle = |members: &str| plan(json!([{"summary": format!("Cycle: {members}")}]));
+    check(
+        &cycle("x.a[0], x.a (expand), x.b (destroy deposed 0a1b2c3d)"),
+        &cycle("delete x.b, update x.a[0]"),
+        &[Exception::ApplyStepNames],
+        &[
+            ("/plan/diagnostics/0/summary", json!("Cycle: delete x.b")),
+            (
+                "/plan/diagnostics/0/summary",
+                json!("Cycle: delete x.b, update x.c"),
+            ),
+            ("/plan/diagnostics/0/summary", json!("Cannot order x.a x.b")),
+        ],
+    );
+}
+
+#[test]
 fn generated_configuration_may_differ_in_comments_and_block_order() {
     let step = |text: &str| json!({"plan": {"generated_config": text}});
     check(
