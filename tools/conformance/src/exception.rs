@@ -30,7 +30,7 @@ pub(crate) enum Exception {
     UnconfirmedDiagnostic,
     UnappliedPlan,
     ForgetCycle,
-    ApplyStepNames,
+    ApplyCycle,
 }
 
 impl Exception {
@@ -56,7 +56,9 @@ impl Exception {
             Self::UnconfirmedDiagnostic => "Terraform cannot confirm the subject of a diagnostic",
             Self::UnappliedPlan => "Terraform declines to apply its own plan",
             Self::ForgetCycle => "Terraform reports a cycle through a forgotten resource",
-            Self::ApplyStepNames => "a cycle has the same resources, but other names for their apply steps",
+            Self::ApplyCycle => {
+                "Terraform names the steps of a cycle differently, and marks the failed plan as applyable"
+            }
         }
     }
 

@@ -137,6 +137,9 @@ const PLAN_FIELDS: [&str; 9] = [
 
 fn compare_phase(phase: &str, wanted: &Json, got: &Json, used: &mut Exceptions) -> Result<(), Miss> {
     diagnostics(phase, &wanted["diagnostics"], &got["diagnostics"], used)?;
+    let errored = errored_by_cycle(wanted);
+    used.extend(errored.is_some().then_some(Exception::ApplyCycle));
+    let wanted = errored.as_ref().unwrap_or(wanted);
     let same_field = |name: &str| same(&format!("{phase}.{name}"), &wanted[name], &got[name]);
     same_field("exit")?;
     if wanted["show_error"].is_null() {
@@ -257,7 +260,7 @@ fn diagnostics(phase: &str, wanted: &Json, got: &Json, used: &mut Exceptions) ->
         match left.iter().position(matches) {
             Some(at) => {
                 if summary(left.remove(at)) != summary(want) {
-                    used.insert(Exception::ApplyStepNames);
+                    used.insert(Exception::ApplyCycle);
                 }
             }
             None => return Err(shown()),
@@ -278,10 +281,27 @@ fn without_repeats(diags: &Json) -> Vec<&Json> {
     kept
 }
 
-/// Whether Terraform reports a cycle through a deletion, and Ashlar reports one through the same resources.
+/// Whether Terraform reports a cycle through a deletion, which only the graph of an apply can have.
+fn is_apply_cycle(diag: &Json) -> bool {
+    let members = summary(diag);
+    members.contains(&"Cycle") && members.iter().any(|member| member.contains(" (destroy"))
+}
+
 fn is_same_apply_cycle(want: &Json, have: &Json) -> bool {
-    let has_deletion = summary(want).iter().any(|member| member.contains(" (destroy"));
-    has_deletion && cycle_resources(want) == cycle_resources(have)
+    is_apply_cycle(want) && cycle_resources(want) == cycle_resources(have)
+}
+
+/// Marks a plan whose changes form a cycle as errored. Terraform fails, but saves such a plan as applyable.
+fn errored_by_cycle(plan: &Json) -> Option<Json> {
+    let mut diags = plan["diagnostics"].as_array()?.iter();
+    let is_unmarked = plan["errored"] == false && diags.any(is_apply_cycle);
+    is_unmarked.then(|| {
+        let mut plan = plan.clone();
+        for (flag, value) in [("applyable", false), ("complete", false), ("errored", true)] {
+            plan[flag] = value.into();
+        }
+        plan
+    })
 }
 
 /// The addresses in the summary of a cycle, without their final instance keys.

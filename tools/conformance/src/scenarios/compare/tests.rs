@@ -185,12 +185,16 @@ fn cycle_order_and_wording_may_differ_but_members_and_user_text_may_not() {
 
 #[test]
 fn a_cycle_of_apply_steps_must_have_the_same_resources() {
-    let cycle = |members: &str| plan(json!([{"summary": format!("Cycle: {members}")}]));
+    let cycle = |members: &str, errored: bool| {
+        let diagnostics = json!([{"summary": format!("Cycle: {members}")}]);
+        json!({"plan": {"exit": 1, "diagnostics": diagnostics, "errored": errored, "applyable": !errored, "complete": !errored}})
+    };
     check(
-        &cycle("x.a[0], x.a (expand), x.b (destroy deposed 0a1b2c3d)"),
-        &cycle("delete x.b, update x.a[0]"),
-        &[Exception::ApplyStepNames],
+        &cycle("x.a[0], x.a (expand), x.b (destroy deposed 0a1b2c3d)", false),
+        &cycle("delete x.b, update x.a[0]", true),
+        &[Exception::ApplyCycle],
         &[
+            ("/plan/applyable", json!(true)),
             ("/plan/diagnostics/0/summary", json!("Cycle: delete x.b")),
             (
                 "/plan/diagnostics/0/summary",
