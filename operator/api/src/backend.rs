@@ -27,7 +27,7 @@ pub struct BackendSettings {
 #[derive(KubeSchema, Clone, Debug, Default, Deserialize, Serialize, PartialEq)]
 #[serde(rename_all = "camelCase")]
 pub struct ReplicaSettings {
-    /// The schema takes this field's description from its type.
+    /// The CRD shows the description of this field's type instead of this comment.
     #[serde(rename = "type", skip_serializing_if = "Option::is_none")]
     pub ty: Option<ReplicaType>,
     /// Backend arguments of the replica, like `-backend-config=NAME=VALUE`. Without `type`, they override the arguments of

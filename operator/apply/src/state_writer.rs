@@ -171,8 +171,8 @@ impl<'a> StateWriter<'a> {
         if let Some(sequence) = replaced.filter(|_| is_saved) {
             self.journal.discard_saved(sequence);
         }
-        // If the store works, retry any unwritten outcomes. Without them, their intents would be reported as uncertain
-        // even though the state contains the results. If the save failed, write the records that it was to replace.
+        // After a successful save, retry unwritten outcomes, or recovery would report their intents as uncertain.
+        // After a failed save, write the records that were held back for it.
         if is_saved || replaced.is_some() {
             self.journal.flush().await;
         }

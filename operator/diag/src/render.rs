@@ -60,7 +60,7 @@ fn lines(diag: &Diag, sources: &Sources, style: Style, block: Option<&str>) -> V
 fn snippet(diag: &Diag, sources: &Sources, style: Style, block: Option<&str>) -> Option<Vec<String>> {
     let span = diag.primary_span()?;
     let (source, range) = (sources.get(span.file)?, sources.resolve(span)?);
-    // The line numbers in `range` also count escaped line breaks in JSON strings.
+    // Use physical line numbers, because those in `range` also count escaped line breaks in JSON strings.
     let [first, last] = [span.start, span.end].map(|byte| source.line_of(byte as usize));
     let block = block.map(|block| format!(", in {block}")).unwrap_or_default();
     let mut lines = vec![format!("  on {} line {first}{block}:", range.file)];

@@ -63,8 +63,8 @@ impl FileWatch {
         Some(())
     }
 
-    /// Watches the names and kinds of a directory's entries. Only a link can change its kind without changing the
-    /// directory.
+    /// Watches the names and kinds of a directory's entries. Symlinks are watched separately, because their target's
+    /// kind can change while the directory does not.
     fn add_directory(&mut self, context: &dyn FunctionContext, directory: &str) -> Option<()> {
         if let Some(Observation::Version(_)) = self.0.get(directory) {
             return Some(());

@@ -220,7 +220,7 @@ impl VariableResolver for Variables<'_> {
     }
 }
 
-/// The missing objects that leave the state without being created again.
+/// Objects that were deleted outside Ashlar, and that the plan removes from the state instead of recreating.
 fn dropped_objects(plan: &Json) -> impl Iterator<Item = &Json> {
     fn object(resource: &Json) -> (Option<&str>, Option<&str>) {
         (resource["address"].as_str(), resource["deposed"].as_str())

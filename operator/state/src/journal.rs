@@ -225,8 +225,8 @@ impl Journal {
         line::basis(self.last(), digest, covered)
     }
 
-    /// The last record that the state with this digest covers. If this is `None`, the state is not a basis of the
-    /// journal, and the records must not be replayed over it.
+    /// Returns the sequence number of the last record that the state with this digest includes. `None` means that the
+    /// journal does not name this state and must not be replayed over it.
     pub fn covered_by(&self, digest: &str) -> Option<u64> {
         self.bases
             .iter()

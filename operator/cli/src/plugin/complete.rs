@@ -22,7 +22,7 @@ pub(super) fn script(shell: clap_complete::Shell, printer: &Printer) {
 }
 
 /// Prints the candidates for the last of `words`.
-pub(super) async fn candidates(words: &[OsString], printer: &Printer) {
+pub(super) async fn print_candidates(words: &[OsString], printer: &Printer) {
     let words: Vec<_> = words
         .iter()
         .map(|word| word.to_string_lossy().into_owned())

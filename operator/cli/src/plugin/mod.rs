@@ -64,7 +64,7 @@ pub(crate) async fn start(arguments: Vec<OsString>) -> ExitCode {
     if let Some((program, words)) = arguments.split_first()
         && is_named(program, COMPLETER)
     {
-        complete::candidates(words, &printer).await;
+        complete::print_candidates(words, &printer).await;
         return ExitCode::SUCCESS;
     }
     let cli = match Cli::try_parse_from(arguments) {

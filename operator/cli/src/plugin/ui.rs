@@ -32,7 +32,7 @@ pub(super) async fn run(client: Client, args: &Args, printer: &Printer) -> anyho
     if !args.no_browser {
         std::thread::spawn(move || open(&link));
     }
-    let mut requests = lines();
+    let mut requests = watch_enter_presses();
     let print_links = async {
         while requests.recv().await.is_some() {
             printer.result(&format!("{}\n", console.new_link()));
@@ -59,7 +59,7 @@ fn open(link: &str) {
 }
 
 /// Yields for each line of standard input.
-fn lines() -> mpsc::Receiver<()> {
+fn watch_enter_presses() -> mpsc::Receiver<()> {
     let (sender, receiver) = mpsc::channel(1);
     std::thread::spawn(move || {
         let mut lines = std::io::stdin().lines().map_while(Result::ok);

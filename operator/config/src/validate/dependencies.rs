@@ -55,7 +55,7 @@ impl<'t> NodeIndex<'_, 't> {
                 if let (Some(block), Some(schemas)) =
                     (module.provider_block(config), self.schemas.get(&config.provider))
                 {
-                    collector.body(&block.body, &schemas.provider.block);
+                    collector.collect_from_body(&block.body, &schemas.provider.block);
                 }
             }
             NodeKind::Resource(resource) => collector.resource(resource),
@@ -106,7 +106,7 @@ impl<'t> NodeIndex<'_, 't> {
                         .get(&action.provider_config.provider)
                         .and_then(|schemas| schemas.actions.get(&key.0))
                     {
-                        collector.body(&action.body, schema);
+                        collector.collect_from_body(&action.body, schema);
                     }
                 }
             }
@@ -147,7 +147,7 @@ impl<'t> Collector<'_, 't> {
         }
     }
 
-    fn body(&mut self, body: &Body, schema: &Block) {
+    fn collect_from_body(&mut self, body: &Body, schema: &Block) {
         for reference in block_references(body, schema).0 {
             self.subject(&reference.subject);
         }
@@ -209,10 +209,10 @@ impl<'t> Collector<'_, 't> {
         self.exprs(config.expressions());
         let schemas = self.index.schemas.get(&config.provider_config.provider);
         if let Some(schema) = schemas.and_then(|schemas| schema_of(schemas, resource)) {
-            self.body(&config.body, &schema.block);
+            self.collect_from_body(&config.body, &schema.block);
         }
         for (body, schema) in config.provisioner_bodies() {
-            self.body(body, schema);
+            self.collect_from_body(body, schema);
         }
         self.depends_on(&config.depends_on);
         self.dependencies

@@ -21,8 +21,9 @@ impl StaticScope<'_, '_> {
         false
     }
 
-    /// Warns about a deprecated value, quoting the messages of the referenced objects. Direct references suffice,
-    /// because every intermediate value removes the mark.
+    /// Warns about a deprecated value, quoting the messages of the referenced objects. Only direct references are
+    /// checked, because locals and module arguments drop the deprecation mark of their value as a whole. A mark on a
+    /// nested part does pass through them, and gets a generic message.
     fn report_deprecation(&self, span: Option<Span>, references: &[Reference<'_>], diags: &mut Diags) {
         if self.ignores_deprecations() {
             return;

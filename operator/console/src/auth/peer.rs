@@ -43,7 +43,7 @@ fn is_own(ports: [u16; 2]) -> bool {
             return users.iter().all(|&uid| uid == own || uid == ROOT);
         }
     }
-    // On WSL, the socket of a Windows browser can be in no table.
+    // Accept an unknown owner outside Linux, and on WSL, where the socket tables may omit a Windows browser.
     !cfg!(target_os = "linux") || env::var_os("WSL_DISTRO_NAME").is_some()
 }
 

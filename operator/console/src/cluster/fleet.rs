@@ -79,7 +79,7 @@ impl Fleets {
         Ok(Some(Fleet(entry.snapshot.subscribe())))
     }
 
-    /// After an error, the next page starts a new watch.
+    /// Watches a scope's Workspaces until the watch is idle or fails. The next browser request starts a new watch.
     async fn follow(self, scope: Scope, access: Arc<Mutex<Access>>, snapshot: Sender<Snapshot>) {
         let client = Client::new(
             tower::service_fn(move |request| access.lock().clone().send(request)),
@@ -121,7 +121,7 @@ fn apply(event: Event<Summarized>, listed: &mut Summaries, snapshot: &Sender<Sna
         Event::Init => return listed.clear(),
         Event::InitApply(object) => {
             listed.insert(object.summary.key.clone(), object.summary);
-            // While the list is repeated, the earlier one is better than a part.
+            // During a relist, keep the previous complete list instead of publishing a partial one.
             if listed.len().is_multiple_of(LIST_PAGE_SIZE) && !is_final(&snapshot.borrow()) {
                 publish(listed.clone(), false);
             }

@@ -87,7 +87,7 @@ impl<'a> Graph<'a> {
             let is_free =
                 |key: &&WorkspaceKey| dependencies(key).all(|dependency| !unplaced.contains(dependency));
             let mut column = Vec::from_iter(unplaced.iter().copied().filter(is_free));
-            // A cycle is broken anywhere.
+            // If a cycle blocks every remaining node, place the first one.
             column.extend(column.is_empty().then_some(first));
             // A node is level with the middle of its dependencies, if that place is free.
             let preferred = |key: &'a WorkspaceKey| {

@@ -49,7 +49,7 @@ impl Membership {
     /// Renews the Lease and updates `ownership` until the future is dropped.
     pub(crate) async fn maintain(&mut self, ownership: &Ownership) {
         loop {
-            attempt("renew this replica's membership", self.renew()).await;
+            request_or_warn("renew this replica's membership", self.renew()).await;
             self.observe(ownership).await;
             tokio::time::sleep(INTERVAL).await;
         }
@@ -65,7 +65,7 @@ impl Membership {
 
     /// Updates `ownership` once. After an error, the previous members remain.
     pub(crate) async fn observe(&mut self, ownership: &Ownership) {
-        let Some(mut members) = attempt("list the operator's replicas", self.list()).await else {
+        let Some(mut members) = request_or_warn("list the operator's replicas", self.list()).await else {
             return;
         };
         members.insert(self.replica.clone());
@@ -76,7 +76,7 @@ impl Membership {
     }
 
     pub(crate) async fn leave(&self) {
-        attempt("end this replica's membership", self.delete(&self.lease_name)).await;
+        request_or_warn("end this replica's membership", self.delete(&self.lease_name)).await;
     }
 
     async fn renew(&self) -> kube::Result<()> {
@@ -134,7 +134,7 @@ impl Membership {
     }
 }
 
-async fn attempt<T>(action: &str, request: impl Future<Output = kube::Result<T>>) -> Option<T> {
+async fn request_or_warn<T>(action: &str, request: impl Future<Output = kube::Result<T>>) -> Option<T> {
     let error = match tokio::time::timeout(REQUEST_TIMEOUT, request).await {
         Ok(Ok(value)) => return Some(value),
         Ok(Err(error)) => api_error(&error),

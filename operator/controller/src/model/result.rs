@@ -144,7 +144,8 @@ impl RunError {
         }
     }
 
-    /// Returns a function for `map_err` that converts diagnostics without user values.
+    /// Returns a function for `map_err` that converts diagnostics. They must not contain user values, because their text
+    /// is not redacted.
     pub(crate) fn with_reason(reason: Reason) -> impl Fn(Diags) -> Self + Copy {
         move |diags| Self::failed(reason, format_errors(&diags))
     }

@@ -46,7 +46,8 @@ pub(super) async fn read_objects(
         spec,
     )
     .await;
-    // Tolerate lost access only for the account that created the copy, so that no other account gains its data.
+    // After access is lost, use the retained inputs only if the same ServiceAccount read them. Otherwise another
+    // account could obtain them.
     let account = spec.service_account_name.as_ref();
     let mut objects = match account.filter(|_| {
         retained

@@ -47,7 +47,7 @@ pub(crate) struct Proposal<'a> {
 }
 
 /// The files to plan, and where they come from.
-pub(crate) struct Change {
+pub(crate) struct ProposedSource {
     pub(crate) files: LoadedFiles,
     pub(crate) revision: String,
     pub(crate) is_fork: bool,
@@ -106,7 +106,7 @@ impl<'a> Proposal<'a> {
     pub(crate) async fn request(
         &self,
         settings: &PreviewSettings,
-        change: Change,
+        change: ProposedSource,
     ) -> Result<RunRequest, Obstacle> {
         let (context, spec) = (self.context, &self.workspace.spec);
         let capabilities = &context.options.capabilities;

@@ -60,7 +60,7 @@ struct Builder<'a> {
 
 struct Collection {
     anchor: usize,
-    nodes_before: usize,
+    node_count_at_start: usize,
     contents: Contents,
 }
 
@@ -124,11 +124,11 @@ impl Builder<'_> {
     }
 
     fn start(&mut self, anchor: usize, contents: Contents) -> Result<(), String> {
-        let nodes_before = self.nodes;
+        let node_count_at_start = self.nodes;
         self.count(1, 0)?;
         self.open.push(Collection {
             anchor,
-            nodes_before,
+            node_count_at_start,
             contents,
         });
         Ok(())
@@ -140,7 +140,11 @@ impl Builder<'_> {
             Contents::Sequence(items) => Value::tuple(items),
             Contents::Mapping(entries, _) => Value::object_of(entries.into_iter().collect()),
         };
-        Some(self.define(collection.anchor, value, self.nodes - collection.nodes_before))
+        Some(self.define(
+            collection.anchor,
+            value,
+            self.nodes - collection.node_count_at_start,
+        ))
     }
 
     fn define(&mut self, anchor: usize, value: Value, nodes: usize) -> Value {

@@ -30,7 +30,7 @@ const CACHE_NAME: &str = "the operator's provider cache";
 /// How long to wait for an unreachable cache before using a method directly. It covers the restart of a container.
 const GRACE: Duration = Duration::from_secs(15);
 /// How long to wait if the method cannot be used directly. It covers the replacement of a Pod.
-const PATIENCE: Duration = Duration::from_secs(120);
+const CACHE_WAIT_WITHOUT_FALLBACK: Duration = Duration::from_secs(120);
 const RETRY_INTERVAL: Duration = Duration::from_secs(2);
 
 pub(super) struct Upstream {
@@ -238,10 +238,13 @@ impl Installer {
         if !matches!(miss, CacheMiss::Unreachable(_)) {
             return Err(error);
         }
-        upstream.retry(PATIENCE, &ask).await.map_err(|miss| match miss {
-            CacheMiss::Unreachable(_) | CacheMiss::Declined => error,
-            miss => self.miss_error(subject, &miss),
-        })
+        upstream
+            .retry(CACHE_WAIT_WITHOUT_FALLBACK, &ask)
+            .await
+            .map_err(|miss| match miss {
+                CacheMiss::Unreachable(_) | CacheMiss::Declined => error,
+                miss => self.miss_error(subject, &miss),
+            })
     }
 
     fn miss_error(&self, subject: &Subject<'_>, miss: &CacheMiss) -> InstallError {

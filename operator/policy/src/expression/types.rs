@@ -39,7 +39,7 @@ pub(super) enum Type {
     Actions,
     /// The object before or after a change, which can be null.
     Resource,
-    /// A value with the fields of this variable.
+    /// An object with the fields of the named CEL variable, such as `change`.
     Object(&'static str),
 }
 

@@ -42,7 +42,7 @@ impl ModuleResolver for DirectoryResolver {
             return result;
         }
         let mut directory = local_directory(request)?;
-        // A Workspace's source has copies in place of links.
+        // Only unconfined runs need to resolve symlinks here. In a Workspace's source, copies have replaced them.
         if self.confines.is_none() {
             directory = resolve_links(&self.root, &directory)
                 .map_err(|error| unreadable_directory(request, &directory, &error))?;

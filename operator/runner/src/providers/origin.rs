@@ -120,7 +120,8 @@ impl PackageOrigin {
             .await
     }
 
-    /// The lock entry to write for a package. A mirror that serves OpenTofu's entry under the default address has none.
+    /// The lock entry to write for a package. Returns `None` if the package has no version, or if OpenTofu's lock entry
+    /// applies but the package was served under the default address, for example by a mirror.
     pub(crate) fn updated_entry(
         &self,
         installed: &Installed,

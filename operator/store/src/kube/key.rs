@@ -93,7 +93,7 @@ impl OperatorKey {
             derived.expect("32 bytes can be derived");
             key
         };
-        // The fingerprint is the same for all Workspaces.
+        // `origin` identifies the master key, so it is derived without the Workspace's UID.
         let origin = hex::encode(&derive("origin", "")[..8]);
         WorkspaceKeys {
             wrap: derive("plan", uid),

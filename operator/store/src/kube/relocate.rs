@@ -73,7 +73,7 @@ impl StateCopy {
         Ok(copies)
     }
 
-    /// A valid state name that is unique to this Secret, from which the caller can derive a target.
+    /// A slot named after a hash of this Secret's name. The caller derives the destination slot from it.
     pub fn alias(&self) -> &Slot {
         &self.alias
     }

@@ -29,9 +29,11 @@ pub(super) fn run(plan: &Plan, value: &Value) -> Result<Value, ConvertError> {
         (Type::List(_), Data::Set(element, _)) if !ops::length(value).is_known() => {
             Value::unknown(Type::list(element.clone()))
         }
-        (_, Data::Map(_, entries) | Data::Object(entries)) => elements(plan, value, entries.values())?,
+        (_, Data::Map(_, entries) | Data::Object(entries)) => {
+            convert_elements(plan, value, entries.values())?
+        }
         (_, Data::List(_, items) | Data::Set(_, items) | Data::Tuple(items)) => {
-            elements(plan, value, items.iter())?
+            convert_elements(plan, value, items.iter())?
         }
         (_, Data::Bool(flag)) => Value::string(flag.to_string()),
         (_, Data::Number(number)) => Value::string(number.to_string()),
@@ -106,7 +108,7 @@ fn attributes(
 }
 
 /// Builds a tuple or a collection from all members of `source`.
-fn elements<'a>(
+fn convert_elements<'a>(
     plan: &Plan,
     source: &Value,
     members: impl ExactSizeIterator<Item = &'a Value>,

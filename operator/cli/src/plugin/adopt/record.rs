@@ -3,7 +3,7 @@
 use serde_json::{Map, Value as Json, json};
 
 const HOLDS: &str = "holds";
-const VERSION: &str = "holdsVersion";
+const HOLDS_VERSION_KEY: &str = "holdsVersion";
 
 /// Adds the holds in `existing` to `adopted`, and preserves all other fields, including those of a newer operator.
 ///
@@ -29,12 +29,12 @@ pub(super) fn merge(adopted: Option<&str>, existing: Option<&str>, status_versio
         .saturating_add(1)
         .min(i32::MAX.into());
     record.insert(HOLDS.to_owned(), Json::Array(all));
-    record.insert(VERSION.to_owned(), json!(next));
+    record.insert(HOLDS_VERSION_KEY.to_owned(), json!(next));
     Some(Json::Object(record).to_string())
 }
 
 fn version(record: &Map<String, Json>) -> i64 {
-    record.get(VERSION).and_then(Json::as_i64).unwrap_or(0)
+    record.get(HOLDS_VERSION_KEY).and_then(Json::as_i64).unwrap_or(0)
 }
 
 fn holds(record: &Map<String, Json>) -> Vec<Json> {
@@ -51,8 +51,9 @@ mod tests {
 
     #[test]
     fn both_sides_keep_their_holds() {
-        let record = |holds: &[&str], version: i32| json!({"future": true, HOLDS: holds, VERSION: version});
-        let existing = json!({HOLDS: ["a", "b"], VERSION: 3, "providers": []});
+        let record =
+            |holds: &[&str], version: i32| json!({"future": true, HOLDS: holds, HOLDS_VERSION_KEY: version});
+        let existing = json!({HOLDS: ["a", "b"], HOLDS_VERSION_KEY: 3, "providers": []});
         for (adopted, existing, status_version, expected) in [
             (record(&["a"], 2), Json::Null, 0, record(&["a"], 2)),
             (record(&["a"], 2), Json::Null, 5, record(&["a"], 6)),

@@ -46,7 +46,7 @@ pub(super) fn derive(checkout: &Checkout, url: &str, environment: &Environment) 
     Ok(name)
 }
 
-/// Uses the whole path if the short form also fits another module of the repository.
+/// Returns the words of the module's name. Uses the whole path if another module has the same shortened path.
 fn module_words(checkout: &Checkout, url: &str) -> Vec<String> {
     let path = checkout.path.as_str();
     if path.is_empty() || is_listed(GROUP_DIRECTORIES, path) {

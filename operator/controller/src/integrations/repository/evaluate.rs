@@ -32,7 +32,7 @@ use crate::{
     },
     workspace::{
         finished_plan,
-        proposal::{Change, Proposal},
+        proposal::{Proposal, ProposedSource},
     },
 };
 
@@ -155,7 +155,7 @@ impl Subject {
             uses_other_files: comparison.uses_other_files,
             notes: self.notes(comparison.conflict),
         };
-        let change = Change {
+        let change = ProposedSource {
             files,
             revision: self.head.clone(),
             is_fork: self.is_fork,

@@ -9,6 +9,8 @@ use tokio::sync::Notify;
 use super::guard::OutputGuard;
 use crate::model::state_record::StateRecord;
 
+/// The operator's [`RunStore`] for an apply. It wraps a [`KubeStore`], and saves each state in one write with a record
+/// of the outputs that `guard` withholds from it. Journal records pass through unchanged.
 pub(in crate::run) struct GuardedStore<'a> {
     pub(in crate::run) store: &'a KubeStore,
     pub(in crate::run) guard: &'a OutputGuard<'a>,

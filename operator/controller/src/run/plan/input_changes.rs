@@ -24,7 +24,11 @@ pub(super) const CONTENT: &str = " (content)";
 const MAX_TEXT_BYTES: usize = 16 << 10;
 const MAX_LEAVES: usize = 200;
 
-pub(super) fn of_plan(session: &RunSession, inputs: &RunInputs, created: &Created) -> AppliedInputs {
+pub(super) fn collect_applied_inputs(
+    session: &RunSession,
+    inputs: &RunInputs,
+    created: &Created,
+) -> AppliedInputs {
     let (plan, keys) = (&created.plan, &session.env.keys);
     let masker = Masker {
         keys,

@@ -132,7 +132,7 @@ async fn report(
         settings: bound.settings.clone(),
         ..inputs.clone()
     };
-    let applied_inputs = input_changes::of_plan(session, &shown, &created);
+    let applied_inputs = input_changes::collect_applied_inputs(session, &shown, &created);
     let mut review = review::of_plan(session, &status.digest, &created, &applied_inputs).await;
     if inputs.settings != bound.settings {
         review

@@ -120,7 +120,7 @@ pub(super) async fn record(
     let (mut remainder_of, mut pending) = (None, None);
     if has_changes {
         remainder_of = interrupted_plan(session, &created, binding.as_ref()).await;
-        let applied_inputs = input_changes::of_plan(session, inputs, &created);
+        let applied_inputs = input_changes::collect_applied_inputs(session, inputs, &created);
         let review = review::of_plan(session, &digest, &created, &applied_inputs).await;
         pending = Some((review, applied_inputs));
     }

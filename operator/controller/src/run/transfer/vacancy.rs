@@ -14,7 +14,8 @@ use crate::{
     run::session::{RunSession, require_inputs},
 };
 
-/// Also fails if a location cannot be read. `spec.state.ignoreExternal` does not disable this check.
+/// Fails if the Workspace has no state, and its backend or replica has one or cannot be read. `PlanOnly` mode skips
+/// this check, but `spec.state.ignoreExternal` does not disable it.
 pub(in crate::run) async fn check(
     session: &RunSession,
     own: &Recovered,

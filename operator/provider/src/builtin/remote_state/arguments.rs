@@ -44,13 +44,13 @@ impl<'a> Arguments<'a> {
             .transpose()
     }
 
-    pub(super) fn string_or_empty(&mut self, name: &str) -> Result<Option<String>, ProviderDiag> {
+    pub(super) fn string_allowing_empty(&mut self, name: &str) -> Result<Option<String>, ProviderDiag> {
         self.take(name, "a string", to_string)
     }
 
     /// An empty string counts as absent.
     pub(super) fn string(&mut self, name: &str) -> Result<Option<String>, ProviderDiag> {
-        Ok(self.string_or_empty(name)?.filter(|text| !text.is_empty()))
+        Ok(self.string_allowing_empty(name)?.filter(|text| !text.is_empty()))
     }
 
     pub(super) fn required(&mut self, name: &str) -> Result<String, ProviderDiag> {

@@ -44,7 +44,7 @@ pub(super) fn decode(mut arguments: Arguments<'_>, dialect: Dialect) -> Result<S
         bucket: arguments.required("bucket")?,
         key: arguments.required("key")?,
         workspace_key_prefix: arguments
-            .string_or_empty("workspace_key_prefix")?
+            .string_allowing_empty("workspace_key_prefix")?
             .unwrap_or_else(|| "env:".to_owned()),
         region: arguments.string("region")?,
         sts_region: arguments.string("sts_region")?,

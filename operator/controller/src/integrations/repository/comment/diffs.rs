@@ -13,7 +13,7 @@ use super::{
 
 /// A smaller share would show hardly any resource, so fewer diffs are shown instead.
 const MIN_SHARE_BYTES: usize = 1500;
-/// The space for the fence, and for the description of omitted blocks without its command.
+/// Bytes reserved for the Markdown code fence and the note about omitted blocks, excluding the note's command.
 const OVERHEAD_BYTES: usize = 300;
 const CLOSING: &str = "\n</details>\n";
 
