@@ -6,7 +6,7 @@ use ashlar_diag::{Diag, Diags};
 use ashlar_graph::{Graph, ReadyNode};
 use ashlar_plan::{FinalValues, Hooks, Mode, NoHooks, Op, Plan, StepId};
 use ashlar_port::Activity;
-use futures::future::{Fuse, FusedFuture, join};
+use futures::future::{BoxFuture, Fuse, FusedFuture, join};
 use futures::{FutureExt, StreamExt, select_biased, stream::FuturesUnordered};
 
 use crate::steps::{ApplyContext, StepResult};
@@ -22,6 +22,17 @@ pub async fn apply(inputs: Inputs<'_>) -> ApplyResult {
 
 /// Like [`apply`], for a plan that was created with these hooks.
 pub async fn apply_with_hooks(inputs: Inputs<'_>, hooks: &dyn Hooks) -> ApplyResult {
+    boxed_apply(inputs, hooks).await
+}
+
+/// An `async fn` is compiled in the crate that polls it, which may be optimized for size. Boxing compiles the apply in
+/// this crate instead.
+#[inline(never)]
+fn boxed_apply<'a>(inputs: Inputs<'a>, hooks: &'a dyn Hooks) -> BoxFuture<'a, ApplyResult> {
+    Box::pin(apply_and_save(inputs, hooks))
+}
+
+async fn apply_and_save(inputs: Inputs<'_>, hooks: &dyn Hooks) -> ApplyResult {
     let plan = inputs.plan;
     if plan.errored {
         let detail = "The plan is incomplete because planning failed. Fix the errors and create a new plan.";

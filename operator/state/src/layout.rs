@@ -24,6 +24,13 @@ pub(crate) fn compact(text: &str) -> Option<Vec<u8>> {
     Some(writer.out)
 }
 
+/// Whether JSON exceeds the nesting limit.
+pub(crate) fn is_too_deep(json: &[u8]) -> bool {
+    // Counting is much faster than parsing, and most objects have few brackets.
+    let brackets = json.iter().filter(|byte| matches!(byte, b'[' | b'{'));
+    brackets.count() > MAX_DEPTH && Writer::default().push(json).is_none()
+}
+
 /// Lays out JSON that arrives in pieces. A piece must not end inside a UTF-8 sequence.
 #[derive(Default)]
 struct Writer {
@@ -175,7 +182,7 @@ pub fn is_within_nesting_limit(value: &Value) -> bool {
         &*"]".repeat(ENCLOSING_LEVELS),
     ]
     .concat();
-    compact(&wrapped).is_some()
+    !is_too_deep(wrapped.as_bytes())
 }
 
 #[cfg(test)]
@@ -219,6 +226,33 @@ mod tests {
     fn deep_nesting_is_rejected() {
         assert!(compact(&"[".repeat(MAX_DEPTH)).is_some());
         assert!(compact(&"[".repeat(MAX_DEPTH + 1)).is_none());
+        assert!(!is_too_deep("[".repeat(MAX_DEPTH).as_bytes()));
+        assert!(is_too_deep("[".repeat(MAX_DEPTH + 1).as_bytes()));
+        for shallow in [
+            format!("[{}[]]", "{},".repeat(200)),
+            format!("\"{}\"", "[".repeat(200)),
+        ] {
+            assert!(!is_too_deep(shallow.as_bytes()));
+        }
+    }
+
+    #[test]
+    fn encoded_values_are_already_compact() {
+        let text = String::from_iter(
+            (0..=0xff)
+                .chain([0x2028, 0x2029, 0x20ac])
+                .filter_map(char::from_u32),
+        );
+        let items = Value::tuple(vec![
+            Value::string(&text),
+            Value::number(1_usize),
+            Value::bool(true),
+        ]);
+        let value = Value::object([(&*text, items)]);
+        for ty in [value.ty(), ashlar_value::Type::Dynamic] {
+            let json = json::encode(&value, &ty).unwrap();
+            assert_eq!(compact(std::str::from_utf8(&json).unwrap()), Some(json));
+        }
     }
 
     #[test]

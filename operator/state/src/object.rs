@@ -97,11 +97,13 @@ fn encode_identity(value: Option<&Value>, schema: &Schema) -> Result<Option<Iden
 fn encode(value: &Value, ty: &Type) -> Result<Arc<[u8]>, Diags> {
     let json = json::encode(value, ty)
         .map_err(|error| encode_error(format!("At {}: {}.", error.path, error.message)))?;
-    // The encoder always produces UTF-8, so only the nesting limit can cause an error.
-    let compact = std::str::from_utf8(&json).ok().and_then(layout::compact);
-    compact
-        .map(Arc::from)
-        .ok_or_else(|| encode_error("The value is nested too deeply to be stored in the state."))
+    if layout::is_too_deep(&json) {
+        return Err(encode_error(
+            "The value is nested too deeply to be stored in the state.",
+        ));
+    }
+    // The encoder's output is already in the compact layout.
+    Ok(json.into())
 }
 
 fn encode_error(detail: impl Into<String>) -> Diags {

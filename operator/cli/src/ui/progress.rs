@@ -249,7 +249,11 @@ fn id_prefix(id: &DisplayId) -> String {
 
 /// Replaces control characters, so that text from a provider cannot control the terminal or start a new line.
 fn sanitize(text: &str) -> String {
-    text.trim_end().replace(char::is_control, " ")
+    let text = text.trim_end();
+    if text.bytes().all(|byte| matches!(byte, b' '..=b'~')) {
+        return text.to_owned();
+    }
+    text.replace(char::is_control, " ")
 }
 
 fn verb(activity: Activity) -> &'static str {

@@ -17,6 +17,9 @@ pub fn normalize_null_blocks(schema: &Block, value: &Value) -> Value {
 }
 
 fn repair(node: Node<'_>, value: &Value) -> Value {
+    if matches!(node, Node::Block(block) if block.blocks.is_empty()) {
+        return value.clone();
+    }
     // The legacy SDK supports neither maps of blocks nor dynamic types.
     node.map(value, |_, child, item| match child {
         Node::Block(_) => repair(child, item),

@@ -5,6 +5,7 @@ use std::borrow::Cow;
 use ashlar_addr::AbsResource;
 use ashlar_diag::Diags;
 use ashlar_state::State;
+use futures::future::BoxFuture;
 
 use super::{
     assemble::{assemble_plan, schedule},
@@ -32,7 +33,18 @@ pub async fn plan(inputs: Inputs<'_>) -> PlanResult {
 }
 
 /// Like [`plan`], with hooks that its apply must also use.
-pub async fn plan_with_hooks(mut inputs: Inputs<'_>, hooks: &dyn Hooks) -> PlanResult {
+pub async fn plan_with_hooks(inputs: Inputs<'_>, hooks: &dyn Hooks) -> PlanResult {
+    boxed_plan(inputs, hooks).await
+}
+
+/// An `async fn` is compiled in the crate that polls it, which may be optimized for size. Boxing compiles the planner in
+/// this crate instead.
+#[inline(never)]
+fn boxed_plan<'a>(inputs: Inputs<'a>, hooks: &'a dyn Hooks) -> BoxFuture<'a, PlanResult> {
+    Box::pin(validate_and_plan(inputs, hooks))
+}
+
+async fn validate_and_plan(mut inputs: Inputs<'_>, hooks: &dyn Hooks) -> PlanResult {
     let without_plan = |diags| PlanResult {
         diags,
         ..PlanResult::default()

@@ -70,6 +70,8 @@ impl<'w, 'a> Collector<'w, 'a> {
 
     pub(super) fn merge(&mut self, node: &Node, upstream: &Upstream, visit: Visit) {
         let start = self.results.changes.len();
+        let changes = (visit.records.iter()).filter(|record| matches!(record, Record::Change(_)));
+        self.results.changes.reserve(changes.count());
         self.add(upstream, visit.records);
         if let Node::Orphan(resource) = node
             && self.results.changes[start..]

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use ashlar_addr::{ProviderConfig, ResourceInstance};
-use ashlar_config::{ResourceConfig, self_references};
+use ashlar_config::self_references;
 use ashlar_diag::Diags;
 use ashlar_state::Object;
 use ashlar_value::Value;
@@ -24,12 +24,15 @@ impl<'a> PlanWalk<'_, 'a> {
         &'i self,
         module: &Arc<ModuleValues<'a>>,
         address: ResourceInstance,
-        config: &'i ResourceConfig,
+        context: &ResourceContext<'i>,
         expansion: &Expansion,
     ) -> Result<Instance<'i, 'a>, Diags> {
+        let config = context.config;
         let (resource, declared) = (&address.resource, address.resource.config());
         let schema = self.engine.block_schema(&resource.resource, config)?;
-        into_result(self_references(&resource.resource, config, schema))?;
+        let errors =
+            (context.self_references).get_or_init(|| self_references(&resource.resource, config, schema));
+        into_result(errors.clone())?;
         let repetition = expansion.repetition(&address.key);
         let provider = self.engine.provider_of(config, module, &address, &repetition)?;
         Ok(Instance {
@@ -54,7 +57,7 @@ impl<'a> PlanWalk<'_, 'a> {
         expansion: &Expansion,
         records: &mut Vec<Record>,
     ) -> Result<(Value, Diags), Diags> {
-        let instance = self.instance(module, address, context.config, expansion)?;
+        let instance = self.instance(module, address, context, expansion)?;
         let address @ ResourceInstance { resource, key } = &instance.address;
         if resource.resource.mode == ashlar_addr::Mode::Data {
             return Box::pin(self.visit_data(&instance, context.upstream, records)).await;

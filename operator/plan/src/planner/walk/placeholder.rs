@@ -103,7 +103,7 @@ impl<'a> PlanWalk<'_, 'a> {
             .resource_schema(&provider.provider, &resource.resource)?;
         let ty = schema.block.ty();
         // There may be no instances, so errors are left to the plan that knows them.
-        let after = match self.instance(module, address.clone(), context.config, &Expansion::Unknown) {
+        let after = match self.instance(module, address.clone(), context, &Expansion::Unknown) {
             Ok(instance) => {
                 records.extend(self.trigger_warning(&instance, context.upstream));
                 preview(&instance).await.ok()

@@ -1,6 +1,6 @@
 //! Visits a managed resource or data source: expands it in each module instance, and combines the values of its instances.
 
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 
 use ashlar_addr::{AbsResource, ConfigResource, InstanceKey, ResourceInstance};
 use ashlar_config::ResourceConfig;
@@ -29,6 +29,8 @@ pub(super) struct ResourceContext<'r> {
     pub(super) config: &'r ResourceConfig,
     pub(super) imports: ImportTargets,
     pub(super) upstream: &'r Upstream,
+    /// The errors for references from the resource to itself. The first instance finds them, and each reports them.
+    pub(super) self_references: OnceLock<Diags>,
 }
 
 impl<'a> PlanWalk<'_, 'a> {
@@ -62,6 +64,7 @@ impl<'a> PlanWalk<'_, 'a> {
             config,
             imports,
             upstream,
+            self_references: OnceLock::new(),
         };
         let visits = addresses.iter().map(|(module, address)| async {
             let mut records = Vec::new();
