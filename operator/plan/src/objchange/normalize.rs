@@ -17,7 +17,10 @@ pub fn normalize_null_blocks(schema: &Block, value: &Value) -> Value {
 }
 
 fn repair(node: Node<'_>, value: &Value) -> Value {
-    if matches!(node, Node::Block(block) if block.blocks.is_empty()) {
+    if let (Node::Block(block), Some(entries)) = (node, value.as_entries())
+        && block.blocks.is_empty()
+        && entries.keys().eq(block.attributes.keys())
+    {
         return value.clone();
     }
     // The legacy SDK supports neither maps of blocks nor dynamic types.
