@@ -288,7 +288,20 @@ fn is_apply_cycle(diag: &Json) -> bool {
 }
 
 fn is_same_apply_cycle(want: &Json, have: &Json) -> bool {
-    is_apply_cycle(want) && cycle_resources(want) == cycle_resources(have)
+    is_apply_cycle(want)
+        && cycle_resources(want) == cycle_resources(have)
+        && deleted_instances(want) == deleted_instances(have)
+}
+
+/// The instances that the steps of a cycle delete, in the wording of either program.
+fn deleted_instances(diag: &Json) -> BTreeSet<&str> {
+    let deleted = summary(diag)
+        .into_iter()
+        .filter_map(|member| match member.strip_prefix("delete ") {
+            Some(object) => object.split(" deposed ").next(),
+            None => member.split_once(" (destroy").map(|(address, _)| address),
+        });
+    deleted.collect()
 }
 
 /// Marks a plan whose changes form a cycle as errored. Terraform fails, but saves such a plan as applyable.

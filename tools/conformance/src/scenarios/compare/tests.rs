@@ -200,6 +200,14 @@ fn a_cycle_of_apply_steps_must_have_the_same_resources() {
                 "/plan/diagnostics/0/summary",
                 json!("Cycle: delete x.b, update x.c"),
             ),
+            (
+                "/plan/diagnostics/0/summary",
+                json!("Cycle: delete x.b[1], update x.a[0]"),
+            ),
+            (
+                "/plan/diagnostics/0/summary",
+                json!("Cycle: update x.b, update x.a[0]"),
+            ),
             ("/plan/diagnostics/0/summary", json!("Cannot order x.a x.b")),
         ],
     );
