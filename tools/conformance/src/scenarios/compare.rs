@@ -319,7 +319,11 @@ fn errored_by_cycle(plan: &Json) -> Option<Json> {
 
 /// The addresses in the summary of a cycle, without their final instance keys.
 fn cycle_resources(diag: &Json) -> BTreeSet<&str> {
-    let words = summary(diag).into_iter().flat_map(|member| member.split(' '));
+    // Only Terraform orders a forgotten object like a destroyed one.
+    let members = summary(diag)
+        .into_iter()
+        .filter(|member| !member.ends_with(" (forget)"));
+    let words = members.flat_map(|member| member.split(' '));
     let addresses = words.filter(|word| word.contains('.') || *word == "Cycle");
     let unkeyed = addresses.map(|address| match address.rsplit_once('[') {
         Some((resource, _)) if address.ends_with(']') => resource,

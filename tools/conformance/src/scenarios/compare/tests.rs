@@ -190,7 +190,10 @@ fn a_cycle_of_apply_steps_must_have_the_same_resources() {
         json!({"plan": {"exit": 1, "diagnostics": diagnostics, "errored": errored, "applyable": !errored, "complete": !errored}})
     };
     check(
-        &cycle("x.a[0], x.a (expand), x.b (destroy deposed 0a1b2c3d)", false),
+        &cycle(
+            "x.a[0], x.a (expand), x.b (destroy deposed 0a1b2c3d), x.c (forget)",
+            false,
+        ),
         &cycle("delete x.b, update x.a[0]", true),
         &[Exception::ApplyCycle],
         &[
