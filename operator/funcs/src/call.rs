@@ -40,39 +40,52 @@ pub fn call_redacted(
     context: &dyn FunctionContext,
     inherited: Marks,
 ) -> Result<Value, Vec<FuncError>> {
-    check_arity(builtin, args.len()).map_err(|error| vec![error])?;
+    check_argument_count(builtin, args.len()).map_err(|error| vec![error])?;
     let values = convert_arguments(builtin, args, inherited)?;
     call_converted(builtin, values, context, inherited).map_err(|error| {
-        let error = normalize_error(builtin, error, args.len());
+        let error = drop_invalid_index(error, builtin, args.len());
         vec![with_arguments(error, builtin, args, inherited)]
     })
 }
 
-fn check_arity(builtin: &Builtin, count: usize) -> Result<(), FuncError> {
-    let expected = builtin.params.len();
-    if let Some(missing) = builtin.params.get(count) {
-        let qualifier = if builtin.variadic.is_some() {
-            "at least "
-        } else {
-            ""
-        };
-        return Err(FuncError {
-            fault: FuncErrorKind::TooFew,
-            arg: None,
-            message: format!(
-                "{} takes {qualifier}{expected} argument(s); {:?} is missing",
-                builtin.name, missing.name
-            ),
-        });
+fn check_argument_count(builtin: &Builtin, count: usize) -> Result<(), FuncError> {
+    let required = builtin.params.len();
+    let (fault, arg, advice) = match builtin.params.get(count..) {
+        Some([]) => return Ok(()),
+        Some(missing) => {
+            let names: Vec<&str> = missing.iter().map(|param| param.name).collect();
+            let advice = format!("add a value for {}", names.join(" and "));
+            (FuncErrorKind::TooFew, None, advice)
+        }
+        None if builtin.variadic.is_some() => return Ok(()),
+        None => {
+            let advice = match count - required {
+                1 => "remove the extra argument".to_owned(),
+                extra => format!("remove the {extra} extra arguments"),
+            };
+            (FuncErrorKind::TooMany, Some(required), advice)
+        }
+    };
+    let message = format!("the signature is {}; {advice}", signature(builtin));
+    Err(FuncError { fault, arg, message })
+}
+
+/// Formats the function's name and parameters, such as `format(format, args...)`.
+fn signature(builtin: &Builtin) -> String {
+    let positional = builtin.params.iter().map(|param| param.name.to_owned());
+    let variadic = builtin.variadic.map(|param| format!("{}...", param.name));
+    let names: Vec<String> = positional.chain(variadic).collect();
+    format!("{}({})", builtin.name, names.join(", "))
+}
+
+/// Keeps [`FuncError::arg`] below `count`. An implementation can name an argument that was not passed.
+fn drop_invalid_index(mut error: FuncError, builtin: &Builtin, count: usize) -> FuncError {
+    let dropped = error.arg.take_if(|index| *index >= count);
+    // Only a variadic function has a parameter at that index.
+    if dropped.is_some() && builtin.variadic.is_none() {
+        error.fault = FuncErrorKind::Call;
     }
-    if builtin.variadic.is_none() && count > expected {
-        return Err(FuncError {
-            fault: FuncErrorKind::TooMany,
-            arg: Some(expected),
-            message: format!("{} takes only {expected} argument(s)", builtin.name),
-        });
-    }
-    Ok(())
+    error
 }
 
 fn convert_arguments(
@@ -172,20 +185,6 @@ fn forced_outcome(builtin: &Builtin, index: usize, value: &Value) -> Option<Resu
     })
 }
 
-/// Removes an argument index that is out of range. If no parameter has that index either, the error becomes a call
-/// error.
-fn normalize_error(builtin: &Builtin, error: FuncError, count: usize) -> FuncError {
-    match error.arg {
-        Some(index) if builtin.param(index).is_none() => FuncError {
-            fault: FuncErrorKind::Call,
-            arg: None,
-            ..error
-        },
-        Some(index) if index >= count => FuncError { arg: None, ..error },
-        _ => error,
-    }
-}
-
 /// Appends the arguments that the message does not already quote.
 fn with_arguments(mut error: FuncError, builtin: &Builtin, args: &[Value], inherited: Marks) -> FuncError {
     let listed: Vec<String> = args
@@ -209,4 +208,130 @@ fn with_arguments(mut error: FuncError, builtin: &Builtin, args: &[Value], inher
         error.message = format!("{} ({})", error.message, listed.join(", "));
     }
     error
+}
+
+#[cfg(test)]
+mod tests {
+    use ashlar_value::Type;
+
+    use super::*;
+    use crate::{
+        EmptyContext,
+        builtin::{PURE, number, text},
+    };
+
+    const NULLARY: Builtin = Builtin {
+        name: "f",
+        code: Code::Run(|_| Ok(Value::bool(true))),
+        ..PURE
+    };
+    const FIXED: Builtin = Builtin {
+        params: &[number("a"), number("b")],
+        ..NULLARY
+    };
+    const VARIADIC: Builtin = Builtin {
+        variadic: Some(number("rest")),
+        ..FIXED
+    };
+
+    fn error(fault: FuncErrorKind, arg: Option<usize>, message: &str) -> FuncError {
+        let message = message.to_owned();
+        FuncError { fault, arg, message }
+    }
+
+    /// Passes arguments that fail conversion, so the count must be checked first.
+    fn count_errors(builtin: &Builtin, count: usize) -> Vec<FuncError> {
+        call(builtin, &vec![Value::string("secret"); count], &EmptyContext).unwrap_err()
+    }
+
+    /// Calls a function of one positional parameter with `count` arguments.
+    fn run_errors(code: Code, variadic: bool, count: usize) -> Vec<FuncError> {
+        const UNARY: Builtin = Builtin {
+            // Messages do not list this function's string arguments.
+            name: "jsondecode",
+            params: &[text("a")],
+            ..PURE
+        };
+        let builtin = Builtin {
+            variadic: variadic.then_some(text("rest")),
+            code,
+            ..UNARY
+        };
+        call(&builtin, &vec![Value::string("x"); count], &EmptyContext).unwrap_err()
+    }
+
+    #[test]
+    fn acceptable_counts_run_the_function() {
+        for (builtin, count) in [(NULLARY, 0), (FIXED, 2), (VARIADIC, 2), (VARIADIC, 5)] {
+            let result = call(&builtin, &vec![Value::number(1); count], &EmptyContext);
+            assert_eq!(result, Ok(Value::bool(true)), "{count} arguments");
+        }
+    }
+
+    #[test]
+    fn too_few_arguments_name_the_missing_parameters() {
+        for (builtin, count, message) in [
+            (FIXED, 0, "the signature is f(a, b); add a value for a and b"),
+            (FIXED, 1, "the signature is f(a, b); add a value for b"),
+            (
+                VARIADIC,
+                1,
+                "the signature is f(a, b, rest...); add a value for b",
+            ),
+        ] {
+            let expected = error(FuncErrorKind::TooFew, None, message);
+            assert_eq!(count_errors(&builtin, count), [expected]);
+        }
+    }
+
+    #[test]
+    fn too_many_arguments_are_reported_at_the_first_extra_one() {
+        for (builtin, count, index, message) in [
+            (NULLARY, 1, 0, "the signature is f(); remove the extra argument"),
+            (FIXED, 3, 2, "the signature is f(a, b); remove the extra argument"),
+            (
+                FIXED,
+                5,
+                2,
+                "the signature is f(a, b); remove the 3 extra arguments",
+            ),
+        ] {
+            let expected = error(FuncErrorKind::TooMany, Some(index), message);
+            assert_eq!(count_errors(&builtin, count), [expected]);
+        }
+    }
+
+    #[test]
+    fn index_of_an_omitted_argument_is_dropped() {
+        let code = Code::Run(|args| Err(FuncError::argument(args.len(), "invalid")));
+        for (variadic, count, fault) in [
+            (false, 1, FuncErrorKind::Call),
+            (true, 1, FuncErrorKind::Argument),
+            (true, 3, FuncErrorKind::Argument),
+        ] {
+            assert_eq!(run_errors(code, variadic, count), [error(fault, None, "invalid")]);
+        }
+    }
+
+    #[test]
+    fn index_from_a_type_rule_is_also_checked() {
+        let builtin = Builtin {
+            result: TypeRule::By(|_| Err(FuncError::argument(7, "invalid"))),
+            ..FIXED
+        };
+        let args = [Value::unknown(Type::Number), Value::number(1)];
+        let expected = FuncError::call("invalid (a is (known after apply), b is 1)");
+        assert_eq!(call(&builtin, &args, &EmptyContext), Err(vec![expected]));
+    }
+
+    #[test]
+    fn other_errors_are_unchanged() {
+        let last_argument = Code::Run(|args| Err(FuncError::argument(args.len() - 1, "invalid")));
+        let memory = Code::Run(|_| Err(FuncError::memory()));
+        for (variadic, count) in [(false, 1), (true, 3)] {
+            let expected = FuncError::argument(count - 1, "invalid");
+            assert_eq!(run_errors(last_argument, variadic, count), [expected]);
+            assert_eq!(run_errors(memory, variadic, count), [FuncError::memory()]);
+        }
+    }
 }
