@@ -61,7 +61,7 @@ fn length(decoder: &mut Decoder<'_>) -> Decoded<u64> {
 fn bound(decoder: &mut Decoder<'_>) -> Decoded<Bound> {
     let pair = decoder.value(&Type::tuple([Type::Number, Type::Bool]), 0)?;
     let Some([limit, inclusive]) = pair.as_items() else {
-        return Err("a bound must be a [number, bool] array".into());
+        return Err("a numeric bound needs two elements: its value, and whether it is inclusive".into());
     };
     let members = limit.as_number().cloned().zip(inclusive.as_bool());
     let (value, inclusive) = members.ok_or("a bound must consist of a known number and a known bool")?;
