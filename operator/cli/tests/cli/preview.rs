@@ -171,7 +171,7 @@ items:
               + null,
             ]
 
-        Applying this plan saves the new output values in the state and does not modify infrastructure.
+        Only outputs change. No resource is affected.
     "#]]
     .assert_eq(&project.plan("-f - -f more.yaml", 0));
 }

@@ -13,13 +13,15 @@ use super::action::Action;
 const HEADING: &str = "  # ";
 const ENTRY_OVERHEAD_BYTES: usize = 200;
 /// The starts of paragraphs whose content a review shows in another form. Any other text is shown as a note.
-const REDUNDANT: [&str; 9] = [
+const REDUNDANT: [&str; 10] = [
     "This plan uses the following symbols:",
     "Ashlar will perform the following actions:",
     "Plan: ",
     "Caused by ",
     "All changes are caused by ",
     "Note: Objects have changed outside",
+    "Drift found during the refresh:",
+    // Plans stored by earlier releases have this line instead.
     "The following objects have drifted",
     "The plan below may revert",
     "─",
@@ -278,6 +280,30 @@ Note: This is a partial plan.
 Caused by drift:
   a.b
 "#;
+
+    #[test]
+    fn current_and_earlier_drift_sections_are_recognized() {
+        for introduction in [
+            "Drift found during the refresh:",
+            "The following objects have drifted since the last apply, which may affect this plan:",
+        ] {
+            let entry = "  # a.b has changed\n  ~ resource \"a\" \"b\" {\n    }";
+            let outputs = "Changes to Outputs:\n  + id = 1";
+            let paragraphs = [
+                "Note: Objects have changed outside of Ashlar",
+                introduction,
+                entry,
+                "The plan below may revert these changes.",
+                "───",
+                outputs,
+            ];
+            let text = paragraphs.join("\n\n") + "\n";
+            let list = ChangeList::of(PlanReview::default().prepend_to(&text, json!({}))).unwrap();
+            let bodies = list.entries.iter().map(|entry| list.body(entry));
+            assert_eq!(Vec::from_iter(bodies), [entry]);
+            assert_eq!(list.notes, outputs);
+        }
+    }
 
     #[test]
     fn entries_are_classified_and_destructions_come_first() {

@@ -1,11 +1,10 @@
 //! Renders action invocations with their configuration.
 
-use std::fmt::Write as _;
-
 use super::{
     compare,
     layout::{self, View},
     painter::Painter,
+    writer::Writer,
 };
 use crate::{Change, Invocation, Plan, Schemas, render::show::action_schema_of};
 
@@ -15,7 +14,7 @@ pub(super) fn write_triggered(
     change: &Change,
     schemas: &Schemas,
     painter: Painter,
-    out: &mut String,
+    out: &mut Writer<'_>,
 ) {
     if change.deposed.is_some() {
         return;
@@ -31,7 +30,7 @@ pub(super) fn write_triggered(
     for (timing, group) in [("before", before), ("after", after)] {
         if !group.is_empty() {
             let title = format!("# These actions run one by one {timing} the change:");
-            let _ = writeln!(out, "\n    {}", painter.bold(&title));
+            out.paragraph(&format!("    {}", painter.bold(&title)));
         }
         for invocation in group {
             write_block(invocation, schemas, painter, out);
@@ -39,32 +38,31 @@ pub(super) fn write_triggered(
     }
 }
 
-/// Renders the actions that the user invokes directly.
-pub(super) fn render_direct(plan: &Plan, schemas: &Schemas, painter: Painter) -> String {
-    let mut out = String::new();
+/// Writes the actions that the user invokes directly.
+pub(super) fn write_direct(plan: &Plan, schemas: &Schemas, painter: Painter, out: &mut Writer<'_>) {
     for invocation in &plan.invocations {
         if invocation.trigger.is_none() {
             let address = painter.bold(&invocation.action.to_string());
-            let _ = writeln!(out, "\n  # {address} will be invoked");
-            write_block(invocation, schemas, painter, &mut out);
+            out.paragraph(&format!("  # {address} will be invoked"));
+            write_block(invocation, schemas, painter, out);
         }
     }
-    out
 }
 
-fn write_block(invocation: &Invocation, schemas: &Schemas, painter: Painter, out: &mut String) {
+fn write_block(invocation: &Invocation, schemas: &Schemas, painter: Painter, out: &mut Writer<'_>) {
     let Invocation { action, config, .. } = invocation;
-    let _ = writeln!(out, "    action \"{}\" \"{}\" {{", action.kind, action.name);
+    out.lines(&format!(
+        "    action \"{}\" \"{}\" {{\n",
+        action.kind, action.name
+    ));
     match action_schema_of(invocation, schemas) {
-        None => {
-            out.push_str("        # (configuration hidden because the provider schema is not available)\n")
-        }
+        None => out.lines("        # (configuration hidden because the provider schema is not available)\n"),
         Some(_) if config.is_null() => {}
         Some(schema) => {
             let node = compare::objects([None, Some(config)], schema, &[]);
             let value = layout::print(&node, View::Plain(2), painter);
-            let _ = writeln!(out, "        config {value}");
+            out.lines(&format!("        config {value}\n"));
         }
     }
-    out.push_str("    }\n");
+    out.lines("    }\n");
 }

@@ -3,76 +3,71 @@
 //! A refresh-only plan shows all drift. Other plans show drift in the attributes that planned changes refer to, and
 //! deleted objects that would otherwise leave the state without being mentioned.
 
-use std::{
-    collections::{HashMap, HashSet},
-    fmt::Write as _,
-};
+use std::collections::{HashMap, HashSet};
 
 use ashlar_config::Tree;
 use serde_json::Value as Json;
 
 use super::{
-    compare,
+    content,
     node::Node,
+    note,
     painter::Painter,
     resource::{self, Origin},
+    visible_changes,
+    writer::Writer,
 };
-use crate::{
-    Action, Change, Mode, Plan, Schemas,
-    model::schema_of,
-    render::show::{is_visible, relevant},
-};
+use crate::{Action, Change, Mode, Plan, Schemas, render::show::relevant};
 
-const SEPARATOR_WIDTH: usize = 77;
+/// The width of the line between the drift and the planned changes.
+const RULE_COLUMNS: usize = 77;
 
-/// Writes the drift section and returns whether there is one.
+/// Writes the drift section, and returns whether there is one.
 pub(super) fn write(
     plan: &Plan,
     config: Option<&Tree>,
     schemas: &Schemas,
     plan_is_empty: bool,
     painter: Painter,
-    out: &mut String,
+    out: &mut Writer<'_>,
 ) -> bool {
-    let drifted = select(plan, config, schemas, plan_is_empty);
-    if drifted.is_empty() {
+    // Avoids the analysis of references in `select`.
+    if plan.drift.is_empty() {
         return false;
     }
-    let label = painter.bold_cyan("Note:");
-    let title = painter.bold("Objects have changed outside of Ashlar");
-    let _ = writeln!(out, "\n{label} {title}\n");
-    out.push_str("The following objects have drifted since the last apply, which may affect this plan:\n");
-    for (change, diff) in drifted {
-        out.push_str(&resource::render(change, diff.as_ref(), Origin::Drift, painter));
+    let title = note("Objects have changed outside of Ashlar", painter);
+    let objects = select(plan, config, schemas, plan_is_empty)
+        .map(|(change, diff)| resource::render(change, diff.as_ref(), Origin::Drift, painter));
+    let is_shown = out.section(&format!("{title}\n\nDrift found during the refresh:"), objects);
+    if is_shown {
+        out.paragraph(advice(plan.options.mode, plan_is_empty));
+        if !plan_is_empty {
+            out.paragraph(&"─".repeat(RULE_COLUMNS));
+        }
     }
-    let _ = writeln!(out, "\n{}", advice(plan, plan_is_empty));
-    if !plan_is_empty {
-        let _ = writeln!(out, "\n{}", "─".repeat(SEPARATOR_WIDTH));
-    }
-    true
+    is_shown
 }
 
-/// Explains how applying the plan affects the drifted objects.
-fn advice(plan: &Plan, plan_is_empty: bool) -> &'static str {
-    if plan.options.mode == Mode::RefreshOnly {
-        "This refresh-only plan does not modify infrastructure. Apply it to record these changes in the state."
-    } else if plan_is_empty {
-        "Applying this plan removes these objects from the state."
-    } else {
-        "The plan below may revert these changes. To keep them, update the configuration or add the \
-         attributes to ignore_changes."
+fn advice(mode: Mode, plan_is_empty: bool) -> &'static str {
+    match (mode, plan_is_empty) {
+        (Mode::RefreshOnly, _) => {
+            "To store the refreshed values, apply this plan. Only the state is written."
+        }
+        (_, true) => "Applying this plan removes these objects from the state.",
+        (_, false) => {
+            "The plan below may revert these changes. To keep them, update the configuration or add the \
+             attributes to ignore_changes."
+        }
     }
 }
 
+/// The drifted objects to show, with their diffs. Each object is compared only when the iterator reaches it.
 fn select<'p>(
     plan: &'p Plan,
     config: Option<&Tree>,
     schemas: &Schemas,
     plan_is_empty: bool,
-) -> Vec<(&'p Change, Option<Node>)> {
-    if plan.drift.is_empty() {
-        return Vec::new();
-    }
+) -> impl Iterator<Item = (&'p Change, Option<Node>)> {
     let mut paths: HashMap<String, Vec<Json>> = HashMap::new();
     for (address, path) in config
         .into_iter()
@@ -80,14 +75,11 @@ fn select<'p>(
     {
         paths.entry(address).or_default().push(path);
     }
-    let planned: HashSet<_> = plan
-        .changes
-        .iter()
-        .filter(|change| is_visible(change))
+    let planned: HashSet<_> = visible_changes(plan)
         .map(|change| (&change.address, change.deposed))
         .collect();
-    let shown = |change: &'p Change| {
-        let mut diff = schema_of(change, schemas).map(|schema| compare::change(change, &schema.block));
+    let shown = move |change: &'p Change| {
+        let mut diff = content(change, schemas);
         let is_shown = match change.action {
             action if plan.options.mode == Mode::RefreshOnly => {
                 action != Action::NoOp || change.previous_address.is_some()
@@ -108,7 +100,7 @@ fn select<'p>(
         };
         is_shown.then_some((change, diff))
     };
-    plan.drift.iter().filter_map(shown).collect()
+    plan.drift.iter().filter_map(shown)
 }
 
 #[cfg(test)]
@@ -132,7 +124,7 @@ mod tests {
             (r#"["zone", "z", "via"]"#, ""),
         ] {
             let path: Vec<Json> = serde_json::from_str(path).unwrap();
-            let mut diff = compare::change(&change, &schema_of(&change, &schemas).unwrap().block);
+            let mut diff = content(&change, &schemas).unwrap();
             assert_eq!(diff.restrict(&[&path]), !expected.is_empty(), "{path:?}");
             assert_eq!(Vec::from_iter(diff.changed_names()).join(" "), expected);
         }

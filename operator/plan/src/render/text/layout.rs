@@ -313,17 +313,16 @@ impl Page {
         } = node.form
         {
             let effect = match warning.becomes_sensitive {
-                true => "become sensitive and will be hidden",
-                false => "no longer be sensitive and will be visible",
+                true => "added; later plans hide",
+                false => "removed; later plans show",
             };
             let title = self.painter.yellow("Warning");
             self.line(
                 level,
                 Sign::Same,
-                &format!("# {title}: this value will {effect} after apply"),
+                &format!("# {title}: sensitivity {effect} this value"),
             );
-            self.out
-                .extend(warning.same_value.then_some("; the value is unchanged"));
+            self.out.extend(warning.same_value.then_some(" (same value)"));
         }
     }
 }

@@ -12,6 +12,7 @@ mod painter;
 mod pairing;
 mod resource;
 mod stored;
+mod writer;
 
 use std::{collections::BTreeSet, fmt::Write as _};
 
@@ -22,15 +23,12 @@ use ashlar_eval::format_value;
 use ashlar_state::State;
 use ashlar_value::{Marks, Value, schema::Schema};
 
-use self::{layout::View, painter::Painter, resource::Origin};
+use self::{layout::View, node::Node, painter::Painter, resource::Origin, writer::Writer};
 use crate::{
     Action, Change, Mode, OutputChange, Plan, Schemas,
     model::schema_of,
     render::show::{Counts, is_visible},
 };
-
-/// The size at which [`render_streamed`] passes on its text.
-const PIECE_BYTES: usize = 64 << 10;
 
 /// The legend, in Terraform's order.
 const LEGEND: [(Action, &str); 8] = [
@@ -57,7 +55,8 @@ pub fn render_with_config(plan: &Plan, config: Option<&Tree>, schemas: &Schemas,
     text
 }
 
-/// Like [`render_with_config`], but passes the text to `sink` in pieces that consist of whole lines.
+/// Like [`render_with_config`], but passes the text to `sink` in pieces of whole lines, about 64 KiB each.
+/// Each change is rendered as it is written, so the whole text is never in memory.
 pub fn render_streamed(
     plan: &Plan,
     config: Option<&Tree>,
@@ -66,81 +65,97 @@ pub fn render_streamed(
     sink: &mut dyn FnMut(&str),
 ) {
     let painter = Painter(style);
-    let changes: Vec<_> = plan.changes.iter().filter(|change| is_visible(change)).collect();
-    let legend: String = LEGEND
-        .iter()
-        .filter(|(action, _)| changes.iter().any(|change| change.action == *action))
-        .map(|(action, text)| format!("{} {text}\n", painter.action(*action)))
-        .collect();
-    let outputs = output_changes(plan, painter);
-    let has_work = !changes.is_empty() || !plan.invocations.is_empty();
-    let is_empty = !has_work && outputs.is_empty();
+    let out = &mut Writer::new(sink);
+    let mut outputs = output_changes(plan, painter).peekable();
+    let has_actions = plan.changes.iter().any(is_visible) || !plan.invocations.is_empty();
+    let is_empty = !has_actions && outputs.peek().is_none();
 
-    let mut out = String::new();
-    let shows_drift = drift::write(plan, config, schemas, is_empty, painter, &mut out);
-    if is_empty && let Some(text) = explain_empty(plan, shows_drift, painter) {
-        let _ = writeln!(out, "\n{text}");
+    let shows_drift = drift::write(plan, config, schemas, is_empty, painter, out);
+    if is_empty && let Some(status) = empty_status(plan, shows_drift, painter) {
+        out.paragraph(&status);
     }
-    if !legend.is_empty() {
-        out.extend(["\nThis plan uses the following symbols:\n", &legend]);
+    let has_legend = out.section("This plan uses the following symbols:", legend(plan, painter));
+    if has_actions {
+        write_actions(plan, schemas, painter, out);
     }
-    if has_work {
-        out.push_str(match plan.errored {
-            true => "\nPlanning stopped at an error. The partial plan has these actions:\n",
-            false => "\nAshlar will perform the following actions:\n",
-        });
-        for change in changes {
-            let content = schema_of(change, schemas).map(|schema| compare::change(change, &schema.block));
-            out.push_str(&resource::render(change, content.as_ref(), Origin::Plan, painter));
-            action::write_triggered(plan, change, schemas, painter, &mut out);
-            if out.len() >= PIECE_BYTES {
-                sink(&out);
-                out.clear();
-            }
-        }
-        out.push_str(&action::render_direct(plan, schemas, painter));
-        let _ = writeln!(out, "\n{} {}", painter.bold("Plan:"), Counts::of(plan));
+    let shows_outputs = out.section("Changes to Outputs:", outputs);
+    if shows_outputs && !has_legend && !plan.errored {
+        out.paragraph("Only outputs change. No resource is affected.");
     }
-    if !outputs.is_empty() {
-        out.extend(["\nChanges to Outputs:\n", &outputs]);
-        if legend.is_empty() && !plan.errored {
-            out.push_str("\nApplying this plan saves the new output values in the state ");
-            out.push_str("and does not modify infrastructure.\n");
-        }
-    }
-    write_deferred(plan, painter, &mut out);
-    sink(&out);
+    // A diff would suggest that approving this plan also approves the deferred changes.
+    let deferred = plan.deferred.iter().map(|change| format!("  # {change}\n"));
+    let title = note("This is a partial plan. Deferred until a later plan:", painter);
+    out.section(&format!("{title}\n"), deferred);
+    out.flush();
 }
 
-/// Says why a plan has no changes, unless the drift section does.
-fn explain_empty(plan: &Plan, shows_drift: bool, painter: Painter) -> Option<String> {
-    let (headline, detail) = match plan.options.mode {
-        _ if plan.errored => {
-            return Some(painter.markup("!Planning failed.! *See the errors for the cause.*"));
-        }
+fn note(text: &str, painter: Painter) -> String {
+    format!("{} {}", painter.bold_cyan("Note:"), painter.bold(text))
+}
+
+/// Explains why a plan is empty. `None` if the drift section is the whole result.
+fn empty_status(plan: &Plan, shows_drift: bool, painter: Painter) -> Option<String> {
+    let no_changes = |headline: &str, detail: &str| {
+        let (title, headline) = (painter.bold_green("No changes."), painter.bold(headline));
+        format!("{title} {headline}\n\n{detail}")
+    };
+    Some(match plan.options.mode {
+        _ if plan.errored => painter.markup("!Planning failed.! *See the errors for the cause.*"),
         Mode::RefreshOnly if shows_drift => return None,
-        _ if !plan.deferred.is_empty() => return Some(painter.bold("No changes can be made yet.")),
-        Mode::Destroy => (
+        _ if !plan.deferred.is_empty() => painter.bold("No changes can be made yet."),
+        Mode::Destroy => no_changes(
             "No objects need to be destroyed.",
             "The selected part of the state has no managed objects.",
         ),
-        Mode::Normal => (
+        Mode::Normal => no_changes(
             "Your infrastructure matches the configuration.",
-            "Ashlar found no differences between the configuration and the managed resources.",
+            "Every managed resource is up to date.",
         ),
-        Mode::RefreshOnly => (
+        Mode::RefreshOnly => no_changes(
             "Your infrastructure still matches the configuration.",
             "No drift was detected since the last apply.",
         ),
-    };
-    let title = painter.bold_green("No changes.");
-    Some(format!("{title} {}\n\n{detail}", painter.bold(headline)))
+    })
 }
 
-/// The lines of the changed outputs.
-fn output_changes(plan: &Plan, painter: Painter) -> String {
+fn visible_changes(plan: &Plan) -> impl Iterator<Item = &Change> {
+    plan.changes.iter().filter(|change| is_visible(change))
+}
+
+/// The lines that explain the symbols of the visible changes.
+fn legend(plan: &Plan, painter: Painter) -> impl Iterator<Item = String> {
+    let used: BTreeSet<_> = visible_changes(plan).map(|change| change.action).collect();
+    LEGEND
+        .into_iter()
+        .filter(move |(action, _)| used.contains(action))
+        .map(move |(action, text)| format!("{} {text}\n", painter.action(action)))
+}
+
+/// Writes the resource changes, the action invocations and their counts.
+fn write_actions(plan: &Plan, schemas: &Schemas, painter: Painter, out: &mut Writer<'_>) {
+    out.paragraph(if plan.errored {
+        "Planning stopped at an error. The partial plan has these actions:"
+    } else {
+        "Ashlar will perform the following actions:"
+    });
+    for change in visible_changes(plan) {
+        let content = content(change, schemas);
+        out.lines(&resource::render(change, content.as_ref(), Origin::Plan, painter));
+        action::write_triggered(plan, change, schemas, painter, out);
+    }
+    action::write_direct(plan, schemas, painter, out);
+    out.paragraph(&format!("{} {}", painter.bold("Plan:"), Counts::of(plan)));
+}
+
+/// Compares the two sides of a change. `None` if there is no schema.
+fn content(change: &Change, schemas: &Schemas) -> Option<Node> {
+    schema_of(change, schemas).map(|schema| compare::change(change, &schema.block))
+}
+
+/// The lines of each changed output.
+fn output_changes(plan: &Plan, painter: Painter) -> impl Iterator<Item = String> {
     let width = layout::width(plan.outputs.keys().map(|name| layout::name(name)));
-    let line = |name: &str, change: &OutputChange| {
+    let line = move |name: &str, change: &OutputChange| {
         let old = output_value(&change.before, change.sensitive.0);
         let new = output_value(&change.after, change.sensitive.1);
         let node = compare::values(match change.action {
@@ -159,30 +174,13 @@ fn output_changes(plan: &Plan, painter: Painter) -> String {
     };
     plan.outputs
         .iter()
-        .filter_map(|(name, change)| line(name, change))
-        .collect()
+        .filter_map(move |(name, change)| line(name, change))
 }
 
 /// Restores the mark of an output, which plans and states store separately.
 fn output_value(value: &Value, sensitive: bool) -> Value {
     let marks = if sensitive { Marks::SENSITIVE } else { Marks::NONE };
     value.clone().with_marks(marks)
-}
-
-/// Lists deferred changes, one per line. A diff would suggest that approving this plan approves them too.
-fn write_deferred(plan: &Plan, painter: Painter, out: &mut String) {
-    if plan.deferred.is_empty() {
-        return;
-    }
-    let _ = writeln!(
-        out,
-        "\n{} {}\n",
-        painter.bold_cyan("Note:"),
-        painter.bold("This is a partial plan. The following changes are deferred:")
-    );
-    for deferred in &plan.deferred {
-        let _ = writeln!(out, "  # {deferred}");
-    }
 }
 
 /// Renders the root outputs as `name = value`, and hides sensitive values. Empty if there are none.

@@ -524,10 +524,10 @@ fn sensitive_values_are_hidden_and_sensitivity_changes_warn() {
               ~ resource "kiln_pot" "a" {
                     id     = "1"
                   ~ labels = (sensitive value)
-                    # Warning: this value will no longer be sensitive and will be visible after apply; the value is unchanged
+                    # Warning: sensitivity removed; later plans show this value (same value)
                   ~ note   = (sensitive value)
                   ~ secret = (sensitive value)
-                    # Warning: this value will become sensitive and will be hidden after apply; the value is unchanged
+                    # Warning: sensitivity added; later plans hide this value (same value)
                   ~ size   = (sensitive value)
                     # (1 unchanged attribute hidden)
 

@@ -7,7 +7,7 @@ use ashlar_state::OutputState;
 use ashlar_value::{Type, json};
 
 use super::*;
-use crate::Invocation;
+use crate::{DeferredChange, DeferredReason, Invocation};
 
 fn output(action: Action, before: &str, after: &str, sensitive: (bool, bool)) -> OutputChange {
     let value = |text: &str| json::decode_implied(text.as_bytes()).unwrap();
@@ -84,7 +84,7 @@ fn output_changes_are_shown() {
               ~ shown   = (sensitive value)
               + unknown = (known after apply)
 
-            Applying this plan saves the new output values in the state and does not modify infrastructure.
+            Only outputs change. No resource is affected.
         "#]],
     );
 }
@@ -105,7 +105,7 @@ fn drift_is_shown_only_if_relevant() {
 
             No changes. Your infrastructure matches the configuration.
 
-            Ashlar found no differences between the configuration and the managed resources.
+            Every managed resource is up to date.
         "#]],
     );
     empty.options.mode = Mode::RefreshOnly;
@@ -118,7 +118,7 @@ fn drift_is_shown_only_if_relevant() {
 
             Note: Objects have changed outside of Ashlar
 
-            The following objects have drifted since the last apply, which may affect this plan:
+            Drift found during the refresh:
 
               # kiln_pot.a has changed
               ~ resource "kiln_pot" "a" {
@@ -133,7 +133,7 @@ fn drift_is_shown_only_if_relevant() {
                   - key_wo = (write-only attribute) -> null
                 }
 
-            This refresh-only plan does not modify infrastructure. Apply it to record these changes in the state.
+            To store the refreshed values, apply this plan. Only the state is written.
         "#]],
     );
     let mut with_changes = plan(vec![change(
@@ -170,6 +170,81 @@ fn empty_and_failed_plans_have_a_message() {
         Planning failed. See the errors for the cause.
     "#]],
     );
+}
+
+fn plain(plan: &Plan) -> String {
+    render(plan, &schemas(), Style::Plain)
+}
+
+fn deleted_pot() -> Change {
+    change("kiln_pot.b", Action::Delete, r#"{"id": "2"}"#, "")
+}
+
+#[test]
+fn drift_advice_depends_on_the_rest_of_the_plan() {
+    let mut drifted = plan(Vec::new());
+    drifted.drift = vec![deleted_pot()];
+    let text = plain(&drifted);
+    let advice = "    }\n\nApplying this plan removes these objects from the state.\n\nNo changes. ";
+    assert!(text.contains(advice), "{text}");
+
+    drifted.changes = vec![change("kiln_pot.a", Action::Create, "", "{}")];
+    let text = plain(&drifted);
+    let advice = format!(
+        "    }}\n\nThe plan below may revert these changes. To keep them, update the configuration or add the \
+         attributes to ignore_changes.\n\n{}\n\nThis plan uses",
+        "─".repeat(77)
+    );
+    assert!(text.contains(&advice), "{text}");
+}
+
+#[test]
+fn status_prefers_errors_then_drift_then_deferrals() {
+    let mut empty = plan(Vec::new());
+    empty.options.mode = Mode::RefreshOnly;
+    assert_eq!(
+        plain(&empty),
+        "\nNo changes. Your infrastructure still matches the configuration.\n\n\
+         No drift was detected since the last apply.\n"
+    );
+
+    empty.deferred = vec![DeferredChange {
+        reason: DeferredReason::DeferredPrereq,
+        change: change("kiln_pot.a", Action::Create, "", FULL),
+    }];
+    let deferred = "\nNote: This is a partial plan. Deferred until a later plan:\n\n  \
+                    # kiln_pot.a is deferred: it depends on another deferred change\n";
+    assert_eq!(
+        plain(&empty),
+        format!("\nNo changes can be made yet.\n{deferred}")
+    );
+
+    empty.drift = vec![deleted_pot()];
+    let text = plain(&empty);
+    assert!(
+        text.ends_with(&format!("Only the state is written.\n{deferred}")),
+        "{text}"
+    );
+
+    empty.errored = true;
+    let text = plain(&empty);
+    assert!(
+        text.ends_with(&format!("See the errors for the cause.\n{deferred}")),
+        "{text}"
+    );
+}
+
+#[test]
+fn outputs_have_no_remark_after_a_legend_or_an_error() {
+    let mut failed = plan(Vec::new());
+    failed.errored = true;
+    for mut plan in [failed, plan(vec![deleted_pot()])] {
+        let added = output(Action::Create, "null", "1", (false, false));
+        plan.outputs.insert("a".into(), added);
+        let text = plain(&plan);
+        assert!(text.ends_with("\nChanges to Outputs:\n  + a = 1\n"), "{text}");
+        assert!(!text.contains("Planning failed"), "{text}");
+    }
 }
 
 #[test]
