@@ -48,6 +48,8 @@ pub struct RemotePackage {
     pub folder: Arc<str>,
 }
 
+const ESCAPING_SUBDIRECTORY: &str = "too many \"..\" segments after // lead above the package root";
+
 /// The reason that a module source is invalid.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum SourceError {
@@ -131,7 +133,7 @@ fn leaves_directory(path: &str) -> bool {
 fn registry(text: &str) -> Result<RegistryModule, String> {
     let (package, subdirectory) = split_subdirectory(text);
     let (host, names, system) = match Vec::from_iter(package.split('/'))[..] {
-        _ if leaves_directory(&subdirectory) => Err("the subdirectory is outside the module package"),
+        _ if leaves_directory(&subdirectory) => Err(ESCAPING_SUBDIRECTORY),
         [namespace, name, system] => Ok(("registry.terraform.io", [namespace, name], system)),
         [host, namespace, name, system] => Ok((host, [namespace, name], system)),
         _ => Err("the address does not have the form [HOST/]NAMESPACE/NAME/SYSTEM"),
@@ -188,9 +190,7 @@ fn remote(text: &str) -> Result<RemotePackage, SourceError> {
     let (path, query) = location.split_at(location.find('?').unwrap_or(location.len()));
     let segments: Vec<&str> = path.split('/').collect();
     let (implied, address) = match segments[..] {
-        _ if leaves_directory(&subdirectory) => {
-            return malformed("the subdirectory is outside the module package");
-        }
+        _ if leaves_directory(&subdirectory) => return malformed(ESCAPING_SUBDIRECTORY),
         _ if location.is_empty() => return malformed("it is empty"),
         _ if let Some((scheme, rest)) = location.split_once("://") => {
             if rest.is_empty() || !scheme.starts_with(|c: char| c.is_ascii_alphabetic()) {
@@ -280,7 +280,7 @@ mod tests {
         );
         check("https://host.test/m.zip", false, Ok("https://host.test/m.zip"));
         check("/abs/m", false, Ok("file:///abs/m"));
-        check("a.b/c//../x", false, Err(Some("outside the module package")));
+        check("a.b/c//../x", false, Err(Some("above the package root")));
     }
 
     #[test]

@@ -2,8 +2,6 @@
 //!
 //! Behavior reference: Terraform `configs/module_call.go`.
 
-use std::collections::BTreeSet;
-
 use ashlar_diag::{Diag, Diags};
 use ashlar_eval::{Shape, evaluate_constant};
 use ashlar_syntax::Expr;
@@ -89,28 +87,83 @@ fn ignores_deprecations(expr: &Expr) -> Result<bool, Diags> {
     Err(problems.iter().map(error).collect())
 }
 
+/// Returns the valid entries of `providers`, or `None` if the argument is absent or not a literal map.
 fn providers(block: &mut Reader<'_>) -> Option<Vec<PassedProvider>> {
-    let expr = block.expr("providers")?;
-    let Some(items) = static_expr::items(&expr) else {
+    let map = block.expr("providers")?;
+    let Some(items) = static_expr::items(&map) else {
         let detail = "The providers argument must be a literal map, such as { aws = aws.west }.";
-        block.builder.error("Invalid expression", detail, expr.start());
+        block.builder.error("Invalid expression", detail, map.start());
         return None;
     };
-    let mut seen = BTreeSet::new();
-    let passed = items.iter().filter_map(|item| {
-        let [child, parent] = [item.key, item.value].map(|side| references::provider_ref(block, side));
-        let (child, parent) = child.zip(parent)?;
-        if seen.insert(child.local.clone()) {
-            return Some(PassedProvider { child, parent });
+    let mut passed: Vec<PassedProvider> = Vec::with_capacity(items.len());
+    for item in items {
+        let sides = [item.key, item.value].map(|side| references::provider_ref(block, side));
+        let [Some(child), Some(parent)] = sides else {
+            continue;
+        };
+        if passed.iter().any(|earlier| earlier.child.local == child.local) {
+            let detail = format!(
+                "A provider configuration is already passed as {}. Remove one of the entries.",
+                child.local
+            );
+            block
+                .builder
+                .error("Duplicate provider address", detail, item.value.span);
+        } else {
+            passed.push(PassedProvider { child, parent });
         }
-        let detail = format!(
-            "A provider configuration is already passed as {}. Remove one of the entries.",
-            child.local
+    }
+    Some(passed)
+}
+
+#[cfg(test)]
+mod tests {
+    use ashlar_diag::Sources;
+
+    use crate::fixture::load_files;
+
+    #[track_caller]
+    fn check(map: &str, pairs: &[&str], errors: &[&str]) {
+        let text = format!("module \"m\" {{\n  source = \"./m\"\n  providers = {map}\n}}\n");
+        let mut sources = Sources::new();
+        let (tree, diags) = load_files(&[("main.tf", text.as_str()), ("m/main.tf", "")], &mut sources);
+        let passed = tree.root().calls["m"].providers.iter();
+        let passed = passed.map(|pair| format!("{} = {}", pair.child.local, pair.parent.local));
+        assert_eq!(Vec::from_iter(passed), pairs, "{map}");
+        let actual = diags.iter().filter(|diag| diag.is_error()).map(|diag| {
+            let subject = sources.text(diag.subject.unwrap()).unwrap();
+            format!("{} @ {subject}", diag.summary)
+        });
+        assert_eq!(Vec::from_iter(actual), errors, "{map}");
+    }
+
+    #[test]
+    fn providers_must_be_a_literal_map() {
+        check("[k]", &[], &["Invalid expression @ ["]);
+    }
+
+    #[test]
+    fn first_entry_for_a_child_name_is_used() {
+        check(
+            "{ k.x = k.a, k = k.b, k.x = k.c, k.x = k.d }",
+            &["k.x = k.a", "k = k.b"],
+            &[
+                "Duplicate provider address @ k.c",
+                "Duplicate provider address @ k.d",
+            ],
         );
-        block
-            .builder
-            .error("Duplicate provider address", detail, item.value.span);
-        None
-    });
-    Some(passed.collect())
+    }
+
+    #[test]
+    fn malformed_entry_does_not_reserve_its_child_name() {
+        check(
+            "{ 1 = 2, k = 3, k = k.a }",
+            &["k = k.a"],
+            &[
+                "Invalid provider configuration reference @ 1",
+                "Invalid provider configuration reference @ 2",
+                "Invalid provider configuration reference @ 3",
+            ],
+        );
+    }
 }

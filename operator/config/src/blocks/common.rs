@@ -10,8 +10,8 @@ use ashlar_eval::decode_constant;
 use ashlar_syntax::{Attribute, Block, Body, Expr, Ident, is_identifier};
 use ashlar_value::{Dialect, Type};
 
-pub(super) const NAME_RULES: &str =
-    "Use only letters, digits, underscores and hyphens in a name, and start it with a letter or underscore.";
+pub(super) const NAME_RULES: &str = "Expected an identifier, such as web_1 or db-main: a letter or \
+    underscore, then any mix of letters, digits, underscores and hyphens.";
 
 pub(super) fn check_name(name: &Ident, noun: &str, diags: &mut Diags) {
     if !is_identifier(&name.name) {
@@ -91,7 +91,7 @@ pub(crate) fn merge_special_blocks(body: Body, special: Vec<Block>, parent: &str
         special.into_iter().partition(|block| &*block.kind.name == "_");
     for block in reserved {
         let detail = format!(
-            "The block type {:?} is reserved and cannot be used here.",
+            "Remove this {:?} block. The language sets that name aside for itself.",
             &*block.kind.name
         );
         let summary = format!("Reserved block type name in {parent} block");

@@ -95,7 +95,8 @@ fn reject_remaining(mut block: Reader<'_>, mode: Mode) {
     block.forbid("action_trigger", |inner| inner.kind.span, &summary, detail);
     for argument in std::mem::take(&mut block.content.attributes) {
         let name = &argument.name.name;
-        let detail = format!("The lifecycle argument {name:?} is only valid for managed resources.");
+        let detail =
+            format!("Remove {name:?} from this lifecycle block. The setting requires a resource block.");
         if (mode, block.dialect) == (Mode::Ephemeral, Dialect::OpenTofu) {
             block.error("Invalid lifecycle configuration for ephemeral resource", detail);
         } else {

@@ -55,7 +55,7 @@ pub(super) fn language(block: &mut Reader<'_>) {
         Some((block.builder.version_constraint(&argument)?.1, argument.span))
     });
     for _ in candidates {
-        let detail = "A language block can have only one compatible_with block.";
+        let detail = "Found compatible_with more than once. Combine the constraints in the first block.";
         block.error("Duplicate compatible_with block", detail);
     }
     if let Some((constraints, span)) = &required
@@ -64,8 +64,8 @@ pub(super) fn language(block: &mut Reader<'_>) {
             .is_ok_and(|version| constraints.allow(&version))
     {
         let detail = format!(
-            "OpenTofu versions before {FIRST_SUPPORTED} cannot read this block, but the constraint allows \
-             them. Add \">= {FIRST_SUPPORTED}\", or use required_version in a .tofu file."
+            "Raise the lower bound to \">= {FIRST_SUPPORTED}\", the first OpenTofu release with language \
+             blocks. To admit older releases, move the constraint to required_version in a .tofu file."
         );
         block
             .diags()
@@ -102,7 +102,10 @@ impl ModuleBuilder {
                 seen.push(name);
                 continue;
             }
-            let detail = format!("Only one {} block is allowed here.", name.join(" "));
+            let detail = format!(
+                "Found {} more than once. Merge or delete the repeated block.",
+                name.join(" ")
+            );
             diags.push(if inner.labels.is_empty() {
                 Diag::error(format!("Duplicate {} block", inner.kind.name), detail).at(inner.header())
             } else {
@@ -116,7 +119,7 @@ impl ModuleBuilder {
             self.module.encryption.is_some()
         };
         if is_duplicate {
-            let detail = "A module can have only one encryption block.";
+            let detail = "Move these settings into the encryption block that the module already has.";
             return self.error("Duplicate encryption configuration", detail, header);
         }
         self.module.encryption = Some(header);

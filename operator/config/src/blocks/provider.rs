@@ -41,8 +41,9 @@ pub(super) fn decode(block: &mut Reader<'_>) {
     };
     let builder = &mut *block.builder;
     for Ident { name, span } in block.content.attributes.iter().map(|unread| &unread.name) {
-        let detail =
-            format!("The argument name {name:?} is reserved and cannot be used in a provider block.");
+        let detail = format!(
+            "Remove {name:?} from this provider block. The language sets that name aside for itself."
+        );
         builder.error("Reserved argument name in provider block", detail, *span);
     }
     if let (Some(for_each), None) = (&provider.for_each, &local.alias) {

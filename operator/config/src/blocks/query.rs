@@ -42,7 +42,7 @@ pub(super) fn list(block: &mut Reader<'_>) {
         let detail = "A list block must specify its provider. Add provider = NAME.";
         block.error("Missing \"provider\" attribute", detail);
     }
-    let inner = block.single("config", "A list block can have only one config block");
+    let inner = block.single("config", "Found config more than once in this list block");
     let config = ResourceConfig {
         list: Some(ListArguments {
             limit: block.expr("limit"),

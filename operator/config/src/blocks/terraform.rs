@@ -127,7 +127,7 @@ impl ModuleBuilder {
     fn required_providers(&mut self, block: Block) {
         let is_duplicate = self.has_required_providers && !self.overriding;
         if is_duplicate {
-            let detail = "A module can have only one required_providers block. Merge the blocks.";
+            let detail = "Move these entries into the required_providers block that the module already has.";
             let summary = "Duplicate required providers configuration";
             self.error(summary, detail, block.header());
         }

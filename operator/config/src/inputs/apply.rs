@@ -66,16 +66,16 @@ pub fn variables_at_apply(
         match (&supplied, required.contains(name)) {
             (None, true) => {
                 let detail = format!(
-                    "Ephemeral variable {name:?} was set during planning, and plans do not store \
-                     ephemeral values. Set it again to apply the plan."
+                    "Supply {name:?} again for the apply. The plan was created with a value for this \
+                     ephemeral variable, but holds no copy of it."
                 );
                 diags.push(Diag::error("No value for required variable", detail));
                 continue;
             }
             (Some(supplied), false) => {
                 let detail = format!(
-                    "Ephemeral variable {name:?} was not set during planning, so it cannot be set during \
-                     apply. Omit it, or create a new plan with it."
+                    "Leave out {name:?}, or plan again with it. An apply accepts only the ephemeral \
+                     variables that the plan was created with."
                 );
                 let mut diag = Diag::error("Ephemeral variable was not set during planning", detail);
                 diag.subject = supplied.place;

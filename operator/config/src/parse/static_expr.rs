@@ -57,8 +57,8 @@ pub(crate) fn items(expr: &Expr) -> Option<Vec<Item<'_>>> {
 /// Parses a static reference. A single keyword also counts as one.
 pub(crate) fn traversal(expr: &Expr) -> Result<Traversal, Diag> {
     expr.as_traversal().ok_or_else(|| {
-        let detail = "Expected a reference that consists of names, attributes and constant keys. Function \
-            calls, templates and operators are not allowed here.";
+        let detail = "Write a plain address, such as a.b or a.b[0], with literal keys. This expression is read \
+            as written and never evaluated, so it cannot compute anything.";
         Diag::error(INVALID, detail).at(expr.span)
     })
 }

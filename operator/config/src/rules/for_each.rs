@@ -18,7 +18,8 @@ const SENSITIVE_KEYS: &str = "The for_each value is sensitive, and instance addr
 pub(crate) fn check_for_each_value(value: &Value, expr: &Expr, dialect: Dialect) -> Diags {
     let error = |summary: &'static str, detail: &str| Diag::error(summary, detail).at(expr.span);
     let wrong_kind = |actual: &str| {
-        let detail = format!("The for_each value must be a map or a set of strings, but {actual}.");
+        let detail =
+            format!("Instance keys cannot be taken from {actual}. Give for_each a map or a string set.");
         error(INVALID_FOR_EACH, &detail).into()
     };
     let invalid_set = match dialect {
@@ -40,7 +41,7 @@ pub(crate) fn check_for_each_value(value: &Value, expr: &Expr, dialect: Dialect)
         {
             let detail = match ty {
                 Type::String => {
-                    "A for_each set must not contain null, because its elements become instance keys."
+                    "Filter null out of this set. Each element names an instance, and null is not a name."
                 }
                 _ => &format!(
                     "A for_each set must contain strings, but its element type is {}. Convert the elements \
@@ -54,7 +55,7 @@ pub(crate) fn check_for_each_value(value: &Value, expr: &Expr, dialect: Dialect)
         | Data::Object(_)
         | Data::Set(..)
         | Data::Unknown(Type::Dynamic | Type::Map(_) | Type::Object(_) | Type::Set(_), _) => Diags::new(),
-        Data::Null(_) => wrong_kind("it is null"),
-        _ => wrong_kind(&format!("its type is {}", value.ty().friendly_name())),
+        Data::Null(_) => wrong_kind("null"),
+        _ => wrong_kind(&format!("a value of type {}", value.ty().friendly_name())),
     }
 }

@@ -98,7 +98,10 @@ pub fn self_references(resource: &Resource, config: &ResourceConfig, schema: &Sc
 fn self_reference_errors(resource: &Resource, references: Vec<Reference<'_>>) -> Diags {
     let is_self_reference = |reference: &Reference<'_>| matches!(&reference.subject, Subject::Resource(other) if other == resource);
     let error = |reference: Reference<'_>| {
-        let detail = format!("The configuration of {resource} cannot refer to its own attributes.");
+        let detail = format!(
+            "Take this value from another source. {resource} has no attributes to read until its arguments are \
+             evaluated."
+        );
         Diag::error("Self-referential block", detail).at(reference.span)
     };
     references

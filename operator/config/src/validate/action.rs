@@ -57,7 +57,7 @@ impl<'t> Validator<'t> {
             let hint = suggest(kind, schemas.actions.keys().map(|name| &**name))
                 .map_or_else(String::new, |suggestion| format!(" Did you mean {suggestion:?}?"));
             let provider = provider.for_display();
-            let detail = format!("Provider {provider} does not support the action type {kind:?}.{hint}");
+            let detail = format!("No action named {kind:?} exists in the schema of {provider}.{hint}");
             Diag::error("Invalid action type", detail)
         })
     }

@@ -1,7 +1,7 @@
 //! Warns about values that derive from deprecated attributes, resource types and module outputs.
 
 use ashlar_diag::{Diag, DiagKind, Diags, Span};
-use ashlar_eval::{Reference, Scope, Subject, block_references, evaluate_constant, locate, references};
+use ashlar_eval::{Reference, Scope, Subject, block_references, locate, references};
 use ashlar_syntax::{Body, Expr, ExprKind, Step};
 use ashlar_value::{Dialect, Mark, Marks, Path, PathStep, Value, schema::Block};
 
@@ -42,12 +42,12 @@ impl StaticScope<'_, '_> {
             .collect();
         messages.dedup();
         let detail = if messages.is_empty() {
-            "This value is derived from a deprecated value. Check the provider or module documentation \
-             for a replacement."
+            "Replace the deprecated attribute or output that this expression depends on. The documentation \
+             of its provider or module may name an alternative."
                 .to_owned()
         } else {
             format!(
-                "This value is derived from a deprecated value: {}",
+                "Replace the deprecated item that this expression depends on. Its author notes: {}",
                 messages.join(" ")
             )
         };
@@ -97,25 +97,23 @@ impl StaticScope<'_, '_> {
         }
     }
 
-    /// Warns if the value as a whole is deprecated, and removes that mark.
+    /// Warns if the value as a whole is deprecated, and removes that mark. Marks on nested parts remain. The OpenTofu
+    /// dialect has no such warning.
     pub(super) fn warn_deprecated(&self, value: Value, expr: &Expr, diags: &mut Diags) -> Value {
-        // OpenTofu warns only where the value is finally stored or displayed.
-        if value.marks().contains(Mark::Deprecated) && self.dialect() == Dialect::Terraform {
+        let marks = value.marks();
+        if marks.contains(Mark::Deprecated) && self.dialect() == Dialect::Terraform {
             self.report_deprecation(Some(expr.span), &references(expr).0, diags);
         }
-        let marks = value.marks().without(Mark::Deprecated);
-        value.with_only_marks(marks)
+        value.with_only_marks(marks.without(Mark::Deprecated))
     }
 
-    /// Warns about each deprecated part of a value, and removes those marks.
+    /// Warns about each deprecated part of an expression's value, and removes the deprecation marks.
     pub(super) fn warn_deprecated_deep(&self, value: Value, expr: &Expr, diags: &mut Diags) -> Value {
-        for path in deprecated_paths(&value) {
-            self.report_deprecation(Some(locate_part(expr, &path.0)), &references(expr).0, diags);
-        }
-        without_deprecation(value)
+        let span_of = |path: &Path| Some(locate_part(expr, &path.0));
+        self.warn_deprecated_parts(value, || references(expr).0, span_of, diags)
     }
 
-    /// Like [`Self::warn_deprecated_deep`], for the value of a block.
+    /// Warns about each deprecated part of a decoded body, and removes the deprecation marks.
     pub(super) fn warn_deprecated_in_block(
         &self,
         value: Value,
@@ -123,16 +121,61 @@ impl StaticScope<'_, '_> {
         schema: &Block,
         diags: &mut Diags,
     ) -> Value {
-        for path in deprecated_paths(&value) {
-            let span = locate(body, &path).or(body.missing_item());
-            self.report_deprecation(span, &block_references(body, schema).0, diags);
+        let span_of = |path: &Path| locate(body, path).or_else(|| body.missing_item());
+        self.warn_deprecated_parts(value, || block_references(body, schema).0, span_of, diags)
+    }
+
+    fn warn_deprecated_parts<'r>(
+        &self,
+        value: Value,
+        find_references: impl FnOnce() -> Vec<Reference<'r>>,
+        span_of: impl Fn(&Path) -> Option<Span>,
+        diags: &mut Diags,
+    ) -> Value {
+        if !value.marks_deep().contains(Mark::Deprecated) {
+            return value;
         }
+        let references = find_references();
+        value.walk(&mut |path, part| {
+            if part.marks().contains(Mark::Deprecated) {
+                self.report_deprecation(span_of(path), &references, diags);
+            }
+            part.marks_deep().contains(Mark::Deprecated)
+        });
         without_deprecation(value)
     }
 }
 
+/// Returns the range of the smallest subexpression that is known to contain the part at `path`.
+fn locate_part(expr: &Expr, path: &[PathStep]) -> Span {
+    path.split_first()
+        .and_then(|(step, rest)| Some(locate_part(element(expr, step)?, rest)))
+        .unwrap_or(expr.span)
+}
+
+/// Returns the element of a literal list or object that a step selects. Computed keys never match.
+fn element<'e>(expr: &'e Expr, step: &PathStep) -> Option<&'e Expr> {
+    let name: &str = match (step, &expr.kind) {
+        (PathStep::Index(index), ExprKind::Tuple { items, .. }) => {
+            return items.get(usize::try_from(index.as_number()?.to_i64()?).ok()?);
+        }
+        (PathStep::Index(key), _) => key.as_str()?,
+        (PathStep::Attr(name), _) => name,
+    };
+    let item = static_expr::items(expr)?
+        .into_iter()
+        .find(|item| match item.keyword {
+            Some(keyword) => keyword == name,
+            None => static_expr::text(item.key).as_deref() == Some(name),
+        })?;
+    Some(item.value)
+}
+
 /// Removes the deprecation marks at every depth.
 pub(super) fn without_deprecation(value: Value) -> Value {
+    if !value.marks_deep().contains(Mark::Deprecated) {
+        return value;
+    }
     value.map_marks(&mut |marks| marks.without(Mark::Deprecated))
 }
 
@@ -142,42 +185,6 @@ pub(super) fn mark_deprecated(value: Value, is_deprecated: bool) -> Value {
     } else {
         value
     }
-}
-
-/// Returns the path of each deprecated part of a value.
-fn deprecated_paths(value: &Value) -> Vec<Path> {
-    let mut paths = Vec::new();
-    value.walk(&mut |path, value| {
-        if value.marks().contains(Mark::Deprecated) {
-            paths.push(path.clone());
-        }
-        value.marks_deep().contains(Mark::Deprecated)
-    });
-    paths
-}
-
-/// Returns the source range of the subexpression at `path`, following literal lists and objects as far as possible.
-fn locate_part(expr: &Expr, path: &[PathStep]) -> Span {
-    path.split_first()
-        .and_then(|(step, rest)| Some(locate_part(member(expr, step)?, rest)))
-        .unwrap_or(expr.span)
-}
-
-/// The member of a tuple or object constructor that `step` selects. Items without a constant name are skipped.
-fn member<'e>(expr: &'e Expr, step: &PathStep) -> Option<&'e Expr> {
-    let name = match (step, &expr.kind) {
-        (PathStep::Index(key), ExprKind::Tuple { items, .. }) => {
-            return items.get(usize::try_from(key.as_number()?.to_i64()?).ok()?);
-        }
-        (PathStep::Index(key), _) => key.as_str()?,
-        (PathStep::Attr(name), _) => name,
-    };
-    let mut items = static_expr::items(expr)?.into_iter();
-    let item = items.find(|item| match item.keyword {
-        Some(keyword) => keyword == &**name,
-        None => evaluate_constant(item.key).0.as_str() == Some(name),
-    })?;
-    Some(item.value)
 }
 
 #[cfg(test)]

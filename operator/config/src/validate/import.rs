@@ -113,8 +113,9 @@ fn check_instance(
 ) -> Result<(), Diags> {
     let ((path, resource), validator) = (&import.resource, scope.validator);
     let target = validator.tree.resource(&resource.within_config(path.clone()));
-    if let Some(problem) = key.and_then(|key| key_mismatch(&key, target?)) {
-        let error = Diag::error("Invalid import 'to' expression", format!("{resource} {problem}."));
+    if let Some((form, argument)) = key.and_then(|key| key_mismatch(&key, target?)) {
+        let detail = format!("Write this address {form}, because {resource} has {argument} argument.");
+        let error = Diag::error("Invalid import 'to' expression", detail);
         return Err(error.at(import.to.span).into());
     }
     let (name, noun, expr, ty) = match (&import.id, &import.identity, target) {
@@ -139,14 +140,13 @@ fn check_instance(
     Err(error.at(expr.span).into())
 }
 
-fn key_mismatch(key: &InstanceKey, target: &ResourceConfig) -> Option<&'static str> {
+/// Returns how to fix the address of the import, and the property of the target that requires the fix.
+fn key_mismatch(key: &InstanceKey, target: &ResourceConfig) -> Option<(&'static str, &'static str)> {
     Some(match (key, &target.count, &target.for_each) {
-        (InstanceKey::Int(_), None, _) => "does not use count. Remove the index from the import target",
-        (InstanceKey::String(_), _, None) => {
-            "does not use for_each. Remove the string key from the import target"
-        }
-        (InstanceKey::None, Some(_), _) => "uses count. Add an index to the import target",
-        (InstanceKey::None, _, Some(_)) => "uses for_each. Add an instance key to the import target",
+        (InstanceKey::Int(_), None, _) => ("without [INDEX]", "no count"),
+        (InstanceKey::String(_), _, None) => ("without [\"KEY\"]", "no for_each"),
+        (InstanceKey::None, Some(_), _) => ("with a final [INDEX]", "a count"),
+        (InstanceKey::None, _, Some(_)) => ("with a final [\"KEY\"]", "a for_each"),
         _ => return None,
     })
 }

@@ -67,7 +67,7 @@ fn exported_marks(
     let completed = output.defaults.as_ref().map(|defaults| defaults.apply(&value));
     let converted = convert(&completed.unwrap_or(value), &output.ty).map_err(|error| {
         let detail = format!(
-            "The value of output {name:?} does not match its declared type: {}.",
+            "Change the value or the type argument of output {name:?}. Conversion failed: {}.",
             error.message
         );
         Diags::from(Diag::error("Invalid output value", detail).at(output.value.span))

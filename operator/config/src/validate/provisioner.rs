@@ -52,7 +52,7 @@ fn check_alternatives(kind: &str, config: &Value) -> Option<Diag> {
         ("file", 2..) => Some(Diag::error("Cannot set both 'source' and 'content'", ONE_ORIGIN)),
         ("remote-exec", 0 | 2..) => Some(Diag::error(
             "Invalid remote-exec provisioner configuration",
-            "Exactly one of inline, script and scripts must be set.",
+            "Give the commands in a single argument: either inline, script or scripts.",
         )),
         _ => None,
     }

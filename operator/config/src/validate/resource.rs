@@ -27,46 +27,41 @@ impl<'t> Validator<'t> {
         let Some(config) = member.module.resources.get(resource) else {
             return Outcome::default();
         };
-        let ResourceConfig {
-            count,
-            for_each,
-            lifecycle,
-            ..
-        } = config;
         let plain = StaticScope::new(self, path, member);
-        let instance = plain
-            .clone()
-            .with_repetition(Repetition::of(count.is_some(), for_each.is_some()));
-        let with_self = instance.clone().with_self(resource);
+        let repetition = Repetition::of(config.count.is_some(), config.for_each.is_some());
+        let instance = plain.clone().with_repetition(repetition);
 
-        let mut diags = check_repetition(count.as_ref(), for_each.as_ref(), &plain);
-        diags.extend(plain.depends_on(&config.depends_on, &config.depends_on_faults));
-        if let Some(list) = &config.list {
-            let arguments = list.limit.iter().chain(&list.include_resource);
-            diags.extend(arguments.flat_map(|expr| evaluate(expr, &plain).1));
-        }
-        let body = check_body(resource, config, &instance, &mut diags);
-        let request = diags.take(body).map(|value| ValidationRequest {
-            provider: &config.provider_config,
-            about: ValidationTarget::Resource(resource, path),
-            body: &config.body,
-            config: value.unmark_deep().0,
+        // The order matters: any earlier error suppresses redundancy warnings, and provisioners after the first.
+        let mut diags = check_meta_arguments(config, &plain);
+        let schema = diags.take(self.resource_schema(resource, config).map_err(Diags::from));
+        let request = schema.and_then(|schema| {
+            let arguments = check_arguments(resource, &config.body, schema, &instance, &mut diags)?;
+            check_ignore_changes(config, schema, &mut diags);
+            Some(ValidationRequest {
+                provider: &config.provider_config,
+                about: ValidationTarget::Resource(resource, path),
+                body: &config.body,
+                config: arguments,
+            })
         });
-        for (rules, scope) in [
-            (&lifecycle.preconditions, &instance),
-            (&lifecycle.postconditions, &with_self),
-        ] {
-            diags.extend(rules.iter().flat_map(|rule| rule.validate_for_resource(scope)));
-        }
+        diags.extend(self.imports(path, resource));
+
+        let lifecycle = &config.lifecycle;
         diags.extend(
             lifecycle
                 .prevent_destroy_when
                 .as_ref()
                 .and_then(check_prevent_destroy),
         );
-        diags.extend(self.imports(path, resource));
+        for rule in &lifecycle.preconditions {
+            diags.extend(rule.validate_for_resource(&instance));
+        }
+        let created = instance.with_self(resource);
+        for rule in &lifecycle.postconditions {
+            diags.extend(rule.validate_for_resource(&created));
+        }
         for provisioner in &config.provisioners {
-            check_provisioner(provisioner, config.connection.as_ref(), &with_self, &mut diags);
+            check_provisioner(provisioner, config.connection.as_ref(), &created, &mut diags);
             if diags.has_errors() {
                 break;
             }
@@ -76,55 +71,77 @@ impl<'t> Validator<'t> {
             ..diags.into()
         }
     }
+
+    /// Returns the schema of the resource's body, or the error that prevents decoding the body.
+    fn resource_schema(&self, resource: &Resource, config: &ResourceConfig) -> Result<&Block, Diag> {
+        let provider = &config.provider_config.provider;
+        let schemas = self
+            .schemas
+            .get(provider)
+            .ok_or_else(|| missing_schema(provider).at(config.kind))?;
+        let schema = schema_of(schemas, resource).ok_or_else(|| unknown_type(schemas, resource, config))?;
+        match &config.list {
+            Some(list) if list.lacks_required_config(&schema.block) => {
+                let detail = format!(
+                    "Add a config block that sets the required items of list resource type {:?}.",
+                    &*resource.kind
+                );
+                Err(Diag::error("Insufficient config blocks", detail).at(config.header))
+            }
+            _ => Ok(&schema.block),
+        }
+    }
 }
 
-/// Returns the value of the body, or the errors that prevent decoding it. Other diagnostics go to `diags`.
-fn check_body(
+/// Checks the meta-arguments that are evaluated once for all instances.
+fn check_meta_arguments(config: &ResourceConfig, scope: &StaticScope<'_, '_>) -> Diags {
+    let mut diags = check_repetition(config.count.as_ref(), config.for_each.as_ref(), scope);
+    diags.extend(scope.depends_on(&config.depends_on, &config.depends_on_faults));
+    if let Some(list) = &config.list {
+        for expr in list.include_resource.iter().chain(&list.limit) {
+            diags.extend(evaluate(expr, scope).1);
+        }
+    }
+    diags
+}
+
+/// Returns the decoded body without marks, or `None` if decoding fails. Unlike [`StaticScope::decode`], it does not
+/// warn about deprecated values in an invalid body.
+fn check_arguments(
     resource: &Resource,
-    config: &ResourceConfig,
+    body: &Body,
+    schema: &Block,
     scope: &StaticScope<'_, '_>,
     diags: &mut Diags,
-) -> Result<Value, Diags> {
-    let provider = &config.provider_config.provider;
-    let schemas = scope
-        .validator
-        .schemas
-        .get(provider)
-        .ok_or_else(|| missing_schema(provider).at(config.kind))?;
-    let schema = match (schema_of(schemas, resource), &config.list) {
-        (None, _) => Err(unknown_type(schemas, resource, config)),
-        (Some(schema), Some(list)) if list.lacks_required_config(&schema.block) => {
-            let detail = "This list resource has required arguments. Add a config block that sets them.";
-            Err(Diag::error("Insufficient config blocks", detail).at(config.header))
-        }
-        (Some(schema), _) => Ok(&schema.block),
-    }?;
-    let (value, decoding) = decode_block(&config.body, schema, scope);
-    if decoding.has_errors() {
-        return Err(decoding);
-    }
+) -> Option<Value> {
+    let (value, decoding) = decode_block(body, schema, scope);
+    let value = (!decoding.has_errors()).then_some(value);
     diags.extend(decoding);
-    let value = scope.warn_deprecated_in_block(value, &config.body, schema, diags);
-    if matches!(resource.mode, Mode::Managed | Mode::Data) && value.marks_deep().contains(Mark::Ephemeral) {
+    let value = scope.warn_deprecated_in_block(value?, body, schema, diags);
+    let is_stored = matches!(resource.mode, Mode::Managed | Mode::Data);
+    if is_stored && value.marks_deep().contains(Mark::Ephemeral) {
         let address = resource.within_config(scope.path.clone()).to_string();
-        diags.extend(check_ephemeral_values(&value, schema, &address, &config.body));
+        diags.extend(check_ephemeral_values(&value, schema, &address, body));
     }
-    check_ignored(config, schema, diags);
-    Ok(value)
+    Some(value.unmark_deep().0)
 }
 
-/// Checks the entries of `ignore_changes`. Any error in `diags` suppresses further warnings.
-fn check_ignored(config: &ResourceConfig, schema: &Block, diags: &mut Diags) {
+/// Checks that each entry of `ignore_changes` exists. Warns about read-only attributes until `diags` has an error.
+fn check_ignore_changes(config: &ResourceConfig, schema: &Block, diags: &mut Diags) {
     for entry in &config.lifecycle.ignored {
         let Ident { name, span } = entry.root.clone();
-        let steps = [&[Step::Attr { name, span }], &*entry.steps].concat();
+        let mut steps = vec![Step::Attr { name, span }];
+        steps.extend_from_slice(&entry.steps);
         diags.extend(reference_errors::steps(&steps, schema));
-        let attribute = schema.attribute_at(&lifecycle::path(entry).0);
-        if attribute.is_some_and(|attribute| attribute.computed && !attribute.optional) && !diags.has_errors()
-        {
+
+        let path = lifecycle::path(entry);
+        let is_read_only = schema
+            .attribute_at(&path.0)
+            .is_some_and(|attribute| attribute.computed && !attribute.optional);
+        if is_read_only && !diags.has_errors() {
             let detail = format!(
                 "Attribute {:?} is read-only, so ignoring it has no effect. Remove it from ignore_changes.",
-                entry.root.name
+                path.to_string().trim_start_matches('.')
             );
             diags.push(Diag::warning("Redundant ignore_changes element", detail).at(config.kind));
         }

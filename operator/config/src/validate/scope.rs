@@ -201,8 +201,7 @@ impl<'c, 't> StaticScope<'c, 't> {
                 .first()?
                 .span()
                 .to(reference.remaining.last()?.span());
-            let detail =
-                "A depends_on entry must refer to a whole object. Remove the attribute from the reference.";
+            let detail = "Delete this suffix. depends_on orders resources and modules, not their attributes.";
             Some(Diag::error("Invalid depends_on reference", detail).at(span))
         });
         let mut malformed: Vec<_> = partial.chain(errors.iter().cloned()).collect();

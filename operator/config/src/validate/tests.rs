@@ -4,7 +4,7 @@ use super::*;
 use ashlar_diag::Sources;
 use ashlar_funcs::EmptyContext;
 use ashlar_value::{
-    Type,
+    Dialect, Type,
     schema::{Attribute, AttributeType, Block, NestedBlock, Nesting, Schema},
 };
 
@@ -18,14 +18,18 @@ fn attribute(ty: Type, flags: &str) -> Attribute {
         computed: flags.contains('c'),
         sensitive: false,
         write_only: flags.contains('w'),
-        deprecated: None,
+        deprecated: flags.contains('d').then(|| "Use glaze.".into()),
     }
 }
 
-/// A provider with the resource type `kiln_pot` and the data source `kiln_view`.
+/// A provider with the resource type `kiln_pot`, the data source `kiln_view` and the list resource `kiln_pot`.
 fn provider() -> Arc<ProviderSchema> {
     let shard = Block {
-        attributes: [("size".into(), attribute(Type::Number, "o"))].into(),
+        attributes: [
+            ("size".into(), attribute(Type::Number, "o")),
+            ("weight".into(), attribute(Type::Number, "c")),
+        ]
+        .into(),
         ..Block::default()
     };
     let nested = NestedBlock {
@@ -38,6 +42,7 @@ fn provider() -> Arc<ProviderSchema> {
         attributes: [
             ("id".into(), attribute(Type::String, "c")),
             ("glaze".into(), attribute(Type::String, "o")),
+            ("old".into(), attribute(Type::String, "cd")),
             ("secret".into(), attribute(Type::String, "ow")),
         ]
         .into(),
@@ -54,6 +59,11 @@ fn provider() -> Arc<ProviderSchema> {
         ..ProviderSchema::default()
     };
     provider.resources.insert("kiln_pot".into(), schema.clone());
+    let mut list = schema.clone();
+    list.block
+        .attributes
+        .insert("shelf".into(), attribute(Type::String, "r"));
+    provider.lists.insert("kiln_pot".into(), list);
     provider.data_sources.insert("kiln_view".into(), schema);
     Arc::new(provider)
 }
@@ -237,4 +247,165 @@ fn a_resource_cannot_refer_to_itself() {
         diags.iter().map(|diag| &*diag.summary).collect::<Vec<_>>(),
         ["Self-referential block"]
     );
+}
+
+/// Declares an ephemeral variable, a sensitive variable, and a resource whose attribute `old` is deprecated.
+const DECLARATIONS: &str = r#"
+    variable "e" { ephemeral = true }
+    variable "s" { sensitive = true }
+    resource "kiln_pot" "base" {}
+"#;
+
+/// Validates `text` together with [`DECLARATIONS`] and a query file. A semicolon represents a line break.
+fn validate(
+    dialect: Dialect,
+    text: &str,
+    query: &str,
+    providers: &ProviderValidator<'_>,
+) -> (Diags, Sources) {
+    let file = |name: &str, text: &str| -> crate::Files {
+        std::iter::once((Arc::from(name), Arc::from(text.replace(';', "\n")))).collect()
+    };
+    let mut sources = Sources::new();
+    let (tree, diags) = crate::load_query(
+        file("main.tf", &format!("{DECLARATIONS}{text}\n")),
+        file("main.tfquery.hcl", query),
+        dialect,
+        &BTreeMap::new(),
+        &mut (),
+        &mut sources,
+    );
+    assert!(!diags.has_errors(), "{diags}");
+    let diags = check_schemas(&tree, &|_| Some(provider()), &EmptyContext, providers);
+    (diags, sources)
+}
+
+/// Returns the sorted diagnostics as `summary @ subject`.
+fn subjects(dialect: Dialect, text: &str, query: &str) -> Vec<String> {
+    let (diags, sources) = validate(dialect, text, query, &skip_provider_validation);
+    let mut lines = Vec::from_iter(diags.iter().map(|diag| {
+        let subject = diag.subject.and_then(|span| sources.text(span));
+        format!("{} @ {}", diag.summary, subject.unwrap_or("-"))
+    }));
+    lines.sort();
+    lines
+}
+
+#[track_caller]
+fn check_pot(body: &str, expected: &[&str]) {
+    let text = format!("resource \"kiln_pot\" \"a\" {{; {body}; }}");
+    assert_eq!(subjects(Dialect::Terraform, &text, ""), expected, "{body}");
+}
+
+fn deprecated(subject: &str) -> String {
+    format!("{} @ {subject}", ashlar_diag::DiagKind::DeprecatedValue.summary())
+}
+
+#[test]
+fn type_and_decoding_errors_hide_later_diagnostics() {
+    let body = "nothing = 1; glaze = \"${var.e}${kiln_pot.base.old}\"; lifecycle { ignore_changes = [nope] }";
+    check_pot(body, &["Unsupported argument @ nothing"]);
+    let text = format!("resource \"kiln_cup\" \"a\" {{; count = -1; {body}; }}");
+    assert_eq!(
+        subjects(Dialect::Terraform, &text, ""),
+        [
+            "Invalid count argument @ -1",
+            "Invalid resource type @ \"kiln_cup\""
+        ]
+    );
+}
+
+#[test]
+fn only_some_errors_hide_the_redundancy_warning() {
+    let redundant = "Redundant ignore_changes element @ \"kiln_pot\"";
+    let ignore = "lifecycle { ignore_changes = [id] }";
+    check_pot(&format!("count = -1; {ignore}"), &["Invalid count argument @ -1"]);
+    check_pot(
+        &format!("glaze = var.e; {ignore}"),
+        &["Invalid use of ephemeral value @ var.e"],
+    );
+    check_pot(
+        "lifecycle { ignore_changes = [nope, id] }",
+        &["Unsupported attribute @ nope"],
+    );
+    check_pot(
+        "lifecycle {; ignore_changes = [id]; precondition {; condition = self; error_message = \"m\"; }; }",
+        &["Invalid \"self\" reference @ self", redundant],
+    );
+}
+
+#[test]
+fn redundancy_warning_names_the_whole_entry() {
+    let text = "resource \"kiln_pot\" \"a\" {; lifecycle { ignore_changes = [shard[0].weight] }; }";
+    let (diags, _) = validate(Dialect::Terraform, text, "", &skip_provider_validation);
+    assert!(
+        diags.iter().any(|diag| diag.detail.contains("shard[0].weight")),
+        "{diags}"
+    );
+}
+
+#[test]
+fn an_error_skips_provisioners_after_the_first() {
+    let provisioner = |command: &str| format!("provisioner \"local-exec\" {{ command = {command} }};");
+    let (valid, first, second) = (provisioner("self.id"), provisioner("var.x"), provisioner("var.y"));
+    let undeclared = "Reference to undeclared input variable @ var.x";
+    check_pot(&format!("{valid}{first}{second}"), &[undeclared]);
+    check_pot(
+        &format!("count = -1; {first}"),
+        &["Invalid count argument @ -1", undeclared],
+    );
+    check_pot(
+        &format!("count = -1; {valid}{second}"),
+        &["Invalid count argument @ -1"],
+    );
+}
+
+#[test]
+fn list_resource_needs_its_required_config() {
+    let list = |body: &str| {
+        let query = format!("list \"kiln_pot\" \"l\" {{; provider = kiln; {body}; }};");
+        subjects(Dialect::Terraform, "", &query)
+    };
+    assert_eq!(list("config { shelf = \"a\" }"), Vec::<String>::new());
+    assert_eq!(
+        list("limit = 1"),
+        ["Insufficient config blocks @ list \"kiln_pot\" \"l\""]
+    );
+}
+
+#[test]
+fn provider_receives_arguments_without_marks() {
+    let count = std::cell::Cell::new(0);
+    let text = "resource \"kiln_pot\" \"a\" {; glaze = \"${var.s}${kiln_pot.base.old}\"; secret = var.e; }";
+    validate(Dialect::Terraform, text, "", &|requests| {
+        count.set(count.get() + requests.len());
+        assert!(
+            requests
+                .iter()
+                .all(|request| request.config.marks_deep().is_empty())
+        );
+        skip_provider_validation(requests)
+    });
+    assert_eq!(count.get(), 2);
+}
+
+#[test]
+fn each_deprecated_argument_warns() {
+    let warning = deprecated("kiln_pot.base.old");
+    check_pot(
+        "glaze = kiln_pot.base.old; secret = kiln_pot.base.old",
+        &[&warning, &warning],
+    );
+}
+
+#[test]
+fn local_removes_only_the_deprecation_of_its_whole_value() {
+    let with = |value: &str| format!("locals {{ l = {value} }}; output \"o\" {{ value = [1, local.l] }}");
+    let (whole, nested) = (with("kiln_pot.base.old"), with("[kiln_pot.base.old]"));
+    assert_eq!(
+        subjects(Dialect::Terraform, &whole, ""),
+        [deprecated("kiln_pot.base.old")]
+    );
+    assert_eq!(subjects(Dialect::OpenTofu, &whole, ""), Vec::<String>::new());
+    assert_eq!(subjects(Dialect::Terraform, &nested, ""), [deprecated("local.l")]);
 }

@@ -170,7 +170,8 @@ impl EarlyScope<'_> {
                 (Subject::Local(_) | Subject::Var(_), _) | (Subject::Path(_), "source") => Ok(()),
                 _ => {
                     let detail = format!(
-                        "A module {argument} can only use literals, const variables and local values."
+                        "Replace this reference with a literal, a local value or a const variable. The {argument} \
+                         is needed to load the module, before other values exist."
                     );
                     let error = Diag::error(format!("Invalid module {argument}"), detail);
                     Err(error.at(reference.span).into())
