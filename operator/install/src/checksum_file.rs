@@ -8,7 +8,7 @@ use crate::hash::{self, Hashes};
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum ChecksumFileError {
     /// The package has no entry.
-    #[error("the checksum file has no entry for {0:?}")]
+    #[error("{0:?} cannot be verified, because the checksum file omits it")]
     Missing(String),
     /// The package's entry is not a SHA-256 hash.
     #[error("the entry for {0:?} in the checksum file is not a SHA-256 hash")]

@@ -49,13 +49,25 @@ pub(crate) fn archive_h1(archive: &File) -> io::Result<String> {
 /// Hashes the name and digest of each entry. `None` represents an entry that is not a file.
 fn h1(entries: impl Iterator<Item = io::Result<Option<(String, String)>>>) -> io::Result<String> {
     let files: BTreeMap<_, _> = entries.filter_map(Result::transpose).collect::<Result<_, _>>()?;
-    Ok(listing_h1(files.iter()))
+    listing_h1(files.iter())
 }
 
 /// Computes the `h1:` hash from the name and SHA-256 of each file, sorted by name.
-pub(crate) fn listing_h1<'a>(files: impl Iterator<Item = (&'a String, &'a String)>) -> String {
-    let listing = String::from_iter(files.flat_map(|(name, sum)| [sum, "  ", name, "\n"]));
-    format!("h1:{}", BASE64_STANDARD.encode(Sha256::digest(listing)))
+///
+/// Fails if a name contains a newline. Such a name could imitate further lines of the listing, and so give two
+/// different packages one hash.
+pub(crate) fn listing_h1<'a>(files: impl Iterator<Item = (&'a String, &'a String)>) -> io::Result<String> {
+    let mut listing = Sha256::new();
+    for (name, sum) in files {
+        if name.contains('\n') {
+            let name = String::from_iter(name.chars().take(200));
+            let problem =
+                format!("the package cannot be hashed, because the file name {name:?} contains a newline");
+            return Err(io::Error::new(io::ErrorKind::InvalidData, problem));
+        }
+        listing.update(format!("{sum}  {name}\n"));
+    }
+    Ok(format!("h1:{}", BASE64_STANDARD.encode(listing.finalize())))
 }
 
 /// Computes the `zh:` hash of an archive, and rewinds the file.
@@ -124,6 +136,27 @@ mod tests {
             dir_h1(root.path(), path_sha256).unwrap(),
             format!("h1:{}", BASE64_STANDARD.encode(want))
         );
+    }
+
+    #[test]
+    fn a_name_with_a_newline_is_rejected() {
+        // The first name would yield the same listing as two empty files, `a` and `b`.
+        let forged = format!("a\n{}  b", hex::encode(Sha256::digest("")));
+        for name in [&*forged, "a\nb/c"] {
+            let root = tempfile::tempdir().unwrap();
+            let path = root.path().join(name);
+            fs::create_dir_all(path.parent().unwrap()).unwrap();
+            fs::write(path, "").unwrap();
+            let mut zip = zip::ZipWriter::new(tempfile::tempfile().unwrap());
+            zip.start_file(name, zip::write::SimpleFileOptions::default())
+                .unwrap();
+            for result in [
+                dir_h1(root.path(), path_sha256),
+                archive_h1(&zip.finish().unwrap()),
+            ] {
+                assert!(result.unwrap_err().to_string().contains("contains a newline"));
+            }
+        }
     }
 
     #[test]

@@ -75,8 +75,8 @@ pub(crate) struct FileManifest {
 }
 
 impl PackageManifest {
-    /// The `h1:` hash of the listed files.
-    pub(crate) fn h1(&self) -> String {
+    /// The `h1:` hash of the listed files. Fails if a name contains a newline.
+    pub(crate) fn h1(&self) -> io::Result<String> {
         hash::listing_h1(self.files.iter().map(|(name, file)| (name, &file.sha256)))
     }
 
@@ -111,7 +111,7 @@ impl PackageManifest {
             digests.insert(path, &digest);
             Ok(digest.digest)
         };
-        hash::dir_h1(&root, verified_sha256).is_ok_and(|h1| h1 == self.h1())
+        hash::dir_h1(&root, verified_sha256).is_ok_and(|found| self.h1().is_ok_and(|listed| listed == found))
     }
 }
 

@@ -22,46 +22,38 @@ use crate::{Object, State, Status, select::matching};
 /// Marks the current object of an instance for replacement.
 pub fn taint(state: &mut State, address: &ResourceInstance) -> Result<(), Diags> {
     if address.resource.resource.mode != Mode::Managed {
-        let detail = format!("{address} is not a managed resource, so it cannot be marked for replacement.");
+        let detail = format!(
+            "Tainting requests a replacement, which Ashlar never plans for {address}. Pass the address of a \
+             managed resource instead."
+        );
         return Err(Diag::error("Resource instance cannot be tainted", detail).into());
     }
-    Arc::make_mut(current_mut(state, address, "tainted")?).status = Status::Tainted;
+    Arc::make_mut(current_mut(state, address)?).status = Status::Tainted;
     Ok(())
 }
 
 /// Clears the tainted status of an instance's current object.
 pub fn untaint(state: &mut State, address: &ResourceInstance) -> Result<(), Diags> {
-    let object = current_mut(state, address, "untainted")?;
+    let object = current_mut(state, address)?;
     if object.status != Status::Tainted {
-        let detail = format!("{address} is not tainted. The state was not changed.");
+        let detail =
+            format!("Found no taint to clear on {address}. Check that this is the intended address.");
         return Err(Diag::error("Resource instance is not tainted", detail).into());
     }
     Arc::make_mut(object).status = Status::Ready;
     Ok(())
 }
 
-fn current_mut<'a>(
-    state: &'a mut State,
-    address: &ResourceInstance,
-    operation: &str,
-) -> Result<&'a mut Arc<Object>, Diags> {
-    let not_found = |detail: String| Diags::from(Diag::error("No such resource instance", detail));
-    if state.resources.is_empty() {
-        return Err(not_found(
-            "The state contains no resource instances. Check that this is the right workspace, or apply the configuration first."
-                .to_owned(),
-        ));
-    }
-    let Some(instance) = state.instance_mut(address) else {
-        return Err(not_found(format!(
-            "{address} is not in the state. A resource must be created before it can be {operation}."
-        )));
-    };
-    instance.current.as_mut().ok_or_else(|| {
-        not_found(format!(
-            "{address} cannot be {operation} because its replacement is incomplete. Apply the configuration to \
-             finish the replacement."
-        ))
+fn current_mut<'a>(state: &'a mut State, address: &ResourceInstance) -> Result<&'a mut Arc<Object>, Diags> {
+    let current = state
+        .instance_mut(address)
+        .and_then(|instance| instance.current.as_mut());
+    current.ok_or_else(|| {
+        let detail = format!(
+            "Expected a current object at {address}, but found none. Compare the address, including its \
+             instance key, with the output of `ashlar state list`."
+        );
+        Diag::error("No such resource instance", detail).into()
     })
 }
 
@@ -136,6 +128,41 @@ mod tests {
         assert_eq!(
             summary(taint(&mut state, &address("a.b"))),
             "No such resource instance"
+        );
+    }
+
+    #[test]
+    fn a_rejected_status_change_names_the_address_and_changes_nothing() {
+        type Edit = fn(&mut State, &ResourceInstance) -> Result<(), Diags>;
+        let mut before = state(&["a.b", "a.deposed", "data.a.b"]);
+        taint(&mut before, &address("a.deposed")).unwrap();
+        before.relocate(&address("a.deposed"), None, Some(ashlar_addr::DeposedKey(1)));
+        let check = |edit: Edit, text: &str, summary: &str| {
+            let mut after = before.clone();
+            let diags = edit(&mut after, &address(text)).unwrap_err();
+            let diag = diags.iter().next().unwrap();
+            assert!(diag.summary == summary && diag.detail.contains(text), "{diags}");
+            assert_eq!(after, before);
+        };
+        for text in ["a.x", "a.b[0]", "a.deposed"] {
+            check(taint, text, "No such resource instance");
+            check(untaint, text, "No such resource instance");
+        }
+        check(taint, "data.a.b", "Resource instance cannot be tainted");
+        check(taint, "data.a.x", "Resource instance cannot be tainted");
+        check(untaint, "a.b", "Resource instance is not tainted");
+    }
+
+    #[test]
+    fn a_status_change_does_not_affect_states_that_share_the_object() {
+        let (ready, address) = (state(&["a.b"]), address("a.b"));
+        let mut tainted = ready.clone();
+        taint(&mut tainted, &address).unwrap();
+        let mut untainted = tainted.clone();
+        untaint(&mut untainted, &address).unwrap();
+        assert_eq!(
+            [ready, tainted, untainted].map(|state| state.current(&address).unwrap().status),
+            [Status::Ready, Status::Tainted, Status::Ready]
         );
     }
 

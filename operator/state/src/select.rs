@@ -49,7 +49,7 @@ fn no_match_error(target: &Target) -> Diag {
         Target::Instance(_) => ("Unknown resource instance", "resource instance"),
     };
     let detail = format!(
-        "The state contains no {kind} {target}. Run `ashlar state list` to see the available addresses."
+        "The {kind} address {target} matches nothing. Choose one from the output of `ashlar state list`."
     );
     Diag::error(summary, detail)
 }

@@ -28,8 +28,8 @@ pub(crate) async fn run(args: &OutputArgs, printer: &Printer) -> anyhow::Result<
         Some(name) => match state.outputs.get(name.as_str()) {
             Some(output) => Some((name, output)),
             None => bail!(
-                "Output {name:?} not found in the state. Check the name with `ashlar output`. If the \
-                 output is new, run `ashlar apply` first."
+                "`ashlar output` lists the stored outputs, and {name:?} is not among them. A new output is \
+                 stored by the next `ashlar apply`."
             ),
         },
     };

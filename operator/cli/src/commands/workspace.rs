@@ -119,7 +119,7 @@ fn select(args: &SelectWorkspaceArgs, printer: &Printer) -> anyhow::Result<()> {
             "Created and switched"
         }
         _ => bail!(
-            "Workspace {name:?} doesn't exist. Create it with `ashlar workspace new {name}`, or pass --or-create."
+            "Pass --or-create, or run `ashlar workspace new {name}` first: {name:?} is not among the workspaces."
         ),
     };
     workspaces.select(name).map_err(printer.reporter())?;

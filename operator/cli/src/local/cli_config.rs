@@ -89,9 +89,8 @@ fn warn_missing(path: &Path, printer: &Printer) {
     static WARNED: Once = Once::new();
     WARNED.call_once(|| {
         let detail = format!(
-            "The CLI configuration file {path:?} does not exist, so no mirrors or credentials were loaded \
-             from a configuration file. Create the file, or unset TF_CLI_CONFIG_FILE and TERRAFORM_CONFIG \
-             to use the default files."
+            "Create {path:?}, or unset TF_CLI_CONFIG_FILE and TERRAFORM_CONFIG to use the default files. \
+             While that path is missing, Ashlar loads no mirrors or credentials from a configuration file."
         );
         let diag = Diag::warning("Unable to open CLI configuration file", detail);
         printer.diags(&diag.into(), &Sources::new());

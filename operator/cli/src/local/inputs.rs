@@ -28,7 +28,7 @@ pub(crate) fn require_config(dir: &Path, dialect: Dialect) -> anyhow::Result<Fil
     let files = read_config(dir, dialect)?;
     if files.is_empty() {
         bail!(
-            "The directory {} contains no .tf files. Select the root module with --dir.",
+            "Expected .tf files in {}, but found none. Select the root module with --dir.",
             dir.display()
         );
     }

@@ -319,7 +319,7 @@ impl<'a> Session<'a> {
 /// Behavior reference: Terraform `internal/backend/local/backend_plan.go`, `backend_refresh.go`.
 fn no_configuration_error(dir: &Path) -> Diag {
     let detail = format!(
-        "The directory {} contains no .tf files. Select the root module with --dir. To destroy every \
+        "Expected .tf files in {}, but found none. Select the root module with --dir. To destroy every \
          resource in the state, use `ashlar destroy` or `ashlar plan --destroy`.",
         dir.display()
     );

@@ -128,10 +128,7 @@ async fn the_cli_configuration_selects_the_installation_method() {
     );
     let broken = fixture.config("provider_installation {\n  registry {}\n}\n");
     let errors = stderr(&fixture.run(&["plan"], Some(&broken)));
-    assert!(
-        errors.contains("Unknown provider installation method \"registry\""),
-        "{errors}"
-    );
+    assert!(errors.contains("block, but found \"registry\""), "{errors}");
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 4)]
@@ -181,7 +178,7 @@ async fn providers_lock_records_checksums_and_mismatches_are_rejected() {
     let lock = fixture.lock();
     assert!(lock.contains(&format!("zh:{}", sum(b"other"))), "{lock}");
     let again = fixture.run(&["providers", "lock"], None);
-    assert!(String::from_utf8_lossy(&again.stdout).contains("already up to date"));
+    assert!(String::from_utf8_lossy(&again.stdout).contains("needed no changes"));
     let other = fixture.run(&["providers", "lock", "-platform=plan9_mips"], None);
     assert!(stderr(&other).contains("for plan9_mips"), "{}", stderr(&other));
     // Lock the checksum of a different package with the same name.

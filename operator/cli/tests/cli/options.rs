@@ -55,7 +55,7 @@ fn a_missing_cli_configuration_file_causes_one_warning() {
     let stderr = run("/nowhere/rc");
     let warning = "Warning: Unable to open CLI configuration file";
     assert_eq!(stderr.matches(warning).count(), 1, "{stderr}");
-    assert!(stderr.contains("\"/nowhere/rc\" does not exist"), "{stderr}");
+    assert!(stderr.contains("Create \"/nowhere/rc\""), "{stderr}");
     std::fs::write(temp.path().join("rc"), "provider_installation { direct {} }\n").unwrap();
     assert_eq!(run("rc"), "");
 }

@@ -120,7 +120,7 @@ fn push_requires_the_same_lineage_and_a_newer_serial() {
     with(|state| state["serial"] = 2.into());
     assert!(run_err(dir, &["state", "push", "other"]).contains("serial 2"));
     with(|state| state["lineage"] = "m".into());
-    assert!(run_err(dir, &["state", "push", "other"]).contains("unrelated"));
+    assert!(run_err(dir, &["state", "push", "other"]).contains("expected lineage"));
     with(|state| {
         state["serial"] = 9.into();
         state["resources"] = json!([]);
@@ -194,7 +194,7 @@ fn each_workspace_has_a_state_of_its_own() {
     assert_eq!(read_state(dir)["serial"], 3);
     assert!(run_err(dir, &["workspace", "delete", "blue"]).contains("active workspace"));
     run_ok(dir, &["workspace", "select", "default"]);
-    assert!(run_err(dir, &["workspace", "select", "red"]).contains("doesn't exist"));
+    assert!(run_err(dir, &["workspace", "select", "red"]).contains("--or-create"));
     assert!(run_err(dir, &["workspace", "delete", "blue"]).contains("Workspace is not empty"));
     run_ok(dir, &["workspace", "delete", "-force", "blue"]);
     assert!(!dir.join("terraform.tfstate.d/blue").exists());
@@ -440,7 +440,7 @@ fn destroy_works_without_configuration_files() {
             "{text}"
         );
     }
-    assert!(run_err(dir, &["import", "terraform_data.x", "x"]).contains("contains no .tf files"));
+    assert!(run_err(dir, &["import", "terraform_data.x", "x"]).contains("Expected .tf files"));
     assert!(run_err(dir, &["apply", "-refresh-only"]).contains("No configuration files"));
     run_ok(dir, &["refresh"]);
     assert!(run_ok(dir, &["plan", "-destroy"]).contains("3 to destroy"));

@@ -251,7 +251,7 @@ mod tests {
             ["the directory /m", "the provider mirror at https://m.test/"]
         );
         let error = places(&["--provider-installation", "[{\"registry\": {}}]"]).unwrap_err();
-        assert!(error.contains("Unknown provider installation method"), "{error}");
+        assert!(error.contains("dev_overrides block, but found"), "{error}");
     }
 
     #[test]

@@ -270,7 +270,9 @@ fn is_block(style: ScalarStyle) -> bool {
 
 fn check_tag(tag: Option<&Tag>, expected: &str) -> Result<(), String> {
     match tag.map(short_tag) {
-        Some(tag) if tag != expected => Err(format!("unsupported tag {tag:?}")),
+        Some(tag) if tag != expected => {
+            Err(format!("expected the tag {expected} or none, but found {tag:?}"))
+        }
         _ => Ok(()),
     }
 }

@@ -26,7 +26,11 @@ fn constructor(tag: &str) -> Result<Constructor, String> {
         "!!str" => |text| Some(Value::string(text)),
         "!!binary" => |text| decode_base64(text).ok().map(|_| Value::string(text)),
         "!!timestamp" => |text| timestamp(text).map(|time| Value::string(time.to_string())),
-        _ => return Err(format!("unsupported tag {tag:?}")),
+        _ => {
+            return Err(format!(
+                "remove the tag {tag:?}, which does not name a known scalar type"
+            ));
+        }
     })
 }
 
@@ -37,7 +41,9 @@ pub(super) fn resolve(tag: Option<&str>, text: &str, style: ScalarStyle) -> Resu
         (Some(declared), _) => constructor(declared).map(|_| effective_tag(declared, text, quoted))?,
         (None, "<<") => return Ok(Scalar::Merge),
         (None, _) if quoted => "!!str",
-        (None, ".nan" | ".NaN" | ".NAN") => return Err("NaN is not supported".to_owned()),
+        (None, ".nan" | ".NaN" | ".NAN") => {
+            return Err("NaN has no equivalent number; quote it to get a string".to_owned());
+        }
         (None, _) if timestamp(text).is_some() => "!!timestamp",
         (None, _) => implicit_tag(text).unwrap_or("!!str"),
     };

@@ -190,7 +190,7 @@ impl Cache {
         digests: &Digests,
     ) -> Result<CachedPackage, UnpackError> {
         let write_error = |error| self.write_error(error);
-        let h1 = manifest.h1();
+        let h1 = manifest.h1().map_err(write_error)?;
         let name = hash::zh_from_hex(&hex::encode(Sha256::digest(&h1)));
         if let Some(cached) = self.find(&name).map_err(write_error)? {
             if hash::dir_h1(&cached.dir, |path| digests.sha256(path)).is_ok_and(|found| found == h1) {

@@ -48,6 +48,36 @@ fn packages_are_cached_by_archive_hash() {
 }
 
 #[test]
+fn a_package_with_a_newline_in_a_file_name_is_not_cached() {
+    let root = tempfile::tempdir().unwrap();
+    let cache = Cache::new(root.path().to_owned(), 1 << 20);
+    let mut writer = ZipWriter::new(tempfile::tempfile().unwrap());
+    writer.start_file("a\nb", SimpleFileOptions::default()).unwrap();
+    let mut file = writer.finish().unwrap();
+    let archive_hash = hash::archive_zh(&mut file).unwrap();
+    assert!(cache.insert(&file, &archive_hash).is_err());
+    assert!(cache.find(&archive_hash).unwrap().is_none());
+
+    let empty = crate::upstream::FileManifest {
+        size: 0,
+        is_executable: false,
+        sha256: hex::encode(Sha256::digest("")),
+        blake3: blake3::hash(b"").to_string(),
+    };
+    let receive = |name: &str| {
+        let manifest = PackageManifest {
+            provider: String::new(),
+            hashes: Hashes::new(),
+            trusted_hashes: Hashes::new(),
+            files: [(name.to_owned(), empty.clone())].into(),
+        };
+        cache.receive(&manifest, io::empty(), &Digests::default())
+    };
+    assert!(receive("a\nb").is_err());
+    assert!(receive("ab").is_ok());
+}
+
+#[test]
 fn a_truncated_archive_leaves_nothing() {
     let root = tempfile::tempdir().unwrap();
     let cache = Cache::new(root.path().to_owned(), 1 << 20);

@@ -201,8 +201,8 @@ fn decode_method(kind: &str, body: &Node) -> Result<Method, String> {
         "oci_mirror" => &["repository_template", "repositoryTemplate"],
         _ => {
             return Err(format!(
-                "Unknown provider installation method {kind:?}. Use direct, filesystem_mirror, \
-                 network_mirror, oci_mirror or dev_overrides"
+                "provider_installation: expected a direct, filesystem_mirror, network_mirror, oci_mirror or \
+                 dev_overrides block, but found {kind:?}"
             ));
         }
     };

@@ -133,15 +133,15 @@ fn errors_describe_the_problem_and_omit_tokens() {
         let error = parse("x.tfrc", &format!("provider_installation {{\n{inner}\n}}\n")).unwrap_err();
         assert!(error.contains(part), "{inner}: {error}");
     };
-    check("registry {}", "Unknown provider installation method \"registry\"");
+    check("registry {}", "block, but found \"registry\"");
     check("filesystem_mirror {}", "\"path\" is required");
     check("network_mirror {\n url = \"http://m.test/\"\n}", "https:");
     check("network_mirror {\n url = \"https:///x\"\n}", "https:");
     check(
         "direct {\n include = [\"a\"]\n}",
-        "invalid provider pattern \"a\"",
+        "cannot match providers against \"a\"",
     );
-    check("direct {\n include = [1]\n}", "invalid provider pattern");
+    check("direct {\n include = [1]\n}", "cannot match providers against");
     check("direct {\n path = \"x\"\n}", "unsupported argument \"path\"");
     check(
         "direct {}\ndev_overrides {\n \"a/b\" = \"/x\"\n}",

@@ -29,7 +29,7 @@ pub(crate) type Result<T, E = InstallError> = std::result::Result<T, E>;
 #[derive(Debug, thiserror::Error)]
 pub enum InstallError {
     /// Service discovery failed on the provider's host.
-    #[error("could not connect to {host}: {}", without_period(.fault))]
+    #[error("service discovery at {host} failed: {}", without_period(.fault))]
     Host {
         /// The host name.
         host: String,
@@ -95,7 +95,7 @@ pub enum InstallError {
         versions: Vec<Version>,
     },
     /// A metadata request to a registry or mirror failed.
-    #[error("failed to query {place} for provider {provider}: {}", without_period(.fault))]
+    #[error("no metadata about {provider} was obtained from {place}: {}", without_period(.fault))]
     Query {
         /// The provider address.
         provider: Provider,
@@ -116,8 +116,8 @@ pub enum InstallError {
     },
     /// There is no package for this platform.
     #[error(
-        "{place} has no package of provider {provider} {version} for {platform}. Select a version that \
-         supports this platform"
+        "a build for {platform} is needed, but {place} lists none under {provider} {version}. Select a \
+         version that has one"
     )]
     Platform {
         /// The provider address.

@@ -271,7 +271,7 @@ impl Installer {
 /// Checks a manifest against the locked hashes. Returns the request with the address that supplied the package.
 fn check_manifest(request: &PackageRequest, manifest: &PackageManifest) -> Result<PackageRequest, CacheMiss> {
     let provider = manifest.provider.parse().ok();
-    let provider = provider.filter(|_| manifest.hashes.contains(&manifest.h1()));
+    let provider = provider.filter(|_| manifest.h1().is_ok_and(|h1| manifest.hashes.contains(&h1)));
     let provider =
         provider.ok_or_else(|| CacheMiss::Failed("the package's manifest is invalid".to_owned()))?;
     let request = request.published_as(provider);

@@ -13,7 +13,7 @@ pub struct Pattern {
 
 /// An invalid [`Pattern`].
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-#[error("invalid provider pattern {text:?}: {reason}")]
+#[error("cannot match providers against {text:?}: {reason}")]
 pub struct PatternError {
     text: String,
     reason: &'static str,

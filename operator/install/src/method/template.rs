@@ -30,7 +30,7 @@ impl Template {
         let roots = Vec::from_iter(traversals(&expr).into_iter().map(|found| &*found.root.name));
         if let Some(root) = roots.iter().find(|root| !VARIABLES.contains(root)) {
             return Err(format!(
-                "the repository template refers to {root:?}; only hostname, namespace and type are available"
+                "expected hostname, namespace or type as a variable in the repository template, but found {root:?}"
             ));
         }
         for (index, name) in VARIABLES.iter().enumerate() {
@@ -38,7 +38,8 @@ impl Template {
                 BTreeSet::from_iter(include.iter().filter_map(|pattern| pattern.prefix.get(index)));
             if literals.len() != 1 && !roots.contains(name) {
                 return Err(format!(
-                    "the repository template must refer to {name}, unless \"include\" restricts it to a single value"
+                    "different providers would share a repository: add ${{{name}}} to the repository template, or \
+                     narrow \"include\" to one {name}"
                 ));
             }
         }
@@ -58,7 +59,7 @@ impl Template {
         let (value, diags) = evaluate_with(&self.expression()?, &MapScope::empty(), &locals);
         match (diags.iter().find(|diag| diag.is_error()), value.as_str()) {
             (None, Some(address)) => Ok(address.to_string()),
-            (None, None) => Err(format!("the repository template {text:?} must produce a string")),
+            (None, None) => Err(format!("expected a string from the repository template {text:?}")),
             (Some(diag), _) => Err(format!(
                 "failed to evaluate the repository template {text:?}: {diag}"
             )),
@@ -108,17 +109,17 @@ mod tests {
         check(
             "r.test/p/${type}",
             &["forge.test/studio/*", "forge.test/other/*"],
-            Err("must refer to namespace"),
+            Err("add ${namespace}"),
         );
         check("r.test/x", &["forge.test/studio/kiln"], Ok("r.test/x"));
-        check("r.test/${type}", &[], Err("must refer to hostname"));
-        check("r.test/${host}", &[], Err("refers to \"host\""));
+        check("r.test/${type}", &[], Err("add ${hostname}"));
+        check("r.test/${host}", &[], Err("found \"host\""));
         check("r.test/${", &[], Err("failed to parse"));
-        check("r.test/${b}${a}", &[], Err("refers to \"b\""));
-        check("r.test/x", &["forge.test/studio/*"], Err("must refer to type"));
+        check("r.test/${b}${a}", &[], Err("found \"b\""));
+        check("r.test/x", &["forge.test/studio/*"], Err("add ${type}"));
         check("r.test/${type}", &["a/b", "a/c"], Ok("r.test/kiln"));
         check("r.test/${type.size}", &["a/*"], Err("failed to evaluate"));
-        check("${[type]}", &["a/*"], Err("must produce a string"));
+        check("${[type]}", &["a/*"], Err("expected a string"));
         check("x", &["forge.test/studio/kiln"], Err("must produce an address"));
     }
 }

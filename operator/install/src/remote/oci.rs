@@ -65,7 +65,7 @@ impl Document {
         Err(match (wrong_media, wrong_artifact) {
             (None, None) => return Ok(document),
             (None, Some("")) => "the manifest has no artifact type and may be a container image".into(),
-            (None, Some(MODULE)) => "the artifact is a module package, not a provider".into(),
+            (None, Some(MODULE)) => "expected a provider, but found the artifact type of a module".into(),
             (None, Some(kind)) => format!("the artifact type is {kind:?}; expected {artifact}"),
             (Some(INDEX), _) => "expected a package manifest, but found an index".into(),
             (Some(MANIFEST), _) => {
@@ -109,8 +109,8 @@ fn archive_digest(manifest: &[u8]) -> Result<String, String> {
     archives.retain(|layer| layer.media_type == ZIP);
     match &*archives {
         [archive] => Ok(archive.digest.clone()),
-        [] => Err(format!("the manifest has no layer of type {ZIP}")),
-        _ => Err(format!("the manifest has several layers of type {ZIP}")),
+        [] => Err(format!("expected one {ZIP} layer, but found none")),
+        _ => Err(format!("expected one {ZIP} layer, but found several")),
     }
 }
 
@@ -235,10 +235,10 @@ mod tests {
         let zip = |digest: &str| format!(r#"{{"mediaType": "{ZIP}", "digest": "{digest}"}}"#);
         let note = r#"{"mediaType": "text/plain", "digest": "sha256:0"}"#;
         check(&[&zip("sha256:1"), note].join(","), Ok("sha256:1"));
-        check(note, Err("no layer"));
+        check(note, Err("layer, but found none"));
         check(
             &[zip("sha256:1"), zip("sha256:2")].join(","),
-            Err("several layers"),
+            Err("layer, but found several"),
         );
     }
 }

@@ -80,7 +80,7 @@ fn opening_delimiter(value: &Value) -> Option<&'static str> {
 fn encode_tfvars(value: &Value) -> Result<String, String> {
     let entries = value
         .as_entries()
-        .ok_or("the argument must be an object or a map whose keys are variable names")?;
+        .ok_or("expected variable names with their values, as in { region = \"eu\" }")?;
     let line = |(name, value)| format!("{name} = {}\n", source_text(value));
     match entries.keys().find(|name| !is_identifier(name)) {
         None => Ok(entries.iter().map(line).collect()),

@@ -13,8 +13,8 @@ pub(super) fn move_state(request: &MoveRequest<'_>) -> Result<MovedObject, Provi
     let (provider, kind) = (request.source_provider, request.source_kind);
     let unsupported = |part: &str| {
         let detail = format!(
-            "Only null_resource from hashicorp/null can be moved to terraform_data. The source is {kind} \
-             from {provider}."
+            "Expected a null_resource of hashicorp/null as the origin of this move, but found {kind} of \
+             {provider}. terraform_data has no conversion for that type."
         );
         error(format!("Unsupported source {part} for move operation"), detail)
     };

@@ -1,6 +1,7 @@
 //! The module registry client: selects a version and locates its package.
 //!
-//! Behavior reference: Terraform's documentation of the module registry protocol.
+//! Behavior reference: Terraform's documentation of the module registry protocol, and Terraform
+//! `internal/initwd/module_install.go`.
 
 use ashlar_addr::{Constraints, Version};
 use ashlar_config::source::{RegistryModule, RemotePackage};
@@ -78,8 +79,8 @@ impl<'a> ModuleRegistry<'a> {
         let mut response = self.get(module, "versions").await.map_err(inaccessible)?;
         if response.status == http::StatusCode::NOT_FOUND {
             let text = format!(
-                "Module {name} was not found in the registry at {host}. Check the source address, and the \
-                 credentials if the module is private."
+                "Check the source address, and the credentials if the module is private: {host} answered the \
+                 request for {name} with HTTP 404."
             );
             return Err(ModuleError::new(
                 ModuleErrorKind::NotFound,
@@ -94,7 +95,7 @@ impl<'a> ModuleRegistry<'a> {
             .await
             .map_err(inaccessible)?;
         let invalid = || {
-            let text = format!("The registry at {host} returned an invalid version list for module {name}.");
+            let text = format!("Expected the versions of {name} as JSON, but {host} sent something else.");
             ModuleError::new(ModuleErrorKind::InvalidResponse, FetchError::refused(text))
         };
         let listed: VersionsResponse = serde_json::from_slice(&body).map_err(|_| invalid())?;
@@ -122,8 +123,8 @@ impl<'a> ModuleRegistry<'a> {
             .max()
             .ok_or_else(|| {
                 let text = format!(
-                    "No version of module {name} in the registry at {host} matches {constraints}. The newest \
-                     release is {newest}.{hint}"
+                    "Change the constraint {constraints}: it excludes every release of {name} that {host} offers, \
+                     up to and including {newest}.{hint}"
                 );
                 ModuleError::new(ModuleErrorKind::NoneFits, FetchError::absent(text))
             })

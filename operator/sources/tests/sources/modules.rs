@@ -176,7 +176,7 @@ async fn the_newest_matching_registry_version_is_selected() {
         ">= 3.0",
         ModuleErrorKind::NoneFits,
         FetchErrorKind::Absent,
-        "newest release is 1.10.0",
+        "up to and including 1.10.0",
     )
     .await;
     check(
@@ -224,7 +224,7 @@ async fn the_newest_matching_registry_version_is_selected() {
         "1.0.0",
         ModuleErrorKind::InvalidResponse,
         FetchErrorKind::Refused,
-        "invalid version list",
+        "Expected the versions of",
     )
     .await;
     let mut without_token = Keyring::default();

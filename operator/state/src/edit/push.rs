@@ -20,14 +20,14 @@ pub fn may_replace(current: &State, new: &State) -> Result<(), Diags> {
     }
     if new.lineage != current.lineage {
         return reject(format!(
-            "The new state has lineage {:?}, but the current state has the unrelated lineage {:?}.",
-            new.lineage, current.lineage
+            "The two states do not share a history: expected lineage {:?}, but found {:?}.",
+            current.lineage, new.lineage
         ));
     }
     if new.serial < current.serial {
         return reject(format!(
-            "The new state has serial {}, but the current state has the newer serial {}.",
-            new.serial, current.serial
+            "This write would roll the state back from serial {} to serial {}.",
+            current.serial, new.serial
         ));
     }
     if new.serial == current.serial && !same_content(new, current) {

@@ -151,8 +151,8 @@ fn read_provider_key(
         return Ok(provider.key);
     }
     let detail = format!(
-        "Instances of {address} use different provider configurations in the state file: {resource_provider} \
-         and {provider}. Only the provider instance key may differ within a resource."
+        "Expected one provider block for all of {address}, but found both {resource_provider} and {provider}. \
+         Edit the state file so that its \"provider\" fields agree, apart from their keys."
     );
     Err(Diag::error("Provider instance field conflict in state", detail)
         .or_address(address)
@@ -184,14 +184,18 @@ fn read_instance<'a>(
         None | Some("") => Status::Ready,
         Some("tainted") => Status::Tainted,
         Some(other) => {
-            return Err(invalid(format!("{name} has the unknown status {:?}.", truncate(other))).into());
+            let detail = format!(
+                "Expected the \"status\" field of {name} to be \"tainted\" or absent, but found {:?}.",
+                truncate(other)
+            );
+            return Err(invalid(detail).into());
         }
     };
     let deposed = match entry.deposed.as_deref() {
         None | Some("") => None,
         Some(text) => Some(text.parse().map_err(|_| {
             invalid(format!(
-                "{name} has a deposed object with the invalid key {:?}.",
+                "Expected eight lowercase hex digits in the \"deposed\" field of {name}, but found {:?}.",
                 truncate(text)
             ))
         })?),

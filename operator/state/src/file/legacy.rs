@@ -2,6 +2,8 @@
 //!
 //! The old formats list each resource instance under its module, with flat attributes. Their dependencies are dropped,
 //! as in Terraform; the next apply records them again.
+//!
+//! Behavior reference: Terraform `version2_upgrade.go`, `version3_upgrade.go`.
 
 use std::collections::BTreeMap;
 
@@ -87,7 +89,7 @@ pub(crate) fn upgrade(bytes: &[u8], version: u64) -> Result<Vec<u8>, Diags> {
 
 fn invalid(field: &str, text: &str) -> Diags {
     let detail = format!(
-        "The state file contains the invalid {field} {:?}. Correct the file or restore it from a backup.",
+        "Expected a {field} in this old-format state, but found {:?}. Correct the file or restore it from a backup.",
         truncate(text)
     );
     Diag::error(INVALID_FORMAT, detail).into()

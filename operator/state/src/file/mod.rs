@@ -72,36 +72,18 @@ fn derived_lineage(bytes: &[u8]) -> String {
     lineage
 }
 
+/// Returns the file's format version if it is supported. Other fields are skipped without being copied.
 fn format_version(bytes: &[u8]) -> Result<u64, Diags> {
-    let unsupported = |detail: String| Err(Diag::error(UNSUPPORTED_FORMAT, detail).into());
-    let fields: VersionFields<'_> = match serde_json::from_slice(bytes) {
-        Ok(fields) => fields,
-        Err(error) => return unsupported(describe(bytes, &error)),
-    };
-    let Some(version) = fields.version else {
-        return unsupported(
-            "The state file has no \"version\" field. Check that the file is a Terraform state.".to_owned(),
-        );
-    };
-    let writer = fields
-        .terraform_version
-        .and_then(|raw| serde_json::from_str::<String>(raw.text()).ok())
-        .filter(|text| text.len() < 40 && text.starts_with(|c: char| c.is_ascii_digit()))
-        .map(|version| format!(" It was written by Terraform {version}."))
-        .unwrap_or_default();
-    match version.text().parse::<u64>() {
-        Ok(version @ 1..=VERSION) => Ok(version),
-        Ok(0) => unsupported(
-            "The state file has format version 0, which is not valid for a JSON state.".to_owned(),
-        ),
-        Ok(version) => unsupported(format!(
-            "The state file has format version {version}, but Ashlar only reads versions up to 4.{writer} \
-             Upgrade Ashlar, or restore a backup in version 4."
-        )),
-        Err(_) => unsupported(
-            "The \"version\" field of the state file must be a non-negative whole number.".to_owned(),
-        ),
-    }
+    let unsupported = |detail: String| Diags::from(Diag::error(UNSUPPORTED_FORMAT, detail));
+    let fields = VersionFields::parse(bytes).map_err(|error| unsupported(describe(bytes, &error)))?;
+    let version = fields.version.and_then(|raw| raw.text().parse::<u64>().ok());
+    let supported = version.filter(|version| (1..=VERSION).contains(version));
+    supported.ok_or_else(|| {
+        unsupported(format!(
+            "Expected a top-level \"version\" field with an integer from 1 to {VERSION}. Check that \
+             the file is an unencrypted state. A later format needs a later release of Ashlar."
+        ))
+    })
 }
 
 fn read_output(name: &str, output: &Output<'_>) -> Result<OutputState, Diags> {

@@ -83,7 +83,7 @@ fn provider_key_is_stored_per_instance() {
     assert_rejected(
         &other,
         "Provider instance field conflict in state",
-        "instance key may differ",
+        "one provider block",
     );
 }
 
@@ -99,14 +99,41 @@ fn an_unsupported_format_is_rejected() {
         "{}",
         "{\"version\":0}",
         "{\"version\":-4}",
+        "{\"version\":4.0}",
+        "{\"version\":null}",
+        "{\"x\":{\"version\":4}}",
+        "{\"version\":4}x",
     ] {
         assert_rejected(text, UNSUPPORTED_FORMAT, "");
     }
     assert_rejected(
         "{\"version\":5,\"terraform_version\":\"9.0.0\"}",
         UNSUPPORTED_FORMAT,
-        "9.0.0",
+        "from 1 to 4",
     );
+    for text in ["[4]", "[4,4]"] {
+        assert_rejected(text, UNSUPPORTED_FORMAT, "not a JSON object");
+    }
+}
+
+#[test]
+fn other_fields_do_not_affect_the_format_version() {
+    for version in 1..=VERSION {
+        let text = format!(
+            r#" {{"terraform_version":[],"terraform_version":1,"serial":"x","version": {version} }}"#
+        );
+        assert_eq!(format_version(text.as_bytes()).unwrap(), version);
+    }
+}
+
+#[test]
+fn an_unsupported_version_is_not_quoted() {
+    for version in ["\"777\"".to_owned(), "7".repeat(100_000)] {
+        let text = format!(r#"{{"version":{version},"terraform_version":"777"}}"#);
+        let diags = format_version(text.as_bytes()).unwrap_err();
+        assert_eq!(diags.iter().count(), 1);
+        assert!(!diags.to_string().contains("777"));
+    }
 }
 
 #[test]

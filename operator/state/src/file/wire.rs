@@ -6,7 +6,11 @@
 use std::{borrow::Cow, collections::BTreeMap};
 
 use ashlar_addr::ConfigResource;
-use serde::{Deserialize, Serialize, ser::SerializeSeq as _};
+use serde::{
+    Deserialize, Serialize,
+    de::{MapAccess, Visitor, value::MapAccessDeserializer},
+    ser::SerializeSeq as _,
+};
 use serde_json::value::RawValue;
 
 /// Unparsed JSON.
@@ -45,8 +49,28 @@ impl<'a> Raw<'a> {
 pub(crate) struct VersionFields<'a> {
     #[serde(borrow, default)]
     pub(crate) version: Option<Raw<'a>>,
-    #[serde(borrow, default)]
-    pub(crate) terraform_version: Option<Raw<'a>>,
+}
+
+impl<'a> VersionFields<'a> {
+    /// Parses a JSON object. The derived implementation alone would also accept an array, such as `[4]`.
+    pub(crate) fn parse(json: &'a [u8]) -> Result<Self, serde_json::Error> {
+        struct ObjectOnly;
+        impl<'de> Visitor<'de> for ObjectOnly {
+            type Value = VersionFields<'de>;
+
+            fn expecting(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                f.write_str("an object")
+            }
+
+            fn visit_map<A: MapAccess<'de>>(self, map: A) -> Result<Self::Value, A::Error> {
+                VersionFields::deserialize(MapAccessDeserializer::new(map))
+            }
+        }
+        let mut parser = serde_json::Deserializer::from_slice(json);
+        let fields = serde::Deserializer::deserialize_map(&mut parser, ObjectOnly)?;
+        parser.end()?;
+        Ok(fields)
+    }
 }
 
 /// `R` converts a sequence of [`Resource`]s one at a time, so that they are never all in memory in this form.

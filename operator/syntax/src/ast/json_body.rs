@@ -237,11 +237,12 @@ impl JsonContent {
     fn label_level(&mut self, value: Expr, kind: &str, label: &str) -> Vec<Attribute> {
         let start = value.start();
         let level = JsonBody::flatten(value, |in_array| {
-            let alternative = if in_array { "" } else { ", or an array of objects," };
-            format!(
-                "An object{alternative} is required here. Each property name is the {label} label of a \
-                 {kind} block."
-            )
+            let alternative = if in_array {
+                ""
+            } else {
+                " An array of such objects also works."
+            };
+            format!("Key each {kind} block by its {label} label, as in {{\"LABEL\": ...}}.{alternative}")
         });
         self.faults.extend(level.errors);
         if level.properties.is_empty() {
@@ -257,7 +258,7 @@ impl JsonContent {
             self.attributes.push(property);
         } else {
             let detail = format!(
-                "The argument {:?} is already set. Remove one of the definitions.",
+                "Remove this property or the earlier one: both give {:?} a value.",
                 &*property.name.name
             );
             self.faults

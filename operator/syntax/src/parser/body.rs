@@ -219,7 +219,7 @@ impl Parser<'_> {
         if parent.names.insert(name.clone()) {
             parent.body.attributes.push(attribute);
         } else {
-            let detail = format!("The argument {name:?} is already set. Remove one of the definitions.");
+            let detail = format!("Remove this assignment or the earlier one: both give {name:?} a value.");
             self.error(span, None, "Attribute redefined", detail);
         }
     }

@@ -50,15 +50,15 @@ fn print_changes(packages: &[LockedPackage], printer: &Printer) {
         let change = match package.news {
             LockChange::Provider => "added the provider and its checksums to the lock file",
             LockChange::Checksums => "added checksums to the lock file",
-            LockChange::Nothing => "checksums are already in the lock file",
+            LockChange::Nothing => "nothing to add",
         };
         let provider = package.provider.for_display();
         printer.note(&format!("{provider} for {}: {change}.", package.platform));
     }
     let status = if packages.iter().all(|package| package.news == LockChange::Nothing) {
-        "is already up to date."
+        "The lock file needed no changes."
     } else {
-        "has been updated. Review the changes and commit them with the configuration."
+        "Commit the lock file once you have checked its new checksums."
     };
-    printer.result(&format!("\nSuccess! The lock file {status}\n"));
+    printer.result(&format!("\n{status}\n"));
 }

@@ -105,8 +105,8 @@ fn errors_name_the_offending_input() {
     let mut failures = Vec::new();
     for (text, expected) in [
         (r#"{ for x in ["a", "a"] : x => x }"#, r#"the key "a""#),
-        (r#"{ a = 1 }["b"]"#, r#"no attribute "b""#),
-        ("[1][7]", "Cannot use 7 as an index"),
+        (r#"{ a = 1 }["b"]"#, r#"its attributes, but was given "b""#),
+        ("[1][7]", "its length, but was given 7"),
         (r#""1x" + 1"#, r#"the value is "1x""#),
         (
             r#"jsondecode("{\"a\":1,}")"#,
@@ -135,7 +135,7 @@ fn errors_name_the_offending_input() {
         (r#"csvdecode("\ufeffa\n1")[0].a"#, "byte order mark"),
         (
             r#"yamldecode("a: 1\nb: !Ref c")"#,
-            r#"line 2, column 4: unsupported tag "!Ref""#,
+            r#"line 2, column 4: remove the tag "!Ref""#,
         ),
         (r#"base64decode("ab-d")"#, "found '-'"),
         (r#"textencodebase64("a€", "latin1")"#, "found '€'"),
@@ -332,7 +332,7 @@ fn provider_function_errors_are_hidden_for_marked_arguments() {
 #[test]
 fn a_provider_error_can_name_an_index_beyond_the_arguments() {
     for (name, expected) in [
-        ("fixed", r#"Function "provider::test::fixed" failed: rejected."#),
+        ("fixed", "Cannot evaluate provider::test::fixed(...): rejected."),
         (
             "variadic",
             r#"Invalid "input" argument in the call to provider::test::variadic: rejected."#,

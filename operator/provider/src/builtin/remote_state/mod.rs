@@ -44,7 +44,7 @@ fn object_argument(config: &Value, name: &str, summary: &str) -> Result<Value, P
         _ => Err(attribute_error(
             name,
             summary,
-            format!("The {name} argument must be an object."),
+            format!("Write {name} as key-value pairs in braces: {name} = {{ key = value }}."),
         )),
     }
 }
@@ -119,7 +119,7 @@ fn decode_local_or_kubernetes(backend: &str, arguments: &Value) -> Result<Remote
                 return Err(attribute_error(
                     name,
                     &summary,
-                    format!("The argument {name:?} must not be empty."),
+                    format!("Set {name:?} to the location of the {noun}, or omit it to use the default."),
                 ));
             }
             _ => {

@@ -76,7 +76,10 @@ pub(super) fn decode(mut arguments: Arguments<'_>, dialect: Dialect) -> Result<S
         if path.starts_with('/') || path.ends_with('/') || path.contains("//") {
             return Err(ProviderDiag {
                 summary: "Invalid Value".to_owned(),
-                ..arguments.error(name, "must not start or end with \"/\", or contain \"//\"")
+                ..arguments.error(
+                    name,
+                    "has an empty path segment. Remove each leading, trailing or repeated \"/\"",
+                )
             });
         }
     }

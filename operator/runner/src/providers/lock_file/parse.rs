@@ -68,10 +68,10 @@ fn address(label: &Ident) -> Result<Provider, Diags> {
         Ok(provider) if provider.to_string() == *label.name => Ok(provider),
         Ok(provider) => Err(error(
             "Non-normalized provider source address",
-            &format!("The source address must be written as \"{provider}\""),
+            &format!("Expected the canonical spelling \"{provider}\" in this label"),
             label.span,
         )),
-        Err(_) => invalid("The source address must have the form HOST/NAMESPACE/TYPE"),
+        Err(_) => invalid("This label does not parse as HOST/NAMESPACE/TYPE"),
     }
 }
 
@@ -91,8 +91,11 @@ fn constraints(expr: Expr) -> Result<String, Diags> {
         _ if text.is_empty() => return Ok(text),
         // Terraform writes prerelease constraints in a shorter form than the canonical one.
         Ok(parsed) if parsed.has_prerelease() || parsed.canonical() == text => return Ok(text),
-        Ok(parsed) => format!("The constraints must be written as {:?}", parsed.canonical()),
-        Err(error) => format!("The constraints are invalid: {error}"),
+        Ok(parsed) => format!(
+            "Expected the canonical spelling {:?} in this value",
+            parsed.canonical()
+        ),
+        Err(error) => format!("This value does not parse as version constraints: {error}"),
     };
     Err(error("Invalid provider version constraints", &problem, expr.span))
 }
