@@ -133,71 +133,177 @@ fn member(container: &Value, key: Key<'_>, key_marks: Marks) -> Option<Value> {
     Some(value.with_marks(container.marks()))
 }
 
+/// Explains a failed `container[key]`.
 fn index_error(container: &Value, key: &Value, inherited: Marks) -> Diag {
-    if container.is_null() {
-        let detail = "Cannot index a null value. Check for null first, or provide a fallback with try.";
-        return Diag::error("Attempt to index null value", detail);
+    let summary = match container.data() {
+        Data::Null(_) => "Attempt to index null value",
+        _ => "Invalid index",
+    };
+    let mut usage = Usage::of(container);
+    // A splat over primitives of different types reports one error.
+    if !container.is_null() && key_type(container).is_none() && container.ty().is_primitive() {
+        usage.subject = "A string, number or bool";
     }
-    let described_key = describe::value(key, inherited);
-    let unusable = |reason: &str| format!("Cannot use {described_key} as an index: {reason}.");
-    let hint = |key: Value| {
-        key.as_str()
-            .map_or("", |name| byte_order_mark_hint(container, name))
-    };
-    let detail = match (key_type(container).map(|ty| convert(key, &ty)), container.ty()) {
-        _ if key.is_null() => "The index must not be null.".to_owned(),
-        (None, Type::Set(_)) => "Sets are unordered and cannot be indexed. Convert the set with tolist, \
-            or use a for expression."
-            .to_owned(),
-        // The type is not named, so that a splat over mixed primitives produces one distinct error.
-        (None, _) => unusable("a string, number or bool has no elements"),
-        (Some(Err(error)), _) => unusable(&error.message),
-        (_, Type::Object(_)) if key.as_number().is_some() => format!(
-            "This object has no attribute {described_key}. Object attributes are selected by name, not by position."
-        ),
-        (Some(Ok(key)), Type::Object(_)) => {
-            format!("This object has no attribute {described_key}.{}", hint(key))
-        }
-        (Some(Ok(key)), Type::Map(_)) => {
-            format!(
-                "This map has no element with the key {described_key}.{}",
-                hint(key)
-            )
-        }
-        (Some(Ok(key)), _) => unusable(match key.as_number() {
-            Some(number) if !number.is_integer() => "the index must be a whole number",
-            Some(number) if number.to_i64().is_some_and(i64::is_negative) => "the index must not be negative",
-            _ if container.as_items().is_some_and(<[Value]>::is_empty) => "the collection is empty",
-            _ => "the index must be less than the length of the collection",
-        }),
-    };
-    Diag::error("Invalid index", detail)
+    let detail = usage.explain(&describe::value(key, inherited));
+    let hint = key.as_str().map_or("", |name| {
+        visible_hint(container, name, key.marks().union(inherited))
+    });
+    Diag::error(summary, detail + hint)
 }
 
+/// Explains a failed `value.name`.
 fn attribute_error(value: &Value, name: &str) -> Diag {
     let summary = match value.data() {
         Data::Null(_) => "Attempt to get attribute from null value",
         Data::Map(..) => "Missing map element",
         _ => "Unsupported attribute",
     };
-    let prefix = format!("Cannot read the attribute {name:?} of a");
-    let ty = value.ty();
-    let detail = match (&ty, ty.element()) {
-        _ if value.is_null() => {
-            format!("{prefix} null value. Check for null first, or provide a fallback with try.")
+    let detail = Usage::of(value).explain(&format!("the attribute name {name:?}"));
+    Diag::error(summary, detail + visible_hint(value, name, Marks::NONE))
+}
+
+/// The byte order mark hint reveals a key, so it is omitted if the container or the name is hidden.
+fn visible_hint(container: &Value, name: &str, name_marks: Marks) -> &'static str {
+    match describe::placeholder(container.marks().union(name_marks)) {
+        Some(_) => "",
+        None => byte_order_mark_hint(container, name),
+    }
+}
+
+/// How to select a member from one kind of value.
+///
+/// The text never depends on the contents. They can be sensitive, and errors are deduplicated by their text.
+struct Usage {
+    subject: &'static str,
+    accepts: &'static str,
+    advice: &'static str,
+}
+
+impl Usage {
+    fn of(value: &Value) -> Self {
+        const NOTHING: &str = "no index or attribute name";
+        const POSITION: &str = "a whole number that is at least 0 and less than its length";
+        let primitive = |subject| (subject, NOTHING, "Use the value directly");
+        let (subject, accepts, advice) = match value.data() {
+            Data::Null(_) => (
+                "A null value",
+                NOTHING,
+                "Check for null first, or use try to supply a default",
+            ),
+            Data::String(_) | Data::Unknown(Type::String, _) => primitive("A string"),
+            Data::Number(_) | Data::Unknown(Type::Number, _) => primitive("A number"),
+            Data::Bool(_) | Data::Unknown(Type::Bool, _) => primitive("A bool"),
+            Data::Set(..) | Data::Unknown(Type::Set(_), _) => (
+                "A set",
+                NOTHING,
+                "Iterate over it with a for expression, or convert it with tolist",
+            ),
+            Data::List(..) | Data::Tuple(_) | Data::Unknown(Type::List(_) | Type::Tuple(_), _) => (
+                "A list or tuple",
+                POSITION,
+                "Select an existing position, or use [*] to read from every element",
+            ),
+            Data::Map(..) | Data::Unknown(Type::Map(_), _) => (
+                "A map",
+                "one of its keys",
+                "Correct the key, or use lookup to supply a default",
+            ),
+            Data::Object(_) | Data::Unknown(Type::Object(_), _) => (
+                "An object",
+                "the name of one of its attributes",
+                "Correct the name, or use try to supply a default",
+            ),
+            Data::Unknown(Type::Dynamic, _) => (
+                "A value of unknown type",
+                "a string or a number",
+                "Use a key that is not null",
+            ),
+        };
+        Self {
+            subject,
+            accepts,
+            advice,
         }
-        (Type::Map(_), _) => format!("This map has no element with the key {name:?}."),
-        (Type::Object(_), _) => format!(
-            "This object has no attribute {name:?}.{}",
-            byte_order_mark_hint(value, name)
-        ),
-        (Type::List(_), Some(Type::Object(_))) => {
-            format!("{prefix} list. Use list[0].{name} for one element or list[*].{name} for all elements.")
+    }
+
+    fn explain(&self, given: &str) -> String {
+        format!(
+            "{} accepts {}, but was given {given}. {}.",
+            self.subject, self.accepts, self.advice
+        )
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use ashlar_value::{Marks, Type, Value};
+
+    use super::{attribute_error, index_error};
+
+    #[test]
+    fn summaries_depend_on_the_container() {
+        let check = |value: Value, by_index: &str, by_name: &str| {
+            assert_eq!(
+                &*index_error(&value, &Value::string("k"), Marks::NONE).summary,
+                by_index
+            );
+            assert_eq!(&*attribute_error(&value, "k").summary, by_name);
+        };
+        check(
+            Value::null(Type::String),
+            "Attempt to index null value",
+            "Attempt to get attribute from null value",
+        );
+        let map = Value::map(Type::Bool, [("a", Value::bool(true))]);
+        check(map, "Invalid index", "Missing map element");
+        check(Value::tuple(Vec::new()), "Invalid index", "Unsupported attribute");
+    }
+
+    #[test]
+    fn only_attribute_errors_distinguish_primitive_types() {
+        let by_index = |value: &Value| index_error(value, &Value::number(0), Marks::NONE).detail;
+        let text = Value::string("a");
+        for other in [Value::number(1), Value::bool(true), Value::unknown(Type::Number)] {
+            assert_eq!(by_index(&text), by_index(&other));
+            assert_ne!(
+                attribute_error(&text, "k").detail,
+                attribute_error(&other, "k").detail
+            );
         }
-        (_, Some(Type::Object(_))) => {
-            format!("{prefix} set. Use a for expression to read it from each element.")
+    }
+
+    #[test]
+    fn details_do_not_depend_on_the_contents() {
+        let detail = |value: Value| index_error(&value, &Value::number(5), Marks::NONE).detail;
+        let item = || Value::bool(true);
+        assert_eq!(
+            detail(Value::tuple(Vec::new())),
+            detail(Value::tuple(vec![item()]))
+        );
+        assert_eq!(
+            detail(Value::object([("a", item())])),
+            detail(Value::object([("b", item())]))
+        );
+    }
+
+    #[test]
+    fn marks_hide_the_byte_order_mark_hint() {
+        let row = Value::object([("\u{feff}id", Value::bool(true))]);
+        let key = Value::string("id");
+        for marks in [Marks::NONE, Marks::SENSITIVE, Marks::EPHEMERAL] {
+            let marked_row = row.clone().with_marks(marks);
+            for error in [
+                attribute_error(&marked_row, "id"),
+                index_error(&marked_row, &key, Marks::NONE),
+                index_error(&row, &key.clone().with_marks(marks), Marks::NONE),
+                index_error(&row, &key, marks),
+            ] {
+                assert_eq!(
+                    error.detail.contains("byte order mark"),
+                    marks.is_empty(),
+                    "{error}"
+                );
+            }
         }
-        _ => format!("{prefix} {}.", ty.friendly_name()),
-    };
-    Diag::error(summary, detail)
+    }
 }

@@ -147,7 +147,7 @@ fn the_error_names_the_function_and_a_path_that_is_not_sensitive() {
     for (path, shown) in [(r#""f""#, true), (r#"sensitive("f")"#, false)] {
         let error = project(&format!("file({path})"), EDIT).fail("ashlar apply -auto-approve");
         assert!(
-            error.contains(r#"Function "file" failed: inconsistent result"#),
+            error.contains("Cannot evaluate file(...): inconsistent result"),
             "{error}"
         );
         assert_eq!(error.contains(r#""f" changed"#), shown, "{error}");

@@ -156,12 +156,13 @@ fn iterator_name(attribute: &Attribute, diags: &mut Diags) -> Option<Arc<str>> {
     match attribute.expr.as_traversal() {
         Some(traversal) if traversal.steps.is_empty() => Some(traversal.root.name),
         Some(traversal) => {
-            let detail = "The iterator must be a single identifier.";
+            let detail =
+                "Expected a plain name, as in iterator = item, but found an attribute or index after it.";
             diags.push(Diag::error("Invalid dynamic iterator name", detail).at(traversal.span()));
             None
         }
         None => {
-            let detail = "The iterator must be a single identifier without quotes.";
+            let detail = "Expected a plain, unquoted name, as in iterator = item.";
             diags.push(Diag::error("Invalid expression", detail).at(attribute.expr.span));
             None
         }

@@ -162,7 +162,7 @@ pub fn only_arguments(body: Body) -> (Vec<Attribute>, Diags) {
     }
     let errors = body.blocks.first().map(|block| {
         let summary = format!("Unexpected \"{}\" block", block.kind.name);
-        let detail = "Nested blocks are not allowed here. Use arguments of the form name = value.";
+        let detail = "Expected only name = value arguments, but found a block. Rewrite it as an argument, or remove it.";
         Diag::error(summary, detail).at(block.kind.span)
     });
     (body.attributes, errors.into_iter().collect())
@@ -222,17 +222,8 @@ pub(crate) fn unsupported_argument<'n>(
     known: impl IntoIterator<Item = &'n str>,
     is_block: bool,
 ) -> Diag {
-    let hint = match suggest(&name.name, known) {
-        Some(suggestion) => format!(" Did you mean {suggestion:?}?"),
-        None if is_block => {
-            format!(
-                " To define a block, remove the equals sign: {} {{ … }}.",
-                name.name
-            )
-        }
-        None => String::new(),
-    };
-    let detail = format!("The argument {:?} is not supported here.{hint}", &*name.name);
+    let syntax = is_block.then_some("Write it as a block, without the equals sign.");
+    let detail = unsupported_detail("argument", &name.name, known, syntax);
     Diag::error("Unsupported argument", detail).at(name.span)
 }
 
@@ -242,13 +233,52 @@ pub(crate) fn unsupported_block<'n>(
     known: impl IntoIterator<Item = &'n str>,
     is_argument: bool,
 ) -> Diag {
-    let hint = match suggest(&kind.name, known) {
-        Some(suggestion) => format!(" Did you mean {suggestion:?}?"),
-        None if is_argument => {
-            format!(" To set an argument, add an equals sign: {} = ….", kind.name)
-        }
-        None => String::new(),
-    };
-    let detail = format!("The block type {:?} is not supported here.{hint}", &*kind.name);
+    let syntax = is_argument.then_some("Write it as an argument, with an equals sign before the value.");
+    let detail = unsupported_detail("block", &kind.name, known, syntax);
     Diag::error("Unsupported block type", detail).at(kind.span)
+}
+
+/// `syntax_fix` is set if the name is valid for the other kind of item. It takes precedence over a similar name.
+fn unsupported_detail<'n>(
+    item: &str,
+    name: &str,
+    known: impl IntoIterator<Item = &'n str>,
+    syntax_fix: Option<&str>,
+) -> String {
+    let fix = syntax_fix
+        .map(str::to_owned)
+        .or_else(|| suggest(name, known).map(|similar| format!("Did you mean {similar:?}?")));
+    let fix = fix
+        .as_deref()
+        .unwrap_or("Remove it, or check its name and location.");
+    format!("Found the {item} {name:?}, which does not belong here. {fix}")
+}
+
+#[cfg(test)]
+mod tests {
+    use ashlar_diag::Diags;
+
+    use super::Shape;
+    use crate::fixture::body;
+
+    #[test]
+    fn unsupported_items_are_named_with_a_fix() {
+        let shape = Shape {
+            required: &[],
+            optional: &["source"],
+            blocks: &[("lifecycle", &[])],
+        };
+        for (text, item, fix) in [
+            ("lifecycle = {}", "argument \"lifecycle\"", "Write it as a block"),
+            ("source {}", "block \"source\"", "Write it as an argument"),
+            ("sourse = 1", "argument \"sourse\"", "Did you mean \"source\"?"),
+            ("lifecyle {}", "block \"lifecyle\"", "Did you mean \"lifecycle\"?"),
+            ("other = 1", "argument \"other\"", "Remove it"),
+        ] {
+            let mut diags = Diags::new();
+            shape.content(body(text), None, &mut diags);
+            let detail = &diags.iter().next().unwrap().detail;
+            assert!(detail.contains(item) && detail.contains(fix), "{text}: {detail}");
+        }
+    }
 }

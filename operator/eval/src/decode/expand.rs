@@ -178,7 +178,7 @@ fn label_count_error(dynamic: &DynamicBlock<'_>) -> Option<Diag> {
         [_, second, ..] => ("Extraneous dynamic block label", second),
     };
     let detail = format!(
-        "Blocks of type {:?} require exactly one label.",
+        "Set labels to a list of one element, the key of each generated {:?} block.",
         dynamic.kind.name
     );
     Some(Diag::error(summary, detail).at(subject.span))

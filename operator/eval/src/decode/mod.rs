@@ -178,7 +178,7 @@ impl<'e> Decoder<'e> {
         let inherited = self.inherited_marks();
         convert::convert_described(&value, &argument_type(attribute), inherited).unwrap_or_else(|error| {
             let name = &*argument.name.name;
-            let detail = format!("Invalid value for the argument {name:?}: {}.", error.message);
+            let detail = format!("Cannot assign this expression to {name:?}: {}.", error.message);
             let argument_span = argument.name.span.to(argument.expr.span);
             let mut diag = Diag::error("Incorrect attribute value type", detail)
                 .at(argument.expr.span)

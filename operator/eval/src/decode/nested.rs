@@ -155,7 +155,7 @@ fn count_error(
         ),
         (Nesting::Single | Nesting::Group, [_, second, ..]) => (
             format!("Duplicate {name} block"),
-            format!("Only one {name} block is allowed. Remove or merge the others."),
+            format!("Merge the {name} blocks: found {count}, but the limit is one."),
             Some(second.header),
         ),
         (Nesting::List | Nesting::Set, _) if count < min => (

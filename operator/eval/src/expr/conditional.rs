@@ -179,7 +179,7 @@ fn truth_value(eval: &Evaluator<'_>, condition: &Value) -> Result<Option<bool>, 
     match eval.convert(condition, &Type::Bool) {
         _ if condition.is_null() => Err(Diag::error(
             "Null condition",
-            "The condition is null; it must be true or false.",
+            "Expected true or false before the question mark, but found null.",
         )),
         Err(error) if condition.is_known() => Err(Diag::error(
             "Incorrect condition type",

@@ -9,10 +9,15 @@ use std::collections::BTreeMap;
 
 use ashlar_diag::{Diag, Diags, ReferencedValue};
 use ashlar_syntax::{Expr, ExprKind, Step, Traversal};
-use ashlar_value::{Data, Marks, Type, Value};
+use ashlar_value::{Data, Marks, Type, Value, describe};
 
 use super::{evaluator::Evaluator, resolve::Frame};
-use crate::{access, display::value::quote, reference::find::traversals, scope::Scope};
+use crate::{
+    access,
+    display::{source_text::source_text, value::quote},
+    reference::find::traversals,
+    scope::Scope,
+};
 
 /// The property of a value that caused an error.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -62,10 +67,7 @@ impl Evaluator<'_> {
                 (value, length) = (part, length + 1);
             }
             let steps = traversal.steps.get(..length).filter(|steps| !steps.is_empty())?;
-            let name = steps
-                .iter()
-                .try_fold(String::from(&*traversal.root.name), append_step)?;
-            Some((name, value))
+            Some((reference_text(&traversal.root.name, steps)?, value))
         };
         // An iterator lacks the marks of its collection, so its value must not be shown.
         let unbound = traversals
@@ -73,8 +75,8 @@ impl Evaluator<'_> {
             .filter(|traversal| frame.lookup(&traversal.root.name).is_none());
         // A description copies its string, so repeated references are merged first.
         let values: BTreeMap<_, _> = unbound.filter_map(resolve).collect();
-        let describe = |(name, value)| describe_value(&value, cause).map(|is| ReferencedValue { name, is });
-        values.into_iter().filter_map(describe).collect()
+        let entry = |(name, value)| describe_value(&value, cause).map(|is| ReferencedValue { name, is });
+        values.into_iter().filter_map(entry).collect()
     }
 }
 
@@ -104,48 +106,46 @@ fn relevant_traversals<'a>(expr: &'a Expr, diag: &Diag) -> Vec<&'a Traversal> {
     relevant
 }
 
-/// Describes a value. Combinations that are not listed would mislead or disclose a secret, and have no description.
-fn describe_value(value: &Value, cause: ErrorCause) -> Option<String> {
-    let unknown_type = (!value.is_known()).then(|| value.ty());
-    Some(match (cause, value.marks(), unknown_type) {
-        (_, Marks::NONE, None) => format!("is {}", summarize_value(value)),
-        (ErrorCause::Sensitive, Marks::SENSITIVE, _) => "is sensitive".to_owned(),
-        (ErrorCause::Ephemeral, Marks::EPHEMERAL, _) => "is ephemeral".to_owned(),
-        (ErrorCause::Unknown, Marks::NONE, Some(Type::Dynamic)) => "is unknown until apply".to_owned(),
-        (ErrorCause::Unknown, Marks::NONE, Some(ty)) => {
-            format!("is a {} that is unknown until apply", ty.friendly_name())
-        }
-        (_, Marks::NONE, Some(ty)) if ty != Type::Dynamic => format!("is a {}", ty.friendly_name()),
-        _ => return None,
-    })
+/// Writes a reference in the configuration language. Returns `None` if an index literal is out of range.
+fn reference_text(root: &str, steps: &[Step]) -> Option<String> {
+    let steps = steps.iter().map(|step| match step {
+        Step::Attr { name, .. } => Some(format!(".{name}")),
+        Step::Index { key, span } => Some(format!("[{}]", source_text(&access::literal(key, *span).ok()?))),
+    });
+    std::iter::once(Some(root.to_owned())).chain(steps).collect()
 }
 
-/// Summarizes a known value. It never shows elements, because they can be sensitive.
-fn summarize_value(value: &Value) -> String {
-    let with_length = |length: usize| format!("a {} (length {length})", value.ty().friendly_name());
+/// Returns a phrase that starts with "is", or `None` if nothing about the value is both safe and relevant.
+fn describe_value(value: &Value, cause: ErrorCause) -> Option<String> {
+    let phrase = match (value.marks(), cause) {
+        (Marks::NONE, _) => describe_unmarked(value, cause)?,
+        (Marks::SENSITIVE, ErrorCause::Sensitive) => "sensitive".to_owned(),
+        (Marks::EPHEMERAL, ErrorCause::Ephemeral) => "ephemeral".to_owned(),
+        _ => return None,
+    };
+    Some(format!("is {phrase}"))
+}
+
+/// A container is reduced to its kind and size, because its elements can have marks of their own.
+fn describe_unmarked(value: &Value, cause: ErrorCause) -> Option<String> {
     match value.data() {
-        Data::Null(_) => "null".to_owned(),
-        Data::Unknown(..) => "unknown".to_owned(),
-        Data::Bool(truth) => truth.to_string(),
-        Data::Number(number) => number.to_string(),
-        Data::String(text) => quote(text),
-        Data::List(_, items) | Data::Set(_, items) | Data::Tuple(items) => with_length(items.len()),
-        Data::Map(_, entries) => with_length(entries.len()),
-        Data::Object(attributes) => match (attributes.keys().next(), attributes.len()) {
-            (None, _) => "an empty object".to_owned(),
-            (Some(name), 1) => format!("an object whose only attribute is {}", quote(name)),
-            (_, count) => format!("an object ({count} attributes)"),
-        },
+        Data::Unknown(ty, _) => {
+            let timing = (cause == ErrorCause::Unknown).then(|| "unknown until apply".to_owned());
+            let facts = type_phrase(ty).into_iter().chain(timing);
+            facts.reduce(|ty, timing| format!("{ty} that is {timing}"))
+        }
+        Data::String(text) => Some(quote(text)),
+        _ => Some(describe::value(value, Marks::NONE)),
     }
 }
 
-fn append_step(prefix: String, step: &Step) -> Option<String> {
-    Some(match step {
-        Step::Attr { name, .. } => prefix + "." + name,
-        Step::Index { key, span } => {
-            prefix + "[" + &summarize_value(&access::literal(key, *span).ok()?) + "]"
-        }
-    })
+/// Names a type with its article. Returns `None` if the type is unknown.
+fn type_phrase(ty: &Type) -> Option<String> {
+    match ty {
+        Type::Dynamic => None,
+        Type::Object(_) => Some("an object".to_owned()),
+        _ => Some(format!("a {}", ty.friendly_name())),
+    }
 }
 
 #[cfg(test)]
@@ -194,14 +194,11 @@ mod tests {
             parse("[var.n, var.s, var.l, var.hush, var.gone, var.later, var.any, var.o, var.l[0], var.n]");
         let check = |cause: ErrorCause, more: &[&str]| {
             let known = [
-                "var.l is a list of string (length 1)",
+                "var.l is a list with 1 element",
                 "var.l[0] is \"x\"",
                 "var.n is 3",
             ];
-            let object = [
-                "var.o is an object whose only attribute is \"hush\"",
-                "var.s is \"a\\\"b\"",
-            ];
+            let object = ["var.o is an object with 1 attribute", "var.s is \"a\\\"b\""];
             let mut expected: Vec<&str> = known.iter().chain(&object).chain(more).copied().collect();
             expected.sort_unstable();
             let text = render(&describe_references(&expr, &scope(), cause));
@@ -223,6 +220,25 @@ mod tests {
     }
 
     #[test]
+    fn references_are_written_as_source_text() {
+        let name = |text: &str| {
+            let expr = parse(text);
+            let traversal = traversals(&expr)[0];
+            reference_text(&traversal.root.name, &traversal.steps)
+        };
+        let text = r#"var.a[0]["b\"c"].d"#;
+        assert_eq!(name(text).as_deref(), Some(text));
+        assert_eq!(name("var.a[1e99999]"), None);
+    }
+
+    #[test]
+    fn a_value_with_several_marks_is_not_described() {
+        let value = Value::string("secret").with_marks(Marks::SENSITIVE.union(Marks::EPHEMERAL));
+        assert_eq!(describe_value(&value, ErrorCause::Sensitive), None);
+        assert_eq!(describe_value(&value, ErrorCause::Ephemeral), None);
+    }
+
+    #[test]
     fn errors_describe_the_values_they_depend_on() {
         let check = |text: &str, expected: &str| {
             let (_, diags) = evaluate(&parse(text), &scope());
@@ -233,13 +249,10 @@ mod tests {
             assert_eq!(all, [expected], "{text}: {diags}");
         };
         check("var.n + var.s", "var.s is \"a\\\"b\"");
-        check("var.l[var.n]", "var.l is a list of string (length 1)\nvar.n is 3");
+        check("var.l[var.n]", "var.l is a list with 1 element\nvar.n is 3");
         check("upper(\"x\", var.n)", "var.n is 3");
         check("tonumber(var.s) + var.n", "var.s is \"a\\\"b\"");
-        check(
-            "var.o.none.x",
-            "var.o is an object whose only attribute is \"hush\"",
-        );
+        check("var.o.none.x", "var.o is an object with 1 attribute");
         check("[for x in [{a = 1}] : x.a + var.s]", "var.s is \"a\\\"b\"");
         check("[for x in [{a = \"y\"}] : x.a + var.n]", "");
         check("tonumber(\"x\") + var.n", "");

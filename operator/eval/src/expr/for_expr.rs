@@ -52,7 +52,7 @@ impl Clause {
         match eval.convert(value, &self.ty) {
             _ if value.is_null() => Err(Diag::error(
                 self.null_summary,
-                format!("{subject} must not be null."),
+                format!("{subject} evaluated to null. Change it to produce {expected}."),
             )),
             Ok(value) => Ok(value),
             Err(_) if !value.is_known() && !self.checks_unknown => Ok(Value::dynamic()),

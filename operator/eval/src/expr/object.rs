@@ -42,8 +42,8 @@ impl Evaluator<'_> {
             (ExprKind::Traversal(word), Some(_)) => Some(Value::shared_string(&word.root.name)),
             (_, Some(literal)) => Some(Value::string(literal)),
             (ExprKind::Traversal(_), None) if !key.forced => {
-                let detail = "To use a reference as a key, enclose it in parentheses. To use a literal key \
-                    that contains periods, enclose it in quotes.";
+                let detail = "This key could be a reference or literal text. Write (a.b) for the value of a.b, or \
+                    \"a.b\" for the text itself.";
                 diags.push(Diag::error("Ambiguous attribute key", detail).at(key.expr.span));
                 None
             }

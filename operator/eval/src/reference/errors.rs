@@ -18,22 +18,35 @@ fn error_at(summary: &'static str, detail: impl Into<String>, reference: &Refere
     Diag::error(summary, detail).at(reference.span)
 }
 
+/// Explains that `address` has no declaration. `block` is the type of block that would declare it.
+fn undeclared(address: &str, block: &str, intended: Option<String>) -> String {
+    let fix = intended.map_or_else(
+        || format!("Correct the name, or declare it in a new {block} block."),
+        |intended| format!("Did you mean {intended}?"),
+    );
+    format!("Cannot find {address} among this module's declarations. {fix}")
+}
+
+/// Like [`undeclared`], for an address of the form `root.name` whose name may be a misspelling of a known one.
+fn undeclared_name<'n>(
+    root: &str,
+    name: &str,
+    block: &str,
+    known: impl IntoIterator<Item = &'n str>,
+) -> String {
+    let address = |name: &str| format!("{root}.{name}");
+    undeclared(&address(name), block, suggest(name, known).map(address))
+}
+
 /// The error for an undeclared input variable.
 pub fn variable<'n>(reference: &Reference<'_>, name: &str, known: impl IntoIterator<Item = &'n str>) -> Diag {
-    let suggestion = match suggest(name, known) {
-        Some(suggestion) => format!(" Did you mean {suggestion:?}?"),
-        None => format!(" Declare it with a variable {name:?} block."),
-    };
-    let detail = format!("The variable {name:?} is not declared in this module.{suggestion}");
+    let detail = undeclared_name("var", name, "variable", known);
     error_at("Reference to undeclared input variable", detail, reference)
 }
 
 /// The error for an undeclared local value.
 pub fn local<'n>(reference: &Reference<'_>, name: &str, known: impl IntoIterator<Item = &'n str>) -> Diag {
-    let detail = format!(
-        "The local value {name:?} is not declared in this module.{}",
-        did_you_mean(name, known)
-    );
+    let detail = undeclared_name("local", name, "locals", known);
     error_at("Reference to undeclared local value", detail, reference)
 }
 
@@ -54,37 +67,24 @@ pub fn self_referencing_local(name: &str, expr: &Expr) -> Diags {
 
 /// The error for an undeclared module call.
 pub fn module<'n>(reference: &Reference<'_>, name: &str, known: impl IntoIterator<Item = &'n str>) -> Diag {
-    let detail = format!(
-        "The module call {name:?} is not declared in this module.{}",
-        did_you_mean(name, known)
-    );
+    let detail = undeclared_name("module", name, "module", known);
     error_at("Reference to undeclared module", detail, reference)
 }
 
 /// The error for an undeclared resource. `has_data_source` indicates a data source with the same type and name.
 pub fn resource(reference: &Reference<'_>, resource: &Resource, has_data_source: bool) -> Diag {
-    let noun = match resource.mode {
-        Mode::Managed => "managed resource",
-        Mode::Data => "data resource",
-        Mode::Ephemeral => "ephemeral resource",
-        Mode::List => "list resource",
+    let block = match resource.mode {
+        Mode::Managed => "resource",
+        mode => mode.as_str(),
     };
-    let suggestion = if has_data_source && resource.mode == Mode::Managed {
-        format!(" Did you mean data.{}.{}?", resource.kind, resource.name)
-    } else {
-        String::new()
-    };
-    let detail = format!(
-        "The {noun} {:?} {:?} is not declared in this module.{suggestion}",
-        &*resource.kind, &*resource.name
-    );
+    let data_source = || Resource::new(Mode::Data, resource.kind.clone(), resource.name.clone()).to_string();
+    let detail = undeclared(&resource.to_string(), block, has_data_source.then(data_source));
     error_at("Reference to undeclared resource", detail, reference)
 }
 
 /// The error for an undeclared list resource.
 pub fn list_resource(reference: &Reference<'_>, kind: &str, name: &str) -> Diag {
-    let detail = format!("The list resource {kind:?} {name:?} is not declared in this module.");
-    error_at("Reference to undeclared resource", detail, reference)
+    resource(reference, &Resource::new(Mode::List, kind, name), false)
 }
 
 /// How a resource is repeated.
@@ -121,13 +121,20 @@ pub fn instance_key(reference: &Reference<'_>, resource: &Resource, repetition: 
     })
 }
 
+/// Explains that `name` is not one of the fixed attributes of the built-in object `root`.
+fn unexpected_attribute(root: &str, name: &str, attributes: &[&str]) -> String {
+    let expected = Vec::from_iter(attributes.iter().map(|attribute| format!("{root}.{attribute}")));
+    format!("Expected {}, but found {root}.{name}.", expected.join(" or "))
+}
+
 /// Reports an attribute other than `count.index`, or the use of `count` where it is not available.
 pub fn count(reference: &Reference<'_>, name: &str, is_available: bool) -> Option<Diag> {
     if name != "index" {
-        let detail = format!("The count object has no attribute {name:?}. Use count.index.");
+        let detail = unexpected_attribute("count", name, &["index"]);
         Some(error_at("Invalid \"count\" attribute", detail, reference))
     } else if !is_available {
-        let detail = "The count object is available only in blocks that set the count argument.";
+        let detail =
+            "Set count on the enclosing resource or module, or remove count.index, which has no value here.";
         let summary = "Reference to \"count\" in non-counted context";
         Some(error_at(summary, detail, reference))
     } else {
@@ -140,18 +147,18 @@ pub fn each(reference: &Reference<'_>, name: &str, is_available: bool) -> Option
     match name {
         "key" | "value" if is_available => None,
         "key" => {
-            let detail = "The each object is available only in blocks that set the for_each argument.";
+            let detail = "Set for_each on the enclosing block, or remove each.key, which has no value here.";
             let summary = "Reference to \"each\" in context without for_each";
             Some(error_at(summary, detail, reference))
         }
         "value" => {
-            let detail = "each.value is available only in blocks that set for_each, and not in the \
-                for_each expression itself.";
+            let detail = "Set for_each on the enclosing block, or remove each.value, which has no value here. \
+                The for_each expression cannot read its own elements.";
             let summary = "each.value cannot be used in this context";
             Some(error_at(summary, detail, reference))
         }
         _ => {
-            let detail = format!("The each object has no attribute {name:?}. Use each.key or each.value.");
+            let detail = unexpected_attribute("each", name, &["key", "value"]);
             Some(error_at("Invalid \"each\" attribute", detail, reference))
         }
     }
@@ -159,23 +166,17 @@ pub fn each(reference: &Reference<'_>, name: &str, is_available: bool) -> Option
 
 /// The error for an unsupported attribute of `path`.
 pub fn path(reference: &Reference<'_>, name: &str) -> Diag {
-    let suggestion = did_you_mean(name, ["cwd", "module", "root"]);
-    let detail = format!(
-        "The path object has no attribute {name:?}. Use path.cwd, path.module or path.root.{suggestion}"
-    );
+    let attributes = ["cwd", "module", "root"];
+    let detail = unexpected_attribute("path", name, &attributes) + did_you_mean(name, attributes).as_str();
     error_at("Invalid \"path\" attribute", detail, reference)
 }
 
 /// The error for an unsupported attribute of `terraform`.
 pub fn terraform(reference: &Reference<'_>, name: &str) -> Diag {
-    let reason = if name == "env" {
-        " terraform.env was renamed to terraform.workspace."
-    } else {
-        ""
-    };
-    let detail = format!(
-        "The terraform object has no attribute {name:?}. Use terraform.workspace or terraform.applying.{reason}"
-    );
+    let mut detail = unexpected_attribute("terraform", name, &["workspace", "applying"]);
+    if name == "env" {
+        detail.push_str(" Replace this obsolete name with terraform.workspace.");
+    }
     error_at("Invalid \"terraform\" attribute", detail, reference)
 }
 
@@ -184,11 +185,12 @@ pub fn invalid_self(reference: &Reference<'_>) -> Diag {
     let (kind, detail) = match &*reference.traversal.root.name {
         "caller" => (
             DiagKind::InvalidCaller,
-            "The caller object is available only in the configuration of an action.",
+            "Nothing defines caller here. Move the expression into an action's configuration.",
         ),
         _ => (
             DiagKind::InvalidSelf,
-            "The self object is available only in provisioner, connection and postcondition blocks.",
+            "Nothing defines self here. Name the object explicitly, or move the expression into a \
+             provisioner, connection or postcondition block.",
         ),
     };
     Diag::error(kind, detail).at(reference.span)
@@ -196,7 +198,8 @@ pub fn invalid_self(reference: &Reference<'_>) -> Diag {
 
 /// The error for a reference to an action outside an `actions` list.
 pub fn action(reference: &Reference<'_>) -> Diag {
-    let detail = "An action can be referenced only in the actions list of an action_trigger block.";
+    let detail =
+        "Expected a value, but found an action. To run it, add it to actions in an action_trigger block.";
     error_at("Invalid reference", detail, reference)
 }
 
@@ -225,29 +228,29 @@ impl<'s> Position<'s> {
                 }
                 let known = block.attributes.keys().chain(block.blocks.keys());
                 let suggestion = did_you_mean(name, known.map(|known| &**known));
-                let detail = format!("This object has no argument, block or attribute {name:?}.{suggestion}");
+                let detail = format!("Cannot find {name:?} in the schema of this object.{suggestion}");
                 ("Unsupported attribute", detail)
             }
             (Self::Block(_), Step::Index { key, .. }) => {
                 let suggestion = match key {
-                    Literal::String(name) if is_identifier(name) => format!(" Use .{name} instead."),
+                    Literal::String(name) if is_identifier(name) => format!(" Write .{name} here."),
                     _ => String::new(),
                 };
-                let detail = format!(
-                    "This object cannot be indexed. Its attributes are selected with a period.{suggestion}"
-                );
+                let detail =
+                    format!("Expected a period and an attribute name, but found an index.{suggestion}");
                 ("Invalid index operation", detail)
             }
             (Self::Blocks(kind, nested), _) if nested.nesting == Nesting::Set => {
                 let detail = format!(
-                    "The {kind:?} blocks form a set, which cannot be indexed. Filter them instead, as in \
-                     [for item in SET : item if CONDITION]."
+                    "Use [for item in SET : item if CONDITION] to pick among the {kind:?} blocks. They are \
+                     stored as a set, without positions or names."
                 );
                 ("Cannot index a set value", detail)
             }
             (Self::Blocks(kind, nested), Step::Attr { .. }) if nested.nesting == Nesting::List => {
-                let detail =
-                    format!("The {kind:?} blocks form a list. Select one by index first, as in {kind}[0].");
+                let detail = format!(
+                    "Expected a position in the list of {kind:?} blocks, such as {kind}[0], but found an attribute name."
+                );
                 ("Invalid operation", detail)
             }
             (Self::Blocks(_, nested), _) => return Ok(Self::Block(&nested.block)),
@@ -266,12 +269,13 @@ impl<'s> Position<'s> {
 
 #[cfg(test)]
 mod tests {
-    use super::{Repetition, instance_key, steps};
+    use super::{Repetition, instance_key, resource, steps, variable};
     use crate::{
         Reference,
         fixture::{expr, summarize},
         traversals,
     };
+    use ashlar_addr::{Mode, Resource};
     use ashlar_diag::Diags;
     use ashlar_value::{
         Type,
@@ -318,6 +322,36 @@ mod tests {
             .chain(steps(reference.remaining, &schema))
             .collect();
         assert_eq!(summarize(&diags, text), expected, "{text}");
+    }
+
+    #[test]
+    fn undeclared_objects_are_named_with_a_fix() {
+        let expr = expr("t.n");
+        let reference = Reference::parse(traversals(&expr)[0]).unwrap().unwrap();
+        let managed = Resource::new(Mode::Managed, "t", "n");
+        for (error, address, fix) in [
+            (
+                variable(&reference, "nme", ["name"]),
+                "var.nme",
+                "Did you mean var.name?",
+            ),
+            (
+                variable(&reference, "other", ["name"]),
+                "var.other",
+                "variable block",
+            ),
+            (
+                resource(&reference, &managed, true),
+                " t.n",
+                "Did you mean data.t.n?",
+            ),
+            (resource(&reference, &managed, false), " t.n", "resource block"),
+        ] {
+            assert!(
+                error.detail.contains(address) && error.detail.contains(fix),
+                "{error}"
+            );
+        }
     }
 
     #[test]

@@ -179,8 +179,8 @@ fn malformed(traversal: &Traversal, placeholders: &[&str]) -> Diag {
 #[cold]
 fn reserved(Ident { name, span }: &Ident) -> Diag {
     let detail = format!(
-        "The name {name:?} is reserved for future use. To refer to a resource type with this name, add the \
-         prefix \"resource.\"."
+        "Write resource.{name}.NAME if you mean a resource of type {name:?}. The language keeps the bare \
+         word for later features."
     );
     Diag::error("Reserved symbol name", detail).at(*span)
 }

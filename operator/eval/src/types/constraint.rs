@@ -238,8 +238,7 @@ impl AttributeConstraint {
                 (None, Diags::from_iter(misuse(detail)))
             }
             _ => {
-                let detail =
-                    "The optional modifier accepts at most two arguments: a type and a default value.";
+                let detail = "Remove the extra arguments. Write optional(TYPE) or optional(TYPE, DEFAULT).";
                 (None, Diags::from_iter(misuse(detail)))
             }
         };

@@ -147,7 +147,7 @@ fn name_error(Ident { name, span }: &Ident) -> Option<Diag> {
     } else if is_identifier(name) {
         return None;
     } else {
-        "Use only letters, digits, underscores and hyphens in a name, and start it with a letter or underscore."
+        "Expected an identifier such as node_count: a letter or _, then any letters, digits, _ or -."
     };
     Some(Diag::error("Invalid variable name", detail).at(*span))
 }
@@ -167,14 +167,14 @@ fn quoted_type_errors(expr: &Expr) -> Diags {
         _ if errors.has_errors() => return errors,
         Some(keyword @ ("list" | "map" | "string")) => (
             "Invalid quoted type constraints",
-            format!("Remove the quotes around {keyword}"),
+            format!("Write type = {keyword} instead"),
         ),
         _ => (
             "Invalid legacy variable type hint",
-            "Use a type expression such as list(string)".to_owned(),
+            "Write the type directly, as in type = list(string)".to_owned(),
         ),
     };
-    let detail = format!("Type constraints must not be quoted. {advice}.");
+    let detail = format!("Expected a type, but found a quoted string. {advice}.");
     Diag::error(summary, detail).at(expr.span).into()
 }
 
@@ -188,7 +188,10 @@ fn validation(block: &Block, variable: &Ident, diags: &mut Diags) -> Option<Chec
         .iter()
         .all(|reference| reference.subject != subject)
     {
-        let detail = format!("The validation condition must refer to var.{}.", variable.name);
+        let detail = format!(
+            "Use var.{} in this condition. Without it, the rule checks nothing about the variable.",
+            variable.name
+        );
         diags.push(Diag::error("Invalid variable validation condition", detail).at(condition.span));
     }
     rule

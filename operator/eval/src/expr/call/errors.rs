@@ -14,7 +14,7 @@ pub(crate) fn call_diagnostic(
     args: &[Arg],
 ) -> Diag {
     if error.fault != FuncErrorKind::Argument {
-        let detail = format!("Function {:?} failed: {}.", call.name.name, error.message);
+        let detail = format!("Cannot evaluate {}(...): {}.", call.name.name, error.message);
         return Diag::error(error.fault.summary(), detail)
             .at(expr.start())
             .with_context(expr.span);

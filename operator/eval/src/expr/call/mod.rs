@@ -152,16 +152,14 @@ impl Evaluator<'_> {
     pub(crate) fn template_restriction(&self, builtin: &Builtin) -> Option<FuncError> {
         let template = matches!(builtin.name, "templatefile" | "templatestring");
         let reason = match self.functions {
-            FunctionSet::TemplateFile | FunctionSet::TemplateString if template => {
-                "cannot be called from another template"
-            }
+            FunctionSet::TemplateFile | FunctionSet::TemplateString if template => "templates do not nest",
             FunctionSet::TemplateString if builtin.purity == Purity::Files => {
-                "reads files, which is not allowed in templatestring"
+                "a templatestring template has no file access"
             }
             _ => return None,
         };
         let message = format!(
-            "{} {reason}; pass its result as a template variable",
+            "call {} outside the template and pass the result in as a variable, because {reason}",
             builtin.name
         );
         Some(call_error(message))

@@ -203,15 +203,14 @@ enum Attempts<'c> {
 
 fn try_error(errors: &Diags) -> FuncError {
     if errors.is_empty() {
-        return call_error("the call has no expressions to try");
+        return call_error("pass one or more expressions as arguments");
     }
-    let bullets = errors.iter().flat_map(|error| {
-        let separator = if error.detail.is_empty() { "" } else { "\n  " };
-        ["\n- ", &error.summary, separator, &error.detail]
+    let bullets = errors.iter().map(|error| match &*error.detail {
+        "" => format!("\n- {}", error.summary),
+        detail => format!("\n- {detail} ({})", error.summary),
     });
-    let advice = "Fix one of the expressions, or add a fallback value as the last argument";
     call_error(format!(
-        "every expression failed:{}\n\n{advice}",
+        "add a fallback as the last argument, or resolve the errors of one argument:{}",
         String::from_iter(bullets)
     ))
 }
