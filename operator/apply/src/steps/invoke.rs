@@ -68,8 +68,8 @@ impl ApplyContext<'_> {
         if actions::condition_holds(condition, &[trigger.event], module, instance.repetition)? {
             return Ok(());
         }
-        let detail = "The condition was true during planning but is now false, so the action was not \
-            invoked. Create a new plan.";
+        let detail = "Ashlar skipped this planned action: with the final values, its trigger condition no \
+            longer holds. Create a new plan.";
         Err(Diag::error("Condition changed evaluation during apply", detail)
             .at(condition.span)
             .into())
@@ -103,8 +103,8 @@ impl ApplyContext<'_> {
         }
         if !config.is_wholly_known() {
             let detail = format!(
-                "The configuration of {action} still contains unknown values after its dependencies were \
-                 applied. This is a bug in Ashlar or in a provider."
+                "Cannot invoke {action}: everything it depends on is applied, yet some arguments have no final \
+                 value. This is a bug in Ashlar or in a provider."
             );
             let diag = Diag::error("Action configuration unknown during apply", detail);
             errors.push(with_span(span, diag));

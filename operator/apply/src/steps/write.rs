@@ -76,8 +76,8 @@ impl ApplyContext<'_> {
         diags.extend(planned.diags);
         if !config.is_wholly_known() {
             let detail = format!(
-                "The configuration of {} still contains unknown values after its dependencies were \
-                 applied. This is a bug in Ashlar or in a provider.",
+                "Cannot create or update {}: everything it depends on is applied, yet some arguments have no \
+                 final value. This is a bug in Ashlar or in a provider.",
                 change.address
             );
             return Err(Diag::error("Configuration contains unknown value", detail).into());

@@ -52,8 +52,8 @@ impl FunctionResults {
         }
         let function = [provider.to_string().into_bytes(), name.as_bytes().to_vec()];
         let call = hash_parts(function.into_iter().chain(args.iter().map(fingerprint_bytes)));
-        let digest: Hash = Sha256::digest(fingerprint_bytes(result)).into();
-        *self.hashes.entry(call).or_insert(digest) == digest
+        let result: Hash = Sha256::digest(fingerprint_bytes(result)).into();
+        *self.hashes.entry(call).or_insert(result) == result
     }
 
     /// Records the result of a filesystem function. `call` identifies the call, and `None` means that it failed.
@@ -136,6 +136,18 @@ mod tests {
         let mut results = FunctionResults::default();
         assert!(results.record_call(&provider, "f", &[arg], &result));
         assert_eq!(results.to_bytes(), expected.concat());
+    }
+
+    #[test]
+    fn the_first_known_result_is_never_replaced() {
+        let provider: Provider = "x.test/b/c".parse().unwrap();
+        let partly_unknown = Value::object([("a", Value::dynamic())]);
+        let mut results = FunctionResults::default();
+        assert!(results.record_call(&provider, "f", &[], &partly_unknown));
+        let first = results.clone();
+        assert!(!results.record_call(&provider, "f", &[], &Value::bool(true)));
+        assert!(results.record_call(&provider, "f", &[], &Value::dynamic()));
+        assert_eq!(results, first);
     }
 
     #[test]

@@ -120,10 +120,10 @@ impl Plan {
         };
         let is_unwritten = current.lineage.is_empty() && previous.is_empty();
         if current.lineage != lineage && !is_unwritten {
-            let detail = "The plan was created from a state with a different lineage. Create a new plan.";
+            let detail = "Plan again for this state: its lineage is not the one that the saved plan records.";
             return Some(Diag::error("Saved plan does not match the given state", detail));
         }
-        let detail = "The state has changed since the plan was created. Create a new plan.";
+        let detail = "Plan again: the saved plan is based on a state serial that is no longer current.";
         (current.serial != previous.serial).then(|| Diag::error("Saved plan is stale", detail))
     }
 

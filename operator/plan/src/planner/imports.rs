@@ -104,9 +104,9 @@ pub(crate) fn targets(
 }
 
 fn unknown_for_each(for_each: &Expr, scope: &dyn Scope) -> Diag {
-    let detail = "The for_each value contains values that are unknown until apply, so Ashlar cannot determine \
-        what to import. Use values that are known during planning, or defer the import with \
-        --allow-deferral (spec.plan.allowDeferral in a Workspace).";
+    let detail = "Every import must be listed in the plan, but part of this for_each value is unknown until \
+        apply. Build it from values that planning can compute, or defer the import with --allow-deferral \
+        (spec.plan.allowDeferral in a Workspace).";
     let error = Diag::error(DiagKind::InvalidForEach, detail).at(for_each.span);
     error.with_values(describe_references(for_each, scope, ErrorCause::Unknown))
 }
@@ -145,30 +145,31 @@ pub(crate) fn reject_missing<'a>(
     Err(Diag::error(DiagKind::UndeclaredImportTarget, detail).into())
 }
 
+/// The type rule is last, so an unknown value of any type can be deferred.
 const ID_RULES: &[Rule] = &[
-    (
-        Defect::Null,
-        "The import id is null. Set it to the ID of an existing object.",
-    ),
     (
         Defect::Unknown,
         "The import id is unknown until apply. Use a value that is known during planning.",
     ),
-    (Defect::Inconvertible, "The import id must be a string."),
     (
         Defect::EmptyString,
         "The import id is empty. Set it to the ID of an existing object.",
     ),
+    (
+        Defect::Null,
+        "The import id is null. Set it to the ID of an existing object.",
+    ),
+    (Defect::Inconvertible, "The import id must be a string."),
 ];
 
 const IDENTITY_RULES: &[Rule] = &[
     (
-        Defect::Null,
-        "The import identity is null. Set it to the identity of an existing object.",
-    ),
-    (
         Defect::PartlyUnknown,
         "The import identity is unknown until apply. Use a value that is known during planning.",
+    ),
+    (
+        Defect::Null,
+        "The import identity is null. Set it to the identity of an existing object.",
     ),
 ];
 

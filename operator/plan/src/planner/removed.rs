@@ -65,8 +65,8 @@ pub(super) fn forget_warning(changes: &[Change]) -> Option<Diag> {
         .collect();
     (!lines.is_empty()).then(|| {
         let detail = format!(
-            "This plan removes the following objects from the state without destroying them. Import them \
-             to manage them again:{}",
+            "These objects will continue to exist, but with no entry in the state. Only an import brings them \
+             back under management:{}",
             lines.concat()
         );
         Diag::warning("Some objects will no longer be managed by Terraform", detail)

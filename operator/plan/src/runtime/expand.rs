@@ -39,8 +39,8 @@ const ENABLED: Repeater = Repeater {
         ),
         (
             Defect::Unknown,
-            "The enabled value is unknown until apply, so Ashlar cannot determine whether the instance \
-             exists. Use a value that is known during planning, or apply its dependencies first.",
+            "Planning needs true or false for enabled, but this value is unknown until apply. Apply its \
+             dependencies first, or derive it from values that are already known.",
         ),
         (
             Defect::Inconvertible,
@@ -64,8 +64,8 @@ const COUNT: Repeater = Repeater {
         ),
         (
             Defect::Unknown,
-            "The count value is unknown until apply, so Ashlar cannot determine the number of instances. \
-             Use a value that is known during planning, or apply its dependencies first.",
+            "Planning needs an exact number for count, but this value is unknown until apply. Apply its \
+             dependencies first, or derive it from values that are already known.",
         ),
         (
             Defect::Inconvertible,
@@ -95,16 +95,17 @@ const FOR_EACH: Repeater = Repeater {
         ),
         (
             Defect::Null,
-            "The for_each value must be a map or a set of strings, but it is null.",
+            "Found null where for_each needs a collection. Use a map or a string set; an empty one declares no \
+             instances.",
         ),
         (
             Defect::Unkeyed,
-            "The for_each value must be a map or a set of strings, but its type is {}.",
+            "A value of type {} provides no instance keys. Give for_each a map or a string set instead.",
         ),
         (
             Defect::UnknownKeys,
-            "The for_each value is unknown until apply, so Ashlar cannot determine the instance keys. Use \
-             a map whose keys are known during planning; its values can be unknown.",
+            "Planning needs every key of for_each to address the instances, but the keys are unknown until \
+             apply. Use a map with fixed keys, and put the unknown parts in its values.",
         ),
         (
             Defect::NonStringKeys,
@@ -113,7 +114,8 @@ const FOR_EACH: Repeater = Repeater {
         ),
         (
             Defect::NullKey,
-            "A for_each set must not contain null, because its elements become instance keys.",
+            "Remove null from this set, for example with toset(compact(...)): for_each names an instance \
+             after each element.",
         ),
     ],
     instances: |argument| Expansion::ForEach(by_key(&argument.value)),

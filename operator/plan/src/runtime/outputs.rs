@@ -87,7 +87,7 @@ fn evaluate_value(
             format!(" at {}", error.path)
         };
         let detail = format!(
-            "The value of output {name:?} does not match its declared type{location}: {}.",
+            "Change the value or the type argument of output {name:?}. Conversion failed{location}: {}.",
             error.message
         );
         Diags::from(Diag::error("Invalid output value", detail).at(output.value.span))

@@ -2,18 +2,14 @@
 //!
 //! Behavior reference: Terraform `internal/refactoring/cross_provider_move.go`.
 
-use std::{
-    collections::{BTreeMap, btree_map::Entry},
-    sync::Arc,
-};
+use std::sync::Arc;
 
-use ashlar_addr::{Provider as ProviderAddr, ResourceInstance};
+use ashlar_addr::{Provider, ResourceInstance};
 use ashlar_diag::{Diag, Diags, Span};
-use ashlar_port::{MoveRequest, MovedObject, Provider, Providers};
+use ashlar_port::{MoveRequest, MovedObject, ProviderResponse, Providers};
 use ashlar_state::{Object, ObjectMetadata, State, encode_object};
 use ashlar_value::schema::Schema;
 
-use super::Statement;
 use crate::{
     model::{Schemas, resource_schema},
     runtime::{
@@ -25,129 +21,142 @@ use crate::{
     },
 };
 
-const REJECTED_DEFECTS: &[ObjectDefect] = &[ObjectDefect::WriteOnly("a value"), ObjectDefect::Unknown];
+const REJECTED_DEFECTS: &[ObjectDefect] =
+    &[ObjectDefect::Null, ObjectDefect::WriteOnly, ObjectDefect::Unknown];
 
-/// A move that changes the resource type or the provider of a current object.
-#[derive(Clone, Copy)]
-pub(super) struct Conversion<'s> {
-    from: &'s ResourceInstance,
-    to: &'s ResourceInstance,
-    source: &'s ProviderAddr,
-    target: &'s ProviderAddr,
-    object: &'s Object,
+/// Converts the objects of one statement, whose `routes` are the old and new addresses and whose block is at `span`.
+///
+/// Returns the converted objects by new address, and the errors for those that failed. All objects share one process of
+/// `destination`, which is started only if there is a request to send.
+pub(super) async fn convert_objects(
+    routes: &[(ResourceInstance, ResourceInstance)],
+    destination: &Provider,
+    span: Span,
+    state: &State,
+    schemas: &Schemas,
+    providers: &dyn Providers,
+) -> (Vec<(ResourceInstance, Arc<Object>)>, Diags) {
+    let mut errors = Diags::new();
+    let mut pending = Vec::new();
+    for (from, to) in routes {
+        if let Some(conversion) = Conversion::if_needed(from, to, destination, span, state)
+            && let Some(schema) = errors.take(conversion.check(schemas))
+        {
+            pending.push((conversion, schema));
+        }
+    }
+    let mut converted = Vec::new();
+    if pending.is_empty() {
+        return (converted, errors);
+    }
+    let started = providers.start(destination).await;
+    if let Some(provider) = errors.take(started) {
+        for (conversion, schema) in pending {
+            let response = provider.move_state(conversion.request()).await;
+            if let Some(object) = errors.take(conversion.accept(response, schema)) {
+                converted.push((conversion.to.clone(), Arc::new(object)));
+            }
+        }
+        provider.close().await;
+    }
+    (converted, errors)
+}
+
+/// A current object whose move changes its resource type or provider.
+struct Conversion<'a> {
+    object: &'a Object,
+    from: &'a ResourceInstance,
+    to: &'a ResourceInstance,
+    /// The source address of the provider that stored the object.
+    source: String,
+    destination: &'a Provider,
     span: Span,
 }
 
-impl<'s> Conversion<'s> {
-    /// Returns the conversion that moving `from` to `to` requires, if any.
-    pub(super) fn required(
-        statement: &'s Statement,
-        from: &'s ResourceInstance,
-        to: &'s ResourceInstance,
-        state: &'s State,
+impl<'a> Conversion<'a> {
+    fn if_needed(
+        from: &'a ResourceInstance,
+        to: &'a ResourceInstance,
+        destination: &'a Provider,
+        span: Span,
+        state: &'a State,
     ) -> Option<Self> {
-        let conversion = Self {
+        let object: &Object = state.current(from)?;
+        let source = &state.resources.get(&from.resource)?.provider.provider;
+        let is_needed = source != destination || from.resource.resource.kind != to.resource.resource.kind;
+        is_needed.then(|| Self {
+            object,
             from,
             to,
-            source: &state.resources.get(&from.resource)?.provider.provider,
-            target: &statement.provider.as_ref()?.provider,
-            object: state.current(from)?,
-            span: statement.span,
-        };
-        let before = (conversion.source, &from.resource.resource.kind);
-        (before != (conversion.target, &to.resource.resource.kind)).then_some(conversion)
+            source: source.to_string(),
+            destination,
+            span,
+        })
     }
 
-    /// Returns the schema of the new type, if its provider supports conversion.
-    fn target_schema(self, schemas: &Schemas) -> Result<&Schema, Diags> {
-        let Self { from, to, target, .. } = self;
-        if schemas
-            .get(target)
-            .is_some_and(|schema| schema.move_resource_state)
-        {
-            return resource_schema(schemas, target, &to.resource.resource);
-        }
-        let detail = format!(
-            "Cannot move {from} to {to}: provider {} does not support moves from other resource types or \
-             providers.",
-            target.for_display()
-        );
-        Err(Diag::error("Unsupported `moved` across resource types", detail)
-            .at(self.span)
-            .into())
-    }
-
-    /// Combines the provider's response with the metadata of the old object.
-    fn encode(self, response: MovedObject, schema: &Schema) -> Result<Object, Diags> {
-        let Self { from, to, object, .. } = self;
-        let value = accept_object(response.state, &schema.block, REJECTED_DEFECTS, |subject| {
+    /// Performs the checks that need no provider process, and returns the schema of the destination type.
+    fn check<'s>(&self, schemas: &'s Schemas) -> Result<&'s Schema, Diags> {
+        let Self { from, to, .. } = self;
+        let provider = schemas.get(self.destination);
+        if !provider.is_some_and(|provider| provider.move_resource_state) {
             let detail = format!(
-                "Provider {} returned {subject} when moving {from} to {to}. Report this bug to the provider's \
-                 developers.",
-                self.target.for_display()
+                "{from} needs a conversion to become {to}, and {} offers none. Use a provider version that \
+                 converts objects, or replace the move with a removed block and an import block.",
+                self.destination.for_display()
+            );
+            let error = Diag::error("Unsupported `moved` across resource types", detail);
+            return Err(error.at(self.span).into());
+        }
+        let schema = resource_schema(schemas, self.destination, &to.resource.resource)?;
+        if self.object.is_flat {
+            let detail = format!(
+                "{from} is stored in the flat format of Terraform 0.11, which cannot be converted to {to}. \
+                 Apply once without the moved block to upgrade the object, then add the block again."
+            );
+            return Err(Diag::error("Unsupported state for a move", detail).into());
+        }
+        Ok(schema)
+    }
+
+    fn request(&self) -> MoveRequest<'_> {
+        let identity = self.object.identity.as_ref();
+        MoveRequest {
+            source_provider: &self.source,
+            source_kind: &self.from.resource.resource.kind,
+            version: self.object.schema_version,
+            json: &self.object.attributes,
+            private: &self.object.private,
+            identity: identity
+                .filter(|identity| !identity.json.is_empty())
+                .map(|identity| (identity.version, &*identity.json)),
+            kind: &self.to.resource.resource.kind,
+        }
+    }
+
+    /// Validates the response and encodes the object that replaces the stored one.
+    fn accept(&self, response: ProviderResponse<MovedObject>, schema: &Schema) -> Result<Object, Diags> {
+        let Self { object, from, to, .. } = self;
+        into_result(locate_optional(response.diags, None, from))?;
+        let moved = response.value;
+        let value = accept_object(moved.state, &schema.block, REJECTED_DEFECTS, |problem| {
+            let detail = format!(
+                "Converting {from} to {to} produced {problem}. Report this bug to the developers of {}.",
+                self.destination.for_display()
             );
             Diag::error("Provider returned invalid value", detail).at(self.span)
         })?;
-        let identity = accept_identity(response.identity, || unknown_identity(to))?;
-        let parts = ObjectMetadata {
+        let identity = accept_identity(moved.identity, || unknown_identity(to))?;
+        let metadata = ObjectMetadata {
             identity: identity.as_ref(),
-            private: response.private.into(),
+            private: moved.private.into(),
             status: object.status,
             dependencies: object.dependencies.to_vec(),
             create_before_destroy: object.create_before_destroy,
             skip_destroy: object.skip_destroy,
         };
-        encode_object(&value, schema, parts)
+        encode_object(&value, schema, metadata)
     }
 }
 
-/// Performs conversions, starting each target provider when it is first needed.
-pub(super) struct Converter<'a> {
-    schemas: &'a Schemas,
-    providers: &'a dyn Providers,
-    started: BTreeMap<ProviderAddr, Arc<dyn Provider>>,
-}
-
-impl<'a> Converter<'a> {
-    pub(super) fn new(schemas: &'a Schemas, providers: &'a dyn Providers) -> Self {
-        Self {
-            schemas,
-            providers,
-            started: BTreeMap::new(),
-        }
-    }
-
-    pub(super) async fn convert(&mut self, conversion: Conversion<'_>) -> Result<Object, Diags> {
-        let Conversion { from, to, object, .. } = conversion;
-        let schema = conversion.target_schema(self.schemas)?;
-        if object.is_flat {
-            let detail = format!(
-                "{from} is stored in the format of Terraform 0.11, which providers cannot move to another \
-                 type. Apply once without the moved block to upgrade it."
-            );
-            return Err(Diag::error("Unsupported state for a move", detail).into());
-        }
-        let provider = match self.started.entry(conversion.target.clone()) {
-            Entry::Occupied(entry) => entry.into_mut(),
-            Entry::Vacant(entry) => entry.insert(self.providers.start(conversion.target).await?),
-        };
-        let request = MoveRequest {
-            source_provider: &conversion.source.to_string(),
-            source_kind: &from.resource.resource.kind,
-            version: object.schema_version,
-            json: &object.attributes,
-            private: &object.private,
-            identity: object.identity.as_ref().map(|id| (id.version, &*id.json)),
-            kind: &to.resource.resource.kind,
-        };
-        let response = provider.move_state(request).await;
-        into_result(locate_optional(response.diags, None, from))?;
-        conversion.encode(response.value, schema)
-    }
-
-    pub(super) async fn close(self) {
-        for provider in self.started.into_values() {
-            provider.close().await;
-        }
-    }
-}
+#[cfg(test)]
+mod tests;

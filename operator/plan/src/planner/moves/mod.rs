@@ -14,7 +14,6 @@ use std::{
     borrow::Cow,
     cmp::Ordering,
     collections::{BTreeMap, BTreeSet},
-    sync::Arc,
 };
 
 use ashlar_addr::{AbsResource, InstanceKey, Mode, ProviderConfig, Resource, ResourceInstance};
@@ -25,7 +24,7 @@ use ashlar_port::Providers;
 use ashlar_state::{ResourceState, State};
 
 use self::{
-    convert::{Conversion, Converter},
+    convert::convert_objects,
     pattern::{MoveAddress, MovePattern},
 };
 use crate::{model::Schemas, runtime::into_result};
@@ -100,19 +99,11 @@ pub(crate) async fn apply(
         ..Moves::default()
     };
     let mut errors = Diags::new();
-    let mut converter = Converter::new(schemas, providers);
     // A cycle prevents all moves. Validation reports it after the walk.
     for index in graph.order().unwrap_or_default() {
         let statement = &statements[index];
-        for transfer in moves.transfers(statement, state) {
-            errors.extend(
-                moves
-                    .perform(transfer, statement, state.to_mut(), &mut converter)
-                    .await,
-            );
-        }
+        errors.extend(moves.perform(statement, state, schemas, providers).await);
     }
-    converter.close().await;
     into_result(errors).map(|_| Moves { statements, ..moves })
 }
 
@@ -216,36 +207,42 @@ impl Moves {
         transfers
     }
 
-    /// Performs and records a transfer. An object whose conversion fails moves unchanged.
+    /// Performs and records the moves of a statement. An object whose conversion fails moves unchanged.
     async fn perform(
         &mut self,
-        transfer: Transfer,
         statement: &Statement,
-        state: &mut State,
-        converter: &mut Converter<'_>,
+        state: &mut Cow<'_, State>,
+        schemas: &Schemas,
+        providers: &dyn Providers,
     ) -> Diags {
-        let mut errors = Diags::new();
-        let mut replacements = Vec::new();
-        for (from, to) in transfer.instances(state) {
-            if let Some(conversion) = Conversion::required(statement, &from, &to, state)
-                && let Some(provider) = &statement.provider
-                && let Some(object) = errors.take(converter.convert(conversion).await)
-            {
-                replacements.push((to.clone(), provider, Arc::new(object)));
-            }
+        let transfers = self.transfers(statement, state);
+        let routes: Vec<_> = transfers
+            .iter()
+            .flat_map(|transfer| transfer.instances(state))
+            .collect();
+        let span = statement.span;
+        let (converted, errors) = match &statement.provider {
+            Some(config) => convert_objects(&routes, &config.provider, span, state, schemas, providers).await,
+            None => (Vec::new(), Diags::new()),
+        };
+        for (from, to) in routes {
             self.spans
-                .extend([&from, &to].map(|end| (end.resource.clone(), statement.span)));
+                .extend([&from, &to].map(|end| (end.resource.clone(), span)));
             let initial = self.from.remove(&from).unwrap_or(from);
             self.from.insert(to, initial);
         }
-        match transfer {
-            Transfer::Instance(from, to) => state.move_instance(&from, &to),
-            Transfer::Resource(from, to) => state.move_resource(&from, to),
+        for transfer in transfers {
+            match transfer {
+                Transfer::Instance(from, to) => state.to_mut().move_instance(&from, &to),
+                Transfer::Resource(from, to) => state.to_mut().move_resource(&from, to),
+            }
         }
-        for (address, provider, object) in replacements {
-            state.set(&address, None, provider, Some(object));
+        if let Some(config) = &statement.provider {
+            for (address, object) in converted {
+                state.to_mut().set(&address, None, config, Some(object));
+            }
         }
-        errors.map(|error| error.with_context(statement.span))
+        errors.map(|error| error.with_context(span))
     }
 
     /// The last block that moved an object from or to a resource.

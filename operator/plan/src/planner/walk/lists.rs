@@ -189,19 +189,19 @@ const RULES: &[Rule] = &[
         "The {name} argument has the wrong type: {}.",
     ),
     (
-        Defect::Null,
-        "The {name} argument is null. Set it to a {type}, or remove it.",
+        Defect::NotInteger,
+        "The {name} argument must be a whole number that fits in 64 bits.",
     ),
+    (Defect::Negative, "The {name} argument must not be negative."),
     (
         Defect::Unknown,
         "The {name} argument is unknown until apply. Use a value that is known during planning, or apply its \
          dependencies first.",
     ),
     (
-        Defect::NotInteger,
-        "The {name} argument must be a whole number that fits in 64 bits.",
+        Defect::Null,
+        "Expected a {type} for {name}, but found null. To use the default, omit the argument.",
     ),
-    (Defect::Negative, "The {name} argument must not be negative."),
 ];
 
 /// Evaluates a meta-argument of a list block and checks it against [`RULES`].

@@ -93,9 +93,9 @@ pub fn schema<'a>(
     let schema = schemas.and_then(|schemas| schemas.actions.get(&action.kind));
     schema.ok_or_else(|| {
         let detail = format!(
-            "Provider {} does not support the action type {:?}. Check the type name and the provider version.",
-            provider.for_display(),
-            &*action.kind
+            "No action named {:?} appears in the schema of {}. Check the spelling and the provider version.",
+            &*action.kind,
+            provider.for_display()
         );
         Diag::error("Invalid action type", detail).at(config.kind).into()
     })

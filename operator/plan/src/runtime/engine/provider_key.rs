@@ -13,33 +13,6 @@ use ashlar_value::Type;
 use super::Engine;
 use crate::runtime::{Argument, Defect, ModuleValues, Repetition, Rule};
 
-/// `{address}` is replaced with the address of the resource instance.
-const KEY_RULES: &[Rule] = &[
-    (
-        Defect::Sensitive,
-        "The provider instance key for {address} is stored in the state and shown in plans, so it cannot be \
-         sensitive.",
-    ),
-    (
-        Defect::Ephemeral,
-        "The provider instance key for {address} is stored in the state and shown in plans, so it cannot be \
-         ephemeral.",
-    ),
-    (
-        Defect::Null,
-        "The provider instance key for {address} must not be null.",
-    ),
-    (
-        Defect::Unknown,
-        "The provider instance key for {address} is unknown until apply. Use a value that is known during \
-         planning, or apply its dependencies first.",
-    ),
-    (
-        Defect::Inconvertible,
-        "The provider instance key must be a string: {}.",
-    ),
-];
-
 impl Engine<'_> {
     /// The provider configuration of an instance that is configured.
     pub fn provider_of(
@@ -125,17 +98,33 @@ impl Engine<'_> {
     }
 }
 
+const KEY_RULES: &[Rule] = &[
+    (
+        Defect::Sensitive,
+        "The key is sensitive, and the state would reveal it.",
+    ),
+    (
+        Defect::Ephemeral,
+        "The key is ephemeral, so the state cannot store it.",
+    ),
+    (Defect::Unknown, "The key is unknown until apply."),
+    (Defect::Null, "The key is null."),
+];
+
+/// Evaluates the key in a provider reference. Numbers and bools convert to strings.
 fn evaluate_key(expr: &Expr, scope: &dyn Scope, address: &ResourceInstance) -> Result<InstanceKey, Diags> {
     let key = Argument::evaluate(expr, scope, Some(&Type::String))?;
-    let Some((_, detail)) = key.violation(KEY_RULES) else {
-        return Ok(InstanceKey::String(
-            key.value.as_str().cloned().unwrap_or_default(),
-        ));
+    let problem = match (key.violation(KEY_RULES), key.value.as_str()) {
+        (None, Some(text)) => return Ok(InstanceKey::String(text.clone())),
+        (None, None) => "The key must be a string.".to_owned(),
+        (Some((_, problem)), _) => problem,
     };
-    let detail = detail.replace("{address}", &address.to_string());
-    Err(Diag::error("Invalid provider instance key", detail)
-        .at(expr.span)
-        .into())
+    let detail = format!(
+        "{problem} Select the provider instance for {address} with one of the keys in the provider block's \
+         for_each value."
+    );
+    let error = Diag::error("Invalid provider instance key", detail);
+    Err(error.at(expr.span).into())
 }
 
 /// Fails if the provider instance does not exist, because its key was removed or `for_each` was added or removed.
@@ -181,4 +170,47 @@ fn fallback_error(
          resource now uses {now}. Restore the previous provider argument until the object is destroyed."
     );
     Diag::error("Unable to use fallback provider from state", detail).into()
+}
+
+#[cfg(test)]
+mod tests {
+    use ashlar_diag::Sources;
+    use ashlar_eval::MapScope;
+    use ashlar_value::{Marks, Value};
+
+    use super::*;
+
+    fn key_of(value: Value) -> Result<InstanceKey, Diags> {
+        let mut sources = Sources::new();
+        let file = sources.add("main.tf", "local.key");
+        let (expr, _) = ashlar_syntax::parse_expression(&sources, file);
+        let scope = MapScope::new([("local", Value::object([("key", value)]))]);
+        evaluate_key(&expr, &scope, &"pot.a".parse().unwrap())
+    }
+
+    #[test]
+    fn primitive_keys_convert_to_strings() {
+        assert_eq!(key_of(Value::bool(true)), Ok(InstanceKey::String("true".into())));
+    }
+
+    #[test]
+    fn invalid_keys_are_reported_without_their_values() {
+        let secret = || Value::string("hunter2");
+        for (value, problem) in [
+            (secret().with_marks(Marks::SENSITIVE), "sensitive"),
+            (secret().with_marks(Marks::EPHEMERAL), "ephemeral"),
+            (Value::dynamic(), "unknown"),
+            (Value::null(Type::Dynamic), "null"),
+            (Value::object([("a", secret())]), "must be a string"),
+        ] {
+            let errors = Vec::from_iter(key_of(value).unwrap_err());
+            let [error] = errors.as_slice() else {
+                panic!("{errors:?}");
+            };
+            assert_eq!(&*error.summary, "Invalid provider instance key");
+            assert!(error.subject.is_some());
+            assert!(error.detail.contains(problem) && error.detail.contains("pot.a"));
+            assert!(!error.detail.contains("hunter2"));
+        }
+    }
 }

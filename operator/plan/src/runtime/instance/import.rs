@@ -152,8 +152,8 @@ impl Instance<'_, '_> {
 
     pub(crate) fn not_found_error(&self) -> Diags {
         let detail = format!(
-            "The provider did not find the object to import into {}. Check the id or identity, and the \
-             provider's region or endpoint.",
+            "Check the id or identity given for {}, and the provider's region or endpoint: the lookup found \
+             nothing to import.",
             self.address
         );
         Diag::error("Cannot import non-existent remote object", detail).into()

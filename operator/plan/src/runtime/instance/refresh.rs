@@ -74,7 +74,7 @@ pub async fn refresh(
         };
         return Ok((deleted, diags));
     }
-    let defects = [ObjectDefect::Unknown, ObjectDefect::WriteOnly("a non-null value")];
+    let defects = [ObjectDefect::Unknown, ObjectDefect::WriteOnly];
     let state = accept_object(Some(state), &schema.block, &defects, invalid)?;
     if !is_known {
         return Err(unknown_identity(address).into());
@@ -102,8 +102,8 @@ pub fn unknown_identity(address: &ResourceInstance) -> Diag {
 /// The error for a provider that defers a change when deferral is not allowed.
 pub fn unexpected_deferral(address: &dyn fmt::Display) -> Diags {
     let detail = format!(
-        "The provider deferred {address}, but deferral is not enabled for this run. Report this bug to \
-         the provider's developers."
+        "Expected an immediate result for {address}, because this run has deferral turned off. The provider \
+         postponed it instead, which is a bug to report to its developers."
     );
     Diag::error(
         "Provider deferred changes when Terraform did not allow deferrals",

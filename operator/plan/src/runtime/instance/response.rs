@@ -11,8 +11,8 @@ use crate::objchange::non_null_write_only;
 pub(crate) enum ObjectDefect {
     Null,
     Unknown,
-    /// A write-only attribute is set. The text describes its value in the message.
-    WriteOnly(&'static str),
+    /// A write-only attribute is set.
+    WriteOnly,
 }
 
 impl ObjectDefect {
@@ -22,9 +22,9 @@ impl ObjectDefect {
             Self::Null if value.is_null() => vec!["null".to_owned()],
             Self::Unknown if !value.is_wholly_known() => vec!["unknown values".to_owned()],
             Self::Null | Self::Unknown => Vec::new(),
-            Self::WriteOnly(problem) => non_null_write_only(schema, value)
+            Self::WriteOnly => non_null_write_only(schema, value)
                 .iter()
-                .map(|path| format!("{problem} for the write-only attribute {path}"))
+                .map(|path| format!("a non-null value for the write-only attribute {path}"))
                 .collect(),
         }
     }

@@ -25,11 +25,8 @@ use crate::{
     runtime::{Engine, into_result, locate_optional},
 };
 
-const REJECTED_DEFECTS: &[ObjectDefect] = &[
-    ObjectDefect::Null,
-    ObjectDefect::Unknown,
-    ObjectDefect::WriteOnly("a non-null value"),
-];
+const REJECTED_DEFECTS: &[ObjectDefect] =
+    &[ObjectDefect::Null, ObjectDefect::Unknown, ObjectDefect::WriteOnly];
 
 /// A JSON document of a stored object. Each has its own schema version.
 #[derive(Clone, Copy)]
