@@ -127,10 +127,11 @@ fn run(input: &str) -> Vec<String> {
 
 #[test]
 fn results_match_the_snapshots() {
-    for case in include_str!("snapshots.txt").trim_end().split("\n\n") {
-        let (input, expected) = case.split_once('\n').unwrap_or((case, ""));
-        assert_eq!(run(input).join("\n"), expected, "{input}");
-    }
+    let cases = include_str!("snapshots.txt").trim_end().split("\n\n");
+    let inputs = cases.filter_map(|case| case.lines().next());
+    let actual =
+        Vec::from_iter(inputs.map(|input| [vec![input.to_owned()], run(input)].concat().join("\n") + "\n"));
+    expect_test::expect_file!["snapshots.txt"].assert_eq(&actual.join("\n"));
 }
 
 #[test]

@@ -24,17 +24,48 @@ use crate::{
 const REJECTED_DEFECTS: &[ObjectDefect] =
     &[ObjectDefect::Null, ObjectDefect::WriteOnly, ObjectDefect::Unknown];
 
+/// The most recently used provider process. Consecutive `moved` blocks share it, because a start can take a second.
+pub(super) struct LastProcess<'a> {
+    providers: &'a dyn Providers,
+    open: Option<(Provider, Arc<dyn ashlar_port::Provider>)>,
+}
+
+impl<'a> LastProcess<'a> {
+    pub(super) fn new(providers: &'a dyn Providers) -> Self {
+        Self {
+            providers,
+            open: None,
+        }
+    }
+
+    async fn switch_to(&mut self, provider: &Provider) -> Result<Arc<dyn ashlar_port::Provider>, Diags> {
+        if let Some((_, process)) = self.open.as_ref().filter(|(open, _)| open == provider) {
+            return Ok(process.clone());
+        }
+        self.close().await;
+        let process = self.providers.start(provider).await?;
+        self.open = Some((provider.clone(), process.clone()));
+        Ok(process)
+    }
+
+    pub(super) async fn close(&mut self) {
+        if let Some((_, process)) = self.open.take() {
+            process.close().await;
+        }
+    }
+}
+
 /// Converts the objects of one statement, whose `routes` are the old and new addresses and whose block is at `span`.
 ///
-/// Returns the converted objects by new address, and the errors for those that failed. All objects share one process of
-/// `destination`, which is started only if there is a request to send.
+/// Returns the converted objects by new address, and the errors for those that failed. `destination` is started only
+/// if there is a request to send.
 pub(super) async fn convert_objects(
     routes: &[(ResourceInstance, ResourceInstance)],
     destination: &Provider,
     span: Span,
     state: &State,
     schemas: &Schemas,
-    providers: &dyn Providers,
+    process: &mut LastProcess<'_>,
 ) -> (Vec<(ResourceInstance, Arc<Object>)>, Diags) {
     let mut errors = Diags::new();
     let mut pending = Vec::new();
@@ -49,7 +80,7 @@ pub(super) async fn convert_objects(
     if pending.is_empty() {
         return (converted, errors);
     }
-    let started = providers.start(destination).await;
+    let started = process.switch_to(destination).await;
     if let Some(provider) = errors.take(started) {
         for (conversion, schema) in pending {
             let response = provider.move_state(conversion.request()).await;
@@ -57,7 +88,6 @@ pub(super) async fn convert_objects(
                 converted.push((conversion.to.clone(), Arc::new(object)));
             }
         }
-        provider.close().await;
     }
     (converted, errors)
 }

@@ -24,7 +24,7 @@ use ashlar_port::Providers;
 use ashlar_state::{ResourceState, State};
 
 use self::{
-    convert::convert_objects,
+    convert::{LastProcess, convert_objects},
     pattern::{MoveAddress, MovePattern},
 };
 use crate::{model::Schemas, runtime::into_result};
@@ -99,11 +99,13 @@ pub(crate) async fn apply(
         ..Moves::default()
     };
     let mut errors = Diags::new();
+    let mut process = LastProcess::new(providers);
     // A cycle prevents all moves. Validation reports it after the walk.
     for index in graph.order().unwrap_or_default() {
         let statement = &statements[index];
-        errors.extend(moves.perform(statement, state, schemas, providers).await);
+        errors.extend(moves.perform(statement, state, schemas, &mut process).await);
     }
+    process.close().await;
     into_result(errors).map(|_| Moves { statements, ..moves })
 }
 
@@ -213,7 +215,7 @@ impl Moves {
         statement: &Statement,
         state: &mut Cow<'_, State>,
         schemas: &Schemas,
-        providers: &dyn Providers,
+        process: &mut LastProcess<'_>,
     ) -> Diags {
         let transfers = self.transfers(statement, state);
         let routes: Vec<_> = transfers
@@ -222,7 +224,7 @@ impl Moves {
             .collect();
         let span = statement.span;
         let (converted, errors) = match &statement.provider {
-            Some(config) => convert_objects(&routes, &config.provider, span, state, schemas, providers).await,
+            Some(config) => convert_objects(&routes, &config.provider, span, state, schemas, process).await,
             None => (Vec::new(), Diags::new()),
         };
         for (from, to) in routes {

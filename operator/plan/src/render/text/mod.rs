@@ -74,12 +74,12 @@ pub fn render_streamed(
     if is_empty && let Some(status) = empty_status(plan, shows_drift, painter) {
         out.paragraph(&status);
     }
-    let has_legend = out.section("This plan uses the following symbols:", legend(plan, painter));
+    out.section("This plan uses the following symbols:", legend(plan, painter));
     if has_actions {
         write_actions(plan, schemas, painter, out);
     }
     let shows_outputs = out.section("Changes to Outputs:", outputs);
-    if shows_outputs && !has_legend && !plan.errored {
+    if shows_outputs && !has_actions && !plan.errored {
         out.paragraph("Only outputs change. No resource is affected.");
     }
     // A diff would suggest that approving this plan also approves the deferred changes.

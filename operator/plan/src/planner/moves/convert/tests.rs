@@ -127,7 +127,7 @@ fn check(flat: &[bool], (destination, to): (&str, &str), expected: &[&str], star
         span(),
         &state,
         &Schemas::from(schemas),
-        &providers,
+        &mut LastProcess::new(&providers),
     ));
     assert!(converted.is_empty());
     assert_eq!(summaries(&errors), expected);
