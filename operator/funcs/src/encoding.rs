@@ -190,7 +190,8 @@ fn csv_decode(args: &Args<'_>) -> Result<Value, FuncError> {
     let malformed = |error: csv::CsvError| args.malformed("CSV", error);
     let mut records = csv::Records::new(args.text(0)?);
     let names = records.next().transpose().map_err(malformed)?;
-    let names = names.ok_or_else(|| FuncError::call("the header line is missing"))?;
+    let names = names
+        .ok_or_else(|| FuncError::call("the CSV text has no records; start it with a row of column names"))?;
     let mut seen = std::collections::HashSet::new();
     if let Some(duplicate) = names.iter().find(|name| !seen.insert(name.as_str())) {
         return Err(FuncError::call(format!(
@@ -258,7 +259,7 @@ fn json_type(args: &Args<'_>) -> Result<Type, FuncError> {
         Some(other) => Err(FuncError::argument(
             0,
             format!(
-                "JSON cannot start with {}",
+                "the text will not be valid JSON, because its known prefix begins with {}; correct the prefix",
                 args.redact(0, describe::character(other))
             ),
         )),

@@ -153,7 +153,10 @@ fn lookup(args: &Args<'_>) -> Result<Value, FuncError> {
     let Some(value) = selected else {
         let key = args.quote(1, args.text(1)?);
         return Err(match shape {
-            Shape::Object => FuncError::argument(0, format!("the object has no attribute {key}")),
+            Shape::Object => FuncError::argument(
+                0,
+                format!("{key} is not among the attributes; add it or pass a default"),
+            ),
             _ => FuncError::call(format!("the map has no key {key}; add the key or pass a default")),
         });
     };

@@ -1,6 +1,6 @@
 //! Functions on sets, and the product of sets or lists.
 
-use ashlar_value::{Refinement, Type, Value, convert, ops, unify};
+use ashlar_value::{Data, Refinement, Type, Value, convert, ops, unify};
 
 use crate::{
     Args, Builtin, Code, FuncError, Ty, TypeRule,
@@ -57,21 +57,26 @@ const fn set(name: &'static str) -> Param {
     param(name, Ty::Set(&Ty::Any)).allow_dynamic()
 }
 
+/// The result type of a set operation, which is dynamic unless every argument is a set.
 fn set_type(args: &Args<'_>) -> Result<Type, FuncError> {
-    let mut constraints = Vec::new();
-    for arg in args.rest(0) {
-        match (Shape::of(arg), arg.as_items()) {
-            (Shape::Set(Type::Dynamic), Some([])) => {}
-            (Shape::Set(element), _) => constraints.push(element.clone()),
-            _ => return Ok(Type::Dynamic),
-        }
+    // `toset([])` fits any element type.
+    let is_neutral = |set: &Value| matches!(set.data(), Data::Set(Type::Dynamic, items) if items.is_empty());
+    let elements: Option<Vec<Type>> = args
+        .rest(0)
+        .iter()
+        .filter(|set| !is_neutral(set))
+        .map(|set| match Shape::of(set) {
+            Shape::Set(element) => Some(element.clone()),
+            _ => None,
+        })
+        .collect();
+    match elements.as_deref() {
+        None => Ok(Type::Dynamic),
+        Some([]) => Ok(Type::set(Type::Dynamic)),
+        Some(types) => unify(types).map(Type::set).ok_or_else(|| {
+            FuncError::call("the sets have incompatible element types; convert them to one type first")
+        }),
     }
-    if constraints.is_empty() {
-        return Ok(Type::set(Type::Dynamic));
-    }
-    unify(&constraints)
-        .map(Type::set)
-        .ok_or_else(|| FuncError::call("the elements of the sets cannot be converted to a common type"))
 }
 
 /// Converts the arguments to one set type, and builds a set of the members that `select` returns for these operands.
@@ -209,11 +214,39 @@ mod tests {
     use ashlar_value::Marks;
 
     #[test]
+    fn result_type_ignores_only_known_empty_untyped_sets() {
+        let empty = |element| Value::set(element, Vec::new());
+        let unknown = |element| Value::unknown(Type::set(element));
+        for (sets, expected) in [
+            ([empty(Type::Number), Value::dynamic()], Type::Dynamic),
+            (
+                [empty(Type::Dynamic), empty(Type::Dynamic)],
+                Type::set(Type::Dynamic),
+            ),
+            (
+                [empty(Type::Dynamic), unknown(Type::Number)],
+                Type::set(Type::Number),
+            ),
+            (
+                [empty(Type::String), unknown(Type::Number)],
+                Type::set(Type::String),
+            ),
+            (
+                [unknown(Type::Dynamic), empty(Type::list(Type::Bool))],
+                Type::set(Type::Dynamic),
+            ),
+        ] {
+            let args = Args::new(&sets, &[Marks::NONE; 2], &EmptyContext);
+            assert_eq!(set_type(&args), Ok(expected));
+        }
+    }
+
+    #[test]
     fn sets_need_a_common_element_type() {
         for (items, message) in [
             (
                 [Value::bool(true), Value::number(1)],
-                "the elements of the sets cannot be converted to a common type",
+                "the sets have incompatible element types; convert them to one type first",
             ),
             (
                 [Value::null(Type::Dynamic), Value::tuple(vec![Value::bool(true)])],

@@ -103,7 +103,7 @@ fn providers(block: &mut Reader<'_>) -> Option<Vec<PassedProvider>> {
         };
         if passed.iter().any(|earlier| earlier.child.local == child.local) {
             let detail = format!(
-                "A provider configuration is already passed as {}. Remove one of the entries.",
+                "The key {} appears more than once in providers. Keep a single entry for it.",
                 child.local
             );
             block

@@ -1,9 +1,11 @@
 //! The meta-arguments that refer to other objects: `depends_on` and `provider`.
 
+use std::sync::Arc;
+
 use ashlar_addr::{LocalProvider, Resource};
 use ashlar_diag::{Diag, Diags, Span};
 use ashlar_eval::Reference;
-use ashlar_syntax::{Expr, ExprKind, Step, Traversal};
+use ashlar_syntax::{Expr, ExprKind, Ident, Step, Traversal};
 use ashlar_value::Dialect;
 
 use super::reader::Reader;
@@ -19,8 +21,8 @@ pub(super) fn depends_on(block: &mut Reader<'_>) -> (Option<Vec<DependsOn>>, Dia
             if &*traversal.root.name != "action" {
                 return deferred.take(dependency(traversal));
             }
-            let detail =
-                "depends_on cannot refer to an action. Refer to the resource that triggers it instead.";
+            let detail = "This entry is an action, which is not a valid dependency. To wait for it, list the \
+                resource whose action_trigger runs it.";
             diags.push(Diag::error("Invalid depends_on Action Reference", detail).at(entry.span));
             None
         });
@@ -57,64 +59,191 @@ const INVALID_PROVIDER: &str = "Invalid provider configuration reference";
 
 /// Parses `NAME`, `NAME.ALIAS` or, in OpenTofu, `NAME.ALIAS[KEY]`.
 pub(super) fn provider_ref(block: &mut Reader<'_>, expr: &Expr) -> Option<ProviderRef> {
-    let (base, computed_key, max_steps) = match (block.dialect, &expr.kind) {
-        (Dialect::OpenTofu, ExprKind::Index { collection, key, .. }) => (&**collection, Some(&**key), 1),
-        (Dialect::OpenTofu, _) => (expr, None, 2),
-        (Dialect::Terraform, _) => (expr, None, 1),
-    };
-    let mut diags = Diags::new();
-    let result = match static_expr::reference(base, &mut diags) {
-        Some(traversal) if traversal.steps.len() <= max_steps => {
-            block.diags().extend(diags);
-            provider_from_traversal(&traversal, computed_key)
-        }
-        _ if static_expr::is_quoted(base) => {
-            invalid_provider("Remove the quotes from the provider reference.", base.span)
-        }
-        _ => invalid_provider(
-            "A provider reference must have the form NAME or NAME.ALIAS.",
-            base.span,
-        ),
-    };
-    block.diags().take(result)
+    let dialect = block.dialect;
+    parse_provider_ref(expr, dialect, block.diags())
 }
 
-/// Interprets a traversal whose length the caller has checked.
-fn provider_from_traversal(traversal: &Traversal, computed_key: Option<&Expr>) -> Result<ProviderRef, Diags> {
-    let (root, span) = (&traversal.root, traversal.span());
-    if let Some(error) = check_local_name(&root.name, root.span) {
-        return Err(error.into());
-    }
-    let valid = |alias, key| {
-        let name = root.name.clone();
-        Ok(ProviderRef {
-            local: LocalProvider { name, alias },
-            key,
-            span: root.span,
-        })
-    };
-    match traversal.steps.as_slice() {
-        [] if computed_key.is_none() => valid(None, None),
-        [Step::Attr { name, .. }] => valid(Some(name.clone()), computed_key.cloned()),
-        [Step::Attr { name, .. }, Step::Index { key, .. }] => {
-            let kind = ExprKind::Literal(key.clone());
-            valid(Some(name.clone()), Some(Expr { kind, span }))
-        }
-        [] => invalid_provider(
-            "A provider instance key requires an alias, in the form NAME.ALIAS[KEY].",
-            span,
-        ),
-        [Step::Index { span, .. }, ..] => invalid_provider(
-            "Only an alias can follow the provider name, in the form NAME.ALIAS.",
-            *span,
-        ),
-        [_, step, ..] => invalid_provider(
-            "Only an instance key can follow the alias, in the form NAME.ALIAS[KEY].",
-            step.span(),
-        ),
-    }
+fn parse_provider_ref(expr: &Expr, dialect: Dialect, diags: &mut Diags) -> Option<ProviderRef> {
+    let parsed = split(expr, dialect, diags).and_then(|(name, parts)| interpret(name, &parts));
+    diags.take(parsed.map_err(Diags::from))
 }
 
-fn invalid_provider(detail: &str, span: Span) -> Result<ProviderRef, Diags> {
-    Err(Diag::error(INVALID_PROVIDER, detail).at(span).into())
+/// A part of a provider reference that follows the name.
+enum Part {
+    Attr(Arc<str>, Span),
+    /// The key, and the range of its index step.
+    ConstantKey(Expr, Span),
+    ComputedKey(Expr),
+}
+
+/// Splits a reference into its name and the other parts, of which there are no more than the dialect allows.
+/// Adds to `diags` only on success.
+fn split(expr: &Expr, dialect: Dialect, diags: &mut Diags) -> Result<(Ident, Vec<Part>), Diag> {
+    let (max_parts, forms) = match dialect {
+        Dialect::Terraform => (1, "NAME or NAME.ALIAS"),
+        Dialect::OpenTofu => (2, "NAME, NAME.ALIAS or NAME.ALIAS[KEY]"),
+    };
+    let (reference, computed) = match (dialect, &expr.kind) {
+        (Dialect::OpenTofu, ExprKind::Index { collection, key, .. }) => {
+            (&**collection, Some(Part::ComputedKey(Expr::clone(key))))
+        }
+        _ => (expr, None),
+    };
+    let malformed = || {
+        let fix = match static_expr::is_quoted(reference) {
+            true => "Remove the quotes and write",
+            false => "Write",
+        };
+        let detail = format!("This expression does not identify a provider configuration. {fix} {forms}.");
+        Diag::error(INVALID_PROVIDER, detail).at(reference.span)
+    };
+
+    let mut pending = Diags::new();
+    let traversal = static_expr::reference(reference, &mut pending).ok_or_else(malformed)?;
+    let whole = traversal.span();
+    let steps = traversal.steps.into_iter().map(|step| match step {
+        Step::Attr { name, span } => Part::Attr(name, span),
+        Step::Index { key, span } => {
+            let kind = ExprKind::Literal(key);
+            Part::ConstantKey(Expr { kind, span: whole }, span)
+        }
+    });
+    let parts: Vec<Part> = steps.chain(computed).collect();
+    if parts.len() > max_parts {
+        return Err(malformed());
+    }
+    diags.extend(pending);
+    Ok((traversal.root, parts))
+}
+
+/// Matches the result of [`split`] against `NAME.ALIAS[KEY]` and its prefixes.
+fn interpret(Ident { name, span }: Ident, parts: &[Part]) -> Result<ProviderRef, Diag> {
+    use Part::{Attr, ComputedKey, ConstantKey};
+
+    check_local_name(&name, span).map_or(Ok(()), Err)?;
+    let invalid = |detail: &str, subject: Span| Err(Diag::error(INVALID_PROVIDER, detail).at(subject));
+    let (alias, key) = match parts {
+        [] => (None, None),
+        [Attr(alias, _)] => (Some(alias), None),
+        [Attr(alias, _), ConstantKey(key, _) | ComputedKey(key), ..] => (Some(alias), Some(key)),
+        [ComputedKey(_), ..] | [ConstantKey(..), ComputedKey(_), ..] => {
+            let detail = "This reference has a key but no alias. Add the alias, as in NAME.ALIAS[KEY].";
+            return invalid(detail, span);
+        }
+        [ConstantKey(_, index), ..] => {
+            return invalid(
+                "Found an index where the alias belongs. Write NAME.ALIAS.",
+                *index,
+            );
+        }
+        [Attr(..), Attr(_, attr), ..] => {
+            let detail = "Found an attribute where the key belongs. Remove it, or write NAME.ALIAS[KEY].";
+            return invalid(detail, *attr);
+        }
+    };
+    Ok(ProviderRef {
+        local: LocalProvider {
+            name,
+            alias: alias.cloned(),
+        },
+        key: key.cloned(),
+        span,
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use ashlar_diag::Sources;
+    use ashlar_syntax::{Literal, parse_expression};
+    use ashlar_value::Dialect::{OpenTofu, Terraform};
+
+    use super::*;
+
+    const QUOTED: &str = "Quoted references are deprecated";
+
+    fn parse(dialect: Dialect, text: &str) -> (Option<ProviderRef>, Diags, Sources) {
+        let mut sources = Sources::new();
+        let file = sources.add("main.tf", text);
+        let (expr, mut diags) = parse_expression(&sources, file);
+        (parse_provider_ref(&expr, dialect, &mut diags), diags, sources)
+    }
+
+    /// `expected` has the summary and the source text of each diagnostic.
+    #[track_caller]
+    fn check(dialect: Dialect, text: &str, local: Option<&str>, expected: &[(&str, &str)]) {
+        let (parsed, diags, sources) = parse(dialect, text);
+        let actual = diags
+            .iter()
+            .map(|diag| (&*diag.summary, sources.text(diag.subject.unwrap()).unwrap()));
+        assert_eq!(Vec::from_iter(actual), expected, "{text}");
+        assert_eq!(
+            parsed.map(|parsed| parsed.local.to_string()).as_deref(),
+            local,
+            "{text}"
+        );
+    }
+
+    #[test]
+    fn both_dialects_accept_a_name_and_an_alias() {
+        for dialect in Dialect::ALL {
+            check(dialect, "k", Some("k"), &[]);
+            check(dialect, "k.a", Some("k.a"), &[]);
+            check(dialect, r#""k.a""#, Some("k.a"), &[(QUOTED, r#""k.a""#)]);
+        }
+    }
+
+    #[test]
+    fn opentofu_keys_are_not_evaluated() {
+        let (parsed, _, sources) = parse(OpenTofu, r#"k.a["x"]"#);
+        let ProviderRef { key, span, .. } = parsed.unwrap();
+        let key = key.unwrap();
+        assert_eq!(sources.text(span), Some("k"));
+        assert_eq!(sources.text(key.span), Some(r#"k.a["x"]"#));
+        assert!(matches!(&key.kind, ExprKind::Literal(Literal::String(text)) if &**text == "x"));
+
+        let (parsed, _, sources) = parse(OpenTofu, "k.a[each.key]");
+        assert_eq!(sources.text(parsed.unwrap().key.unwrap().span), Some("each.key"));
+    }
+
+    #[test]
+    fn first_matching_error_selects_the_range() {
+        for (dialect, text, subject) in [
+            (Terraform, "f()", "f()"),
+            (Terraform, "K.a.b", "K.a.b"),
+            (Terraform, "k.a[0]", "k.a[0]"),
+            (Terraform, "k.a[var.x]", "k.a[var.x]"),
+            (Terraform, "k[0]", "[0]"),
+            (OpenTofu, "f()[var.x]", "f()"),
+            (OpenTofu, "k.a[0].b", "k.a[0].b"),
+            (OpenTofu, "k.a.b[var.x]", "k.a.b"),
+            (OpenTofu, "k[var.x]", "k"),
+            (OpenTofu, "k[0][var.x]", "k"),
+            (OpenTofu, "k[0].a", "[0]"),
+            (OpenTofu, "k.a.b", ".b"),
+        ] {
+            check(dialect, text, None, &[(INVALID_PROVIDER, subject)]);
+        }
+        check(
+            OpenTofu,
+            "K[var.x]",
+            None,
+            &[("Invalid provider local name", "K")],
+        );
+    }
+
+    #[test]
+    fn only_a_malformed_reference_drops_the_warning_about_quotes() {
+        let text = r#""k[0]""#;
+        check(
+            Terraform,
+            text,
+            None,
+            &[(QUOTED, text), (INVALID_PROVIDER, "[0]")],
+        );
+        for text in [r#""k.a.b""#, r#""1""#] {
+            check(Terraform, text, None, &[(INVALID_PROVIDER, text)]);
+            let (_, diags, _) = parse(Terraform, text);
+            assert!(diags.iter().all(|diag| diag.detail.contains("Remove the quotes")));
+        }
+    }
 }

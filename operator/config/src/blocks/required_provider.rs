@@ -76,8 +76,8 @@ impl<'e> RequirementObject<'e> {
         let mut fields: Vec<_> = items.into_iter().map(Field::new).collect();
         let is_unsupported = |field: &Field<'_>| field.key.as_deref().is_some_and(|key| !KEYS.contains(&key));
         if let Some(index) = fields.iter().position(is_unsupported) {
-            let detail = "A required_providers entry accepts only source, version and \
-                configuration_aliases. Move other arguments to a provider block.";
+            let detail = "This key has no meaning in required_providers. Use source, version or \
+                configuration_aliases here; provider settings belong in a provider block.";
             let error = Diag::error(INVALID_OBJECT, detail).at(fields[index].item.key.span);
             fields[index].diags.push(error);
             fields.truncate(index + 1);

@@ -183,19 +183,18 @@ impl Binding<'_> {
             let (span, advice) = match entries.find(|(_, entry)| entry.source == *actual) {
                 Some((name, _)) => (
                     child.span,
-                    format!("whose local name in {path} is {name}. Pass it under that name"),
+                    format!("Use {name} in the key, because {path} declares that provider as {name}"),
                 ),
                 None => (
                     parent.span,
-                    format!(
-                        "but {local} in {path} refers to provider {}. Check required_providers in both \
-                         modules",
-                        expected.for_display()
-                    ),
+                    "Pass a matching configuration, or give both modules the same source in \
+                     required_providers"
+                        .to_owned(),
                 ),
             };
             let detail = format!(
-                "This configuration is for provider {}, {advice}.",
+                "{path} needs {} for {local}, but receives {}. {advice}.",
+                expected.for_display(),
                 actual.for_display()
             );
             Diag::error("Provider type mismatch", detail).at(span)

@@ -74,7 +74,9 @@ impl<'a> Branches<'a> {
         } else {
             describe_difference(&a, &b)
         };
-        let detail = format!("The true and false results must be convertible to a common type: {reason}.");
+        let detail = format!(
+            "No single type fits both branches: {reason}. Change or convert one branch to match the other."
+        );
         Err(Diag::error(INCONSISTENT, detail).at(if_true.span.to(if_false.span)))
     }
 

@@ -54,7 +54,7 @@ const OPENING_BRACE: BraceErrors = BraceErrors {
             "A block header cannot contain an equals sign. Remove it, or remove the labels to set an argument.",
         ),
     ],
-    fallback: "Expected a quoted label or an opening brace after the block type.",
+    fallback: "This block header does not lead to a body. Put each label in quotes, then open a brace.",
 };
 const INLINE_CLOSING_BRACE: BraceErrors = BraceErrors {
     summary: "Invalid single-argument block definition",

@@ -143,7 +143,7 @@ fn read_type(reader: &mut Reader, depth: usize) -> Result<Type, SyntaxError> {
             "number" => Ok(Type::Number),
             "string" => Ok(Type::String),
             "dynamic" => Ok(Type::Dynamic),
-            _ => Err("unknown primitive type name"),
+            _ => Err("the string does not name a type; use bool, number, string or dynamic"),
         },
         ValueKind::Array => {
             reader.open();

@@ -172,7 +172,11 @@ pub fn get_attr(object: &Value, name: &str) -> Result<Value, OpError> {
             return Err(OpError::new(format!("a value of type {ty} has no attributes")));
         }
     };
-    let value = value.ok_or_else(|| OpError::new(format!("the object has no attribute named {name:?}")))?;
+    let value = value.ok_or_else(|| {
+        OpError::new(format!(
+            "{name:?} is not among the attributes; check the spelling"
+        ))
+    })?;
     Ok(value.with_marks(object.marks()))
 }
 

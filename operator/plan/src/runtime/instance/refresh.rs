@@ -93,8 +93,8 @@ pub async fn refresh(
 /// The error for a provider that returns an identity with unknown values.
 pub fn unknown_identity(address: &ResourceInstance) -> Diag {
     let detail = format!(
-        "The provider returned an identity with unknown values for {address}. Report this bug to the \
-         provider's developers."
+        "The identity of {address} cannot be recorded, because the provider left part of it unknown. Ask \
+         the provider's maintainers for a fix."
     );
     Diag::error("Provider produced invalid identity", detail)
 }
