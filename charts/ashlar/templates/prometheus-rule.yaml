@@ -70,6 +70,14 @@
   labels: {severity: warning}
   annotations:
     summary: {{ .job }} cannot keep up with its periodic checks.
+- alert: AshlarPlansBlocked
+  expr: >-
+    ashlar_queue_depth{ {{- $job }}, lane="plan"} > 0
+    unless ignoring (lane) increase(ashlar_plan_duration_seconds_count{ {{- $job }}}[15m]) > 0
+  for: 30m
+  labels: {severity: warning}
+  annotations:
+    summary: {{ .job }} has queued plans or checks, but finishes none.
 - alert: AshlarNotificationsFailing
   expr: sum by (job) (increase(ashlar_notification_total{ {{- $job }}, result="failed"}[30m])) > 0
   labels: {severity: warning}

@@ -158,6 +158,19 @@ tests:
             exp_annotations:
               summary: ops/ashlar repeatedly fails to poll a Git host. Run kubectl get repositories.ashlar.dev --all-namespaces.
 
+  # The last plan ends in the 10th minute, and others stay queued.
+  - interval: 1m
+    input_series:
+      - {series: 'ashlar_queue_depth{job="ops/ashlar", lane="plan"}', values: 5+0x80}
+      - {series: 'ashlar_plan_duration_seconds_count{job="ops/ashlar"}', values: 0+1x10 10+0x70}
+    alert_rule_test:
+      - {alertname: AshlarPlansBlocked, eval_time: 45m}
+      - alertname: AshlarPlansBlocked
+        eval_time: 60m
+        exp_alerts:
+          - exp_labels: {job: ops/ashlar, lane: plan, severity: warning}
+            exp_annotations: {summary: 'ops/ashlar has queued plans or checks, but finishes none.'}
+
   # Every check is over 15 minutes late from the 20th minute.
   - interval: 1m
     input_series:

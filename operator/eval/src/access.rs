@@ -144,7 +144,12 @@ fn index_error(container: &Value, key: &Value, inherited: Marks) -> Diag {
     if !container.is_null() && key_type(container).is_none() && container.ty().is_primitive() {
         usage.subject = "A string, number or bool";
     }
-    let detail = usage.explain(&describe::value(key, inherited));
+    // The key is irrelevant to these, and would produce a different error for each instance.
+    let given = match container.data() {
+        Data::Null(_) | Data::Set(..) | Data::Unknown(Type::Set(_), _) => "an index".to_owned(),
+        _ => describe::value(key, inherited),
+    };
+    let detail = usage.explain(&given);
     let hint = key.as_str().map_or("", |name| {
         visible_hint(container, name, key.marks().union(inherited))
     });
@@ -284,6 +289,15 @@ mod tests {
             detail(Value::object([("a", item())])),
             detail(Value::object([("b", item())]))
         );
+    }
+
+    #[test]
+    fn errors_for_null_and_sets_do_not_vary_with_the_key() {
+        let span = Span::new(ashlar_diag::Sources::new().add("x", "x"), 0, 1);
+        for container in [Value::null(Type::Dynamic), Value::unknown(Type::set(Type::Bool))] {
+            let error = |key: &str| index(&container, &Value::string(key), span).unwrap_err();
+            assert_eq!(error("a").detail, error("b").detail);
+        }
     }
 
     #[test]

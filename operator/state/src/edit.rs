@@ -51,7 +51,8 @@ fn current_mut<'a>(state: &'a mut State, address: &ResourceInstance) -> Result<&
     current.ok_or_else(|| {
         let detail = format!(
             "Expected a current object at {address}, but found none. Compare the address, including its \
-             instance key, with the output of `ashlar state list`."
+             instance key, with the output of `ashlar state list`. If only deposed objects remain, \
+             apply first."
         );
         Diag::error("No such resource instance", detail).into()
     })

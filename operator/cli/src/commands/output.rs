@@ -28,8 +28,8 @@ pub(crate) async fn run(args: &OutputArgs, printer: &Printer) -> anyhow::Result<
         Some(name) => match state.outputs.get(name.as_str()) {
             Some(output) => Some((name, output)),
             None => bail!(
-                "`ashlar output` lists the stored outputs, and {name:?} is not among them. A new output is \
-                 stored by the next `ashlar apply`."
+                "The state has no output named {name:?}. `ashlar output` lists the stored outputs, and \
+                 `ashlar apply` stores new ones."
             ),
         },
     };

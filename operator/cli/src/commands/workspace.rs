@@ -118,9 +118,7 @@ fn select(args: &SelectWorkspaceArgs, printer: &Printer) -> anyhow::Result<()> {
             record.save()?;
             "Created and switched"
         }
-        _ => bail!(
-            "Pass --or-create, or run `ashlar workspace new {name}` first: {name:?} is not among the workspaces."
-        ),
+        _ => bail!("Cannot select {name:?}: no such workspace. To create it, add --or-create."),
     };
     workspaces.select(name).map_err(printer.reporter())?;
     printer.result(&format!("{outcome} to workspace {name:?}.\n"));

@@ -96,7 +96,7 @@ fn outputs_are_printed_in_the_requested_format() {
         all["secret"],
         json!({"sensitive": true, "type": "string", "value": "hush"})
     );
-    assert!(run_err(dir, &["output", "none"]).contains("\"none\" is not among"));
+    assert!(run_err(dir, &["output", "none"]).contains("no output named \"none\""));
     assert!(run_err(dir, &["output", "-raw", "list"]).contains("Unsupported value for raw output"));
 }
 

@@ -151,7 +151,7 @@ impl RunSession {
             shares_next: sharing.is_some_and(|sharing| {
                 !sharing
                     .eligibility
-                    .skips_next(&self.workspace.uid, Instant::now())
+                    .skips_next(&self.workspace.uid, jiff::Timestamp::now())
             }),
         };
         if let (Some(pool), None, Some(period)) = (&shared.pool, &self.preview, retention::of_private(&run)) {

@@ -278,10 +278,12 @@ fn check(
         .plan
         .as_ref()
         .is_some_and(|plan| plan.standing == Standing::Empty);
+    let plan = &workspace.spec.plan;
+    let is_whole = plan.targets.is_empty() && plan.exclude.is_empty();
     Some(Check {
         due,
         interval: schedule.interval,
-        may_share: is_empty && status.last_failure.is_none(),
+        may_share: is_empty && is_whole && status.last_failure.is_none(),
     })
 }
 

@@ -155,17 +155,17 @@ fn count_error(
         ),
         (Nesting::Single | Nesting::Group, [_, second, ..]) => (
             format!("Duplicate {name} block"),
-            format!("Merge the {name} blocks: found {count}, but the limit is one."),
+            format!("This is a second {name} block. Merge it into the first."),
             Some(second.header),
         ),
         (Nesting::List | Nesting::Set, _) if count < min => (
             format!("Insufficient {name} blocks"),
-            format!("Expected at least {min} {name} block(s), but found {count}."),
+            format!("Too few {name} blocks: the minimum is {min}."),
             missing_span,
         ),
         (Nesting::List | Nesting::Set, _) if (1..count).contains(&max) => (
             format!("Too many {name} blocks"),
-            format!("Expected at most {max} {name} block(s), but found {count}."),
+            format!("Too many {name} blocks: the maximum is {max}."),
             blocks
                 .get(max as usize)
                 .and_then(|block| block.context.missing_span),

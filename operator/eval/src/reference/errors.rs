@@ -78,7 +78,9 @@ pub fn resource(reference: &Reference<'_>, resource: &Resource, has_data_source:
         mode => mode.as_str(),
     };
     let data_source = || Resource::new(Mode::Data, resource.kind.clone(), resource.name.clone()).to_string();
-    let detail = undeclared(&resource.to_string(), block, has_data_source.then(data_source));
+    // A data source is no substitute for an ephemeral resource, because its result is stored.
+    let alternative = (has_data_source && resource.mode == Mode::Managed).then(data_source);
+    let detail = undeclared(&resource.to_string(), block, alternative);
     error_at("Reference to undeclared resource", detail, reference)
 }
 
@@ -133,8 +135,7 @@ pub fn count(reference: &Reference<'_>, name: &str, is_available: bool) -> Optio
         let detail = unexpected_attribute("count", name, &["index"]);
         Some(error_at("Invalid \"count\" attribute", detail, reference))
     } else if !is_available {
-        let detail =
-            "Set count on the enclosing resource or module, or remove count.index, which has no value here.";
+        let detail = "Set count on the enclosing resource or module block, or remove count.index, which has no value here.";
         let summary = "Reference to \"count\" in non-counted context";
         Some(error_at(summary, detail, reference))
     } else {

@@ -66,11 +66,11 @@ impl LargePlans {
     }
 
     /// An apply holds no lock or slot yet, so it can wait for long. It therefore stops no preemptible plan.
-    pub(crate) async fn admit_apply(self: &Arc<Self>) -> LargePlanPermit {
+    pub(crate) async fn admit_apply(self: &Arc<Self>, used_percent: fn() -> Option<u64>) -> LargePlanPermit {
         loop {
             {
                 let mut state = self.0.lock();
-                if state.admits(container_memory_percent(), Instant::now()) {
+                if state.admits(used_percent(), Instant::now()) {
                     return self.permit(&mut state);
                 }
             }
@@ -114,5 +114,22 @@ mod tests {
         assert!(!busy.admits(Some(10), now));
         assert!(!busy.admits(Some(50), now + GROWTH_PERIOD));
         assert!(busy.admits(Some(10), now + GROWTH_PERIOD));
+    }
+
+    #[tokio::test]
+    async fn large_applies_take_turns_without_stopping_previews() {
+        let (plans, preview) = (Arc::new(LargePlans::default()), StopFlag::new());
+        let _preemptible = plans.preemptible(&preview);
+        let first = plans.admit_apply(|| Some(90)).await;
+        let mut second = std::pin::pin!(plans.admit_apply(|| Some(90)));
+        assert!(
+            tokio::time::timeout(2 * POLL_INTERVAL, &mut second)
+                .await
+                .is_err()
+        );
+        drop(first);
+        let _second = second.await;
+        assert_eq!(plans.0.lock().active, 1);
+        assert!(!preview.is_set());
     }
 }

@@ -69,7 +69,9 @@ pub fn with_evaluation_limits<T>(work: impl FnOnce() -> T) -> T {
 
 /// Waits for the other large plans and applies of this process. Keep the result until the apply has ended.
 pub async fn admit_large_apply() -> LargePlanPermit {
-    LARGE_PLANS.admit_apply().await
+    LARGE_PLANS
+        .admit_apply(ashlar_provider::container_memory_percent)
+        .await
 }
 
 /// Sets `stop` if a plan that is not preemptible has to wait for memory.

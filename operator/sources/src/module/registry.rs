@@ -79,8 +79,8 @@ impl<'a> ModuleRegistry<'a> {
         let mut response = self.get(module, "versions").await.map_err(inaccessible)?;
         if response.status == http::StatusCode::NOT_FOUND {
             let text = format!(
-                "Check the source address, and the credentials if the module is private: {host} answered the \
-                 request for {name} with HTTP 404."
+                "{host} returned HTTP 404 for module {name}. Check the source address, and the credentials if \
+                 the module is private."
             );
             return Err(ModuleError::new(
                 ModuleErrorKind::NotFound,
@@ -123,7 +123,7 @@ impl<'a> ModuleRegistry<'a> {
             .max()
             .ok_or_else(|| {
                 let text = format!(
-                    "Change the constraint {constraints}: it excludes every release of {name} that {host} offers, \
+                    "The constraint {constraints} excludes every release of {name} that {host} offers, \
                      up to and including {newest}.{hint}"
                 );
                 ModuleError::new(ModuleErrorKind::NoneFits, FetchError::absent(text))

@@ -79,10 +79,15 @@ fn format_version(bytes: &[u8]) -> Result<u64, Diags> {
     let version = fields.version.and_then(|raw| raw.text().parse::<u64>().ok());
     let supported = version.filter(|version| (1..=VERSION).contains(version));
     supported.ok_or_else(|| {
-        unsupported(format!(
-            "Expected a top-level \"version\" field with an integer from 1 to {VERSION}. Check that \
-             the file is an unencrypted state. A later format needs a later release of Ashlar."
-        ))
+        unsupported(match version {
+            Some(version) if version > VERSION => {
+                format!("Reading state format {version} needs a later release of Ashlar.")
+            }
+            _ => format!(
+                "Expected a top-level \"version\" field with an integer from 1 to {VERSION}. Check that \
+                 the file is an unencrypted state."
+            ),
+        })
     })
 }
 

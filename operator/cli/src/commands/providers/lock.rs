@@ -58,7 +58,7 @@ fn print_changes(packages: &[LockedPackage], printer: &Printer) {
     let status = if packages.iter().all(|package| package.news == LockChange::Nothing) {
         "The lock file needed no changes."
     } else {
-        "Commit the lock file once you have checked its new checksums."
+        "The lock file has changed. Check its new checksums, then commit it."
     };
     printer.result(&format!("\n{status}\n"));
 }

@@ -85,6 +85,7 @@ async fn run_admitted(session: &RunSession, params: PlanParams) -> Result<RunRes
         session.handle.set_total(planned.state.objects().count());
         let attempt =
             async { Ok(external.is_none() && shared_check::finds_no_change(session, &state, &params).await) };
+        let attempted_at = Instant::now();
         if run_until(session, deadline, Box::pin(attempt))? {
             state.verify(session, false).await?;
             return Ok(Outcome::Rechecked {
@@ -92,6 +93,8 @@ async fn run_admitted(session: &RunSession, params: PlanParams) -> Result<RunRes
                 contents: None,
             });
         }
+        // Sharing must not make a check time out that would succeed without it.
+        let deadline = deadline + attempted_at.elapsed();
         let work = Box::pin(explain(session, state.slot(), planned, &params));
         let explained = run_until(session, deadline, work)?;
         shared_check::record_private_plan(session, &explained.created.plan);

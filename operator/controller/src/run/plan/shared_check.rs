@@ -3,10 +3,11 @@
 //! Such a process has seen other Workspaces' data and lacks this one's files. The attempt therefore yields one bit: whether
 //! nothing has changed. Its plan, diagnostics and refreshed state are discarded.
 
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use ashlar_addr::Mode;
 use ashlar_plan::{CheckStatus, Plan};
+use jiff::Timestamp;
 
 use super::{
     create::{Variant, create},
@@ -22,7 +23,7 @@ use crate::{
     },
 };
 
-/// Another Workspace can make a shared process hang, so the attempt leaves time for one with private processes.
+/// Another Workspace can make a shared process hang, so the attempt has its own time limit.
 const MAX_ATTEMPT: Duration = Duration::from_secs(600);
 
 /// Returns false if anything has changed, if the attempt fails, or if the check may not share processes.
@@ -33,7 +34,7 @@ pub(super) async fn finds_no_change(session: &RunSession, state: &PlanState, par
         return false;
     };
     let is_eligible = check.may_share && !state.holds_lock() && inputs.sidecars.is_empty();
-    if !is_eligible || !sharing.eligibility.allows_attempt(uid, Instant::now()) {
+    if !is_eligible || !sharing.eligibility.allows_attempt(uid, Timestamp::now()) {
         return false;
     }
     let identity = Identity {
@@ -74,7 +75,7 @@ pub(super) fn record_private_plan(session: &RunSession, plan: &Plan) {
         let uid = &session.workspace.uid;
         sharing
             .eligibility
-            .record_private_plan(uid, conditions_pass(plan), Instant::now());
+            .record_private_plan(uid, conditions_pass(plan), Timestamp::now());
     }
 }
 

@@ -2,13 +2,15 @@
 
 use std::{
     collections::HashMap,
-    hash::{BuildHasher, RandomState},
     sync::{Mutex, MutexGuard, PoisonError},
-    time::{Duration, Instant},
 };
 
-/// A shared process lacks the Workspace's files, so a private one verifies its results within this time.
-const MAX_SHARED_PERIOD: Duration = Duration::from_secs(24 * 3600);
+use jiff::{SignedDuration, Timestamp};
+
+/// A shared process lacks the Workspace's files, so a private one verifies its results at this interval.
+const PRIVATE_INTERVAL: SignedDuration = SignedDuration::from_hours(24);
+/// A private plan also replaces a daily private check that is due within this time.
+const MIN_SHARED_PERIOD: SignedDuration = SignedDuration::from_hours(1);
 /// At most 2^6 - 1 checks are skipped between two attempts.
 const MAX_DOUBLINGS: u32 = 6;
 
@@ -17,14 +19,14 @@ const MAX_DOUBLINGS: u32 = 6;
 pub(in crate::run) struct Eligibility(Mutex<HashMap<String, Record>>);
 
 struct Record {
-    shares_until: Instant,
+    shares_until: Timestamp,
     /// Consecutive attempts that had to be repeated, which doubles the cost of a check.
     misses: u32,
     checks_to_skip: u32,
 }
 
 impl Record {
-    fn until(shares_until: Instant) -> Self {
+    fn until(shares_until: Timestamp) -> Self {
         Self {
             shares_until,
             misses: 0,
@@ -35,17 +37,16 @@ impl Record {
 
 impl Eligibility {
     /// Whether this check should try shared processes. Call it once for each check.
-    pub(in crate::run) fn allows_attempt(&self, uid: &str, now: Instant) -> bool {
+    pub(in crate::run) fn allows_attempt(&self, uid: &str, now: Timestamp) -> bool {
         let mut all = self.lock();
-        // After a restart, the private checks are spread over a day.
-        let unknown = || Record::until(now + MAX_SHARED_PERIOD.mul_f64(random_fraction()));
+        let unknown = || Record::until(next_private_check(uid, now));
         let record = all.entry(uid.to_owned()).or_insert_with(unknown);
         let is_skipped = record.checks_to_skip > 0;
         record.checks_to_skip = record.checks_to_skip.saturating_sub(1);
         !is_skipped && now < record.shares_until
     }
 
-    pub(in crate::run) fn skips_next(&self, uid: &str, now: Instant) -> bool {
+    pub(in crate::run) fn skips_next(&self, uid: &str, now: Timestamp) -> bool {
         let all = self.lock();
         all.get(uid)
             .is_some_and(|record| record.checks_to_skip > 0 || now >= record.shares_until)
@@ -62,11 +63,11 @@ impl Eligibility {
     }
 
     /// While a condition fails, every check is private, so that the status shows when it passes again.
-    pub(in crate::run) fn record_private_plan(&self, uid: &str, conditions_pass: bool, now: Instant) {
-        let period = MAX_SHARED_PERIOD.mul_f64(0.5 + random_fraction() / 2.0);
+    pub(in crate::run) fn record_private_plan(&self, uid: &str, conditions_pass: bool, now: Timestamp) {
+        let next = next_private_check(uid, now + MIN_SHARED_PERIOD);
         let mut all = self.lock();
         let record = all.entry(uid.to_owned()).or_insert(Record::until(now));
-        record.shares_until = if conditions_pass { now + period } else { now };
+        record.shares_until = if conditions_pass { next } else { now };
     }
 
     pub(in crate::run) fn forget(&self, uid: &str) {
@@ -78,8 +79,12 @@ impl Eligibility {
     }
 }
 
-fn random_fraction() -> f64 {
-    RandomState::new().hash_one(()) as f64 / u64::MAX as f64
+/// Each Workspace has a fixed time of day. That spreads the private checks, and restarts do not postpone them.
+fn next_private_check(uid: &str, after: Timestamp) -> Timestamp {
+    let [a, b, c, d, ..] = *blake3::hash(uid.as_bytes()).as_bytes();
+    let offset = i64::from(u32::from_le_bytes([a, b, c, d]));
+    let wait = (offset - after.as_second()).rem_euclid(PRIVATE_INTERVAL.as_secs());
+    after + SignedDuration::from_secs(wait)
 }
 
 #[cfg(test)]
@@ -88,7 +93,7 @@ mod tests {
 
     #[test]
     fn attempts_become_rarer_until_one_succeeds() {
-        let (all, now, mut attempts) = (Eligibility::default(), Instant::now(), Vec::new());
+        let (all, now, mut attempts) = (Eligibility::default(), Timestamp::now(), Vec::new());
         for check in 0..=191 {
             all.record_private_plan("a", true, now);
             if all.allows_attempt("a", now) {
@@ -104,12 +109,23 @@ mod tests {
 
     #[test]
     fn a_check_is_private_once_a_day_and_while_a_condition_fails() {
-        let (all, now) = (Eligibility::default(), Instant::now());
+        let (all, now) = (Eligibility::default(), Timestamp::now());
         all.record_private_plan("a", true, now);
-        assert!(all.allows_attempt("a", now + MAX_SHARED_PERIOD / 3));
+        assert!(all.allows_attempt("a", now + MIN_SHARED_PERIOD / 2));
         all.record_attempt("a", true);
-        assert!(!all.allows_attempt("a", now + MAX_SHARED_PERIOD));
+        assert!(!all.allows_attempt("a", now + MIN_SHARED_PERIOD + PRIVATE_INTERVAL));
         all.record_private_plan("a", false, now);
         assert!(!all.allows_attempt("a", now));
+    }
+
+    #[test]
+    fn restarts_do_not_postpone_the_private_check() {
+        let due = next_private_check("a", Timestamp::UNIX_EPOCH) + PRIVATE_INTERVAL;
+        for hours in [23, 12, 1] {
+            let restarted = Eligibility::default();
+            assert!(restarted.allows_attempt("a", due - SignedDuration::from_hours(hours)));
+            assert!(!restarted.allows_attempt("a", due));
+        }
+        assert_ne!(next_private_check("b", due), due);
     }
 }

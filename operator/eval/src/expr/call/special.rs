@@ -210,7 +210,7 @@ fn try_error(errors: &Diags) -> FuncError {
         detail => format!("\n- {detail} ({})", error.summary),
     });
     call_error(format!(
-        "add a fallback as the last argument, or resolve the errors of one argument:{}",
+        "every argument failed, so add a fallback or fix one of these errors:{}",
         String::from_iter(bullets)
     ))
 }

@@ -313,16 +313,17 @@ impl Page {
         } = node.form
         {
             let effect = match warning.becomes_sensitive {
-                true => "added; later plans hide",
-                false => "removed; later plans show",
+                true => "becomes sensitive, and later plans hide it",
+                false => "stops being sensitive, and later plans show it",
             };
             let title = self.painter.yellow("Warning");
             self.line(
                 level,
                 Sign::Same,
-                &format!("# {title}: sensitivity {effect} this value"),
+                &format!("# {title}: on apply, this value {effect}"),
             );
-            self.out.extend(warning.same_value.then_some(" (same value)"));
+            self.out
+                .extend(warning.same_value.then_some(" (its content is unchanged)"));
         }
     }
 }

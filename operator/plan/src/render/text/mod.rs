@@ -109,7 +109,7 @@ fn empty_status(plan: &Plan, shows_drift: bool, painter: Painter) -> Option<Stri
         ),
         Mode::Normal => no_changes(
             "Your infrastructure matches the configuration.",
-            "Every managed resource is up to date.",
+            "This plan found nothing to change.",
         ),
         Mode::RefreshOnly => no_changes(
             "Your infrastructure still matches the configuration.",

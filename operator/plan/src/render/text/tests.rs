@@ -524,10 +524,10 @@ fn sensitive_values_are_hidden_and_sensitivity_changes_warn() {
               ~ resource "kiln_pot" "a" {
                     id     = "1"
                   ~ labels = (sensitive value)
-                    # Warning: sensitivity removed; later plans show this value (same value)
+                    # Warning: on apply, this value stops being sensitive, and later plans show it (its content is unchanged)
                   ~ note   = (sensitive value)
                   ~ secret = (sensitive value)
-                    # Warning: sensitivity added; later plans hide this value (same value)
+                    # Warning: on apply, this value becomes sensitive, and later plans hide it (its content is unchanged)
                   ~ size   = (sensitive value)
                     # (1 unchanged attribute hidden)
 

@@ -107,22 +107,21 @@ const KEY_RULES: &[Rule] = &[
         Defect::Ephemeral,
         "The key is ephemeral, so the state cannot store it.",
     ),
-    (Defect::Unknown, "The key is unknown until apply."),
+    (
+        Defect::Unknown,
+        "The key is unknown until apply, so its dependencies must be applied first.",
+    ),
     (Defect::Null, "The key is null."),
 ];
 
 /// Evaluates the key in a provider reference. Numbers and bools convert to strings.
 fn evaluate_key(expr: &Expr, scope: &dyn Scope, address: &ResourceInstance) -> Result<InstanceKey, Diags> {
     let key = Argument::evaluate(expr, scope, Some(&Type::String))?;
-    let problem = match (key.violation(KEY_RULES), key.value.as_str()) {
+    let detail = match (key.violation(KEY_RULES), key.value.as_str()) {
         (None, Some(text)) => return Ok(InstanceKey::String(text.clone())),
-        (None, None) => "The key must be a string.".to_owned(),
-        (Some((_, problem)), _) => problem,
+        (None, None) => "The key must be a string from the provider block's for_each value.".to_owned(),
+        (Some((_, problem)), _) => format!("Cannot select a provider instance for {address}. {problem}"),
     };
-    let detail = format!(
-        "{problem} Select the provider instance for {address} with one of the keys in the provider block's \
-         for_each value."
-    );
     let error = Diag::error("Invalid provider instance key", detail);
     Err(error.at(expr.span).into())
 }
@@ -209,7 +208,7 @@ mod tests {
             };
             assert_eq!(&*error.summary, "Invalid provider instance key");
             assert!(error.subject.is_some());
-            assert!(error.detail.contains(problem) && error.detail.contains("pot.a"));
+            assert!(error.detail.contains(problem));
             assert!(!error.detail.contains("hunter2"));
         }
     }

@@ -105,7 +105,7 @@ fn drift_is_shown_only_if_relevant() {
 
             No changes. Your infrastructure matches the configuration.
 
-            Every managed resource is up to date.
+            This plan found nothing to change.
         "#]],
     );
     empty.options.mode = Mode::RefreshOnly;
