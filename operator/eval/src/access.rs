@@ -293,9 +293,8 @@ mod tests {
 
     #[test]
     fn errors_for_null_and_sets_do_not_vary_with_the_key() {
-        let span = Span::new(ashlar_diag::Sources::new().add("x", "x"), 0, 1);
         for container in [Value::null(Type::Dynamic), Value::unknown(Type::set(Type::Bool))] {
-            let error = |key: &str| index(&container, &Value::string(key), span).unwrap_err();
+            let error = |key: &str| index_error(&container, &Value::string(key), Marks::NONE);
             assert_eq!(error("a").detail, error("b").detail);
         }
     }

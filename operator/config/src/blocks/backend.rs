@@ -23,7 +23,7 @@ impl ModuleBuilder {
             self.module.backend.is_some()
         };
         if is_duplicate {
-            let detail = "A module can have only one backend block.";
+            let detail = "This backend block is a duplicate. Remove it or the earlier one.";
             let summary = if self.overriding {
                 "Duplicate backend configuration"
             } else {
@@ -65,7 +65,7 @@ impl ModuleBuilder {
             self.module.cloud.is_some()
         };
         if is_duplicate {
-            let detail = "A module can have only one cloud block.";
+            let detail = "This cloud block is a duplicate. Remove it or the earlier one.";
             return self.error("Duplicate HCP Terraform configurations", detail, block.header());
         }
         self.module.cloud = Some(block.header());

@@ -126,7 +126,7 @@ fn interpret(Ident { name, span }: Ident, parts: &[Part]) -> Result<ProviderRef,
         [] => (None, None),
         [Attr(alias, _)] => (Some(alias), None),
         [Attr(alias, _), ConstantKey(key, _) | ComputedKey(key), ..] => (Some(alias), Some(key)),
-        [ComputedKey(_), ..] | [ConstantKey(..), ComputedKey(_), ..] => {
+        [ComputedKey(_), ..] => {
             let detail = "This reference has a key but no alias. Add the alias, as in NAME.ALIAS[KEY].";
             return invalid(detail, span);
         }
@@ -217,7 +217,7 @@ mod tests {
             (OpenTofu, "k.a[0].b", "k.a[0].b"),
             (OpenTofu, "k.a.b[var.x]", "k.a.b"),
             (OpenTofu, "k[var.x]", "k"),
-            (OpenTofu, "k[0][var.x]", "k"),
+            (OpenTofu, "k[0][var.x]", "[0]"),
             (OpenTofu, "k[0].a", "[0]"),
             (OpenTofu, "k.a.b", ".b"),
         ] {

@@ -209,14 +209,11 @@ impl Origin {
     /// The diagnostic for a value from this origin whose variable is not declared.
     fn check_undeclared(&self, name: &str) -> Option<Diag> {
         const SUMMARY: &str = "Value for undeclared variable";
-        let rest = format!(
-            "{name:?}, but the root module does not declare that variable. Check the name, or add a \
-             variable block."
-        );
+        let problem = format!("No variable block in the root module is named {name:?}. Declare it, or remove the value");
         match self {
             Self::Shared => None,
-            Self::Direct => Some(Diag::error(SUMMARY, format!("A value was provided for {rest}"))),
-            Self::File(file) => Some(Diag::warning(SUMMARY, format!("{file} sets {rest}"))),
+            Self::Direct => Some(Diag::error(SUMMARY, format!("{problem}."))),
+            Self::File(file) => Some(Diag::warning(SUMMARY, format!("{problem} from {file}."))),
         }
     }
 }

@@ -63,6 +63,8 @@ pub fn import_target(
             return Err(diags);
         } else if key.marks().contains(Mark::Sensitive) {
             "The instance key is sensitive, and the resource address would reveal it. Use a non-sensitive key."
+        } else if key.marks().contains(Mark::Ephemeral) {
+            "The instance key is ephemeral, but the resource address is stored in the plan and state."
         } else if !key.is_known() {
             "The instance key must be known during planning."
         } else {

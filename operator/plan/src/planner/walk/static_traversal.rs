@@ -41,7 +41,7 @@ impl Placeholder {
         {
             return Ok(placeholder);
         }
-        let detail = "Only constants, count.index and each.key can be used in brackets here.";
+        let detail = "This key cannot be resolved. Write a literal, or select the current instance with count.index or each.key.";
         Err(Diag::error("Invalid index expression", detail))
     }
 

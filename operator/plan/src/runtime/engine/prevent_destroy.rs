@@ -80,8 +80,8 @@ impl Engine<'_> {
             .filter(|used| matches!(used.subject, Subject::Each(_) | Subject::Count(_)));
         let errors: Diags = per_instance
             .map(|used| {
-                let detail = "prevent_destroy cannot refer to each or count, because it also applies to \
-                    instances that are no longer in the configuration.";
+                let detail = "All instances share one prevent_destroy value, including removed instances. \
+                    Remove this use of each or count.";
                 Diag::error("Invalid reference in prevent_destroy", detail).at(used.span)
             })
             .collect();
