@@ -336,8 +336,9 @@ fn string_length(value: &Value) -> Value {
 }
 
 fn match_keys(args: &Args<'_>) -> Result<Value, FuncError> {
-    let key_type = shape::common_type(args.rest(1))
-        .ok_or_else(|| FuncError::call("keys and searchset must have the same element type"))?;
+    let key_type = shape::common_type(args.rest(1)).ok_or_else(|| {
+        FuncError::call("searchset cannot be compared with keys; convert both to lists of one type")
+    })?;
     let list = args.get(0);
     let (Data::List(element, values), true) = (list.data(), args.rest(1).iter().all(Value::is_known)) else {
         return Ok(Value::unknown(list.ty()));

@@ -268,7 +268,7 @@ fn file_exists(args: &Args<'_>) -> Result<Value, FuncError> {
                     "a special file"
                 };
                 Err(FuncError::call(format!(
-                    "{} is {description}, not a regular file",
+                    "found {description} at {}; pass the path of a file instead",
                     args.quote(0, path)
                 )))
             }

@@ -6,6 +6,8 @@
 mod render;
 mod syntax;
 
+use std::borrow::Cow;
+
 use ashlar_value::{Refinement, Type, Value, ops};
 
 use crate::{
@@ -60,62 +62,90 @@ fn format(args: &Args<'_>) -> Result<Value, FuncError> {
     Ok(ops::unknown_refined(Type::String, refinement))
 }
 
+/// The cells that one argument of `formatlist` supplies to the rows.
+enum Column<'a> {
+    Elements(Cow<'a, [Value]>),
+    Repeated(&'a Value),
+    /// The argument's length or type is not yet known.
+    Undecided,
+}
+
+impl<'a> Column<'a> {
+    fn of(value: &'a Value) -> Self {
+        match shape::items(value) {
+            Some(items) => Self::Elements(items),
+            None if shape::is_opaque(value) || is_dynamic(value) && !value.is_known() => Self::Undecided,
+            None => Self::Repeated(value),
+        }
+    }
+
+    fn cell(&self, position: usize) -> Option<&Value> {
+        match self {
+            Self::Elements(items) => items.get(position),
+            Self::Repeated(value) => Some(value),
+            Self::Undecided => None,
+        }
+    }
+}
+
 fn format_list(args: &Args<'_>) -> Result<Value, FuncError> {
     let values = args.rest(1);
-    if values.is_empty() {
-        return Ok(Value::list(Type::String, vec![interpolate(args, &[])?]));
-    }
-    let rows = row_count(values)?;
-    if values
-        .iter()
-        .any(|value| shape::is_opaque(value) || is_dynamic(value) && !value.is_known())
+    let columns: Vec<Column<'_>> = values.iter().map(Column::of).collect();
+    let count = row_count(&columns)?;
+    // An unknown tuple has a certain length, but still makes the result unknown.
+    if values.iter().any(shape::is_opaque) || columns.iter().any(|column| matches!(column, Column::Undecided))
     {
         return Ok(Value::unknown(Type::list(Type::String)));
     }
-    let mut columns: Vec<_> = values
-        .iter()
-        .map(|value| {
-            value
-                .as_items()
-                .unwrap_or(std::slice::from_ref(value))
-                .iter()
-                .cycle()
-        })
-        .collect();
-    let lines = (0..rows).map(|row| {
-        // As in Terraform, the columns to the right of an unknown cell do not advance.
+    let mut positions = vec![0; columns.len()];
+    let rows = (0..count).map(|row| {
+        // For compatibility, the columns to the right of an unknown cell do not advance.
         let cells: Option<Vec<Value>> = columns
-            .iter_mut()
-            .map(|column| column.next().filter(|cell| cell.is_wholly_known()).cloned())
+            .iter()
+            .zip(&mut positions)
+            .map(|(column, position)| {
+                let cell = column.cell(*position);
+                *position += 1;
+                cell.filter(|cell| cell.is_wholly_known()).cloned()
+            })
             .collect();
-        let Some(cells) = cells else {
-            return Ok(ops::refine_not_null(Value::unknown(Type::String)));
-        };
-        args.reserve(ELEMENT_BYTES)?;
-        interpolate(args, &cells).map_err(|error| match error.fault {
-            FuncErrorKind::Memory => error,
-            _ => FuncError::call(format!("at list index {row}: {error}")),
-        })
+        match cells {
+            Some(cells) => format_row(args, row, &cells),
+            None => Ok(ops::unknown_refined(Type::String, Refinement::not_null())),
+        }
     });
-    Ok(Value::list(Type::String, lines.collect::<Result<_, _>>()?))
+    Ok(Value::list(Type::String, rows.collect::<Result<Vec<_>, _>>()?))
 }
 
-/// The length that all collections of certain length share, or 1 if there are none.
-fn row_count(values: &[Value]) -> Result<usize, FuncError> {
-    let mut lengths = (1..)
-        .zip(values)
-        .filter_map(|(index, value)| Some((index, shape::items(value)?.len())));
-    let (first, rows) = lengths.next().unwrap_or((0, 1));
-    match lengths.find(|(_, length)| *length != rows) {
-        None => Ok(rows),
-        Some((index, length)) => Err(FuncError::argument(
+/// The length that all collections share, or 1 if there are none.
+fn row_count(columns: &[Column<'_>]) -> Result<usize, FuncError> {
+    let mut lengths = (1_usize..)
+        .zip(columns)
+        .filter_map(|(index, column)| match column {
+            Column::Elements(items) => Some((index, items.len())),
+            Column::Repeated(_) | Column::Undecided => None,
+        });
+    let Some((first, count)) = lengths.next() else {
+        return Ok(1);
+    };
+    match lengths.find(|(_, length)| *length != count) {
+        Some((index, _)) => Err(FuncError::argument(
             index,
             format!(
-                "this list has length {length}, but value {first} has length {rows}; all lists must have \
-                 the same length"
+                "this collection does not line up with argument {}; give both the same number of elements",
+                first + 1
             ),
         )),
+        None => Ok(count),
     }
+}
+
+fn format_row(args: &Args<'_>, row: usize, cells: &[Value]) -> Result<Value, FuncError> {
+    args.reserve(ELEMENT_BYTES)?;
+    interpolate(args, cells).map_err(|error| match error.fault {
+        FuncErrorKind::Memory => error,
+        _ => FuncError::call(format!("in the row at index {row}, {error}")),
+    })
 }
 
 /// Applies the format string in the first argument to wholly known values.
@@ -135,9 +165,9 @@ fn interpolate(args: &Args<'_>, values: &[Value]) -> Result<Value, FuncError> {
             }
             Piece::Verb(verb, number) => {
                 let value = values.get(number - 1).ok_or_else(|| {
-                    let (number, count) = (args.redact(0, number), values.len());
+                    let number = args.redact(0, number);
                     FuncError::call(format!(
-                        "the {subject} needs value {number}, but the call provides {count}"
+                        "value {number} is missing for the {subject}; pass that value or remove the verb"
                     ))
                 })?;
                 let text = render::render(&verb, value).map_err(|reason| {
@@ -149,13 +179,69 @@ fn interpolate(args: &Args<'_>, values: &[Value]) -> Result<Value, FuncError> {
             }
         }
     }
-    let problem = match used {
-        _ if used == values.len() => return Ok(Value::string(output)),
-        0 => "contains no verbs".to_owned(),
-        _ => format!("uses only {used}"),
-    };
-    Err(FuncError::argument(
-        used + 1,
-        format!("too many values: the format string {problem}"),
-    ))
+    if used < values.len() {
+        return Err(FuncError::argument(
+            used + 1,
+            "this value is never formatted; remove it or add a verb for it",
+        ));
+    }
+    Ok(Value::string(output))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::EmptyContext;
+
+    fn run(
+        function: fn(&Args<'_>) -> Result<Value, FuncError>,
+        template: &str,
+        values: &[Value],
+    ) -> Result<Value, FuncError> {
+        let values = [&[Value::string(template)], values].concat();
+        let marks = vec![ashlar_value::Marks::NONE; values.len()];
+        function(&Args::new(&values, &marks, &EmptyContext))
+    }
+
+    fn strings(items: &[&str]) -> Value {
+        let items: Vec<Value> = items.iter().map(|item| Value::string(*item)).collect();
+        Value::list(Type::String, items)
+    }
+
+    #[test]
+    fn first_value_after_the_highest_reference_is_rejected() {
+        let values = vec![Value::string("a"); 4];
+        for (template, index) in [("plain", 1), ("%s", 2), ("%[2]s%[1]s", 3)] {
+            let error = run(format, template, &values).unwrap_err();
+            assert_eq!((error.fault, error.arg), (FuncErrorKind::Argument, Some(index)));
+        }
+        assert_eq!(run(format, "%[4]s", &values), Ok(Value::string("a")));
+    }
+
+    #[test]
+    fn certain_lengths_must_agree_despite_unknown_arguments() {
+        let pair = Value::tuple(vec![Value::string("a"); 2]);
+        let values = [
+            Value::unknown(Type::Dynamic),
+            Value::unknown(pair.ty()),
+            strings(&["a"]),
+            strings(&[]),
+        ];
+        let error = run(format_list, "%s", &values).unwrap_err();
+        assert_eq!((error.fault, error.arg), (FuncErrorKind::Argument, Some(3)));
+    }
+
+    #[test]
+    fn format_string_is_not_checked_without_rows() {
+        assert_eq!(run(format_list, "%", &[strings(&[])]), Ok(strings(&[])));
+    }
+
+    #[test]
+    fn row_failure_is_a_call_error_that_names_the_row() {
+        for (template, row) in [("%d", "index 1"), ("plain", "index 0")] {
+            let error = run(format_list, template, &[strings(&["1", "x"])]).unwrap_err();
+            assert_eq!((error.fault, error.arg), (FuncErrorKind::Call, None));
+            assert!(error.message.contains(row), "{error}");
+        }
+    }
 }

@@ -206,7 +206,11 @@ fn range(args: &Args<'_>) -> Result<Value, FuncError> {
     let (start, end) = match args.len() {
         1 => (Number::from(0), args.number(0)?),
         2 | 3 => (args.number(0)?.clone(), args.number(1)?),
-        _ => return Err(FuncError::call("one, two or three arguments are required")),
+        _ => {
+            return Err(FuncError::call(
+                "the call matches no form of range; pass (end), (start, end) or (start, end, step)",
+            ));
+        }
     };
     let side = start.compare(end);
     let unit = Number::from(if side.is_gt() { -1 } else { 1 });

@@ -74,7 +74,7 @@ fn set_type(args: &Args<'_>) -> Result<Type, FuncError> {
         None => Ok(Type::Dynamic),
         Some([]) => Ok(Type::set(Type::Dynamic)),
         Some(types) => unify(types).map(Type::set).ok_or_else(|| {
-            FuncError::call("the sets have incompatible element types; convert them to one type first")
+            FuncError::call("no single type can hold the members of all these sets; convert them first")
         }),
     }
 }
@@ -246,7 +246,7 @@ mod tests {
         for (items, message) in [
             (
                 [Value::bool(true), Value::number(1)],
-                "the sets have incompatible element types; convert them to one type first",
+                "no single type can hold the members of all these sets; convert them first",
             ),
             (
                 [Value::null(Type::Dynamic), Value::tuple(vec![Value::bool(true)])],

@@ -252,7 +252,7 @@ fn reject_nulls(list: &Value) -> Result<(), FuncError> {
         .position(Value::is_null)
     {
         Some(index) => Err(FuncError::call(format!(
-            "element {index} is null; remove null elements first, for example with compact"
+            "found a null at index {index}; filter the list first, for example with compact"
         ))),
         None => Ok(()),
     }

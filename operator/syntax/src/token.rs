@@ -142,22 +142,17 @@ fn sampling(c: char) -> Option<(char, &'static [usize])> {
 
 fn describe(kind: Kind, lexeme: &str) -> Diag {
     let invalid = |detail: &str| Diag::error("Invalid character", detail);
-    let bitwise = |hint| {
-        Diag::error(
-            "Unsupported operator",
-            format!("The language has no bitwise operators.{hint}"),
-        )
-    };
+    let unsupported = |detail: &str| Diag::error("Unsupported operator", detail);
     match lexeme {
-        "&" => bitwise(r#" Write && for a logical "and"."#),
+        "&" => unsupported("Replace & with &&."),
         "'" => invalid("Strings must use double quotes (\"), not single quotes."),
         ";" => invalid("Replace the semicolon with a line break, or with a comma inside brackets."),
-        "^" => bitwise(""),
+        "^" => unsupported("Replace ^ with != to compare booleans, or with pow to raise to a power."),
         "`" => invalid(
             "Backticks do not delimit strings. Use double quotes, or a heredoc (<<EOT) for multiple lines.",
         ),
-        "|" => bitwise(r#" Write || for a logical "or"."#),
-        "~" => bitwise(r#" Write ! for a logical "not"."#),
+        "|" => unsupported("Replace | with ||."),
+        "~" => unsupported("Replace ~ with !."),
         "“" | "”" => {
             invalid("Curly quotes do not delimit strings. Replace them with straight double quotes (\").")
         }

@@ -104,7 +104,10 @@ impl Builder<'_> {
                 check_tag(tag.as_deref(), "!!map")?;
             }
             (Event::DocumentStart(_), _) if self.root.is_some() => {
-                return Err("only one document is allowed; split the input at its --- lines".to_owned());
+                return Err(
+                    "a second document starts here; split the input at its --- lines and decode each part"
+                        .to_owned(),
+                );
             }
             _ => {}
         }
@@ -178,7 +181,9 @@ impl Builder<'_> {
                     let name = convert(&key, &Type::String)
                         .ok()
                         .and_then(|key| key.as_str().cloned())
-                        .ok_or_else(|| locate(marker, "mapping keys must not be null"))?;
+                        .ok_or_else(|| {
+                            locate(marker, "null cannot name an attribute; put this key in quotes")
+                        })?;
                     entries.push((name, value));
                 }
                 Some((Scalar::Merge, marker)) => {

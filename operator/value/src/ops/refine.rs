@@ -84,7 +84,7 @@ pub(crate) fn check_bounds(refinement: &Refinement) -> Result<(), &'static str> 
         refinement.length_min.zip(refinement.length_max),
     ) {
         (Some(min), Some(max), _) if min.value.compare(&max.value).is_ge() && min != max => {
-            Err("the lower bound is greater than the upper bound")
+            Err("no number satisfies both limits; widen the range")
         }
         (.., Some((min, max))) if min > max => Err("the minimum length exceeds the maximum length"),
         _ => Ok(()),
