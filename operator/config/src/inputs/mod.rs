@@ -209,7 +209,9 @@ impl Origin {
     /// The diagnostic for a value from this origin whose variable is not declared.
     fn check_undeclared(&self, name: &str) -> Option<Diag> {
         const SUMMARY: &str = "Value for undeclared variable";
-        let problem = format!("No variable block in the root module is named {name:?}. Declare it, or remove the value");
+        let problem = format!(
+            "No variable block in the root module is named {name:?}. Declare it, or remove the value"
+        );
         match self {
             Self::Shared => None,
             Self::Direct => Some(Diag::error(SUMMARY, format!("{problem}."))),

@@ -207,7 +207,7 @@ pub(crate) fn parse_archive_name(file: &str, name: &str) -> Option<(Version, Pla
     Some((version.parse().ok()?, format!("{os}_{arch}").parse().ok()?))
 }
 
-/// Finds an executable named `terraform-provider-TYPE` or `terraform-provider-TYPE_*`.
+/// Finds an executable named `terraform-provider-TYPE`, with any suffix that starts with an underscore or a period.
 pub(crate) fn find_binary(dir: &Path, name: &str) -> Result<PathBuf, MirrorError> {
     let prefix = format!("terraform-provider-{name}");
     let unreadable = |error| MirrorError::Read(dir.to_owned(), error);
@@ -218,7 +218,7 @@ pub(crate) fn find_binary(dir: &Path, name: &str) -> Result<PathBuf, MirrorError
             .file_name()
             .to_str()
             .and_then(|file| file.strip_prefix(&prefix))
-            .is_some_and(|rest| rest.is_empty() || rest.starts_with('_'));
+            .is_some_and(|rest| rest.is_empty() || rest.starts_with(['_', '.']));
         if !has_prefix {
             continue;
         }

@@ -149,4 +149,7 @@ fn a_package_without_an_executable_is_an_error() {
         mirrors.binary(&kiln(), &package),
         Err(MirrorError::NoBinary { .. })
     ));
+    let with_extension = dir.join("terraform-provider-kiln.bin");
+    write_executable(&with_extension);
+    assert_eq!(mirrors.binary(&kiln(), &package).unwrap(), with_extension);
 }

@@ -57,8 +57,8 @@ impl Selection {
 
     /// The warning for applying a targeted plan.
     pub fn apply_warning(&self) -> Option<Diag> {
-        let detail = "The plan targeted or excluded specific addresses, so changes may remain and outputs \
-            may be out of date. Create a full plan to check.";
+        let detail = "Only part of the configuration was applied. Run a plan without targets or exclusions \
+            to find the remaining resource and output changes.";
         (!self.is_whole()).then(|| Diag::warning("Applied changes may be incomplete", detail))
     }
 

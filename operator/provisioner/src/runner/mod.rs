@@ -77,7 +77,7 @@ impl Provisioners for ProvisionerRunner {
             return vec![self.error(&summary, detail)];
         }
         if request.kind == "local-exec" && string(request.config, "command").unwrap_or_default().is_empty() {
-            let detail = "The command must not be empty.";
+            let detail = "Found an empty command. Set the command that local-exec should run.";
             return vec![self.error("Invalid local-exec provisioner command", detail)];
         }
         let result = match request.kind {

@@ -156,12 +156,12 @@ pub(crate) async fn select(
         .overrides()
         .iter()
         .filter(|(provider, _)| selected.binaries.contains_key(provider))
-        .map(|(provider, directory)| format!("\n - {} in {}", provider.for_display(), directory.display()))
+        .map(|(provider, directory)| format!("\n  {}: {}", provider.for_display(), directory.display()))
         .collect();
     if !used.is_empty() {
         let detail = format!(
-            "dev_overrides in the CLI configuration replaces these providers with local builds:{}\nVersion \
-             constraints are ignored, and released versions might not be able to read the resulting state.",
+            "Ashlar runs local builds from dev_overrides and ignores their version constraints. Check that a \
+             released provider can read the state before you remove an override.{}",
             used.concat()
         );
         let warning = Diag::warning("Provider development overrides are in effect", detail);

@@ -17,10 +17,10 @@ const MISSING_COLON: Message = (
     "Missing false expression in conditional",
     "Expected a colon and the false result, as in condition ? a : b.",
 );
-const MISSING_PAREN: Message = ("Unbalanced parentheses", "Expected a closing parenthesis.");
+const MISSING_PAREN: Message = ("Unbalanced parentheses", "This group is still open. Add ) here.");
 const MISSING_OPERAND: Message = (
     "Missing expression",
-    "Expected an expression, but reached the end of the input.",
+    "The input stops where a value is needed. Add a value, a reference or a function call.",
 );
 const INVALID_OPERAND: Message = (
     "Invalid expression",

@@ -24,8 +24,7 @@ const MISSING_KEYWORD: Message = (
 );
 const EXTRA_INPUT: Message = (
     "Extra characters after interpolation expression",
-    "Expected a closing brace after the interpolated expression. For a literal ${, \
-     as in a shell script, write $${.",
+    "An interpolation holds one expression. End it with }, or write $${ if the text is meant literally.",
 );
 
 impl Parser<'_> {
@@ -178,7 +177,7 @@ impl<'p, 't> TemplateParser<'p, 't> {
             (Some(keyword), ..) => {
                 let at = parser.next_span();
                 let summary = format!("Extra characters in {keyword} marker");
-                let detail = "Expected a closing brace at the end of the directive.";
+                let detail = "The directive is complete before this point. Remove the extra text, or add the missing }.";
                 parser.error(at, Some(between(self.start, at)), summary, detail);
                 return Abort;
             }

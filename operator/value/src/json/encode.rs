@@ -20,7 +20,7 @@ fn write_value(value: &Value, declared: &Type, depth: usize, out: &mut String) -
         (Data::Unknown(..), _) => return Err("JSON cannot represent an unknown value".into()),
         _ if depth > DEPTH_LIMIT => return Err("the value is nested too deeply".into()),
         (Data::Number(number), _) if number.is_infinite() => {
-            return Err("infinity cannot be encoded as JSON".into());
+            return Err("JSON numbers must be finite".into());
         }
         (data, Type::Dynamic) if !matches!(data, Data::Null(Type::Dynamic)) => {
             let actual = value.ty();
@@ -112,7 +112,7 @@ mod tests {
     use crate::Number;
 
     const UNKNOWN: &str = "JSON cannot represent an unknown value";
-    const INFINITE: &str = "infinity cannot be encoded as JSON";
+    const INFINITE: &str = "JSON numbers must be finite";
 
     fn infinity() -> Value {
         Value::number(Number::infinity(false))
