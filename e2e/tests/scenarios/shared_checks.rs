@@ -60,7 +60,7 @@ fn only_equal_identities_share_a_process_and_drift_is_found() -> Result<()> {
     ];
     let team = Namespace::with_values(&bench, "sharing", &values)?;
     let address = TcpListener::bind("127.0.0.1:0")?.local_addr()?.to_string();
-    let _operator = Operator::start(&team, &["--metrics-address", &address])?;
+    let operator = Operator::start(&team, &["--metrics-address", &address])?;
     let metric = |series: &str| -> Result<u64> {
         let page = scrape(&address)?;
         let value = page.lines().find_map(|line| line.strip_prefix(series));
@@ -142,5 +142,26 @@ fn only_equal_identities_share_a_process_and_drift_is_found() -> Result<()> {
     assert!(metric("ashlar_check_delay_seconds_count")? >= 10);
     eventually("no process stays until the next check", || {
         Ok(metric("ashlar_provider_processes{state=\"idle\"}")? == 0)
-    })
+    })?;
+
+    // A new replica notices that the assertion passes again.
+    operator.stop()?;
+    drifted["attributes"]["glaze"] = json!("blue");
+    team.world.put_pot("pot-b-1", &drifted)?;
+    let _operator = Operator::start(&team, &["--metrics-address", &address])?;
+
+    let set_suspended = |suspend: bool| team.patch("a", &json!({"spec": {"suspend": suspend}}));
+    set_suspended(true)?;
+    team.wait("a", "it is suspended", |workspace| {
+        (workspace["status"]["observedGeneration"] == workspace["metadata"]["generation"]).then_some(())
+    })?;
+    make_due(&team, "a")?;
+    set_suspended(false)?;
+    eventually("the check after the suspension is not late", || {
+        Ok(metric("ashlar_check_delay_seconds_bucket{le=\"60.0\"}")? == 1)
+    })?;
+
+    let plan = check(&team, "watcher")?["status"]["plan"].take();
+    assert!(plan["warnings"].is_null(), "{plan:#}");
+    Ok(())
 }

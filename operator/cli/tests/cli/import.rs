@@ -2,7 +2,7 @@
 
 use std::fs;
 
-use crate::fixtures::kiln::KilnProject;
+use crate::fixtures::{TofuProject, kiln::KilnProject};
 
 const MOVED: &str = "moved {\n  from = kiln_pot.a\n  to   = kiln_pot.z\n}\n";
 
@@ -118,4 +118,26 @@ fn an_import_does_not_take_the_destination_of_an_implied_move() {
     let text = project.run("import kiln_pot.a[0] pot-b-1", false);
     assert!(text.contains("Apply the move first"), "{text}");
     project.assert_prints("import kiln_pot.a[1] pot-b-1", "Import successful!");
+}
+
+#[test]
+fn opentofu_evaluates_the_key_of_an_import_target() {
+    let plan = |is_ephemeral: bool, for_each: &str| {
+        let root = format!(
+            "variable \"k\" {{\n default = \"A\"\n ephemeral = {is_ephemeral}\n}}\n\
+             locals {{\n key = local.lower\n lower = lower(var.k)\n}}\n\
+             resource \"terraform_data\" \"x\" {{\n for_each = {{ a = 1 }}\n}}\n\
+             import {{\n {for_each}\n to = terraform_data.x[local.key]\n id = \"1\"\n}}\n"
+        );
+        TofuProject::new(&root, "").run("plan", !is_ephemeral)
+    };
+    for for_each in ["", "for_each = [1]"] {
+        let output = plan(false, for_each);
+        assert!(
+            output.contains("terraform_data.x[\"a\"] will be imported"),
+            "{output}"
+        );
+        let output = plan(true, for_each);
+        assert!(output.contains("The instance key is ephemeral"), "{output}");
+    }
 }

@@ -9,6 +9,7 @@ use ashlar_syntax::{Expr, ExprKind, Literal, Step, Traversal};
 use ashlar_value::{Data, Dialect, Mark, Value, ops};
 
 use super::for_each::{EPHEMERAL_REPETITION, INVALID_FOR_EACH};
+use crate::model::Import;
 use crate::parse::address::import_address;
 
 /// Returns `each.key` and `each.value` for every element, or `None` if the collection is not known yet.
@@ -76,6 +77,16 @@ pub fn import_target(
     })?;
     let (calls, resource, key) = import_address(&traversal)?;
     Ok(resource.within(ModuleInstance(calls.into())).instance(key))
+}
+
+impl Import {
+    /// The instance keys in `to` that are not literals. In OpenTofu, they can refer to other objects.
+    pub fn computed_keys(&self) -> impl Iterator<Item = &Expr> {
+        successors(Some(&self.to), |&expr| operand(expr)).filter_map(|expr| match &expr.kind {
+            ExprKind::Index { key, .. } => Some(&**key),
+            _ => None,
+        })
+    }
 }
 
 /// Resolves `expr` to a traversal with constant keys. `unexpected` reports an expression that is not a reference.

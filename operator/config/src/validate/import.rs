@@ -84,7 +84,11 @@ impl<'t> Validator<'t> {
             }
         }
         let Some(for_each) = &import.for_each else {
-            return check_instance(import, Some(constant_key(&import.to)?), &scope);
+            let key = match scope.dialect() {
+                Dialect::Terraform => Some(constant_key(&import.to)?),
+                Dialect::OpenTofu => constant_key(&import.to).ok(),
+            };
+            return check_instance(import, key, &scope);
         };
         import_elements(for_each, &scope)?
             .iter()

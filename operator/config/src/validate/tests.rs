@@ -330,7 +330,11 @@ fn only_some_errors_hide_the_redundancy_warning() {
     );
     check_pot(
         "lifecycle {; ignore_changes = [id]; precondition {; condition = self; error_message = \"m\"; }; }",
-        &["Invalid \"self\" reference @ self", redundant],
+        &[
+            "Invalid \"self\" reference @ self",
+            redundant,
+            "Unknown variable @ self",
+        ],
     );
 }
 

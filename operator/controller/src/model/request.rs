@@ -294,6 +294,9 @@ pub(crate) struct Check {
     pub(crate) interval: Duration,
     /// Whether it would suffice to learn that nothing has changed since the latest plan.
     pub(crate) may_share: bool,
+    /// Whether the latest plan had warnings, such as those of a `check` block.
+    #[serde(default)]
+    pub(crate) has_warnings: bool,
 }
 
 #[derive(Serialize, Deserialize)]

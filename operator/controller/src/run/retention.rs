@@ -72,6 +72,7 @@ mod tests {
             due: Timestamp::UNIX_EPOCH,
             interval: Duration::from_secs(seconds),
             may_share: false,
+            has_warnings: false,
         });
         let run = FinishedRun {
             kind: RunKind::Plan(PlanKind::Apply, Cause::Interval),

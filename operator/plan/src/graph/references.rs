@@ -254,7 +254,7 @@ impl NodeReferences {
         let imports = inputs.tree.root().imports.iter();
         for import in imports.filter(|import| import_resource(import) == *resource) {
             let exprs = import.id.iter().chain(&import.identity).chain(&import.for_each);
-            self.add_exprs(&ModuleAddr::root(), exprs);
+            self.add_exprs(&ModuleAddr::root(), exprs.chain(import.computed_keys()));
         }
     }
 

@@ -109,7 +109,7 @@ fn an_unsupported_format_is_rejected() {
     assert_rejected(
         "{\"version\":5,\"terraform_version\":\"9.0.0\"}",
         UNSUPPORTED_FORMAT,
-        "from 1 to 4",
+        "format 5 needs a later release",
     );
     for text in ["[4]", "[4,4]"] {
         assert_rejected(text, UNSUPPORTED_FORMAT, "not a JSON object");

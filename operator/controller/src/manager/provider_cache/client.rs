@@ -55,8 +55,8 @@ impl CacheClient {
     fn unreachable(&self, error: io::Error) -> CacheMiss {
         let Ticket { host, port, .. } = &self.0;
         CacheMiss::Unreachable(format!(
-            "the connection to {host}:{port} failed: {error}. Check that the operator is ready, and that \
-             NetworkPolicies allow the connection"
+            "the connection to {host}:{port} failed: {error}. Check that the operator is ready, that cluster DNS \
+             works, and that NetworkPolicies allow the connection"
         ))
     }
 }

@@ -37,9 +37,16 @@ impl Record {
 
 impl Eligibility {
     /// Whether this check should try shared processes. Call it once for each check.
-    pub(in crate::run) fn allows_attempt(&self, uid: &str, now: Timestamp) -> bool {
+    pub(in crate::run) fn allows_attempt(&self, uid: &str, has_warnings: bool, now: Timestamp) -> bool {
         let mut all = self.lock();
-        let unknown = || Record::until(next_private_check(uid, now));
+        // After a restart, only a private plan shows whether a warning is that of a failing condition.
+        let unknown = || {
+            Record::until(if has_warnings {
+                now
+            } else {
+                next_private_check(uid, now)
+            })
+        };
         let record = all.entry(uid.to_owned()).or_insert_with(unknown);
         let is_skipped = record.checks_to_skip > 0;
         record.checks_to_skip = record.checks_to_skip.saturating_sub(1);
@@ -96,7 +103,7 @@ mod tests {
         let (all, now, mut attempts) = (Eligibility::default(), Timestamp::now(), Vec::new());
         for check in 0..=191 {
             all.record_private_plan("a", true, now);
-            if all.allows_attempt("a", now) {
+            if all.allows_attempt("a", false, now) {
                 attempts.push(check);
                 all.record_attempt("a", false);
             }
@@ -104,18 +111,18 @@ mod tests {
         assert_eq!(attempts, [0, 1, 3, 7, 15, 31, 63, 127, 191]);
         assert!(all.skips_next("a", now));
         all.record_attempt("a", true);
-        assert!(all.allows_attempt("a", now));
+        assert!(all.allows_attempt("a", false, now));
     }
 
     #[test]
     fn a_check_is_private_once_a_day_and_while_a_condition_fails() {
         let (all, now) = (Eligibility::default(), Timestamp::now());
         all.record_private_plan("a", true, now);
-        assert!(all.allows_attempt("a", now + MIN_SHARED_PERIOD / 2));
+        assert!(all.allows_attempt("a", false, now + MIN_SHARED_PERIOD / 2));
         all.record_attempt("a", true);
-        assert!(!all.allows_attempt("a", now + MIN_SHARED_PERIOD + PRIVATE_INTERVAL));
+        assert!(!all.allows_attempt("a", false, now + MIN_SHARED_PERIOD + PRIVATE_INTERVAL));
         all.record_private_plan("a", false, now);
-        assert!(!all.allows_attempt("a", now));
+        assert!(!all.allows_attempt("a", false, now));
     }
 
     #[test]
@@ -123,8 +130,8 @@ mod tests {
         let due = next_private_check("a", Timestamp::UNIX_EPOCH) + PRIVATE_INTERVAL;
         for hours in [23, 12, 1] {
             let restarted = Eligibility::default();
-            assert!(restarted.allows_attempt("a", due - SignedDuration::from_hours(hours)));
-            assert!(!restarted.allows_attempt("a", due));
+            assert!(restarted.allows_attempt("a", false, due - SignedDuration::from_hours(hours)));
+            assert!(!restarted.allows_attempt("a", false, due));
         }
         assert_ne!(next_private_check("b", due), due);
     }
