@@ -5,7 +5,11 @@ use jiff::Timestamp;
 
 use super::schedule::Schedule;
 use crate::{
-    model::{ignored_drift, operation::OPERATION_PREFIX, time::status_time_after},
+    model::{
+        ignored_drift,
+        operation::OPERATION_PREFIX,
+        time::{status_time, status_time_after},
+    },
     resolve::ResolvedInputs,
 };
 
@@ -74,6 +78,13 @@ pub(super) fn is_outdated(spec: &WorkspaceSpec, plan: &PlanStatus) -> bool {
         .map_or(&[][..], |detection| &detection.ignore);
     let used = plan.drift.as_ref().and_then(|drift| drift.ignore_hash.as_ref());
     used.is_some_and(|hash| *hash != ignored_drift::hash(rules))
+}
+
+/// Makes an overdue check due now. After an edit, such as the end of a suspension, the operator is not late for it.
+pub(super) fn reset_overdue(status: &mut WorkspaceStatus, now: Timestamp) {
+    if let Some(due) = status.next_run_at.as_mut().filter(|due| due.0 < now) {
+        *due = status_time(now);
+    }
 }
 
 /// Keeps `status.nextRunAt` consistent with the current inputs and `spec.interval`.

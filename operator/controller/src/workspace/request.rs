@@ -280,10 +280,8 @@ fn check(
         .is_some_and(|plan| plan.standing == Standing::Empty);
     let plan = &workspace.spec.plan;
     let is_whole = plan.targets.is_empty() && plan.exclude.is_empty();
-    // A check that an edit has made due, such as by resuming the Workspace, is not late.
-    let is_edited = workspace.metadata.generation != Some(status.observed_generation);
     Some(Check {
-        due: if is_edited { observation.now } else { due },
+        due,
         has_warnings: status.plan.as_ref().is_some_and(|plan| !plan.warnings.is_empty()),
         interval: schedule.interval,
         may_share: is_empty && is_whole && status.last_failure.is_none(),

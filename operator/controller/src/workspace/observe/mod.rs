@@ -131,6 +131,7 @@ pub(super) fn observe(snapshot: Snapshot<'_>) -> Observed {
         .map_or(status.observed_generation, |run| run.info.generation);
     if workspace.metadata.generation != Some(reported) {
         backend::retry_after_edit(&mut status);
+        drift::reset_overdue(&mut status, now);
         status.last_failure.take_if(|failure| {
             let is_of_job =
                 spec.execution.is_some() && Reason::parse(&failure.reason) == Some(Reason::RunLost);
