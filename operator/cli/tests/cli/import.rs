@@ -141,3 +141,13 @@ fn opentofu_evaluates_the_key_of_an_import_target() {
         assert!(output.contains("The instance key is ephemeral"), "{output}");
     }
 }
+
+#[test]
+fn a_computed_import_target_must_be_declared_and_unique() {
+    let import = "import {\n to = terraform_data.x[lower(\"A\")]\n id = \"1\"\n}\n";
+    let output = TofuProject::new(import, "").run("validate", false);
+    assert!(output.contains("is not declared"), "{output}");
+    let root = format!("resource \"terraform_data\" \"x\" {{\n for_each = {{ a = 1 }}\n}}\n{import}{import}");
+    let output = TofuProject::new(&root, "").run("plan", false);
+    assert!(output.contains("Duplicate import configuration"), "{output}");
+}

@@ -62,7 +62,8 @@ impl<'t> Validator<'t> {
     /// Validates an import whose target is not declared. Configuration can be generated only for a single resource in
     /// the root module.
     pub(super) fn import_without_target(&self, import: &Import) -> Diags {
-        let has_key = constant_key(&import.to).is_ok_and(|key| key != InstanceKey::None);
+        let has_key = constant_key(&import.to).is_ok_and(|key| key != InstanceKey::None)
+            || self.tree.root().dialect == Dialect::OpenTofu && import.computed_keys().next().is_some();
         if has_key || import.for_each.is_some() || !import.resource.0.is_root() {
             return undeclared_target(import).into();
         }

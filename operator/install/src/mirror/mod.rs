@@ -229,10 +229,22 @@ pub(crate) fn find_binary(dir: &Path, name: &str) -> Result<PathBuf, MirrorError
             candidates.push(path);
         }
     }
-    candidates.into_iter().min().ok_or_else(|| MirrorError::NoBinary {
-        folder: dir.to_owned(),
-        name: prefix,
-    })
+    // A name such as `terraform-provider-TYPE.sig` is only a last resort.
+    let with_extension = format!("{prefix}.");
+    let rank = |path: &PathBuf| {
+        let file = path.file_name().and_then(|file| file.to_str());
+        (
+            file.is_some_and(|file| file.starts_with(&with_extension)),
+            path.clone(),
+        )
+    };
+    candidates
+        .into_iter()
+        .min_by_key(rank)
+        .ok_or_else(|| MirrorError::NoBinary {
+            folder: dir.to_owned(),
+            name: prefix,
+        })
 }
 
 /// `MIRROR/HOST/NAMESPACE/TYPE`.

@@ -152,4 +152,7 @@ fn a_package_without_an_executable_is_an_error() {
     let with_extension = dir.join("terraform-provider-kiln.bin");
     write_executable(&with_extension);
     assert_eq!(mirrors.binary(&kiln(), &package).unwrap(), with_extension);
+    let with_version = dir.join("terraform-provider-kiln_v1.0.0");
+    write_executable(&with_version);
+    assert_eq!(mirrors.binary(&kiln(), &package).unwrap(), with_version);
 }

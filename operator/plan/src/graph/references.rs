@@ -13,6 +13,7 @@ use ashlar_config::DependsOn;
 use ashlar_eval::{CheckRule, Reference, Subject, block_references, references};
 use ashlar_graph::Graph;
 use ashlar_syntax::Expr;
+use ashlar_value::Dialect;
 
 use super::{GraphInputs, Node, import_resource};
 use crate::model::find_schema;
@@ -254,7 +255,13 @@ impl NodeReferences {
         let imports = inputs.tree.root().imports.iter();
         for import in imports.filter(|import| import_resource(import) == *resource) {
             let exprs = import.id.iter().chain(&import.identity).chain(&import.for_each);
-            self.add_exprs(&ModuleAddr::root(), exprs.chain(import.computed_keys()));
+            self.add_exprs(&ModuleAddr::root(), exprs);
+            if inputs.tree.root().dialect == Dialect::OpenTofu {
+                // Root variables have values from the start. An edge to their validation could form a cycle.
+                let keys = import.computed_keys().flat_map(|key| references(key).0);
+                let needed = Vec::from_iter(keys.filter(|used| !matches!(used.subject, Subject::Var(_))));
+                self.add_references(&ModuleAddr::root(), &needed);
+            }
         }
     }
 

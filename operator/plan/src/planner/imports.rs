@@ -95,7 +95,13 @@ pub(crate) fn targets(
             if let Some((to, object)) = diags.take(evaluated) {
                 let (Importing::Id(value) | Importing::Identity(value)) = &object;
                 root.charge_planned(block, value.expanded_size())?;
-                result.known.insert(to, object);
+                // Loading finds the duplicates among literal addresses.
+                let is_computed = import.for_each.is_none() && import.computed_keys().next().is_some();
+                if result.known.insert(to.clone(), object).is_some() && is_computed {
+                    let summary = format!("Duplicate import configuration for \"{to}\"");
+                    let detail = "Another import block has the same target. Remove one of the blocks.";
+                    diags.push(Diag::error(summary, detail).at(import.to.span));
+                }
             }
         }
     }

@@ -43,8 +43,6 @@ const MAX_ACTIVE: usize = 32;
 pub(super) const MAX_ACTIVE_PER_NAMESPACE: usize = 4;
 
 const AUTHENTICATION_TIMEOUT: Duration = Duration::from_secs(5);
-/// A slow download occupies a slot. A Job waits this long for one twice, and then installs its provider itself.
-const MAX_SLOT_WAIT: Duration = Duration::from_secs(150);
 /// How often a Job learns that its request is still in progress.
 const HEARTBEAT_INTERVAL: Duration = Duration::from_secs(5);
 
@@ -84,16 +82,6 @@ impl Slots {
         let slots = slots.unwrap_or_else(|| Arc::new(Semaphore::new(MAX_ACTIVE_PER_NAMESPACE)));
         namespaces.insert(namespace.to_owned(), Arc::downgrade(&slots));
         (Arc::strong_count(&slots) <= MAX_CONNECTIONS_PER_NAMESPACE).then_some(slots)
-    }
-
-    /// Waits for one of a namespace's slots, and then for one of the replica's.
-    pub(super) async fn acquire<'a>(
-        &'a self,
-        namespace: &'a Semaphore,
-    ) -> Result<[SemaphorePermit<'a>; 2], CacheMiss> {
-        let both = async { Some([namespace.acquire().await.ok()?, self.all.acquire().await.ok()?]) };
-        let permits = timeout(MAX_SLOT_WAIT, both).await.ok().flatten();
-        permits.ok_or_else(|| CacheMiss::Unreachable("other requests occupy all of its slots".to_owned()))
     }
 }
 
@@ -163,7 +151,11 @@ impl CacheServer {
         claims: &Claims,
         slots: &'a Semaphore,
     ) -> Result<[SemaphorePermit<'a>; 2], CacheMiss> {
-        let permits = self.slots.acquire(slots).await?;
+        let closed = |_| CacheMiss::Declined;
+        let permits = [
+            slots.acquire().await.map_err(closed)?,
+            self.slots.all.acquire().await.map_err(closed)?,
+        ];
         let api = Api::<Secret>::namespaced(self.client.clone(), &claims.namespace);
         let secret = api.get_opt(&claims.secret_name).await.map_err(|error| {
             CacheMiss::Unreachable(format!(

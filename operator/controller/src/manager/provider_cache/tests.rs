@@ -149,18 +149,6 @@ async fn a_schema_reaches_only_running_jobs_of_its_scope() {
     }
 }
 
-#[tokio::test(start_paused = true)]
-async fn the_wait_for_a_slot_ends_with_a_miss() {
-    let (slots, namespace) = (server::Slots::default(), tokio::sync::Semaphore::new(1));
-    let stalled = slots.acquire(&namespace).await.unwrap();
-    assert!(matches!(
-        slots.acquire(&namespace).await,
-        Err(CacheMiss::Unreachable(_))
-    ));
-    drop(stalled);
-    assert!(slots.acquire(&namespace).await.is_ok());
-}
-
 #[tokio::test]
 async fn idle_connections_give_way_to_a_job() {
     let (operator, digest) = (Operator::start().await, "1".repeat(64));

@@ -34,11 +34,7 @@ pub(super) async fn finds_no_change(session: &RunSession, state: &PlanState, par
         return false;
     };
     let is_eligible = check.may_share && !state.holds_lock() && inputs.sidecars.is_empty();
-    if !is_eligible
-        || !sharing
-            .eligibility
-            .allows_attempt(uid, check.has_warnings, Timestamp::now())
-    {
+    if !is_eligible || !sharing.eligibility.allows_attempt(uid, check, Timestamp::now()) {
         return false;
     }
     let identity = Identity {

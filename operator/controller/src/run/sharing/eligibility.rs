@@ -7,6 +7,8 @@ use std::{
 
 use jiff::{SignedDuration, Timestamp};
 
+use crate::model::request::Check;
+
 /// A shared process lacks the Workspace's files, so a private one verifies its results at this interval.
 const PRIVATE_INTERVAL: SignedDuration = SignedDuration::from_hours(24);
 /// A private plan also replaces a daily private check that is due within this time.
@@ -37,14 +39,16 @@ impl Record {
 
 impl Eligibility {
     /// Whether this check should try shared processes. Call it once for each check.
-    pub(in crate::run) fn allows_attempt(&self, uid: &str, has_warnings: bool, now: Timestamp) -> bool {
+    pub(in crate::run) fn allows_attempt(&self, uid: &str, check: Check, now: Timestamp) -> bool {
         let mut all = self.lock();
-        // After a restart, only a private plan shows whether a warning is that of a failing condition.
         let unknown = || {
-            Record::until(if has_warnings {
+            // The daily private check may have become due while no replica had this Workspace.
+            let previous = check.due.saturating_sub(check.interval).unwrap_or(check.due);
+            // After a restart, only a private plan shows whether a warning is that of a failing condition.
+            Record::until(if check.has_warnings {
                 now
             } else {
-                next_private_check(uid, now)
+                next_private_check(uid, previous)
             })
         };
         let record = all.entry(uid.to_owned()).or_insert_with(unknown);
@@ -98,12 +102,22 @@ fn next_private_check(uid: &str, after: Timestamp) -> Timestamp {
 mod tests {
     use super::*;
 
+    fn allows(all: &Eligibility, due: Timestamp) -> bool {
+        let check = Check {
+            due,
+            interval: std::time::Duration::from_secs(600),
+            may_share: true,
+            has_warnings: false,
+        };
+        all.allows_attempt("a", check, due)
+    }
+
     #[test]
     fn attempts_become_rarer_until_one_succeeds() {
         let (all, now, mut attempts) = (Eligibility::default(), Timestamp::now(), Vec::new());
         for check in 0..=191 {
             all.record_private_plan("a", true, now);
-            if all.allows_attempt("a", false, now) {
+            if allows(&all, now) {
                 attempts.push(check);
                 all.record_attempt("a", false);
             }
@@ -111,18 +125,18 @@ mod tests {
         assert_eq!(attempts, [0, 1, 3, 7, 15, 31, 63, 127, 191]);
         assert!(all.skips_next("a", now));
         all.record_attempt("a", true);
-        assert!(all.allows_attempt("a", false, now));
+        assert!(allows(&all, now));
     }
 
     #[test]
     fn a_check_is_private_once_a_day_and_while_a_condition_fails() {
         let (all, now) = (Eligibility::default(), Timestamp::now());
         all.record_private_plan("a", true, now);
-        assert!(all.allows_attempt("a", false, now + MIN_SHARED_PERIOD / 2));
+        assert!(allows(&all, now + MIN_SHARED_PERIOD / 2));
         all.record_attempt("a", true);
-        assert!(!all.allows_attempt("a", false, now + MIN_SHARED_PERIOD + PRIVATE_INTERVAL));
+        assert!(!allows(&all, now + MIN_SHARED_PERIOD + PRIVATE_INTERVAL));
         all.record_private_plan("a", false, now);
-        assert!(!all.allows_attempt("a", false, now));
+        assert!(!allows(&all, now));
     }
 
     #[test]
@@ -130,9 +144,28 @@ mod tests {
         let due = next_private_check("a", Timestamp::UNIX_EPOCH) + PRIVATE_INTERVAL;
         for hours in [23, 12, 1] {
             let restarted = Eligibility::default();
-            assert!(restarted.allows_attempt("a", false, due - SignedDuration::from_hours(hours)));
-            assert!(!restarted.allows_attempt("a", false, due));
+            assert!(allows(&restarted, due - SignedDuration::from_hours(hours)));
+            assert!(!allows(&restarted, due));
         }
+        assert!(!allows(
+            &Eligibility::default(),
+            due + SignedDuration::from_mins(5)
+        ));
         assert_ne!(next_private_check("b", due), due);
+    }
+
+    #[test]
+    fn after_a_restart_a_check_with_warnings_is_private_once() {
+        let due = next_private_check("a", Timestamp::UNIX_EPOCH) + SignedDuration::from_hours(2);
+        let check = Check {
+            due,
+            interval: std::time::Duration::from_secs(600),
+            may_share: true,
+            has_warnings: true,
+        };
+        let all = Eligibility::default();
+        assert!(!all.allows_attempt("a", check, due));
+        all.record_private_plan("a", true, due);
+        assert!(all.allows_attempt("a", check, due));
     }
 }

@@ -125,13 +125,15 @@ pub(super) fn observe(snapshot: Snapshot<'_>) -> Observed {
         }
     }
 
+    if workspace.metadata.generation != Some(status.observed_generation) {
+        drift::reset_overdue(&mut status, now);
+    }
     // A deletion does not wait for the backoff of an earlier failure. Neither does an edit that may repair a Job.
     let reported = run
         .as_ref()
         .map_or(status.observed_generation, |run| run.info.generation);
     if workspace.metadata.generation != Some(reported) {
         backend::retry_after_edit(&mut status);
-        drift::reset_overdue(&mut status, now);
         status.last_failure.take_if(|failure| {
             let is_of_job =
                 spec.execution.is_some() && Reason::parse(&failure.reason) == Some(Reason::RunLost);
