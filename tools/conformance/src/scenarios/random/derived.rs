@@ -70,8 +70,14 @@ impl<'a> Scope<'a> {
         }
     }
 
+    /// The top-level blocks, and the data sources of `check` blocks.
     fn blocks(&self) -> impl Iterator<Item = &'a Block> {
-        self.files.get(&self.file()).into_iter().flat_map(nested_blocks)
+        let top_level = self.files.get(&self.file()).into_iter().flat_map(nested_blocks);
+        top_level.flat_map(|block| {
+            let scoped =
+                nested_blocks(&block.body).filter(|nested| block.kind == "check" && nested.kind == "data");
+            std::iter::once(block).chain(scoped)
+        })
     }
 
     fn child(&self, call: &'a Block) -> Self {

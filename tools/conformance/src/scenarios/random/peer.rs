@@ -160,7 +160,7 @@ pub(in crate::scenarios) fn variables(given: &Json) -> Vec<String> {
 }
 
 /// The diagnostics in the records' form. Of a detail only those lines are kept that the configuration or a fault wrote:
-/// they all begin with the same word.
+/// they all begin with "Because of", which none of Terraform's own details does.
 fn diagnostics(events: &[Json]) -> Json {
     let mut found: Vec<Json> = events
         .iter()
@@ -176,7 +176,7 @@ fn diagnostic(told: &Json) -> Json {
     let detail = told["detail"].as_str().unwrap_or_default();
     let written: Vec<&str> = detail
         .lines()
-        .filter(|line| line.trim().starts_with("Because"))
+        .filter(|line| line.trim().starts_with("Because of "))
         .collect();
     if !written.is_empty() {
         out["detail_contains"] = written.into();

@@ -22,6 +22,8 @@ fn files(reference: &str) -> BTreeMap<String, Body> {
         Block::new("locals", &[]).with("token", to("kiln_pot.a[0].token")),
         call("secret", "local.token"),
         call("plain", "kiln_pot.a[0].id"),
+        Block::new("check", &["c"])
+            .inside(Block::new("data", &["kiln_echo", "c"]).with("input", to(reference))),
     ];
     let output = Block::new("output", &["o"]).with("value", to("var.v"));
     [
@@ -99,6 +101,16 @@ fn extra_marks_must_derive_from_a_replaced_secret() {
             ],
         );
     }
+}
+
+#[test]
+fn the_data_source_of_a_check_block_can_be_derived() {
+    let is_derived = |reference| {
+        let change = json!({"address": "data.kiln_echo.c"});
+        Scope::root(&files(reference), &[replacement()]).is_derived_argument(&change, "input")
+    };
+    assert!(is_derived("local.token"));
+    assert!(!is_derived("kiln_pot.a[0].id"));
 }
 
 #[test]
