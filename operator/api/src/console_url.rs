@@ -5,7 +5,7 @@ use std::str::FromStr;
 use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};
 use url::{Host, Url};
 
-/// Leaves a Kubernetes name unchanged, and no character that Markdown or HTML interprets.
+/// The characters to percent-encode: all except those of a Kubernetes name. The result is safe in Markdown and HTML.
 const SEGMENT: &AsciiSet = &NON_ALPHANUMERIC.remove(b'-').remove(b'.');
 
 /// The origin of a console. The default has none, and gives relative links.

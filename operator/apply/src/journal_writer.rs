@@ -201,7 +201,7 @@ impl Queue {
         self.failure.is_none() && self.processed + self.records.len() == self.last_sequence
     }
 
-    /// The changes of these intents will not start. Writing the intents later would report them as uncertain.
+    /// Drops the queued intents. Their changes will not start, so recovery must not report them as uncertain.
     fn discard_intents(&mut self) {
         self.records
             .retain(|record| !matches!(record, QueuedRecord::Encoded(Record::Intent(_))));

@@ -41,7 +41,7 @@ pub(crate) struct Memory {
     cumulative: AtomicU64,
     /// The reservations that are not assigned to a value.
     reserved: AtomicU64,
-    /// Also serializes changes to the counters above, which every expression reads.
+    /// The tracked values. Hold this lock to change the counters above. Expressions read them without it.
     tracked: Mutex<Tracked>,
 }
 

@@ -2,7 +2,7 @@
 
 use ashlar_api::{ConsoleUrl, Notification, NotifierEvent, escape_line};
 
-/// The longest name of an object. Escaping makes a text at most six times longer, which fits every receiver's limits.
+/// Maximum length of an object name. Even at six times this length after escaping, a text fits every receiver's limits.
 const MAX_CHARACTERS: usize = 253;
 const MAX_NAMESPACE_CHARACTERS: usize = 63;
 

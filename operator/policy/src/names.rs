@@ -78,7 +78,7 @@ pub(crate) fn is_match(pattern: &str, name: &str) -> bool {
 /// Two edits are too many, because they turn the valid `awscc_s3_bucket` into `aws_s3_bucket`.
 fn is_typo(pattern: &str, ty: &str) -> bool {
     let prefix = pattern.strip_suffix('*');
-    // Providers such as `oci` and `aci` differ in one letter, and nothing else in `oci_*` indicates a typo.
+    // A pattern that names only a provider is a special case: `oci_*` and `aci_*` differ in one letter, but both are valid.
     let provider = prefix.map(|prefix| prefix.trim_end_matches('_'));
     let provider = provider.filter(|provider| !provider.contains('_'));
     let (text, ty) = match provider {

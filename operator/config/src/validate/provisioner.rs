@@ -40,7 +40,7 @@ pub(super) fn check_provisioner(
 /// Checks the arguments of which exactly one must be set.
 fn check_alternatives(kind: &str, config: &Value) -> Option<Diag> {
     const ONE_ORIGIN: &str = "Exactly one of source and content must be set.";
-    // Each provisioner type has only its own alternatives.
+    // One list serves all provisioner types, because each schema contains only that type's arguments.
     let alternatives = ["content", "inline", "script", "scripts", "source"]
         .into_iter()
         .filter_map(|name| config.attr(name));

@@ -106,7 +106,7 @@ impl Health {
             }
             _ if has("AwaitingApproval", "True") => Self::Approval,
             _ if workspace.spec.suspend => Self::Suspended,
-            // The plan that follows a failed apply clears `lastFailure`, and a retry hides it in `Ready`.
+            // A retry replaces the failure in `Ready`. After a failed apply, the next plan clears `lastFailure`.
             _ if status.last_failure.is_some() && !has("Ready", "True") => Self::Failed,
             _ if matches!(approval, Some(ApprovalState::Denied | ApprovalState::Rejected)) => Self::Blocked,
             _ if workspace::is_working(workspace) => Self::Running,

@@ -129,7 +129,7 @@ impl Evaluator<'_> {
             let (start, consumed) = self.root_value(traversal, frame)?;
             access::follow(start, traversal.steps.get(consumed..)?).ok()
         });
-        // These two also determine which reads are reported to the run, and how.
+        // The key includes `reads_skipped_files` and the inherited marks, because they affect how file reads are reported.
         let context = Value::bool(self.reads_skipped_files()).with_marks(self.inherited.get());
         Inputs(values.chain([Some(context)]).collect())
     }

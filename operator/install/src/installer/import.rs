@@ -286,7 +286,7 @@ async fn blocking<T: Send + 'static>(
     result.map_err(|error| CacheMiss::Failed(error.to_string()))?
 }
 
-/// Whether the cause may be that only the cache has the network access or credentials for a location.
+/// Whether the error may be due to missing network access or credentials, which the upstream cache may have.
 fn lacks_access(error: &InstallError) -> bool {
     matches!(
         error,

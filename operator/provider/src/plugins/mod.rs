@@ -154,8 +154,8 @@ impl Plugins {
         self
     }
 
-    /// Gives each of these providers inputs that the others do not receive. Pooled processes are not matched on them, so the
-    /// run's environment or its tenant must change whenever they do.
+    /// Sets inputs that only the named provider receives. The pool ignores these inputs when it matches processes.
+    /// If they change, the caller must also change the run's environment or tenant.
     pub fn with_private_inputs(mut self, private: BTreeMap<ashlar_addr::Provider, PrivateInputs>) -> Self {
         self.private = private;
         self

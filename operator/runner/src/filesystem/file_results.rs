@@ -142,7 +142,7 @@ impl FileResults {
     }
 }
 
-/// Fails if a filesystem function that a local plan called now has a different result in `directory`.
+/// Repeats a local plan's filesystem function calls in `directory`. Fails if a result has changed.
 pub fn check_files(settings: &Settings, plan: &Plan, directory: &Path) -> Result<(), Diags> {
     let Some(local) = &plan.functions.local_files else {
         return Ok(());

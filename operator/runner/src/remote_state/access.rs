@@ -83,8 +83,8 @@ impl BackendAccess {
         client.as_ref().map_err(Clone::clone)
     }
 
-    /// The variables and files for a backend of type `kind`. They include the configuration of the built-in provider,
-    /// or else that of the same cloud's provider, if it sets one of the backend's variables.
+    /// The variables and files for a backend of type `kind`. They include the inputs of the first provider that sets one
+    /// of the backend's variables, trying the built-in provider before the cloud's provider.
     pub fn environment(&self, kind: &str) -> impl BackendEnvironment + use<> {
         let (_, names, prefixes) = BACKENDS
             .into_iter()

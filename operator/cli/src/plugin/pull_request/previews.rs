@@ -18,7 +18,7 @@ pub(in crate::plugin) struct Previews {
     pub(super) decisions: Vec<PlanApprovalSpec>,
 }
 
-/// How far the operator is with the selected previews.
+/// The planning progress of the selected previews.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Progress {
     /// The pull request or an entry does not exist, and may never exist.

@@ -29,7 +29,7 @@ use crate::{
     workspace::annotate,
 };
 
-/// Together, these limits bound the memory that unauthenticated clients can use. A poll finds what a larger event reports.
+/// These limits bound the memory of unauthenticated requests. If an event is too large, the next poll detects the change.
 const MAX_BODY_BYTES: usize = 2 << 20;
 const MAX_REQUESTS: usize = 32;
 const READ_TIMEOUT: Duration = Duration::from_secs(10);

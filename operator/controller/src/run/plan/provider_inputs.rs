@@ -73,7 +73,7 @@ pub(super) fn without_ephemeral(arguments: &Value) -> Value {
     unmarked(stable.as_ref().unwrap_or(arguments))
 }
 
-/// The addresses of the missing objects of each provider configuration that found no object, and whose hash is not in `earlier`.
+/// The missing objects whose provider may be using the wrong account, because its inputs differ from `earlier` and it found no object.
 pub(super) fn lost_objects(
     plan: &Plan,
     current: &BTreeMap<String, String>,
