@@ -1,6 +1,6 @@
 //! Periodic checks that share provider processes.
 
-use std::net::TcpListener;
+use std::{net::TcpListener, thread::sleep, time::Duration};
 
 use anyhow::Result;
 use ashlar_e2e::{Bench, Namespace, Operator, condition, eventually, scrape};
@@ -29,14 +29,31 @@ check "glaze" {
 }
 "#;
 
+fn pot(name: &str) -> String {
+    format!(
+        "{}resource \"kiln_pot\" \"it\" {{\n name = \"{name}\"\n glaze = \"blue\"\n}}",
+        kiln::PROVIDERS
+    )
+}
+
+fn read_metric(address: &str, series: &str) -> Result<u64> {
+    let page = scrape(address)?;
+    let value = page.lines().find_map(|line| line.strip_prefix(series));
+    Ok(value.unwrap_or("0").trim().parse()?)
+}
+
 fn make_due(namespace: &Namespace, name: &str) -> Result<()> {
+    schedule(namespace, name, &json!(DUE))
+}
+
+fn schedule(namespace: &Namespace, name: &str, due: &Value) -> Result<()> {
     let path = format!(
         "/apis/ashlar.dev/v1alpha1/namespaces/{}/workspaces/{name}/status",
         namespace.name
     );
     namespace
         .api()
-        .patch(&path, &json!({"status": {"nextRunAt": DUE}}))
+        .patch(&path, &json!({"status": {"nextRunAt": due}}))
 }
 
 fn wait_checked(namespace: &Namespace, name: &str) -> Result<Value> {
@@ -61,19 +78,9 @@ fn only_equal_identities_share_a_process_and_drift_is_found() -> Result<()> {
     let team = Namespace::with_values(&bench, "sharing", &values)?;
     let address = TcpListener::bind("127.0.0.1:0")?.local_addr()?.to_string();
     let operator = Operator::start(&team, &["--metrics-address", &address])?;
-    let metric = |series: &str| -> Result<u64> {
-        let page = scrape(&address)?;
-        let value = page.lines().find_map(|line| line.strip_prefix(series));
-        Ok(value.unwrap_or("0").trim().parse()?)
-    };
+    let metric = |series: &str| read_metric(&address, series);
     let attempts = |result: &str| metric(&format!("ashlar_shared_check_total{{result=\"{result}\"}}"));
 
-    let pot = |name: &str| {
-        format!(
-            "{}resource \"kiln_pot\" \"it\" {{\n name = \"{name}\"\n glaze = \"blue\"\n}}",
-            kiln::PROVIDERS
-        )
-    };
     // The first check after an apply is private.
     let create = |namespace: &Namespace, name: &str, account: &str, module: &str| {
         let spec = json!({
@@ -167,7 +174,59 @@ fn only_equal_identities_share_a_process_and_drift_is_found() -> Result<()> {
         .find_map(|line| line.strip_prefix("ashlar_check_delay_seconds_sum "));
     assert!(delay.unwrap_or_default().parse::<f64>()? < 3600.0, "{page}");
 
-    let plan = check(&team, "watcher")?["status"]["plan"].take();
+    // A check that is a day overdue would be private even without the warning.
+    let recently = team.workspace("watcher")?["metadata"]["creationTimestamp"].take();
+    schedule(&team, "watcher", &recently)?;
+    let plan = team.wait("watcher", "the check has ended", |workspace| {
+        (workspace["status"]["nextRunAt"] != recently).then(|| workspace["status"]["plan"].clone())
+    })?;
     assert!(plan["warnings"].is_null(), "{plan:#}");
     Ok(())
+}
+
+#[test]
+fn a_targeted_check_is_private_and_a_hanging_attempt_leaves_the_whole_timeout() -> Result<()> {
+    const TIMEOUT: Duration = Duration::from_secs(30);
+    let bench = Bench::open()?;
+    let values = ["warmProviders.shareForChecks=true".to_owned()];
+    let team = Namespace::with_values(&bench, "attempts", &values)?;
+    let address = TcpListener::bind("127.0.0.1:0")?.local_addr()?.to_string();
+    let _operator = Operator::start(&team, &["--metrics-address", &address])?;
+    let attempts = |result: &str| {
+        read_metric(
+            &address,
+            &format!("ashlar_shared_check_total{{result=\"{result}\"}}"),
+        )
+    };
+    for (name, targets) in [("targeted", json!(["kiln_pot.it"])), ("whole", json!([]))] {
+        let spec = json!({
+            "source": {"inline": {"files": {"main.tf": pot(name)}}},
+            "env": [{"name": "KILN_DIR", "value": team.world.path()}],
+            "approval": {"policy": "Auto"},
+            "plan": {"targets": targets},
+            "interval": "6h",
+            "timeout": format!("{}s", TIMEOUT.as_secs()),
+        });
+        team.apply_workspace(name, &spec)?;
+        team.wait_for(name, "Ready", "True")?;
+        // The first check after an apply is private.
+        check(&team, name)?;
+        check(&team, name)?;
+    }
+    eventually("all four checks are recorded", || {
+        Ok(read_metric(&address, "ashlar_check_delay_seconds_count")? == 4)
+    })?;
+    assert_eq!((attempts("unchanged")?, attempts("repeated")?), (1, 0));
+
+    team.world.faults(&json!([{"op": "read", "block": true}]))?;
+    make_due(&team, "whole")?;
+    eventually("a private process repeats the read", || {
+        Ok(team.world.count("blocked", "read", "")? == 2)
+    })?;
+    // The attempt took half of the timeout, so the two together now exceed it.
+    sleep(TIMEOUT / 2 + Duration::from_secs(2));
+    team.world.faults(&json!([]))?;
+    let status = wait_checked(&team, "whole")?["status"].take();
+    assert!(status["lastFailure"].is_null(), "{status:#}");
+    eventually("the attempt is recorded", || Ok(attempts("repeated")? == 1))
 }
