@@ -185,8 +185,8 @@ fn only_equal_identities_share_a_process_and_drift_is_found() -> Result<()> {
 }
 
 #[test]
-fn a_targeted_check_is_private_and_a_hanging_attempt_leaves_the_whole_timeout() -> Result<()> {
-    const TIMEOUT: Duration = Duration::from_secs(30);
+fn a_partial_check_is_private_and_a_hanging_attempt_leaves_the_whole_timeout() -> Result<()> {
+    const TIMEOUT: Duration = Duration::from_secs(40);
     let bench = Bench::open()?;
     let values = ["warmProviders.shareForChecks=true".to_owned()];
     let team = Namespace::with_values(&bench, "attempts", &values)?;
@@ -198,12 +198,17 @@ fn a_targeted_check_is_private_and_a_hanging_attempt_leaves_the_whole_timeout() 
             &format!("ashlar_shared_check_total{{result=\"{result}\"}}"),
         )
     };
-    for (name, targets) in [("targeted", json!(["kiln_pot.it"])), ("whole", json!([]))] {
+    let plans = [
+        ("targeted", json!({"targets": ["kiln_pot.it"]})),
+        ("excluding", json!({"exclude": ["kiln_pot.other"]})),
+        ("whole", json!({})),
+    ];
+    for (name, plan) in plans {
         let spec = json!({
             "source": {"inline": {"files": {"main.tf": pot(name)}}},
             "env": [{"name": "KILN_DIR", "value": team.world.path()}],
             "approval": {"policy": "Auto"},
-            "plan": {"targets": targets},
+            "plan": plan,
             "interval": "6h",
             "timeout": format!("{}s", TIMEOUT.as_secs()),
         });
@@ -213,8 +218,8 @@ fn a_targeted_check_is_private_and_a_hanging_attempt_leaves_the_whole_timeout() 
         check(&team, name)?;
         check(&team, name)?;
     }
-    eventually("all four checks are recorded", || {
-        Ok(read_metric(&address, "ashlar_check_delay_seconds_count")? == 4)
+    eventually("all six checks are recorded", || {
+        Ok(read_metric(&address, "ashlar_check_delay_seconds_count")? == 6 && attempts("unchanged")? > 0)
     })?;
     assert_eq!((attempts("unchanged")?, attempts("repeated")?), (1, 0));
 
@@ -223,7 +228,7 @@ fn a_targeted_check_is_private_and_a_hanging_attempt_leaves_the_whole_timeout() 
     eventually("a private process repeats the read", || {
         Ok(team.world.count("blocked", "read", "")? == 2)
     })?;
-    // The attempt took half of the timeout, so the two together now exceed it.
+    // The attempt took half of the timeout, so this wait passes the original deadline.
     sleep(TIMEOUT / 2 + Duration::from_secs(2));
     team.world.faults(&json!([]))?;
     let status = wait_checked(&team, "whole")?["status"].take();
