@@ -79,12 +79,14 @@ impl BackendServer {
         let authorization = headers.get("authorization").copied().unwrap_or_default();
         let (status, content) = self.respond(method, path, authorization, body);
         let location = if status == 302 { query } else { "" };
-        write!(
-            stream,
+        let response = format!(
             "HTTP/1.1 {status} X\r\nConnection: close\r\nLocation: {location}\r\nContent-Length: {}\r\n\r\n{}",
             content.len(),
             if method == "HEAD" { "" } else { &content }
-        )
+        );
+        // Send it in one write. The AWS SDK for Go sometimes closes the connection after the headers of a fast
+        // response, and then loses a body that arrives separately.
+        stream.write_all(response.as_bytes())
     }
 
     fn respond(&self, method: &str, path: &str, authorization: &str, body: String) -> (u16, String) {
