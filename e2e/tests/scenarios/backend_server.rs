@@ -84,8 +84,8 @@ impl BackendServer {
             content.len(),
             if method == "HEAD" { "" } else { &content }
         );
-        // Send it in one write. The AWS SDK for Go sometimes closes the connection after the headers of a fast
-        // response, and then loses a body that arrives separately.
+        // Send the response in one write. The AWS SDK for Go sometimes closes the connection after the headers
+        // of a fast response, and then loses a body that arrives separately.
         stream.write_all(response.as_bytes())
     }
 
