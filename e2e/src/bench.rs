@@ -9,7 +9,7 @@ use std::{
 };
 
 use anyhow::{Context, Result, bail};
-use ashlar_xtask::{
+use ashlar_testkit::{
     cluster::{Cluster, quota},
     process,
 };

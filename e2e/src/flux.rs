@@ -10,7 +10,7 @@ use std::{
 };
 
 use anyhow::{Context, Result};
-use ashlar_xtask::process::tail;
+use ashlar_testkit::process::tail;
 use tempfile::TempDir;
 
 use crate::Namespace;

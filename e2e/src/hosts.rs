@@ -10,7 +10,7 @@ use std::{
 };
 
 use anyhow::{Context, Result, bail};
-use ashlar_xtask::process;
+use ashlar_testkit::process;
 use serde_json::Value;
 use tempfile::TempDir;
 

@@ -16,7 +16,7 @@ mod reader;
 mod sidecar;
 mod world;
 
-pub use ashlar_xtask::job_runner::JobRunner;
+pub use ashlar_testkit::job_runner::JobRunner;
 pub use bench::Bench;
 pub use collector::Collector;
 pub use flux::{Flux, KINDS as FLUX_KINDS};

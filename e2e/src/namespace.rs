@@ -7,7 +7,7 @@ use std::{
 };
 
 use anyhow::{Context, Result, bail};
-use ashlar_xtask::{
+use ashlar_testkit::{
     cluster::{Api, quota},
     process,
     release::Release,

@@ -10,7 +10,7 @@ use std::{
 };
 
 use anyhow::{Context, Result, bail};
-use ashlar_xtask::process::tail;
+use ashlar_testkit::process::tail;
 use rustix::process::{Pid, Signal, kill_process};
 use tempfile::TempDir;
 

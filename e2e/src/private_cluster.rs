@@ -1,7 +1,7 @@
 //! A control plane that belongs to one scenario.
 
 use anyhow::Result;
-use ashlar_xtask::{
+use ashlar_testkit::{
     cluster::Cluster,
     tools::{self, Group},
 };

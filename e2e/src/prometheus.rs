@@ -9,7 +9,7 @@ use std::{
 };
 
 use anyhow::{Context, Result, ensure};
-use ashlar_xtask::{process, skip};
+use ashlar_testkit::{process, skip};
 use serde_json::{Value, json};
 use tempfile::TempDir;
 

@@ -3,7 +3,7 @@
 use std::process::{Child, Command};
 
 use anyhow::Result;
-use ashlar_xtask::cluster::Api;
+use ashlar_testkit::cluster::Api;
 use serde_json::Value;
 use tempfile::TempDir;
 

@@ -1,6 +1,6 @@
 module ashlar.dev/tools/flux
 
-go 1.26.8
+go 1.26.0
 
 tool github.com/fluxcd/source-controller
 

@@ -1,6 +1,6 @@
 module ashlar.dev/tools/hosts
 
-go 1.26.8
+go 1.26.0
 
 require (
 	github.com/google/go-containerregistry v0.21.6

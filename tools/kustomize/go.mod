@@ -1,6 +1,6 @@
 module ashlar.dev/tools/kustomize
 
-go 1.26.8
+go 1.26.0
 
 tool github.com/fluxcd/kustomize-controller
 

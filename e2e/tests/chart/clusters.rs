@@ -3,7 +3,7 @@
 use std::{env, fs, process::Command};
 
 use anyhow::{Context, Result, ensure};
-use ashlar_xtask::{layout, process};
+use ashlar_testkit::{layout, process};
 use serde_json::{Value, json};
 
 use crate::{Deployment, RELEASED_VALUES};

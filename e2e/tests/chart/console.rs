@@ -3,7 +3,7 @@
 use std::{env, process::Command};
 
 use anyhow::{Context, Result};
-use ashlar_xtask::{layout, process};
+use ashlar_testkit::{layout, process};
 use serde_json::{Value, json};
 
 use crate::Deployment;

@@ -3,7 +3,7 @@
 use std::{env, fs, process::Command};
 
 use anyhow::{Context, Result};
-use ashlar_xtask::{layout, process};
+use ashlar_testkit::{layout, process};
 use expect_test::expect_file;
 
 const ACTIONS: [&str; 4] = ["approve", "reconcile", "suspend", "resume"];

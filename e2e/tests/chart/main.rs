@@ -16,7 +16,7 @@ use std::process::Command;
 use std::{env, fs};
 
 use anyhow::{Context, Result};
-use ashlar_xtask::{layout, process};
+use ashlar_testkit::{layout, process};
 use serde_json::{Value, json};
 
 const RELEASED_VALUES: &str = include_str!("released-values.yaml");

@@ -4,7 +4,7 @@ use std::{collections::BTreeMap, env, fs, process::Command};
 
 use anyhow::{Context, Result};
 use ashlar_e2e::promtool;
-use ashlar_xtask::{layout, process};
+use ashlar_testkit::{layout, process};
 use serde_json::{Value, json};
 
 use crate::{Deployment, RELEASED_VALUES};

@@ -4,7 +4,7 @@
 use std::{fs, mem};
 
 use anyhow::{Context, Result};
-use ashlar_xtask::layout;
+use ashlar_testkit::layout;
 use expect_test::expect_file;
 use serde_json::Value;
 

@@ -6,7 +6,7 @@ use std::process::{Child, Command};
 
 use anyhow::{Context, Result, ensure};
 use ashlar_e2e::message;
-use ashlar_xtask::process;
+use ashlar_testkit::process;
 use serde_json::{Value, json};
 
 use crate::environment::{apply_manifest, git, kubectl, publish, variable, wait_for};

@@ -6,7 +6,7 @@ use std::path::PathBuf;
 use std::process::Command;
 
 use anyhow::{Result, ensure};
-use ashlar_xtask::process;
+use ashlar_testkit::process;
 use tempfile::TempDir;
 
 use crate::aws::Moto;

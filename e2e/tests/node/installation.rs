@@ -5,7 +5,7 @@ use std::process::Command;
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
 use anyhow::{Context, Result};
-use ashlar_xtask::{layout, process};
+use ashlar_testkit::{layout, process};
 use serde_json::Value;
 
 use crate::environment::{get, kubectl, registry_file, variable, wait_for};

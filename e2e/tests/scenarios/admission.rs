@@ -4,7 +4,7 @@ use std::process::Command;
 
 use anyhow::Result;
 use ashlar_e2e::{Bench, Namespace, Operator, eventually, output};
-use ashlar_xtask::process;
+use ashlar_testkit::process;
 use serde_json::{Value, json};
 
 use crate::team::{APP, Team, assert_fails};

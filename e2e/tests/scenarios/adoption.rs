@@ -4,7 +4,7 @@ use std::net::TcpListener;
 
 use anyhow::{Context, Result};
 use ashlar_e2e::{Bench, Hosts, Namespace, Operator, eventually, scrape};
-use ashlar_xtask::process;
+use ashlar_testkit::process;
 use serde_json::{Value, json};
 
 use crate::team::{APP, Team, User, assert_fails};

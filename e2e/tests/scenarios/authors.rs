@@ -4,7 +4,7 @@ use std::process::Command;
 
 use anyhow::{Result, ensure};
 use ashlar_e2e::eventually;
-use ashlar_xtask::{
+use ashlar_testkit::{
     cluster::Cluster,
     layout, process,
     release::Release,

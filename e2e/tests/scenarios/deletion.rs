@@ -10,7 +10,7 @@ use std::collections::BTreeSet;
 
 use anyhow::{Context, Result};
 use ashlar_e2e::{Bench, Namespace, Operator, eventually, message};
-use ashlar_xtask::process;
+use ashlar_testkit::process;
 use serde_json::{Value, json};
 
 const MODULE: &str = r#"

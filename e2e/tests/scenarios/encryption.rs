@@ -2,7 +2,7 @@
 
 use anyhow::Result;
 use ashlar_e2e::{Bench, Namespace, Operator, message, output};
-use ashlar_xtask::process;
+use ashlar_testkit::process;
 use serde_json::{Value, json};
 
 use crate::kiln::{self, NAME};

@@ -4,7 +4,7 @@ use std::{os::unix::fs::symlink, process::Command};
 
 use anyhow::{Result, ensure};
 use ashlar_e2e::Hosts;
-use ashlar_xtask::object_server::ObjectServer;
+use ashlar_testkit::object_server::ObjectServer;
 use serde_json::{Value, json};
 
 use crate::team::{APP, Team, assert_fails};

@@ -11,7 +11,7 @@ use std::{
 
 use anyhow::{Context, Result};
 use ashlar_e2e::Bench;
-use ashlar_xtask::{layout, process};
+use ashlar_testkit::{layout, process};
 use serde_json::{Value, json};
 
 fn files(directory: &Path, extension: &str) -> Result<Vec<PathBuf>> {

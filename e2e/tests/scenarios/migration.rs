@@ -4,7 +4,7 @@ use std::{env, fs, os::unix::fs::symlink, process::Command};
 
 use anyhow::{Context, Result, ensure};
 use ashlar_e2e::{Bench, Flux, Hosts, Namespace, Operator, output};
-use ashlar_xtask::{layout, tools};
+use ashlar_testkit::{layout, tools};
 use serde_json::{Value, json};
 use tempfile::TempDir;
 

@@ -4,7 +4,7 @@ use std::fs;
 
 use anyhow::Result;
 use ashlar_e2e::{Bench, Namespace, Operator, message};
-use ashlar_xtask::{object_server::ObjectServer, process};
+use ashlar_testkit::{object_server::ObjectServer, process};
 use serde_json::{Value, json};
 
 use crate::backend_server::BackendServer;

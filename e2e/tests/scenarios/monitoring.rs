@@ -9,7 +9,7 @@ use std::{
 
 use anyhow::{Context, Result};
 use ashlar_e2e::{Bench, Collector, Namespace, Operator, Prometheus, eventually, promtool, scrape};
-use ashlar_xtask::{layout, process};
+use ashlar_testkit::{layout, process};
 use serde_json::{Value, json};
 
 const SECRET: &str = "correct-horse";

@@ -4,7 +4,7 @@ use std::{fs, net::TcpListener, time::Duration};
 
 use anyhow::{Context, Result};
 use ashlar_e2e::{Bench, Namespace, Operator, condition, eventually, message, reason, scrape};
-use ashlar_xtask::receiver::{Answer, Receiver, Request};
+use ashlar_testkit::receiver::{Answer, Receiver, Request};
 use base64::{Engine as _, engine::general_purpose::STANDARD};
 use serde_json::{Value, json};
 

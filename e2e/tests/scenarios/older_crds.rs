@@ -2,7 +2,7 @@
 
 use anyhow::Result;
 use ashlar_e2e::{Bench, Namespace, Operator};
-use ashlar_xtask::layout;
+use ashlar_testkit::layout;
 use serde_json::json;
 
 #[test]

@@ -24,7 +24,7 @@ fn start(prefix: &str, module: &str, spec: Value) -> Result<Team> {
 
 fn addresses(namespace: &Namespace) -> Result<String> {
     let arguments = ["state", "list", "--namespace", &namespace.name, "--suffix", NAME];
-    let text = ashlar_xtask::process::output(namespace.bench.cli().args(arguments))?;
+    let text = ashlar_testkit::process::output(namespace.bench.cli().args(arguments))?;
     Ok(Vec::from_iter(text.split_whitespace()).join(" "))
 }
 

@@ -2,7 +2,7 @@
 
 use anyhow::{Result, ensure};
 use ashlar_e2e::{Bench, Namespace, Operator, condition, eventually, output};
-use ashlar_xtask::cluster::quota;
+use ashlar_testkit::cluster::quota;
 use serde_json::{Value, json};
 
 const EDITS: usize = 3;

@@ -4,7 +4,7 @@ use std::{path::Path, process::Command};
 
 use anyhow::{Context, Result, ensure};
 use ashlar_e2e::{Bench, Hosts, Namespace, Operator, World};
-use ashlar_xtask::{
+use ashlar_testkit::{
     cluster::Cluster,
     layout, process,
     tools::{self, Group},

@@ -2,7 +2,7 @@
 
 use anyhow::{Context, Result};
 use ashlar_e2e::{Namespace, condition, eventually, reason};
-use ashlar_xtask::object_server::ObjectServer;
+use ashlar_testkit::object_server::ObjectServer;
 use serde_json::{Value, json};
 
 use crate::team::{APP, Team};

@@ -2,7 +2,7 @@
 
 use anyhow::{Context, Result};
 use ashlar_e2e::{Bench, Flux, Hosts, Namespace, Operator, condition, reason};
-use ashlar_xtask::layout;
+use ashlar_testkit::layout;
 use serde_json::{Value, json};
 
 use crate::kiln;

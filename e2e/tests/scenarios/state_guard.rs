@@ -2,7 +2,7 @@
 
 use anyhow::{Context, Result};
 use ashlar_e2e::{Bench, Namespace, Operator, message};
-use ashlar_xtask::process;
+use ashlar_testkit::process;
 use serde_json::{Value, json};
 
 use crate::{

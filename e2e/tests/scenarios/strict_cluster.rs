@@ -2,7 +2,7 @@
 
 use anyhow::{Context, Result};
 use ashlar_e2e::{Bench, Namespace, eventually};
-use ashlar_xtask::{cluster::quota, skip};
+use ashlar_testkit::{cluster::quota, skip};
 use serde_json::{Value, json};
 
 use crate::team::assert_fails;

@@ -320,7 +320,7 @@ fn deletions_are_held_after_a_state_is_pushed_over_a_rejection() -> Result<()> {
     let first = namespace.pending("new", "")?;
     let run = |line: &str| {
         let mut command = namespace.bench.cli();
-        ashlar_xtask::process::output(
+        ashlar_testkit::process::output(
             command
                 .args(line.split(' '))
                 .args(["--namespace", &namespace.name]),
@@ -336,7 +336,7 @@ fn deletions_are_held_after_a_state_is_pushed_over_a_rejection() -> Result<()> {
         "-n",
         &namespace.name,
     ]);
-    ashlar_xtask::process::output(&mut plugin)?;
+    ashlar_testkit::process::output(&mut plugin)?;
     eventually("the rejection is stored", || {
         Ok(namespace.get("secret", "tfstate-default-new")?.is_some())
     })?;

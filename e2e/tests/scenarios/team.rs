@@ -9,7 +9,7 @@ use std::{
 
 use anyhow::{Result, ensure};
 use ashlar_e2e::{Bench, Namespace, Operator, eventually, message};
-use ashlar_xtask::{cluster::quota, tools};
+use ashlar_testkit::{cluster::quota, tools};
 use serde_json::{Value, json};
 
 /// The operator does not trust approvals that are created this soon after the admission policy.

@@ -12,7 +12,7 @@ use std::{
 
 use anyhow::{Context, Result, ensure};
 use ashlar_e2e::Bench;
-use ashlar_xtask::{
+use ashlar_testkit::{
     layout, process,
     release::Release,
     tools::{self, Group},

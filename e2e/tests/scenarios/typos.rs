@@ -13,7 +13,7 @@ use std::{
 
 use anyhow::{Context, Result, ensure};
 use ashlar_e2e::{Bench, Hosts, Namespace, Operator, condition, eventually};
-use ashlar_xtask::{
+use ashlar_testkit::{
     git_hosts::{GitHost, StandIn},
     object_server::ObjectServer,
     receiver::Receiver,

@@ -13,7 +13,7 @@ mod upgrade;
 use std::{env, path::Path};
 
 use anyhow::{Context, Result};
-use ashlar_xtask::layout;
+use ashlar_testkit::layout;
 
 use support::Build;
 

@@ -75,7 +75,7 @@ pub(crate) fn is_custom(object: &Value) -> bool {
 
 /// Restores the objects of a fixture, and returns them.
 pub(crate) fn restore(installation: &Installation, fixture: &Path) -> Result<Vec<Value>> {
-    let settings = read_json(&installation.cluster.folder().join("cluster.json"))?;
+    let settings = read_json(&installation.cluster.directory().join("cluster.json"))?;
     let etcd = format!("127.0.0.1:{}", settings["ports"]["etcd"]);
     let mirror = installation.build.mirror()?.to_string_lossy();
     let recorded = read_objects(fixture)?;

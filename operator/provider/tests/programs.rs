@@ -357,7 +357,7 @@ async fn can_switch_user() -> bool {
     }
     let (output, outcome) = Fixture::with_user(61_000).shell("true").await;
     assert!(!succeeded(outcome) && output.contains("failed to set the user and resource limits"));
-    ashlar_xtask::skip::report("changing the user requires root");
+    ashlar_testkit::skip::report("changing the user requires root");
     false
 }
 

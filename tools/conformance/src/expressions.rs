@@ -83,7 +83,7 @@ mod tests {
 
     #[test]
     fn every_recorded_case_passes_but_those_listed() {
-        let oracle = ashlar_xtask::layout::root().join("tests/oracle");
+        let oracle = ashlar_testkit::layout::root().join("tests/oracle");
         let pending = std::fs::read_to_string(oracle.join("pending.txt")).unwrap();
         for (folder, dialect, least) in [
             ("expressions", Dialect::Terraform, 9000),

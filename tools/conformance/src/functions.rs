@@ -12,7 +12,7 @@ use std::time::Instant;
 use anyhow::{Context, Result, bail};
 use ashlar_funcs::{Builtin, Purity};
 use ashlar_value::Dialect;
-use ashlar_xtask::tools::{self, Group};
+use ashlar_testkit::tools::{self, Group};
 
 #[derive(clap::Args)]
 pub(crate) struct Args {

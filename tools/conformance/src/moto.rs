@@ -7,7 +7,7 @@ use std::{
 };
 
 use anyhow::{Context, ensure};
-use ashlar_xtask::{process, tools::Tools};
+use ashlar_testkit::{process, tools::Tools};
 
 /// Starting takes 20 s on a busy machine.
 const START_TIMEOUT: Duration = Duration::from_secs(120);

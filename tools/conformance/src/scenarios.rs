@@ -61,7 +61,7 @@ where
         .into_iter()
         .filter(|(id, _)| report.wants(id))
         .collect();
-    let tools = ashlar_xtask::tools::build(&[ashlar_xtask::tools::Group::Providers])?;
+    let tools = ashlar_testkit::tools::build(&[ashlar_testkit::tools::Group::Providers])?;
     let scratch = tempfile::Builder::new().prefix("ashlar-").tempdir()?;
     let settings = settings(tools.path("ASHLAR_PLUGIN_MIRROR")?, scratch.path())?;
     let runtime = tokio::runtime::Builder::new_multi_thread()

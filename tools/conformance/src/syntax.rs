@@ -108,7 +108,7 @@ mod tests {
 
     #[test]
     fn every_recorded_case_passes() {
-        let cases = ashlar_xtask::layout::root().join("tests/oracle/syntax");
+        let cases = ashlar_testkit::layout::root().join("tests/oracle/syntax");
         for (file, name) in FILES {
             let text = std::fs::read_to_string(cases.join(file)).unwrap();
             for line in text.lines() {

@@ -1,112 +1,56 @@
-//! `cargo xtask`: builds, checks, tests, benchmarks and packages Ashlar.
+//! `cargo xtask`: checks the prerequisites of a task, then builds and starts the program that implements it.
 //!
-//! Each subcommand is a module with an `Args` type and a `run` function. `check`, `lint` and `test` are lists of steps:
-//! `step` runs them all, even after a failure, and totals the passed, failed and skipped tests. `cargo` and `targets`
-//! select the whole workspace for test builds, so that the steps share compiled dependencies.
-//!
-//! Tasks only run other programs and work on the repository's files. Product logic does not belong here.
-#![expect(clippy::print_stdout, clippy::print_stderr, reason = "a command line tool")]
+//! This launcher has no dependencies, so a missing prerequisite is reported before any long build. It builds the other
+//! programs with the features of the whole workspace, so they share their dependencies with Ashlar and its tests.
+#![expect(clippy::print_stderr, reason = "a command line tool")]
 
-mod bench;
-mod cargo;
-mod chaos;
-mod check;
-mod compare;
-mod control_plane;
-mod dist;
-mod e2e;
-mod faults;
-mod fuzz;
-mod generate;
-mod lint;
-mod node;
-mod notices;
-mod oracle;
-mod publish;
-mod quickstart;
-mod record_api;
-mod screenshots;
-mod shard;
-mod step;
-mod stories;
-mod supervise;
-mod targets;
-mod test;
-mod testbed;
-mod tidy;
-mod tool_paths;
+mod prerequisites;
 
-use std::process::ExitCode;
-
-use clap::{Parser, Subcommand};
-
-/// Build, check and test Ashlar.
-#[derive(Parser)]
-#[command(name = "cargo xtask", bin_name = "cargo xtask")]
-struct Cli {
-    #[command(subcommand)]
-    command: Task,
-}
-
-#[derive(Subcommand)]
-enum Task {
-    Bench(bench::Args),
-    Chaos(chaos::Args),
-    Check(check::Args),
-    Cluster(control_plane::Args),
-    Compare(compare::Args),
-    Dist(dist::Args),
-    E2e(e2e::Args),
-    Faults(faults::Args),
-    Fuzz(fuzz::Args),
-    Gen(generate::Args),
-    Lint(lint::Args),
-    Node(node::Args),
-    Notices(notices::Args),
-    Oracle(oracle::Args),
-    Publish(publish::Args),
-    Quickstart(quickstart::Args),
-    RecordApi(record_api::Args),
-    Screenshots(screenshots::Args),
-    Stories(stories::Args),
-    #[command(hide = true)]
-    Supervise(supervise::Args),
-    Test(test::Args),
-    Tidy(tidy::Args),
-    Tools(tool_paths::Args),
-}
+use std::convert::Infallible;
+use std::env;
+use std::os::unix::process::CommandExt as _;
+use std::process::{Command, ExitCode};
 
 fn main() -> ExitCode {
-    let result = match Cli::parse().command {
-        Task::Bench(args) => bench::run(&args),
-        Task::Chaos(args) => chaos::run(&args),
-        Task::Check(args) => check::run(&args),
-        Task::Cluster(args) => control_plane::run(&args),
-        Task::Compare(args) => compare::run(&args),
-        Task::Dist(args) => dist::run(&args),
-        Task::E2e(args) => e2e::run(&args),
-        Task::Faults(args) => faults::run(&args),
-        Task::Fuzz(args) => fuzz::run(&args),
-        Task::Gen(args) => generate::run(&args),
-        Task::Lint(args) => lint::run(&args),
-        Task::Node(args) => node::run(&args),
-        Task::Notices(args) => notices::run(&args),
-        Task::Oracle(args) => oracle::run(&args),
-        Task::Publish(args) => publish::run(&args),
-        Task::Quickstart(args) => quickstart::run(&args),
-        Task::RecordApi(args) => record_api::run(&args),
-        Task::Screenshots(args) => screenshots::run(&args),
-        Task::Stories(args) => stories::run(&args),
-        Task::Supervise(args) => supervise::run(&args),
-        Task::Test(args) => test::run(&args),
-        Task::Tidy(args) => tidy::run(&args),
-        Task::Tools(args) => tool_paths::run(&args),
+    let Err(error) = launch();
+    eprintln!("error: {error}");
+    ExitCode::FAILURE
+}
+
+/// Replaces this process with the task.
+fn launch() -> Result<Infallible, String> {
+    let task = env::args_os().nth(1).unwrap_or_default();
+    let task = task.to_string_lossy();
+    prerequisites::check(&task)?;
+    let program = match &*task {
+        "chaos" | "faults" | "stories" => "ashlar-campaigns",
+        "bench" => "ashlar-bench",
+        _ => "ashlar-tasks",
     };
-    match result {
-        Ok(()) => ExitCode::SUCCESS,
-        Err(error) => {
-            eprintln!("error: {error:#}");
-            ExitCode::FAILURE
+    // The build may replace this executable, so its path is read first.
+    let path = env::current_exe()
+        .map_err(|error| format!("cannot locate the build directory: {error}"))?
+        .with_file_name(program);
+    build(program)?;
+    let error = Command::new(&path).args(env::args_os().skip(1)).exec();
+    Err(format!("cannot start {}: {error}", path.display()))
+}
+
+fn build(program: &str) -> Result<(), String> {
+    let mut cargo = Command::new(env::var_os("CARGO").unwrap_or_else(|| "cargo".into()));
+    // Selecting a test target enables the features of dev-dependencies.
+    cargo.args(["build", "--workspace", "--all-features", "--test", "launcher"]);
+    cargo.args(["--bin", program]);
+    // The build script of `ring` reads these variables, and a change recompiles every crate that depends on it.
+    for (name, _) in env::vars_os() {
+        let name = name.to_string_lossy();
+        if name.starts_with("CARGO_PKG_") || name.starts_with("CARGO_MANIFEST_") {
+            cargo.env_remove(&*name);
         }
+    }
+    match cargo.status() {
+        Ok(status) if status.success() => Ok(()),
+        Ok(_) => Err(format!("cannot build {program}; Cargo printed the cause above")),
+        Err(error) => Err(format!("cannot start cargo: {error}")),
     }
 }

@@ -2,7 +2,7 @@
 
 use anyhow::Result;
 use ashlar_e2e::Namespace;
-use ashlar_xtask::browser::Browser;
+use ashlar_testkit::browser::Browser;
 use serde_json::json;
 
 use super::{app_path, deployment::HostedConsole, list};

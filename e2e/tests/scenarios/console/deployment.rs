@@ -8,7 +8,7 @@ use std::{
 
 use anyhow::Result;
 use ashlar_e2e::{Bench, Namespace, eventually};
-use ashlar_xtask::{
+use ashlar_testkit::{
     browser::Browser,
     git_hosts::{Issuer, OidcClient},
     http::{self, Reply},

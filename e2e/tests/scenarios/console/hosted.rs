@@ -2,7 +2,7 @@
 
 use anyhow::Result;
 use ashlar_e2e::{Bench, Namespace, Operator};
-use ashlar_xtask::browser::Browser;
+use ashlar_testkit::browser::Browser;
 use serde_json::json;
 
 use super::{

@@ -2,7 +2,7 @@
 
 use anyhow::Result;
 use ashlar_e2e::{Namespace, eventually};
-use ashlar_xtask::{browser::Browser, http, local_console::LocalConsole};
+use ashlar_testkit::{browser::Browser, http, local_console::LocalConsole};
 use serde_json::json;
 
 use super::{app_path, approval_form, check_page, list, open_local, start_browser};

@@ -8,7 +8,7 @@ mod plans;
 
 use anyhow::{Result, ensure};
 use ashlar_e2e::Namespace;
-use ashlar_xtask::{browser::Browser, local_console::LocalConsole, skip};
+use ashlar_testkit::{browser::Browser, local_console::LocalConsole, skip};
 use serde_json::Value;
 
 use crate::team::APP;

@@ -2,7 +2,7 @@
 
 use anyhow::Result;
 use ashlar_e2e::{Bench, Namespace, Operator, eventually, message};
-use ashlar_xtask::process;
+use ashlar_testkit::process;
 use serde_json::json;
 
 use super::{create, delete_namespace, protected, run, wait_namespace_gone};

@@ -7,7 +7,7 @@ use std::{
 };
 
 use anyhow::{Context, Result};
-use ashlar_xtask::{layout, process};
+use ashlar_testkit::{layout, process};
 use serde_json::Value;
 
 fn run(workspace: &Value, arguments: &[&str]) -> Result<Value> {

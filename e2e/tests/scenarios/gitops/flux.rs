@@ -7,7 +7,7 @@ use std::{
 
 use anyhow::{Context, Result};
 use ashlar_e2e::{Bench, Flux, Hosts, Namespace, Operator, condition, eventually, message};
-use ashlar_xtask::{
+use ashlar_testkit::{
     layout,
     tools::{self, Group},
 };

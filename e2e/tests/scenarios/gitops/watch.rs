@@ -8,7 +8,7 @@ use std::{
 
 use anyhow::{Context, Result};
 use ashlar_e2e::{Namespace, condition, eventually, reason};
-use ashlar_xtask::tools;
+use ashlar_testkit::tools;
 use serde_json::Value;
 use tempfile::NamedTempFile;
 

@@ -4,7 +4,7 @@ use std::{cell::RefCell, net::TcpListener, thread::sleep, time::Instant};
 
 use anyhow::{Context, Result, ensure};
 use ashlar_e2e::{Bench, Namespace, Operator, condition, eventually};
-use ashlar_xtask::{
+use ashlar_testkit::{
     git_hosts::{BOT, Comment, GitHost, Status, StatusState},
     process::tail,
 };

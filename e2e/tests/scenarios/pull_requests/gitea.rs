@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use anyhow::{Context, Result, ensure};
 use ashlar_e2e::{Bench, condition, eventually};
-use ashlar_xtask::git_hosts::{
+use ashlar_testkit::git_hosts::{
     self, GitHost, Gitea, MergeMethod, NewPullRequest, OWNER, Status, StatusState,
 };
 use serde_json::{Value, json};

@@ -11,7 +11,7 @@ use std::sync::OnceLock;
 
 use anyhow::{Result, anyhow, ensure};
 use ashlar_e2e::{Bench, Namespace, message};
-use ashlar_xtask::git_hosts::{
+use ashlar_testkit::git_hosts::{
     BOT, DEFAULT_BRANCH, Description, GitHost, MergeMethod, NewPullRequest, StandIn,
 };
 use serde_json::{Value, json};

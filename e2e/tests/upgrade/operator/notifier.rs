@@ -3,7 +3,7 @@
 use std::path::Path;
 
 use anyhow::Result;
-use ashlar_xtask::receiver::{Receiver, Request};
+use ashlar_testkit::receiver::{Receiver, Request};
 use serde_json::{Value, json};
 
 use super::plans::check_still_pending;

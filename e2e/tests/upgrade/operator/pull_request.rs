@@ -3,7 +3,7 @@
 use std::path::Path;
 
 use anyhow::{Result, ensure};
-use ashlar_xtask::git_hosts::{BOT, GitHost, MergeMethod};
+use ashlar_testkit::git_hosts::{BOT, GitHost, MergeMethod};
 
 use crate::{
     compare::assert_continued,

@@ -3,7 +3,7 @@
 use std::path::Path;
 
 use anyhow::{Context, Result};
-use ashlar_xtask::object_server::ObjectServer;
+use ashlar_testkit::object_server::ObjectServer;
 use serde_json::{Value, json};
 
 use super::holds::check_held;

@@ -12,7 +12,7 @@ mod support;
 use std::{fs, path::PathBuf};
 
 use anyhow::{Context, Result, ensure};
-use ashlar_xtask::layout;
+use ashlar_testkit::layout;
 use clap::{Parser, ValueEnum};
 
 use support::Build;

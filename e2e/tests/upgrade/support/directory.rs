@@ -6,7 +6,7 @@ use std::{
 };
 
 use anyhow::Result;
-use ashlar_xtask::process;
+use ashlar_testkit::process;
 use serde_json::Value;
 use tempfile::TempDir;
 

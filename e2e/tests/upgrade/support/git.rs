@@ -14,7 +14,7 @@ use std::{
 };
 
 use anyhow::Result;
-use ashlar_xtask::process;
+use ashlar_testkit::process;
 use tempfile::TempDir;
 
 use super::{Build, KillOnDrop, poll, read_json, temporary_directory, text, write};

@@ -8,7 +8,7 @@ use std::{
 };
 
 use anyhow::{Context, Result};
-use ashlar_xtask::process::remove_folder;
+use ashlar_testkit::process::remove_directory;
 
 use super::{
     Build, copy_files,
@@ -46,7 +46,7 @@ impl Infrastructure {
         static TURN: Mutex<()> = Mutex::new(());
         let turn = TURN.lock().unwrap_or_else(PoisonError::into_inner);
         let git = GitServer::start(build, OPERATOR_ADDRESS)?;
-        remove_folder(Path::new(DIRECTORY))?;
+        remove_directory(Path::new(DIRECTORY))?;
         std::fs::create_dir(DIRECTORY)?;
         Ok(Self { git, _turn: turn })
     }
@@ -83,6 +83,6 @@ impl Infrastructure {
 impl Drop for Infrastructure {
     fn drop(&mut self) {
         // The next run removes what remains.
-        let _ = remove_folder(Path::new(DIRECTORY));
+        let _ = remove_directory(Path::new(DIRECTORY));
     }
 }

@@ -6,7 +6,7 @@ use std::{fs::File, path::Path};
 
 use anyhow::{Context, Result};
 use ashlar_e2e::{JobRunner, condition};
-use ashlar_xtask::{
+use ashlar_testkit::{
     cluster::{Cluster, Program},
     process,
     release::Release,

@@ -3,7 +3,7 @@
 use std::{collections::BTreeSet, path::Path, process::Command};
 
 use anyhow::Result;
-use ashlar_xtask::process;
+use ashlar_testkit::process;
 use serde_json::Value;
 
 use super::Build;

@@ -3,7 +3,7 @@
 //! The same actions give the stand-in the same commit IDs, so the test repeats the recorder's actions. Do not change them.
 
 use anyhow::Result;
-use ashlar_xtask::git_hosts::{DEFAULT_BRANCH, GitHost, NewPullRequest, StandIn};
+use ashlar_testkit::git_hosts::{DEFAULT_BRANCH, GitHost, NewPullRequest, StandIn};
 
 use super::git::{HOST_ADDRESS, listen};
 

@@ -1,7 +1,7 @@
 //! Commands that a named user runs. The user is a cluster administrator; the scenarios test the roles.
 
 use anyhow::Result;
-use ashlar_xtask::process;
+use ashlar_testkit::process;
 use serde_json::{Value, json};
 
 use super::installation::{Installation, NAMESPACE, manifest};

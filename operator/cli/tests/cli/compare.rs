@@ -2,7 +2,7 @@
 
 use std::{fs, path::Path, process::Command};
 
-use ashlar_xtask::process;
+use ashlar_testkit::process;
 
 use crate::fixtures::{ASHLAR, TOOLS, project};
 

@@ -2,7 +2,7 @@
 
 use std::{fs, path::PathBuf, process::Command};
 
-use ashlar_xtask::tools::{self, Group};
+use ashlar_testkit::tools::{self, Group};
 use expect_test::expect;
 use serde_json::{Value as Json, json};
 

@@ -146,7 +146,7 @@ fn a_second_sigterm_or_sigint_exits_immediately() {
 fn the_provider_exits_when_the_sidecar_is_killed() {
     let mut sidecar = Sidecar::new();
     let _connection = sidecar.connection();
-    let providers = ashlar_xtask::process::Process::descendants(sidecar.child.id()).unwrap();
+    let providers = ashlar_testkit::process::Process::descendants(sidecar.child.id()).unwrap();
     assert_eq!(providers.len(), 1);
     sidecar.child.kill().unwrap();
     wait_until("the provider exits", || !providers[0].is_running());

@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use anyhow::{Context, Result};
 use ashlar_githost::{CommitStatus, HostError, HostErrorKind, StatusState};
-use ashlar_xtask::git_hosts::{
+use ashlar_testkit::git_hosts::{
     BOT, DEFAULT_BRANCH, GitHost, Limits, NewPullRequest, Outage, Provider, Quota, StandIn,
 };
 

@@ -6,11 +6,11 @@ use anyhow::{Context, Result};
 use ashlar_api::PullRequestState;
 use ashlar_githost::{CommitStatus, Host, HostErrorKind, Request, StatusState};
 use ashlar_sources::{Credentials, Fetcher, GitSource, Limits, Reference};
-use ashlar_xtask::git_hosts::{
+use ashlar_testkit::git_hosts::{
     self, BOT, DEFAULT_BRANCH, GitHost, Gitea, MergeMethod, NewPullRequest, OUTSIDER, Provider, Push, Status,
     Verdict,
 };
-use ashlar_xtask::tools::Group;
+use ashlar_testkit::tools::Group;
 
 use crate::{CONTEXT, MARKER, connect, connect_with, egress, open, tool, webhooks, with_stand_in};
 

@@ -16,9 +16,9 @@ use anyhow::{Result, ensure};
 use ashlar_api::GitProvider;
 use ashlar_githost::Host;
 use ashlar_sources::{ApiClient, EgressPolicy};
-use ashlar_xtask::git_hosts::{DEFAULT_BRANCH, Description, GitHost, NewPullRequest, Provider, StandIn};
-use ashlar_xtask::skip;
-use ashlar_xtask::tools::{self, Group};
+use ashlar_testkit::git_hosts::{DEFAULT_BRANCH, Description, GitHost, NewPullRequest, Provider, StandIn};
+use ashlar_testkit::skip;
+use ashlar_testkit::tools::{self, Group};
 
 const MARKER: &str = "<!-- ashlar -->";
 const CONTEXT: &str = "ashlar/team-a";

@@ -5,11 +5,11 @@ use std::process::Command;
 
 use anyhow::{Context, Result, bail};
 use ashlar_sources::{ApiClient, ApiRequest, ApiResponse, Credentials, ExchangeProgress, TokenExchange};
-use ashlar_xtask::git_hosts::{
+use ashlar_testkit::git_hosts::{
     APP_BOT, APP_ID, Description, GitHost, Limits, OWNER, Provider, REPOSITORY, StandIn,
 };
-use ashlar_xtask::process;
-use ashlar_xtask::tools::Group;
+use ashlar_testkit::process;
+use ashlar_testkit::tools::Group;
 use http::Method;
 use jiff::Timestamp;
 use serde_json::{Value, json};

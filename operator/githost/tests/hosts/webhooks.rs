@@ -8,7 +8,7 @@ use std::time::Duration;
 
 use anyhow::{Context, Result};
 use ashlar_githost::webhook;
-use ashlar_xtask::git_hosts::{DEFAULT_BRANCH, GitHost};
+use ashlar_testkit::git_hosts::{DEFAULT_BRANCH, GitHost};
 use http::{HeaderMap, HeaderName};
 
 use crate::{open, provider};

@@ -64,7 +64,7 @@ impl Fixture {
         static MIRROR: LazyLock<PathBuf> = LazyLock::new(|| match std::env::var_os("ASHLAR_PLUGIN_MIRROR") {
             Some(mirror) => mirror.into(),
             None => {
-                let tools = ashlar_xtask::tools::build(&[ashlar_xtask::tools::Group::Providers]);
+                let tools = ashlar_testkit::tools::build(&[ashlar_testkit::tools::Group::Providers]);
                 let tools = tools.expect("the test providers could not be built");
                 tools.path("ASHLAR_PLUGIN_MIRROR").unwrap().to_owned()
             }

@@ -19,7 +19,7 @@ async fn with_limits(limits: CgroupLimits) -> Option<Fixture> {
         return Some(fixture);
     }
     assert!(output.contains("failed to set up the cgroup"), "{output}");
-    ashlar_xtask::skip::report("this process cannot create cgroups");
+    ashlar_testkit::skip::report("this process cannot create cgroups");
     None
 }
 

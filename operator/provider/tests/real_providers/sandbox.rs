@@ -107,7 +107,7 @@ async fn provider_runs_as_a_separate_user() {
             rejected.contains("failed to set the user and resource limits"),
             "{rejected}"
         );
-        ashlar_xtask::skip::report("changing the user requires root");
+        ashlar_testkit::skip::report("changing the user requires root");
         return;
     }
     let random = configured(&plugins, source).await;

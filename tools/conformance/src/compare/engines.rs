@@ -11,7 +11,7 @@ use std::{
 };
 
 use anyhow::{Context, Result, ensure};
-use ashlar_xtask::{
+use ashlar_testkit::{
     layout,
     tools::{self, Group, Tools},
 };

@@ -95,8 +95,8 @@ fn signature(builtin: &Builtin) -> Value {
 
 #[cfg(test)]
 mod tests {
-    use ashlar_xtask::layout;
-    use ashlar_xtask::tools::{self, Group};
+    use ashlar_testkit::layout;
+    use ashlar_testkit::tools::{self, Group};
 
     use super::*;
 

@@ -11,7 +11,7 @@ use ashlar_config::{
 };
 use ashlar_diag::{Diags, Sources};
 use ashlar_value::Dialect;
-use ashlar_xtask::layout;
+use ashlar_testkit::layout;
 use serde::Deserialize;
 
 use self::table::{Chapter, Row, chapters};

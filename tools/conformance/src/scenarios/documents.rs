@@ -21,7 +21,7 @@ use ashlar_runner::{Settings, schemas_of_plan, schemas_of_state};
 use ashlar_state::State;
 use ashlar_store::file::Workspaces;
 use ashlar_value::Dialect;
-use ashlar_xtask::tools::{self, Group};
+use ashlar_testkit::tools::{self, Group};
 use serde_json::{Value as Json, json};
 
 use self::comparable::comparable;

@@ -22,7 +22,7 @@ use crate::report::{Miss, Report, Verdict};
 
 /// Runs all cases below a folder.
 pub(crate) fn run(cases: &Path, report: &mut Report) -> anyhow::Result<()> {
-    use ashlar_xtask::tools::{self, Group};
+    use ashlar_testkit::tools::{self, Group};
     let found: Vec<(String, PathBuf)> = super::find(cases, "main.tf")?
         .into_iter()
         .filter(|(id, _)| report.wants(id))

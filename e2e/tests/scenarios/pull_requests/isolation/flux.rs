@@ -6,7 +6,7 @@ use std::{env, os::unix::fs::symlink, process::Command};
 
 use anyhow::Result;
 use ashlar_e2e::{Bench, Flux, Namespace, output};
-use ashlar_xtask::{
+use ashlar_testkit::{
     git_hosts::{DEFAULT_BRANCH, GitHost, Gitea, NewPullRequest},
     process,
 };

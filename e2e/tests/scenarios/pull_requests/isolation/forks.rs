@@ -2,7 +2,7 @@
 
 use anyhow::Result;
 use ashlar_e2e::Namespace;
-use ashlar_xtask::git_hosts::{DEFAULT_BRANCH, GitHost, NewPullRequest, Push, StandIn, StatusState};
+use ashlar_testkit::git_hosts::{DEFAULT_BRANCH, GitHost, NewPullRequest, Push, StandIn, StatusState};
 use base64::{Engine, prelude::BASE64_STANDARD};
 use serde_json::{Value, json};
 

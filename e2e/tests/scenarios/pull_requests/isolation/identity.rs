@@ -2,7 +2,7 @@
 
 use anyhow::Result;
 use ashlar_e2e::Namespace;
-use ashlar_xtask::git_hosts::{DEFAULT_BRANCH, GitHost, NewPullRequest, StandIn};
+use ashlar_testkit::git_hosts::{DEFAULT_BRANCH, GitHost, NewPullRequest, StandIn};
 use serde_json::{Value, json};
 
 use super::create_provider_config;

@@ -2,7 +2,7 @@
 
 use anyhow::Result;
 use ashlar_e2e::{Namespace, eventually};
-use ashlar_xtask::git_hosts::{DEFAULT_BRANCH, GitHost, NewPullRequest, StandIn};
+use ashlar_testkit::git_hosts::{DEFAULT_BRANCH, GitHost, NewPullRequest, StandIn};
 use serde_json::json;
 
 use super::{block_reads, slow_read, wait_blocked};

@@ -1,7 +1,7 @@
 //! The review of a preview in the console.
 
 use anyhow::{Context, Result};
-use ashlar_xtask::git_hosts::{DEFAULT_BRANCH, StatusState};
+use ashlar_testkit::git_hosts::{DEFAULT_BRANCH, StatusState};
 use serde_json::json;
 
 use super::{add_resource, check_requests, create_app, merge, propose_resource, start_github, wait_preview};

@@ -1,7 +1,7 @@
 //! A PullRequest whose status was written by someone other than the operator.
 
 use anyhow::Result;
-use ashlar_xtask::git_hosts::{DEFAULT_BRANCH, StandIn};
+use ashlar_testkit::git_hosts::{DEFAULT_BRANCH, StandIn};
 use serde_json::{Value, json};
 
 use super::{

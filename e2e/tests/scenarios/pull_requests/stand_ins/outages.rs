@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use anyhow::Result;
 use ashlar_e2e::{Operator, condition, eventually, message, reason};
-use ashlar_xtask::git_hosts::{DEFAULT_BRANCH, GitHost, Outage, StandIn, StatusState};
+use ashlar_testkit::git_hosts::{DEFAULT_BRANCH, GitHost, Outage, StandIn, StatusState};
 use serde_json::{Value, json};
 
 use super::{

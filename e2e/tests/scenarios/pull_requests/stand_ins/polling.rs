@@ -2,7 +2,7 @@
 
 use anyhow::Result;
 use ashlar_e2e::eventually;
-use ashlar_xtask::git_hosts::{DEFAULT_BRANCH, GitHost, StandIn, StatusState};
+use ashlar_testkit::git_hosts::{DEFAULT_BRANCH, GitHost, StandIn, StatusState};
 use serde_json::json;
 
 use super::{

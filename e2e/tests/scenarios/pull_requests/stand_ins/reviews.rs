@@ -2,7 +2,7 @@
 
 use anyhow::{Context, Result};
 use ashlar_e2e::{Namespace, eventually, message};
-use ashlar_xtask::git_hosts::{GitHost, StandIn, Verdict};
+use ashlar_testkit::git_hosts::{GitHost, StandIn, Verdict};
 use jiff::Timestamp;
 use serde_json::{Value, json};
 

@@ -8,7 +8,7 @@ use std::{
 
 use anyhow::Result;
 use ashlar_e2e::{Bench, Namespace, condition, eventually};
-use ashlar_xtask::git_hosts::{DEFAULT_BRANCH, GitHost, StandIn};
+use ashlar_testkit::git_hosts::{DEFAULT_BRANCH, GitHost, StandIn};
 use serde_json::{Value, json};
 
 use super::{add_resource, check_requests, create_git_secret, start_github, text};

@@ -3,7 +3,7 @@
 use std::path::Path;
 
 use anyhow::{Context, Result};
-use ashlar_xtask::receiver::{Answer, Receiver};
+use ashlar_testkit::receiver::{Answer, Receiver};
 use serde_json::json;
 
 use super::{KINDS, create_secret, create_workspace, manual, release_again};

@@ -5,7 +5,7 @@
 use std::path::Path;
 
 use anyhow::{Context, Result};
-use ashlar_xtask::git_hosts::{BOT, GitHost};
+use ashlar_testkit::git_hosts::{BOT, GitHost};
 use serde_json::{Value, json};
 
 use super::{ADMISSION_POLICIES, KINDS, create_secret};

@@ -2,7 +2,7 @@
 
 use std::{fs, path::Path, process::Command};
 
-use ashlar_xtask::process;
+use ashlar_testkit::process;
 use base64::{Engine, engine::general_purpose::URL_SAFE_NO_PAD};
 use serde_json::{Value, json};
 

@@ -14,7 +14,7 @@ use ashlar_sources::{
     StateObject,
     WriteOutcome::{Conflict, Written},
 };
-use ashlar_xtask::{process, tools::Group};
+use ashlar_testkit::{process, tools::Group};
 use base64::{Engine, engine::general_purpose::STANDARD};
 use serde_json::{Value, json};
 

@@ -12,7 +12,7 @@ use std::{
     sync::{Arc, Mutex},
 };
 
-use ashlar_xtask::tools::{self, Group};
+use ashlar_testkit::tools::{self, Group};
 use rustls::pki_types::{CertificateDer, PrivateKeyDer, pem::PemObject};
 use tokio::{
     io::{AsyncReadExt, AsyncWriteExt},

@@ -36,7 +36,7 @@ impl Tinyproxy {
         // The dynamic loader writes to stderr if nss_wrapper is missing.
         let probe = with_test_hosts("tinyproxy", root).arg("-v").output();
         if !probe.is_ok_and(|output| output.stderr.is_empty()) {
-            ashlar_xtask::skip::report("needs the Debian packages tinyproxy-bin and libnss-wrapper");
+            ashlar_testkit::skip::report("needs the Debian packages tinyproxy-bin and libnss-wrapper");
             return None;
         }
         let port = TcpListener::bind((ADDRESS, 0))

@@ -7,7 +7,7 @@ use std::{
 
 use anyhow::Context;
 use ashlar_runner::Settings;
-use ashlar_xtask::tools::{self, Group};
+use ashlar_testkit::tools::{self, Group};
 use serde_json::Value as Json;
 
 use super::{attribution, case::Case, estate::Estate, excused, next::next_step, peer::Peer, record, shrink};

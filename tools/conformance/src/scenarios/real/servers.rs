@@ -2,7 +2,7 @@
 
 use std::path::{Path, PathBuf};
 
-use ashlar_xtask::{cluster::Cluster, tools::Tools};
+use ashlar_testkit::{cluster::Cluster, tools::Tools};
 
 use super::Words;
 use crate::moto::Moto;

@@ -1,0 +1,256 @@
+//! Plays events in a namespace with its own operator, repositories and provider directory, and records what follows.
+//!
+//! The operator's own namespace is a second one, so that the first can be deleted.
+
+mod backup;
+mod inspect;
+mod request;
+mod settle;
+
+use std::collections::BTreeSet;
+use std::net::SocketAddr;
+use std::sync::atomic::Ordering;
+
+use anyhow::Result;
+use ashlar_testkit::job_runner::JobRunner;
+use serde_json::{Value, json};
+
+use super::event::{Event, Line};
+use super::history::{Call, History, Objects, Step};
+use super::manifest::{self, Inputs, Site};
+use super::setup::{Namespace, Setup, stack_of};
+use super::situation::Situation;
+use crate::stories::audience::{self, Audience};
+use crate::stories::stage::Environment;
+use crate::stories::traffic::Traffic;
+use ashlar_testkit::testbed::kiln::World;
+use ashlar_testkit::testbed::{Api, Replica, Repository};
+use backup::Backup;
+
+pub(super) struct Stage<'a> {
+    /// The name of the namespace.
+    pub(super) name: String,
+    pub(super) now: Situation,
+    pub(super) history: History,
+    environment: &'a Environment<'a>,
+    api: &'a Api,
+    site: Site,
+    audience: Audience,
+    operator: Option<Replica>,
+    /// Starts with the first stack that runs in Jobs.
+    jobs: Option<JobRunner>,
+    traffic: Traffic,
+    api_relay: SocketAddr,
+    repositories: Vec<Repository>,
+    world: World,
+    /// Number of lines of the provider's log that have been read.
+    log_lines: usize,
+    /// The calls of the current step.
+    calls: Vec<Call>,
+    /// The result of all calls.
+    objects: Objects,
+    /// The digests that the user has approved.
+    approved: BTreeSet<String>,
+    backup: Backup,
+}
+
+impl<'a> Stage<'a> {
+    pub(super) fn new(environment: &'a Environment<'a>) -> Result<Self> {
+        let name = format!("f{}", environment.stages.fetch_add(1, Ordering::Relaxed));
+        let (testbed, mut traffic) = (environment.testbed, Traffic::default());
+        testbed.create_namespace(&name)?;
+        let git = traffic.relay(environment.git.address)?;
+        let (mut urls, mut repositories) = (Vec::new(), Vec::new());
+        for repository in [format!("{name}-main"), format!("{name}-other")] {
+            urls.push(format!("http://{git}/git/{repository}.git"));
+            repositories.push(environment.git.create_repository(&repository)?);
+        }
+        let world = World::create(environment.worlds.join(&name))?;
+        let api_server = testbed.cluster.url();
+        let mut stage = Self {
+            now: Situation::default(),
+            history: History::default(),
+            environment,
+            api: &testbed.api,
+            site: Site {
+                namespace: name.clone(),
+                urls,
+                world: world.0.clone(),
+            },
+            audience: Audience::new(&testbed.api, &name)?,
+            operator: None,
+            jobs: None,
+            api_relay: traffic.relay(api_server.trim_start_matches("https://").parse()?)?,
+            traffic,
+            repositories,
+            world,
+            log_lines: 0,
+            calls: Vec::new(),
+            objects: Objects::new(),
+            approved: BTreeSet::new(),
+            backup: Backup::default(),
+            name,
+        };
+        environment
+            .launcher
+            .create_namespace(&stage.operator_namespace())?;
+        stage.change_inputs(&Inputs::new(), &manifest::inputs(&stage.now.setup, &stage.site))?;
+        stage.start_operator()?;
+        stage.record(Line::begin(), None)?;
+        Ok(stage)
+    }
+
+    /// Returns whether the event applies. One that does not, such as `approve` without a plan, is skipped.
+    pub(super) fn play(&mut self, line: &Line) -> Result<bool> {
+        let next = self.now.after(&line.event);
+        let Some(next) = next.filter(|_| !self.history.is_stuck()) else {
+            return Ok(false);
+        };
+        let transfers = self.traffic.transfers();
+        let error = self.request(&line.event)?;
+        if error.is_none() {
+            self.change_setup(next, &line.event)?;
+            if self.operator.is_some() && !matches!(line.event, Event::Commit { .. } | Event::Backup) {
+                self.traffic.wait_for_transfer(transfers);
+            }
+        }
+        self.record(line.clone(), error)?;
+        Ok(true)
+    }
+
+    /// Applies the difference between two setups, as a GitOps tool does.
+    fn change_setup(&mut self, next: Setup, event: &Event) -> Result<()> {
+        let old = std::mem::replace(&mut self.now.setup, next.clone());
+        if next.namespace == Namespace::Deleted {
+            return Ok(());
+        }
+        for (index, repository) in self.repositories.iter_mut().enumerate() {
+            let files = manifest::files(&next, index);
+            if files != manifest::files(&old, index) {
+                let files = files.iter().map(|(path, text)| (path.as_str(), text.clone()));
+                repository.commit(&Vec::from_iter(files))?;
+            }
+        }
+        if self.jobs.is_none() && next.stacks.values().any(|stack| stack.options.job) {
+            self.jobs = Some(self.environment.testbed.run_jobs(&self.name)?);
+        }
+        self.change_inputs(
+            &manifest::inputs(&old, &self.site),
+            &manifest::inputs(&next, &self.site),
+        )?;
+        self.change_workspaces(&old, &next, event)
+    }
+
+    fn change_inputs(&self, old: &Inputs, new: &Inputs) -> Result<()> {
+        for (key, object) in new {
+            let (collection, name) = key;
+            match old.get(key) {
+                None => self.api.post(collection, object)?,
+                // A patch would keep the entries that a rotation removes.
+                Some(before) if before != object => {
+                    self.api
+                        .request("PUT", &format!("{collection}/{name}"), &object.to_string())?;
+                }
+                Some(_) => {}
+            }
+        }
+        for (collection, name) in old.keys().filter(|key| !new.contains_key(*key)) {
+            self.api.delete(&format!("{collection}/{name}"))?;
+        }
+        Ok(())
+    }
+
+    fn change_workspaces(&self, old: &Setup, new: &Setup, event: &Event) -> Result<()> {
+        let (old, new) = (manifest::specs(old, &self.site), manifest::specs(new, &self.site));
+        for (name, spec) in &new {
+            match old.get(name) {
+                None => self.api.create_workspace(&self.name, name, spec)?,
+                Some(before) if before != spec => self.patch_workspace(name, &json!({"spec": spec}))?,
+                Some(_) => {}
+            }
+        }
+        let mut deleted = Vec::from_iter(old.keys().filter(|name| !new.contains_key(*name)));
+        if let Event::Rename {
+            prune_first: true, ..
+        } = event
+        {
+            deleted.clear();
+        }
+        if let Event::Delete { stacks } = event {
+            deleted.sort_by_key(|name| stacks.iter().position(|stack| stack == stack_of(name)));
+        }
+        deleted
+            .into_iter()
+            .try_for_each(|name| self.api.delete(&self.workspace(name)))
+    }
+
+    fn record(&mut self, line: Line, error: Option<String>) -> Result<()> {
+        self.settle()?;
+        let calls = std::mem::take(&mut self.calls);
+        let mut published = self.audience.take(self.api)?;
+        // Only a run can put the text of a Secret into a metric.
+        if self.operator.is_some() && !calls.is_empty() {
+            published.push(audience::scrape_metrics(self.api_relay)?);
+        }
+        self.history.steps.push(Step {
+            line,
+            error,
+            calls,
+            now: self.now.clone(),
+            published,
+        });
+        Ok(())
+    }
+
+    fn start_operator(&mut self) -> Result<()> {
+        let id = format!("{}-{}", self.name, self.history.steps.len());
+        let (relay, metrics) = (self.api_relay, audience::metrics_address(self.api_relay));
+        let launcher = &self.environment.launcher;
+        let operator = launcher.start_apart(id, &self.name, &self.operator_namespace(), relay, metrics)?;
+        self.audience.follow_log(operator.open_log()?);
+        self.operator = Some(operator);
+        Ok(())
+    }
+
+    fn stop_operator(&mut self) -> Result<()> {
+        let Some(operator) = self.operator.take() else {
+            return Ok(());
+        };
+        operator.terminate()?;
+        operator.wait_for_exit()
+    }
+
+    fn operator_namespace(&self) -> String {
+        format!("{}-system", self.name)
+    }
+
+    fn patch_workspace(&self, name: &str, patch: &Value) -> Result<()> {
+        self.api.patch_workspace(&self.name, name, patch)
+    }
+
+    /// The path of a collection in Ashlar's API group.
+    fn collection(&self, resource: &str) -> String {
+        format!("/apis/ashlar.dev/v1alpha1/namespaces/{}/{resource}", self.name)
+    }
+
+    fn workspace(&self, name: &str) -> String {
+        format!("{}/{name}", self.collection("workspaces"))
+    }
+
+    fn list(&self, collection: &str) -> Result<Vec<Value>> {
+        Ok(serde_json::from_value(self.api.get(collection)?["items"].take())?)
+    }
+}
+
+fn secrets(namespace: &str) -> String {
+    format!("/api/v1/namespaces/{namespace}/secrets")
+}
+
+fn text(value: &Value) -> &str {
+    value.as_str().unwrap_or_default()
+}
+
+/// Whether the API server rejected a request with this status code.
+fn has_status(error: &anyhow::Error, code: u16) -> bool {
+    error.to_string().contains(&format!(" failed ({code}): "))
+}

@@ -1,0 +1,173 @@
+//! The events that are more than a change of the manifests.
+
+use std::thread::sleep;
+use std::time::{Duration, Instant};
+
+use anyhow::{Context, Result};
+use ashlar_testkit::process;
+use serde_json::json;
+
+use super::{Stage, has_status};
+use crate::stories::fleet::event::Event;
+use crate::stories::fleet::setup::{Life, Namespace};
+use crate::stories::fleet::situation::Workspace;
+use crate::stories::team::User;
+
+/// Exceeds the end of a namespace without Workspaces on an overloaded machine.
+const NAMESPACE_TIMEOUT: Duration = Duration::from_secs(180);
+/// The namespace controller retries at growing intervals of up to a minute, but also five seconds after each update.
+const NAMESPACE_UPDATE_INTERVAL: Duration = Duration::from_secs(6);
+/// Long enough for a destroy to start if nothing delays it.
+const PRUNE_LEAD: Duration = Duration::from_secs(4);
+const NAMESPACE_POLL: Duration = Duration::from_secs(1);
+
+/// Has an error that the judge must see. The outer error is one of the testbed.
+type Reply = Result<Option<String>>;
+
+impl Stage<'_> {
+    /// Runs before the setup changes.
+    pub(super) fn request(&mut self, event: &Event) -> Reply {
+        match event {
+            Event::Reconcile { stack } => self.reconcile(|workspace| {
+                !workspace.is_deleting && stack.as_ref().is_none_or(|stack| stack == workspace.stack())
+            })?,
+            Event::Retry => self.reconcile(Workspace::has_failed)?,
+            Event::Approve { stack } => self.approve(stack)?,
+            Event::Retain { stack } => {
+                let stack = &self.now.setup.stacks[stack];
+                // It has no manifest any longer.
+                if stack.life != Life::Declared {
+                    self.patch_workspace(&stack.workspace, &json!({"spec": {"deletionPolicy": "Retain"}}))?;
+                }
+            }
+            Event::Rename {
+                stack,
+                prune_first: true,
+            } => {
+                let name = &self.now.setup.stacks[stack].workspace;
+                let tracking = json!({"argocd.argoproj.io/tracking-id": name});
+                self.patch_workspace(name, &json!({"metadata": {"annotations": tracking}}))?;
+                self.api.delete(&self.workspace(name))?;
+                sleep(PRUNE_LEAD);
+            }
+            Event::Adopt { stack } => return self.adopt(stack),
+            Event::Backup => self.back_up()?,
+            Event::Restore { workspaces_first } => {
+                self.lose_cluster()?;
+                self.start_operator()?;
+                if !*workspaces_first {
+                    self.restore_secrets()?;
+                }
+                self.restore_workspaces()?;
+            }
+            Event::RestoreSecrets => self.restore_secrets()?,
+            Event::DeleteNamespace => return self.delete_namespace(),
+            Event::CreateNamespace => return self.create_namespace(),
+            Event::Stop => self.stop_operator()?,
+            Event::Start => self.start_operator()?,
+            #[rustfmt::skip]
+            Event::Begin | Event::Add { .. } | Event::Use { .. } | Event::Replace { .. } | Event::Commit { .. }
+            | Event::Rename { .. } | Event::Delete { .. } | Event::Destroy { .. } | Event::Manage { .. }
+            | Event::Recreate { .. } | Event::Prune { .. } | Event::PruneKey { .. } | Event::ApplyInputs
+            | Event::Encrypt { .. } | Event::RotateKey { .. } => {}
+        }
+        Ok(None)
+    }
+
+    fn reconcile(&self, is_selected: impl Fn(&Workspace) -> bool) -> Result<()> {
+        let patch = json!({"metadata": {"annotations": {"ashlar.dev/requestedAt": self.unique_name()}}});
+        for workspace in self
+            .now
+            .workspaces
+            .iter()
+            .filter(|workspace| is_selected(workspace))
+        {
+            match self.patch_workspace(&workspace.name, &patch) {
+                // An earlier request has let its deletion end.
+                Err(error) if has_status(&error, 404) => {}
+                result => result?,
+            }
+        }
+        Ok(())
+    }
+
+    fn approve(&mut self, stack: &str) -> Result<()> {
+        let mut workspaces = self.now.workspaces_of(stack).into_iter();
+        let pending =
+            workspaces.find_map(|workspace| Some((workspace.name.clone(), workspace.pending.clone()?)));
+        let (name, digest) = pending.context("no plan is pending")?;
+        self.approved.insert(digest.clone());
+        if self.now.setup.namespace == Namespace::Deleted {
+            return self.patch_workspace(&name, &json!({"spec": {"approval": {"approvedPlan": digest}}}));
+        }
+        let approval = json!({
+            "apiVersion": "ashlar.dev/v1alpha1",
+            "kind": "PlanApproval",
+            "metadata": {"name": self.unique_name()},
+            "spec": {"workspace": name, "digest": digest, "decision": "Approve", "approver": User::Admin.username()},
+        });
+        self.api.post(&self.collection("planapprovals"), &approval)
+    }
+
+    fn adopt(&self, stack: &str) -> Reply {
+        let message = &self
+            .now
+            .current(stack)
+            .context("the Workspace does not exist")?
+            .message;
+        let mut quoted = message.split('`');
+        let Some(arguments) = quoted.find_map(|text| text.strip_prefix("kubectl ashlar state adopt ")) else {
+            return Ok(Some(format!("the message has no command: {message}")));
+        };
+        let mut command = self.environment.testbed.plugin_command(&self.name);
+        command
+            .args(["state", "adopt"])
+            .args(arguments.split_whitespace());
+        Ok(process::output(&mut command)
+            .err()
+            .map(|error| format!("{error:#}")))
+    }
+
+    fn delete_namespace(&self) -> Reply {
+        match self.api.delete(&self.namespace()) {
+            Err(error) if has_status(&error, 403) || has_status(&error, 422) => Ok(Some(error.to_string())),
+            result => result.map(|()| None),
+        }
+    }
+
+    fn create_namespace(&self) -> Reply {
+        let (start, mut next_update) = (Instant::now(), Duration::ZERO);
+        loop {
+            let namespace = match self.api.get(&self.namespace()) {
+                Err(error) if has_status(&error, 404) => break,
+                result => result?,
+            };
+            if start.elapsed() > NAMESPACE_TIMEOUT {
+                return Ok(Some(namespace["status"]["conditions"].to_string()));
+            }
+            if start.elapsed() >= next_update {
+                let annotations = json!({"example.test/waited": start.elapsed().as_secs().to_string()});
+                match self.api.patch(
+                    &self.namespace(),
+                    &json!({"metadata": {"annotations": annotations}}),
+                ) {
+                    Err(error) if has_status(&error, 404) => break,
+                    result => result?,
+                }
+                // An update during the controller's attempt makes its write of the conditions fail, so slow attempts need longer gaps.
+                next_update = start.elapsed() * 2 + NAMESPACE_UPDATE_INTERVAL;
+            }
+            sleep(NAMESPACE_POLL);
+        }
+        self.environment.testbed.create_namespace(&self.name)?;
+        Ok(None)
+    }
+
+    fn namespace(&self) -> String {
+        format!("/api/v1/namespaces/{}", self.name)
+    }
+
+    fn unique_name(&self) -> String {
+        format!("step-{:03}", self.history.steps.len())
+    }
+}

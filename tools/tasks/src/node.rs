@@ -1,0 +1,189 @@
+//! `cargo xtask node`: runs a command against a one-node cluster that holds the operator images and has no route out.
+//!
+//! The task starts itself again in new network, mount and PID namespaces. When that process ends, for any reason, the kernel
+//! removes every process, mount and interface. Only cgroups and files remain; they are removed before and after each run.
+
+mod cgroup;
+mod daemon;
+mod images;
+mod isolation;
+mod kubelet;
+mod lifecycle;
+
+use std::ffi::OsString;
+use std::path::{Path, PathBuf};
+use std::process::Command;
+use std::{env, fs};
+
+use anyhow::{Context, Result, bail, ensure};
+use ashlar_testkit::tools::{self, Group, Tools};
+use ashlar_testkit::{layout, process};
+
+use self::daemon::Daemon;
+use ashlar_testkit::cargo::{self, Profile};
+use crate::shard::Shard;
+use crate::step::{self, Count};
+
+/// Address of the node and gateway of its Pods. Mock servers listen here.
+const ADDRESS: &str = "10.244.0.1";
+/// Directory of the mock provider registry and git server, in the private mount namespace.
+const REGISTRY: &str = "/var/lib/registry";
+const PROVIDERS: [&str; 7] = [
+    "archive",
+    "aws",
+    "external",
+    "kubernetes",
+    "random",
+    "time",
+    "tls",
+];
+const GROUPS: [Group; 6] = [
+    Group::Kube,
+    Group::Node,
+    Group::Helm,
+    Group::Terraform,
+    Group::Hosts,
+    Group::Clouds,
+];
+/// Programs that the node needs, with their Debian packages.
+const PROGRAMS: [(&str, &str); 9] = [
+    ("buildah", "buildah"),
+    ("busybox", "busybox-static"),
+    ("catatonit", "catatonit"),
+    ("containerd", "containerd"),
+    ("/usr/lib/cni/bridge", "containernetworking-plugins"),
+    ("ip", "iproute2"),
+    ("runc", "runc"),
+    ("strip", "binutils"),
+    ("unshare", "util-linux"),
+];
+
+/// Run a command, such as a shell, against an isolated one-node cluster. Needs root.
+#[derive(clap::Args)]
+pub(crate) struct Args {
+    /// The `ashlar` binary for the images localhost/ashlar:default and localhost/ashlar:shell.
+    #[arg(long)]
+    ashlar: PathBuf,
+    /// Set by the task when it starts itself in the new namespaces.
+    #[arg(long, hide = true)]
+    isolated: bool,
+    /// The command. It receives KUBECONFIG, ASHLAR_BIN, ASHLAR_NODE_ADDRESS, ASHLAR_NODE_REGISTRY and tool paths such as ASHLAR_HELM.
+    #[arg(last = true, required = true)]
+    command: Vec<OsString>,
+}
+
+/// Runs the node tests whose names contain `filter`. The long tests run only if it contains `long`.
+pub(crate) fn test(filter: Option<&str>, ashlar: Option<&Path>, shard: Shard) -> Result<Count> {
+    check_prerequisites()?;
+    let ashlar = cargo::ashlar_or_build(ashlar, Profile::Dev)?;
+    let tests = cargo::build("--test node", Profile::Dev)?;
+    let mut command = isolation::child_command();
+    command
+        .arg(cargo::this_program()?)
+        .args(["node", "--ashlar"])
+        .arg(ashlar);
+    command.arg("--").arg(&tests).arg("--test-threads=1").args(filter);
+    if filter.is_some_and(|filter| filter.contains("long")) {
+        command.args(["--ignored", "--nocapture"]);
+    }
+    shard.run(command, Command::new(tests))
+}
+
+/// Runs the node tests if `CI=true`, and reports them as skipped otherwise.
+pub(crate) fn test_in_ci(shard: Shard) -> Result<Count> {
+    if env::var_os("CI").is_none_or(|value| value != "true") {
+        bail!(step::Skipped(
+            "needs root: run `cargo xtask e2e node`, or set CI=true"
+        ));
+    }
+    test(None, None, shard)
+}
+
+/// Fails with a remedy if this machine cannot run a node.
+fn check_prerequisites() -> Result<()> {
+    ensure!(
+        cfg!(target_os = "linux") && rustix::process::geteuid().is_root(),
+        "the node runs containerd and a kubelet: run this task as root on Linux"
+    );
+    let missing = PROGRAMS
+        .iter()
+        .filter(|(program, _)| process::find(program).is_none());
+    let packages: Vec<_> = missing.map(|(_, package)| *package).collect();
+    ensure!(
+        packages.is_empty(),
+        "the node needs more programs: run `apt-get install --no-install-recommends {}`",
+        packages.join(" ")
+    );
+    isolation::check_visible(layout::root())?;
+    isolation::check_visible(&layout::cache()?)
+}
+
+pub(crate) fn run(args: &Args) -> Result<()> {
+    check_prerequisites()?;
+    let tools = tools::build(&GROUPS)?;
+    let directory = layout::cache()?.join("node");
+    let (data, logs) = (directory.join("data"), directory.join("logs"));
+    if args.isolated {
+        isolation::prepare(&data, &logs)?;
+        return run_isolated(args, &tools);
+    }
+
+    // The cgroup's name is global, so the lock is too.
+    let _lock = process::lock(Path::new("/run/ashlar-node.lock"), "node")?;
+    let clean = || cgroup::remove().and_then(|()| process::remove_directory(&data));
+    clean()?;
+    process::remove_directory(&logs)?;
+    let status = isolation::unshare()
+        .arg(cargo::this_program()?)
+        .args(["node", "--isolated", "--ashlar"])
+        .arg(&args.ashlar)
+        .arg("--")
+        .args(&args.command)
+        .status()
+        .context("cannot start setpriv, which is part of util-linux")?;
+    clean()?;
+    ensure!(
+        status.success(),
+        "the node run failed ({status}); logs are in {}",
+        logs.display()
+    );
+    Ok(())
+}
+
+fn run_isolated(args: &Args, tools: &Tools) -> Result<()> {
+    cgroup::create()?;
+    let mut registry = start_registry(tools)?;
+    kubelet::start_containerd()?;
+    images::load(&args.ashlar)?;
+    let cluster = lifecycle::NodeCluster::start(tools)?;
+    registry.wait_until(|| Path::new(REGISTRY).join("ca.crt").exists())?;
+
+    let (program, arguments) = args.command.split_first().context("no command was given")?;
+    let mut command = Command::new(program);
+    let child = tools
+        .set(&mut command)
+        .args(arguments)
+        .env("KUBECONFIG", cluster.kubeconfig())
+        .env("ASHLAR_BIN", &args.ashlar)
+        .env("ASHLAR_NODE_ADDRESS", ADDRESS)
+        .env("ASHLAR_NODE_REGISTRY", REGISTRY)
+        .env("TMPDIR", isolation::TEMPORARY)
+        .env("ASHLAR_NODE_RESET", lifecycle::RESET_FILE)
+        .spawn()
+        .with_context(|| format!("cannot start {}", program.display()))?;
+    let status = cluster.serve(child, tools)?;
+    ensure!(status.success(), "the command failed ({status})");
+    Ok(())
+}
+
+fn start_registry(tools: &Tools) -> Result<Daemon> {
+    fs::create_dir_all(REGISTRY)?;
+    let mirror = tools
+        .path("ASHLAR_CLOUD_MIRROR")?
+        .join("registry.terraform.io/hashicorp");
+    let mut hosts = Command::new(tools.path("ASHLAR_HOSTS")?);
+    hosts
+        .args(["registry", ADDRESS, REGISTRY])
+        .args(PROVIDERS.map(|name| mirror.join(name)));
+    Daemon::start("registry", &mut hosts)
+}

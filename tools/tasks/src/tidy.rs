@@ -1,0 +1,471 @@
+//! `cargo xtask tidy`: structure rules that the compiler and clippy do not check.
+//!
+//! The rules cover crate layering, imports, unused dependencies, uncompiled Rust files, file sizes and
+//! headers, Markdown links and machine-specific paths. Each is a pure function of the files. `tidy.allow` lists
+//! exceptions with their reasons.
+
+mod controller;
+mod cycles;
+mod dependencies;
+mod imports;
+mod links;
+mod uncompiled;
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::fs;
+use std::process::Command;
+
+use anyhow::{Context, Result, bail};
+use ashlar_testkit::{layout, process};
+use serde::Deserialize;
+
+use ashlar_testkit::cargo::cargo;
+
+/// Check crate layering, imports, unused dependencies and files, file sizes and Markdown links.
+#[derive(clap::Args)]
+pub(crate) struct Args {}
+
+/// Lowest first. A crate may depend only on its own layer and those before it.
+const LAYERS: [&str; 5] = ["foundation", "language", "engine", "application", "tools"];
+/// The layers that do no IO of their own.
+const PURE: [&str; 3] = ["foundation", "language", "engine"];
+/// Crates, by name or by the part before a hyphen, that bring IO or a runtime.
+const BARRED: [&str; 5] = ["tokio", "tonic", "kube", "k8s", "reqwest"];
+const PRODUCT: &str = "operator/";
+const MOST_LINES: usize = 700;
+const ALLOW: &str = "tools/xtask/tidy.allow";
+/// Recorded behaviour of another program: what it printed, it printed.
+const RECORDED: &str = "tests/oracle/";
+
+pub(crate) fn run(Args {}: &Args) -> Result<()> {
+    check()
+}
+
+/// Fails with all complaints, one a line.
+pub(crate) fn check() -> Result<()> {
+    let members = members("Cargo.toml")?;
+    let paths = paths()?;
+    let mut files = files(&paths);
+    let mut complaints = layers(&members);
+    complaints.extend(links::check(&files, &paths));
+    complaints.extend(uncompiled::check(&files, &paths, crate_roots(&members, &paths)?)?);
+    files.retain(|path, _| !path.starts_with(RECORDED));
+    complaints.extend(controller::check(&files)?);
+    for member in members
+        .iter()
+        .filter(|member| member.directory.starts_with(PRODUCT))
+    {
+        complaints.extend(cycles::check(&files, &format!("{}/src/", member.directory))?);
+    }
+    complaints.extend(heads(&files));
+    let allowed = allowances(&fs::read_to_string(layout::root().join(ALLOW))?)?;
+    let own_lints = members.iter().filter(|member| !inherits_lints(&member.manifest));
+    let complaint = "its manifest lacks `[lints] workspace = true`";
+    let own_lints = own_lints.map(|member| (member.directory.clone(), complaint.to_owned()));
+    complaints.extend(excepted("lints", own_lints.collect(), &allowed));
+    complaints.extend(excepted("size", sizes(&files), &allowed));
+    complaints.extend(excepted("path", machine_paths(&files), &allowed));
+    complaints.extend(excepted("unused", unused(&members, &files), &allowed));
+    if !complaints.is_empty() {
+        bail!("the tree is not tidy:\n{}", complaints.join("\n"));
+    }
+    Ok(())
+}
+
+/// A member crate.
+struct Member {
+    name: String,
+    /// Relative to the repository root.
+    directory: String,
+    layer: Option<String>,
+    /// Text of its Cargo.toml.
+    manifest: String,
+    dependencies: Vec<Dependency>,
+    /// The root file of each target, relative to the repository root.
+    roots: Vec<String>,
+}
+
+#[derive(Deserialize)]
+struct Dependency {
+    name: String,
+    rename: Option<String>,
+    /// `None` for a normal dependency, else `dev` or `build`.
+    kind: Option<String>,
+}
+
+/// The members of the workspace that a manifest belongs to.
+fn members(manifest: &str) -> Result<Vec<Member>> {
+    #[derive(Deserialize)]
+    struct Metadata {
+        packages: Vec<Package>,
+    }
+    #[derive(Deserialize)]
+    struct Package {
+        name: String,
+        manifest_path: String,
+        metadata: Option<serde_json::Value>,
+        dependencies: Vec<Dependency>,
+        targets: Vec<Target>,
+    }
+    #[derive(Deserialize)]
+    struct Target {
+        src_path: String,
+    }
+    let mut command = cargo("metadata --format-version 1 --no-deps --offline --manifest-path");
+    let text = process::output(command.arg(layout::root().join(manifest)))?;
+    let metadata: Metadata = serde_json::from_str(&text).context("cargo metadata")?;
+    let root = format!("{}/", layout::root().display());
+    let read = |package: Package| -> Result<Member> {
+        let layer = package
+            .metadata
+            .as_ref()
+            .and_then(|data| data.get("layer")?.as_str().map(str::to_string));
+        let manifest = fs::read_to_string(&package.manifest_path)?;
+        Ok(Member {
+            name: package.name,
+            directory: package
+                .manifest_path
+                .trim_start_matches(&root)
+                .trim_end_matches("/Cargo.toml")
+                .to_owned(),
+            layer,
+            manifest,
+            dependencies: package.dependencies,
+            roots: package
+                .targets
+                .iter()
+                .filter_map(|target| links::resolve("", target.src_path.strip_prefix(&root)?))
+                .collect(),
+        })
+    };
+    metadata.packages.into_iter().map(read).collect()
+}
+
+/// The root files of the targets of every manifest, including manifests outside the workspace.
+fn crate_roots(workspace: &[Member], paths: &[String]) -> Result<Vec<String>> {
+    let mut roots: Vec<_> = workspace.iter().flat_map(|member| member.roots.clone()).collect();
+    for path in paths {
+        if let Some(directory) = path.strip_suffix("/Cargo.toml")
+            && workspace.iter().all(|member| member.directory != directory)
+        {
+            roots.extend(members(path)?.into_iter().flat_map(|member| member.roots));
+        }
+    }
+    Ok(roots)
+}
+
+fn layers(members: &[Member]) -> Vec<String> {
+    let rank = |layer: &str| LAYERS.iter().position(|known| *known == layer);
+    let ranks: BTreeMap<&str, usize> = members
+        .iter()
+        .filter_map(|member| Some((member.name.as_str(), rank(member.layer.as_deref()?)?)))
+        .collect();
+    let mut complaints = Vec::new();
+    for member in members {
+        let Some(own) = ranks.get(member.name.as_str()) else {
+            complaints.push(format!(
+                "{}: package.metadata.layer must be one of {}",
+                member.name,
+                LAYERS.join(", ")
+            ));
+            continue;
+        };
+        for dependency in &member.dependencies {
+            let name = &dependency.name;
+            let outer = ranks.get(name.as_str()).is_some_and(|layer| layer > own);
+            if outer && dependency.kind.is_none() {
+                complaints.push(format!(
+                    "{} ({}) depends on {name}, which is in a higher layer",
+                    member.name, LAYERS[*own]
+                ));
+            }
+            let family = name.split('-').next().unwrap_or(name);
+            if PURE.contains(&LAYERS[*own]) && BARRED.contains(&family) {
+                complaints.push(format!(
+                    "{} ({}) must not perform I/O, but depends on {name}",
+                    member.name, LAYERS[*own]
+                ));
+            }
+        }
+    }
+    complaints
+}
+
+fn inherits_lints(manifest: &str) -> bool {
+    let table = manifest
+        .lines()
+        .skip_while(|line| line.trim() != "[lints]")
+        .skip(1);
+    table
+        .take_while(|line| !line.starts_with('['))
+        .any(|line| line.trim() == "workspace = true")
+}
+
+/// Unused dependencies, keyed by `MANIFEST:NAME`.
+fn unused(members: &[Member], files: &BTreeMap<String, String>) -> Found {
+    let mut found = Found::new();
+    let mut declared = BTreeSet::new();
+    for member in members {
+        for dependency in &member.dependencies {
+            let name = dependency.rename.as_ref().unwrap_or(&dependency.name);
+            declared.insert(name.as_str());
+            if !dependencies::is_used(files, &member.directory, name) {
+                found.insert(
+                    format!("{}/Cargo.toml:{name}", member.directory),
+                    format!("the crate does not use this dependency; remove it, or explain it in {ALLOW}"),
+                );
+            }
+        }
+    }
+    for name in
+        dependencies::unused_in_workspace(files.get("Cargo.toml").map_or("", String::as_str), &declared)
+    {
+        found.insert(
+            format!("Cargo.toml:{name}"),
+            "no crate uses this dependency; remove it".to_owned(),
+        );
+    }
+    found
+}
+
+/// The tracked and new files that exist, relative to the repository root.
+fn paths() -> Result<Vec<String>> {
+    let git = process::need("git", "list the files of the tree")?;
+    let mut list = Command::new(git);
+    list.current_dir(layout::root())
+        .args(["ls-files", "-z", "--cached", "--others", "--exclude-standard"]);
+    let paths = process::output(&mut list)?;
+    Ok(paths
+        .split_terminator('\0')
+        .filter(|path| layout::root().join(path).exists())
+        .map(str::to_owned)
+        .collect())
+}
+
+/// The contents of the text files, except recorded test cases.
+fn files(paths: &[String]) -> BTreeMap<String, String> {
+    let read = |path: &String| Some((path.clone(), fs::read_to_string(layout::root().join(path)).ok()?));
+    paths
+        .iter()
+        .filter(|path| !path.starts_with(RECORDED) || path.ends_with(".md"))
+        .filter_map(read)
+        .collect()
+}
+
+/// Whether a Rust file holds only tests.
+fn is_tests(path: &str) -> bool {
+    let mut parts = path.rsplit('/');
+    parts.next() == Some("tests.rs") || parts.any(|folder| folder == "tests")
+}
+
+fn rust(files: &BTreeMap<String, String>) -> impl Iterator<Item = (&String, &String)> {
+    files
+        .iter()
+        .filter(|(path, _)| path.ends_with(".rs") && !is_tests(path))
+}
+
+fn heads(files: &BTreeMap<String, String>) -> Vec<String> {
+    let headless = rust(files).filter(|(_, text)| !text.starts_with("//!"));
+    headless
+        .map(|(path, _)| format!("{path}: start the file with a `//!` comment that states its purpose"))
+        .collect()
+}
+
+/// Complaints by path.
+type Found = BTreeMap<String, String>;
+
+fn sizes(files: &BTreeMap<String, String>) -> Found {
+    let lines = |text: &str| text.lines().take_while(|line| *line != "mod tests {").count();
+    rust(files)
+        .map(|(path, text)| (path, lines(text)))
+        .filter(|(_, lines)| *lines > MOST_LINES)
+        .map(|(path, lines)| {
+            (
+                path.clone(),
+                format!("{lines} lines without tests, {MOST_LINES} are the limit"),
+            )
+        })
+        .collect()
+}
+
+fn machine_paths(files: &BTreeMap<String, String>) -> Found {
+    // Put together here, so that this file does not complain about itself.
+    let folders = ["root", "work", "home"].map(|name| format!("/{name}/"));
+    let mut found = Found::new();
+    for (path, text) in files {
+        for (line, content) in text.lines().enumerate() {
+            for folder in &folders {
+                let absolute = |at: usize| {
+                    let before = content[..at].chars().next_back();
+                    !before.is_some_and(|before| before.is_alphanumeric() || "_-./}*".contains(before))
+                };
+                if content.match_indices(folder.as_str()).any(|(at, _)| absolute(at)) {
+                    found
+                        .entry(path.clone())
+                        .or_insert_with(|| format!("line {} names {folder}", line + 1));
+                }
+            }
+        }
+    }
+    found
+}
+
+/// The exceptions, as rule and path.
+fn allowances(text: &str) -> Result<BTreeSet<(String, String)>> {
+    let lines = text
+        .lines()
+        .filter(|line| !line.trim().is_empty() && !line.starts_with('#'));
+    let read = |line: &str| match line.split_whitespace().collect::<Vec<_>>().as_slice() {
+        [rule @ ("size" | "path" | "unused" | "lints"), path, _reason, ..] => {
+            Ok((rule.to_string(), path.to_string()))
+        }
+        _ => bail!("{ALLOW}: not RULE PATH REASON: {line}"),
+    };
+    lines.map(read).collect()
+}
+
+/// What was found less what is allowed, and what is allowed without need.
+fn excepted(rule: &str, found: Found, allowed: &BTreeSet<(String, String)>) -> Vec<String> {
+    let is_allowed = |path: &String| allowed.contains(&(rule.to_string(), path.clone()));
+    let needless = allowed
+        .iter()
+        .filter(|(of, path)| of == rule && !found.contains_key(path));
+    let needless = needless.map(|(_, path)| format!("{ALLOW}: {rule} {path} is not needed"));
+    let left = found.iter().filter(|(path, _)| !is_allowed(path));
+    left.map(|(path, what)| format!("{path}: {what}"))
+        .chain(needless)
+        .collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_tree_is_tidy() {
+        if let Err(error) = check() {
+            panic!("{error:#}");
+        }
+    }
+
+    fn tree(files: &[(&str, String)]) -> BTreeMap<String, String> {
+        files
+            .iter()
+            .map(|(path, text)| (path.to_string(), text.clone()))
+            .collect()
+    }
+
+    #[test]
+    fn no_crate_depends_outward_and_pure_ones_name_no_runtime() {
+        let member = |name: &str, layer: &str, dependencies: &[(&str, Option<&str>)]| Member {
+            name: name.into(),
+            layer: Some(layer.into()),
+            manifest: String::new(),
+            directory: String::new(),
+            roots: Vec::new(),
+            dependencies: dependencies
+                .iter()
+                .map(|(name, kind)| Dependency {
+                    name: name.to_string(),
+                    rename: None,
+                    kind: kind.map(str::to_string),
+                })
+                .collect(),
+        };
+        let members = [
+            member("value", "foundation", &[("plan", None), ("indexmap", None)]),
+            member(
+                "plan",
+                "engine",
+                &[("value", None), ("testkit", Some("dev")), ("tokio-util", None)],
+            ),
+            member("store", "application", &[("plan", None), ("kube", None)]),
+            member("testkit", "tools", &[]),
+            member("lost", "middle", &[]),
+        ];
+        assert_eq!(
+            layers(&members),
+            [
+                "value (foundation) depends on plan, which is in a higher layer",
+                "plan (engine) must not perform I/O, but depends on tokio-util",
+                "lost: package.metadata.layer must be one of foundation, language, engine, application, tools",
+            ]
+        );
+    }
+
+    #[test]
+    fn lints_are_inherited_in_their_own_table() {
+        assert!(inherits_lints(
+            "[package]\nname = \"a\"\n\n[lints]\nworkspace = true\n"
+        ));
+        assert!(!inherits_lints("[lints]\n[dependencies]\nworkspace = true\n"));
+        assert!(!inherits_lints("[package]\nedition.workspace = true\n"));
+    }
+
+    #[test]
+    fn files_are_small_and_open_with_their_purpose() {
+        let long = |before: usize, after: usize| {
+            format!(
+                "//! x\n{}#[cfg(test)]\nmod tests {{\n{}}}\n",
+                "\n".repeat(before),
+                "\n".repeat(after)
+            )
+        };
+        let files = tree(&[
+            ("a/long.rs", long(700, 0)),
+            ("a/tested.rs", long(600, 300)),
+            ("a/tests.rs", "\n".repeat(900)),
+            ("a/tests/case.rs", "\n".repeat(900)),
+            ("a/bare.rs", "fn f() {}\n".into()),
+            ("a/words.txt", "\n".repeat(900)),
+        ]);
+        assert_eq!(sizes(&files).into_keys().collect::<Vec<_>>(), ["a/long.rs"]);
+        let complaints = heads(&files);
+        assert!(
+            complaints.len() == 1 && complaints[0].starts_with("a/bare.rs: "),
+            "{complaints:?}"
+        );
+    }
+
+    #[test]
+    fn folders_of_a_machine_are_found_and_names_in_longer_paths_are_not() {
+        let check = |text: &str| !machine_paths(&tree(&[("f", text.to_string())])).is_empty();
+        let folder = |name: &str| format!("/{name}/");
+        for text in [
+            format!("cd {}x", folder("work")),
+            format!("\"{}.cache\"", folder("root")),
+        ] {
+            assert!(check(&text), "{text}");
+        }
+        for text in [
+            format!("${{path.root}}{}", folder("work")),
+            format!("a{}b", folder("home")),
+            "/root".into(),
+        ] {
+            assert!(!check(&text), "{text}");
+        }
+    }
+
+    #[test]
+    fn an_exception_has_a_reason_and_a_need() {
+        let allowed = allowances("# comment\n\nsize a.rs a table of all functions\n").unwrap();
+        let found = |paths: &[&str]| {
+            paths
+                .iter()
+                .map(|path| (path.to_string(), "800 lines".into()))
+                .collect()
+        };
+        assert_eq!(
+            excepted("size", found(&["a.rs", "b.rs"]), &allowed),
+            ["b.rs: 800 lines"]
+        );
+        assert_eq!(
+            excepted("size", found(&[]), &allowed),
+            [format!("{ALLOW}: size a.rs is not needed")]
+        );
+        assert!(excepted("path", found(&[]), &allowed).is_empty());
+        for line in ["size a.rs", "length a.rs because"] {
+            assert!(allowances(line).is_err(), "{line}");
+        }
+    }
+}

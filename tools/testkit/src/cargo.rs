@@ -1,0 +1,91 @@
+//! Runs Cargo in the repository.
+
+use std::path::{Path, PathBuf};
+use std::process::Command;
+use std::time::Duration;
+
+use anyhow::{Context, Result, ensure};
+use serde_json::Value;
+
+use crate::{layout, process};
+
+/// Cargo resolves features from the selected packages. Commands that all use this selection, and filter by target
+/// instead, share one build of each dependency.
+pub const WORKSPACE: &str = "--workspace --all-features";
+/// A cold release build takes about half an hour on two cores.
+pub const BUILD_TIMEOUT: Duration = Duration::from_secs(2 * 3600);
+
+/// A Cargo command with the arguments in `line`, in the root of the repository.
+pub fn cargo(line: &str) -> Command {
+    let mut command = Command::new(std::env::var_os("CARGO").unwrap_or_else(|| "cargo".into()));
+    command.current_dir(layout::root()).args(line.split_whitespace());
+    remove_package_variables(&mut command);
+    command
+}
+
+/// Removes the variables with which Cargo describes the running program. The build script of `ring` reads them, so a
+/// build that inherits them would recompile every crate that depends on it.
+pub fn remove_package_variables(command: &mut Command) {
+    for (name, _) in std::env::vars_os() {
+        let name = name.to_string_lossy();
+        if name.starts_with("CARGO_PKG_") || name.starts_with("CARGO_MANIFEST_") {
+            command.env_remove(&*name);
+        }
+    }
+}
+
+/// The path of this program. `current_exe` names a deleted file once a workspace build has replaced the binary.
+pub fn this_program() -> Result<PathBuf> {
+    let name = std::env::args_os().next();
+    Ok(std::path::absolute(
+        name.context("this process has no program name")?,
+    )?)
+}
+
+/// A Cargo profile.
+#[derive(Clone, Copy, clap::ValueEnum)]
+pub enum Profile {
+    /// Unoptimized, for the quickstart and the tests.
+    Dev,
+    /// Optimized, with symbols, for benchmarks.
+    Optimized,
+    /// Optimized, without symbols, for releases.
+    Release,
+}
+
+/// Resolves the value of an `--ashlar` option, a path or a name on PATH. Builds the binary if there is no value.
+pub fn ashlar_or_build(prebuilt: Option<&Path>, profile: Profile) -> Result<PathBuf> {
+    let Some(program) = prebuilt else {
+        return build("ashlar", profile);
+    };
+    let name = program
+        .to_str()
+        .filter(|name| !program.is_file() && !name.contains('/'));
+    let program = name.and_then(process::find).unwrap_or_else(|| program.to_owned());
+    ensure!(
+        program.is_file(),
+        "--ashlar {}: no such file; omit the option to build the binary",
+        program.display()
+    );
+    Ok(std::path::absolute(program)?)
+}
+
+/// Builds the binary `name` and returns its path.
+pub fn build(name: &str, profile: Profile) -> Result<PathBuf> {
+    let options = match profile {
+        // Selecting a test target enables the features of dev-dependencies, so the build is shared with the tests.
+        Profile::Dev => &format!("{WORKSPACE} --test launcher"),
+        Profile::Optimized => "--workspace --profile optimized",
+        // The selection of `cargo install`: development tools must not add features to a release.
+        Profile::Release => "--package ashlar-cli --locked --release",
+    };
+    let (line, label) = (format!("build {options} --bin {name}"), format!("build {name}"));
+    process::logged(&label, &mut cargo(&line), &layout::log(&label)?, BUILD_TIMEOUT)?;
+    // Nothing is compiled now, and the messages contain the path.
+    process::output(cargo(&line).args(["--message-format", "json"]))?
+        .lines()
+        .filter_map(|line| serde_json::from_str::<Value>(line).ok())
+        .filter(|message| message["target"]["name"] == name)
+        .find_map(|message| Some(PathBuf::from(message.get("executable")?.as_str()?)))
+        .with_context(|| format!("cargo did not report the path of {name}"))
+}

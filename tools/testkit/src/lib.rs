@@ -1,0 +1,32 @@
+//! Test infrastructure for the development tasks, the campaigns, the benchmarks and the tests of every crate.
+//!
+//! - [`tools`] installs pinned programs and providers into a cache outside the repository, and [`cargo`] builds Ashlar.
+//! - [`cluster`] runs a Kubernetes control plane on loopback.
+//! - [`release`] installs the chart there and runs the operator with the chart's ServiceAccount.
+//! - [`testbed`] combines them into a cluster-wide installation with several replicas.
+//! - [`job_runner`] runs the Pods of Jobs as local processes.
+//! - [`object_server`] is an S3 endpoint for states and their replicas, and [`receiver`] accepts notifications.
+//! - [`git_hosts`] runs Gitea and stand-ins for GitHub and GitLab.
+//! - [`local_console`] starts the console, and [`browser`] controls Chromium.
+//! - [`layout`] locates the repository, the cache and the logs, and [`process`] runs commands with deadlines.
+//! - [`skip`] reports tests that the machine cannot run.
+//!
+//! This crate depends on no product crate, so it builds even when the product does not. Product crates may use it only
+//! as a dev-dependency.
+#![expect(clippy::print_stderr, reason = "long steps report their progress")]
+
+pub mod browser;
+pub mod cargo;
+pub mod cluster;
+pub mod git_hosts;
+pub mod http;
+pub mod job_runner;
+pub mod layout;
+pub mod local_console;
+pub mod object_server;
+pub mod process;
+pub mod receiver;
+pub mod release;
+pub mod skip;
+pub mod testbed;
+pub mod tools;

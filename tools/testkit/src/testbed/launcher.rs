@@ -1,0 +1,156 @@
+//! Starts replicas that manage one namespace and reach the API server through a proxy.
+
+use std::fs;
+use std::net::SocketAddr;
+use std::path::PathBuf;
+use std::process::Command;
+
+use anyhow::Result;
+use serde_json::{Value, json};
+
+use super::{OPERATOR_NAMESPACE, Replica, Testbed, start_proxy};
+
+const RBAC: &str = "/apis/rbac.authorization.k8s.io/v1/namespaces";
+const METRICS: &str = "ASHLAR_METRICS_ADDRESS";
+const WEBHOOKS: &str = "ASHLAR_WEBHOOK_ADDRESS";
+
+/// Reads the Deployment and requests a token only once, because hundreds of replicas start.
+pub struct Launcher<'a> {
+    testbed: &'a Testbed,
+    template: Command,
+    kubeconfig: Value,
+    /// The chart's Roles and RoleBindings in the operator's namespace, with their resource names.
+    permissions: Vec<(&'static str, Value)>,
+    /// Forwards requests to the API server with their own `Authorization` header.
+    pub upstream: PathBuf,
+}
+
+impl<'a> Launcher<'a> {
+    pub fn new(testbed: &'a Testbed) -> Result<Self> {
+        let directory = testbed.scratch.path.join("shared");
+        fs::create_dir(&directory)?;
+        let template = testbed.release.operator(&testbed.ashlar, &directory)?;
+        let kubeconfig: Value = serde_json::from_slice(&fs::read(directory.join("kubeconfig"))?)?;
+        // kubectl uses this token only for requests without one, and the API server rejects it.
+        let mut anonymous = kubeconfig.clone();
+        anonymous["users"][0]["user"] = json!({"token": "none"});
+        let file = directory.join("anonymous.kubeconfig");
+        fs::write(&file, anonymous.to_string())?;
+        let mut kubectl = Command::new(testbed.cluster.kubectl().get_program());
+        kubectl.arg("--kubeconfig").arg(file);
+        let upstream = start_proxy(&testbed.process_group, kubectl, &directory)?.socket;
+        let mut permissions = Vec::new();
+        for resource in ["roles", "rolebindings"] {
+            let list = testbed
+                .api
+                .get(&format!("{RBAC}/{OPERATOR_NAMESPACE}/{resource}"))?;
+            for mut object in list["items"].as_array().into_iter().flatten().cloned() {
+                object["metadata"] = json!({"name": object["metadata"]["name"]});
+                permissions.push((resource, object));
+            }
+        }
+        Ok(Self {
+            testbed,
+            template,
+            kubeconfig,
+            permissions,
+            upstream,
+        })
+    }
+
+    /// Creates a namespace in which the operator has the same permissions as in its own.
+    pub fn create_namespace(&self, name: &str) -> Result<()> {
+        self.testbed.create_namespace(name)?;
+        for (resource, object) in &self.permissions {
+            self.testbed
+                .api
+                .post(&format!("{RBAC}/{name}/{resource}"), object)?;
+        }
+        Ok(())
+    }
+
+    /// Starts a replica whose key and Leases are also in `namespace`, so that it sees no replica of another one.
+    pub fn start(&self, id: String, namespace: &str, proxy: SocketAddr) -> Result<Replica> {
+        let cluster = json!({"server": format!("http://{proxy}")});
+        self.launch(id, namespace, namespace, cluster, &[])
+    }
+
+    /// Like [`Self::start`], for a relay that passes TLS connections to the API server. The replica serves its
+    /// metrics at `metrics`.
+    pub fn start_with_tls(
+        &self,
+        id: String,
+        namespace: &str,
+        relay: SocketAddr,
+        metrics: SocketAddr,
+    ) -> Result<Replica> {
+        self.start_apart(id, namespace, namespace, relay, metrics)
+    }
+
+    /// Like [`Self::start_with_tls`], with the key, the Leases and the moved states in `operator_namespace`, which
+    /// [`Self::create_namespace`] must have created. `namespace` can then be deleted.
+    pub fn start_apart(
+        &self,
+        id: String,
+        namespace: &str,
+        operator_namespace: &str,
+        relay: SocketAddr,
+        metrics: SocketAddr,
+    ) -> Result<Replica> {
+        let cluster = self.cluster_behind(relay);
+        self.launch(id, namespace, operator_namespace, cluster, &[(METRICS, metrics)])
+    }
+
+    /// Like [`Self::start_with_tls`]. The replica also receives the webhooks of Git hosts at `webhooks`.
+    pub fn start_with_webhooks(
+        &self,
+        id: String,
+        namespace: &str,
+        relay: SocketAddr,
+        metrics: SocketAddr,
+        webhooks: SocketAddr,
+    ) -> Result<Replica> {
+        let addresses = [(METRICS, metrics), (WEBHOOKS, webhooks)];
+        self.launch(id, namespace, namespace, self.cluster_behind(relay), &addresses)
+    }
+
+    fn cluster_behind(&self, relay: SocketAddr) -> Value {
+        let mut cluster = self.kubeconfig["clusters"][0]["cluster"].clone();
+        cluster["server"] = format!("https://{relay}").into();
+        cluster
+    }
+
+    /// `addresses` are those on which the replica listens, by the names of their environment variables.
+    fn launch(
+        &self,
+        id: String,
+        namespace: &str,
+        operator_namespace: &str,
+        cluster: Value,
+        addresses: &[(&str, SocketAddr)],
+    ) -> Result<Replica> {
+        let scratch = &self.testbed.scratch.path;
+        let directory = scratch.join(&id);
+        fs::create_dir(&directory)?;
+        let mut kubeconfig = self.kubeconfig.clone();
+        kubeconfig["clusters"][0]["cluster"] = cluster;
+        fs::write(directory.join("kubeconfig"), kubeconfig.to_string())?;
+        let variables = self.template.get_envs();
+        let mut command = Command::new(self.template.get_program());
+        command
+            .args(self.template.get_args())
+            .env_clear()
+            .envs(variables.filter_map(|(name, value)| Some((name, value?))))
+            .envs(
+                addresses
+                    .iter()
+                    .map(|(name, address)| (name, address.to_string())),
+            )
+            .env("ASHLAR_NAMESPACES", namespace)
+            .env("ASHLAR_OPERATOR_NAMESPACE", operator_namespace)
+            .env("ASHLAR_WORK_DIR", directory.join("w"))
+            .env("KUBECONFIG", directory.join("kubeconfig"));
+        let log = scratch.join(format!("{id}.log"));
+        Replica::start(id, command, log, &self.testbed.process_group)
+    }
+}

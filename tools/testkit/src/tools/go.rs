@@ -1,0 +1,336 @@
+//! Programs written in Go, built from the modules pinned under `tools/` and `tests/providers/`.
+//!
+//! Each module's go.mod has the versions, and Go verifies every download against go.sum. Go itself is a pinned tool.
+
+use std::fs;
+use std::path::{Path, PathBuf};
+use std::process::Command;
+
+use anyhow::{Context, Result};
+
+use super::cache::{self, Key};
+use super::conda;
+use crate::{layout, process};
+
+/// Omits symbols and debug information.
+const LINK_FLAGS: &str = "-s -w";
+
+/// Omits the debug information that the linker would discard.
+const OPTIMIZED: &[&str] = &["-gcflags=all=-dwarf=false"];
+/// For large programs that do little work in tests. The standard library is shared with [`OPTIMIZED`] builds.
+const UNOPTIMIZED: &[&str] = &["-gcflags=all=-N -l -dwarf=false", "-gcflags=std=-dwarf=false"];
+
+/// A Go module and the programs to build from it.
+pub(super) struct Module {
+    /// Name of the cache entry.
+    pub(super) name: &'static str,
+    /// The directory of go.mod, relative to the repository root.
+    pub(super) directory: &'static str,
+    /// Whether the module has its own code.
+    pub(super) sources: Sources,
+    /// Options of `go build`.
+    flags: &'static [&'static str],
+    /// The programs to build.
+    pub(super) programs: &'static [Program],
+    /// Additional files for the entry.
+    pub(super) copies: &'static [Copied],
+}
+
+/// A directory of a pinned module, copied into the entry.
+pub(super) struct Copied {
+    /// The module.
+    pub(super) module: &'static str,
+    /// The directory in the module.
+    pub(super) directory: &'static str,
+    /// The name of the copy.
+    pub(super) name: &'static str,
+}
+
+/// The location of a module's own code.
+#[derive(Clone, Copy)]
+pub(super) enum Sources {
+    /// It has no code, and only pins other modules.
+    Pins,
+    /// The Go files in its directory.
+    Directory,
+}
+
+/// A main package and the destination of its executable.
+pub(super) struct Program {
+    /// Import path, or a path from the module's directory.
+    pub(super) package: &'static str,
+    /// The destination in the entry.
+    pub(super) place: Place,
+}
+
+/// The destination of an executable in its cache entry.
+pub(super) enum Place {
+    /// A file of this name.
+    Plain(&'static str),
+    /// The path in a provider mirror for this address (`HOST/NAMESPACE/TYPE`), once for each version.
+    Mirror(&'static str, &'static [&'static str]),
+}
+
+/// etcd. The version on conda-forge, 3.4, is too old for the API server.
+pub(super) const ETCD: Module = Module {
+    name: "etcd",
+    directory: "tools/etcd",
+    sources: Sources::Pins,
+    flags: OPTIMIZED,
+    programs: &[plain("etcd", "go.etcd.io/etcd/server/v3")],
+    copies: &[],
+};
+
+/// The source-controller of Flux. go.mod replaces one unavailable version of a library with the nearest available one.
+pub(super) const FLUX: Module = Module {
+    name: "flux",
+    directory: "tools/flux",
+    sources: Sources::Pins,
+    flags: UNOPTIMIZED,
+    programs: &[plain("source-controller", "github.com/fluxcd/source-controller")],
+    copies: &[Copied {
+        module: "github.com/fluxcd/source-controller",
+        directory: "config/crd/bases",
+        name: "definitions",
+    }],
+};
+
+/// The kustomize-controller of Flux.
+pub(super) const KUSTOMIZE: Module = Module {
+    name: "kustomize",
+    directory: "tools/kustomize",
+    sources: Sources::Pins,
+    flags: UNOPTIMIZED,
+    programs: &[plain(
+        "kustomize-controller",
+        "github.com/fluxcd/kustomize-controller",
+    )],
+    copies: &[Copied {
+        module: "github.com/fluxcd/kustomize-controller",
+        directory: "config/crd/bases",
+        name: "definitions",
+    }],
+};
+
+/// Evaluates objects as Flux and Argo CD do. Its Kubernetes libraries have the versions of [`FLUX`], so that Go compiles
+/// them once.
+pub(super) const GITOPS: Module = Module {
+    name: "gitops",
+    directory: "tools/gitops",
+    sources: Sources::Directory,
+    flags: UNOPTIMIZED,
+    programs: &[plain("gitops", ".")],
+    copies: &[],
+};
+
+/// An emulator of Google Cloud Storage.
+pub(super) const FAKE_GCS: Module = Module {
+    name: "fake-gcs",
+    directory: "tools/fake-gcs",
+    sources: Sources::Pins,
+    flags: UNOPTIMIZED,
+    programs: &[plain("fake-gcs-server", "github.com/fsouza/fake-gcs-server")],
+    copies: &[],
+};
+
+/// Git, OCI and registry servers.
+pub(super) const HOSTS: Module = Module {
+    name: "hosts",
+    directory: "tools/hosts",
+    sources: Sources::Directory,
+    flags: OPTIMIZED,
+    programs: &[plain("hosts", ".")],
+    copies: &[],
+};
+
+/// Records the requests that an engine sends to a provider.
+pub(super) const RECORDER: Module = Module {
+    name: "recorder",
+    directory: "tools/recorder",
+    sources: Sources::Directory,
+    flags: OPTIMIZED,
+    programs: &[plain("recorder", ".")],
+    copies: &[],
+};
+
+/// Test providers, for behaviour that no published provider has.
+pub(super) const TEST_PROVIDERS: Module = Module {
+    name: "testproviders",
+    directory: "tests/providers",
+    sources: Sources::Directory,
+    flags: OPTIMIZED,
+    programs: &[
+        mirror(
+            "./cmd/terraform-provider-kiln",
+            "forge.test/studio/kiln",
+            &["0.9.0", "1.0.0"],
+        ),
+        mirror(
+            "./cmd/terraform-provider-kilnv5",
+            "forge.test/studio/kilnv5",
+            &["0.9.0", "1.0.0"],
+        ),
+        mirror(
+            "./cmd/terraform-provider-snoop",
+            "forge.test/studio/snoop",
+            &["1.0.0"],
+        ),
+    ],
+    copies: &[],
+};
+
+const fn plain(file: &'static str, package: &'static str) -> Program {
+    Program {
+        package,
+        place: Place::Plain(file),
+    }
+}
+
+const fn mirror(package: &'static str, address: &'static str, versions: &'static [&'static str]) -> Program {
+    Program {
+        package,
+        place: Place::Mirror(address, versions),
+    }
+}
+
+impl Place {
+    /// The paths of the executable, relative to the entry.
+    fn files(&self) -> Vec<PathBuf> {
+        match self {
+            Place::Plain(file) => vec![PathBuf::from(file)],
+            Place::Mirror(address, versions) => {
+                let kind = address.rsplit('/').next().unwrap_or(address);
+                let file = |version| {
+                    format!(
+                        "{address}/{version}/{}/terraform-provider-{kind}_v{version}",
+                        platform()
+                    )
+                };
+                versions
+                    .iter()
+                    .map(|version| PathBuf::from(file(version)))
+                    .collect()
+            }
+        }
+    }
+}
+
+/// The operating system and architecture of this machine, as provider mirrors name them.
+pub(super) fn platform() -> String {
+    let system = if cfg!(target_os = "macos") {
+        "darwin"
+    } else {
+        std::env::consts::OS
+    };
+    let machine = match std::env::consts::ARCH {
+        "x86_64" => "amd64",
+        "aarch64" => "arm64",
+        other => other,
+    };
+    format!("{system}_{machine}")
+}
+
+/// A command that runs a program of the pinned Go toolchain, such as `go` or `gofmt`. Installs Go if necessary.
+pub fn command(program: &str) -> Result<Command> {
+    let root = conda::GO.install()?.join("go");
+    let cache = layout::cache()?.join("go");
+    let mut command = Command::new(root.join("bin").join(program));
+    command
+        .env("GOROOT", root)
+        .env("GOTOOLCHAIN", "local")
+        .env("CGO_ENABLED", "0")
+        .env("GOCACHE", cache.join("build"))
+        .env("GOMODCACHE", cache.join("modules"))
+        // Without -modcacherw, `rm -r` could not remove the cache. With -trimpath, all commands share their packages.
+        .env("GOFLAGS", "-modcacherw -trimpath -buildvcs=false")
+        // Trades memory for the compiler's CPU time.
+        .env("GOGC", "400");
+    Ok(command)
+}
+
+/// Builds a module if necessary, and returns its cache entry.
+pub(super) fn build(module: &Module) -> Result<PathBuf> {
+    let directory = layout::root().join(module.directory);
+    let mut recipe = format!("{} {LINK_FLAGS} {:?}", platform(), module.flags);
+    for program in module.programs {
+        for file in program.place.files() {
+            recipe += &format!("\n{} {}", program.package, file.display());
+        }
+    }
+    for Copied { module, directory, name } in module.copies {
+        recipe += &format!("\n{module} {directory} {name}");
+    }
+    let mut key = Key::new(&recipe);
+    match module.sources {
+        Sources::Pins => {
+            key.file(&directory.join("go.mod"))?;
+            key.file(&directory.join("go.sum"))?;
+        }
+        Sources::Directory => key.go_tree(&directory)?,
+    }
+    cache::entry(module.name, &key.finish(), |draft| {
+        module
+            .programs
+            .iter()
+            .try_for_each(|program| compile(module, program, &directory, draft))?;
+        module
+            .copies
+            .iter()
+            .try_for_each(|copied| copy(copied, &directory, draft))
+    })
+}
+
+/// Copies files from a module that Go has downloaded.
+fn copy(copied: &Copied, directory: &Path, draft: &Path) -> Result<()> {
+    let mut command = command("go")?;
+    command
+        .current_dir(directory)
+        .args(["list", "-m", "-f", "{{.Dir}}", copied.module]);
+    let unpacked = process::output(&mut command)?;
+    let target = draft.join(copied.name);
+    fs::create_dir(&target)?;
+    for file in cache::sorted(&Path::new(unpacked.trim()).join(copied.directory))? {
+        let name = file.file_name().unwrap_or_default();
+        fs::copy(&file, target.join(name)).with_context(|| format!("cannot copy {}", file.display()))?;
+    }
+    Ok(())
+}
+
+fn compile(module: &Module, program: &Program, directory: &Path, draft: &Path) -> Result<()> {
+    let files = program.place.files();
+    let [first, rest @ ..] = files.as_slice() else {
+        return Ok(());
+    };
+    let target = draft.join(first);
+    let mut command = command("go")?;
+    command.current_dir(directory).args(["build", "-v", "-ldflags", LINK_FLAGS, "-o"]);
+    command.arg(&target).args(module.flags).arg(program.package);
+    cache::run_installer(module.name, &mut command)?;
+    rest.iter()
+        .try_for_each(|file| link_file(&target, &draft.join(file)))
+}
+
+/// Creates a hard link to `file`, with its parent directories.
+pub(super) fn link_file(file: &Path, name: &Path) -> Result<()> {
+    if let Some(directory) = name.parent() {
+        fs::create_dir_all(directory)?;
+    }
+    fs::hard_link(file, name).with_context(|| format!("cannot link {} to {}", file.display(), name.display()))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_provider_has_one_mirror_path_for_each_version() {
+        let files = Place::Mirror("forge.test/studio/kiln", &["0.9.0", "1.0.0"]).files();
+        let expected = ["0.9.0", "1.0.0"].map(|version| {
+            PathBuf::from(format!(
+                "forge.test/studio/kiln/{version}/{}/terraform-provider-kiln_v{version}",
+                platform()
+            ))
+        });
+        assert_eq!(files, expected);
+    }
+}

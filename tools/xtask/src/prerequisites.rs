@@ -1,0 +1,67 @@
+//! The programs that the quickstart and the tests need, but do not install.
+
+use std::process::Command;
+
+struct Prerequisite {
+    program: &'static str,
+    /// The oldest major and minor version that works.
+    minimum: (u32, u32),
+    remedy: &'static str,
+}
+
+const COMPILER: Prerequisite = Prerequisite {
+    program: "cc",
+    minimum: (0, 0),
+    remedy: "install a C compiler (Debian: apt-get install gcc libc6-dev)",
+};
+const PYTHON: Prerequisite = Prerequisite {
+    program: "python3",
+    minimum: (3, 10),
+    remedy: "install Python 3.10 or newer (Debian: apt-get install python3)",
+};
+const GIT: Prerequisite = Prerequisite {
+    program: "git",
+    minimum: (2, 38),
+    remedy: "install Git 2.38 or newer (Debian: apt-get install git)",
+};
+
+/// Fails with a line for each prerequisite of `task` that is missing or too old. Other tasks report a program when they
+/// need it.
+pub(crate) fn check(task: &str) -> Result<(), String> {
+    let required: &[Prerequisite] = match task {
+        "quickstart" => &[COMPILER, PYTHON],
+        "test" => &[COMPILER, PYTHON, GIT],
+        _ => &[],
+    };
+    let problems = Vec::from_iter(required.iter().filter_map(Prerequisite::problem));
+    if problems.is_empty() {
+        return Ok(());
+    }
+    Err(format!(
+        "`cargo xtask {task}` cannot run on this machine:\n{}",
+        problems.join("\n")
+    ))
+}
+
+impl Prerequisite {
+    fn problem(&self) -> Option<String> {
+        let problem = match Command::new(self.program).arg("--version").output() {
+            Ok(output) if output.status.success() => {
+                let (major, minor) = version(&String::from_utf8_lossy(&output.stdout))
+                    .filter(|found| *found < self.minimum)?;
+                format!("has version {major}.{minor}")
+            }
+            Ok(output) => format!("does not work ({})", output.status),
+            Err(_) => "is not on PATH".to_owned(),
+        };
+        Some(format!("  `{}` {problem}: {}", self.program, self.remedy))
+    }
+}
+
+/// The major and minor version in the output of `--version`.
+fn version(text: &str) -> Option<(u32, u32)> {
+    text.split_whitespace().find_map(|word| {
+        let mut numbers = word.split('.').map(str::parse);
+        Some((numbers.next()?.ok()?, numbers.next()?.ok()?))
+    })
+}
