@@ -1,4 +1,4 @@
-//! The approval gate as a user meets it: the plan stands in the status, only its whole digest lets it pass, and only once.
+//! Approvals: the status shows the plan, and only the plan's full digest approves it, for one apply.
 
 use anyhow::Result;
 use ashlar_e2e::{Bench, Namespace, Operator, condition, reason};
@@ -45,14 +45,14 @@ fn secret(password: &str) -> String {
 }
 
 #[test]
-fn only_the_whole_digest_of_the_plan_lets_it_pass() -> Result<()> {
+fn only_the_full_digest_approves_a_plan() -> Result<()> {
     let bench = Bench::open()?;
     let namespace = Namespace::new(&bench, "approval")?;
     let operator = Operator::start(&namespace, &[])?;
     namespace.apply(WORKSPACE)?;
 
-    // The Secret is missing, and named; it is gone on with as soon as it appears.
-    let workspace = namespace.wait("demo", "the missing Secret is named", |workspace| {
+    // The status names the missing Secret. Reconciliation resumes when it is created.
+    let workspace = namespace.wait("demo", "the missing Secret is reported", |workspace| {
         (reason(workspace, "Ready").as_deref() == Some("InputMissing")).then(|| workspace.clone())
     })?;
     assert!(
@@ -72,10 +72,10 @@ fn only_the_whole_digest_of_the_plan_lets_it_pass() -> Result<()> {
     assert_eq!(addresses, ["terraform_data.hidden", "terraform_data.words"]);
     assert_eq!(workspace["status"]["approval"]["state"], "Pending");
 
-    // Another digest is refused; one that is no whole digest does not even reach the object.
+    // The operator rejects a wrong digest. The API server rejects a truncated one.
     let wrong = format!("sha256:{}", "0".repeat(64));
     namespace.approve("demo", &wrong)?;
-    namespace.wait("demo", "the wrong digest is refused", |workspace| {
+    namespace.wait("demo", "the wrong digest is rejected", |workspace| {
         (workspace["status"]["approval"] == json!({"state": "Refused", "refused": wrong})).then_some(())
     })?;
     assert_eq!(
@@ -84,11 +84,11 @@ fn only_the_whole_digest_of_the_plan_lets_it_pass() -> Result<()> {
     );
     assert!(namespace.approve("demo", &digest[..20]).is_err());
 
-    // A changed value voids the plan, whatever was approved.
+    // A changed value invalidates the plan, so its digest no longer approves anything.
     namespace.apply(&secret("hunter23"))?;
     let fresh = namespace.pending("demo", &digest)?;
     namespace.approve("demo", &digest)?;
-    namespace.wait("demo", "the old digest is refused", |workspace| {
+    namespace.wait("demo", "the old digest is rejected", |workspace| {
         (workspace["status"]["approval"]["refused"] == digest.as_str()).then_some(())
     })?;
 
@@ -118,22 +118,22 @@ fn only_the_whole_digest_of_the_plan_lets_it_pass() -> Result<()> {
         "{events}"
     );
 
-    // The approval is spent: the next change needs one of its own.
+    // The approval is consumed, so the next change needs a new one.
     namespace.apply(&secret("hunter24"))?;
     namespace.pending("demo", &fresh)?;
 
-    // Under Retain the object goes at once, and the state stays.
+    // With `Retain`, the Workspace is deleted immediately and the state remains.
     namespace.kubectl(&["delete", "workspaces.ashlar.dev", "demo", "--wait=false"])?;
     namespace.wait_gone("demo")?;
     assert!(namespace.get("secret", "tfstate-default-demo")?.is_some());
     assert!(operator.stop()?.success());
     let leases = namespace.kubectl(&["get", "leases", "-o", "jsonpath={.items[*].spec.holderIdentity}"])?;
-    assert_eq!(leases.trim(), "", "locks and presence are given back");
+    assert_eq!(leases.trim(), "", "the operator must release all Leases");
     Ok(())
 }
 
 #[test]
-fn an_approval_is_spent_when_its_apply_begins() -> Result<()> {
+fn an_approval_is_consumed_when_its_apply_starts() -> Result<()> {
     let bench = Bench::open()?;
     let namespace = Namespace::new(&bench, "spent")?;
     let _operator = Operator::start(&namespace, &[])?;
@@ -148,32 +148,32 @@ resource "kiln_pot" "only" {
     namespace.wait_for(kiln::NAME, "Ready", "True")?;
     assert_eq!(namespace.world.pots()?, ["pot-only-1"]);
 
-    // The very same change is wanted again, while the old approval still stands in the object. Twice: only then is all else of two
-    // plans the same, as the first of all missed no object.
-    let mut spent = first;
-    for made in 1..=2 {
-        namespace.world.break_pot(&format!("pot-only-{made}"))?;
-        namespace.request(kiln::NAME, &format!("again-{made}"))?;
-        let next = namespace.pending(kiln::NAME, &spent)?;
+    // The same change is planned again while the old approval is still in the spec. This takes two rounds: the first plan
+    // had no missing object, so only the second and third plans have identical contents.
+    let mut consumed = first;
+    for created in 1..=2 {
+        namespace.world.break_pot(&format!("pot-only-{created}"))?;
+        namespace.request(kiln::NAME, &format!("again-{created}"))?;
+        let next = namespace.pending(kiln::NAME, &consumed)?;
         let workspace = namespace.workspace(kiln::NAME)?;
-        assert_eq!(workspace["spec"]["approval"]["approvedPlan"], spent.as_str());
+        assert_eq!(workspace["spec"]["approval"]["approvedPlan"], consumed.as_str());
         assert_eq!(
             workspace["status"]["plan"]["summary"]["text"],
             "+1 ~0 -0, 1 not found"
         );
         assert_eq!(condition(&workspace, "Ready").as_deref(), Some("False"));
-        assert_eq!(namespace.world.count("start", "create", "only")?, made);
+        assert_eq!(namespace.world.count("start", "create", "only")?, created);
 
         namespace.approve(kiln::NAME, &next)?;
         namespace.wait_for(kiln::NAME, "Ready", "True")?;
-        assert_eq!(namespace.world.pots()?, [format!("pot-only-{}", made + 1)]);
-        spent = next;
+        assert_eq!(namespace.world.pots()?, [format!("pot-only-{}", created + 1)]);
+        consumed = next;
     }
     Ok(())
 }
 
 #[test]
-fn under_auto_nobody_is_asked() -> Result<()> {
+fn auto_policy_applies_without_approval() -> Result<()> {
     let bench = Bench::open()?;
     let namespace = Namespace::new(&bench, "auto")?;
     let _operator = Operator::start(&namespace, &[])?;
@@ -189,12 +189,12 @@ output "revision" {
   value = kiln_pot.only.revision
 }
 "#;
-    let sized = |size: &str| {
+    let set_size = |size: &str| {
         namespace.apply(&format!(
             "apiVersion: v1\nkind: ConfigMap\nmetadata: {{name: sizes}}\ndata: {{size: \"{size}\"}}\n"
         ))
     };
-    sized("1")?;
+    set_size("1")?;
     let spec = json!({
         "approval": {"policy": "Auto"},
         "variablesFrom": [{"kind": "ConfigMap", "name": "sizes"}],
@@ -203,8 +203,8 @@ output "revision" {
     let workspace = namespace.wait_for(kiln::NAME, "Ready", "True")?;
     assert_eq!(workspace["status"]["approval"]["state"], "NotRequired");
 
-    // A changed input is planned and applied as soon as it is seen.
-    sized("2")?;
+    // A changed input is planned and applied immediately.
+    set_size("2")?;
     namespace.wait(kiln::NAME, "the pot is updated", |workspace| {
         (workspace["status"]["outputs"][0]["value"] == "2").then_some(())
     })?;

@@ -1,4 +1,4 @@
-//! Bad input gets a clear error in the conditions; nothing is made, and mending it is enough to go on.
+//! Invalid input causes a clear error in the conditions and creates nothing. Reconciliation resumes when it is fixed.
 
 use anyhow::Result;
 use ashlar_e2e::{Bench, Namespace, Operator, condition};
@@ -19,7 +19,7 @@ fn workspace(name: &str, module: &str) -> String {
 }
 
 #[test]
-fn each_fault_is_told_where_it_is() -> Result<()> {
+fn configuration_errors_are_reported_in_the_status() -> Result<()> {
     let bench = Bench::open()?;
     let namespace = Namespace::new(&bench, "bad")?;
     let _operator = Operator::start(&namespace, &[])?;
@@ -67,7 +67,7 @@ fn each_fault_is_told_where_it_is() -> Result<()> {
     }
     for (name, _, part) in &cases {
         let workspace = namespace.wait_for(name, "Ready", "False")?;
-        // A provider may be put into a mirror meanwhile; the others can only be mended in the workspace.
+        // A missing provider is retried, because it can be added to a mirror. The other errors require an edit.
         let (stalled, retried) = if *name == "provider" {
             (None, Some("True"))
         } else {
@@ -94,7 +94,7 @@ fn each_fault_is_told_where_it_is() -> Result<()> {
 }
 
 #[test]
-fn a_damaged_or_locked_state_is_left_alone() -> Result<()> {
+fn a_corrupt_or_locked_state_is_not_modified() -> Result<()> {
     let bench = Bench::open()?;
     let namespace = Namespace::new(&bench, "state")?;
     let damaged = "apiVersion: v1\nkind: Secret\nmetadata: {name: tfstate-default-damaged}\nstringData: {tfstate: nonsense}\n";
@@ -117,7 +117,7 @@ fn a_damaged_or_locked_state_is_left_alone() -> Result<()> {
     namespace.apply(&workspace("damaged", module))?;
     namespace.apply(&workspace("locked", module))?;
 
-    let workspace = namespace.wait("locked", "the lock's holder is named", |workspace| {
+    let workspace = namespace.wait("locked", "the lock holder is reported", |workspace| {
         workspace["status"]
             .to_string()
             .contains("ada@laptop")
@@ -135,7 +135,7 @@ fn a_damaged_or_locked_state_is_left_alone() -> Result<()> {
         "{workspace:#}"
     );
     assert!(namespace.get("secret", "tfstate-default-locked")?.is_none());
-    let workspace = namespace.wait("damaged", "the damage is told", |workspace| {
+    let workspace = namespace.wait("damaged", "the corrupt state is reported", |workspace| {
         workspace["status"]
             .to_string()
             .contains("tfstate-default-damaged")
@@ -146,27 +146,27 @@ fn a_damaged_or_locked_state_is_left_alone() -> Result<()> {
         Some("False"),
         "{workspace:#}"
     );
-    let left = namespace.kubectl(&[
+    let stored = namespace.kubectl(&[
         "get",
         "secret",
         "tfstate-default-damaged",
         "-o",
         "jsonpath={.data.tfstate}",
     ])?;
-    assert_eq!(left, "bm9uc2Vuc2U=");
+    assert_eq!(stored, "bm9uc2Vuc2U=");
 
-    // The lock is given back: it is gone on with.
+    // Reconciliation resumes when the lock is released.
     namespace.kubectl(&["delete", "lease", "lock-tfstate-default-locked"])?;
     namespace.wait_for("locked", "Ready", "True")?;
     Ok(())
 }
 
 #[test]
-fn two_workspaces_cannot_have_one_state() -> Result<()> {
+fn two_workspaces_cannot_own_the_same_state() -> Result<()> {
     let bench = Bench::open()?;
     let namespace = Namespace::new(&bench, "shared")?;
     let _operator = Operator::start(&namespace, &[])?;
-    let sharing = |name: &str, input: &str| {
+    let apply_with_shared_state = |name: &str, input: &str| {
         let mut manifest: serde_json::Value = serde_json::from_str(&workspace(
             name,
             &format!("resource \"terraform_data\" \"{input}\" {{}}\n"),
@@ -174,9 +174,9 @@ fn two_workspaces_cannot_have_one_state() -> Result<()> {
         manifest["spec"]["state"] = json!({"secretSuffix": "one"});
         namespace.apply(&manifest.to_string())
     };
-    sharing("first", "a")?;
+    apply_with_shared_state("first", "a")?;
     namespace.wait_for("first", "Ready", "True")?;
-    sharing("second", "b")?;
+    apply_with_shared_state("second", "b")?;
     let workspace = namespace.wait_for("second", "Ready", "False")?;
     assert!(
         workspace["status"]
@@ -185,18 +185,18 @@ fn two_workspaces_cannot_have_one_state() -> Result<()> {
         "{workspace:#}"
     );
 
-    // Whatever the second one is to destroy when it goes, that is not among it.
+    // Deleting the second Workspace with `Destroy` must not destroy the resources of the first.
     namespace.patch("second", &json!({"spec": {"deletionPolicy": "Destroy"}}))?;
     namespace.kubectl(&["delete", "workspaces.ashlar.dev", "second"])?;
     namespace.request("first", "look")?;
-    namespace.wait("first", "nothing was taken from it", |workspace| {
+    namespace.wait("first", "a new plan finds the resource unchanged", |workspace| {
         let status = &workspace["status"];
-        let looked = status["lastHandledReconcileAt"] == "look" && status["plan"]["standing"] == "Empty";
-        (looked && status["state"]["resourceCount"] == 1).then_some(())
+        let is_replanned = status["lastHandledReconcileAt"] == "look" && status["plan"]["standing"] == "Empty";
+        (is_replanned && status["state"]["resourceCount"] == 1).then_some(())
     })?;
 
-    // Once the first is gone, which keeps its state, another one takes the state over.
-    sharing("third", "b")?;
+    // Deleting the first Workspace retains its state, which another Workspace then adopts.
+    apply_with_shared_state("third", "b")?;
     namespace.wait_for("third", "Ready", "False")?;
     namespace.kubectl(&["delete", "workspaces.ashlar.dev", "first"])?;
     let workspace = namespace.wait_for("third", "Ready", "True")?;
@@ -205,13 +205,13 @@ fn two_workspaces_cannot_have_one_state() -> Result<()> {
 }
 
 #[test]
-fn a_state_that_is_gone_is_not_taken_for_none() -> Result<()> {
+fn a_missing_state_is_not_treated_as_empty() -> Result<()> {
     let bench = Bench::open()?;
     let namespace = Namespace::new(&bench, "lost")?;
     let _operator = Operator::start(&namespace, &[])?;
     namespace.apply(&workspace("kept", "resource \"terraform_data\" \"a\" {}\n"))?;
-    let made = namespace.wait_for("kept", "Ready", "True")?;
-    let lineage = made["status"]["state"]["lineage"].clone();
+    let applied = namespace.wait_for("kept", "Ready", "True")?;
+    let lineage = applied["status"]["state"]["lineage"].clone();
     namespace.kubectl(&["delete", "secret", "tfstate-default-kept"])?;
     namespace.request("kept", "look")?;
     let workspace = namespace.wait_for("kept", "Ready", "False")?;
@@ -223,7 +223,7 @@ fn a_state_that_is_gone_is_not_taken_for_none() -> Result<()> {
     );
     assert!(namespace.get("secret", "tfstate-default-kept")?.is_none());
 
-    // A person says that the objects are gone as well.
+    // The user confirms that the resources no longer exist either.
     namespace.patch(
         "kept",
         &json!({"metadata": {"annotations": {"ashlar.dev/state-lost": lineage}}}),

@@ -1,5 +1,5 @@
-//! An operator that is killed in the middle of an apply: the next one takes the lock over, tells what is not known, and
-//! makes nothing a second time on its own.
+//! Crashes and shutdowns during an apply. After a crash, the next operator takes over the lock and reports the uncertain
+//! changes. It never repeats them automatically.
 
 use std::time::{Duration, Instant};
 
@@ -24,11 +24,11 @@ resource "kiln_pot" "after" {
 "#;
 
 /// Waits until the provider has been asked to create the slow pot.
-fn wait_begun(namespace: &Namespace) -> Result<()> {
-    let end = Instant::now() + Duration::from_secs(120);
+fn wait_for_slow_create(namespace: &Namespace) -> Result<()> {
+    let deadline = Instant::now() + Duration::from_secs(120);
     while namespace.world.count("start", "create", "slow")? == 0 {
-        if Instant::now() > end {
-            bail!("the slow pot was never begun");
+        if Instant::now() > deadline {
+            bail!("timed out waiting until the provider starts to create kiln_pot.slow");
         }
         std::thread::sleep(Duration::from_millis(50));
     }
@@ -36,7 +36,7 @@ fn wait_begun(namespace: &Namespace) -> Result<()> {
 }
 
 #[test]
-fn a_killed_operators_run_is_taken_over_and_nothing_is_made_twice() -> Result<()> {
+fn a_killed_operators_run_is_recovered_without_duplicates() -> Result<()> {
     let bench = Bench::open()?;
     let namespace = Namespace::new(&bench, "crash")?;
     let world = &namespace.world;
@@ -51,9 +51,9 @@ fn a_killed_operators_run_is_taken_over_and_nothing_is_made_twice() -> Result<()
         })
     };
     namespace.apply(&kiln::workspace(&namespace, MODULE, spec("30000")))?;
-    wait_begun(&namespace)?;
+    wait_for_slow_create(&namespace)?;
     operator.kill()?;
-    // The call got through to the remote system, though nobody heard its answer.
+    // The remote system created the object, but the operator never received the response.
     world.put_pot(
         "pot-slow-0",
         &json!({"id": "pot-slow-0", "type": "kiln_pot", "name": "slow", "attributes": {}}),
@@ -63,7 +63,7 @@ fn a_killed_operators_run_is_taken_over_and_nothing_is_made_twice() -> Result<()
         .local_addr()?
         .to_string();
     let _second = Operator::start(&namespace, &["--metrics-address", &address])?;
-    let workspace = namespace.wait(kiln::NAME, "the uncertain change is told", |workspace| {
+    let workspace = namespace.wait(kiln::NAME, "the uncertain change is reported", |workspace| {
         (reason(workspace, "Ready").as_deref() == Some("UncertainChanges")).then(|| workspace.clone())
     })?;
     let uncertain = json!([{"address": "kiln_pot.slow", "action": "create"}]);
@@ -81,13 +81,13 @@ fn a_killed_operators_run_is_taken_over_and_nothing_is_made_twice() -> Result<()
             .kubectl(&["events", "--types=Warning"])?
             .contains("The previous apply was lost")
     );
-    // What the first operator had made is in the state, and its provider died with it.
+    // The state contains the resource that the first operator created. The provider exited with that operator.
     assert_eq!(workspace["status"]["state"]["resourceCount"], 1);
     assert_eq!(world.count("finish", "create", "slow")?, 0);
     assert_eq!(world.count("start", "create", "")?, 2);
     assert_eq!(world.pots()?, ["pot-base-1", "pot-slow-0"]);
 
-    // A person removes what nobody knew of, and says so; then it is gone on with.
+    // The user deletes the untracked object and acknowledges the uncertain change. Reconciliation resumes.
     world.break_pot("pot-slow-0")?;
     namespace.apply(&kiln::workspace(&namespace, MODULE, spec("0")))?;
     namespace.patch(
@@ -101,13 +101,13 @@ fn a_killed_operators_run_is_taken_over_and_nothing_is_made_twice() -> Result<()
     let lease = ["get", "lease", "lock-tfstate-default-pots", "-o", transitions];
     assert!(
         namespace.kubectl(&lease)?.parse::<u64>()? > 2,
-        "each taking is counted"
+        "leaseTransitions must count every acquisition"
     );
     Ok(())
 }
 
 #[test]
-fn a_workspace_that_goes_after_a_crash_leaves_all_that_is_known() -> Result<()> {
+fn deleting_a_workspace_after_a_crash_retains_its_state_and_uncertain_changes() -> Result<()> {
     let bench = Bench::open()?;
     let namespace = Namespace::new(&bench, "left")?;
     let world = &namespace.world;
@@ -123,9 +123,9 @@ fn a_workspace_that_goes_after_a_crash_leaves_all_that_is_known() -> Result<()> 
         })
     };
     namespace.apply(&kiln::workspace(&namespace, MODULE, spec("30000")))?;
-    wait_begun(&namespace)?;
+    wait_for_slow_create(&namespace)?;
     operator.kill()?;
-    // Whatever belongs to the workspace goes before it.
+    // Foreground deletion removes the Workspace's dependents before the Workspace.
     let delete = [
         "delete",
         "workspaces.ashlar.dev",
@@ -137,7 +137,7 @@ fn a_workspace_that_goes_after_a_crash_leaves_all_that_is_known() -> Result<()> 
     let _second = Operator::start(&namespace, &[])?;
     namespace.wait_gone(kiln::NAME)?;
 
-    // A person sees on the state what is not known.
+    // An annotation on the state Secret lists the uncertain changes.
     let note = "jsonpath={.metadata.annotations.ashlar\\.dev/uncertain-changes}";
     let note = namespace.kubectl(&["get", "secret", "tfstate-default-pots", "-o", note])?;
     assert_eq!(note, "kiln_pot.slow (create)");
@@ -147,9 +147,9 @@ fn a_workspace_that_goes_after_a_crash_leaves_all_that_is_known() -> Result<()> 
             .kubectl(&["get", "secret", "tfstate-default-pots", "-o", state])?
             .is_empty()
     );
-    // So does whoever takes the state over.
+    // A Workspace that adopts the state reports them too.
     namespace.apply(&kiln::workspace(&namespace, MODULE, spec("0")))?;
-    let workspace = namespace.wait(kiln::NAME, "the uncertain change is told again", |workspace| {
+    let workspace = namespace.wait(kiln::NAME, "the uncertain change is reported again", |workspace| {
         (reason(workspace, "Ready").as_deref() == Some("UncertainChanges")).then(|| workspace.clone())
     })?;
     let uncertain = json!([{"address": "kiln_pot.slow", "action": "create"}]);
@@ -160,7 +160,7 @@ fn a_workspace_that_goes_after_a_crash_leaves_all_that_is_known() -> Result<()> 
 }
 
 #[test]
-fn an_operator_that_is_asked_to_end_finishes_what_runs() -> Result<()> {
+fn a_graceful_shutdown_finishes_running_provider_calls() -> Result<()> {
     let bench = Bench::open()?;
     let namespace = Namespace::new(&bench, "term")?;
     let world = &namespace.world;
@@ -173,15 +173,15 @@ fn an_operator_that_is_asked_to_end_finishes_what_runs() -> Result<()> {
         ],
     });
     namespace.apply(&kiln::workspace(&namespace, MODULE, spec))?;
-    wait_begun(&namespace)?;
+    wait_for_slow_create(&namespace)?;
     assert!(operator.stop()?.success());
-    // The call that ran was waited for and its result kept; nothing more was begun.
+    // The operator waited for the running call and saved its result. It started no further call.
     let workspace = namespace.workspace(kiln::NAME)?;
     assert_eq!(workspace["status"]["state"]["resourceCount"], 2);
     assert_eq!(workspace["status"]["run"], serde_json::Value::Null);
     assert_eq!(world.pots()?, ["pot-base-1", "pot-slow-1"]);
     let holders = namespace.kubectl(&["get", "leases", "-o", "jsonpath={.items[*].spec.holderIdentity}"])?;
-    assert_eq!(holders.trim(), "", "lock and presence are given back");
+    assert_eq!(holders.trim(), "", "the operator must release all Leases");
 
     let _second = Operator::start(&namespace, &[])?;
     namespace.wait_for(kiln::NAME, "Ready", "True")?;
@@ -190,7 +190,7 @@ fn an_operator_that_is_asked_to_end_finishes_what_runs() -> Result<()> {
 }
 
 #[test]
-fn a_shutdown_uses_the_pods_grace_period_and_reports_each_result_at_once() -> Result<()> {
+fn a_shutdown_uses_the_pods_grace_period_and_reports_each_result_immediately() -> Result<()> {
     let namespace = Namespace::new(&Bench::open()?, "grace")?;
     // Outside a shutdown, this would kill providers after a second.
     let operator = Operator::start(&namespace, &["--provider-grace=1", "--allow-local-exec"])?;

@@ -1,4 +1,4 @@
-//! A module that no single plan can make comes about in rounds, each through the gate.
+//! Deferred changes: a module that needs several plans is applied in rounds, and each round follows the approval policy.
 
 use anyhow::Result;
 use ashlar_e2e::{Bench, Namespace, Operator, condition, reason};
@@ -37,7 +37,7 @@ fn each_round_waits_for_its_own_approval() -> Result<()> {
         ("+1 ~0 -0", json!(null)),
     ];
     let mut digest = String::new();
-    for (made, (text, deferred)) in rounds.into_iter().enumerate() {
+    for (created, (text, deferred)) in rounds.into_iter().enumerate() {
         digest = namespace.pending(kiln::NAME, &digest)?;
         let status = &namespace.workspace(kiln::NAME)?["status"];
         assert_eq!(status["plan"]["summary"]["text"], text);
@@ -46,18 +46,19 @@ fn each_round_waits_for_its_own_approval() -> Result<()> {
             status["conditions"].to_string().contains("are deferred"),
             !deferred.is_null()
         );
-        assert_eq!(namespace.world.pots()?.len(), made);
+        assert_eq!(namespace.world.pots()?.len(), created);
         namespace.approve(kiln::NAME, &digest)?;
     }
     namespace.wait_for(kiln::NAME, "Ready", "True")?;
     assert_eq!(namespace.world.count("start", "create", "")?, 3);
-    // No process that applied a round has planned the next: three applies, the plans' two, and the one that deferred.
+    // A process that applied a round never plans the next. The count covers three applies, two planning processes, and the
+    // process that deferred.
     assert!(namespace.world.count("start", "configure", "")? >= 6);
     Ok(())
 }
 
 #[test]
-fn what_stays_deferred_is_not_ready_and_can_be_destroyed() -> Result<()> {
+fn a_workspace_with_deferred_changes_is_not_ready_and_can_be_destroyed() -> Result<()> {
     let bench = Bench::open()?;
     let namespace = Namespace::new(&bench, "deferred")?;
     let _operator = Operator::start(&namespace, &[])?;
@@ -65,10 +66,10 @@ fn what_stays_deferred_is_not_ready_and_can_be_destroyed() -> Result<()> {
     let spec =
         json!({"plan": {"allowDeferral": true}, "approval": {"policy": "Auto"}, "deletionPolicy": "Destroy"});
     namespace.apply(&kiln::workspace(&namespace, &module, spec))?;
-    let waiting = namespace.wait(kiln::NAME, "all but the gate is made", |workspace| {
-        let rests = workspace["status"]["plan"]["standing"] == "Empty"
+    let waiting = namespace.wait(kiln::NAME, "all resources except kiln_gate.g are created", |workspace| {
+        let is_idle = workspace["status"]["plan"]["standing"] == "Empty"
             && reason(workspace, "Ready").as_deref() == Some("ChangesDeferred");
-        rests.then(|| workspace.clone())
+        is_idle.then(|| workspace.clone())
     })?;
     assert_eq!(condition(&waiting, "Ready").as_deref(), Some("False"));
     assert_eq!(

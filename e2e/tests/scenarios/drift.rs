@@ -6,7 +6,7 @@ use serde_json::{Value, json};
 
 use crate::{kiln, team::Team};
 
-/// Creates or updates a Workspace. `NAME` in the module stands for its name.
+/// Creates or updates a Workspace. `NAME` in the module is replaced with its name.
 fn write(namespace: &Namespace, name: &str, module: &str, spec: Value) -> Result<()> {
     let mut workspace: Value =
         serde_json::from_str(&kiln::workspace(namespace, &module.replace("NAME", name), spec))?;

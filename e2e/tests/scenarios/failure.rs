@@ -1,4 +1,4 @@
-//! A provider fails in the middle of an apply: what was made is kept and told, and the next run goes on from there.
+//! Provider failures during an apply. Completed changes are saved and reported, and the next run applies the rest.
 
 use anyhow::Result;
 use ashlar_e2e::{Bench, Namespace, Operator, condition, reason};
@@ -24,7 +24,7 @@ resource "kiln_pot" "apart" {
 "#;
 
 #[test]
-fn what_was_made_before_a_failure_is_kept_and_the_next_run_heals() -> Result<()> {
+fn a_failed_apply_saves_its_progress_and_is_retried() -> Result<()> {
     let bench = Bench::open()?;
     let namespace = Namespace::new(&bench, "failure")?;
     let _operator = Operator::start(&namespace, &[])?;
@@ -47,7 +47,7 @@ fn what_was_made_before_a_failure_is_kept_and_the_next_run_heals() -> Result<()>
     assert_eq!(status["state"]["resourceCount"], 2);
     assert_eq!(world.pots()?, ["pot-apart-1", "pot-base-1"]);
 
-    // Nobody touches the object: the operator tries again by itself.
+    // The operator retries without an edit to the Workspace.
     world.faults(&json!([]))?;
     let workspace = namespace.wait_for(kiln::NAME, "Ready", "True")?;
     assert_eq!(workspace["status"]["plan"]["summary"]["text"], "+2 ~0 -0");
@@ -60,7 +60,7 @@ fn what_was_made_before_a_failure_is_kept_and_the_next_run_heals() -> Result<()>
 }
 
 #[test]
-fn a_provider_that_dies_in_a_call_leaves_an_uncertain_change() -> Result<()> {
+fn a_provider_crash_during_a_call_leaves_an_uncertain_change() -> Result<()> {
     let bench = Bench::open()?;
     let namespace = Namespace::new(&bench, "died")?;
     let _operator = Operator::start(&namespace, &[])?;
@@ -68,13 +68,13 @@ fn a_provider_that_dies_in_a_call_leaves_an_uncertain_change() -> Result<()> {
     world.faults(&json!([{"op": "create", "type": "kiln_pot", "key": "brittle", "crash": true}]))?;
     let spec = json!({"approval": {"policy": "Auto"}});
     namespace.apply(&kiln::workspace(&namespace, MODULE, spec))?;
-    let workspace = namespace.wait(kiln::NAME, "the change is told to be uncertain", |workspace| {
-        let told = workspace["status"]["run"]["uncertain"][0]["address"] == "kiln_pot.brittle";
-        (told && condition(workspace, "Reconciling").is_none()).then(|| workspace.clone())
+    let workspace = namespace.wait(kiln::NAME, "the uncertain change is reported", |workspace| {
+        let is_reported = workspace["status"]["run"]["uncertain"][0]["address"] == "kiln_pot.brittle";
+        (is_reported && condition(workspace, "Reconciling").is_none()).then(|| workspace.clone())
     })?;
     assert_eq!(workspace["status"]["run"]["uncertain"][0]["action"], "create");
     world.faults(&json!([]))?;
-    // A person has looked: there is no such pot.
+    // The user has verified that the pot does not exist.
     namespace.patch(
         kiln::NAME,
         &json!({"metadata": {"annotations": {"ashlar.dev/settled": "kiln_pot.brittle"}}}),
@@ -86,7 +86,7 @@ fn a_provider_that_dies_in_a_call_leaves_an_uncertain_change() -> Result<()> {
 }
 
 #[test]
-fn a_provider_that_never_ends_is_killed_and_what_others_did_is_kept() -> Result<()> {
+fn a_hanging_provider_is_killed_and_other_changes_are_saved() -> Result<()> {
     let bench = Bench::open()?;
     let namespace = Namespace::new(&bench, "hangs")?;
     let _operator = Operator::start(&namespace, &["--provider-grace", "2"])?;
@@ -119,7 +119,7 @@ resource "terraform_data" "after" {
     namespace.apply(&manifest.to_string())?;
     let workspace = namespace.wait(
         "hangs",
-        "the hanging change is told to be uncertain",
+        "the hanging change is reported as uncertain",
         |workspace| {
             (reason(workspace, "Ready").as_deref() == Some("UncertainChanges")).then(|| workspace.clone())
         },
@@ -131,7 +131,7 @@ resource "terraform_data" "after" {
         let events = namespace.kubectl(&["get", "events", "--field-selector=type=Warning"])?;
         Ok(events.contains("exceeded spec.timeout (10s)") && events.contains("UncertainChanges"))
     })?;
-    // It goes with what is uncertain noted, and does not wait for anyone.
+    // Uncertain changes are recorded and do not block the deletion.
     namespace.kubectl(&["delete", "workspaces.ashlar.dev", "hangs", "--timeout=60s"])?;
     Ok(())
 }

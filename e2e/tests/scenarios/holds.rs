@@ -256,7 +256,7 @@ fn another_account_does_not_recreate_everything() -> Result<()> {
         ("NoChanges".to_owned(), 0)
     );
 
-    // With the same inputs, missing objects are ordinary drift, even beside a commit.
+    // With the same inputs, missing objects are ordinary drift, even if there is also a new commit.
     for id in ["pot-a-1", "pot-b-1"] {
         app.namespace().world.break_pot(id)?;
     }

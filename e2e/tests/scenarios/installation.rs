@@ -1,4 +1,4 @@
-//! Providers come from where the chart's values say, with the credentials of the chart's Secret.
+//! Providers are installed from the sources in the chart's values, with the credentials in the chart's Secret.
 
 use std::{fs, io, path::Path};
 
@@ -42,20 +42,20 @@ pub(crate) fn write_mirror(bench: &Bench, mirror: &Path) -> Result<()> {
 }
 
 #[test]
-fn a_private_mirror_serves_once_the_secret_has_its_token() -> Result<()> {
+fn a_private_mirror_works_once_the_secret_has_a_valid_token() -> Result<()> {
     let bench = Bench::open()?;
     let hosts = Hosts::start(&bench)?;
     write_mirror(&bench, &hosts.path("mirror"))?;
     let host = hosts.address("modules");
     hosts.write("module-token", "right-token")?;
-    // No kubelet runs here: a folder stands for the mounted Secret.
-    let give = |token: &str| {
+    // There is no kubelet, so a directory simulates the mounted Secret.
+    let write_token = |token: &str| {
         hosts.write(
             "secret/terraformrc",
             &format!("credentials \"{host}\" {{ token = \"{token}\" }}\n"),
         )
     };
-    give("a-wrong-token")?;
+    write_token("a-wrong-token")?;
     hosts.write("secret/ca.crt", &hosts.text("ca.crt")?)?;
     let values = [
         "providerMirrors=null".to_owned(),
@@ -70,13 +70,13 @@ fn a_private_mirror_serves_once_the_secret_has_its_token() -> Result<()> {
         module,
         json!({"approval": {"policy": "Auto"}}),
     ))?;
-    let refused = namespace.wait_for(kiln::NAME, "Planned", "False")?["status"].to_string();
+    let status = namespace.wait_for(kiln::NAME, "Planned", "False")?["status"].to_string();
     assert!(
-        refused.contains(host) && !refused.contains("wrong-token"),
-        "{refused}"
+        status.contains(host) && !status.contains("wrong-token"),
+        "{status}"
     );
 
-    give("right-token")?;
+    write_token("right-token")?;
     namespace.wait_for(kiln::NAME, "Ready", "True")?;
     assert_eq!(namespace.world.pots()?.len(), 1);
     assert!(!fs::read_to_string(operator.log())?.contains("right-token"));

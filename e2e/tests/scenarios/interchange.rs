@@ -1,4 +1,4 @@
-//! The state is Terraform's own: real Terraform takes it over, and Ashlar takes over from real Terraform.
+//! State compatibility: Terraform can use a state that Ashlar wrote, and vice versa.
 
 use anyhow::Result;
 use ashlar_e2e::{Bench, Namespace, Operator, reason};
@@ -59,39 +59,39 @@ fn workspace(suffix: &str) -> String {
 }
 
 #[test]
-fn terraform_takes_over_what_ashlar_made() -> Result<()> {
+fn terraform_uses_a_state_that_ashlar_wrote() -> Result<()> {
     let bench = Bench::open()?;
     let namespace = Namespace::new(&bench, "handover")?;
     let operator = Operator::start(&namespace, &[])?;
     namespace.apply(&workspace("ours"))?;
     let digest = namespace.pending("ours", "")?;
     namespace.approve("ours", &digest)?;
-    let made = namespace.wait_for("ours", "Ready", "True")?;
+    let applied = namespace.wait_for("ours", "Ready", "True")?;
     assert!(operator.stop()?.success());
 
     let terraform = Terraform::new(&namespace, "ours", MODULE)?;
-    // 2 would mean changes.
+    // If the plan had changes, Terraform would exit with code 2.
     let plan = terraform.run(&["plan", "-detailed-exitcode"])?;
     assert!(plan.contains("No changes."), "{plan}");
     let outputs: Value = serde_json::from_str(&terraform.run(&["output", "-json"])?)?;
-    let told = made["status"]["outputs"].as_array().into_iter().flatten();
-    let told = told
+    let reported = applied["status"]["outputs"].as_array().into_iter().flatten();
+    let reported = reported
         .filter(|output| output["name"] == "rooms")
         .find_map(|output| output["value"].as_str());
-    assert_eq!(outputs["rooms"]["value"].to_string(), told.unwrap_or_default());
+    assert_eq!(outputs["rooms"]["value"].to_string(), reported.unwrap_or_default());
     assert_eq!(outputs["doors"]["sensitive"], true);
-    // It changes what it finds, and Ashlar goes on from there.
+    // Terraform modifies the state, and Ashlar continues from the new version.
     terraform.run(&["apply", "-auto-approve", "-replace=random_pet.room[\"hall\"]"])?;
     let _operator = Operator::start(&namespace, &[])?;
-    namespace.wait("ours", "the changed state is planned anew", |workspace| {
+    namespace.wait("ours", "a plan of the modified state has no changes", |workspace| {
         let serial = workspace["status"]["state"]["serial"].as_i64();
-        let later = serial > made["status"]["state"]["serial"].as_i64();
-        (later && reason(workspace, "Ready").as_deref() == Some("NoChanges")).then_some(())
+        let is_newer = serial > applied["status"]["state"]["serial"].as_i64();
+        (is_newer && reason(workspace, "Ready").as_deref() == Some("NoChanges")).then_some(())
     })
 }
 
 #[test]
-fn ashlar_takes_over_what_terraform_made() -> Result<()> {
+fn ashlar_adopts_a_state_that_terraform_wrote() -> Result<()> {
     let bench = Bench::open()?;
     let namespace = Namespace::new(&bench, "takeover")?;
     let terraform = Terraform::new(&namespace, "theirs", MODULE)?;
@@ -105,18 +105,18 @@ fn ashlar_takes_over_what_terraform_made() -> Result<()> {
     assert_eq!(reason(&workspace, "Ready").as_deref(), Some("NoChanges"));
     assert_eq!(workspace["status"]["plan"]["summary"]["text"], "+0 ~0 -0");
     assert_eq!(workspace["status"]["state"]["resourceCount"], 7);
-    let told = workspace["status"]["outputs"].as_array().into_iter().flatten();
-    let told = told
+    let reported = workspace["status"]["outputs"].as_array().into_iter().flatten();
+    let reported = reported
         .filter(|output| output["name"] == "rooms")
         .find_map(|output| output["value"].as_str());
-    assert_eq!(outputs["rooms"]["value"].to_string(), told.unwrap_or_default());
-    // A look does not write: the state is as Terraform left it, to the byte.
+    assert_eq!(outputs["rooms"]["value"].to_string(), reported.unwrap_or_default());
+    // A plan does not write the state: it is byte-identical to the one that Terraform wrote.
     let data = |state: &Option<Value>| state.as_ref().map(|state| state["data"].clone());
     assert_eq!(
         data(&namespace.get("secret", "tfstate-default-theirs")?),
         data(&state)
     );
-    // And Terraform can go on, as if nothing had been. The operator briefly locks the state to end the hold of the adoption.
+    // Terraform can still use the state. The operator briefly locks it to end the hold of the adoption.
     let plan = terraform.run(&["plan", "-detailed-exitcode", "-lock-timeout=60s"])?;
     assert!(plan.contains("No changes."), "{plan}");
     Ok(())

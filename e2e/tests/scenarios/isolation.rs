@@ -1,4 +1,4 @@
-//! What a module and its providers can reach of the operator: nothing but their own.
+//! Modules and providers can access their own files, but not the operator's files or environment.
 
 use anyhow::{Context, Result};
 use ashlar_e2e::{Bench, Namespace, Operator, condition};
@@ -17,22 +17,22 @@ fn workspace(name: &str, module: &str) -> String {
     .to_string()
 }
 
-/// What its conditions say once it has failed.
-fn failed(namespace: &Namespace, name: &str) -> Result<String> {
+/// Waits until the Workspace has failed, and returns its status as JSON.
+fn wait_for_failure(namespace: &Namespace, name: &str) -> Result<String> {
     let workspace = namespace.wait_for(name, "Ready", "False")?;
     Ok(workspace["status"].to_string())
 }
 
 #[test]
-fn a_module_reaches_nothing_of_the_operator() -> Result<()> {
+fn a_module_cannot_access_the_operators_files_or_environment() -> Result<()> {
     let bench = Bench::open()?;
     let namespace = Namespace::new(&bench, "isolation")?;
     let operator = Operator::start(&namespace, &[])?;
     let (token, work) = (operator.token(), operator.work());
     let secret = std::fs::read_to_string(&token)?;
-    let token = token.to_str().context("the path is no text")?;
+    let token = token.to_str().context("the path is not valid UTF-8")?;
 
-    // Functions stay in the module's own files, however the way out is written.
+    // Functions cannot read outside the module's files, regardless of the form of the path.
     for (name, path) in [
         ("absolute", token.to_owned()),
         ("dots", format!("${{path.module}}/../../../../../../..{token}")),
@@ -40,15 +40,15 @@ fn a_module_reaches_nothing_of_the_operator() -> Result<()> {
     ] {
         let module = format!("output \"it\" {{\n  value = file(\"{path}\")\n}}\n");
         namespace.apply(&workspace(name, &module))?;
-        let told = failed(&namespace, name)?;
+        let status = wait_for_failure(&namespace, name)?;
         assert!(
-            told.contains("main.tf") && !told.contains(secret.trim()),
-            "{name}: {told}"
+            status.contains("main.tf") && !status.contains(secret.trim()),
+            "{name}: {status}"
         );
         assert_eq!(
             condition(&namespace.workspace(name)?, "Stalled").as_deref(),
             Some("True"),
-            "{told}"
+            "{status}"
         );
     }
     namespace.apply(&workspace(
@@ -58,14 +58,14 @@ fn a_module_reaches_nothing_of_the_operator() -> Result<()> {
     let own = namespace.wait_for("own", "Ready", "True")?;
     assert_eq!(own["status"]["outputs"][0]["value"], "\"mine\"");
 
-    // A real provider is fenced in, reading and writing.
+    // The sandbox restricts the reads and writes of a real provider.
     let local = "terraform {\n  required_providers {\n    local = { source = \"hashicorp/local\" }\n  }\n}\n";
     let read = format!("{local}data \"local_file\" \"it\" {{\n  filename = \"{token}\"\n}}\n");
     namespace.apply(&workspace("reads", &read))?;
-    let told = failed(&namespace, "reads")?;
+    let status = wait_for_failure(&namespace, "reads")?;
     assert!(
-        told.contains("permission denied") && !told.contains(secret.trim()),
-        "{told}"
+        status.contains("permission denied") && !status.contains(secret.trim()),
+        "{status}"
     );
     let target = work.join("planted");
     let write = format!(
@@ -73,10 +73,10 @@ fn a_module_reaches_nothing_of_the_operator() -> Result<()> {
         target.display()
     );
     namespace.apply(&workspace("writes", &write))?;
-    let told = failed(&namespace, "writes")?;
-    assert!(told.contains("permission denied") && !target.exists(), "{told}");
+    let status = wait_for_failure(&namespace, "writes")?;
+    assert!(status.contains("permission denied") && !target.exists(), "{status}");
 
-    // A hostile provider looks for more.
+    // A malicious provider tries other sensitive paths.
     let places = json!({
         "token": token,
         "kubeconfig": operator.token().with_file_name("kubeconfig"),
@@ -126,7 +126,7 @@ output "environment" {{
             .filter(|output| output["name"] == name)
             .find_map(|output| output["value"].as_str());
         Ok(serde_json::from_str(
-            found.with_context(|| format!("there is no output {name}"))?,
+            found.with_context(|| format!("output {name} not found"))?,
         )?)
     };
     assert_eq!(output("seen")?, json!([]));

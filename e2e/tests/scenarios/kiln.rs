@@ -3,7 +3,7 @@
 use ashlar_e2e::Namespace;
 use serde_json::{Value, json};
 
-/// What such a workspace is called.
+/// The name of the Workspace that [`workspace`] returns.
 pub(crate) const NAME: &str = "pots";
 
 pub(crate) const PROVIDERS: &str = r#"
@@ -14,21 +14,21 @@ terraform {
 }
 "#;
 
-/// A manifest of a workspace with this module, and further fields of its spec.
+/// Returns the manifest of a Workspace with this module. The fields of `spec` override the defaults.
 pub(crate) fn workspace(namespace: &Namespace, module: &str, spec: Value) -> String {
-    let mut whole = json!({
+    let mut merged = json!({
         "source": {"inline": {"files": {"main.tf": format!("{PROVIDERS}{module}")}}},
         "env": [{"name": "KILN_DIR", "value": namespace.world.path()}],
         "retryInterval": "2s",
     });
-    if let (Some(whole), Value::Object(spec)) = (whole.as_object_mut(), spec) {
-        whole.extend(spec);
+    if let (Some(merged), Value::Object(spec)) = (merged.as_object_mut(), spec) {
+        merged.extend(spec);
     }
     json!({
         "apiVersion": "ashlar.dev/v1alpha1",
         "kind": "Workspace",
         "metadata": {"name": NAME},
-        "spec": whole,
+        "spec": merged,
     })
     .to_string()
 }

@@ -1,4 +1,4 @@
-//! Objects are updated, replaced and destroyed; a workspace that goes takes its objects along through the same gate.
+//! Updating, replacing and destroying resources. The destroy plan of a deleted Workspace follows the same approval policy.
 
 use anyhow::Result;
 use ashlar_e2e::{Bench, Namespace, Operator, condition, reason};
@@ -29,7 +29,7 @@ resource "kiln_pot" "lid" {
 }
 "#;
 
-fn with(namespace: &Namespace, size: i64, clay: &str, lids: &[&str], spec: &Value) -> String {
+fn kiln_manifest(namespace: &Namespace, size: i64, clay: &str, lids: &[&str], spec: &Value) -> String {
     let mut spec = spec.clone();
     spec["variables"] = json!([
         {"name": "size", "value": size},
@@ -39,8 +39,8 @@ fn with(namespace: &Namespace, size: i64, clay: &str, lids: &[&str], spec: &Valu
     kiln::workspace(namespace, MODULE, spec)
 }
 
-/// Applies the manifest and waits until its plan, which must be like this in short, was applied.
-fn settle(namespace: &Namespace, manifest: &str, changes: &str) -> Result<Value> {
+/// Applies the manifest, waits until its plan is applied, and asserts that the plan's summary is `changes`.
+fn apply_and_wait(namespace: &Namespace, manifest: &str, changes: &str) -> Result<Value> {
     namespace.apply(manifest)?;
     let generation = namespace.workspace(kiln::NAME)?["metadata"]["generation"].clone();
     let workspace = namespace.wait(kiln::NAME, &format!("{changes} is applied"), |workspace| {
@@ -54,30 +54,30 @@ fn settle(namespace: &Namespace, manifest: &str, changes: &str) -> Result<Value>
 }
 
 #[test]
-fn objects_are_updated_replaced_and_destroyed_with_their_workspace() -> Result<()> {
+fn resources_are_updated_replaced_and_destroyed_with_their_workspace() -> Result<()> {
     let bench = Bench::open()?;
     let namespace = Namespace::new(&bench, "lifecycle")?;
     let _operator = Operator::start(&namespace, &[])?;
     let world = &namespace.world;
     let spec = json!({"approval": {"policy": "Auto"}, "deletionPolicy": "Destroy"});
 
-    settle(
+    apply_and_wait(
         &namespace,
-        &with(&namespace, 1, "red", &["a", "b"], &spec),
+        &kiln_manifest(&namespace, 1, "red", &["a", "b"], &spec),
         "+3 ~0 -0",
     )?;
     assert_eq!(world.pots()?, ["pot-a-1", "pot-b-1", "pot-base-1"]);
-    settle(
+    apply_and_wait(
         &namespace,
-        &with(&namespace, 2, "red", &["a", "b"], &spec),
+        &kiln_manifest(&namespace, 2, "red", &["a", "b"], &spec),
         "+0 ~1 -0",
     )?;
     assert_eq!(world.pot("pot-base-1")?["attributes"]["size"], 2);
 
-    // A replaced pot gets another id, which its lids show; one lid is not wanted any more.
-    let workspace = settle(
+    // The replacement has a new ID, which updates one lid. The other lid is removed from the configuration.
+    let workspace = apply_and_wait(
         &namespace,
-        &with(&namespace, 2, "white", &["a"], &spec),
+        &kiln_manifest(&namespace, 2, "white", &["a"], &spec),
         "+1 ~1 -2",
     )?;
     assert_eq!(workspace["status"]["plan"]["summary"]["replaces"], 1);
@@ -87,7 +87,7 @@ fn objects_are_updated_replaced_and_destroyed_with_their_workspace() -> Result<(
     namespace.kubectl(&["delete", "workspaces.ashlar.dev", kiln::NAME, "--wait=false"])?;
     namespace.wait_gone(kiln::NAME)?;
     assert_eq!(world.pots()?, Vec::<String>::new());
-    // Nothing is left behind, in the cluster either.
+    // The state Secret and its Lease are deleted too.
     for (kind, name) in [
         ("secret", "tfstate-default-pots"),
         ("lease", "lock-tfstate-default-pots"),
@@ -98,19 +98,19 @@ fn objects_are_updated_replaced_and_destroyed_with_their_workspace() -> Result<(
 }
 
 #[test]
-fn what_is_gone_already_leaves_the_state_once_somebody_says_so() -> Result<()> {
+fn a_destroy_needs_approval_to_remove_missing_resources_from_the_state() -> Result<()> {
     let bench = Bench::open()?;
     let namespace = Namespace::new(&bench, "gone")?;
     let _operator = Operator::start(&namespace, &[])?;
     let spec = json!({"approval": {"policy": "Manual"}, "deletionPolicy": "Destroy"});
-    namespace.apply(&with(&namespace, 1, "red", &[], &spec))?;
-    let made = namespace.pending(kiln::NAME, "")?;
-    namespace.approve(kiln::NAME, &made)?;
+    namespace.apply(&kiln_manifest(&namespace, 1, "red", &[], &spec))?;
+    let create_digest = namespace.pending(kiln::NAME, "")?;
+    namespace.approve(kiln::NAME, &create_digest)?;
     namespace.wait_for(kiln::NAME, "Ready", "True")?;
     namespace.world.break_pot("pot-base-1")?;
     namespace.kubectl(&["delete", "workspaces.ashlar.dev", kiln::NAME, "--wait=false"])?;
-    // The plan has nothing to destroy; but whoever has the wrong credentials finds nothing either.
-    let unmade = namespace.pending(kiln::NAME, &made)?;
+    // The plan has nothing to destroy. It still needs approval, because wrong credentials would give the same result.
+    let destroy_digest = namespace.pending(kiln::NAME, &create_digest)?;
     let workspace = namespace.workspace(kiln::NAME)?;
     assert_eq!(
         workspace["status"]["plan"]["summary"]["text"],
@@ -119,7 +119,7 @@ fn what_is_gone_already_leaves_the_state_once_somebody_says_so() -> Result<()> {
     let warnings = workspace["status"]["plan"]["warnings"].to_string();
     assert!(warnings.contains("did not find kiln_pot.base"), "{warnings}");
     assert!(namespace.get("secret", "tfstate-default-pots")?.is_some());
-    namespace.approve(kiln::NAME, &unmade)?;
+    namespace.approve(kiln::NAME, &destroy_digest)?;
     namespace.wait_gone(kiln::NAME)?;
     for (kind, name) in [
         ("secret", "tfstate-default-pots"),
@@ -131,29 +131,29 @@ fn what_is_gone_already_leaves_the_state_once_somebody_says_so() -> Result<()> {
 }
 
 #[test]
-fn a_destroy_waits_for_its_approval_on_the_object_that_goes() -> Result<()> {
+fn a_deleted_workspace_waits_for_approval_of_its_destroy_plan() -> Result<()> {
     let bench = Bench::open()?;
     let namespace = Namespace::new(&bench, "destroy")?;
     let _operator = Operator::start(&namespace, &[])?;
     let world = &namespace.world;
     let spec = json!({"approval": {"policy": "Manual"}, "deletionPolicy": "Destroy"});
-    namespace.apply(&with(&namespace, 1, "red", &["a"], &spec))?;
-    let made = namespace.pending(kiln::NAME, "")?;
-    namespace.approve(kiln::NAME, &made)?;
+    namespace.apply(&kiln_manifest(&namespace, 1, "red", &["a"], &spec))?;
+    let create_digest = namespace.pending(kiln::NAME, "")?;
+    namespace.approve(kiln::NAME, &create_digest)?;
     namespace.wait_for(kiln::NAME, "Ready", "True")?;
 
     namespace.kubectl(&["delete", "workspaces.ashlar.dev", kiln::NAME, "--wait=false"])?;
-    let unmade = namespace.pending(kiln::NAME, &made)?;
+    let destroy_digest = namespace.pending(kiln::NAME, &create_digest)?;
     let workspace = namespace.workspace(kiln::NAME)?;
     assert_eq!(workspace["status"]["plan"]["kind"], "Destroy");
     assert_eq!(workspace["status"]["plan"]["summary"]["text"], "+0 ~0 -2");
     assert_eq!(reason(&workspace, "Ready").as_deref(), Some("AwaitingApproval"));
     assert_eq!(world.pots()?, ["pot-a-1", "pot-base-1"]);
 
-    // The approval of the creation is spent: it is worth nothing here, and nobody gave a wrong one.
-    assert_eq!(workspace["spec"]["approval"]["approvedPlan"], made.as_str());
+    // The approval of the first plan is consumed. It neither approves this plan nor counts as a wrong digest.
+    assert_eq!(workspace["spec"]["approval"]["approvedPlan"], create_digest.as_str());
     assert_eq!(workspace["status"]["approval"]["state"], "Pending");
-    namespace.approve(kiln::NAME, &unmade)?;
+    namespace.approve(kiln::NAME, &destroy_digest)?;
     namespace.wait_gone(kiln::NAME)?;
     assert_eq!(world.pots()?, Vec::<String>::new());
     Ok(())
@@ -165,12 +165,12 @@ fn mode_destroy_keeps_the_workspace() -> Result<()> {
     let namespace = Namespace::new(&bench, "mode")?;
     let _operator = Operator::start(&namespace, &[])?;
     let auto = json!({"approval": {"policy": "Auto"}});
-    settle(&namespace, &with(&namespace, 1, "red", &["a"], &auto), "+2 ~0 -0")?;
+    apply_and_wait(&namespace, &kiln_manifest(&namespace, 1, "red", &["a"], &auto), "+2 ~0 -0")?;
 
-    // What is only planned is never made.
-    let mut only = auto.clone();
-    only["mode"] = json!("PlanOnly");
-    namespace.apply(&with(&namespace, 9, "red", &["a"], &only))?;
+    // `PlanOnly` never applies a plan.
+    let mut plan_only = auto.clone();
+    plan_only["mode"] = json!("PlanOnly");
+    namespace.apply(&kiln_manifest(&namespace, 9, "red", &["a"], &plan_only))?;
     namespace.wait(kiln::NAME, "the plan is shown", |workspace| {
         (reason(workspace, "Ready").as_deref() == Some("PlanOnly")).then_some(())
     })?;
@@ -178,21 +178,21 @@ fn mode_destroy_keeps_the_workspace() -> Result<()> {
 
     let mut destroy = auto.clone();
     destroy["mode"] = json!("Destroy");
-    namespace.apply(&with(&namespace, 1, "red", &["a"], &destroy))?;
-    namespace.wait(kiln::NAME, "all is destroyed", |workspace| {
+    namespace.apply(&kiln_manifest(&namespace, 1, "red", &["a"], &destroy))?;
+    namespace.wait(kiln::NAME, "all resources are destroyed", |workspace| {
         (reason(workspace, "Ready").as_deref() == Some("Destroyed")).then_some(())
     })?;
     assert_eq!(namespace.world.pots()?, Vec::<String>::new());
 
-    // While suspended nothing is begun; afterwards it is.
+    // No run starts until the Workspace is resumed.
     let mut suspended = auto.clone();
     suspended["suspend"] = json!(true);
-    namespace.apply(&with(&namespace, 1, "red", &["a"], &suspended))?;
-    namespace.wait(kiln::NAME, "it is suspended", |workspace| {
+    namespace.apply(&kiln_manifest(&namespace, 1, "red", &["a"], &suspended))?;
+    namespace.wait(kiln::NAME, "the Workspace is suspended", |workspace| {
         (reason(workspace, "Ready").as_deref() == Some("Suspended")).then_some(())
     })?;
     assert_eq!(namespace.world.pots()?, Vec::<String>::new());
-    settle(&namespace, &with(&namespace, 1, "red", &["a"], &auto), "+2 ~0 -0")?;
+    apply_and_wait(&namespace, &kiln_manifest(&namespace, 1, "red", &["a"], &auto), "+2 ~0 -0")?;
     assert_eq!(namespace.world.pots()?, ["pot-a-2", "pot-base-2"]);
     Ok(())
 }

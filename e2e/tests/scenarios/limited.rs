@@ -1,4 +1,4 @@
-//! A workspace that only observes changes no object, and one whose plans are limited says so.
+//! `Observe` mode, partial plans and requested replacements.
 
 use anyhow::{Context, Result};
 use ashlar_e2e::{Bench, Namespace, Operator, condition, reason};
@@ -6,7 +6,7 @@ use serde_json::{Value, json};
 
 use crate::kiln;
 
-fn with(namespace: &Namespace, size: i64, mode: &str, policy: &str, plan: Value) -> String {
+fn manifest(namespace: &Namespace, size: i64, mode: &str, policy: &str, plan: Value) -> String {
     let module = format!(
         "resource \"kiln_pot\" \"a\" {{\n  name = \"a\"\n  size = {size}\n}}\n\
          resource \"kiln_pot\" \"b\" {{\n  name = \"b\"\n  size = {size}\n}}\n"
@@ -16,13 +16,13 @@ fn with(namespace: &Namespace, size: i64, mode: &str, policy: &str, plan: Value)
     kiln::workspace(namespace, &module, spec)
 }
 
-/// Waits until the manifest that was applied last is done with, and Ready.
-fn done(namespace: &Namespace, what: &str) -> Result<Value> {
+/// Waits until the Workspace is Ready at its current generation.
+fn wait_ready(namespace: &Namespace, what: &str) -> Result<Value> {
     let generation = namespace.workspace(kiln::NAME)?["metadata"]["generation"].clone();
     namespace.wait(kiln::NAME, what, |workspace| {
-        let done = workspace["status"]["observedGeneration"] == generation
+        let is_ready = workspace["status"]["observedGeneration"] == generation
             && condition(workspace, "Ready").as_deref() == Some("True");
-        done.then(|| workspace.clone())
+        is_ready.then(|| workspace.clone())
     })
 }
 
@@ -33,19 +33,19 @@ fn message(workspace: &Value, kind: &str) -> Option<String> {
 }
 
 #[test]
-fn what_changed_outside_is_taken_over_and_a_limited_plan_says_so() -> Result<()> {
+fn observe_mode_records_drift_and_partial_plans_are_reported() -> Result<()> {
     let bench = Bench::open()?;
     let namespace = Namespace::new(&bench, "limited")?;
     let _operator = Operator::start(&namespace, &[])?;
     let world = &namespace.world;
-    namespace.apply(&with(&namespace, 1, "Manage", "Auto", json!({})))?;
-    done(&namespace, "the pots are made")?;
+    namespace.apply(&manifest(&namespace, 1, "Manage", "Auto", json!({})))?;
+    wait_ready(&namespace, "the pots are created")?;
 
-    // What someone else did is shown first, and taken over once that is approved; the module asks for something else.
+    // The plan shows the drift, which is recorded in the state after approval. The edit to the module is not applied.
     let mut pot = world.pot("pot-a-1")?;
     pot["attributes"]["glaze"] = json!("green");
     world.put_pot("pot-a-1", &pot)?;
-    namespace.apply(&with(&namespace, 2, "Observe", "Manual", json!({})))?;
+    namespace.apply(&manifest(&namespace, 2, "Observe", "Manual", json!({})))?;
     let digest = namespace.pending(kiln::NAME, "")?;
     let waiting = namespace.workspace(kiln::NAME)?;
     let plan = &waiting["status"]["plan"];
@@ -55,48 +55,49 @@ fn what_changed_outside_is_taken_over_and_a_limited_plan_says_so() -> Result<()>
     );
     assert_eq!(plan["changes"][0]["address"], "kiln_pot.a");
     namespace.approve(kiln::NAME, &digest)?;
-    let taken = done(&namespace, "the drift is taken over")?;
-    assert_eq!(reason(&taken, "Ready").as_deref(), Some("Observed"));
+    let observed = wait_ready(&namespace, "the drift is recorded in the state")?;
+    assert_eq!(reason(&observed, "Ready").as_deref(), Some("Observed"));
     assert_eq!(world.pot("pot-a-1")?["attributes"]["glaze"], "green");
     assert_eq!(world.count("start", "update", "")?, 0);
 
-    // Only one of two changes is planned and made, and whoever looks is told that. Under Auto no approval may stand there.
+    // Only one of two changes is planned and applied, and the Ready message reports this. The earlier approval is removed
+    // before the policy changes to `Auto`.
     namespace.patch(kiln::NAME, &json!({"spec": {"approval": {"approvedPlan": null}}}))?;
     let limited = json!({"targets": ["kiln_pot.b"]});
-    namespace.apply(&with(&namespace, 3, "Manage", "Auto", limited))?;
-    let partly = namespace.wait(kiln::NAME, "the limited plan is applied", |workspace| {
+    namespace.apply(&manifest(&namespace, 3, "Manage", "Auto", limited))?;
+    let partial = namespace.wait(kiln::NAME, "the partial plan is applied", |workspace| {
         let plan = &workspace["status"]["plan"];
-        let done = plan["partial"] == true
+        let is_ready = plan["partial"] == true
             && plan["standing"] == "Applied"
             && condition(workspace, "Ready").as_deref() == Some("True");
-        done.then(|| workspace.clone())
+        is_ready.then(|| workspace.clone())
     })?;
-    let told = message(&partly, "Ready").context("no message")?;
-    assert!(told.contains("partial plan"), "{told}");
+    let text = message(&partial, "Ready").context("no message")?;
+    assert!(text.contains("partial plan"), "{text}");
     let sizes = |id: &str| Ok::<_, anyhow::Error>(world.pot(id)?["attributes"]["size"].clone());
     assert_eq!((sizes("pot-a-1")?, sizes("pot-b-1")?), (json!(1), json!(3)));
 
-    // A list that names nothing that can be is refused with the field that it stands in.
-    namespace.apply(&with(
+    // An invalid address is rejected, and the error names the field.
+    namespace.apply(&manifest(
         &namespace,
         3,
         "Manage",
         "Auto",
         json!({"exclude": ["kiln_pot"]}),
     ))?;
-    let refused = namespace.wait_for(kiln::NAME, "Stalled", "True")?;
-    let told = message(&refused, "Stalled").context("no message")?;
-    assert!(told.contains("spec.plan.exclude"), "{told}");
+    let stalled = namespace.wait_for(kiln::NAME, "Stalled", "True")?;
+    let text = message(&stalled, "Stalled").context("no message")?;
+    assert!(text.contains("spec.plan.exclude"), "{text}");
 
-    // What goes takes everything along, whatever was limited.
-    namespace.apply(&with(
+    // Deleting the Workspace destroys all resources, including excluded ones.
+    namespace.apply(&manifest(
         &namespace,
         3,
         "Manage",
         "Auto",
         json!({"exclude": ["kiln_pot.a"]}),
     ))?;
-    done(&namespace, "the limited plan stands")?;
+    wait_ready(&namespace, "the Workspace is Ready with a partial plan")?;
     namespace.kubectl(&["delete", "workspaces.ashlar.dev", kiln::NAME, "--wait=false"])?;
     namespace.wait_gone(kiln::NAME)?;
     assert_eq!(world.pots()?, Vec::<String>::new());
@@ -104,7 +105,7 @@ fn what_changed_outside_is_taken_over_and_a_limited_plan_says_so() -> Result<()>
 }
 
 #[test]
-fn a_replacement_that_is_asked_for_is_made_once() -> Result<()> {
+fn a_requested_replacement_is_applied_once() -> Result<()> {
     let bench = Bench::open()?;
     let namespace = Namespace::new(&bench, "replace")?;
     let _operator = Operator::start(&namespace, &[])?;
@@ -117,16 +118,16 @@ fn a_replacement_that_is_asked_for_is_made_once() -> Result<()> {
         (json!([b]), ["pot-a-2", "pot-b-2"]),
         (json!([a, b, "kiln_pot.typo"]), ["pot-a-3", "pot-b-2"]),
     ];
-    // Another size each time, so that each step is planned and applied.
+    // The size changes in each step, so that every step is planned and applied.
     for (size, (replace, pots)) in (1..).zip(steps) {
-        namespace.apply(&with(
+        namespace.apply(&manifest(
             &namespace,
             size,
             "Manage",
             "Auto",
             json!({"replace": replace}),
         ))?;
-        done(&namespace, "the plan is applied")?;
+        wait_ready(&namespace, "the plan is applied")?;
         assert_eq!(namespace.world.pots()?, pots, "step {size}");
     }
     let warnings = &namespace.workspace(kiln::NAME)?["status"]["plan"]["warnings"];

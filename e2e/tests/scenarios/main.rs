@@ -1,6 +1,6 @@
-//! What the operator does, seen as its users see it: one program, so that scenarios run side by side.
+//! End-to-end scenarios, from a user's point of view. They share one test binary so that they run concurrently.
 //!
-//! Each has a namespace of its own with the chart in it, and its operator has the rights of the chart's ServiceAccount.
+//! Each scenario installs the chart in its own namespace. Its operator runs as the chart's ServiceAccount.
 
 mod admission;
 mod adoption;

@@ -46,7 +46,7 @@ impl<'a> Shell<'a> {
         Ok(Self { namespace, directory })
     }
 
-    /// Returns the standard output and error. The namespace `team-a` stands for the scenario's.
+    /// Returns the standard output and error. The namespace `team-a` is replaced with the scenario's.
     fn run(&self, script: &str) -> Result<String> {
         let terraform = self.namespace.bench.terraform();
         let path = format!("{}/bin:{}", self.directory.path().display(), env::var("PATH")?);

@@ -1,4 +1,4 @@
-//! Two operators look after the same workspaces: each run is made once.
+//! Multiple replicas and shards. Each run is executed exactly once.
 
 use std::{collections::BTreeSet, thread::sleep, time::Duration};
 
@@ -17,7 +17,7 @@ resource "kiln_pot" "many" {
 "#;
 
 #[test]
-fn two_operators_make_one_run() -> Result<()> {
+fn two_replicas_apply_a_plan_once() -> Result<()> {
     let bench = Bench::open()?;
     let namespace = Namespace::new(&bench, "replicas")?;
     let _one = Operator::start(&namespace, &["--replica-id", "one"])?;
@@ -25,10 +25,10 @@ fn two_operators_make_one_run() -> Result<()> {
     let spec = json!({"approval": {"policy": "Auto"}, "interval": "30s"});
     namespace.apply(&kiln::workspace(&namespace, MODULE, spec))?;
     namespace.wait_for(kiln::NAME, "Ready", "True")?;
-    // Several rounds with both at it: asked for plans, nothing is made again.
+    // Requested plans create no duplicates while both replicas are running.
     for round in ["1", "2", "3"] {
         namespace.request(kiln::NAME, round)?;
-        namespace.wait(kiln::NAME, "the plan that was asked for is made", |workspace| {
+        namespace.wait(kiln::NAME, "the requested plan has finished", |workspace| {
             let status = &workspace["status"];
             let done = status["lastHandledReconcileAt"] == round && status["plan"]["standing"] == "Empty";
             done.then_some(())
@@ -101,7 +101,7 @@ fn replicas_divide_workspaces_and_take_over_after_a_crash() -> Result<()> {
     let one = Operator::start(&namespace, &["--replica-id", "one"])?;
     let two = Operator::start(&namespace, &["--replica-id", "two"])?;
     for operator in [&one, &two] {
-        eventually("the replicas know each other", || {
+        eventually("the replicas have discovered each other", || {
             Ok(std::fs::read_to_string(operator.log())?.contains("one,two"))
         })?;
     }

@@ -1,19 +1,19 @@
-//! What the chart's ServiceAccount may do, and what it may not. All other scenarios run with just these rights.
+//! The permissions of the chart's ServiceAccount. All other scenarios run with exactly these permissions.
 
 use anyhow::Result;
 use ashlar_e2e::{Bench, Namespace};
 use serde_json::{Value, json};
 
 #[test]
-fn the_operator_has_the_rights_of_the_chart_and_no_others() -> Result<()> {
+fn the_operator_has_only_the_permissions_that_the_chart_grants() -> Result<()> {
     let bench = Bench::open()?;
     let namespace = Namespace::new(&bench, "rights")?;
     let account = format!("system:serviceaccount:{}:ashlar", namespace.name);
-    // Not by `kubectl auth can-i`, which knows of installed kinds alone.
-    let may = |verb: &str, what: &str, where_: &str| -> Result<bool> {
-        let (what, part) = what.split_once(':').unwrap_or((what, ""));
-        let (resource, group) = what.split_once('.').unwrap_or((what, ""));
-        let question = json!({
+    // Uses a SubjectAccessReview, because `kubectl auth can-i` only recognizes installed kinds.
+    let is_allowed = |verb: &str, target: &str, in_namespace: &str| -> Result<bool> {
+        let (target, subresource) = target.split_once(':').unwrap_or((target, ""));
+        let (resource, group) = target.split_once('.').unwrap_or((target, ""));
+        let review = json!({
             "apiVersion": "authorization.k8s.io/v1",
             "kind": "SubjectAccessReview",
             "spec": {
@@ -23,17 +23,17 @@ fn the_operator_has_the_rights_of_the_chart_and_no_others() -> Result<()> {
                     "verb": verb,
                     "group": group,
                     "resource": resource,
-                    "subresource": part,
-                    "namespace": where_,
+                    "subresource": subresource,
+                    "namespace": in_namespace,
                 },
             },
         });
-        let answer = bench.kubectl_with(&["create", "-f", "-", "-o", "json"], &question.to_string())?;
-        let answer: Value = serde_json::from_str(&answer)?;
-        Ok(answer["status"]["allowed"] == true)
+        let response = bench.kubectl_with(&["create", "-f", "-", "-o", "json"], &review.to_string())?;
+        let response: Value = serde_json::from_str(&response)?;
+        Ok(response["status"]["allowed"] == true)
     };
     let own = namespace.name.as_str();
-    for (verb, what) in [
+    for (verb, target) in [
         ("list", "workspaces.ashlar.dev"),
         ("update", "workspaces.ashlar.dev:status"),
         ("get", "secrets"),
@@ -43,13 +43,13 @@ fn the_operator_has_the_rights_of_the_chart_and_no_others() -> Result<()> {
         ("watch", "gitrepositories.source.toolkit.fluxcd.io"),
         ("get", "externalartifacts.source.toolkit.fluxcd.io"),
     ] {
-        assert!(may(verb, what, own)?, "it may not {verb} {what}");
+        assert!(is_allowed(verb, target, own)?, "the operator needs permission to {verb} {target}");
         assert!(
-            !may(verb, what, "kube-system")?,
-            "it may {verb} {what} in another namespace"
+            !is_allowed(verb, target, "kube-system")?,
+            "the operator must not be allowed to {verb} {target} in another namespace"
         );
     }
-    for (verb, what) in [
+    for (verb, target) in [
         ("delete", "workspaces.ashlar.dev"),
         ("create", "pods"),
         ("create", "pods:exec"),
@@ -61,7 +61,7 @@ fn the_operator_has_the_rights_of_the_chart_and_no_others() -> Result<()> {
         ("get", "helmrepositories.source.toolkit.fluxcd.io"),
         ("get", "nodes"),
     ] {
-        assert!(!may(verb, what, own)?, "it may {verb} {what}");
+        assert!(!is_allowed(verb, target, own)?, "the operator must not be allowed to {verb} {target}");
     }
     Ok(())
 }

@@ -1,4 +1,4 @@
-//! Providers that run beside the operator and are reached by unix socket and by TCP.
+//! Providers that run as sidecars of the operator and listen on a Unix socket or on TCP.
 
 use std::{
     net::TcpListener,
@@ -53,27 +53,27 @@ fn workspace(slow: bool) -> String {
     .to_string()
 }
 
-/// Addresses of two sidecars, and what the operator is told of them.
-struct Places {
-    _folder: TempDir,
+/// The listen addresses of two sidecars.
+struct Addresses {
+    _directory: TempDir,
     random: String,
     kiln: String,
 }
 
-impl Places {
+impl Addresses {
     fn new() -> Result<Self> {
-        let folder = tempfile::Builder::new().prefix("s").tempdir_in("/tmp")?;
+        let directory = tempfile::Builder::new().prefix("s").tempdir_in("/tmp")?;
         let free = TcpListener::bind("127.0.0.1:0")?.local_addr()?;
         Ok(Self {
-            random: format!("unix:{}", folder.path().join("random").display()),
+            random: format!("unix:{}", directory.path().join("random").display()),
             kiln: format!("tcp:{free}"),
-            _folder: folder,
+            _directory: directory,
         })
     }
 
-    fn offered(&self, random_version: &str, kiln_protocol: u8) -> String {
-        let entry = |place: &str, protocol: u8, version: &str| -> Value {
-            let (network, address) = place.split_once(':').unwrap_or_default();
+    fn to_argument(&self, random_version: &str, kiln_protocol: u8) -> String {
+        let entry = |endpoint: &str, protocol: u8, version: &str| -> Value {
+            let (network, address) = endpoint.split_once(':').unwrap_or_default();
             json!({"network": network, "address": address, "protocol": protocol, "version": version})
         };
         json!({
@@ -84,37 +84,37 @@ impl Places {
     }
 }
 
-/// What is told of a plan that failed.
-fn refused(namespace: &Namespace, wanted: &str) -> Result<()> {
-    namespace.wait("beside", wanted, |workspace| {
-        workspace["status"].to_string().contains(wanted).then_some(())
+/// Waits until the status contains `expected`.
+fn wait_status_contains(namespace: &Namespace, expected: &str) -> Result<()> {
+    namespace.wait("beside", expected, |workspace| {
+        workspace["status"].to_string().contains(expected).then_some(())
     })
 }
 
 #[test]
-fn providers_beside_the_operator_plan_and_apply_and_nothing_is_made_twice() -> Result<()> {
+fn sidecars_plan_and_apply_and_a_crash_creates_no_duplicates() -> Result<()> {
     let bench = Bench::open()?;
     let namespace = Namespace::new(&bench, "sidecars")?;
     let world = &namespace.world;
-    let places = Places::new()?;
-    let _random = Sidecar::start(&bench, RANDOM, &places.random, world.path())?;
-    let kiln = Sidecar::start(&bench, KILN, &places.kiln, world.path())?;
-    let offered = places.offered("3.9.0", 6);
+    let addresses = Addresses::new()?;
+    let _random = Sidecar::start(&bench, RANDOM, &addresses.random, world.path())?;
+    let kiln = Sidecar::start(&bench, KILN, &addresses.kiln, world.path())?;
+    let offered = addresses.to_argument("3.9.0", 6);
     let _operator = Operator::start(&namespace, &["--sidecars", &offered])?;
     namespace.apply(&workspace(false))?;
-    let made = namespace.wait_for("beside", "Ready", "True")?;
-    let suffix = made["status"]["outputs"][0]["value"]
+    let applied = namespace.wait_for("beside", "Ready", "True")?;
+    let suffix = applied["status"]["outputs"][0]["value"]
         .as_str()
         .context("no output")?
         .to_owned();
     assert_eq!(world.pots()?, ["pot-base-1"]);
 
-    // It dies while it makes a pot, which got through.
+    // The sidecar is killed during a create call that succeeds in the remote system.
     namespace.apply(&workspace(true))?;
-    let end = Instant::now() + Duration::from_secs(120);
+    let deadline = Instant::now() + Duration::from_secs(120);
     while world.count("start", "create", "slow")? == 0 {
-        if Instant::now() > end {
-            bail!("the slow pot was never begun");
+        if Instant::now() > deadline {
+            bail!("timed out waiting until the provider starts to create kiln_pot.slow");
         }
         std::thread::sleep(Duration::from_millis(50));
     }
@@ -124,67 +124,67 @@ fn providers_beside_the_operator_plan_and_apply_and_nothing_is_made_twice() -> R
         &json!({"id": "pot-slow-0", "type": "kiln_pot", "name": "slow", "attributes": {}}),
     )?;
     let uncertain = json!([{"address": "kiln_pot.slow[0]", "action": "create"}]);
-    namespace.wait("beside", "the uncertain change is told", |workspace| {
+    namespace.wait("beside", "the uncertain change is reported", |workspace| {
         (workspace["status"]["run"]["uncertain"] == uncertain).then_some(())
     })?;
 
-    // It is there again; nothing is made by itself.
-    let _kiln = Sidecar::start(&bench, KILN, &places.kiln, world.path())?;
+    // After the sidecar restarts, the operator does not repeat the call.
+    let _kiln = Sidecar::start(&bench, KILN, &addresses.kiln, world.path())?;
     namespace.request("beside", "again")?;
-    namespace.wait("beside", "it waits for a person", |workspace| {
+    namespace.wait("beside", "the uncertain change blocks the Workspace", |workspace| {
         (reason(workspace, "Ready").as_deref() == Some("UncertainChanges")).then_some(())
     })?;
     assert_eq!(world.count("start", "create", "slow")?, 1);
     assert_eq!(world.pots()?, ["pot-base-1", "pot-slow-0"]);
 
-    // A person removes what nobody knew of and says so.
+    // The user deletes the untracked object and acknowledges the uncertain change.
     world.break_pot("pot-slow-0")?;
     namespace.apply(&workspace(false))?;
     namespace.patch(
         "beside",
         &json!({"metadata": {"annotations": {"ashlar.dev/settled": "kiln_pot.slow[0]"}}}),
     )?;
-    let settled = namespace.wait_for("beside", "Ready", "True")?;
+    let recovered = namespace.wait_for("beside", "Ready", "True")?;
     assert_eq!(
-        settled["status"]["outputs"][0]["value"], suffix,
-        "it was not made anew"
+        recovered["status"]["outputs"][0]["value"], suffix,
+        "random_id.suffix must not be recreated"
     );
     assert_eq!(world.pots()?, ["pot-base-1"]);
     Ok(())
 }
 
 #[test]
-fn a_sidecar_that_is_not_what_was_said_is_refused() -> Result<()> {
+fn a_sidecar_with_the_wrong_version_or_protocol_is_rejected() -> Result<()> {
     let bench = Bench::open()?;
     let namespace = Namespace::new(&bench, "sidecarno")?;
     let world = &namespace.world;
-    let places = Places::new()?;
-    let _random = Sidecar::start(&bench, RANDOM, &places.random, world.path())?;
-    let _kiln = Sidecar::start(&bench, KILN, &places.kiln, world.path())?;
-    for (version, protocol, wanted) in [
+    let addresses = Addresses::new()?;
+    let _random = Sidecar::start(&bench, RANDOM, &addresses.random, world.path())?;
+    let _kiln = Sidecar::start(&bench, KILN, &addresses.kiln, world.path())?;
+    for (version, protocol, expected) in [
         ("2.1.0", 6, "version 2.1.0, but the configuration requires ~> 3.0"),
         ("3.9.0", 5, "does not support the configured protocol"),
     ] {
-        let offered = places.offered(version, protocol);
+        let offered = addresses.to_argument(version, protocol);
         let _operator = Operator::start(&namespace, &["--sidecars", &offered])?;
         namespace.apply(&workspace(false))?;
-        refused(&namespace, wanted)?;
+        wait_status_contains(&namespace, expected)?;
         namespace.kubectl(&["delete", "workspaces.ashlar.dev", "beside"])?;
     }
     assert_eq!(world.pots()?, [""; 0]);
     Ok(())
 }
 
-/// The workspace as it takes these sidecars, with a remote system of its own for providers that the operator starts.
-fn choosing(world: &World, sidecars: Value) -> Result<String> {
+/// Returns a Workspace that selects these sidecars. Providers that the operator starts use `world` as their remote system.
+fn workspace_with_sidecars(world: &World, sidecars: Value) -> Result<String> {
     let mut workspace: Value = serde_json::from_str(&workspace(false))?;
     workspace["spec"]["providers"] = json!({"sidecars": sidecars});
     workspace["spec"]["env"] = json!([{"name": "KILN_DIR", "value": world.path()}]);
     Ok(workspace.to_string())
 }
 
-/// Waits until the manifest that was applied last is done with, and this condition holds.
-fn settled(namespace: &Namespace, kind: &str) -> Result<Value> {
+/// Waits until this condition is True at the Workspace's current generation.
+fn wait_condition(namespace: &Namespace, kind: &str) -> Result<Value> {
     let generation = namespace.workspace("beside")?["metadata"]["generation"].clone();
     namespace.wait("beside", kind, |workspace| {
         let holds = workspace["status"]["observedGeneration"] == generation
@@ -194,42 +194,42 @@ fn settled(namespace: &Namespace, kind: &str) -> Result<Value> {
 }
 
 #[test]
-fn a_workspace_takes_none_or_some_of_the_sidecars_that_are_offered() -> Result<()> {
+fn a_workspace_selects_which_sidecars_it_uses() -> Result<()> {
     let bench = Bench::open()?;
     let namespace = Namespace::new(&bench, "sidecarof")?;
     let (own, elsewhere) = (&namespace.world, World::new()?);
-    let places = Places::new()?;
-    let _kiln = Sidecar::start(&bench, KILN, &places.kiln, elsewhere.path())?;
-    // Nobody listens where the other one is said to be.
-    let offered = places.offered("3.9.0", 6);
+    let addresses = Addresses::new()?;
+    let _kiln = Sidecar::start(&bench, KILN, &addresses.kiln, elsewhere.path())?;
+    // The `random` sidecar is configured but not running.
+    let offered = addresses.to_argument("3.9.0", 6);
     let _operator = Operator::start(&namespace, &["--sidecars", &offered])?;
-    namespace.apply(&choosing(own, json!([]))?)?;
-    settled(&namespace, "Ready")?;
+    namespace.apply(&workspace_with_sidecars(own, json!([]))?)?;
+    wait_condition(&namespace, "Ready")?;
     assert_eq!(
         (own.pots()?, elsewhere.pots()?),
         (vec!["pot-base-1".to_owned()], vec![])
     );
 
-    // Another choice is another plan, made by the sidecar: there is no such pot where it looks.
-    namespace.apply(&choosing(own, json!([KILN]))?)?;
-    settled(&namespace, "AwaitingApproval")?;
+    // Selecting the sidecar causes a new plan. The pot does not exist in the sidecar's remote system.
+    namespace.apply(&workspace_with_sidecars(own, json!([KILN]))?)?;
+    wait_condition(&namespace, "AwaitingApproval")?;
     namespace.approve("beside", &namespace.pending("beside", "")?)?;
-    settled(&namespace, "Ready")?;
+    wait_condition(&namespace, "Ready")?;
     assert_eq!(elsewhere.pots()?, ["pot-base-1"]);
     assert_eq!(own.count("start", "create", "base")?, 1);
 
-    // What is not offered is told, and no address is taken for one.
-    for (named, wanted) in [
+    // A provider without a sidecar is rejected, and so is a network address.
+    for (provider, expected) in [
         ("hashicorp/aws", "which is not offered to this namespace"),
         ("tcp:127.0.0.1:1", "is not a provider source address"),
     ] {
-        namespace.apply(&choosing(own, json!([named]))?)?;
-        let refused = settled(&namespace, "Stalled")?;
-        assert_eq!(reason(&refused, "Ready").as_deref(), Some("InvalidConfiguration"));
-        let told = refused["status"]["conditions"].to_string();
+        namespace.apply(&workspace_with_sidecars(own, json!([provider]))?)?;
+        let stalled = wait_condition(&namespace, "Stalled")?;
+        assert_eq!(reason(&stalled, "Ready").as_deref(), Some("InvalidConfiguration"));
+        let conditions = stalled["status"]["conditions"].to_string();
         assert!(
-            told.contains("spec.providers.sidecars") && told.contains(wanted),
-            "{told}"
+            conditions.contains("spec.providers.sidecars") && conditions.contains(expected),
+            "{conditions}"
         );
     }
     Ok(())

@@ -1,4 +1,4 @@
-//! Sources that are fetched: git over ssh, Flux's objects, OCI artifacts, and modules of a private registry.
+//! Remote sources: Git over SSH, Flux sources, OCI artifacts, and modules from a private registry.
 
 use anyhow::{Context, Result};
 use ashlar_e2e::{Bench, Flux, Hosts, Namespace, Operator, condition, reason};
@@ -33,10 +33,10 @@ fn workspace(namespace: &Namespace, source: Value, spec: Value) -> String {
     kiln::workspace(namespace, "", spec)
 }
 
-/// The API server takes this example.
-fn example(namespace: &Namespace, name: &str) -> Result<()> {
+/// Checks that the API server accepts an example manifest.
+fn validate_example(namespace: &Namespace, name: &str) -> Result<()> {
     let file = layout::root().join(format!("examples/sources/{name}.yaml"));
-    let file = file.to_str().context("the path is no text")?;
+    let file = file.to_str().context("the path is not valid UTF-8")?;
     namespace
         .kubectl(&["apply", "--dry-run=server", "-f", file])
         .map(drop)
@@ -48,25 +48,25 @@ fn message(workspace: &Value, kind: &str) -> Option<String> {
     found["message"].as_str().map(str::to_owned)
 }
 
-/// Waits until the source is refused for this reason, and gives what is said of it.
-fn refused(namespace: &Namespace, why: &str, told: &str) -> Result<String> {
-    namespace.wait(kiln::NAME, &format!("the source is {why}: {told}"), |workspace| {
-        let said = message(workspace, "SourceReady")?;
-        let as_told = reason(workspace, "SourceReady").as_deref() == Some(why) && said.contains(told);
-        as_told.then_some(said)
+/// Waits until `SourceReady` has this reason and a message that contains `expected`. Returns the message.
+fn wait_source_error(namespace: &Namespace, expected_reason: &str, expected: &str) -> Result<String> {
+    namespace.wait(kiln::NAME, &format!("SourceReady reports {expected_reason}: {expected}"), |workspace| {
+        let text = message(workspace, "SourceReady")?;
+        let is_expected = reason(workspace, "SourceReady").as_deref() == Some(expected_reason) && text.contains(expected);
+        is_expected.then_some(text)
     })
 }
 
-/// Waits until this revision was fetched and the plan, if one was needed, stands.
-fn fetched(namespace: &Namespace, revision: &str) -> Result<Value> {
+/// Waits until this revision is fetched and any resulting plan has finished.
+fn wait_fetched(namespace: &Namespace, revision: &str) -> Result<Value> {
     namespace.wait(kiln::NAME, &format!("{revision} is fetched"), |workspace| {
-        let known = workspace["status"]["source"]["revision"].as_str()?;
-        (known.contains(revision) && condition(workspace, "Reconciling").is_none()).then(|| workspace.clone())
+        let current = workspace["status"]["source"]["revision"].as_str()?;
+        (current.contains(revision) && condition(workspace, "Reconciling").is_none()).then(|| workspace.clone())
     })
 }
 
 /// Waits until the plan was applied and the pot has this glaze.
-fn glazed(namespace: &Namespace, glaze: &str) -> Result<()> {
+fn wait_glaze(namespace: &Namespace, glaze: &str) -> Result<()> {
     namespace.wait(kiln::NAME, &format!("the pot is {glaze}"), |workspace| {
         let done = workspace["status"]["plan"]["standing"] == "Applied"
             && condition(workspace, "Ready").as_deref() == Some("True");
@@ -101,7 +101,7 @@ fn a_repository_is_fetched_over_ssh_with_a_deploy_key() -> Result<()> {
         ],
     )?;
     let key = hosts.text("deploy_key")?;
-    // The server's own name, with the key of another.
+    // A known_hosts entry with the server's name and a different host's key.
     let known = hosts.text("known_hosts")?;
     let name = known.split_whitespace().next().context("known_hosts is empty")?;
     let other = "AAAAC3NzaC1lZDI1NTE5AAAAIOMqqnkVzrm0SdG6UOoqKLsabgH5C9okWi0dh2l9GKJl";
@@ -114,19 +114,19 @@ fn a_repository_is_fetched_over_ssh_with_a_deploy_key() -> Result<()> {
     });
     let spec = json!({"approval": {"policy": "Manual"}, "deletionPolicy": "Destroy", "retryInterval": "10m"});
     namespace.apply(&workspace(&namespace, source, spec))?;
-    let told = refused(&namespace, "SourceFailed", "does not match known_hosts")?;
-    assert!(!told.contains("PRIVATE KEY"), "{told}");
+    let error = wait_source_error(&namespace, "SourceFailed", "does not match known_hosts")?;
+    assert!(!error.contains("PRIVATE KEY"), "{error}");
     assert_eq!(
         reason(&namespace.workspace(kiln::NAME)?, "Ready").as_deref(),
         Some("SourceFailed")
     );
 
-    // Other credentials are tried at once, whatever the retry interval.
+    // Changed credentials are tried immediately, regardless of the retry interval.
     namespace.apply(&secret("deploy", &[("identity", &key), ("known_hosts", &known)]))?;
     let digest = namespace.pending(kiln::NAME, "")?;
-    let before = fetched(&namespace, &first)?;
+    let before = wait_fetched(&namespace, &first)?;
     namespace.approve(kiln::NAME, &digest)?;
-    glazed(&namespace, "blue")?;
+    wait_glaze(&namespace, "blue")?;
 
     let outputs = namespace.workspace(kiln::NAME)?["status"]["outputs"].clone();
     assert_eq!(
@@ -137,7 +137,7 @@ fn a_repository_is_fetched_over_ssh_with_a_deploy_key() -> Result<()> {
     // A file that no plan can read changes nothing but the revision.
     let second = hosts.commit("pots", &[("README.md", "two")])?;
     namespace.request(kiln::NAME, "two")?;
-    let after = fetched(&namespace, &second)?;
+    let after = wait_fetched(&namespace, &second)?;
     assert_eq!(
         after["status"]["source"]["configDigest"],
         before["status"]["source"]["configDigest"]
@@ -154,9 +154,9 @@ fn a_repository_is_fetched_over_ssh_with_a_deploy_key() -> Result<()> {
         "+0 ~1 -0"
     );
     namespace.approve(kiln::NAME, &digest)?;
-    glazed(&namespace, "green")?;
+    wait_glaze(&namespace, "green")?;
 
-    // Without the repository what was applied last says what to destroy.
+    // If the repository is unavailable, the destroy uses the last applied configuration.
     drop(hosts);
     namespace.kubectl(&["delete", "workspaces.ashlar.dev", kiln::NAME, "--wait=false"])?;
     let digest = namespace.pending(kiln::NAME, &digest)?;
@@ -184,7 +184,7 @@ fn repository(hosts: &Hosts) -> String {
     .to_string()
 }
 
-/// Has Flux fetch at once.
+/// Requests an immediate fetch from Flux.
 fn reconcile(namespace: &Namespace, token: &str) -> Result<()> {
     let annotation = format!("reconcile.fluxcd.io/requestedAt={token}");
     let line = [
@@ -197,8 +197,8 @@ fn reconcile(namespace: &Namespace, token: &str) -> Result<()> {
     namespace.kubectl(&line).map(drop)
 }
 
-/// Says what artifact an object of kind ExternalArtifact has, as a controller of it would.
-fn offer(namespace: &Namespace, url: &str, digest: &str) -> Result<()> {
+/// Sets the artifact in the status of the ExternalArtifact, as its controller would.
+fn set_artifact(namespace: &Namespace, url: &str, digest: &str) -> Result<()> {
     let artifact = json!({
         "url": url,
         "digest": digest,
@@ -221,7 +221,7 @@ fn offer(namespace: &Namespace, url: &str, digest: &str) -> Result<()> {
 }
 
 #[test]
-fn fluxs_objects_are_followed_and_their_artifacts_verified() -> Result<()> {
+fn flux_sources_are_watched_and_their_artifacts_verified() -> Result<()> {
     let _exclusive = Flux::lock();
     let bench = Bench::open()?;
     let namespace = Namespace::new(&bench, "flux")?;
@@ -246,51 +246,51 @@ fn fluxs_objects_are_followed_and_their_artifacts_verified() -> Result<()> {
         reference("GitRepository", "pots"),
         manual.clone(),
     ))?;
-    refused(&namespace, "SourceNotReady", "Install Flux")?;
+    wait_source_error(&namespace, "SourceNotReady", "Install Flux")?;
 
-    // Flux comes later than the operator, and is noticed.
+    // The operator detects Flux even if Flux is installed after the operator has started.
     let _flux = Flux::start(&namespace)?;
-    example(&namespace, "flux")?;
+    validate_example(&namespace, "flux")?;
     namespace.apply(&repository(&hosts))?;
-    fetched(&namespace, &first)?;
+    wait_fetched(&namespace, &first)?;
     let second = hosts.commit("pots", &[("live/main.tf", MAIN), ("live/glaze.txt", "blue")])?;
     reconcile(&namespace, "two")?;
     let digest = namespace.pending(kiln::NAME, "")?;
-    let before = fetched(&namespace, &second)?;
+    let before = wait_fetched(&namespace, &second)?;
 
-    // An approval given for it stands through a commit that no plan can read.
+    // A commit that changes only unrelated files leaves the plan and its digest valid.
     let third = hosts.commit("pots", &[("README.md", "two")])?;
     reconcile(&namespace, "three")?;
-    let after = fetched(&namespace, &third)?;
+    let after = wait_fetched(&namespace, &third)?;
     assert_eq!(after["status"]["plan"], before["status"]["plan"]);
     namespace.approve(kiln::NAME, &digest)?;
-    glazed(&namespace, "blue")?;
+    wait_glaze(&namespace, "blue")?;
 
-    // A commit that it can read is planned, without being asked for.
+    // A commit that changes the module's files triggers a plan without a request.
     hosts.commit("pots", &[("live/glaze.txt", "green")])?;
     reconcile(&namespace, "four")?;
     let digest = namespace.pending(kiln::NAME, &digest)?;
     namespace.approve(kiln::NAME, &digest)?;
-    glazed(&namespace, "green")?;
+    wait_glaze(&namespace, "green")?;
 
     // A source that starts to fail retains its artifact.
     let missing_branch = r#"{"spec": {"ref": {"branch": "missing"}}}"#;
     let kind = "gitrepositories.source.toolkit.fluxcd.io";
     namespace.kubectl(&["patch", kind, "pots", "--type=merge", "-p", missing_branch])?;
-    refused(&namespace, "SourceNotReady", "its last artifact is used")?;
+    wait_source_error(&namespace, "SourceNotReady", "its last artifact is used")?;
     namespace.wait_for(kiln::NAME, "Ready", "True")?;
 
-    // What is gone destroys nothing.
+    // Deleting the source destroys no resources.
     namespace.kubectl(&["delete", "gitrepositories.source.toolkit.fluxcd.io", "pots"])?;
-    refused(&namespace, "SourceNotReady", "does not exist")?;
+    wait_source_error(&namespace, "SourceNotReady", "does not exist")?;
     assert_eq!(namespace.world.pots()?, ["pot-it-1"]);
 
-    // Another namespace's is refused, and so is an artifact that is not what its digest says.
+    // A source in another namespace is rejected, and so is an artifact that does not match its digest.
     let elsewhere = json!({"sourceRef": {"kind": "GitRepository", "name": "pots", "namespace": "default"}});
     namespace.apply(&workspace(&namespace, elsewhere, manual.clone()))?;
-    let workspace_ = namespace.wait_for(kiln::NAME, "Stalled", "True")?;
-    let told = message(&workspace_, "Ready").unwrap_or_default();
-    assert!(told.contains("--allow-cross-namespace-refs"), "{told}");
+    let stalled = namespace.wait_for(kiln::NAME, "Stalled", "True")?;
+    let error = message(&stalled, "Ready").unwrap_or_default();
+    assert!(error.contains("--allow-cross-namespace-refs"), "{error}");
     let (archive, digest) = archive(&hosts, &[("live/main.tf", MAIN), ("live/glaze.txt", "white")])?;
     namespace.apply(
         &json!({
@@ -301,7 +301,7 @@ fn fluxs_objects_are_followed_and_their_artifacts_verified() -> Result<()> {
         })
         .to_string(),
     )?;
-    offer(&namespace, &archive, &format!("sha256:{}", "0".repeat(64)))?;
+    set_artifact(&namespace, &archive, &format!("sha256:{}", "0".repeat(64)))?;
     let auto = json!({"approval": {"policy": "Auto"}});
     namespace.patch(
         kiln::NAME,
@@ -312,14 +312,14 @@ fn fluxs_objects_are_followed_and_their_artifacts_verified() -> Result<()> {
         reference("ExternalArtifact", "given"),
         auto,
     ))?;
-    refused(&namespace, "SourceFailed", "digest")?;
+    wait_source_error(&namespace, "SourceFailed", "digest")?;
     assert_eq!(namespace.world.pot("pot-it-1")?["attributes"]["glaze"], "green");
-    offer(&namespace, &archive, &digest)?;
-    glazed(&namespace, "white")?;
+    set_artifact(&namespace, &archive, &digest)?;
+    wait_glaze(&namespace, "white")?;
     Ok(())
 }
 
-/// Packs files as Flux does, and serves them; gives their address and digest.
+/// Archives files as Flux does, and serves the archive. Returns its URL and digest.
 fn archive(hosts: &Hosts, files: &[(&str, &str)]) -> Result<(String, String)> {
     let packed = hosts.pack("given.tar.gz", files)?;
     Ok((
@@ -329,7 +329,7 @@ fn archive(hosts: &Hosts, files: &[(&str, &str)]) -> Result<(String, String)> {
 }
 
 #[test]
-fn an_oci_artifact_is_fetched_and_asked_for_newer_versions() -> Result<()> {
+fn an_oci_artifact_is_fetched_and_polled_for_newer_versions() -> Result<()> {
     let bench = Bench::open()?;
     let namespace = Namespace::new(&bench, "oci")?;
     let hosts = Hosts::start(&bench)?;
@@ -344,19 +344,19 @@ fn an_oci_artifact_is_fetched_and_asked_for_newer_versions() -> Result<()> {
     };
     let auto = json!({"approval": {"policy": "Auto"}});
     namespace.apply(&workspace(&namespace, source(Value::Null), auto.clone()))?;
-    refused(&namespace, "SourceFailed", "")?;
+    wait_source_error(&namespace, "SourceFailed", "")?;
     let account = [("username", "robot"), ("password", "s3cret-word")];
     namespace.apply(&secret("robot", &account))?;
     namespace.apply(&workspace(&namespace, source(json!({"name": "robot"})), auto))?;
-    glazed(&namespace, "blue")?;
-    let workspace = fetched(&namespace, &first)?;
+    wait_glaze(&namespace, "blue")?;
+    let workspace = wait_fetched(&namespace, &first)?;
     assert!(!workspace["status"].to_string().contains("s3cret-word"));
 
     hosts.push("pots:2.0.0", &[("main.tf", MAIN), ("glaze.txt", "red")])?;
     let second = hosts.push("pots:1.1.0", &[("main.tf", MAIN), ("glaze.txt", "green")])?;
-    // It is asked for each half minute.
-    fetched(&namespace, &second)?;
-    glazed(&namespace, "green")?;
+    // The registry is polled every 30 seconds.
+    wait_fetched(&namespace, &second)?;
+    wait_glaze(&namespace, "green")?;
     Ok(())
 }
 
@@ -422,14 +422,14 @@ fn modules_of_a_private_registry_are_fetched_with_its_token_and_pinned() -> Resu
     let inline = json!({"inline": {"files": {"main.tf": main}}});
     let manual = json!({"approval": {"policy": "Manual"}, "deletionPolicy": "Destroy"});
 
-    // Without the token nobody learns more than that it is needed.
+    // Without the token, the error reports only that credentials are required.
     let ca = hosts.text("ca.crt")?;
     namespace.apply(&secret("registry", &[("ca.crt", &ca)]))?;
     let mut spec = manual;
     spec["moduleCredentials"] = json!([{"host": host, "secretRef": {"name": "registry"}}]);
     namespace.apply(&workspace(&namespace, inline, spec))?;
-    let told = refused(&namespace, "SourceFailed", "module.pot")?;
-    assert!(told.contains("credential") || told.contains("401"), "{told}");
+    let error = wait_source_error(&namespace, "SourceFailed", "module.pot")?;
+    assert!(error.contains("credential") || error.contains("401"), "{error}");
     namespace.apply(&secret(
         "registry",
         &[("ca.crt", &ca), ("bearerToken", "t0ken-word")],
@@ -445,19 +445,19 @@ fn modules_of_a_private_registry_are_fetched_with_its_token_and_pinned() -> Resu
     );
     assert_eq!(pins[1]["revision"], shelf);
 
-    // A newer version, and a branch that moved, are other modules: the plan that is approved is of those that are pinned.
+    // The approved plan uses the pinned modules, even after a new version is published and the branch moves.
     publish("1.2.0", "green")?;
     hosts.commit("shelf", &[("parts/shelf/main.tf", "output {")])?;
     namespace.request(kiln::NAME, "again")?;
     namespace.approve(kiln::NAME, &digest)?;
-    glazed(&namespace, "blue")?;
+    wait_glaze(&namespace, "blue")?;
     let workspace = namespace.workspace(kiln::NAME)?;
     assert_eq!(
         workspace["status"]["outputs"][0]["value"],
         "\".terraform/modules/pot .terraform/modules/pot/inner\""
     );
 
-    // What is kept with the plan is enough to destroy by.
+    // The files stored with the plan are sufficient for a destroy.
     drop(hosts);
     namespace.kubectl(&["delete", "workspaces.ashlar.dev", kiln::NAME, "--wait=false"])?;
     let digest = namespace.pending(kiln::NAME, &digest)?;
@@ -468,16 +468,16 @@ fn modules_of_a_private_registry_are_fetched_with_its_token_and_pinned() -> Resu
 }
 
 #[test]
-fn a_source_that_cannot_be_meant_is_refused_at_once() -> Result<()> {
+fn the_api_server_rejects_invalid_sources() -> Result<()> {
     let bench = Bench::open()?;
     let namespace = Namespace::new(&bench, "meant")?;
-    let check = |source: Value, told: &str| {
-        let refused = namespace.apply(&workspace(&namespace, source.clone(), json!({})));
-        let error = refused.err().map(|error| error.to_string()).unwrap_or_default();
-        if told.is_empty() {
+    let check = |source: Value, expected: &str| {
+        let result = namespace.apply(&workspace(&namespace, source.clone(), json!({})));
+        let error = result.err().map(|error| error.to_string()).unwrap_or_default();
+        if expected.is_empty() {
             assert_eq!(error, "", "{source}");
         } else {
-            assert!(error.contains(told), "{source}: {error}");
+            assert!(error.contains(expected), "{source}: {error}");
         }
     };
     let git = |url: &str| json!({"url": url});
@@ -523,7 +523,7 @@ fn a_source_that_cannot_be_meant_is_refused_at_once() -> Result<()> {
         check(json!({"git": plain, "path": path}), "");
     }
     for name in ["git", "oci", "modules"] {
-        example(&namespace, name)?;
+        validate_example(&namespace, name)?;
     }
     Ok(())
 }
@@ -534,17 +534,17 @@ fn sources_on_loopback_addresses_are_blocked() -> Result<()> {
     let namespace = Namespace::new(&bench, "reach")?;
     let hosts = Hosts::start(&bench)?;
     hosts.commit("pots", &[("main.tf", MAIN)])?;
-    // What the tests permit otherwise is not permitted here.
+    // Overrides the test default, which permits loopback addresses.
     let _operator = Operator::start(&namespace, &["--permit-network", "192.0.2.0/24"])?;
     let (_, port) = hosts.address("http").split_once(':').context("no port")?;
-    for (host, told) in [
+    for (host, expected) in [
         (format!("127.0.0.1:{port}"), "loopback"),
         (format!("localhost:{port}"), "loopback"),
         (format!("[::ffff:127.0.0.1]:{port}"), "loopback"),
     ] {
         let source = json!({"git": {"url": format!("http://{host}/git/pots.git")}});
         namespace.apply(&workspace(&namespace, source, json!({})))?;
-        refused(&namespace, "SourceFailed", told)?;
+        wait_source_error(&namespace, "SourceFailed", expected)?;
     }
     Ok(())
 }
@@ -582,12 +582,12 @@ fn submodules_are_fetched_on_request_and_unrelated_files_are_ignored() -> Result
         message(workspace, "Ready").filter(|message| message.contains("glaze.txt"))
     })?;
     apply(true)?;
-    glazed(&namespace, "blue")?;
+    wait_glaze(&namespace, "blue")?;
 
     std::os::unix::fs::symlink(hosts.path("git"), hosts.path("work/pots/live/linked.tf"))?;
     let commit = hosts.commit("pots", &[])?;
     let pinned = json!({"spec": {"source": {"git": {"ref": {"commit": commit}}}}});
     namespace.patch(kiln::NAME, &pinned)?;
-    refused(&namespace, "SourceFailed", "\"live/linked.tf\" points outside")?;
+    wait_source_error(&namespace, "SourceFailed", "\"live/linked.tf\" points outside")?;
     Ok(())
 }

@@ -1,4 +1,4 @@
-//! What a workspace reads of other states, and what it may run here, with the chart's rights.
+//! The default restrictions on `terraform_remote_state` and `local-exec`.
 
 use anyhow::Result;
 use ashlar_e2e::{Bench, Namespace, Operator};
@@ -18,7 +18,7 @@ fn workspace(name: &str, module: &str) -> String {
     .to_string()
 }
 
-fn reads(namespace: &str) -> String {
+fn reader_module(namespace: &str) -> String {
     format!(
         "data \"terraform_remote_state\" \"other\" {{\n  backend = \"kubernetes\"\n  config = {{\n    secret_suffix = \"gives\"\n    \
          namespace     = \"{namespace}\"\n  }}\n}}\noutput \"open\" {{\n  value = data.terraform_remote_state.other.outputs.open\n}}\n\
@@ -27,7 +27,7 @@ fn reads(namespace: &str) -> String {
 }
 
 #[test]
-fn a_workspace_reads_states_of_its_own_namespace_and_runs_no_program() -> Result<()> {
+fn remote_state_is_limited_to_the_namespace_and_local_exec_is_disabled() -> Result<()> {
     let bench = Bench::open()?;
     let (own, other) = (
         Namespace::new(&bench, "states")?,
@@ -39,29 +39,29 @@ fn a_workspace_reads_states_of_its_own_namespace_and_runs_no_program() -> Result
         "output \"open\" {\n  value = \"seen\"\n}\noutput \"secret\" {\n  value     = \"hunter22\"\n  sensitive = true\n}\n",
     ))?;
     own.wait_for("gives", "Ready", "True")?;
-    own.apply(&workspace("takes", &reads(&own.name)))?;
-    let taken = own.wait_for("takes", "Ready", "True")?;
-    let outputs = taken["status"]["outputs"].as_array().cloned().unwrap_or_default();
+    own.apply(&workspace("takes", &reader_module(&own.name)))?;
+    let reader = own.wait_for("takes", "Ready", "True")?;
+    let outputs = reader["status"]["outputs"].as_array().cloned().unwrap_or_default();
     let open = outputs.iter().find(|output| output["name"] == "open");
     assert_eq!(
         open.map(|output| &output["value"]),
         Some(&Value::from("\"seen\""))
     );
-    assert!(!taken["status"].to_string().contains("hunter22"), "{taken}");
+    assert!(!reader["status"].to_string().contains("hunter22"), "{reader}");
 
-    own.apply(&workspace("prys", &reads(&other.name)))?;
-    let told = own.wait_for("prys", "Ready", "False")?["status"].to_string();
-    assert!(told.contains("own namespace"), "{told}");
+    own.apply(&workspace("prys", &reader_module(&other.name)))?;
+    let status = own.wait_for("prys", "Ready", "False")?["status"].to_string();
+    assert!(status.contains("own namespace"), "{status}");
 
-    // An output that would show what is sensitive there is refused.
-    let shows = reads(&own.name).replace("  sensitive = true\n", "");
-    own.apply(&workspace("shows", &shows))?;
-    let told = own.wait_for("shows", "Ready", "False")?["status"].to_string();
-    assert!(told.contains("sensitive") && !told.contains("hunter22"), "{told}");
+    // An output that would expose a sensitive value of the remote state is rejected.
+    let exposing_module = reader_module(&own.name).replace("  sensitive = true\n", "");
+    own.apply(&workspace("shows", &exposing_module))?;
+    let status = own.wait_for("shows", "Ready", "False")?["status"].to_string();
+    assert!(status.contains("sensitive") && !status.contains("hunter22"), "{status}");
 
-    let runs = "resource \"terraform_data\" \"it\" {\n  provisioner \"local-exec\" {\n    command = \"true\"\n  }\n}\n";
-    own.apply(&workspace("runs", runs))?;
-    let told = own.wait_for("runs", "Ready", "False")?["status"].to_string();
-    assert!(told.contains("allowLocalExec"), "{told}");
+    let local_exec_module = "resource \"terraform_data\" \"it\" {\n  provisioner \"local-exec\" {\n    command = \"true\"\n  }\n}\n";
+    own.apply(&workspace("runs", local_exec_module))?;
+    let status = own.wait_for("runs", "Ready", "False")?["status"].to_string();
+    assert!(status.contains("allowLocalExec"), "{status}");
     Ok(())
 }

@@ -5,22 +5,22 @@ use std::fs;
 use anyhow::{Result, bail};
 use ashlar_e2e::Namespace;
 
-/// Runs real Terraform in a folder with the module and a state in the namespace.
+/// Runs Terraform in a temporary directory that contains the module. The state is stored in the namespace.
 pub(crate) struct Terraform<'a> {
     namespace: &'a Namespace,
-    folder: tempfile::TempDir,
+    directory: tempfile::TempDir,
 }
 
 impl<'a> Terraform<'a> {
     pub(crate) fn new(namespace: &'a Namespace, suffix: &str, module: &str) -> Result<Self> {
-        let folder = tempfile::tempdir()?;
-        fs::write(folder.path().join("main.tf"), module)?;
+        let directory = tempfile::tempdir()?;
+        fs::write(directory.path().join("main.tf"), module)?;
         let backend = format!(
             "terraform {{\n  backend \"kubernetes\" {{\n    secret_suffix = \"{suffix}\"\n    namespace     = \"{}\"\n  }}\n}}\n",
             namespace.name
         );
-        fs::write(folder.path().join("backend.tf"), backend)?;
-        let terraform = Self { namespace, folder };
+        fs::write(directory.path().join("backend.tf"), backend)?;
+        let terraform = Self { namespace, directory };
         terraform.run(&["init"])?;
         Ok(terraform)
     }
@@ -31,13 +31,13 @@ impl<'a> Terraform<'a> {
             .args(arguments)
             .arg("-no-color")
             .env("TF_INPUT", "0")
-            .current_dir(self.folder.path())
+            .current_dir(self.directory.path())
             .output()?;
         let text = String::from_utf8_lossy(&output.stdout).into_owned();
         if !output.status.success() {
             let error = String::from_utf8_lossy(&output.stderr);
             bail!(
-                "terraform {} ended with {}:\n{text}\n{error}",
+                "terraform {} failed with {}:\n{text}\n{error}",
                 arguments.join(" "),
                 output.status
             );

@@ -1,4 +1,4 @@
-//! What `kubectl` shows of a Workspace.
+//! `kubectl get`, `kubectl wait` and `kubectl explain` for Workspaces.
 
 use anyhow::Result;
 use ashlar_e2e::{Bench, Namespace, Operator};
@@ -7,13 +7,13 @@ use serde_json::json;
 use crate::kiln;
 
 #[test]
-fn kubectl_shows_waits_and_explains() -> Result<()> {
+fn kubectl_get_wait_and_explain_support_workspaces() -> Result<()> {
     let bench = Bench::open()?;
     let namespace = Namespace::new(&bench, "views")?;
     let module = "resource \"kiln_pot\" \"only\" {\n  name = \"only\"\n}\n";
     namespace.apply(&kiln::workspace(&namespace, module, json!({})))?;
 
-    // Nobody has looked yet: whoever waits must not take it for done.
+    // Before the first reconciliation, clients must not consider the status current.
     assert_eq!(
         namespace.workspace(kiln::NAME)?["status"]["observedGeneration"],
         -1
@@ -44,7 +44,7 @@ fn kubectl_shows_waits_and_explains() -> Result<()> {
             .contains("/pots")
     );
 
-    // Each field is explained, to the last.
+    // Every field has a description.
     let all = namespace.kubectl(&["explain", "workspace.spec", "--recursive"])?;
     let fields = all
         .lines()

@@ -1,5 +1,5 @@
-//! Providers that outlive a run: the next one of the workspace starts none, and none is left when the workspace or the operator
-//! goes.
+//! Provider process reuse. A Workspace's next run starts no provider, and no process outlives its Workspace or the
+//! operator.
 
 use std::{
     collections::BTreeMap,
@@ -28,7 +28,7 @@ fn workspace(name: &str) -> String {
     .to_string()
 }
 
-/// The figures of the operator, by name and labels.
+/// Returns the operator's provider metrics, keyed by name and labels.
 fn metrics(address: &str) -> Result<BTreeMap<String, u64>> {
     let mut stream = TcpStream::connect(address)?;
     stream.write_all(b"GET /metrics HTTP/1.1\r\nHost: operator\r\n\r\n")?;
@@ -37,8 +37,8 @@ fn metrics(address: &str) -> Result<BTreeMap<String, u64>> {
     let lines = page.lines().filter(|line| line.starts_with("ashlar_provider_"));
     lines
         .map(|line| {
-            let (name, figure) = line.rsplit_once(' ').context("no figure")?;
-            Ok((name.to_owned(), figure.parse()?))
+            let (name, value) = line.rsplit_once(' ').context("the metric has no value")?;
+            Ok((name.to_owned(), value.parse()?))
         })
         .collect()
 }
@@ -52,38 +52,38 @@ fn the_next_plan_of_a_workspace_starts_no_provider() -> Result<()> {
     namespace.apply(&workspace("pets"))?;
     namespace.wait_for("pets", "Ready", "True")?;
     let before = metrics(&address)?;
-    let figure = |all: &BTreeMap<String, u64>, name: &str| all.get(name).copied().unwrap_or_default();
+    let value = |all: &BTreeMap<String, u64>, name: &str| all.get(name).copied().unwrap_or_default();
     const STARTED: &str = "ashlar_provider_started_total";
     const REUSED: &str = "ashlar_provider_reused_total";
     const IN_USE: &str = "ashlar_provider_processes{state=\"in_use\"}";
     const IDLE: &str = "ashlar_provider_processes{state=\"idle\"}";
     assert!(
-        figure(&before, REUSED) > 0,
-        "the apply had those of the plan: {before:?}"
+        value(&before, REUSED) > 0,
+        "the apply must reuse the plan's providers: {before:?}"
     );
 
     namespace.request("pets", "once-more")?;
-    let until = |what: &str, reached: &dyn Fn(&BTreeMap<String, u64>) -> bool| -> Result<()> {
-        let end = Instant::now() + Duration::from_secs(60);
+    let wait_until = |what: &str, reached: &dyn Fn(&BTreeMap<String, u64>) -> bool| -> Result<()> {
+        let deadline = Instant::now() + Duration::from_secs(60);
         while !reached(&metrics(&address)?) {
-            ensure!(Instant::now() < end, "{what}: {:?}", metrics(&address)?);
+            ensure!(Instant::now() < deadline, "timed out waiting until {what}: {:?}", metrics(&address)?);
             sleep(Duration::from_millis(100));
         }
         Ok(())
     };
-    until("it is planned anew with what is there", &|all| {
-        figure(all, REUSED) >= figure(&before, REUSED) + 2 && figure(all, IN_USE) == 0
+    wait_until("the next plan has reused the idle providers", &|all| {
+        value(all, REUSED) >= value(&before, REUSED) + 2 && value(all, IN_USE) == 0
     })?;
     namespace.wait_for("pets", "Ready", "True")?;
     let after = metrics(&address)?;
-    assert_eq!(figure(&after, STARTED), figure(&before, STARTED), "{after:?}");
-    assert_eq!(figure(&after, STARTED), 2, "one per provider: {after:?}");
-    assert_eq!(figure(&after, IDLE), 2, "{after:?}");
+    assert_eq!(value(&after, STARTED), value(&before, STARTED), "{after:?}");
+    assert_eq!(value(&after, STARTED), 2, "one per provider: {after:?}");
+    assert_eq!(value(&after, IDLE), 2, "{after:?}");
 
     namespace.kubectl(&["delete", "workspaces.ashlar.dev", "pets"])?;
     namespace.wait_gone("pets")?;
-    until("its providers go with the workspace", &|all| {
-        figure(all, IDLE) == 0
+    wait_until("the deleted Workspace's providers have stopped", &|all| {
+        value(all, IDLE) == 0
     })?;
     assert!(operator.stop()?.success());
     Ok(())

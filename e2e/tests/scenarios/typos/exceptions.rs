@@ -12,7 +12,7 @@ pub(super) enum Exception {
     Unchecked,
 }
 
-/// Patterns, what is expected of them, and why.
+/// Each pattern, its expected outcome, and the reason.
 ///
 /// A pattern matches the end of a path such as `Workspace.env[].name`, or of a path followed by `=WORD`. One that ends in a dot
 /// matches every field below it.
