@@ -1,4 +1,4 @@
-//! An operator as a process, ended with the test whatever becomes of it.
+//! Runs the operator as a local process, which is stopped when the test ends or fails.
 
 use std::{
     fs::File,
@@ -16,26 +16,26 @@ use tempfile::TempDir;
 
 use crate::Namespace;
 
-/// How long an operator may take to end in order.
-const FAREWELL: Duration = Duration::from_secs(60);
+/// The time allowed for a graceful shutdown.
+const SHUTDOWN_TIMEOUT: Duration = Duration::from_secs(60);
 
-/// A running operator, as the Deployment in its namespace would have it.
+/// An operator process with the configuration of the Deployment in its namespace.
 pub struct Operator {
     child: Child,
-    folder: Arc<TempDir>,
+    directory: Arc<TempDir>,
 }
 
 impl Operator {
-    /// Starts one as the chart's ServiceAccount, with further arguments.
+    /// Starts an operator as the chart's ServiceAccount, with additional arguments.
     pub fn start(namespace: &Namespace, arguments: &[&str]) -> Result<Self> {
-        // Short: sockets lie below.
-        let folder = tempfile::Builder::new().prefix("a").tempdir_in("/tmp")?;
-        Self::start_in(Arc::new(folder), namespace, arguments)
+        // The path must be short, because the directory contains Unix sockets.
+        let directory = tempfile::Builder::new().prefix("a").tempdir_in("/tmp")?;
+        Self::start_in(Arc::new(directory), namespace, arguments)
     }
 
     /// Stops the operator and starts another with empty volumes at the same paths, like a new Pod.
     pub fn restart(self, namespace: &Namespace, arguments: &[&str]) -> Result<Self> {
-        let directory = self.folder.clone();
+        let directory = self.directory.clone();
         self.stop()?;
         std::fs::remove_dir_all(directory.path())?;
         std::fs::create_dir(directory.path())?;
@@ -44,16 +44,16 @@ impl Operator {
 
     /// Kills the operator and starts another with the same volumes, like a restart of its container.
     pub fn restart_container(self, namespace: &Namespace, arguments: &[&str]) -> Result<Self> {
-        let directory = self.folder.clone();
+        let directory = self.directory.clone();
         self.kill()?;
         Self::start_in(directory, namespace, arguments)
     }
 
-    fn start_in(folder: Arc<TempDir>, namespace: &Namespace, arguments: &[&str]) -> Result<Self> {
+    fn start_in(directory: Arc<TempDir>, namespace: &Namespace, arguments: &[&str]) -> Result<Self> {
         let mut command = namespace
             .release()
-            .operator(&namespace.bench.ashlar, folder.path())?;
-        let log = File::create(folder.path().join("log"))?;
+            .operator(&namespace.bench.ashlar, directory.path())?;
+        let log = File::create(directory.path().join("log"))?;
         let child = command
             .args(["--log-format", "text"])
             .args(arguments)
@@ -61,57 +61,57 @@ impl Operator {
             .stdout(log.try_clone()?)
             .stderr(log)
             .spawn()
-            .context("the operator cannot be started")?;
-        Ok(Self { child, folder })
+            .context("failed to start the operator")?;
+        Ok(Self { child, directory })
     }
 
-    /// What it logs to.
+    /// The path of the operator's log.
     pub fn log(&self) -> PathBuf {
-        self.folder.path().join("log")
+        self.directory.path().join("log")
     }
 
-    /// The file that holds its token, which no provider may see.
+    /// The path of the ServiceAccount token, which providers must not be able to read.
     pub fn token(&self) -> PathBuf {
-        self.folder.path().join("token")
+        self.directory.path().join("token")
     }
 
-    /// The folder that holds what its runs lay out.
+    /// The directory that contains the working directories of runs.
     pub fn work(&self) -> PathBuf {
-        self.folder.path().join("w")
+        self.directory.path().join("w")
     }
 
-    /// Its process.
+    /// The process ID.
     pub fn pid(&self) -> u32 {
         self.child.id()
     }
 
-    /// Kills it at once, as a node that fails would.
+    /// Sends SIGKILL, to simulate a node failure.
     pub fn kill(mut self) -> Result<()> {
         self.child.kill()?;
         self.child.wait()?;
         Ok(())
     }
 
-    /// Asks it to end, and waits until it has.
+    /// Sends SIGTERM and waits for the operator to exit.
     pub fn stop(mut self) -> Result<ExitStatus> {
-        self.end()
-            .with_context(|| format!("the log ends:\n{}", tail(&self.log(), 4000).unwrap_or_default()))
+        self.terminate()
+            .with_context(|| format!("failed to stop the operator; end of its log:\n{}", tail(&self.log(), 4000).unwrap_or_default()))
     }
 
-    fn end(&mut self) -> Result<ExitStatus> {
+    fn terminate(&mut self) -> Result<ExitStatus> {
         if let Some(status) = self.child.try_wait()? {
             return Ok(status);
         }
         kill_process(Pid::from_child(&self.child), Signal::TERM)?;
-        let end = Instant::now() + FAREWELL;
+        let deadline = Instant::now() + SHUTDOWN_TIMEOUT;
         loop {
             if let Some(status) = self.child.try_wait()? {
                 return Ok(status);
             }
-            if Instant::now() > end {
+            if Instant::now() > deadline {
                 self.child.kill()?;
                 self.child.wait()?;
-                bail!("the operator did not end within {FAREWELL:?}");
+                bail!("the operator did not exit within {SHUTDOWN_TIMEOUT:?}");
             }
             sleep(Duration::from_millis(100));
         }
@@ -121,10 +121,10 @@ impl Operator {
 impl Drop for Operator {
     #[expect(clippy::print_stderr, reason = "a failed test shows the operator's log")]
     fn drop(&mut self) {
-        let ended = self.end();
+        let status = self.terminate();
         if std::thread::panicking() {
             eprintln!(
-                "operator ended: {ended:?}; its log ends:\n{}",
+                "operator exit status: {status:?}; end of its log:\n{}",
                 tail(&self.log(), 8000).unwrap_or_default()
             );
         }

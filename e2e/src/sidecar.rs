@@ -1,4 +1,4 @@
-//! A provider beside the operator, as a container of its Pod would run it.
+//! Runs a provider as a local process that simulates a sidecar container of the operator's Pod.
 
 use std::{
     path::{Path, PathBuf},
@@ -10,43 +10,43 @@ use anyhow::{Context, Result, bail};
 
 use crate::Bench;
 
-/// A provider that is reached at a fixed address; ended with the test.
+/// A provider that listens on a fixed address. It is killed when this is dropped.
 pub struct Sidecar(Child);
 
 impl Sidecar {
-    /// Starts `ashlar sidecar` for the newest package of a provider, with a remote system for the test's own, and waits until it
-    /// takes connections.
+    /// Starts `ashlar sidecar` with the newest package of a provider, and waits until it accepts connections. `world` is
+    /// the remote system of the test provider `kiln`.
     pub fn start(bench: &Bench, provider: &str, listen: &str, world: &Path) -> Result<Self> {
         let child = Command::new(&bench.ashlar)
             .args(["sidecar", "--listen", listen])
-            .arg(program(&bench.mirror.join(provider))?)
+            .arg(find_executable(&bench.mirror.join(provider))?)
             .env("KILN_DIR", world)
             .env("KILN_SLOW", "20000:create kiln_pot slow")
             .stdin(Stdio::null())
             .spawn()
-            .context("the sidecar cannot be started")?;
+            .context("failed to start the sidecar")?;
         let sidecar = Self(child);
-        let end = Instant::now() + Duration::from_secs(30);
-        let takes = || match listen.split_once(':') {
+        let deadline = Instant::now() + Duration::from_secs(30);
+        let is_listening = || match listen.split_once(':') {
             Some(("unix", path)) => std::os::unix::net::UnixStream::connect(path).is_ok(),
             Some(("tcp", address)) => std::net::TcpStream::connect(address).is_ok(),
             _ => false,
         };
-        while !takes() {
-            if Instant::now() > end {
-                bail!("the sidecar of {provider} does not listen at {listen}");
+        while !is_listening() {
+            if Instant::now() > deadline {
+                bail!("timed out waiting until the sidecar for {provider} listens on {listen}");
             }
             std::thread::sleep(Duration::from_millis(50));
         }
         Ok(sidecar)
     }
 
-    /// Ends it at once, as a container that fails.
+    /// Sends SIGKILL, to simulate a container crash.
     pub fn kill(mut self) -> Result<()> {
-        self.end()
+        self.kill_and_wait()
     }
 
-    fn end(&mut self) -> Result<()> {
+    fn kill_and_wait(&mut self) -> Result<()> {
         self.0.kill()?;
         self.0.wait()?;
         Ok(())
@@ -55,25 +55,25 @@ impl Sidecar {
 
 impl Drop for Sidecar {
     fn drop(&mut self) {
-        // It may have ended already.
-        let _ = self.end();
+        // The process may have exited already.
+        let _ = self.kill_and_wait();
     }
 }
 
-/// The program in the newest package below a provider's folder of a mirror.
-fn program(provider: &Path) -> Result<PathBuf> {
-    let mut folder = provider.to_owned();
-    // The version, the platform, the program.
+/// Returns the executable of the newest package in a provider's mirror directory.
+fn find_executable(provider: &Path) -> Result<PathBuf> {
+    let mut current = provider.to_owned();
+    // The three levels are the version, the platform and the executable.
     for _ in 0..3 {
         let entries =
-            std::fs::read_dir(&folder).with_context(|| format!("there is no {}", folder.display()))?;
+            std::fs::read_dir(&current).with_context(|| format!("failed to list {}", current.display()))?;
         let mut names: Vec<_> = entries
             .map(|entry| Ok(entry?.path()))
             .collect::<std::io::Result<_>>()?;
         names.sort();
-        folder = names
+        current = names
             .pop()
-            .with_context(|| format!("{} is empty", folder.display()))?;
+            .with_context(|| format!("{} is empty", current.display()))?;
     }
-    Ok(folder)
+    Ok(current)
 }

@@ -1,4 +1,4 @@
-//! The pretend remote system of the test provider `kiln`: a folder of JSON files; see `tests/providers/README.md`.
+//! The simulated remote system of the test provider `kiln`: a directory of JSON files. See `tests/providers/README.md`.
 
 use std::{
     fs,
@@ -9,25 +9,25 @@ use anyhow::{Context, Result};
 use serde_json::Value;
 use tempfile::TempDir;
 
-/// One remote system, removed when it is dropped.
+/// A remote system. Its directory is deleted when this is dropped.
 pub struct World {
-    folder: TempDir,
+    directory: TempDir,
 }
 
 impl World {
-    /// An empty one.
+    /// Creates an empty remote system.
     pub fn new() -> Result<Self> {
         Ok(Self {
-            folder: tempfile::Builder::new().prefix("w").tempdir_in("/tmp")?,
+            directory: tempfile::Builder::new().prefix("w").tempdir_in("/tmp")?,
         })
     }
 
-    /// What `KILN_DIR` is to be.
+    /// The value for `KILN_DIR`.
     pub fn path(&self) -> &Path {
-        self.folder.path()
+        self.directory.path()
     }
 
-    /// How often an operation on an object of this name was begun (`start`) or brought to its end (`finish`).
+    /// Counts the `start` or `finish` events of an operation on the named object. An empty name matches every object.
     pub fn count(&self, event: &str, operation: &str, name: &str) -> Result<usize> {
         let log = self.path().join("ops.jsonl");
         if !log.exists() {
@@ -38,21 +38,21 @@ impl World {
             .lines()
             .map(serde_json::from_str::<Value>)
             .collect::<Result<Vec<_>, _>>()
-            .context("ops.jsonl is damaged")?;
-        let wanted = |entry: &&Value| {
+            .context("failed to parse ops.jsonl")?;
+        let is_match = |entry: &&Value| {
             entry["event"] == event && entry["op"] == operation && (name.is_empty() || entry["key"] == name)
         };
-        Ok(entries.iter().filter(wanted).count())
+        Ok(entries.iter().filter(is_match).count())
     }
 
-    /// The ids of the pots that exist, in order.
+    /// The sorted IDs of the existing pots.
     pub fn pots(&self) -> Result<Vec<String>> {
-        let folder = self.pot_folder();
-        if !folder.exists() {
+        let directory = self.pot_directory();
+        if !directory.exists() {
             return Ok(Vec::new());
         }
         let mut ids = Vec::new();
-        for entry in fs::read_dir(folder)? {
+        for entry in fs::read_dir(directory)? {
             let name = entry?.file_name().to_string_lossy().into_owned();
             ids.extend(name.strip_suffix(".json").map(str::to_owned));
         }
@@ -60,36 +60,36 @@ impl World {
         Ok(ids)
     }
 
-    /// What a pot is like.
+    /// Reads a pot.
     pub fn pot(&self, id: &str) -> Result<Value> {
-        let text = fs::read(self.pot_file(id)).with_context(|| format!("there is no pot {id}"))?;
+        let text = fs::read(self.pot_file(id)).with_context(|| format!("pot {id} not found"))?;
         Ok(serde_json::from_slice(&text)?)
     }
 
-    /// Has someone else make a pot.
+    /// Creates or replaces a pot without the provider, to simulate an external change.
     pub fn put_pot(&self, id: &str, pot: &Value) -> Result<()> {
-        fs::create_dir_all(self.pot_folder())?;
+        fs::create_dir_all(self.pot_directory())?;
         Ok(fs::write(self.pot_file(id), serde_json::to_vec(pot)?)?)
     }
 
-    /// Has someone else remove a pot.
+    /// Deletes a pot without the provider, to simulate an external change.
     pub fn break_pot(&self, id: &str) -> Result<()> {
-        fs::remove_file(self.pot_file(id)).with_context(|| format!("there is no pot {id}"))
+        fs::remove_file(self.pot_file(id)).with_context(|| format!("pot {id} not found"))
     }
 
-    /// Has calls fail as this list says, which replaces the last one.
+    /// Replaces the list of failures that the provider injects into its calls.
     pub fn faults(&self, faults: &Value) -> Result<()> {
-        // Renamed into place: a call must not see half of it.
-        let draft = self.path().join("faults.new");
-        fs::write(&draft, serde_json::to_vec(faults)?)?;
-        Ok(fs::rename(draft, self.path().join("faults.json"))?)
+        // The rename is atomic, so the provider never reads a partial file.
+        let temporary = self.path().join("faults.new");
+        fs::write(&temporary, serde_json::to_vec(faults)?)?;
+        Ok(fs::rename(temporary, self.path().join("faults.json"))?)
     }
 
-    fn pot_folder(&self) -> PathBuf {
+    fn pot_directory(&self) -> PathBuf {
         self.path().join("objects/kiln_pot")
     }
 
     fn pot_file(&self, id: &str) -> PathBuf {
-        self.pot_folder().join(format!("{id}.json"))
+        self.pot_directory().join(format!("{id}.json"))
     }
 }

@@ -1,7 +1,7 @@
-//! `cargo xtask fuzz`: hands the readers of foreign bytes, and the evaluator, inputs that a fuzzer makes.
+//! `cargo xtask fuzz`: runs libFuzzer on the parsers and decoders of untrusted input, and on the evaluator.
 //!
-//! The checks stand in `tools/fuzz`, whose test replays all inputs that are kept. An input that shows a fault is put
-//! beside those found before, so that the test fails until the fault is mended.
+//! The checks are in `tools/fuzz`, whose test replays all stored inputs. A failing input is added to `tools/fuzz/found`, so
+//! that the test fails until the bug is fixed.
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -30,15 +30,15 @@ pub(crate) struct Args {
 }
 
 const RUNNER: &str = "tools/fuzz/runner";
-/// For each input: seconds, bytes, and megabytes of memory of the whole process.
+/// Limits on the time (seconds) and length (bytes) of each input, and on the memory of the process (MB).
 const LIMITS: &str = "-timeout=10 -max_len=4096 -rss_limit_mb=1024 -print_final_stats=1";
-/// The most bytes of a kept corpus.
-const LARGEST_CORPUS: usize = 100_000;
+/// The maximum size of a stored corpus.
+const MAX_CORPUS_BYTES: usize = 100_000;
 
 pub(crate) fn run(args: &Args) -> Result<()> {
-    let known = names()?;
-    if let Some(strange) = args.targets.iter().find(|name| !known.contains(name)) {
-        bail!("there is no target {strange}; there are: {}", known.join(", "));
+    let known = target_names()?;
+    if let Some(unknown) = args.targets.iter().find(|name| !known.contains(name)) {
+        bail!("unknown fuzz target {unknown}; valid targets: {}", known.join(", "));
     }
     let targets = if args.targets.is_empty() {
         &known
@@ -49,20 +49,20 @@ pub(crate) fn run(args: &Args) -> Result<()> {
         program: tools::build(&[Group::Fuzz])?
             .path("ASHLAR_CARGO_FUZZ")?
             .to_path_buf(),
-        gathered: layout::cache()?.join("fuzz"),
-        builds: metadata("Cargo.toml")?.target_directory.join("fuzz"),
+        working_corpus: layout::cache()?.join("fuzz"),
+        target_directory: metadata("Cargo.toml")?.target_directory.join("fuzz"),
     };
-    // Once for all targets; each is then only run.
+    // Builds all targets once, before running any of them.
     fuzz.call("build", &[])?;
-    let mut faults = 0;
+    let mut failures = 0;
     for target in targets {
-        faults += fuzz.target(target, args.minutes)?;
+        failures += fuzz.run_target(target, args.minutes)?;
         if args.keep {
-            fuzz.keep(target)?;
+            fuzz.update_corpus(target)?;
         }
     }
-    if faults > 0 {
-        bail!("inputs that show faults were found: {faults}. They are in tools/fuzz/found");
+    if failures > 0 {
+        bail!("found {failures} failing input(s); see tools/fuzz/found");
     }
     Ok(())
 }
@@ -86,11 +86,11 @@ struct Target {
 fn metadata(manifest: &str) -> Result<Metadata> {
     let mut command = cargo("metadata --format-version 1 --no-deps --manifest-path");
     let text = process::output(command.arg(layout::root().join(manifest)))?;
-    serde_json::from_str(&text).context("cargo metadata")
+    serde_json::from_str(&text).context("cannot parse the output of cargo metadata")
 }
 
-/// The names of the targets: of the programs in the runner's manifest.
-fn names() -> Result<Vec<String>> {
+/// Returns the names of the fuzz targets, which are the binaries in the runner's manifest.
+fn target_names() -> Result<Vec<String>> {
     let runner = metadata(&format!("{RUNNER}/Cargo.toml"))?;
     let targets = runner.packages.into_iter().flat_map(|package| package.targets);
     Ok(targets.map(|target| target.name).collect())
@@ -98,72 +98,72 @@ fn names() -> Result<Vec<String>> {
 
 struct Fuzz {
     program: PathBuf,
-    /// Where runs gather inputs; they go on from what earlier runs have gathered.
-    gathered: PathBuf,
-    builds: PathBuf,
+    /// The working corpus of each target. It is cached, so that each run continues from the previous one.
+    working_corpus: PathBuf,
+    target_directory: PathBuf,
 }
 
 impl Fuzz {
-    /// A command of cargo-fuzz. No sanitizer: stable Rust has none, and the code that is tried has no unsafe part.
-    fn call(&self, word: &str, rest: &[&Path]) -> Result<()> {
+    /// Runs a cargo-fuzz subcommand without a sanitizer. Stable Rust has none, and the fuzzed code contains no `unsafe`.
+    fn call(&self, subcommand: &str, rest: &[&Path]) -> Result<()> {
         let mut command = Command::new(&self.program);
         command
             .current_dir(layout::root())
             .args([
                 "fuzz",
-                word,
+                subcommand,
                 "--sanitizer",
                 "none",
                 "--fuzz-dir",
                 RUNNER,
                 "--target-dir",
             ])
-            .arg(&self.builds)
+            .arg(&self.target_directory)
             .args(rest);
         let status = command
             .status()
             .with_context(|| format!("cannot start {}", process::show(&command)))?;
         if !status.success() {
-            bail!("{} ended with {status}", process::show(&command));
+            bail!("{} failed with {status}", process::show(&command));
         }
         Ok(())
     }
 
-    /// Tries one target. The number of inputs found that show a fault.
-    fn target(&self, name: &str, minutes: u64) -> Result<usize> {
+    /// Fuzzes one target, and returns the number of new failing inputs.
+    fn run_target(&self, name: &str, minutes: u64) -> Result<usize> {
         let found = layout::root().join("tools/fuzz/found").join(name);
         fs::create_dir_all(&found)?;
         let before = files(&found)?;
-        let gathered = self.gathered.join(name);
-        fs::create_dir_all(&gathered)?;
-        unpack(&corpus(name), &gathered)?;
+        let working_corpus = self.working_corpus.join(name);
+        fs::create_dir_all(&working_corpus)?;
+        unpack(&corpus(name), &working_corpus)?;
         let time = format!("-max_total_time={}", minutes * 60);
         let prefix = format!("-artifact_prefix={}/", found.display());
-        let mut arguments = vec![Path::new(name), &gathered, Path::new("--")];
+        let mut arguments = vec![Path::new(name), &working_corpus, Path::new("--")];
         arguments.extend(LIMITS.split_whitespace().map(Path::new));
         arguments.extend([Path::new(&time), Path::new(&prefix)]);
         let run = self.call("run", &arguments);
         let new = files(&found)?.difference(&before).count();
-        // An input that was found is no failure of the run; any other end is.
+        // The fuzzer exits with an error when it finds a failing input. Any other error is propagated.
         if new == 0 {
             run?;
-            // Leaves no empty folder behind.
+            // Removes the directory only if it is empty.
             let _ = fs::remove_dir(&found);
         }
         Ok(new)
     }
 
-    /// Takes over what was gathered, made as small as it can be without reaching less; of that the smallest inputs.
-    fn keep(&self, name: &str) -> Result<()> {
-        let gathered = self.gathered.join(name);
+    /// Minimizes the working corpus without losing coverage, and stores its smallest inputs up to the size limit.
+    fn update_corpus(&self, name: &str) -> Result<()> {
+        let working_corpus = self.working_corpus.join(name);
         let arguments = [
             Path::new(name),
-            &gathered,
+            &working_corpus,
             Path::new("--"),
             Path::new("-use_counters=0"),
         ];
         self.call("cmin", &arguments)?;
-        let inputs = files(&gathered)?.into_iter().map(fs::read);
+        let inputs = files(&working_corpus)?.into_iter().map(fs::read);
         let mut lines = inputs
             .map(|input| input.map(|input| BASE64_STANDARD.encode(input)))
             .collect::<std::io::Result<Vec<_>>>()?;
@@ -171,7 +171,7 @@ impl Fuzz {
         lines.dedup();
         let mut text = String::new();
         for line in lines {
-            if text.len() + line.len() < LARGEST_CORPUS {
+            if text.len() + line.len() < MAX_CORPUS_BYTES {
                 text.push_str(&line);
                 text.push('\n');
             }
@@ -181,29 +181,29 @@ impl Fuzz {
     }
 }
 
-/// The kept corpus of a target: an input a line, in base64.
+/// The path of a target's stored corpus, which has one base64-encoded input per line.
 fn corpus(name: &str) -> PathBuf {
     layout::root().join(format!("tools/fuzz/corpus/{name}.txt"))
 }
 
-/// Puts the inputs of a corpus into a folder, a file each, as libFuzzer takes them.
-fn unpack(corpus: &Path, folder: &Path) -> Result<()> {
+/// Writes each input of a corpus to its own file in `directory`, as libFuzzer expects.
+fn unpack(corpus: &Path, directory: &Path) -> Result<()> {
     let text = fs::read_to_string(corpus).with_context(|| format!("cannot read {}", corpus.display()))?;
     for (number, line) in (1..).zip(text.lines()) {
         let input = BASE64_STANDARD
             .decode(line)
-            .with_context(|| format!("{}: line {number} is no base64", corpus.display()))?;
-        fs::write(folder.join(format!("kept-{number}")), input)?;
+            .with_context(|| format!("{}: line {number} is not valid base64", corpus.display()))?;
+        fs::write(directory.join(format!("kept-{number}")), input)?;
     }
     Ok(())
 }
 
-fn files(folder: &Path) -> Result<BTreeSet<PathBuf>> {
+fn files(directory: &Path) -> Result<BTreeSet<PathBuf>> {
     let read = || {
-        fs::read_dir(folder)?
+        fs::read_dir(directory)?
             .map(|entry| entry.map(|entry| entry.path()))
             .collect()
     };
     let files: std::io::Result<_> = read();
-    files.with_context(|| format!("cannot list {}", folder.display()))
+    files.with_context(|| format!("cannot list {}", directory.display()))
 }

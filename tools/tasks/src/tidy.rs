@@ -27,47 +27,47 @@ pub(crate) struct Args {}
 
 /// Lowest first. A crate may depend only on its own layer and those before it.
 const LAYERS: [&str; 5] = ["foundation", "language", "engine", "application", "tools"];
-/// The layers that do no IO of their own.
+/// The layers that must not perform I/O.
 const PURE: [&str; 3] = ["foundation", "language", "engine"];
-/// Crates, by name or by the part before a hyphen, that bring IO or a runtime.
-const BARRED: [&str; 5] = ["tokio", "tonic", "kube", "k8s", "reqwest"];
+/// Crates that perform I/O or provide an async runtime. An entry also matches names such as `ENTRY-util`.
+const IO_CRATES: [&str; 5] = ["tokio", "tonic", "kube", "k8s", "reqwest"];
 const PRODUCT: &str = "operator/";
-const MOST_LINES: usize = 700;
+const MAX_LINES: usize = 700;
 const ALLOW: &str = "tools/xtask/tidy.allow";
-/// Recorded behaviour of another program: what it printed, it printed.
+/// Output recorded from another program. It must stay verbatim, so most rules skip it.
 const RECORDED: &str = "tests/oracle/";
 
 pub(crate) fn run(Args {}: &Args) -> Result<()> {
     check()
 }
 
-/// Fails with all complaints, one a line.
+/// Fails if any rule is violated. The error lists one violation per line.
 pub(crate) fn check() -> Result<()> {
     let members = members("Cargo.toml")?;
     let paths = paths()?;
     let mut files = files(&paths);
-    let mut complaints = layers(&members);
-    complaints.extend(links::check(&files, &paths));
-    complaints.extend(uncompiled::check(&files, &paths, crate_roots(&members, &paths)?)?);
+    let mut violations = layers(&members);
+    violations.extend(links::check(&files, &paths));
+    violations.extend(uncompiled::check(&files, &paths, crate_roots(&members, &paths)?)?);
     files.retain(|path, _| !path.starts_with(RECORDED));
-    complaints.extend(controller::check(&files)?);
+    violations.extend(controller::check(&files)?);
     for member in members
         .iter()
         .filter(|member| member.directory.starts_with(PRODUCT))
     {
-        complaints.extend(cycles::check(&files, &format!("{}/src/", member.directory))?);
+        violations.extend(cycles::check(&files, &format!("{}/src/", member.directory))?);
     }
-    complaints.extend(heads(&files));
-    let allowed = allowances(&fs::read_to_string(layout::root().join(ALLOW))?)?;
+    violations.extend(missing_headers(&files));
+    let allowed = parse_exceptions(&fs::read_to_string(layout::root().join(ALLOW))?)?;
     let own_lints = members.iter().filter(|member| !inherits_lints(&member.manifest));
-    let complaint = "its manifest lacks `[lints] workspace = true`";
-    let own_lints = own_lints.map(|member| (member.directory.clone(), complaint.to_owned()));
-    complaints.extend(excepted("lints", own_lints.collect(), &allowed));
-    complaints.extend(excepted("size", sizes(&files), &allowed));
-    complaints.extend(excepted("path", machine_paths(&files), &allowed));
-    complaints.extend(excepted("unused", unused(&members, &files), &allowed));
-    if !complaints.is_empty() {
-        bail!("the tree is not tidy:\n{}", complaints.join("\n"));
+    let violation = "its manifest lacks `[lints] workspace = true`";
+    let own_lints = own_lints.map(|member| (member.directory.clone(), violation.to_owned()));
+    violations.extend(apply_exceptions("lints", own_lints.collect(), &allowed));
+    violations.extend(apply_exceptions("size", sizes(&files), &allowed));
+    violations.extend(apply_exceptions("path", machine_paths(&files), &allowed));
+    violations.extend(apply_exceptions("unused", unused(&members, &files), &allowed));
+    if !violations.is_empty() {
+        bail!("tidy checks failed:\n{}", violations.join("\n"));
     }
     Ok(())
 }
@@ -113,7 +113,7 @@ fn members(manifest: &str) -> Result<Vec<Member>> {
     }
     let mut command = cargo("metadata --format-version 1 --no-deps --offline --manifest-path");
     let text = process::output(command.arg(layout::root().join(manifest)))?;
-    let metadata: Metadata = serde_json::from_str(&text).context("cargo metadata")?;
+    let metadata: Metadata = serde_json::from_str(&text).context("cannot parse the output of cargo metadata")?;
     let root = format!("{}/", layout::root().display());
     let read = |package: Package| -> Result<Member> {
         let layer = package
@@ -160,10 +160,10 @@ fn layers(members: &[Member]) -> Vec<String> {
         .iter()
         .filter_map(|member| Some((member.name.as_str(), rank(member.layer.as_deref()?)?)))
         .collect();
-    let mut complaints = Vec::new();
+    let mut violations = Vec::new();
     for member in members {
         let Some(own) = ranks.get(member.name.as_str()) else {
-            complaints.push(format!(
+            violations.push(format!(
                 "{}: package.metadata.layer must be one of {}",
                 member.name,
                 LAYERS.join(", ")
@@ -174,21 +174,21 @@ fn layers(members: &[Member]) -> Vec<String> {
             let name = &dependency.name;
             let outer = ranks.get(name.as_str()).is_some_and(|layer| layer > own);
             if outer && dependency.kind.is_none() {
-                complaints.push(format!(
+                violations.push(format!(
                     "{} ({}) depends on {name}, which is in a higher layer",
                     member.name, LAYERS[*own]
                 ));
             }
             let family = name.split('-').next().unwrap_or(name);
-            if PURE.contains(&LAYERS[*own]) && BARRED.contains(&family) {
-                complaints.push(format!(
+            if PURE.contains(&LAYERS[*own]) && IO_CRATES.contains(&family) {
+                violations.push(format!(
                     "{} ({}) must not perform I/O, but depends on {name}",
                     member.name, LAYERS[*own]
                 ));
             }
         }
     }
-    complaints
+    violations
 }
 
 fn inherits_lints(manifest: &str) -> bool {
@@ -255,7 +255,7 @@ fn files(paths: &[String]) -> BTreeMap<String, String> {
 /// Whether a Rust file holds only tests.
 fn is_tests(path: &str) -> bool {
     let mut parts = path.rsplit('/');
-    parts.next() == Some("tests.rs") || parts.any(|folder| folder == "tests")
+    parts.next() == Some("tests.rs") || parts.any(|directory| directory == "tests")
 }
 
 fn rust(files: &BTreeMap<String, String>) -> impl Iterator<Item = (&String, &String)> {
@@ -264,45 +264,45 @@ fn rust(files: &BTreeMap<String, String>) -> impl Iterator<Item = (&String, &Str
         .filter(|(path, _)| path.ends_with(".rs") && !is_tests(path))
 }
 
-fn heads(files: &BTreeMap<String, String>) -> Vec<String> {
-    let headless = rust(files).filter(|(_, text)| !text.starts_with("//!"));
-    headless
+fn missing_headers(files: &BTreeMap<String, String>) -> Vec<String> {
+    let missing = rust(files).filter(|(_, text)| !text.starts_with("//!"));
+    missing
         .map(|(path, _)| format!("{path}: start the file with a `//!` comment that states its purpose"))
         .collect()
 }
 
-/// Complaints by path.
+/// Violations, keyed by path.
 type Found = BTreeMap<String, String>;
 
 fn sizes(files: &BTreeMap<String, String>) -> Found {
     let lines = |text: &str| text.lines().take_while(|line| *line != "mod tests {").count();
     rust(files)
         .map(|(path, text)| (path, lines(text)))
-        .filter(|(_, lines)| *lines > MOST_LINES)
+        .filter(|(_, lines)| *lines > MAX_LINES)
         .map(|(path, lines)| {
             (
                 path.clone(),
-                format!("{lines} lines without tests, {MOST_LINES} are the limit"),
+                format!("{lines} lines excluding tests; the limit is {MAX_LINES}"),
             )
         })
         .collect()
 }
 
 fn machine_paths(files: &BTreeMap<String, String>) -> Found {
-    // Put together here, so that this file does not complain about itself.
-    let folders = ["root", "work", "home"].map(|name| format!("/{name}/"));
+    // Built at run time, so that this file does not violate the rule.
+    let directories = ["root", "work", "home"].map(|name| format!("/{name}/"));
     let mut found = Found::new();
     for (path, text) in files {
         for (line, content) in text.lines().enumerate() {
-            for folder in &folders {
+            for directory in &directories {
                 let absolute = |at: usize| {
                     let before = content[..at].chars().next_back();
                     !before.is_some_and(|before| before.is_alphanumeric() || "_-./}*".contains(before))
                 };
-                if content.match_indices(folder.as_str()).any(|(at, _)| absolute(at)) {
+                if content.match_indices(directory.as_str()).any(|(at, _)| absolute(at)) {
                     found
                         .entry(path.clone())
-                        .or_insert_with(|| format!("line {} names {folder}", line + 1));
+                        .or_insert_with(|| format!("line {} contains the machine-specific path {directory}", line + 1));
                 }
             }
         }
@@ -310,8 +310,8 @@ fn machine_paths(files: &BTreeMap<String, String>) -> Found {
     found
 }
 
-/// The exceptions, as rule and path.
-fn allowances(text: &str) -> Result<BTreeSet<(String, String)>> {
+/// Parses the exceptions into pairs of rule and path.
+fn parse_exceptions(text: &str) -> Result<BTreeSet<(String, String)>> {
     let lines = text
         .lines()
         .filter(|line| !line.trim().is_empty() && !line.starts_with('#'));
@@ -319,21 +319,21 @@ fn allowances(text: &str) -> Result<BTreeSet<(String, String)>> {
         [rule @ ("size" | "path" | "unused" | "lints"), path, _reason, ..] => {
             Ok((rule.to_string(), path.to_string()))
         }
-        _ => bail!("{ALLOW}: not RULE PATH REASON: {line}"),
+        _ => bail!("{ALLOW}: expected RULE PATH REASON, found: {line}"),
     };
     lines.map(read).collect()
 }
 
-/// What was found less what is allowed, and what is allowed without need.
-fn excepted(rule: &str, found: Found, allowed: &BTreeSet<(String, String)>) -> Vec<String> {
+/// Returns the violations of `rule` that have no exception, and a message for each unused exception.
+fn apply_exceptions(rule: &str, found: Found, allowed: &BTreeSet<(String, String)>) -> Vec<String> {
     let is_allowed = |path: &String| allowed.contains(&(rule.to_string(), path.clone()));
-    let needless = allowed
+    let stale = allowed
         .iter()
-        .filter(|(of, path)| of == rule && !found.contains_key(path));
-    let needless = needless.map(|(_, path)| format!("{ALLOW}: {rule} {path} is not needed"));
-    let left = found.iter().filter(|(path, _)| !is_allowed(path));
-    left.map(|(path, what)| format!("{path}: {what}"))
-        .chain(needless)
+        .filter(|(exception_rule, path)| exception_rule == rule && !found.contains_key(path));
+    let stale = stale.map(|(_, path)| format!("{ALLOW}: {rule} {path} is not needed"));
+    let remaining = found.iter().filter(|(path, _)| !is_allowed(path));
+    remaining.map(|(path, message)| format!("{path}: {message}"))
+        .chain(stale)
         .collect()
 }
 
@@ -356,7 +356,7 @@ mod tests {
     }
 
     #[test]
-    fn no_crate_depends_outward_and_pure_ones_name_no_runtime() {
+    fn crates_cannot_depend_on_higher_layers_and_pure_crates_cannot_use_io() {
         let member = |name: &str, layer: &str, dependencies: &[(&str, Option<&str>)]| Member {
             name: name.into(),
             layer: Some(layer.into()),
@@ -403,7 +403,7 @@ mod tests {
     }
 
     #[test]
-    fn files_are_small_and_open_with_their_purpose() {
+    fn long_files_and_missing_headers_are_reported() {
         let long = |before: usize, after: usize| {
             format!(
                 "//! x\n{}#[cfg(test)]\nmod tests {{\n{}}}\n",
@@ -420,26 +420,26 @@ mod tests {
             ("a/words.txt", "\n".repeat(900)),
         ]);
         assert_eq!(sizes(&files).into_keys().collect::<Vec<_>>(), ["a/long.rs"]);
-        let complaints = heads(&files);
+        let violations = missing_headers(&files);
         assert!(
-            complaints.len() == 1 && complaints[0].starts_with("a/bare.rs: "),
-            "{complaints:?}"
+            violations.len() == 1 && violations[0].starts_with("a/bare.rs: "),
+            "{violations:?}"
         );
     }
 
     #[test]
-    fn folders_of_a_machine_are_found_and_names_in_longer_paths_are_not() {
+    fn machine_paths_are_reported_only_if_they_are_absolute() {
         let check = |text: &str| !machine_paths(&tree(&[("f", text.to_string())])).is_empty();
-        let folder = |name: &str| format!("/{name}/");
+        let directory = |name: &str| format!("/{name}/");
         for text in [
-            format!("cd {}x", folder("work")),
-            format!("\"{}.cache\"", folder("root")),
+            format!("cd {}x", directory("work")),
+            format!("\"{}.cache\"", directory("root")),
         ] {
             assert!(check(&text), "{text}");
         }
         for text in [
-            format!("${{path.root}}{}", folder("work")),
-            format!("a{}b", folder("home")),
+            format!("${{path.root}}{}", directory("work")),
+            format!("a{}b", directory("home")),
             "/root".into(),
         ] {
             assert!(!check(&text), "{text}");
@@ -447,8 +447,8 @@ mod tests {
     }
 
     #[test]
-    fn an_exception_has_a_reason_and_a_need() {
-        let allowed = allowances("# comment\n\nsize a.rs a table of all functions\n").unwrap();
+    fn an_exception_needs_a_reason_and_must_be_used() {
+        let allowed = parse_exceptions("# comment\n\nsize a.rs a table of all functions\n").unwrap();
         let found = |paths: &[&str]| {
             paths
                 .iter()
@@ -456,16 +456,16 @@ mod tests {
                 .collect()
         };
         assert_eq!(
-            excepted("size", found(&["a.rs", "b.rs"]), &allowed),
+            apply_exceptions("size", found(&["a.rs", "b.rs"]), &allowed),
             ["b.rs: 800 lines"]
         );
         assert_eq!(
-            excepted("size", found(&[]), &allowed),
+            apply_exceptions("size", found(&[]), &allowed),
             [format!("{ALLOW}: size a.rs is not needed")]
         );
-        assert!(excepted("path", found(&[]), &allowed).is_empty());
+        assert!(apply_exceptions("path", found(&[]), &allowed).is_empty());
         for line in ["size a.rs", "length a.rs because"] {
-            assert!(allowances(line).is_err(), "{line}");
+            assert!(parse_exceptions(line).is_err(), "{line}");
         }
     }
 }

@@ -1,4 +1,4 @@
-//! Times as the duration since the Unix epoch, and their text forms. A date library would slow the quickstart's build.
+//! Times as the duration since the Unix epoch, and their text forms.
 
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 

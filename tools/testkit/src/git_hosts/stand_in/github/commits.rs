@@ -1,4 +1,4 @@
-//! GitHub's endpoints for statuses, comparisons and references. `None` stands for status 404.
+//! GitHub's endpoints for statuses, comparisons and references. `None` means status 404.
 
 use anyhow::Result;
 use serde_json::{Value, json};

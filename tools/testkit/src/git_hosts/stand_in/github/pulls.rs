@@ -1,4 +1,4 @@
-//! GitHub's endpoints for pull requests, reviews and comments. `None` stands for status 404.
+//! GitHub's endpoints for pull requests, reviews and comments. `None` means status 404.
 
 use anyhow::Result;
 
