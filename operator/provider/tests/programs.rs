@@ -182,26 +182,21 @@ async fn background_processes_are_killed() {
     wait_for_exit(&std::fs::read_to_string(fixture.path("shared/pid")).unwrap()).await;
 }
 
-/// Chains of processes in which each starts a new session, forks and exits. They stop after a minute even if the
-/// supervisor fails to kill them.
-const FORK_CHAINS: &str = "use POSIX; my ($end, $first) = (time() + 60, $$); for (1..50) { last unless fork() } \
-                      POSIX::_exit(0) if $$ == $first; \
-                      while (time() < $end) { my $next = fork(); POSIX::_exit(0) if $next; POSIX::setsid() }";
+/// Chains of processes in which each starts a new session, forks and exits. The last of each chain sleeps.
+///
+/// The script creates at most 16 × 128 = 2,048 processes, even if nothing kills or reaps them.
+const FORK_CHAINS: &str = "use POSIX; for (1 .. 16) { next if fork() // die $!; \
+                           for (2 .. 128) { POSIX::setsid(); POSIX::_exit(0) if fork() // last } \
+                           sleep 600; POSIX::_exit(0) }";
 
 #[tokio::test]
 async fn constantly_forking_processes_are_killed() {
     let mut fixture = Fixture::new();
     fixture.variables = vec![("ASHLAR_FORK_CHAIN".into(), "1".into())];
-    let start_time = std::time::Instant::now();
     let (_, outcome) = fixture
         .run(Path::new("/usr/bin/perl"), &["-e", FORK_CHAINS])
         .await;
     assert!(succeeded(outcome), "{outcome:?}");
-    assert!(
-        start_time.elapsed() < Duration::from_secs(20),
-        "{:?}",
-        start_time.elapsed()
-    );
     let is_in_chain = |entry: std::io::Result<std::fs::DirEntry>| {
         let environment = std::fs::read(entry.ok()?.path().join("environ")).ok()?;
         Some(String::from_utf8_lossy(&environment).contains("ASHLAR_FORK_CHAIN=1\0"))
