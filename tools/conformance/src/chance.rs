@@ -1,6 +1,6 @@
-//! Chance that a seed fixes: the same seed gives the same choices on any machine.
+//! Seeded random numbers. A seed produces the same sequence on every machine, so failures can be reproduced.
 
-/// A sequence of choices.
+/// A SplitMix64 pseudorandom number generator.
 pub(crate) struct Chance(u64);
 
 impl Chance {
@@ -15,18 +15,18 @@ impl Chance {
         mixed ^ (mixed >> 31)
     }
 
-    /// A number below a limit; 0 if the limit is.
+    /// Returns a number in `0..limit`, or 0 if `limit` is 0.
     pub(crate) fn below(&mut self, limit: usize) -> usize {
         let limit = u64::try_from(limit).unwrap_or(u64::MAX).max(1);
         usize::try_from(self.next() % limit).unwrap_or(0)
     }
 
-    /// One of a list; none of an empty one.
+    /// Returns a random element, or `None` if the list is empty.
     pub(crate) fn pick<T: Copy>(&mut self, list: &[T]) -> Option<T> {
         list.get(self.below(list.len())).copied()
     }
 
-    /// True so many times out of a hundred.
+    /// Returns true with a probability of `percent` in 100.
     pub(crate) fn odds(&mut self, percent: usize) -> bool {
         self.below(100) < percent
     }

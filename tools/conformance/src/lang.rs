@@ -1,6 +1,6 @@
-//! Whole configurations, against what real Terraform says of them: diagnostics with their places, and what is planned.
+//! Compares the diagnostics, source ranges and planned values of configurations with Terraform's recorded results.
 //!
-//! The format of a case stands in `tests/lang/README.md`. Each is planned as a step of a scenario is.
+//! `tests/lang/README.md` describes the case format. Each case runs as a single `plan` step of a scenario.
 
 use std::path::{Path, PathBuf};
 
@@ -9,55 +9,56 @@ use serde_json::{Map, Value as Json, json};
 
 use crate::{
     report::{Miss, Report, Verdict},
-    scenarios::{run_folders, step::Bench},
+    scenarios::{run_folders, step::Fixture},
     validate::same_diagnostics,
 };
 
 const EXPECTED: &str = "expected.json";
 
-/// Runs every case below a folder.
+/// Runs all cases under `cases`.
 pub(crate) fn run(cases: &Path, report: &mut Report) -> anyhow::Result<()> {
     run_folders(cases, EXPECTED, report, run_one)
 }
 
-async fn run_one(folder: PathBuf, settings: Settings) -> anyhow::Result<Verdict> {
-    let expected: Json = serde_json::from_slice(&std::fs::read(folder.join(EXPECTED))?)?;
+async fn run_one(dir: PathBuf, settings: Settings) -> anyhow::Result<Verdict> {
+    let expected: Json = serde_json::from_slice(&std::fs::read(dir.join(EXPECTED))?)?;
     let root = tempfile::Builder::new().prefix("ashlar-lang-").tempdir()?;
-    let bench = Bench::new(root.path(), settings)?;
-    for entry in std::fs::read_dir(&folder)? {
+    let fixture = Fixture::new(root.path(), settings)?;
+    for entry in std::fs::read_dir(&dir)? {
         let entry = entry?;
         if entry.file_name() != EXPECTED {
-            std::fs::copy(entry.path(), bench.work.join(entry.file_name()))?;
+            std::fs::copy(entry.path(), fixture.work.join(entry.file_name()))?;
         }
     }
     let step = json!({"name": "plan", "action": "plan"});
-    Ok(match bench.run(&step).await? {
-        Ok(done) => compare(&expected, &done),
+    Ok(match fixture.run(&step).await? {
+        Ok(result) => compare(&expected, &result),
         Err(unsupported) => Err(Miss::new("a plan", unsupported)),
     })
 }
 
-fn compare(expected: &Json, done: &Json) -> Verdict {
-    let phase = if done["init"].is_null() {
-        &done["plan"]
+fn compare(expected: &Json, result: &Json) -> Verdict {
+    let phase = if result["init"].is_null() {
+        &result["plan"]
     } else {
-        &done["init"]
+        &result["init"]
     };
-    let list = |items: &Json, one: fn(&Json) -> String| -> Vec<String> {
-        items.as_array().into_iter().flatten().map(one).collect()
+    let list = |items: &Json, render: fn(&Json) -> String| -> Vec<String> {
+        items.as_array().into_iter().flatten().map(render).collect()
     };
     let wanted = list(&expected["diagnostics"], Json::to_string);
     let got = list(&phase["diagnostics"], |diag| {
         let mut out = json!({ "severity": diag["severity"], "summary": diag["summary"] });
         if let Some(range) = diag["range"].as_object() {
-            let place = |end: &str, at: usize| range.get(end).map_or(Json::Null, |end| end[at].clone());
+            let position =
+                |end: &str, index: usize| range.get(end).map_or(Json::Null, |end| end[index].clone());
             let file = range.get("file").cloned();
             out["range"] = json!([
                 file,
-                place("start", 0),
-                place("start", 1),
-                place("end", 0),
-                place("end", 1)
+                position("start", 0),
+                position("start", 1),
+                position("end", 0),
+                position("end", 1)
             ]);
         }
         out.to_string()
@@ -68,9 +69,9 @@ fn compare(expected: &Json, done: &Json) -> Verdict {
     }
     let resources = phase["resource_changes"].as_array().into_iter().flatten();
     let resources = resources.map(|item| (item["address"].as_str().unwrap_or_default(), &item["change"]));
-    same("resources", &expected["resources"], resources)?;
+    compare_planned_values("resources", &expected["resources"], resources)?;
     let outputs = phase["output_changes"].as_object().into_iter().flatten();
-    same(
+    compare_planned_values(
         "outputs",
         &expected["outputs"],
         outputs.map(|(name, change)| (&**name, change)),
@@ -78,7 +79,11 @@ fn compare(expected: &Json, done: &Json) -> Verdict {
     Ok(used)
 }
 
-fn same<'c>(what: &str, expected: &Json, got: impl Iterator<Item = (&'c str, &'c Json)>) -> Result<(), Miss> {
+fn compare_planned_values<'c>(
+    kind: &str,
+    expected: &Json,
+    got: impl Iterator<Item = (&'c str, &'c Json)>,
+) -> Result<(), Miss> {
     let planned = |change: &Json| -> Json {
         let keys = ["after", "after_unknown"].into_iter();
         let pairs = keys.filter_map(|key| Some((key.to_owned(), change.get(key)?.clone())));
@@ -92,7 +97,7 @@ fn same<'c>(what: &str, expected: &Json, got: impl Iterator<Item = (&'c str, &'c
     for name in expected.keys().chain(got.keys()) {
         let (wanted, found) = (expected.get(name), got.get(name));
         if wanted != found {
-            let text = |value: Option<&Json>| format!("{what} {name}: {}", value.unwrap_or(&Json::Null));
+            let text = |value: Option<&Json>| format!("{kind} {name}: {}", value.unwrap_or(&Json::Null));
             return Err(Miss::new(text(wanted), text(found)));
         }
     }

@@ -1,7 +1,8 @@
-//! Whole runs: plans, applies, state, against what real Terraform did.
+//! Runs scenarios and compares their plans, applies and states with Terraform's recorded results.
 //!
-//! Each scenario runs in this process through `ashlar-runner`, with the real test providers as subprocesses acting on a
-//! folder of files, the world. What is compared, and how it is normalised, stands in `tests/oracle/scenarios/README.md`.
+//! Each scenario runs in this process through `ashlar-runner`. The test providers run as subprocesses and manage a
+//! directory of JSON files, called the world. `tests/oracle/scenarios/README.md` describes the compared fields and
+//! their normalisation.
 
 mod command;
 mod compare;
@@ -34,30 +35,29 @@ pub(crate) use self::{
 };
 use crate::report::{Miss, Report, Verdict};
 
-/// As first argument it makes this program the command line of the product.
+/// The first argument that makes this program run the Ashlar CLI instead of a suite.
 pub(crate) const COMMAND_LINE: &str = "ashlar";
 
-/// Scenarios at once.
-const AT_ONCE: usize = 4;
+const MAX_CONCURRENT_CASES: usize = 4;
 
-/// Runs all scenarios below a folder.
+/// Runs all scenarios under `cases`.
 pub(crate) fn run(cases: &Path, report: &mut Report) -> anyhow::Result<()> {
-    run_folders(cases, "scenario.yaml", report, |folder, settings| async move {
-        run_one(&folder, &settings).await
+    run_folders(cases, "scenario.yaml", report, |dir, settings| async move {
+        run_one(&dir, &settings).await
     })
 }
 
-/// Runs the case in every folder of a group below `cases` that holds the file named `mark`.
+/// Runs the case in each `<group>/<name>` directory under `cases` that contains a file named `marker`.
 pub(crate) fn run_folders<F>(
     cases: &Path,
-    mark: &str,
+    marker: &str,
     report: &mut Report,
     run_one: impl Fn(PathBuf, Settings) -> F,
 ) -> anyhow::Result<()>
 where
     F: Future<Output = anyhow::Result<Verdict>> + Send + 'static,
 {
-    let found: Vec<(String, PathBuf)> = find(cases, mark)?
+    let found: Vec<(String, PathBuf)> = find_cases(cases, marker)?
         .into_iter()
         .filter(|(id, _)| report.wants(id))
         .collect();
@@ -76,7 +76,7 @@ where
     Ok(())
 }
 
-/// Settings under which only the test providers' mirror is known, and nothing is fenced.
+/// Runner settings that install providers only from `mirror` and disable the sandbox.
 fn settings(mirror: &Path, scratch: &Path) -> anyhow::Result<Settings> {
     Ok(Settings {
         installer: Installer::from_mirror_dirs(
@@ -117,36 +117,39 @@ async fn run_all<F>(
 where
     F: Future<Output = anyhow::Result<Verdict>> + Send + 'static,
 {
-    let permits = Arc::new(tokio::sync::Semaphore::new(AT_ONCE));
+    let permits = Arc::new(tokio::sync::Semaphore::new(MAX_CONCURRENT_CASES));
     let mut tasks = Vec::new();
-    for (id, folder) in found {
+    for (id, dir) in found {
         let (permits, settings) = (permits.clone(), settings.clone());
-        let work = run_one(folder, settings);
+        let work = run_one(dir, settings);
         tasks.push(tokio::spawn(async move {
             let _permit = permits.acquire_owned().await;
             let outcome = tokio::time::timeout(std::time::Duration::from_secs(120), work).await;
             let outcome = match outcome {
                 Ok(Ok(outcome)) => outcome,
-                Ok(Err(error)) => Err(Miss::new("a run", format!("{error:#}"))),
-                Err(_) => Err(Miss::new("an end", "still running after two minutes")),
+                Ok(Err(error)) => Err(Miss::new("a completed run", format!("{error:#}"))),
+                Err(_) => Err(Miss::new("a completed run", "timed out after two minutes")),
             };
             (id, outcome)
         }));
     }
     let mut outcomes = Vec::new();
     for task in tasks {
-        // A panic of the engine is a failed case, never an end of the runner.
+        // A panic in the engine fails its case but must not abort the suite.
         match task.await {
             Ok(outcome) => outcomes.push(outcome),
-            Err(error) => outcomes.push(("panic".to_owned(), Err(Miss::new("a run", error.to_string())))),
+            Err(error) => {
+                let miss = Miss::new("a completed run", error.to_string());
+                outcomes.push(("panic".to_owned(), Err(miss)));
+            }
         }
     }
     outcomes
 }
 
-fn find(cases: &Path, mark: &str) -> anyhow::Result<Vec<(String, PathBuf)>> {
+fn find_cases(cases: &Path, marker: &str) -> anyhow::Result<Vec<(String, PathBuf)>> {
     let mut found = Vec::new();
-    let folders = |path: &Path| -> anyhow::Result<Vec<PathBuf>> {
+    let subdirs = |path: &Path| -> anyhow::Result<Vec<PathBuf>> {
         let entries = std::fs::read_dir(path).with_context(|| format!("reading {}", path.display()))?;
         let mut paths: Vec<PathBuf> = entries
             .map(|entry| Ok(entry?.path()))
@@ -155,51 +158,51 @@ fn find(cases: &Path, mark: &str) -> anyhow::Result<Vec<(String, PathBuf)>> {
         paths.sort();
         Ok(paths)
     };
-    for group in folders(cases)? {
-        for folder in folders(&group)? {
-            if folder.join(mark).is_file() {
+    for group in subdirs(cases)? {
+        for dir in subdirs(&group)? {
+            if dir.join(marker).is_file() {
                 let name = |path: &Path| {
                     path.file_name()
                         .unwrap_or_default()
                         .to_string_lossy()
                         .into_owned()
                 };
-                found.push((format!("{}/{}", name(&group), name(&folder)), folder));
+                found.push((format!("{}/{}", name(&group), name(&dir)), dir));
             }
         }
     }
     Ok(found)
 }
 
-fn read_scenario(folder: &Path) -> anyhow::Result<Json> {
-    let text = std::fs::read_to_string(folder.join("scenario.yaml"))?;
+fn read_scenario(dir: &Path) -> anyhow::Result<Json> {
+    let text = std::fs::read_to_string(dir.join("scenario.yaml"))?;
     serde_saphyr::from_str_with_options(&text, serde_saphyr::options! { strict_booleans: true })
         .context("reading scenario.yaml")
 }
 
-async fn run_one(folder: &Path, settings: &Settings) -> anyhow::Result<Verdict> {
-    let scenario = read_scenario(folder)?;
-    let expected: Json = serde_json::from_slice(&std::fs::read(folder.join("expected.json"))?)?;
+async fn run_one(dir: &Path, settings: &Settings) -> anyhow::Result<Verdict> {
+    let scenario = read_scenario(dir)?;
+    let expected: Json = serde_json::from_slice(&std::fs::read(dir.join("expected.json"))?)?;
     let root = tempfile::Builder::new().prefix("ashlar-scenario-").tempdir()?;
-    let bench = step::Bench::new(root.path(), settings.clone())?;
-    let wanted = scenario["steps"]
+    let fixture = step::Fixture::new(root.path(), settings.clone())?;
+    let definitions = scenario["steps"]
         .as_array()
         .context("scenario.yaml has no steps")?;
     let mut steps = Vec::new();
-    for step in wanted {
-        match bench.run(step).await? {
-            Ok(done) => steps.push(done),
-            Err(unsupported) => return Ok(Err(Miss::new("a step that runs", unsupported))),
+    for step in definitions {
+        match fixture.run(step).await? {
+            Ok(result) => steps.push(result),
+            Err(unsupported) => return Ok(Err(Miss::new("a supported step", unsupported))),
         }
     }
-    let got = normalise::normalise(steps, &words(&bench, root.path(), settings));
+    let got = normalise::normalise(steps, &placeholders(&fixture, root.path(), settings));
     Ok(compare::compare(&expected["steps"], &got))
 }
 
-/// What differs from place to place, with the words that stand for it.
-fn words(bench: &step::Bench, root: &Path, settings: &Settings) -> [(String, &'static str); 4] {
+/// The paths and host names that vary between environments, each with its placeholder.
+fn placeholders(fixture: &step::Fixture, root: &Path, settings: &Settings) -> [(String, &'static str); 4] {
     [
-        (bench.work.display().to_string(), "<root>"),
+        (fixture.work.display().to_string(), "<root>"),
         (root.display().to_string(), "<top>"),
         (
             settings.installer.mirror_dirs()[0].display().to_string(),
@@ -209,7 +212,7 @@ fn words(bench: &step::Bench, root: &Path, settings: &Settings) -> [(String, &'s
     ]
 }
 
-/// The addresses of a recorded resource's instances, in their order.
+/// The addresses of a recorded resource's instances, in state order.
 fn instance_addresses(resource: &Json) -> Vec<String> {
     let text = |name: &str| resource[name].as_str().unwrap_or_default();
     let module = match text("module") {

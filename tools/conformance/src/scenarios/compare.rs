@@ -1,4 +1,4 @@
-//! Holds what happened against the record, strictly: see the last part of the records' README.
+//! Compares the results of a scenario with Terraform's. `tests/oracle/scenarios/README.md` lists the compared fields.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -10,7 +10,7 @@ use crate::report::{Miss, Verdict};
 
 const PHASES: &[&str] = &["init", "validate", "command", "plan", "apply"];
 
-/// The first difference, if there is one.
+/// Returns the first difference, or the exceptions that the steps needed in order to match.
 pub(super) fn compare(expected: &Json, got: &[Json]) -> Verdict {
     let mut used = Exceptions::new();
     let steps = expected.as_array().map_or(&[][..], Vec::as_slice);
@@ -53,10 +53,10 @@ fn compare_step(wanted: &Json, got: &Json, used: &mut Exceptions) -> Result<(), 
             }
         }
     }
-    same("state", &without_husks(&wanted["state"]), &got["state"])?;
-    same(
+    check_equal("state", &without_empty_resources(&wanted["state"]), &got["state"])?;
+    check_equal(
         "workspace_states",
-        &without_husks_of_all(&wanted["workspace_states"]),
+        &workspaces_without_empty_resources(&wanted["workspace_states"]),
         &got["workspace_states"],
     )?;
     if ["state", "workspace_states"]
@@ -65,7 +65,7 @@ fn compare_step(wanted: &Json, got: &Json, used: &mut Exceptions) -> Result<(), 
     {
         used.insert(Exception::EmptyResource);
     }
-    same("world", &wanted["world"], &got["world"])
+    check_equal("world", &wanted["world"], &got["world"])
 }
 
 /// Removes the deprecation warnings that Terraform reports in both phases and Ashlar reports only in the plan.
@@ -97,9 +97,9 @@ fn without_repeated_warnings(wanted: &Json, got: &Json, used: &mut Exceptions) -
     step
 }
 
-/// A failed run of Terraform leaves resources without any instance in state, until the next that succeeds. They say nothing,
-/// and a state that holds nothing must be seen to be empty, so there are none in ours.
-fn without_husks(state: &Json) -> Json {
+/// After a failed run, Terraform retains resources without instances until the next successful run. Ashlar omits them,
+/// because they carry no information and would make an empty state look non-empty.
+fn without_empty_resources(state: &Json) -> Json {
     let mut state = state.clone();
     if let Some(resources) = state.get_mut("resources").and_then(Json::as_array_mut) {
         resources.retain(|resource| resource["instances"] != json!([]));
@@ -107,17 +107,17 @@ fn without_husks(state: &Json) -> Json {
     state
 }
 
-fn without_husks_of_all(states: &Json) -> Json {
+fn workspaces_without_empty_resources(states: &Json) -> Json {
     let Json::Object(states) = states else {
         return states.clone();
     };
     let states = states
         .iter()
-        .map(|(name, state)| (name.clone(), without_husks(state)));
+        .map(|(name, state)| (name.clone(), without_empty_resources(state)));
     Json::Object(states.collect())
 }
 
-/// What tells most about a phase that ran where none should have.
+/// Summarises a phase that ran on only one side.
 fn brief(phase: &Json) -> String {
     json!({ "exit": phase["exit"], "diagnostics": phase["diagnostics"] }).to_string()
 }
@@ -136,31 +136,31 @@ const PLAN_FIELDS: [&str; 9] = [
 ];
 
 fn compare_phase(phase: &str, wanted: &Json, got: &Json, used: &mut Exceptions) -> Result<(), Miss> {
-    diagnostics(phase, &wanted["diagnostics"], &got["diagnostics"], used)?;
+    compare_diagnostics(phase, &wanted["diagnostics"], &got["diagnostics"], used)?;
     let errored = errored_by_cycle(wanted);
     used.extend(errored.is_some().then_some(Exception::ApplyCycle));
     let wanted = errored.as_ref().unwrap_or(wanted);
-    let same_field = |name: &str| same(&format!("{phase}.{name}"), &wanted[name], &got[name]);
-    same_field("exit")?;
+    let check_field = |name: &str| check_equal(&format!("{phase}.{name}"), &wanted[name], &got[name]);
+    check_field("exit")?;
     if wanted["show_error"].is_null() {
-        PLAN_FIELDS.into_iter().try_for_each(same_field)?;
+        PLAN_FIELDS.into_iter().try_for_each(check_field)?;
     } else if wanted["exit"] == 0 {
         used.insert(Exception::NoReferenceResult);
     } else {
         used.insert(Exception::UnshowableFailedPlan);
     }
-    same_field("outputs")?;
-    same_field("exec_log")?;
+    check_field("outputs")?;
+    check_field("exec_log")?;
     let generated = [&wanted["generated_config"], &got["generated_config"]].map(uncommented);
-    same(&format!("{phase}.generated_config"), &generated[0], &generated[1])?;
+    check_equal(&format!("{phase}.generated_config"), &generated[0], &generated[1])?;
     let failed = got["exit"] != 0;
-    same(
+    check_equal(
         &format!("{phase}.ops"),
-        &compared(&wanted["ops"], failed),
-        &compared(&got["ops"], failed),
+        &compared_calls(&wanted["ops"], failed),
+        &compared_calls(&got["ops"], failed),
     )?;
-    all_closed(phase, &got["ops"])?;
-    if compared(&wanted["ops"], false) != compared(&got["ops"], false) {
+    check_all_closed(phase, &got["ops"])?;
+    if compared_calls(&wanted["ops"], false) != compared_calls(&got["ops"], false) {
         used.insert(Exception::UnclosedEphemeral);
     }
     if phase == "apply" {
@@ -169,7 +169,7 @@ fn compare_phase(phase: &str, wanted: &Json, got: &Json, used: &mut Exceptions) 
             if !before.contains(pair) {
                 return Err(Miss::new(
                     format!("{} before {}", pair[0], pair[1]),
-                    "not so".to_owned(),
+                    "a different order, or a missing call".to_owned(),
                 ));
             }
         }
@@ -177,11 +177,11 @@ fn compare_phase(phase: &str, wanted: &Json, got: &Json, used: &mut Exceptions) 
     Ok(())
 }
 
-/// The calls that must be equal. Where a walk of Terraform's fails, it leaves open what it has opened, which is nothing to
-/// imitate.
-fn compared(ops: &Json, failed: bool) -> Json {
+/// The calls that must match. `close` calls of a failed phase are excluded, because Terraform leaves ephemeral
+/// resources open after an error and Ashlar closes them.
+fn compared_calls(ops: &Json, failed: bool) -> Json {
     let mut found: Vec<Json> = calls(ops)
-        .filter(|call| is_compared(call) && !(failed && word(call) == "close"))
+        .filter(|call| is_compared(call) && !(failed && operation(call) == "close"))
         .cloned()
         .collect();
     found.sort_by_cached_key(Json::to_string);
@@ -192,13 +192,13 @@ fn calls(ops: &Json) -> impl Iterator<Item = &Json> {
     ops.as_array().into_iter().flatten()
 }
 
-fn word(call: &Json) -> &str {
+fn operation(call: &Json) -> &str {
     let label = call["call"].as_str().unwrap_or_default();
     label.split(' ').next().unwrap_or_default()
 }
 
 /// Checks that opens and closes balance for each ephemeral resource type. The log omits the key of a close.
-fn all_closed(phase: &str, ops: &Json) -> Result<(), Miss> {
+fn check_all_closed(phase: &str, ops: &Json) -> Result<(), Miss> {
     let mut open: BTreeMap<&str, i64> = BTreeMap::new();
     for call in calls(ops) {
         let times = call["times"].as_i64().unwrap_or(1);
@@ -219,18 +219,19 @@ fn all_closed(phase: &str, ops: &Json) -> Result<(), Miss> {
     ))
 }
 
-/// Severity, summary, address and range must be equal; the detail must contain what is recorded. Order does not count.
-fn diagnostics(phase: &str, wanted: &Json, got: &Json, used: &mut Exceptions) -> Result<(), Miss> {
-    let shown = || {
+/// Compares diagnostics in any order. Severity, summary, address and range must be equal, and the detail must contain
+/// the recorded text.
+fn compare_diagnostics(phase: &str, wanted: &Json, got: &Json, used: &mut Exceptions) -> Result<(), Miss> {
+    let mismatch = || {
         Miss::new(
             format!("{phase}.diagnostics {wanted}"),
             format!("{phase}.diagnostics {got}"),
         )
     };
-    let mut left = without_repeats(got);
+    let mut unmatched = without_repeats(got);
     let distinct = without_repeats(wanted);
     let total = |diags: &Json| diags.as_array().map_or(0, Vec::len);
-    if total(wanted) - distinct.len() != total(got) - left.len() {
+    if total(wanted) - distinct.len() != total(got) - unmatched.len() {
         used.insert(Exception::RepeatedDiagnostic);
     }
     for want in distinct {
@@ -239,7 +240,7 @@ fn diagnostics(phase: &str, wanted: &Json, got: &Json, used: &mut Exceptions) ->
             used.insert(Exception::InitPreamble);
             continue;
         }
-        if *place(want) != want["range"] {
+        if *file_range(want) != want["range"] {
             used.insert(Exception::FilelessRange);
         }
         let matches = |have: &&Json| {
@@ -247,38 +248,38 @@ fn diagnostics(phase: &str, wanted: &Json, got: &Json, used: &mut Exceptions) ->
                 .iter()
                 .all(|name| want[*name] == have[*name]);
             let equal = equal && (summary(want) == summary(have) || is_same_apply_cycle(want, have));
-            let equal = equal && *place(want) == have["range"];
+            let equal = equal && *file_range(want) == have["range"];
             let detail = have["detail"].as_str().unwrap_or_default();
-            let holds = |line: &Json| line.as_str().is_none_or(|line| detail.contains(line.trim()));
+            let is_in_detail = |line: &Json| line.as_str().is_none_or(|line| detail.contains(line.trim()));
             let contained = match &want["detail_contains"] {
-                Json::Array(lines) => lines.iter().all(holds),
+                Json::Array(lines) => lines.iter().all(is_in_detail),
                 Json::Null => true,
-                line => holds(line),
+                line => is_in_detail(line),
             };
             equal && contained
         };
-        match left.iter().position(matches) {
-            Some(at) => {
-                if summary(left.remove(at)) != summary(want) {
+        match unmatched.iter().position(matches) {
+            Some(index) => {
+                if summary(unmatched.remove(index)) != summary(want) {
                     used.insert(Exception::ApplyCycle);
                 }
             }
-            None => return Err(shown()),
+            None => return Err(mismatch()),
         }
     }
-    if left.is_empty() { Ok(()) } else { Err(shown()) }
+    if unmatched.is_empty() { Ok(()) } else { Err(mismatch()) }
 }
 
-/// The diagnostics, uses of what is deprecated once each: Terraform tells of them in its check of the configuration, and again
-/// of each instance that it plans, which tells nobody more.
+/// Removes duplicate "Deprecated value used" warnings. Terraform reports each one during validation, and again for
+/// every instance that it plans.
 fn without_repeats(diags: &Json) -> Vec<&Json> {
-    let mut kept: Vec<&Json> = Vec::new();
+    let mut unique: Vec<&Json> = Vec::new();
     for diag in diags.as_array().into_iter().flatten() {
-        if diag["summary"] != "Deprecated value used" || !kept.contains(&diag) {
-            kept.push(diag);
+        if diag["summary"] != "Deprecated value used" || !unique.contains(&diag) {
+            unique.push(diag);
         }
     }
-    kept
+    unique
 }
 
 /// Whether Terraform reports a cycle through a deletion, which only the graph of an apply can have.
@@ -346,15 +347,15 @@ fn summary(diag: &Json) -> Vec<&str> {
     }
 }
 
-/// A range in no file is none: Terraform has one for a provider without a block.
-fn place(diag: &Json) -> &Json {
+/// The range of a diagnostic, or null if it has no file. Terraform reports such a range for a provider without a block.
+fn file_range(diag: &Json) -> &Json {
     match &diag["range"] {
         range if range["file"] == "<empty>" => &Json::Null,
         range => range,
     }
 }
 
-/// The blocks of generated configuration, which come in any order, without comments, which are their writer's own.
+/// The sorted blocks of generated configuration, without comments. The programs differ in block order and comments.
 fn uncommented(text: &Json) -> Json {
     let Some(text) = text.as_str() else {
         return Json::Null;
@@ -367,30 +368,30 @@ fn uncommented(text: &Json) -> Json {
     json!(blocks)
 }
 
-fn same(what: &str, wanted: &Json, got: &Json) -> Result<(), Miss> {
+fn check_equal(field: &str, wanted: &Json, got: &Json) -> Result<(), Miss> {
     if wanted == got {
         return Ok(());
     }
-    let (path, wanted, got) = difference(what.to_owned(), wanted, got);
+    let (path, wanted, got) = first_difference(field.to_owned(), wanted, got);
     Err(Miss::new(format!("{path} = {wanted}"), format!("{path} = {got}")))
 }
 
-/// The first place where two values differ.
-fn difference<'a>(path: String, wanted: &'a Json, got: &'a Json) -> (String, &'a Json, &'a Json) {
+/// The path of the first difference between two values, and the value on each side.
+fn first_difference<'a>(path: String, wanted: &'a Json, got: &'a Json) -> (String, &'a Json, &'a Json) {
     match (wanted, got) {
         (Json::Object(a), Json::Object(b)) => {
             let names = a.keys().chain(b.keys());
             for name in names {
                 let (one, other) = (&wanted[name.as_str()], &got[name.as_str()]);
                 if one != other || a.contains_key(name) != b.contains_key(name) {
-                    return difference(format!("{path}.{name}"), one, other);
+                    return first_difference(format!("{path}.{name}"), one, other);
                 }
             }
             (path, wanted, got)
         }
         (Json::Array(a), Json::Array(b)) if a.len() == b.len() => {
             match a.iter().zip(b).enumerate().find(|(_, (one, other))| one != other) {
-                Some((at, (one, other))) => difference(format!("{path}[{at}]"), one, other),
+                Some((index, (one, other))) => first_difference(format!("{path}[{index}]"), one, other),
                 None => (path, wanted, got),
             }
         }

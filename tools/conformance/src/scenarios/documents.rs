@@ -1,8 +1,7 @@
-//! What `show -json` tells of each plan and each state of whole runs, in whole, held against what Terraform tells.
+//! Compares the complete `show -json` output for each plan and state of a scenario with Terraform's.
 //!
-//! A case is a scenario. Terraform's documents are taken from the case's folder, or from where they were kept before; where
-//! there are none, Terraform runs the same steps in a world of its own. Nothing is left out of the comparison but when and
-//! where something ran.
+//! Terraform's documents are read from the case directory or the `--kept` cache. If neither has them, Terraform runs
+//! the same steps in a separate world. Values that vary between runs, such as timestamps and paths, are normalised.
 
 mod comparable;
 mod differences;
@@ -25,10 +24,10 @@ use ashlar_testkit::tools::{self, Group};
 use serde_json::{Value as Json, json};
 
 use self::comparable::comparable;
-use super::{normalise, random::Peer, step::Bench};
+use super::{normalise, random::TerraformCli, step::Fixture};
 use crate::report::{Miss, Options, Report, Verdict};
 
-/// Terraform's documents in a case's folder.
+/// The file in a case directory that contains Terraform's documents.
 const RECORD: &str = "documents.json";
 
 #[derive(clap::Args)]
@@ -48,59 +47,59 @@ pub(crate) struct Args {
     options: Options,
 }
 
-/// Runs all scenarios below a folder.
+/// Runs all scenarios under `args.cases`.
 pub(crate) fn run(args: &Args) -> anyhow::Result<std::process::ExitCode> {
     let mut report = Report::new(&args.options)?;
-    let is_missing = |(id, folder): &(String, PathBuf)| {
-        report.wants(id) && (args.record || recorded(folder, args.kept.as_deref()).is_none())
+    let is_missing = |(id, dir): &(String, PathBuf)| {
+        report.wants(id) && (args.record || recorded(dir, args.kept.as_deref()).is_none())
     };
-    let peer = if super::find(&args.cases, "scenario.yaml")?.iter().any(is_missing) {
+    let terraform = if super::find_cases(&args.cases, "scenario.yaml")?.iter().any(is_missing) {
         let tools = tools::build(&[Group::Providers, Group::Terraform])?;
-        Some(Peer {
+        Some(TerraformCli {
             program: tools.path("ASHLAR_TERRAFORM")?.to_owned(),
-            settings: tools.path("ASHLAR_TERRAFORM_CONFIG")?.to_owned(),
+            cli_config: tools.path("ASHLAR_TERRAFORM_CONFIG")?.to_owned(),
         })
     } else {
         None
     };
-    let rig = Arc::new(Rig {
-        peer,
-        kept: args.kept.clone(),
+    let harness = Arc::new(Harness {
+        terraform,
+        cache: args.kept.clone(),
         record: args.record,
         all: args.all,
     });
-    super::run_folders(&args.cases, "scenario.yaml", &mut report, |folder, settings| {
-        let rig = rig.clone();
-        async move { rig.run_one(&folder, &settings).await }
+    super::run_folders(&args.cases, "scenario.yaml", &mut report, |dir, settings| {
+        let harness = harness.clone();
+        async move { harness.run_one(&dir, &settings).await }
     })?;
     Ok(report.finish())
 }
 
-/// Where Terraform's documents of a case are, if they are there.
-fn recorded(folder: &Path, kept: Option<&Path>) -> Option<PathBuf> {
-    let kept = kept.map(|kept| kept_file(kept, folder));
-    let places = [Some(folder.join(RECORD)), kept].into_iter().flatten();
-    places.into_iter().find(|file| file.is_file())
+/// Finds Terraform's documents for a case, preferring the case directory to the cache.
+fn recorded(dir: &Path, cache: Option<&Path>) -> Option<PathBuf> {
+    let cache = cache.map(|cache| cache_file(cache, dir));
+    let candidates = [Some(dir.join(RECORD)), cache].into_iter().flatten();
+    candidates.into_iter().find(|file| file.is_file())
 }
 
-fn kept_file(kept: &Path, folder: &Path) -> PathBuf {
-    let group = folder.parent().and_then(Path::file_name).unwrap_or_default();
-    let name = folder.file_name().unwrap_or_default();
-    kept.join(group).join(name).join(RECORD)
+fn cache_file(cache: &Path, dir: &Path) -> PathBuf {
+    let group = dir.parent().and_then(Path::file_name).unwrap_or_default();
+    let name = dir.file_name().unwrap_or_default();
+    cache.join(group).join(name).join(RECORD)
 }
 
-struct Rig {
-    /// None where nothing is asked of it.
-    peer: Option<Peer>,
-    kept: Option<PathBuf>,
+struct Harness {
+    /// `None` if no selected case needs to run Terraform.
+    terraform: Option<TerraformCli>,
+    cache: Option<PathBuf>,
     record: bool,
     all: bool,
 }
 
-impl Rig {
-    async fn run_one(&self, folder: &Path, settings: &Settings) -> anyhow::Result<Verdict> {
-        let mut scenario = super::read_scenario(folder)?;
-        // The peer is a stable build, which cannot defer: here neither side does.
+impl Harness {
+    async fn run_one(&self, dir: &Path, settings: &Settings) -> anyhow::Result<Verdict> {
+        let mut scenario = super::read_scenario(dir)?;
+        // Terraform releases lack `-allow-deferral`, so disable deferral on both sides.
         let steps = scenario
             .get_mut("steps")
             .and_then(Json::as_array_mut)
@@ -112,33 +111,33 @@ impl Rig {
         let steps = scenario["steps"]
             .as_array()
             .context("scenario.yaml has no steps")?;
-        let expected: Json = match recorded(folder, self.kept.as_deref()).filter(|_| !self.record) {
+        let expected: Json = match recorded(dir, self.cache.as_deref()).filter(|_| !self.record) {
             Some(file) => serde_json::from_slice(&std::fs::read(file)?)?,
             None => {
-                let told = tokio::task::block_in_place(|| self.ask(steps, settings))?;
-                let file = match &self.kept {
-                    Some(kept) if !self.record => kept_file(kept, folder),
-                    _ => folder.join(RECORD),
+                let documents = tokio::task::block_in_place(|| self.run_terraform(steps, settings))?;
+                let file = match &self.cache {
+                    Some(cache) if !self.record => cache_file(cache, dir),
+                    _ => dir.join(RECORD),
                 };
-                if self.record || self.kept.is_some() {
-                    std::fs::create_dir_all(file.parent().context("no folder")?)?;
-                    std::fs::write(file, serde_json::to_string_pretty(&told)? + "\n")?;
+                if self.record || self.cache.is_some() {
+                    std::fs::create_dir_all(file.parent().context("the path has no parent directory")?)?;
+                    std::fs::write(file, serde_json::to_string_pretty(&documents)? + "\n")?;
                 }
-                told
+                documents
             }
         };
         let root = tempfile::Builder::new().prefix("ashlar-show-").tempdir()?;
-        let bench = Bench::new(root.path(), settings.clone())?;
+        let fixture = Fixture::new(root.path(), settings.clone())?;
         let mut documents = Vec::new();
         for step in steps {
-            match ours(&bench, step).await? {
+            match run_ashlar(&fixture, step).await? {
                 Ok(document) => documents.push(document),
-                Err(unsupported) => return Ok(Err(Miss::new("a step that runs", unsupported))),
+                Err(unsupported) => return Ok(Err(Miss::new("a supported step", unsupported))),
             }
         }
-        let words = super::words(&bench, root.path(), settings);
-        let got = normalise::documents(comparable(documents), &words);
-        // Records are in the form of their time.
+        let placeholders = super::placeholders(&fixture, root.path(), settings);
+        let got = normalise::documents(comparable(documents), &placeholders);
+        // Recorded documents may predate some of the normalisation rules.
         let expected = comparable(expected.as_array().cloned().unwrap_or_default());
         let (found, used) = differences::between(&expected, &got);
         if self.all {
@@ -149,82 +148,85 @@ impl Rig {
         Ok(differences::verdict(&found).map(|()| used))
     }
 
-    /// What Terraform tells, normalised.
-    fn ask(&self, steps: &[Json], settings: &Settings) -> anyhow::Result<Json> {
-        let peer = self.peer.as_ref().context("there is no Terraform to ask")?;
+    /// Runs the steps in Terraform and returns its normalised documents.
+    fn run_terraform(&self, steps: &[Json], settings: &Settings) -> anyhow::Result<Json> {
+        let terraform = self
+            .terraform
+            .as_ref()
+            .context("the case has no recorded documents and Terraform is unavailable")?;
         let root = tempfile::Builder::new().prefix("ashlar-show-").tempdir()?;
-        let bench = Bench::new(root.path(), settings.clone())?;
+        let fixture = Fixture::new(root.path(), settings.clone())?;
         let mut documents = Vec::new();
-        for (at, step) in steps.iter().enumerate() {
-            documents.push(theirs::step(peer, &bench, step, at == 0)?);
+        for (index, step) in steps.iter().enumerate() {
+            documents.push(theirs::step(terraform, &fixture, step, index == 0)?);
         }
-        let words = super::words(&bench, root.path(), settings);
-        Ok(normalise::documents(comparable(documents), &words))
+        let placeholders = super::placeholders(&fixture, root.path(), settings);
+        Ok(normalise::documents(comparable(documents), &placeholders))
     }
 }
 
-/// Runs a step, and tells what is to be shown then; or what cannot be run.
-async fn ours(bench: &Bench, step: &Json) -> anyhow::Result<Result<Json, String>> {
-    let done = match bench.run(step).await? {
-        Ok(done) => done,
+/// Runs a step in Ashlar and returns its plan and state documents. The inner error describes an unsupported action.
+async fn run_ashlar(fixture: &Fixture, step: &Json) -> anyhow::Result<Result<Json, String>> {
+    let result = match fixture.run(step).await? {
+        Ok(result) => result,
         Err(unsupported) => return Ok(Err(unsupported)),
     };
     let mut out = json!({ "step": step["name"] });
-    if !done["init"].is_null() {
+    if !result["init"].is_null() {
         return Ok(Ok(out));
     }
-    // What a provider looks like may change from step to step, with the environment that the step sets.
+    // A provider's schema can depend on the step's environment, so steps share no provider processes or schemas.
     let settings = Settings {
-        launcher: launched_with(&bench.settings.launcher, bench.environment(step)),
+        launcher: with_environment(&fixture.settings.launcher, fixture.environment(step)),
         warm: None,
         sidecars: Default::default(),
         turns: Default::default(),
         schemas: Default::default(),
-        ..bench.settings.clone()
+        ..fixture.settings.clone()
     };
-    if bench.planned.exists() {
-        let plan = wire::decode(&std::fs::read(&bench.planned)?).map_err(told)?;
-        let (tree, schemas) = schemas_of_plan(&settings, &bench.work, &plan)
+    if fixture.plan_file.exists() {
+        let plan = wire::decode(&std::fs::read(&fixture.plan_file)?).map_err(to_error)?;
+        let (tree, schemas) = schemas_of_plan(&settings, &fixture.work, &plan)
             .await
-            .map_err(told)?;
-        out["plan"] = show::whole_plan_json(&plan, &tree, &schemas).map_err(told)?;
+            .map_err(to_error)?;
+        out["plan"] = show::whole_plan_json(&plan, &tree, &schemas).map_err(to_error)?;
     }
     if has_state(step) {
-        let file = Workspaces::of(&bench.work)
-            .directory(&bench.workspace(step)?)
+        let file = Workspaces::of(&fixture.work)
+            .directory(&fixture.workspace(step)?)
             .join("terraform.tfstate");
         let state = match std::fs::read(file) {
-            Ok(bytes) => ashlar_state::read(&bytes).map_err(told)?,
+            Ok(bytes) => ashlar_state::read(&bytes).map_err(to_error)?,
             Err(error) if error.kind() == std::io::ErrorKind::NotFound => State::default(),
             Err(error) => return Err(error.into()),
         };
-        let schemas = schemas_of_state(&settings, &bench.work, Dialect::Terraform, &state).await;
+        let schemas = schemas_of_state(&settings, &fixture.work, Dialect::Terraform, &state).await;
         let shown = schemas.and_then(|schemas| show::state_json(&state, &schemas));
         out["state"] = shown.unwrap_or(Json::Null);
     }
     Ok(Ok(out))
 }
 
-/// The launcher in an environment of its own, which `show` has from whoever calls it.
-fn launched_with(launcher: &Launcher, environment: Vec<(OsString, OsString)>) -> Launcher {
-    let set = environment.into_iter().map(|(name, value)| {
-        let mut word = name;
-        word.push("=");
-        word.push(value);
-        word
+/// Wraps the launcher to set environment variables that `show` would normally inherit from its caller.
+fn with_environment(launcher: &Launcher, environment: Vec<(OsString, OsString)>) -> Launcher {
+    let assignments = environment.into_iter().map(|(name, value)| {
+        let mut assignment = name;
+        assignment.push("=");
+        assignment.push(value);
+        assignment
     });
     let program = [launcher.program.clone().into_os_string()];
     Launcher {
         program: "/usr/bin/env".into(),
-        arguments: set.chain(program).chain(launcher.arguments.clone()).collect(),
+        arguments: assignments.chain(program).chain(launcher.arguments.clone()).collect(),
     }
 }
 
-fn told(diags: ashlar_diag::Diags) -> anyhow::Error {
+fn to_error(diags: ashlar_diag::Diags) -> anyhow::Error {
     anyhow::anyhow!("{diags}")
 }
 
-/// Is the state shown after the step? Others leave it as it was.
+/// Whether to show the state after this step. `plan` and `validate` do not change it.
 fn has_state(step: &Json) -> bool {
     !matches!(step["action"].as_str(), Some("plan" | "validate"))
 }

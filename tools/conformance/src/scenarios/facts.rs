@@ -1,4 +1,4 @@
-//! Facts of a step in the records' form: sorted, and only those that are recorded.
+//! Converts the results of a step to the format of `expected.json`: only the recorded fields, with lists sorted.
 
 use std::collections::BTreeMap;
 
@@ -8,7 +8,7 @@ use serde_json::{Map, Value as Json, json};
 
 use super::world::Call;
 
-/// Calls whose number is an implementation's own business.
+/// Calls that are not counted, because their number is an implementation detail.
 const INTERNAL: &[&str] = &[
     "validate",
     "validate_provider",
@@ -21,7 +21,7 @@ const INTERNAL: &[&str] = &[
     "renew",
 ];
 
-/// Calls whose results must be those recorded.
+/// Calls that must match the recorded ones.
 const COMPARED: &[&str] = &[
     "create",
     "update",
@@ -73,15 +73,15 @@ const RESOURCE_KEYS: &[&str] = &[
     "action_reason",
 ];
 
-/// Is a recorded call among those that must be equal?
+/// Whether a call is one of the [`COMPARED`] operations.
 pub(super) fn is_compared(call: &Json) -> bool {
     let label = call["call"].as_str().unwrap_or_default();
     COMPARED.contains(&label.split(' ').next().unwrap_or_default())
 }
 
-/// The diagnostics, with details, to be compared by what they must contain.
+/// Converts diagnostics. The full detail is included so that it can be checked against `detail_contains`.
 pub(super) fn diagnostics(diags: &Diags, sources: &Sources) -> Json {
-    let one = |diag: &ashlar_diag::Diag| {
+    let convert = |diag: &ashlar_diag::Diag| {
         let mut out = json!({
             "severity": match diag.severity {
                 Severity::Error => "error",
@@ -93,44 +93,44 @@ pub(super) fn diagnostics(diags: &Diags, sources: &Sources) -> Json {
         if let Some(address) = &diag.address {
             out["address"] = address.as_str().into();
         }
-        if let Some(place) = diag.subject.and_then(|span| sources.resolve(span)) {
+        if let Some(location) = diag.subject.and_then(|span| sources.resolve(span)) {
             // Terraform shows an empty range as one character wide.
-            let end = place.end.column + usize::from(place.start == place.end);
+            let end = location.end.column + usize::from(location.start == location.end);
             out["range"] = json!({
-                "file": &*place.file,
-                "start": [place.start.line, place.start.column],
-                "end": [place.end.line, end],
+                "file": &*location.file,
+                "start": [location.start.line, location.start.column],
+                "end": [location.end.line, end],
             });
         }
         out
     };
-    diags.iter().map(one).collect()
+    diags.iter().map(convert).collect()
 }
 
-/// The diagnostics of `validate -json`, in the same form.
-pub(super) fn told_diagnostics(answer: &Json) -> Json {
-    let one = |diag: &Json| {
+/// Converts the output of `validate -json` to the same format as [`diagnostics`].
+pub(super) fn validate_diagnostics(report: &Json) -> Json {
+    let convert = |diag: &Json| {
         let mut out = pick(diag, &["severity", "summary", "detail", "address"]);
         let range = &diag["range"];
         if !range.is_null() {
-            let place = |at: &Json| json!([at["line"], at["column"]]);
+            let location = |pos: &Json| json!([pos["line"], pos["column"]]);
             out["range"] = json!({
                 "file": range["filename"],
-                "start": place(&range["start"]),
-                "end": place(&range["end"]),
+                "start": location(&range["start"]),
+                "end": location(&range["end"]),
             });
         }
         out
     };
-    answer["diagnostics"]
+    report["diagnostics"]
         .as_array()
         .into_iter()
         .flatten()
-        .map(one)
+        .map(convert)
         .collect()
 }
 
-/// The calls, counted.
+/// The distinct calls, with a `times` field on those that were repeated.
 pub(super) fn ops(calls: &[Call]) -> Json {
     let mut counted: BTreeMap<String, (Json, u64)> = BTreeMap::new();
     for call in calls.iter().filter(|call| !INTERNAL.contains(&call.op.as_str())) {
@@ -148,7 +148,7 @@ pub(super) fn ops(calls: &[Call]) -> Json {
     counted.into_values().map(with_times).collect()
 }
 
-/// The pairs of calls of which one ended before the other began.
+/// The pairs `[a, b]` of calls where `a` finished before `b` started.
 pub(super) fn order(calls: &[Call]) -> Json {
     let mut totals: BTreeMap<&str, usize> = BTreeMap::new();
     let ordered: Vec<&Call> = calls
@@ -158,13 +158,13 @@ pub(super) fn order(calls: &[Call]) -> Json {
     for call in &ordered {
         *totals.entry(&call.label).or_default() += 1;
     }
-    let mut so_far: BTreeMap<&str, usize> = BTreeMap::new();
+    let mut seen: BTreeMap<&str, usize> = BTreeMap::new();
     let mut labelled = Vec::new();
     for call in &ordered {
-        let at = so_far.entry(&call.label).or_default();
-        *at += 1;
+        let occurrence = seen.entry(&call.label).or_default();
+        *occurrence += 1;
         let label = if totals[call.label.as_str()] > 1 {
-            format!("{} ({at})", call.label)
+            format!("{} ({occurrence})", call.label)
         } else {
             call.label.clone()
         };
@@ -181,43 +181,43 @@ pub(super) fn order(calls: &[Call]) -> Json {
     pairs.into()
 }
 
-/// The plan's facts from its JSON form.
-pub(super) fn plan(shown: &Json) -> Vec<(&'static str, Json)> {
+/// Extracts the recorded fields from a JSON plan.
+pub(super) fn plan(plan_json: &Json) -> Vec<(&'static str, Json)> {
     let resources = |items: &Json| {
         let mut out: Vec<Json> = items.as_array().into_iter().flatten().map(resource).collect();
         out.sort_by_key(|item| (text(&item["address"]), text(&item["deposed"])));
         Json::Array(out)
     };
-    let outputs: Map<String, Json> = shown["output_changes"]
+    let outputs: Map<String, Json> = plan_json["output_changes"]
         .as_object()
         .into_iter()
         .flatten()
         .map(|(name, change)| (name.clone(), pick(change, CHANGE_KEYS)))
         .collect();
-    let mut facts = vec![
-        ("resource_changes", resources(&shown["resource_changes"])),
-        ("resource_drift", resources(&shown["resource_drift"])),
+    let mut fields = vec![
+        ("resource_changes", resources(&plan_json["resource_changes"])),
+        ("resource_drift", resources(&plan_json["resource_drift"])),
         ("output_changes", Json::Object(outputs)),
-        ("checks", checks(&shown["checks"])),
+        ("checks", checks(&plan_json["checks"])),
     ];
-    let mut invocations = shown["action_invocations"].clone();
+    let mut invocations = plan_json["action_invocations"].clone();
     if invocations.as_array().is_some_and(|all| !all.is_empty()) {
-        sort_by_text(&mut invocations, |one| {
-            format!("{} {}", text(&one["address"]), one["lifecycle_action_trigger"])
+        sort_by_text(&mut invocations, |invocation| {
+            format!("{} {}", text(&invocation["address"]), invocation["lifecycle_action_trigger"])
         });
-        facts.push(("action_invocations", invocations));
+        fields.push(("action_invocations", invocations));
     }
-    let mut deferred = shown["deferred_changes"].clone();
+    let mut deferred = plan_json["deferred_changes"].clone();
     if deferred.is_array() {
         sort_by_text(&mut deferred, Json::to_string);
-        facts.push(("deferred_changes", deferred));
+        fields.push(("deferred_changes", deferred));
     }
     for name in ["applyable", "complete", "errored"] {
-        if !shown[name].is_null() {
-            facts.push((name, shown[name].clone()));
+        if !plan_json[name].is_null() {
+            fields.push((name, plan_json[name].clone()));
         }
     }
-    facts
+    fields
 }
 
 fn resource(item: &Json) -> Json {
@@ -229,7 +229,7 @@ fn resource(item: &Json) -> Json {
 fn checks(items: &Json) -> Json {
     let mut out: Vec<Json> = items.as_array().cloned().unwrap_or_default();
     for item in &mut out {
-        // The records have a list here always.
+        // Recorded results always have a list here.
         if item["instances"].is_null() {
             item["instances"] = json!([]);
         }
@@ -239,7 +239,7 @@ fn checks(items: &Json) -> Json {
     out.into()
 }
 
-/// The state's facts from the state file.
+/// Extracts the recorded fields from a state file.
 pub(super) fn state(state: &Json) -> Json {
     let mut resources: Vec<Json> = state["resources"].as_array().cloned().unwrap_or_default();
     for resource in &mut resources {

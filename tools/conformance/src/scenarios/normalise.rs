@@ -1,4 +1,4 @@
-//! Replaces what differs from run to run, or from machine to machine, by stable words; as the records were.
+//! Replaces values that vary between runs or machines with the placeholders that the recorded results use.
 
 use std::{collections::BTreeMap, sync::LazyLock};
 
@@ -9,35 +9,35 @@ static UUID: LazyLock<Option<Regex>> = LazyLock::new(|| {
     Regex::new(r"(?i)\b[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}\b").ok()
 });
 
-/// Normalises the steps of one scenario; `words` are folders and hosts, longest first.
-pub(super) fn normalise(steps: Vec<Json>, words: &[(String, &str)]) -> Vec<Json> {
-    let mut names = Names::new(words);
+/// Normalises the steps of one scenario. `placeholders` are replaced in order, so list a path before its prefixes.
+pub(super) fn normalise(steps: Vec<Json>, placeholders: &[(String, &str)]) -> Vec<Json> {
+    let mut normaliser = Normaliser::new(placeholders);
     for step in &steps {
-        names.find_deposed(step);
+        normaliser.find_deposed(step);
     }
-    steps.into_iter().map(|step| names.step(step)).collect()
+    steps.into_iter().map(|step| normaliser.step(step)).collect()
 }
 
-/// Normalises the documents of one scenario, whose lists keep their order.
-pub(super) fn documents(documents: Json, words: &[(String, &str)]) -> Json {
-    let mut names = Names::new(words);
-    names.find_deposed(&documents);
-    names.walk(documents)
+/// Normalises the `show -json` documents of one scenario without reordering their lists.
+pub(super) fn documents(documents: Json, placeholders: &[(String, &str)]) -> Json {
+    let mut normaliser = Normaliser::new(placeholders);
+    normaliser.find_deposed(&documents);
+    normaliser.walk(documents)
 }
 
 #[derive(Default)]
-struct Names {
-    words: Vec<(String, String)>,
+struct Normaliser {
+    placeholders: Vec<(String, String)>,
     deposed: BTreeMap<String, String>,
     uuids: BTreeMap<String, String>,
 }
 
-impl Names {
-    fn new(words: &[(String, &str)]) -> Self {
+impl Normaliser {
+    fn new(placeholders: &[(String, &str)]) -> Self {
         Self {
-            words: words
+            placeholders: placeholders
                 .iter()
-                .map(|(text, word)| (text.clone(), (*word).to_owned()))
+                .map(|(text, placeholder)| (text.clone(), (*placeholder).to_owned()))
                 .collect(),
             ..Self::default()
         }
@@ -48,8 +48,8 @@ impl Names {
             Json::Object(fields) => {
                 for name in ["deposed", "deposed_key"] {
                     if let Some(key) = fields.get(name).and_then(Json::as_str) {
-                        let word = format!("<deposed:{}>", self.deposed.len() + 1);
-                        self.deposed.entry(key.to_owned()).or_insert(word);
+                        let placeholder = format!("<deposed:{}>", self.deposed.len() + 1);
+                        self.deposed.entry(key.to_owned()).or_insert(placeholder);
                     }
                 }
                 fields.values().for_each(|field| self.find_deposed(field));
@@ -59,22 +59,22 @@ impl Names {
         }
     }
 
-    /// The state comes first, so that ids are numbered in the order of addresses.
+    /// Visits the state first, so that UUIDs are numbered in address order.
     fn step(&mut self, mut step: Json) -> Json {
         let state = step
             .as_object_mut()
             .and_then(|fields| fields.remove("state"))
             .map(|state| self.walk(state));
-        let mut done = self.walk(step);
+        let mut normalised = self.walk(step);
         if let Some(state) = state {
-            done["state"] = state;
+            normalised["state"] = state;
         }
         for name in ["resource_changes", "resource_drift"] {
-            sort(&mut done["plan"][name], |change| {
+            sort(&mut normalised["plan"][name], |change| {
                 format!("{}\u{0}{}", text(&change["address"]), text(&change["deposed"]))
             });
         }
-        for resource in done["state"]["resources"].as_array_mut().into_iter().flatten() {
+        for resource in normalised["state"]["resources"].as_array_mut().into_iter().flatten() {
             sort(&mut resource["instances"], |instance| {
                 format!(
                     "{}\u{0}{}",
@@ -83,11 +83,11 @@ impl Names {
                 )
             });
         }
-        if let Some(fields) = done.as_object_mut() {
-            // Indexing above may have made empty members.
+        if let Some(fields) = normalised.as_object_mut() {
+            // Mutable indexing above inserts null for missing fields.
             fields.retain(|_, value| !value.is_null() && !is_empty_phase(value));
         }
-        done
+        normalised
     }
 
     fn walk(&mut self, value: Json) -> Json {
@@ -109,13 +109,13 @@ impl Names {
 
     fn text(&mut self, text: &str) -> String {
         let mut text = text.to_owned();
-        for (key, word) in &self.words {
-            text = text.replace(key.as_str(), word);
+        for (key, placeholder) in &self.placeholders {
+            text = text.replace(key.as_str(), placeholder);
         }
-        for (key, word) in &self.deposed {
-            text = text.replace(key.as_str(), word);
+        for (key, placeholder) in &self.deposed {
+            text = text.replace(key.as_str(), placeholder);
         }
-        // Most texts have none, and need not be looked through.
+        // Most strings cannot contain a UUID, so skip the regular expression.
         if !text.contains('-') {
             return text;
         }
@@ -125,8 +125,8 @@ impl Names {
         let uuids = &mut self.uuids;
         pattern
             .replace_all(&text, |found: &regex::Captures<'_>| {
-                let word = format!("<uuid:{}>", uuids.len() + 1);
-                uuids.entry(found[0].to_lowercase()).or_insert(word).clone()
+                let placeholder = format!("<uuid:{}>", uuids.len() + 1);
+                uuids.entry(found[0].to_lowercase()).or_insert(placeholder).clone()
             })
             .into_owned()
     }

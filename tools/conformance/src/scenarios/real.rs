@@ -1,8 +1,9 @@
-//! Published providers, run by us and by Terraform side by side, against servers of our own.
+//! Runs published providers in both Ashlar and Terraform, against local servers.
 //!
-//! Each case is planned and applied by both, each for itself; then each takes over what the other made, which must need no
-//! change; then it is changed, and destroyed, which must leave nothing. What nobody can know before is left out of the
-//! comparison, value by value: it is what the plan told to be unknown. What stands in a case's folder `before` Terraform applies first.
+//! Both programs plan and apply each case independently. Each then plans with the other's state, which must produce no
+//! changes. Finally, both apply a changed configuration and destroy it, which must leave no objects. Values that
+//! Terraform planned as unknown are masked in the comparison. If a case has a `before` directory, Terraform applies it
+//! first.
 
 mod servers;
 
@@ -16,24 +17,24 @@ use ashlar_runner::Settings;
 use serde_json::{Map, Value as Json, json};
 
 use self::servers::Servers;
-use super::{compare, instance_addresses, normalise, random::Peer, step::Bench};
+use super::{compare, instance_addresses, normalise, random::TerraformCli, step::Fixture};
 use crate::exception::{Exception, Exceptions};
 use crate::report::{Miss, Report, Verdict};
 
-/// Runs all cases below a folder.
+/// Runs all cases under `cases`.
 pub(crate) fn run(cases: &Path, report: &mut Report) -> anyhow::Result<()> {
     use ashlar_testkit::tools::{self, Group};
-    let found: Vec<(String, PathBuf)> = super::find(cases, "main.tf")?
+    let found: Vec<(String, PathBuf)> = super::find_cases(cases, "main.tf")?
         .into_iter()
         .filter(|(id, _)| report.wants(id))
         .collect();
     let tools = tools::build(&[Group::Clouds, Group::Terraform, Group::Kube])?;
     let scratch = tempfile::Builder::new().prefix("ashlar-").tempdir()?;
     let mut servers = Servers::new(&tools, scratch.path());
-    let rig = Rig {
-        peer: Peer {
+    let harness = Harness {
+        terraform: TerraformCli {
             program: tools.path("ASHLAR_TERRAFORM")?.to_owned(),
-            settings: tools.path("ASHLAR_CLOUD_TERRAFORM_CONFIG")?.to_owned(),
+            cli_config: tools.path("ASHLAR_CLOUD_TERRAFORM_CONFIG")?.to_owned(),
         },
         settings: super::settings(tools.path("ASHLAR_CLOUD_MIRROR")?, scratch.path())?,
         runtime: tokio::runtime::Builder::new_multi_thread()
@@ -41,45 +42,45 @@ pub(crate) fn run(cases: &Path, report: &mut Report) -> anyhow::Result<()> {
             .enable_all()
             .build()?,
     };
-    for (id, folder) in found {
+    for (id, dir) in found {
         let group = id.split('/').next().unwrap_or(&id).to_owned();
         let sides = ["ours", "theirs"].map(|name| servers.side(&group, name));
         let outcome = match sides {
-            [Ok(ours), Ok(theirs)] => rig.run_one(&group, &folder, &ours, &theirs),
+            [Ok(ours), Ok(theirs)] => harness.run_one(&group, &dir, &ours, &theirs),
             [Err(error), _] | [_, Err(error)] => Err(error),
         };
-        let outcome = outcome.unwrap_or_else(|error| Err(Miss::new("a run", format!("{error:#}"))));
+        let outcome = outcome.unwrap_or_else(|error| Err(Miss::new("a completed run", format!("{error:#}"))));
         report.case(&group, &id, outcome);
     }
     servers.stop()
 }
 
-/// Stands for what was made up.
-const MADE: &str = "<made>";
+/// Replaces values that a provider or server generated.
+const GENERATED: &str = "<generated>";
 
-/// Words in a case's files, with what stands for them on one side.
-type Words = Vec<(&'static str, String)>;
+/// The placeholders in a case's files, each with its value on one side.
+type Placeholders = Vec<(&'static str, String)>;
 
-struct Rig {
-    peer: Peer,
+struct Harness {
+    terraform: TerraformCli,
     settings: Settings,
     runtime: tokio::runtime::Runtime,
 }
 
-/// Where one of the two works.
+/// The working directory and placeholder values of one program.
 struct Side {
-    bench: Bench,
+    fixture: Fixture,
     root: tempfile::TempDir,
-    words: Words,
+    placeholders: Placeholders,
 }
 
 impl Side {
-    fn new(settings: &Settings, words: &Words) -> anyhow::Result<Self> {
+    fn new(settings: &Settings, placeholders: &Placeholders) -> anyhow::Result<Self> {
         let root = tempfile::Builder::new().prefix("ashlar-real-").tempdir()?;
         Ok(Self {
-            bench: Bench::new(root.path(), settings.clone())?,
+            fixture: Fixture::new(root.path(), settings.clone())?,
             root,
-            words: words.clone(),
+            placeholders: placeholders.clone(),
         })
     }
 
@@ -87,99 +88,106 @@ impl Side {
         let mut step = json!({ "name": name, "action": action });
         if let Some(text) = text {
             let text = self
-                .words
+                .placeholders
                 .iter()
-                .fold(text.to_owned(), |text, (word, value)| text.replace(word, value));
+                .fold(text.to_owned(), |text, (placeholder, value)| text.replace(placeholder, value));
             step["files"] = json!({ "main.tf": text });
         }
         step
     }
 
-    /// A step's facts with the words back in their places.
-    fn facts(&self, settings: &Settings, done: Json) -> anyhow::Result<Json> {
-        let mut words = super::words(&self.bench, self.root.path(), settings).to_vec();
-        words.extend(self.words.iter().map(|(word, value)| (value.clone(), *word)));
-        let mut steps = normalise::normalise(vec![done], &words);
-        steps.pop().context("a step without facts")
+    /// Normalises a step's result, replacing this side's values with their placeholders.
+    fn normalise_result(&self, settings: &Settings, result: Json) -> anyhow::Result<Json> {
+        let mut placeholders = super::placeholders(&self.fixture, self.root.path(), settings).to_vec();
+        placeholders.extend(self.placeholders.iter().map(|(name, value)| (value.clone(), *name)));
+        let mut steps = normalise::normalise(vec![result], &placeholders);
+        steps.pop().context("normalisation returned no result for the step")
     }
 }
 
-impl Rig {
-    fn run_one(&self, group: &str, folder: &Path, ours: &Words, theirs: &Words) -> anyhow::Result<Verdict> {
+impl Harness {
+    fn run_one(
+        &self,
+        group: &str,
+        dir: &Path,
+        ours: &Placeholders,
+        theirs: &Placeholders,
+    ) -> anyhow::Result<Verdict> {
         let (ours, theirs) = (
             Side::new(&self.settings, ours)?,
             Side::new(&self.settings, theirs)?,
         );
-        let before = folder.join("before/main.tf");
+        let before = dir.join("before/main.tf");
         if before.is_file() {
-            // What the servers must know before.
-            let side = Side::new(&self.settings, &theirs.words)?;
+            // Create the prerequisites of the case on the servers.
+            let side = Side::new(&self.settings, &theirs.placeholders)?;
             let step = side.step("before", "apply", Some(&std::fs::read_to_string(before)?));
-            let done = self.peer.run(&side.bench, &step, true)?;
-            if let Err(miss) = succeeded(&done) {
+            let result = self.terraform.run(&side.fixture, &step, true)?;
+            if let Err(miss) = succeeded(&result) {
                 return Ok(Err(miss));
             }
         }
-        let first = std::fs::read_to_string(folder.join("main.tf"))?;
-        let changed = std::fs::read_to_string(folder.join("changed/main.tf"))?;
+        let first = std::fs::read_to_string(dir.join("main.tf"))?;
+        let changed = std::fs::read_to_string(dir.join("changed/main.tf"))?;
         let mut unknown = Unknown::default();
-        // Texts that were made up on one side or the other, which may stand in others.
-        let mut made = BTreeSet::new();
+        // Strings generated on either side. They are also masked where they appear inside other strings.
+        let mut generated = BTreeSet::new();
         let steps = [
             ("create", "apply", Some(&*first)),
-            ("again", "plan", None),
-            ("taken over", "plan", None),
+            ("plan after create", "plan", None),
+            ("swap states", "plan", None),
             ("change", "apply", Some(&*changed)),
-            ("and again", "plan", None),
+            ("plan after change", "plan", None),
             ("destroy", "destroy", None),
-            ("gone", "plan", None),
+            ("plan after destroy", "plan", None),
         ];
         let mut before = None;
         let mut used = Exceptions::new();
         for (name, action, text) in steps {
-            let states = [&ours, &theirs].map(|side| side.bench.work.join("terraform.tfstate"));
+            let states = [&ours, &theirs].map(|side| side.fixture.work.join("terraform.tfstate"));
             match name {
                 "destroy" => before = Some([std::fs::read(&states[0])?, std::fs::read(&states[1])?]),
-                // Are the objects gone of which this state tells?
-                "gone" => {
+                // Restore the earlier state, so that the refresh shows whether its objects were really deleted.
+                "plan after destroy" => {
                     for (state, text) in states.iter().zip(before.iter().flatten()) {
                         std::fs::write(state, text)?;
                     }
                 }
                 _ => {}
             }
-            let (one, other) = if name == "taken over" {
+            let (one, other) = if name == "swap states" {
                 (&theirs, &ours)
             } else {
                 (&ours, &theirs)
             };
             let step = other.step(name, action, text);
-            let is_first = name == "create" || name == "taken over";
+            let is_first = name == "create" || name == "swap states";
             // The sides share nothing and spend much of their time polling, so they run concurrently.
             let (got, expected) = std::thread::scope(|scope| {
-                let peer = scope.spawn(|| self.peer.run(&other.bench, &step, is_first));
+                let terraform = scope.spawn(|| self.terraform.run(&other.fixture, &step, is_first));
                 (
                     self.runtime
-                        .block_on(one.bench.run(&one.step(name, action, text))),
-                    peer.join(),
+                        .block_on(one.fixture.run(&one.step(name, action, text))),
+                    terraform.join(),
                 )
             });
             let got = got?.map_err(anyhow::Error::msg)?;
             let expected = expected
                 .ok()
                 .context("the thread that runs Terraform panicked")??;
-            let mut got = one.facts(&self.settings, got)?;
-            let mut expected = other.facts(&self.settings, expected)?;
+            let mut got = one.normalise_result(&self.settings, got)?;
+            let mut expected = other.normalise_result(&self.settings, expected)?;
             unknown.add(&expected);
-            unknown.mask(&mut got, &mut made);
-            unknown.mask(&mut expected, &mut made);
-            let words: Vec<(String, &str)> = made.iter().map(|text| (text.clone(), MADE)).collect();
-            let facts = [got, expected].map(|facts| normalise::normalise(vec![facts], &words).remove(0));
-            let [got, expected] = facts;
+            unknown.mask(&mut got, &mut generated);
+            unknown.mask(&mut expected, &mut generated);
+            let placeholders: Vec<(String, &str)> =
+                generated.iter().map(|text| (text.clone(), GENERATED)).collect();
+            let [got, expected] =
+                [got, expected].map(|result| normalise::normalise(vec![result], &placeholders).remove(0));
             let same = compare::compare(&json!([expected]), std::slice::from_ref(&got));
             let outcome = same.map(|needed| used.extend(needed)).and_then(|()| match name {
-                "again" | "and again" | "taken over" => all(&got, &["no-op"]),
-                "gone" if group != "offline" => all(&got, &["create"]),
+                "plan after create" | "plan after change" | "swap states" => check_actions(&got, &["no-op"]),
+                "plan after destroy" if group != "offline" => check_actions(&got, &["create"]),
                 _ => succeeded(&got),
             });
             if let Err(miss) = outcome {
@@ -189,43 +197,43 @@ impl Rig {
                 )));
             }
         }
-        used.extend((!made.is_empty()).then_some(Exception::GeneratedValue));
+        used.extend((!generated.is_empty()).then_some(Exception::GeneratedValue));
         Ok(Ok(used))
     }
 }
 
-/// Every object is planned to be dealt with so.
-fn all(step: &Json, actions: &[&str]) -> Result<(), Miss> {
+/// Checks that the plan has managed resources, and that all of them have these actions.
+fn check_actions(step: &Json, actions: &[&str]) -> Result<(), Miss> {
     succeeded(step)?;
     let managed = step["plan"]["resource_changes"]
         .as_array()
         .into_iter()
         .flatten()
         .filter(|change| change["mode"] == "managed");
-    let mut some = false;
+    let mut has_resources = false;
     for change in managed {
-        some = true;
+        has_resources = true;
         if change["change"]["actions"] != json!(actions) {
-            return Err(Miss::new(format!("{actions:?} of all"), change.to_string()));
+            return Err(Miss::new(format!("actions {actions:?} for every resource"), change.to_string()));
         }
     }
-    if some {
+    if has_resources {
         Ok(())
     } else {
-        Err(Miss::new("some objects", "none"))
+        Err(Miss::new("at least one managed resource in the plan", "none"))
     }
 }
 
 fn succeeded(step: &Json) -> Result<(), Miss> {
     for phase in ["init", "plan", "apply"] {
         if step[phase]["exit"].as_i64().is_some_and(|exit| exit != 0) {
-            return Err(Miss::new(format!("{phase} succeeds"), step[phase].to_string()));
+            return Err(Miss::new(format!("a successful {phase}"), step[phase].to_string()));
         }
     }
     Ok(())
 }
 
-/// What plans told to be unknown, by address.
+/// The `after_unknown` trees of all plans so far, by resource or output address.
 #[derive(Default)]
 struct Unknown(BTreeMap<String, Vec<Json>>);
 
@@ -242,62 +250,62 @@ impl Unknown {
         }
     }
 
-    /// Hides what was unknown, and gathers the texts that are hidden.
-    fn mask(&self, step: &mut Json, made: &mut BTreeSet<String>) {
+    /// Masks the values that were planned as unknown, and adds their strings to `generated`.
+    fn mask(&self, step: &mut Json, generated: &mut BTreeSet<String>) {
         for list in ["resource_changes", "resource_drift"] {
             for change in array(&mut step["plan"][list]) {
                 let address = change["address"].as_str().unwrap_or_default().to_owned();
-                self.hide(&address, &mut change["change"]["before"], made);
-                self.hide(&address, &mut change["change"]["after"], made);
+                self.mask_address(&address, &mut change["change"]["before"], generated);
+                self.mask_address(&address, &mut change["change"]["after"], generated);
             }
         }
         for (name, change) in object(&mut step["plan"]["output_changes"]) {
-            self.hide(&format!("output.{name}"), &mut change["before"], made);
-            self.hide(&format!("output.{name}"), &mut change["after"], made);
+            self.mask_address(&format!("output.{name}"), &mut change["before"], generated);
+            self.mask_address(&format!("output.{name}"), &mut change["after"], generated);
         }
         for resource in array(&mut step["state"]["resources"]) {
             let addresses = instance_addresses(resource);
             for (address, instance) in addresses.iter().zip(array(&mut resource["instances"])) {
-                self.hide(address, &mut instance["attributes"], made);
+                self.mask_address(address, &mut instance["attributes"], generated);
             }
         }
-        for of in ["state", "apply"] {
-            for (name, output) in object(&mut step[of]["outputs"]) {
-                self.hide(&format!("output.{name}"), &mut output["value"], made);
+        for section in ["state", "apply"] {
+            for (name, output) in object(&mut step[section]["outputs"]) {
+                self.mask_address(&format!("output.{name}"), &mut output["value"], generated);
             }
         }
         if let Some(fields) = step.as_object_mut() {
-            // Indexing above may have made empty members.
+            // Mutable indexing above inserts null for missing fields.
             fields.retain(|_, value| !value.is_null() && *value != json!({ "outputs": null }));
         }
     }
 
-    fn hide(&self, address: &str, value: &mut Json, made: &mut BTreeSet<String>) {
+    fn mask_address(&self, address: &str, value: &mut Json, generated: &mut BTreeSet<String>) {
         for unknown in self.0.get(address).into_iter().flatten() {
-            hide(value, unknown, made);
+            mask_unknown(value, unknown, generated);
         }
     }
 }
 
-fn hide(value: &mut Json, unknown: &Json, made: &mut BTreeSet<String>) {
+fn mask_unknown(value: &mut Json, unknown: &Json, generated: &mut BTreeSet<String>) {
     match unknown {
         Json::Bool(true) => {
-            gather(value, made);
+            collect_generated(value, generated);
             if !value.is_null() {
-                *value = MADE.into();
+                *value = GENERATED.into();
             }
         }
         Json::Object(fields) => {
             for (name, unknown) in fields {
                 if let Some(part) = value.get_mut(name) {
-                    hide(part, unknown, made);
+                    mask_unknown(part, unknown, generated);
                 }
             }
         }
         Json::Array(items) => {
-            for (at, unknown) in items.iter().enumerate() {
-                if let Some(part) = value.get_mut(at) {
-                    hide(part, unknown, made);
+            for (index, unknown) in items.iter().enumerate() {
+                if let Some(part) = value.get_mut(index) {
+                    mask_unknown(part, unknown, generated);
                 }
             }
         }
@@ -305,14 +313,14 @@ fn hide(value: &mut Json, unknown: &Json, made: &mut BTreeSet<String>) {
     }
 }
 
-/// Texts long enough, and with a digit, to stand for nothing else.
-fn gather(value: &Json, made: &mut BTreeSet<String>) {
+/// Collects the strings that are distinctive enough to mask everywhere: at least 8 bytes, including a digit.
+fn collect_generated(value: &Json, generated: &mut BTreeSet<String>) {
     match value {
         Json::String(text) if text.len() >= 8 && text.contains(|c: char| c.is_ascii_digit()) => {
-            made.insert(text.clone());
+            generated.insert(text.clone());
         }
-        Json::Array(items) => items.iter().for_each(|item| gather(item, made)),
-        Json::Object(fields) => fields.values().for_each(|field| gather(field, made)),
+        Json::Array(items) => items.iter().for_each(|item| collect_generated(item, generated)),
+        Json::Object(fields) => fields.values().for_each(|field| collect_generated(field, generated)),
         _ => {}
     }
 }
@@ -344,12 +352,12 @@ mod tests {
         let resource = |name| json!({"type": "t", "name": name, "instances": [{"attributes": attributes}]});
         let step = json!({"state": {"resources": [resource("a"), resource("b")]}});
         let masked = |mut step: Json| {
-            let mut made = BTreeSet::new();
-            unknown.mask(&mut step, &mut made);
-            (step, made)
+            let mut generated = BTreeSet::new();
+            unknown.mask(&mut step, &mut generated);
+            (step, generated)
         };
-        let (wanted, made) = masked(step.clone());
-        assert_eq!(Vec::from_iter(made), ["i-1234567"]);
+        let (wanted, generated) = masked(step.clone());
+        assert_eq!(Vec::from_iter(generated), ["i-1234567"]);
         for (resource, path, value, accepted) in [
             (0, "id", json!("other"), true),
             (0, "list/0", json!("other"), true),

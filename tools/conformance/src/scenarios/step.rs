@@ -1,4 +1,4 @@
-//! Runs one step of a scenario and collects what happened.
+//! Runs one step of a scenario in Ashlar and collects its results.
 
 use std::{
     collections::BTreeMap,
@@ -21,41 +21,41 @@ use serde_json::{Value as Json, json};
 
 use super::{command, facts, world};
 
-/// Where a scenario runs.
-pub(crate) struct Bench {
+/// The directories and runner settings of one scenario.
+pub(crate) struct Fixture {
     pub(crate) work: PathBuf,
     pub(super) world: PathBuf,
-    /// Where the last step's plan is kept, if it made one.
-    pub(super) planned: PathBuf,
+    /// Path of the last step's saved plan. The file is absent if that step produced no plan.
+    pub(super) plan_file: PathBuf,
     pub(super) settings: Settings,
 }
 
-/// How far the logs had come when a phase began.
-pub(super) struct Marks {
+/// The sizes of the provider call log and the provisioner log at the start of a phase.
+pub(super) struct LogOffsets {
     ops: usize,
     log: usize,
 }
 
-impl Bench {
+impl Fixture {
     pub(crate) fn new(root: &Path, settings: Settings) -> anyhow::Result<Self> {
-        let bench = Self {
+        let fixture = Self {
             work: root.join("work"),
             world: root.join("world"),
-            planned: root.join("plan.ashlar"),
+            plan_file: root.join("plan.ashlar"),
             settings,
         };
-        std::fs::create_dir(&bench.work)?;
-        std::fs::create_dir(&bench.world)?;
-        Ok(bench)
+        std::fs::create_dir(&fixture.work)?;
+        std::fs::create_dir(&fixture.world)?;
+        Ok(fixture)
     }
 
-    /// Runs a step; the inner error says what of it cannot be run yet.
+    /// Runs a step. The inner error describes an unsupported action.
     pub(crate) async fn run(&self, step: &Json) -> anyhow::Result<Result<Json, String>> {
         self.prepare(step)?;
-        if self.planned.exists() {
-            std::fs::remove_file(&self.planned)?;
+        if self.plan_file.exists() {
+            std::fs::remove_file(&self.plan_file)?;
         }
-        let action = step["action"].as_str().context("a step without action")?;
+        let action = step["action"].as_str().context("the step has no action")?;
         let mut out = json!({ "name": step["name"], "action": action });
         match action {
             "validate" => return self.validate(step, out).await,
@@ -67,29 +67,29 @@ impl Bench {
             "plan" | "apply" => Mode::Normal,
             "destroy" => Mode::Destroy,
             "refresh-only" => Mode::RefreshOnly,
-            other => return Ok(Err(format!("action {other:?} is not run yet"))),
+            other => return Ok(Err(format!("unsupported action {other:?}"))),
         };
         let options = &step["options"];
-        let marks = self.marks();
+        let offsets = self.offsets();
         let files = self.module_files()?;
         let mut sources = Sources::new();
-        let mut library = self.folders();
-        // Faults of values are told by the plan.
-        let (given, _) = self.inputs(step, &mut sources)?;
-        let (_, _, faults) = load_module(&files, Dialect::Terraform, &given, &mut library, &mut sources);
-        if faults.has_errors() {
-            out["init"] = self.phase(1, &faults, &sources, &marks)?;
+        let mut resolver = self.module_resolver();
+        // Errors in variable values are ignored here, because they belong to the plan phase.
+        let (variables, _) = self.inputs(step, &mut sources)?;
+        let (_, _, diags) = load_module(&files, Dialect::Terraform, &variables, &mut resolver, &mut sources);
+        if diags.has_errors() {
+            out["init"] = self.phase(1, &diags, &sources, &offsets)?;
             return self.finish(out);
         }
         let workspace = self.workspace(step)?;
-        let folder = Workspaces::of(&self.work).directory(&workspace);
-        let (store, recovered) = FileStore::open(&folder, "OperationTypePlan")
+        let state_dir = Workspaces::of(&self.work).directory(&workspace);
+        let (store, recovered) = FileStore::open(&state_dir, "OperationTypePlan")
             .await
             .map_err(|diags| anyhow::anyhow!("{diags}"))?;
         let mut sources = Sources::new();
-        let (inputs, faults) = self.inputs(step, &mut sources)?;
-        if faults.has_errors() {
-            out["plan"] = self.phase(1, &faults, &sources, &marks)?;
+        let (inputs, diags) = self.inputs(step, &mut sources)?;
+        if diags.has_errors() {
+            out["plan"] = self.phase(1, &diags, &sources, &offsets)?;
             return self.finish(out);
         }
         let request = PlanRequest {
@@ -125,7 +125,7 @@ impl Bench {
             upgrade: false,
             generate: options["generate_config_out"].as_str().map(Into::into),
         };
-        // A schema may hang on the environment that a step sets, so none is kept from step to step.
+        // A provider's schema can depend on the step's environment, so steps share no provider processes or schemas.
         let settings = Settings {
             warm: None,
             sidecars: Default::default(),
@@ -140,11 +140,11 @@ impl Bench {
             .iter()
             .any(|diag| diag.summary == "Failed to query available provider packages");
         let phase = if unavailable { "init" } else { "plan" };
-        out[phase] = self.phase(u8::from(failed), &outcome.diags, &outcome.sources, &marks)?;
+        out[phase] = self.phase(u8::from(failed), &outcome.diags, &outcome.sources, &offsets)?;
         let Some((planned, bytes)) = outcome.plan else {
             return self.finish(out);
         };
-        std::fs::write(&self.planned, &bytes)?;
+        std::fs::write(&self.plan_file, &bytes)?;
         self.add_plan(&mut out["plan"], &planned, &outcome.schemas);
         if let Some((name, text)) = options["generate_config_out"]
             .as_str()
@@ -156,11 +156,11 @@ impl Bench {
         if failed || action == "plan" || options["plan_only"] == true {
             return self.finish(out);
         }
-        let marks = self.marks();
+        let offsets = self.offsets();
         let mut sources = Sources::new();
-        let again = json!({ "env": step["env"], "vars": options["apply_vars"] });
-        let (inputs, faults) = self.inputs(&again, &mut sources)?;
-        anyhow::ensure!(!faults.has_errors(), "{faults}");
+        let apply_step = json!({ "env": step["env"], "vars": options["apply_vars"] });
+        let (inputs, diags) = self.inputs(&apply_step, &mut sources)?;
+        anyhow::ensure!(!diags.has_errors(), "{diags}");
         let stop = StopFlag::new();
         let request = ApplyRequest {
             plan: &bytes,
@@ -176,7 +176,7 @@ impl Bench {
         };
         let applied = apply(&settings, request, &NoProgress).await;
         let failed = applied.diags.has_errors();
-        out["apply"] = self.phase(u8::from(failed), &applied.diags, &applied.sources, &marks)?;
+        out["apply"] = self.phase(u8::from(failed), &applied.diags, &applied.sources, &offsets)?;
         if let (Some(state), false) = (&applied.state, failed) {
             let outputs = facts::outputs(state)?;
             if outputs.as_object().is_some_and(|outputs| !outputs.is_empty()) {
@@ -196,7 +196,7 @@ impl Bench {
                     _ => {}
                 },
                 Some(text) => {
-                    std::fs::create_dir_all(path.parent().context("a file without folder")?)?;
+                    std::fs::create_dir_all(path.parent().context("the file path has no parent directory")?)?;
                     std::fs::write(&path, text)?;
                 }
             }
@@ -254,9 +254,9 @@ impl Bench {
         names.extend(strings(&step["var_files"]));
         for name in names {
             let text = std::fs::read_to_string(self.work.join(&name))?;
-            let (found, faults) = parse_values_file(name, text, sources);
+            let (found, file_diags) = parse_values_file(name, text, sources);
             inputs.extend(found);
-            diags.extend(faults);
+            diags.extend(file_diags);
         }
         for (name, value) in step["vars"].as_object().into_iter().flatten() {
             let value = InputValue::Text(text_of(value).into());
@@ -279,14 +279,14 @@ impl Bench {
         env
     }
 
-    pub(super) fn marks(&self) -> Marks {
-        Marks {
-            ops: world::length(&self.world.join("ops.jsonl")),
-            log: world::length(&self.world.join("exec.log")),
+    pub(super) fn offsets(&self) -> LogOffsets {
+        LogOffsets {
+            ops: world::file_size(&self.world.join("ops.jsonl")),
+            log: world::file_size(&self.world.join("exec.log")),
         }
     }
 
-    fn folders(&self) -> DirectoryResolver {
+    fn module_resolver(&self) -> DirectoryResolver {
         DirectoryResolver {
             root: self.work.clone(),
             dialect: Dialect::Terraform,
@@ -295,49 +295,50 @@ impl Bench {
         }
     }
 
-    /// Checks the configuration as it lies there, by the command line.
+    /// Validates the working directory with the CLI.
     async fn validate(&self, step: &Json, mut out: Json) -> anyhow::Result<Result<Json, String>> {
         let mut sources = Sources::new();
-        let mut library = self.folders();
+        let mut resolver = self.module_resolver();
         let files = self.module_files()?;
-        let (given, _) = self.inputs(step, &mut sources)?;
-        let (_, faults) = ashlar_config::load(files, Dialect::Terraform, &given, &mut library, &mut sources);
-        if faults.has_errors() {
-            out["init"] = self.phase(1, &faults, &sources, &self.marks())?;
+        let (variables, _) = self.inputs(step, &mut sources)?;
+        let (_, diags) =
+            ashlar_config::load(files, Dialect::Terraform, &variables, &mut resolver, &mut sources);
+        if diags.has_errors() {
+            out["init"] = self.phase(1, &diags, &sources, &self.offsets())?;
             return self.finish(out);
         }
-        let marks = self.marks();
+        let offsets = self.offsets();
         let argv = ["validate".to_owned(), "-json".to_owned()];
-        let ended = command::run(self.invocation(step), &argv).await?;
-        let answer = serde_json::from_str(&ended.stdout)
-            .with_context(|| format!("validate -json gave no JSON: {}", ended.stderr))?;
-        let told = facts::told_diagnostics(&answer);
-        out["validate"] = self.phase_of(ended.exit, told, &marks)?;
-        out["validate"]["valid"] = answer["valid"].clone();
+        let output = command::run(self.invocation(step), &argv).await?;
+        let report = serde_json::from_str(&output.stdout)
+            .with_context(|| format!("validate -json printed invalid JSON; stderr: {}", output.stderr))?;
+        let diagnostics = facts::validate_diagnostics(&report);
+        out["validate"] = self.phase_from_json(output.exit, diagnostics, &offsets)?;
+        out["validate"]["valid"] = report["valid"].clone();
         self.finish(out)
     }
 
-    /// Runs a command line as it is given.
+    /// Runs the CLI with the step's `argv`.
     async fn command(&self, step: &Json, mut out: Json) -> anyhow::Result<Result<Json, String>> {
-        let marks = self.marks();
-        let ended = command::run(self.invocation(step), &strings(&step["argv"])).await?;
-        // What a command says to people is its own; what it does is seen in the state and in the world.
-        out["command"] = self.phase_of(ended.exit, json!([]), &marks)?;
-        out["command"]["stdout"] = ended.stdout.into();
-        out["command"]["stderr"] = ended.stderr.into();
+        let offsets = self.offsets();
+        let output = command::run(self.invocation(step), &strings(&step["argv"])).await?;
+        // Human-readable output is not compared. The state and the world show the command's effects.
+        out["command"] = self.phase_from_json(output.exit, json!([]), &offsets)?;
+        out["command"]["stdout"] = output.stdout.into();
+        out["command"]["stderr"] = output.stderr.into();
         self.finish(out)
     }
 
     fn invocation(&self, step: &Json) -> command::Invocation {
         command::Invocation {
-            folder: self.work.clone(),
+            dir: self.work.clone(),
             env: self.environment(step),
             mirrors: self.settings.installer.mirror_dirs(),
             scratch: self.settings.scratch.clone(),
         }
     }
 
-    /// The workspace that is selected, in the folder or for this step.
+    /// The step's `TF_WORKSPACE`, or else the workspace selected in the working directory.
     pub(super) fn workspace(&self, step: &Json) -> anyhow::Result<String> {
         match &step["env"]["TF_WORKSPACE"] {
             Json::Null => Workspaces::of(&self.work)
@@ -347,19 +348,24 @@ impl Bench {
         }
     }
 
-    /// What every phase has: exit, diagnostics, calls, lines written by provisioners.
+    /// Collects the fields common to all phases: exit code, diagnostics, provider calls and provisioner output.
     fn phase(
         &self,
         exit: u8,
         diags: &ashlar_diag::Diags,
         sources: &Sources,
-        since: &Marks,
+        since: &LogOffsets,
     ) -> anyhow::Result<Json> {
-        self.phase_of(exit, facts::diagnostics(diags, sources), since)
+        self.phase_from_json(exit, facts::diagnostics(diags, sources), since)
     }
 
-    /// As [`Self::phase`], of diagnostics that are in the records' form.
-    pub(super) fn phase_of(&self, exit: u8, diagnostics: Json, since: &Marks) -> anyhow::Result<Json> {
+    /// Like [`Self::phase`], for diagnostics that are already in the format of `expected.json`.
+    pub(super) fn phase_from_json(
+        &self,
+        exit: u8,
+        diagnostics: Json,
+        since: &LogOffsets,
+    ) -> anyhow::Result<Json> {
         let calls = world::calls(&world::lines_since(&self.world.join("ops.jsonl"), since.ops)?)?;
         let mut phase = json!({
             "exit": exit,
@@ -381,7 +387,7 @@ impl Bench {
         }
     }
 
-    /// Adds what is there after the step.
+    /// Adds the resulting states and the world's objects to a step's result.
     pub(super) fn finish(&self, mut out: Json) -> anyhow::Result<Result<Json, String>> {
         let workspaces = Workspaces::of(&self.work);
         let names = workspaces.all().map_err(|diags| anyhow::anyhow!("{diags}"))?;
@@ -408,8 +414,8 @@ pub(super) fn text_of(value: &Json) -> String {
 
 fn addresses<T: std::str::FromStr<Err = ashlar_addr::ParseError>>(list: &Json) -> anyhow::Result<Vec<T>> {
     let texts = strings(list);
-    let read = texts.iter().map(|text| text.parse());
-    Ok(read.collect::<Result<_, _>>()?)
+    let parsed = texts.iter().map(|text| text.parse());
+    Ok(parsed.collect::<Result<_, _>>()?)
 }
 
 pub(super) fn strings(list: &Json) -> Vec<String> {

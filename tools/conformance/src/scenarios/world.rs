@@ -1,41 +1,41 @@
-//! The world that test providers act on: a folder of JSON files, and the log of calls.
+//! The world that the test providers manage: a directory of JSON objects and a log of provider calls.
 
 use std::path::Path;
 
 use anyhow::{Context, bail};
 use serde_json::{Map, Value as Json, json};
 
-/// Makes one edit of a scenario.
+/// Applies one entry of a step's `world` list.
 pub(super) fn edit(world: &Path, edit: &Json) -> anyhow::Result<()> {
-    let (kind, what) = edit
+    let (kind, args) = edit
         .as_object()
         .and_then(|edit| edit.iter().next())
-        .context("an empty edit of the world")?;
+        .context("a world edit must be a non-empty object")?;
     let path = || {
-        let id = what["id"].as_str().unwrap_or_default().replace('/', "~");
+        let id = args["id"].as_str().unwrap_or_default().replace('/', "~");
         world
             .join("objects")
-            .join(what["type"].as_str().unwrap_or_default())
+            .join(args["type"].as_str().unwrap_or_default())
             .join(format!("{id}.json"))
     };
     match kind.as_str() {
-        "faults" => std::fs::write(world.join("faults.json"), what.to_string())?,
+        "faults" => std::fs::write(world.join("faults.json"), args.to_string())?,
         "create" => {
-            let mut attributes = json!({ "id": what["id"], "name": what["name"] });
-            merge(&mut attributes, &what["attributes"]);
+            let mut attributes = json!({ "id": args["id"], "name": args["name"] });
+            merge(&mut attributes, &args["attributes"]);
             let object = json!({
-                "id": what["id"], "type": what["type"], "name": what["name"], "attributes": attributes,
+                "id": args["id"], "type": args["type"], "name": args["name"], "attributes": attributes,
             });
-            std::fs::create_dir_all(path().parent().context("no folder")?)?;
+            std::fs::create_dir_all(path().parent().context("the object path has no parent directory")?)?;
             std::fs::write(path(), object.to_string())?;
         }
         "set" => {
             let mut object: Json = serde_json::from_slice(&std::fs::read(path())?)?;
-            merge(&mut object["attributes"], &what["attributes"]);
+            merge(&mut object["attributes"], &args["attributes"]);
             std::fs::write(path(), object.to_string())?;
         }
         "delete" => std::fs::remove_file(path())?,
-        other => bail!("an unknown edit of the world: {other}"),
+        other => bail!("unknown world edit {other:?}: expected create, set, delete or faults"),
     }
     Ok(())
 }
@@ -46,7 +46,7 @@ fn merge(into: &mut Json, from: &Json) {
     }
 }
 
-/// All objects there are, `TYPE/ID`.
+/// Lists the existing objects as `TYPE/ID`, sorted.
 pub(super) fn objects(world: &Path) -> anyhow::Result<Vec<Json>> {
     let mut found = Vec::new();
     let root = world.join("objects");
@@ -64,14 +64,14 @@ pub(super) fn objects(world: &Path) -> anyhow::Result<Vec<Json>> {
     Ok(found.into_iter().map(Json::from).collect())
 }
 
-/// How long a file is now.
-pub(super) fn length(path: &Path) -> usize {
+/// The size of a file in bytes, or 0 if it does not exist.
+pub(super) fn file_size(path: &Path) -> usize {
     std::fs::metadata(path).map_or(0, |metadata| {
         usize::try_from(metadata.len()).unwrap_or(usize::MAX)
     })
 }
 
-/// The lines added to a file since it was `from` long.
+/// The lines of a file after the byte offset `from`.
 pub(super) fn lines_since(path: &Path, from: usize) -> anyhow::Result<Vec<String>> {
     let text = match std::fs::read(path) {
         Ok(bytes) => String::from_utf8(bytes.get(from..).unwrap_or_default().to_vec())?,
@@ -81,26 +81,26 @@ pub(super) fn lines_since(path: &Path, from: usize) -> anyhow::Result<Vec<String
     Ok(text.lines().map(str::to_owned).collect())
 }
 
-/// One call of a provider.
+/// A provider call.
 pub(super) struct Call {
-    /// What was called.
+    /// The operation, such as `create`.
     pub(super) op: String,
-    /// As the records name it.
+    /// The name of the call in `expected.json`: operation, type, and ID or key.
     pub(super) label: String,
-    /// When it began and ended, in the log's numbers.
+    /// The log sequence numbers of the call's start and, if it finished, its end.
     pub(super) span: (u64, Option<u64>),
-    /// As the records describe it.
+    /// The call's entry in the `ops` list of `expected.json`.
     pub(super) entry: Json,
 }
 
-/// Number, fields, and when it began and ended.
+/// A call's number, its fields, and the sequence numbers of its start and end.
 type Started = (Json, Map<String, Json>, u64, Option<u64>);
 
-/// The calls in lines of the log.
+/// Parses lines of the call log, pairing each start event with its end event.
 pub(super) fn calls(lines: &[String]) -> anyhow::Result<Vec<Call>> {
     let mut started: Vec<Started> = Vec::new();
     for line in lines {
-        let entry: Json = serde_json::from_str(line).context("reading the log of calls")?;
+        let entry: Json = serde_json::from_str(line).context("parsing the provider call log")?;
         let seq = entry["seq"].as_u64().unwrap_or_default();
         if entry["event"] == "start" {
             let fields = entry.as_object().cloned().unwrap_or_default();

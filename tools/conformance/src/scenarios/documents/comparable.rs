@@ -1,4 +1,4 @@
-//! Documents without what differs between two runs of the same program, so that they can be held against each other.
+//! Normalises the parts of `show -json` documents that differ between two runs of the same program.
 
 use std::collections::BTreeMap;
 
@@ -6,11 +6,11 @@ use serde_json::Value as Json;
 
 use crate::scenarios::sensitivity::covers;
 
-/// Without what differs between two runs of the same program: when it ran, and lists whose order is of no account.
+/// Masks the plan's timestamp and sorts the lists whose order is not significant.
 pub(super) fn comparable(mut documents: Vec<Json>) -> Json {
     for document in &mut documents {
         if let Some(state) = document.get_mut("state") {
-            sort_objects_of_state(state);
+            sort_state_objects(state);
         }
         let Some(plan) = document.get_mut("plan").and_then(Json::as_object_mut) else {
             continue;
@@ -22,14 +22,15 @@ pub(super) fn comparable(mut documents: Vec<Json>) -> Json {
         {
             *time = "<time>".into();
         }
-        // Terraform has these as they come: the one is sorted by a comparison that forgets what was moved, the other not at all.
+        // Terraform's order is unstable: it sorts `relevant_attributes` with a comparison that loses track of moved
+        // elements, and does not sort `action_invocations`.
         for name in ["relevant_attributes", "action_invocations"] {
             if let Some(list) = plan.get_mut(name).and_then(Json::as_array_mut) {
                 list.sort_by_cached_key(Json::to_string);
             }
         }
         if let Some(state) = plan.get_mut("prior_state") {
-            sort_objects_of_state(state);
+            sort_state_objects(state);
         }
         if let Some(list) = plan.get_mut("resource_changes") {
             sort_deposed(list, "deposed");
@@ -44,7 +45,7 @@ pub(super) fn comparable(mut documents: Vec<Json>) -> Json {
     documents.into()
 }
 
-fn sort_objects_of_state(state: &mut Json) {
+fn sort_state_objects(state: &mut Json) {
     if let Some(module) = state
         .get_mut("values")
         .and_then(|values| values.get_mut("root_module"))
@@ -60,7 +61,7 @@ fn sort_objects(module: &mut Json) {
     array(module, "child_modules").for_each(sort_objects);
 }
 
-/// Sorts the deposed objects of each instance by what they hold: they come by their keys, which are made up.
+/// Sorts the deposed objects of each instance by content, because their original order depends on random keys.
 fn sort_deposed(list: &mut Json, key: &str) {
     let Some(list) = list.as_array_mut() else {
         return;
@@ -74,7 +75,7 @@ fn sort_deposed(list: &mut Json, key: &str) {
     }
 }
 
-/// Sorts what is called by modules, at every depth: below the root, Terraform has it as planned.
+/// Sorts child modules recursively. Below the root module, Terraform lists them in planning order.
 fn sort_modules(module: &mut Json) {
     if let Some(list) = module.get_mut("child_modules").and_then(Json::as_array_mut) {
         list.sort_by_cached_key(|child| child["address"].to_string());
@@ -119,8 +120,8 @@ fn set_sensitive(module: &mut Json, sensitive: &BTreeMap<String, Json>) {
     }
 }
 
-fn array<'a>(of: &'a mut Json, name: &str) -> impl Iterator<Item = &'a mut Json> {
-    of.get_mut(name)
+fn array<'a>(parent: &'a mut Json, name: &str) -> impl Iterator<Item = &'a mut Json> {
+    parent.get_mut(name)
         .and_then(Json::as_array_mut)
         .into_iter()
         .flatten()
@@ -133,7 +134,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn made_up_keys_bring_no_order() {
+    fn deposed_keys_do_not_affect_order() {
         let document = |first: &str, second: &str| {
             let object = |key: &str, id: u8| json!({ "address": "a.b", "deposed_key": key, "id": id });
             let current = json!({ "address": "a.b", "id": 9 });

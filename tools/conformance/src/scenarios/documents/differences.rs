@@ -1,4 +1,4 @@
-//! Every place where two documents differ.
+//! Finds all differences between two `show -json` documents.
 
 use std::fmt;
 
@@ -8,10 +8,10 @@ use super::comparable::restore_sensitivity;
 use crate::exception::{Exception, Exceptions};
 use crate::report::Miss;
 
-/// The most that are told of a case.
-const TOLD: usize = 8;
+/// The maximum number of differences in the verdict of a case.
+const MAX_REPORTED: usize = 8;
 
-/// One place, with what stands there on both sides; none where it is missing.
+/// A path and its value on each side. `None` means that the field is absent.
 pub(super) struct Difference {
     path: String,
     wanted: Option<Json>,
@@ -26,10 +26,10 @@ impl fmt::Display for Difference {
 }
 
 fn side(value: Option<&Json>) -> String {
-    value.map_or_else(|| "nothing".to_owned(), Json::to_string)
+    value.map_or_else(|| "(absent)".to_owned(), Json::to_string)
 }
 
-/// Compares all steps' documents. What Terraform could not show is nothing to hold ours against.
+/// Compares the documents of all steps, except those that Terraform could not show.
 pub(super) fn between(wanted: &Json, got: &Json) -> (Vec<Difference>, Exceptions) {
     let mut used = Exceptions::new();
     let mut found = Vec::new();
@@ -47,7 +47,7 @@ pub(super) fn between(wanted: &Json, got: &Json) -> (Vec<Difference>, Exceptions
             if restored.as_ref() != want {
                 used.insert(Exception::ReplacementSensitivity);
             }
-            descend(format!("[{step}] {name}"), restored.as_ref(), have, &mut found);
+            collect_differences(format!("[{step}] {name}"), restored.as_ref(), have, &mut found);
         }
     }
     if theirs.len() != ours.len() {
@@ -61,18 +61,18 @@ pub(super) fn between(wanted: &Json, got: &Json) -> (Vec<Difference>, Exceptions
     (found, used)
 }
 
-fn descend(path: String, wanted: Option<&Json>, got: Option<&Json>, found: &mut Vec<Difference>) {
+fn collect_differences(path: String, wanted: Option<&Json>, got: Option<&Json>, found: &mut Vec<Difference>) {
     match (wanted, got) {
         (Some(a), Some(b)) if a == b => {}
         (Some(Json::Object(a)), Some(Json::Object(b))) => {
-            let more = b.keys().filter(|name| !a.contains_key(*name));
-            for name in a.keys().chain(more) {
-                descend(format!("{path}.{name}"), a.get(name), b.get(name), found);
+            let extra = b.keys().filter(|name| !a.contains_key(*name));
+            for name in a.keys().chain(extra) {
+                collect_differences(format!("{path}.{name}"), a.get(name), b.get(name), found);
             }
         }
         (Some(Json::Array(a)), Some(Json::Array(b))) if a.len() == b.len() => {
-            for (at, (a, b)) in a.iter().zip(b).enumerate() {
-                descend(format!("{path}[{at}]"), Some(a), Some(b), found);
+            for (index, (a, b)) in a.iter().zip(b).enumerate() {
+                collect_differences(format!("{path}[{index}]"), Some(a), Some(b), found);
             }
         }
         _ => {
@@ -87,21 +87,21 @@ fn descend(path: String, wanted: Option<&Json>, got: Option<&Json>, found: &mut 
     }
 }
 
-/// The first few, as the outcome of a case.
+/// Fails with the first few differences, if there are any.
 pub(super) fn verdict(found: &[Difference]) -> Result<(), Miss> {
     if found.is_empty() {
         return Ok(());
     }
-    let told = |side: fn(&Difference) -> Option<&Json>| {
-        let lines = found.iter().take(TOLD);
+    let describe = |side: fn(&Difference) -> Option<&Json>| {
+        let lines = found.iter().take(MAX_REPORTED);
         let lines: Vec<String> = lines
             .map(|one| format!("{} = {}", one.path, self::side(side(one))))
             .collect();
         lines.join("\n           ")
     };
     Err(Miss::new(
-        told(|one| one.wanted.as_ref()),
-        told(|one| one.got.as_ref()),
+        describe(|one| one.wanted.as_ref()),
+        describe(|one| one.got.as_ref()),
     ))
 }
 
@@ -120,24 +120,24 @@ mod tests {
     }
 
     #[test]
-    fn each_place_is_told_once() {
+    fn each_difference_is_reported_once() {
         check(json!({"a": 1}), json!({"a": 1}), &[]);
         check(
             json!({"a": [1, {"b": 2}], "c": null}),
             json!({"a": [1, {"b": 3}], "d": []}),
             &[
                 "[s] plan.a[1].b: 2 | 3",
-                "[s] plan.c: null | nothing",
-                "[s] plan.d: nothing | []",
+                "[s] plan.c: null | (absent)",
+                "[s] plan.d: (absent) | []",
             ],
         );
         check(json!([1]), json!([]), &["[s] plan: [1] | []"]);
-        // Terraform could not show it.
+        // Null means that Terraform could not show the document.
         check(Json::Null, json!({}), &[]);
     }
 
     #[test]
-    fn a_step_that_is_missing_is_a_difference() {
+    fn a_missing_step_is_a_difference() {
         let one = json!([{ "step": "s" }]);
         assert_eq!(between(&one, &json!([])).0.len(), 1);
         assert!(verdict(&between(&one, &json!([])).0).is_err());

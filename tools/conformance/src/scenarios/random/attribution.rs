@@ -25,20 +25,20 @@ pub(super) fn align(
     let mut ours: Vec<&Json> = items(got, "/plan/diagnostics").collect();
     ours.retain(|diag| {
         let twin = unmatched.iter().position(|other| is_same(diag, other));
-        twin.map(|at| unmatched.remove(at)).is_none()
+        twin.map(|index| unmatched.remove(index)).is_none()
     });
     for diag in ours {
         if is_missing_provider(diag)
-            && let Some(at) = unmatched.iter().position(|other| is_missing_provider(other))
+            && let Some(index) = unmatched.iter().position(|other| is_missing_provider(other))
         {
             // Terraform reports one of several missing providers, before it applies targets.
-            unmatched.remove(at)["summary"] = diag["summary"].clone();
+            unmatched.remove(index)["summary"] = diag["summary"].clone();
             used.insert(Exception::UnconfirmedDiagnostic);
         } else if let Some(address) = diag["address"].as_str()
-            && let Some(at) = unmatched.iter().position(|other| is_sibling(diag, other))
+            && let Some(index) = unmatched.iter().position(|other| is_sibling(diag, other))
             && let Some(exception) = confirm(diag, &plan_target(address)?)
         {
-            unmatched.remove(at)["address"] = address.into();
+            unmatched.remove(index)["address"] = address.into();
             used.insert(exception);
         }
     }

@@ -1,4 +1,4 @@
-//! A case as data: steps with files made of blocks, so that it can be both written down and made smaller.
+//! A generated case. Files are stored as trees of blocks, so that the case can be both rendered and minimized.
 
 use std::{collections::BTreeMap, fmt::Write as _};
 
@@ -6,7 +6,7 @@ use serde_json::{Map, Value as Json, json};
 
 use super::kinds::Ty;
 
-/// An expression as text, with what it refers to and what type it was made for.
+/// The source text of an expression, the references that it uses, and the type that it was generated for.
 #[derive(Clone, Debug, PartialEq)]
 pub(super) struct Expr {
     pub(super) text: String,
@@ -15,7 +15,7 @@ pub(super) struct Expr {
 }
 
 impl Expr {
-    /// An expression that nothing replaces by another.
+    /// An expression that is never regenerated or simplified.
     pub(super) fn fixed(text: impl Into<String>) -> Self {
         Self {
             text: text.into(),
@@ -24,7 +24,7 @@ impl Expr {
         }
     }
 
-    /// As [`Self::fixed`], good only while what it refers to is there.
+    /// Like [`Self::fixed`], but its attribute is removed when one of the references becomes invalid.
     pub(super) fn referring(text: impl Into<String>, uses: Vec<String>) -> Self {
         Self {
             text: text.into(),
@@ -33,24 +33,22 @@ impl Expr {
         }
     }
 
-    /// A text in quotes.
+    /// A string literal.
     pub(super) fn quoted(text: &str) -> Self {
         Self::fixed(format!("{text:?}"))
     }
 }
 
-/// What stands in a body.
 #[derive(Clone, Debug, PartialEq)]
 pub(super) enum Item {
     Attribute(String, Expr),
     Block(Block),
 }
 
-/// The inside of a file or a block.
+/// The contents of a file or block.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(super) struct Body(pub(super) Vec<Item>);
 
-/// A block.
 #[derive(Clone, Debug, PartialEq)]
 pub(super) struct Block {
     pub(super) kind: String,
@@ -67,14 +65,12 @@ impl Block {
         }
     }
 
-    /// With one attribute more.
     pub(super) fn with(mut self, name: &str, expr: Expr) -> Self {
         self.body.set(name, expr);
         self
     }
 
-    /// With one block more.
-    pub(super) fn inside(mut self, block: Block) -> Self {
+    pub(super) fn with_block(mut self, block: Block) -> Self {
         self.body.0.push(Item::Block(block));
         self
     }
@@ -83,16 +79,16 @@ impl Block {
 impl Body {
     pub(super) fn get(&self, name: &str) -> Option<&Expr> {
         self.0.iter().find_map(|item| match item {
-            Item::Attribute(known, expr) if known == name => Some(expr),
+            Item::Attribute(existing, expr) if existing == name => Some(expr),
             _ => None,
         })
     }
 
-    /// Sets an attribute, in its place if it has one.
+    /// Sets an attribute. An existing attribute retains its position.
     pub(super) fn set(&mut self, name: &str, expr: Expr) {
         for item in &mut self.0 {
-            if let Item::Attribute(known, old) = item
-                && known == name
+            if let Item::Attribute(existing, old) = item
+                && existing == name
             {
                 *old = expr;
                 return;
@@ -103,24 +99,24 @@ impl Body {
 
     pub(super) fn remove(&mut self, name: &str) {
         self.0
-            .retain(|item| !matches!(item, Item::Attribute(known, _) if known == name));
+            .retain(|item| !matches!(item, Item::Attribute(existing, _) if existing == name));
     }
 
-    /// The block of a kind that may stand here once, made if it is not there.
-    pub(super) fn single(&mut self, kind: &str) -> &mut Body {
-        let is_it = |item: &Item| matches!(item, Item::Block(block) if block.kind == kind);
-        let at = self.0.iter().position(is_it).unwrap_or_else(|| {
+    /// Returns the body of the first nested block of this type, adding the block if there is none.
+    pub(super) fn get_or_insert_block(&mut self, kind: &str) -> &mut Body {
+        let has_kind = |item: &Item| matches!(item, Item::Block(block) if block.kind == kind);
+        let index = self.0.iter().position(has_kind).unwrap_or_else(|| {
             self.0.push(Item::Block(Block::new(kind, &[])));
             self.0.len() - 1
         });
-        match &mut self.0[at] {
+        match &mut self.0[index] {
             Item::Block(block) => &mut block.body,
-            // `at` is a block's place.
+            // `index` is the position of a block.
             Item::Attribute(..) => unreachable!(),
         }
     }
 
-    /// As HCL.
+    /// Renders the body as HCL.
     pub(super) fn text(&self) -> String {
         let mut out = String::new();
         self.write(0, &mut out);
@@ -130,7 +126,7 @@ impl Body {
     fn write(&self, depth: usize, out: &mut String) {
         let indent = "  ".repeat(depth);
         for item in &self.0 {
-            // Writing to a text cannot fail.
+            // Writing to a `String` cannot fail.
             let _ = match item {
                 Item::Attribute(name, expr) => writeln!(out, "{indent}{name} = {}", expr.text),
                 Item::Block(block) => {
@@ -147,26 +143,25 @@ impl Body {
     }
 }
 
-/// One step.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(super) struct Step {
     pub(super) name: String,
     pub(super) action: String,
-    /// All files there are in this step.
+    /// The complete configuration in this step, including unchanged files.
     pub(super) files: BTreeMap<String, Body>,
     pub(super) world: Vec<Json>,
     pub(super) vars: BTreeMap<String, Json>,
     pub(super) options: Map<String, Json>,
 }
 
-/// Steps to be run one after another.
+/// A sequence of steps that share a state and a world.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(super) struct Case {
     pub(super) steps: Vec<Step>,
 }
 
 impl Case {
-    /// The steps in the form that a scenario has; each names only the files that it changes.
+    /// Converts the steps to the format of `scenario.yaml`, where each step lists only the files that it changes.
     pub(super) fn scenario(&self) -> Vec<Json> {
         let mut before: BTreeMap<&str, String> = BTreeMap::new();
         let mut steps = Vec::new();

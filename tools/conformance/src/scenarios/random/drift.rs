@@ -1,4 +1,4 @@
-//! What happens between two steps and in them behind the configuration's back: objects change, calls fail, options are given.
+//! Generates changes outside the configuration: drift between steps, and injected failures of provider calls.
 
 use std::path::Path;
 
@@ -13,54 +13,55 @@ use crate::{
     scenarios::{instance_addresses, world},
 };
 
-/// A value that an object may have; none for what has a shape of its own.
-pub(super) fn value(ty: Ty, chance: &mut Chance) -> Option<Json> {
-    let word = |chance: &mut Chance| Json::from(chance.pick(&WORDS).unwrap_or_default());
+/// A random attribute value, or `None` if the type is not a primitive, list or map.
+pub(super) fn value(ty: Ty, rng: &mut Chance) -> Option<Json> {
+    let word = |rng: &mut Chance| Json::from(rng.pick(&WORDS).unwrap_or_default());
     Some(match ty {
-        Ty::Text => word(chance),
-        Ty::Number => chance.below(40).into(),
-        Ty::Bool => chance.odds(50).into(),
-        Ty::List => (0..chance.below(3)).map(|_| word(chance)).collect(),
-        Ty::Map => json!({ "k": word(chance) }),
+        Ty::Text => word(rng),
+        Ty::Number => rng.below(40).into(),
+        Ty::Bool => rng.odds(50).into(),
+        Ty::List => (0..rng.below(3)).map(|_| word(rng)).collect(),
+        Ty::Map => json!({ "k": word(rng) }),
         _ => return None,
     })
 }
 
-/// Changes of objects that are there.
-pub(super) fn drift(folder: &Path, chance: &mut Chance) -> anyhow::Result<Vec<Json>> {
-    let mut objects = world::objects(folder)?;
+/// Generates world edits that modify or delete existing objects.
+pub(super) fn drift(dir: &Path, rng: &mut Chance) -> anyhow::Result<Vec<Json>> {
+    let mut objects = world::objects(dir)?;
     let mut edits = Vec::new();
-    for _ in 0..chance.below(3) {
+    for _ in 0..rng.below(3) {
         if objects.is_empty() {
             break;
         }
-        let object = objects.remove(chance.below(objects.len()));
-        let Some((stored, id)) = object.as_str().and_then(|text| text.split_once('/')) else {
+        let object = objects.remove(rng.below(objects.len()));
+        let Some((stored_type, id)) = object.as_str().and_then(|text| text.split_once('/')) else {
             continue;
         };
-        if chance.odds(30) {
-            edits.push(json!({ "delete": { "type": stored, "id": id } }));
+        if rng.odds(30) {
+            edits.push(json!({ "delete": { "type": stored_type, "id": id } }));
             continue;
         }
-        let Some(kind) = kind(stored, false) else { continue };
+        let Some(kind) = kind(stored_type, false) else { continue };
         let mut attributes = Map::new();
         for attribute in kind.attributes.iter().filter(|attribute| attribute.name != "id") {
-            if chance.odds(15)
-                && let Some(value) = value(attribute.ty, chance)
+            if rng.odds(15)
+                && let Some(value) = value(attribute.ty, rng)
             {
-                let value = if chance.odds(15) { Json::Null } else { value };
+                let value = if rng.odds(15) { Json::Null } else { value };
                 attributes.insert(attribute.name.to_owned(), value);
             }
         }
         if !attributes.is_empty() {
-            edits.push(json!({ "set": { "type": stored, "id": id, "attributes": attributes } }));
+            edits.push(json!({ "set": { "type": stored_type, "id": id, "attributes": attributes } }));
         }
     }
     Ok(edits)
 }
 
-/// Calls that fail, by the operation and the type or the name of the object.
-pub(super) fn faults(folder: &Path, chance: &mut Chance) -> anyhow::Result<Json> {
+/// Generates a world edit that injects errors or warnings into provider calls, selected by operation, resource type and
+/// optionally object name.
+pub(super) fn faults(dir: &Path, rng: &mut Chance) -> anyhow::Result<Json> {
     let operations = [
         "create",
         "create",
@@ -75,24 +76,24 @@ pub(super) fn faults(folder: &Path, chance: &mut Chance) -> anyhow::Result<Json>
         "read_data",
         "import",
     ];
-    let objects = world::objects(folder)?;
+    let objects = world::objects(dir)?;
     let mut faults = Vec::new();
-    for number in 0..1 + chance.below(2) {
-        let operation = chance.pick(&operations).unwrap_or("create");
+    for number in 0..1 + rng.below(2) {
+        let operation = rng.pick(&operations).unwrap_or("create");
         let kinds = ["kiln_pot", "kiln_pot", "kiln_rack", "kilnv5_pot", "kiln_shelf"];
-        let mut of = chance.pick(&kinds).unwrap_or("").to_owned();
+        let mut type_name = rng.pick(&kinds).unwrap_or("").to_owned();
         let mut key = String::new();
-        // An object's id holds its name, between its type and its number.
-        if chance.odds(70)
-            && let Some(object) = objects.get(chance.below(objects.len()))
-            && let Some((stored, id)) = object.as_str().and_then(|text| text.split_once('/'))
+        // An object's ID has the form `<type>-<name>-<number>`.
+        if rng.odds(70)
+            && let Some(object) = objects.get(rng.below(objects.len()))
+            && let Some((stored_type, id)) = object.as_str().and_then(|text| text.split_once('/'))
         {
             let name = id.split_once('-').and_then(|(_, rest)| rest.rsplit_once('-'));
             key = name.map_or("", |(name, _)| name).to_owned();
-            of = stored.to_owned();
+            type_name = stored_type.to_owned();
         }
         faults.push(json!({
-            "op": operation, "type": of, "key": key, "warning": chance.odds(25),
+            "op": operation, "type": type_name, "key": key, "warning": rng.odds(25),
             "summary": "Injected", "detail": format!("Because of fault {number}."),
         }));
     }

@@ -1,77 +1,78 @@
-//! Changes of a configuration between two steps, each made at random.
+//! Random edits to a configuration between two steps.
 
 use serde_json::Value as Json;
 
 use super::{
     case::{Block, Expr, Item},
-    estate::{Estate, Part, Repeat, What, add_own},
-    exprs::Maker,
-    kinds::{Kind, Use},
+    estate::{Configuration, Declaration, Repeat, Symbol, add_repetition_refs},
+    exprs::ExprGenerator,
+    kinds::{ResourceType, Usage},
     moves::moved,
-    resources::{keys, lifecycle, object_name, rack, repeat, set_repeat},
+    resources::{add_rack_blocks, keys, lifecycle, object_name, repeat, set_repeat},
 };
 use crate::chance::Chance;
 
-impl Estate {
-    /// Changes something. What it answers is to be there in the world first.
-    pub(super) fn edit(&mut self, chance: &mut Chance) -> Option<Json> {
-        let folders: Vec<String> = self.modules.keys().cloned().collect();
-        // The root is changed as often as all other modules together.
-        let folder = match chance.odds(50) {
+impl Configuration {
+    /// Makes one random edit. If it adds an `import` block, may return the world edit that creates the object to
+    /// import.
+    pub(super) fn edit(&mut self, rng: &mut Chance) -> Option<Json> {
+        let dirs: Vec<String> = self.modules.keys().cloned().collect();
+        // Favour the root module: it receives at least half of the edits.
+        let dir = match rng.odds(50) {
             true => String::new(),
-            false => folders[chance.below(folders.len())].clone(),
+            false => dirs[rng.below(dirs.len())].clone(),
         };
-        let mut made = None;
-        match chance.below(32) {
-            0..=8 => self.change_argument(&folder, chance),
+        let mut world_edit = None;
+        match rng.below(32) {
+            0..=8 => self.change_argument(&dir, rng),
             9 | 10 => {
-                self.add_resource(&folder, chance);
-                if chance.odds(40) {
-                    self.add_output(&folder, chance);
+                self.add_resource(&dir, rng);
+                if rng.odds(40) {
+                    self.add_output(&dir, rng);
                 }
             }
-            11 | 12 => self.remove(&folder, chance),
-            13 | 14 => self.rename(&folder, chance),
-            15..=17 => self.change_repeat(&folder, chance),
-            18 | 19 => self.change_lifecycle(&folder, chance),
-            20 | 21 => self.change_value(&folder, chance),
-            22 | 23 => self.change_call(&folder, chance),
-            24 => self.drop_output(&folder, chance),
-            25 => self.change_provider(&folder, chance),
-            26 => self.change_type(&folder, chance),
-            27 => self.move_into_module(chance),
-            28 | 29 => made = self.import(chance),
-            30 => self.add_check(&folder, chance),
-            _ => self.change_region(chance),
+            11 | 12 => self.remove(&dir, rng),
+            13 | 14 => self.rename(&dir, rng),
+            15..=17 => self.change_repeat(&dir, rng),
+            18 | 19 => self.change_lifecycle(&dir, rng),
+            20 | 21 => self.change_value(&dir, rng),
+            22 | 23 => self.change_call(&dir, rng),
+            24 => self.add_or_remove_output(&dir, rng),
+            25 => self.change_provider(&dir, rng),
+            26 => self.change_type(&dir, rng),
+            27 => self.move_into_module(rng),
+            28 | 29 => world_edit = self.import(rng),
+            30 => self.add_check(&dir, rng),
+            _ => self.change_region(rng),
         }
-        self.repair(chance);
-        made
+        self.repair(rng);
+        world_edit
     }
 
-    /// The places of parts of a module that fit, one of them.
+    /// Returns the index of a random declaration that satisfies the predicate.
     pub(super) fn pick(
         &self,
-        folder: &str,
-        chance: &mut Chance,
-        fits: impl Fn(&Part) -> bool,
+        dir: &str,
+        rng: &mut Chance,
+        predicate: impl Fn(&Declaration) -> bool,
     ) -> Option<usize> {
-        let parts = self.modules[folder].parts.iter().enumerate();
-        let found: Vec<usize> = parts.filter(|(_, part)| fits(part)).map(|(at, _)| at).collect();
-        chance.pick(&found)
+        let decls = self.modules[dir].decls.iter().enumerate();
+        let found: Vec<usize> = decls.filter(|(_, decl)| predicate(decl)).map(|(index, _)| index).collect();
+        rng.pick(&found)
     }
 
-    pub(super) fn part(&mut self, folder: &str, at: usize) -> Option<&mut Part> {
-        self.modules.get_mut(folder)?.parts.get_mut(at)
+    pub(super) fn decl_mut(&mut self, dir: &str, index: usize) -> Option<&mut Declaration> {
+        self.modules.get_mut(dir)?.decls.get_mut(index)
     }
 
-    pub(super) fn resource(
+    pub(super) fn pick_resource(
         &self,
-        folder: &str,
-        chance: &mut Chance,
-    ) -> Option<(usize, &'static Kind, String, Repeat)> {
-        let at = self.pick(folder, chance, |part| matches!(part.what, What::Resource { .. }))?;
-        match &self.modules[folder].parts[at].what {
-            What::Resource { kind, name, repeat } => Some((at, kind, name.clone(), repeat.clone())),
+        dir: &str,
+        rng: &mut Chance,
+    ) -> Option<(usize, &'static ResourceType, String, Repeat)> {
+        let index = self.pick(dir, rng, |decl| matches!(decl.symbol, Symbol::Resource { .. }))?;
+        match &self.modules[dir].decls[index].symbol {
+            Symbol::Resource { kind, name, repeat } => Some((index, kind, name.clone(), repeat.clone())),
             _ => None,
         }
     }
@@ -80,39 +81,39 @@ impl Estate {
         self.add_other_in("", block);
     }
 
-    pub(super) fn add_other_in(&mut self, folder: &str, block: Block) {
-        if let Some(module) = self.modules.get_mut(folder) {
-            module.parts.push(Part {
-                what: What::Other,
+    pub(super) fn add_other_in(&mut self, dir: &str, block: Block) {
+        if let Some(module) = self.modules.get_mut(dir) {
+            module.decls.push(Declaration {
+                symbol: Symbol::Other,
                 block,
             });
         }
     }
 
-    fn change_argument(&mut self, folder: &str, chance: &mut Chance) {
-        let Some((at, kind, ..)) = self.resource(folder, chance) else {
+    fn change_argument(&mut self, dir: &str, rng: &mut Chance) {
+        let Some((index, kind, ..)) = self.pick_resource(dir, rng) else {
             return;
         };
-        let mut refs = self.scope(folder, at);
-        let Some(part) = self.part(folder, at) else { return };
-        add_own(&part.what, &mut refs);
-        let mut maker = Maker {
-            chance,
+        let mut refs = self.scope(dir, index);
+        let Some(decl) = self.decl_mut(dir, index) else { return };
+        add_repetition_refs(&decl.symbol, &mut refs);
+        let mut generator = ExprGenerator {
+            rng,
             scope: &refs,
             plain: false,
         };
-        if kind.racks && maker.chance.odds(50) {
+        if kind.has_rack_blocks && generator.rng.odds(50) {
             let is_rack = |item: &Item| matches!(item, Item::Block(block) if block.kind != "lifecycle");
-            if maker.chance.odds(50) {
-                part.block.body.0.retain(|item| !is_rack(item));
-            } else if let Some(last) = part.block.body.0.iter().rposition(is_rack) {
-                part.block.body.0.remove(last);
+            if generator.rng.odds(50) {
+                decl.block.body.0.retain(|item| !is_rack(item));
+            } else if let Some(last) = decl.block.body.0.iter().rposition(is_rack) {
+                decl.block.body.0.remove(last);
             }
-            if maker.chance.odds(70) {
-                rack(&mut part.block.body, kind, &mut maker);
-                // A frame may stand there only once.
+            if generator.rng.odds(70) {
+                add_rack_blocks(&mut decl.block.body, kind, &mut generator);
+                // The schema allows only one `frame` block.
                 let mut frames = 0;
-                part.block.body.0.retain(|item| {
+                decl.block.body.0.retain(|item| {
                     let is_frame = matches!(item, Item::Block(block) if block.kind == "frame");
                     frames += usize::from(is_frame);
                     !is_frame || frames == 1
@@ -123,68 +124,68 @@ impl Estate {
         let settable: Vec<_> = kind
             .attributes
             .iter()
-            .filter(|attribute| !matches!(attribute.using, Use::Computed | Use::Rare))
+            .filter(|attribute| !matches!(attribute.usage, Usage::Computed | Usage::Rare))
             .collect();
-        let Some(attribute) = maker.chance.pick(&settable) else {
+        let Some(attribute) = generator.rng.pick(&settable) else {
             return;
         };
-        if attribute.using != Use::Required
-            && part.block.body.get(attribute.name).is_some()
-            && maker.chance.odds(25)
+        if attribute.usage != Usage::Required
+            && decl.block.body.get(attribute.name).is_some()
+            && generator.rng.odds(25)
         {
-            part.block.body.remove(attribute.name);
+            decl.block.body.remove(attribute.name);
         } else {
-            let value = if attribute.using == Use::Required {
-                maker.needed()
+            let value = if attribute.usage == Usage::Required {
+                generator.required_string()
             } else {
-                maker.expr(attribute.ty)
+                generator.expr(attribute.ty)
             };
-            part.block.body.set(attribute.name, value);
+            decl.block.body.set(attribute.name, value);
         }
     }
 
-    fn remove(&mut self, folder: &str, chance: &mut Chance) {
-        let Some((at, kind, name, _)) = self.resource(folder, chance) else {
+    fn remove(&mut self, dir: &str, rng: &mut Chance) {
+        let Some((index, kind, name, _)) = self.pick_resource(dir, rng) else {
             return;
         };
-        if let Some(module) = self.modules.get_mut(folder) {
-            module.parts.remove(at);
+        if let Some(module) = self.modules.get_mut(dir) {
+            module.decls.remove(index);
         }
-        if !kind.data && chance.odds(35) {
-            let destroy = if chance.odds(50) { "true" } else { "false" };
+        if !kind.data && rng.odds(35) {
+            let destroy = if rng.odds(50) { "true" } else { "false" };
             let rule = Block::new("lifecycle", &[]).with("destroy", Expr::fixed(destroy));
             let from = Expr::fixed(format!("{}.{name}", kind.name));
-            self.add_other_in(folder, Block::new("removed", &[]).with("from", from).inside(rule));
+            self.add_other_in(dir, Block::new("removed", &[]).with("from", from).with_block(rule));
         }
     }
 
-    fn change_repeat(&mut self, folder: &str, chance: &mut Chance) {
-        let Some((at, kind, name, old)) = self.resource(folder, chance) else {
+    fn change_repeat(&mut self, dir: &str, rng: &mut Chance) {
+        let Some((index, kind, name, old)) = self.pick_resource(dir, rng) else {
             return;
         };
-        let new = match (&old, chance.odds(60)) {
-            (Repeat::Count(_), true) => Repeat::Count(chance.below(4)),
-            (Repeat::Each(_), true) => Repeat::Each(keys(chance)),
-            _ => repeat(chance),
+        let new = match (&old, rng.odds(60)) {
+            (Repeat::Count(_), true) => Repeat::Count(rng.below(4)),
+            (Repeat::Each(_), true) => Repeat::Each(keys(rng)),
+            _ => repeat(rng),
         };
-        let scope = self.scope(folder, at);
-        let mut maker = Maker {
-            chance,
+        let scope = self.scope(dir, index);
+        let mut generator = ExprGenerator {
+            rng,
             scope: &scope,
             plain: true,
         };
-        let Some(part) = self.part(folder, at) else { return };
-        set_repeat(&mut part.block.body, &new, &mut maker);
+        let Some(decl) = self.decl_mut(dir, index) else { return };
+        set_repeat(&mut decl.block.body, &new, &mut generator);
         if kind.in_world {
-            let mut object = object_name(folder, &name, &new);
-            // Now and then the first instance keeps its object's name, so that a move changes nothing.
-            if let (Repeat::One, Repeat::Each(keys), true) = (&old, &new, maker.chance.odds(50)) {
-                let (one, many) = (object_name(folder, &name, &old).text, object.text);
+            let mut object = object_name(dir, &name, &new);
+            // Sometimes retain the first instance's object name, so that the move needs no other change.
+            if let (Repeat::One, Repeat::Each(keys), true) = (&old, &new, generator.rng.odds(50)) {
+                let (one, many) = (object_name(dir, &name, &old).text, object.text);
                 object = Expr::fixed(format!("each.key == {:?} ? {one} : {many}", keys[0]));
             }
-            part.block.body.set("name", object);
+            decl.block.body.set("name", object);
         }
-        if let What::Resource { repeat, .. } = &mut part.what {
+        if let Symbol::Resource { repeat, .. } = &mut decl.symbol {
             *repeat = new.clone();
         }
         let first = |repeat: &Repeat| match repeat {
@@ -197,159 +198,159 @@ impl Estate {
         if let (Some(from), Some(to)) = (first(&old), first(&new))
             && from != to
             && !kind.data
-            && chance.odds(60)
+            && rng.odds(60)
         {
             let address = format!("{}.{name}", kind.name);
             let block = moved(format!("{address}{from}"), format!("{address}{to}"));
-            self.add_other_in(folder, block);
+            self.add_other_in(dir, block);
         }
     }
 
-    fn change_lifecycle(&mut self, folder: &str, chance: &mut Chance) {
-        let Some((at, kind, ..)) = self.resource(folder, chance) else {
+    fn change_lifecycle(&mut self, dir: &str, rng: &mut Chance) {
+        let Some((index, kind, ..)) = self.pick_resource(dir, rng) else {
             return;
         };
-        let mut refs = self.scope(folder, at);
-        let Some(part) = self.part(folder, at) else { return };
-        add_own(&part.what, &mut refs);
-        part.block
+        let mut refs = self.scope(dir, index);
+        let Some(decl) = self.decl_mut(dir, index) else { return };
+        add_repetition_refs(&decl.symbol, &mut refs);
+        decl.block
             .body
             .0
             .retain(|item| !matches!(item, Item::Block(block) if block.kind == "lifecycle"));
-        let mut maker = Maker {
-            chance,
+        let mut generator = ExprGenerator {
+            rng,
             scope: &refs,
             plain: false,
         };
-        lifecycle(&mut part.block.body, kind, &mut maker);
+        lifecycle(&mut decl.block.body, kind, &mut generator);
     }
 
-    /// Another default of a variable, or another local value.
-    fn change_value(&mut self, folder: &str, chance: &mut Chance) {
-        let has_value = |part: &Part| match &part.what {
-            What::Variable { name, .. } => name != "prefix",
-            What::Local { .. } => true,
+    /// Changes the default of a variable or the value of a local.
+    fn change_value(&mut self, dir: &str, rng: &mut Chance) {
+        let has_value = |decl: &Declaration| match &decl.symbol {
+            Symbol::Variable { name, .. } => name != "prefix",
+            Symbol::Local { .. } => true,
             _ => false,
         };
-        let Some(at) = self.pick(folder, chance, has_value) else {
+        let Some(index) = self.pick(dir, rng, has_value) else {
             return;
         };
-        let refs = self.scope(folder, at);
-        let Some(part) = self.part(folder, at) else { return };
-        let (name, ty, scope) = match &part.what {
-            What::Variable { ty, .. } => ("default".to_owned(), *ty, &[][..]),
-            What::Local { name, ty } => (name.clone(), *ty, &refs[..]),
+        let refs = self.scope(dir, index);
+        let Some(decl) = self.decl_mut(dir, index) else { return };
+        let (name, ty, scope) = match &decl.symbol {
+            Symbol::Variable { ty, .. } => ("default".to_owned(), *ty, &[][..]),
+            Symbol::Local { name, ty } => (name.clone(), *ty, &refs[..]),
             _ => return,
         };
-        let mut maker = Maker {
-            chance,
+        let mut generator = ExprGenerator {
+            rng,
             scope,
             plain: false,
         };
-        let value = match &part.what {
-            What::Variable { .. } => maker.constant(ty),
-            _ => maker.expr(ty),
+        let value = match &decl.symbol {
+            Symbol::Variable { .. } => generator.constant(ty),
+            _ => generator.expr(ty),
         };
-        part.block.body.set(&name, value);
+        decl.block.body.set(&name, value);
     }
 
-    fn change_call(&mut self, folder: &str, chance: &mut Chance) {
-        let Some(at) = self.pick(folder, chance, |part| matches!(part.what, What::Call { .. })) else {
-            self.add_call(folder, chance);
+    fn change_call(&mut self, dir: &str, rng: &mut Chance) {
+        let Some(index) = self.pick(dir, rng, |decl| matches!(decl.symbol, Symbol::Call { .. })) else {
+            self.add_call(dir, rng);
             return;
         };
-        if chance.odds(15) {
-            let Some(module) = self.modules.get_mut(folder) else {
+        if rng.odds(15) {
+            let Some(module) = self.modules.get_mut(dir) else {
                 return;
             };
-            let part = module.parts.remove(at);
-            if let (What::Call { name, .. }, true) = (&part.what, chance.odds(30)) {
+            let decl = module.decls.remove(index);
+            if let (Symbol::Call { name, .. }, true) = (&decl.symbol, rng.odds(30)) {
                 let rule = Block::new("lifecycle", &[]).with("destroy", Expr::fixed("false"));
                 let from = Expr::fixed(format!("module.{name}"));
-                self.add_other_in(folder, Block::new("removed", &[]).with("from", from).inside(rule));
+                self.add_other_in(dir, Block::new("removed", &[]).with("from", from).with_block(rule));
             }
             return;
         }
-        let refs = self.scope(folder, at);
+        let refs = self.scope(dir, index);
         let mut called = Vec::new();
-        if let What::Call { folder, .. } = &self.modules[folder].parts[at].what {
-            for part in &self.modules[folder].parts {
-                if let What::Variable { name, ty, .. } = &part.what
+        if let Symbol::Call { dir, .. } = &self.modules[dir].decls[index].symbol {
+            for decl in &self.modules[dir].decls {
+                if let Symbol::Variable { name, ty, .. } = &decl.symbol
                     && name != "prefix"
                 {
                     called.push((name.clone(), *ty));
                 }
             }
         }
-        let Some(part) = self.part(folder, at) else { return };
-        if chance.odds(40)
-            && let What::Call {
+        let Some(decl) = self.decl_mut(dir, index) else { return };
+        if rng.odds(40)
+            && let Symbol::Call {
                 name, repeat: old, ..
-            } = &mut part.what
+            } = &mut decl.symbol
         {
-            let new = repeat(chance);
+            let new = repeat(rng);
             let (name, before) = (name.clone(), old.clone());
             *old = new.clone();
-            let mut maker = Maker {
-                chance,
+            let mut generator = ExprGenerator {
+                rng,
                 scope: &refs,
                 plain: true,
             };
-            set_repeat(&mut part.block.body, &new, &mut maker);
-            part.block.body.set("prefix", object_name(folder, &name, &new));
-            if let (Repeat::One, Repeat::Count(1..), true) = (&before, &new, chance.odds(60)) {
+            set_repeat(&mut decl.block.body, &new, &mut generator);
+            decl.block.body.set("prefix", object_name(dir, &name, &new));
+            if let (Repeat::One, Repeat::Count(1..), true) = (&before, &new, rng.odds(60)) {
                 self.add_other_in(
-                    folder,
+                    dir,
                     moved(format!("module.{name}"), format!("module.{name}[0]")),
                 );
             }
         } else if !called.is_empty() {
-            let (name, ty) = &called[chance.below(called.len())];
-            let value = Maker {
-                chance,
+            let (name, ty) = &called[rng.below(called.len())];
+            let value = ExprGenerator {
+                rng,
                 scope: &refs,
                 plain: false,
             }
             .expr(*ty);
-            part.block.body.set(name, value);
+            decl.block.body.set(name, value);
         }
     }
 
-    fn drop_output(&mut self, folder: &str, chance: &mut Chance) {
-        if chance.odds(50) {
-            self.add_output(folder, chance);
-        } else if let Some(at) = self.pick(folder, chance, |part| matches!(part.what, What::Output { .. }))
-            && let Some(module) = self.modules.get_mut(folder)
+    fn add_or_remove_output(&mut self, dir: &str, rng: &mut Chance) {
+        if rng.odds(50) {
+            self.add_output(dir, rng);
+        } else if let Some(index) = self.pick(dir, rng, |decl| matches!(decl.symbol, Symbol::Output { .. }))
+            && let Some(module) = self.modules.get_mut(dir)
         {
-            module.parts.remove(at);
+            module.decls.remove(index);
         }
     }
 
-    fn change_provider(&mut self, folder: &str, chance: &mut Chance) {
-        let Some((at, kind, ..)) = self.resource(folder, chance) else {
+    fn change_provider(&mut self, dir: &str, rng: &mut Chance) {
+        let Some((index, kind, ..)) = self.pick_resource(dir, rng) else {
             return;
         };
-        let alias = self.modules[folder].aliases.first().cloned();
-        let Some(part) = self.part(folder, at) else { return };
-        if part.block.body.get("provider").is_some() {
-            part.block.body.remove("provider");
+        let alias = self.modules[dir].aliases.first().cloned();
+        let Some(decl) = self.decl_mut(dir, index) else { return };
+        if decl.block.body.get("provider").is_some() {
+            decl.block.body.remove("provider");
         } else if let (Some(alias), "kiln") = (alias, kind.provider) {
-            part.block.body.set("provider", Expr::fixed(alias));
+            decl.block.body.set("provider", Expr::fixed(alias));
         }
     }
 
-    fn change_region(&mut self, chance: &mut Chance) {
-        let Some(at) = self.pick("", chance, |part| part.block.kind == "provider") else {
+    fn change_region(&mut self, rng: &mut Chance) {
+        let Some(index) = self.pick("", rng, |decl| decl.block.kind == "provider") else {
             return;
         };
-        let refs = self.scope("", at);
-        let Some(part) = self.part("", at) else { return };
-        let mut maker = Maker {
-            chance,
+        let refs = self.scope("", index);
+        let Some(decl) = self.decl_mut("", index) else { return };
+        let mut generator = ExprGenerator {
+            rng,
             scope: &refs,
             plain: true,
         };
-        let region = maker.expr(super::kinds::Ty::Text);
-        part.block.body.set("region", region);
+        let region = generator.expr(super::kinds::Ty::Text);
+        decl.block.body.set("region", region);
     }
 }

@@ -1,254 +1,254 @@
-//! A configuration as it is being made: modules of parts in an order in which each refers only to those before it.
+//! The generator's model of a configuration. Each declaration refers only to earlier declarations of its module.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::{
     case::{Block, Body, Expr, Item},
-    exprs::{Maker, Ref},
-    kinds::{Attribute, Kind, Ty, Use},
+    exprs::{ExprGenerator, Ref},
+    kinds::{Attribute, ResourceType, Ty, Usage},
 };
 use crate::chance::Chance;
 
-/// How many instances there are.
+/// The `count` or `for_each` of a block.
 #[derive(Clone, Debug, PartialEq)]
 pub(super) enum Repeat {
     One,
     Count(usize),
     Each(Vec<String>),
-    /// By an expression, so that no key is sure.
+    /// `count` is an arbitrary expression, so the generator does not know the instance keys.
     Counted,
+    /// Like `Counted`, for `for_each`.
     Keyed,
 }
 
-/// What a part is.
+/// The object that a block declares. `Other` covers blocks that expressions cannot refer to.
 #[derive(Clone, Debug)]
-pub(super) enum What {
+pub(super) enum Symbol {
     Variable {
         name: String,
         ty: Ty,
-        flows: Flows,
+        flags: ValueFlags,
     },
     Local {
         name: String,
         ty: Ty,
     },
     Resource {
-        kind: &'static Kind,
+        kind: &'static ResourceType,
         name: String,
         repeat: Repeat,
     },
     Call {
         name: String,
-        folder: String,
+        dir: String,
         repeat: Repeat,
     },
     Output {
         name: String,
         ty: Ty,
-        flows: Flows,
+        flags: ValueFlags,
     },
     Other,
 }
 
-/// What is passed through a variable or an output.
+/// Tracks whether a value may be sensitive, is always known during planning, and may be null.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Flows {
+pub(super) struct ValueFlags {
     pub(super) sensitive: bool,
     pub(super) known: bool,
     pub(super) nullable: bool,
 }
 
-/// What nothing is known against.
-pub(super) const CLEAN: Flows = Flows {
+/// The flags of a known, non-null value that is not sensitive.
+pub(super) const DEFAULT_FLAGS: ValueFlags = ValueFlags {
     sensitive: false,
     known: true,
     nullable: false,
 };
 
-/// A block of a module, and what it is.
+/// A top-level block and the object that it declares.
 #[derive(Clone, Debug)]
-pub(super) struct Part {
-    pub(super) what: What,
+pub(super) struct Declaration {
+    pub(super) symbol: Symbol,
     pub(super) block: Block,
 }
 
-/// A module.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Module {
-    pub(super) parts: Vec<Part>,
-    /// The configurations of the first provider that resources may choose, beside the default one.
+    pub(super) decls: Vec<Declaration>,
+    /// The aliased configurations of the `kiln` provider that resources can select.
     pub(super) aliases: Vec<String>,
 }
 
-/// All modules, by folder; the root's is "".
+/// All modules, by directory. The root module's key is the empty string.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Estate {
+pub(super) struct Configuration {
     pub(super) modules: BTreeMap<String, Module>,
-    pub(super) names: usize,
+    pub(super) name_count: usize,
 }
 
-impl Estate {
-    /// What the part at this place of a module may refer to.
-    pub(super) fn scope(&self, folder: &str, upto: usize) -> Vec<Ref> {
+impl Configuration {
+    /// The references available to the declaration at position `upto` of a module.
+    pub(super) fn scope(&self, dir: &str, upto: usize) -> Vec<Ref> {
         let mut refs = Vec::new();
-        for part in self.modules[folder].parts.iter().take(upto) {
-            self.add_refs(part, &mut refs);
+        for decl in self.modules[dir].decls.iter().take(upto) {
+            self.add_refs(decl, &mut refs);
         }
         refs
     }
 
-    fn add_refs(&self, part: &Part, refs: &mut Vec<Ref>) {
-        let one = |text: String, ty: Ty, flows: Flows| Ref {
+    fn add_refs(&self, decl: &Declaration, refs: &mut Vec<Ref>) {
+        let new_ref = |text: String, ty: Ty, flags: ValueFlags| Ref {
             text,
             ty,
-            sensitive: flows.sensitive,
-            known: flows.known,
-            nullable: flows.nullable,
+            sensitive: flags.sensitive,
+            known: flags.known,
+            nullable: flags.nullable,
         };
-        match &part.what {
-            What::Variable { name, ty, flows } => {
-                refs.push(one(format!("var.{name}"), *ty, *flows));
-                if *ty == Ty::Plan {
-                    refs.push(one(format!("var.{name}.size"), Ty::Number, *flows));
-                    refs.push(one(format!("var.{name}.tags"), Ty::Map, *flows));
+        match &decl.symbol {
+            Symbol::Variable { name, ty, flags } => {
+                refs.push(new_ref(format!("var.{name}"), *ty, *flags));
+                if *ty == Ty::OptionalObject {
+                    refs.push(new_ref(format!("var.{name}.size"), Ty::Number, *flags));
+                    refs.push(new_ref(format!("var.{name}.tags"), Ty::Map, *flags));
                 }
             }
-            What::Local { name, ty } => {
-                let flows = part.block.body.get(name).map_or(CLEAN, |expr| flows(expr, refs));
-                refs.push(one(format!("local.{name}"), *ty, flows));
+            Symbol::Local { name, ty } => {
+                let flags = decl.block.body.get(name).map_or(DEFAULT_FLAGS, |expr| expr_flags(expr, refs));
+                refs.push(new_ref(format!("local.{name}"), *ty, flags));
             }
-            What::Resource { kind, name, repeat } => {
+            Symbol::Resource { kind, name, repeat } => {
                 let data = if kind.data { "data." } else { "" };
                 let address = format!("{data}{}.{name}", kind.name);
-                refs.push(one(address.clone(), Ty::Fixed, CLEAN));
-                // Reading what is deprecated is told of in ways of its own.
-                let read = |attribute: &&Attribute| attribute.using != Use::Rare;
-                for attribute in kind.attributes.iter().filter(read) {
-                    let set = part.block.body.get(attribute.name).map(|expr| flows(expr, refs));
-                    let mut flows = set.unwrap_or(Flows {
+                refs.push(new_ref(address.clone(), Ty::Fixed, DEFAULT_FLAGS));
+                // Skip rare attributes: they include deprecated ones, whose references have special diagnostics.
+                let is_readable = |attribute: &&Attribute| attribute.usage != Usage::Rare;
+                for attribute in kind.attributes.iter().filter(is_readable) {
+                    let set = decl.block.body.get(attribute.name).map(|expr| expr_flags(expr, refs));
+                    let mut flags = set.unwrap_or(ValueFlags {
                         known: false,
-                        nullable: !matches!(attribute.using, Use::Computed | Use::Filled),
-                        ..CLEAN
+                        nullable: !matches!(attribute.usage, Usage::Computed | Usage::OptionalComputed),
+                        ..DEFAULT_FLAGS
                     });
-                    flows.sensitive |= attribute.sensitive;
-                    flows.known &= !kind.data;
-                    let tail = format!(".{}", attribute.name);
-                    add_instances(&address, &tail, attribute.ty, repeat, flows, refs);
+                    flags.sensitive |= attribute.sensitive;
+                    flags.known &= !kind.data;
+                    let suffix = format!(".{}", attribute.name);
+                    add_instance_refs(&address, &suffix, attribute.ty, repeat, flags, refs);
                 }
             }
-            What::Call { name, folder, repeat } => {
+            Symbol::Call { name, dir, repeat } => {
                 let address = format!("module.{name}");
-                refs.push(one(address.clone(), Ty::Fixed, CLEAN));
-                for output in &self.modules[folder].parts {
-                    if let What::Output { name, ty, flows } = &output.what {
-                        add_instances(&address, &format!(".{name}"), *ty, repeat, *flows, refs);
+                refs.push(new_ref(address.clone(), Ty::Fixed, DEFAULT_FLAGS));
+                for output in &self.modules[dir].decls {
+                    if let Symbol::Output { name, ty, flags } = &output.symbol {
+                        add_instance_refs(&address, &format!(".{name}"), *ty, repeat, *flags, refs);
                     }
                 }
             }
-            What::Output { .. } | What::Other => {}
+            Symbol::Output { .. } | Symbol::Other => {}
         }
     }
 
-    /// Whether each variable and output carries what is sensitive or not known, told anew after a change; outputs say so.
-    pub(super) fn settle(&mut self) {
-        let folders: Vec<String> = self.modules.keys().cloned().collect();
-        for part in self.modules.values_mut().flat_map(|module| &mut module.parts) {
-            if let What::Variable { flows, .. } = &mut part.what {
-                *flows = Flows {
-                    sensitive: part.block.body.get("sensitive").is_some(),
-                    ..*flows
+    /// Updates the flags of variables and outputs after a change, and sets `sensitive = true` on outputs that need it.
+    pub(super) fn propagate_flags(&mut self) {
+        let dirs: Vec<String> = self.modules.keys().cloned().collect();
+        for decl in self.modules.values_mut().flat_map(|module| &mut module.decls) {
+            if let Symbol::Variable { flags, .. } = &mut decl.symbol {
+                *flags = ValueFlags {
+                    sensitive: decl.block.body.get("sensitive").is_some(),
+                    ..*flags
                 };
             }
         }
         for _ in 0..4 {
-            for folder in &folders {
+            for dir in &dirs {
                 let mut inputs = Vec::new();
                 let mut outputs = Vec::new();
-                for (at, part) in self.modules[folder].parts.iter().enumerate() {
-                    let refs = self.scope(folder, at);
-                    match &part.what {
-                        What::Call { folder, .. } => {
-                            for item in &part.block.body.0 {
+                for (index, decl) in self.modules[dir].decls.iter().enumerate() {
+                    let refs = self.scope(dir, index);
+                    match &decl.symbol {
+                        Symbol::Call { dir, .. } => {
+                            for item in &decl.block.body.0 {
                                 if let Item::Attribute(name, expr) = item {
-                                    inputs.push((folder.clone(), name.clone(), flows(expr, &refs)));
+                                    inputs.push((dir.clone(), name.clone(), expr_flags(expr, &refs)));
                                 }
                             }
                         }
-                        What::Output { .. } => {
-                            let told = part
+                        Symbol::Output { .. } => {
+                            let derived = decl
                                 .block
                                 .body
                                 .get("value")
-                                .map_or(CLEAN, |expr| flows(expr, &refs));
-                            outputs.push((at, told));
+                                .map_or(DEFAULT_FLAGS, |expr| expr_flags(expr, &refs));
+                            outputs.push((index, derived));
                         }
                         _ => {}
                     }
                 }
-                for (folder, input, told) in inputs {
-                    for part in self
+                for (dir, input, derived) in inputs {
+                    for decl in self
                         .modules
-                        .get_mut(&folder)
+                        .get_mut(&dir)
                         .into_iter()
-                        .flat_map(|module| &mut module.parts)
+                        .flat_map(|module| &mut module.decls)
                     {
-                        if let What::Variable { name, flows, .. } = &mut part.what
+                        if let Symbol::Variable { name, flags, .. } = &mut decl.symbol
                             && *name == input
                         {
-                            flows.sensitive |= told.sensitive;
-                            flows.known &= told.known;
-                            flows.nullable |= told.nullable;
+                            flags.sensitive |= derived.sensitive;
+                            flags.known &= derived.known;
+                            flags.nullable |= derived.nullable;
                         }
                     }
                 }
-                for (at, told) in outputs {
-                    let Some(part) = self
+                for (index, derived) in outputs {
+                    let Some(decl) = self
                         .modules
-                        .get_mut(folder)
-                        .and_then(|module| module.parts.get_mut(at))
+                        .get_mut(dir)
+                        .and_then(|module| module.decls.get_mut(index))
                     else {
                         continue;
                     };
-                    if let What::Output { flows, .. } = &mut part.what {
-                        *flows = told;
+                    if let Symbol::Output { flags, .. } = &mut decl.symbol {
+                        *flags = derived;
                     }
-                    if told.sensitive {
-                        part.block.body.set("sensitive", Expr::fixed("true"));
+                    if derived.sensitive {
+                        decl.block.body.set("sensitive", Expr::fixed("true"));
                     }
                 }
             }
         }
     }
 
-    /// Gives every expression that refers to what is gone another, or drops it.
-    pub(super) fn repair(&mut self, chance: &mut Chance) {
-        let folders: Vec<String> = self.modules.keys().cloned().collect();
-        for folder in folders.iter().rev() {
-            for at in 0..self.modules[folder].parts.len() {
-                let mut refs = self.scope(folder, at);
-                let part = &self.modules[folder].parts[at];
-                add_own(&part.what, &mut refs);
-                let mut block = part.block.clone();
-                let known: BTreeSet<&str> = refs.iter().map(|one| one.text.as_str()).collect();
-                mend(&mut block.body, &known, &refs, chance);
-                if let Some(part) = self
+    /// Regenerates or removes each expression that has a dangling reference.
+    pub(super) fn repair(&mut self, rng: &mut Chance) {
+        let dirs: Vec<String> = self.modules.keys().cloned().collect();
+        for dir in dirs.iter().rev() {
+            for index in 0..self.modules[dir].decls.len() {
+                let mut refs = self.scope(dir, index);
+                let decl = &self.modules[dir].decls[index];
+                add_repetition_refs(&decl.symbol, &mut refs);
+                let mut block = decl.block.clone();
+                let known: BTreeSet<&str> = refs.iter().map(|reference| reference.text.as_str()).collect();
+                repair_body(&mut block.body, &known, &refs, rng);
+                if let Some(decl) = self
                     .modules
-                    .get_mut(folder)
-                    .and_then(|module| module.parts.get_mut(at))
+                    .get_mut(dir)
+                    .and_then(|module| module.decls.get_mut(index))
                 {
-                    part.block = block;
+                    decl.block = block;
                 }
             }
         }
-        self.settle();
+        self.propagate_flags();
     }
 
-    /// The files of the configuration.
+    /// Returns the `main.tf` of each module, by path.
     pub(super) fn files(&self) -> BTreeMap<String, Body> {
         let mut files = BTreeMap::new();
-        for (folder, module) in &self.modules {
+        for (dir, module) in &self.modules {
             let mut required = Block::new("required_providers", &[]);
-            let aliases = if folder.is_empty() || module.aliases.is_empty() {
+            let aliases = if dir.is_empty() || module.aliases.is_empty() {
                 String::new()
             } else {
                 format!(", configuration_aliases = [{}]", module.aliases.join(", "))
@@ -258,13 +258,13 @@ impl Estate {
                 let source = format!("{{ source = \"forge.test/studio/{name}\"{aliases} }}");
                 required = required.with(name, Expr::fixed(source));
             }
-            let mut body = Body(vec![Item::Block(Block::new("terraform", &[]).inside(required))]);
+            let mut body = Body(vec![Item::Block(Block::new("terraform", &[]).with_block(required))]);
             body.0
-                .extend(module.parts.iter().map(|part| Item::Block(part.block.clone())));
-            let name = if folder.is_empty() {
+                .extend(module.decls.iter().map(|decl| Item::Block(decl.block.clone())));
+            let name = if dir.is_empty() {
                 "main.tf".to_owned()
             } else {
-                format!("{folder}/main.tf")
+                format!("{dir}/main.tf")
             };
             files.insert(name, body);
         }
@@ -272,72 +272,79 @@ impl Estate {
     }
 }
 
-/// What flows out of an expression.
-fn flows(expr: &Expr, refs: &[Ref]) -> Flows {
-    let mut out = CLEAN;
+/// Derives the flags of an expression from its text and its references.
+fn expr_flags(expr: &Expr, refs: &[Ref]) -> ValueFlags {
+    let mut out = DEFAULT_FLAGS;
     out.sensitive = expr.text.contains("sensitive(");
     out.nullable = expr.text.contains("null") || expr.uses.iter().any(|used| used == &expr.text);
     let mut nullable = false;
     for used in &expr.uses {
-        if let Some(one) = refs.iter().find(|one| one.text == *used) {
-            out.sensitive |= one.sensitive;
-            out.known &= one.known;
-            nullable |= one.nullable;
+        if let Some(reference) = refs.iter().find(|reference| reference.text == *used) {
+            out.sensitive |= reference.sensitive;
+            out.known &= reference.known;
+            nullable |= reference.nullable;
         }
     }
     out.nullable &= nullable || expr.text.contains("null");
     out
 }
 
-/// The references to an attribute of all instances.
-fn add_instances(address: &str, tail: &str, ty: Ty, repeat: &Repeat, flows: Flows, refs: &mut Vec<Ref>) {
+/// Adds the references to one attribute: for individual instances, and for all instances as a collection.
+fn add_instance_refs(
+    address: &str,
+    suffix: &str,
+    ty: Ty,
+    repeat: &Repeat,
+    flags: ValueFlags,
+    refs: &mut Vec<Ref>,
+) {
     let mut add = |text: String, ty: Ty| {
         refs.push(Ref {
             text,
             ty,
-            sensitive: flows.sensitive,
-            known: flows.known,
-            nullable: flows.nullable,
+            sensitive: flags.sensitive,
+            known: flags.known,
+            nullable: flags.nullable,
         });
     };
     match repeat {
-        // What is written as a list is read as a set.
-        Repeat::One if tail == ".marks" => add(format!("tolist({address}{tail})"), ty),
-        _ if tail == ".marks" => {}
-        Repeat::One => add(format!("{address}{tail}"), ty),
+        // `marks` is a set, so convert it to the list that the generator expects.
+        Repeat::One if suffix == ".marks" => add(format!("tolist({address}{suffix})"), ty),
+        _ if suffix == ".marks" => {}
+        Repeat::One => add(format!("{address}{suffix}"), ty),
         Repeat::Count(_) | Repeat::Counted => {
             if let Repeat::Count(count) = repeat {
-                for at in 0..*count {
-                    add(format!("{address}[{at}]{tail}"), ty);
+                for index in 0..*count {
+                    add(format!("{address}[{index}]{suffix}"), ty);
                 }
             }
-            if ty == Ty::Text && !flows.nullable {
-                add(format!("({address}[*]{tail})"), Ty::List);
+            if ty == Ty::Text && !flags.nullable {
+                add(format!("({address}[*]{suffix})"), Ty::List);
             }
-            if tail == ".id" {
+            if suffix == ".id" {
                 add(format!("length({address})"), Ty::Number);
             }
         }
         Repeat::Each(_) | Repeat::Keyed => {
             if let Repeat::Each(keys) = repeat {
                 for key in keys {
-                    add(format!("{address}[{key:?}]{tail}"), ty);
+                    add(format!("{address}[{key:?}]{suffix}"), ty);
                 }
             }
-            if ty == Ty::Text && !flows.nullable {
-                add(format!("{{ for k, v in {address} : k => v{tail} }}"), Ty::Map);
-                add(format!("[for v in {address} : v{tail}]"), Ty::List);
+            if ty == Ty::Text && !flags.nullable {
+                add(format!("{{ for k, v in {address} : k => v{suffix} }}"), Ty::Map);
+                add(format!("[for v in {address} : v{suffix}]"), Ty::List);
             }
-            if tail == ".id" {
+            if suffix == ".id" {
                 add(format!("keys({address})"), Ty::List);
             }
         }
     }
 }
 
-/// What only the part itself may refer to.
-pub(super) fn add_own(what: &What, refs: &mut Vec<Ref>) {
-    let (What::Resource { repeat, .. } | What::Call { repeat, .. }) = what else {
+/// Adds `count.index`, or `each.key` and `each.value`, which are valid only inside the block itself.
+pub(super) fn add_repetition_refs(symbol: &Symbol, refs: &mut Vec<Ref>) {
+    let (Symbol::Resource { repeat, .. } | Symbol::Call { repeat, .. }) = symbol else {
         return;
     };
     let own: &[(&str, Ty)] = match repeat {
@@ -354,29 +361,29 @@ pub(super) fn add_own(what: &What, refs: &mut Vec<Ref>) {
     }));
 }
 
-fn mend(body: &mut Body, known: &BTreeSet<&str>, refs: &[Ref], chance: &mut Chance) {
+fn repair_body(body: &mut Body, known: &BTreeSet<&str>, refs: &[Ref], rng: &mut Chance) {
     for item in &mut body.0 {
         match item {
             Item::Attribute(_, expr) => {
-                let lost = expr.uses.iter().any(|used| {
+                let is_dangling = expr.uses.iter().any(|used| {
                     !known.contains(used.as_str()) && !used.starts_with("self.") && !used.starts_with("it.")
                 });
-                if lost && expr.ty != Ty::Fixed {
-                    let mut maker = Maker {
-                        chance,
+                if is_dangling && expr.ty != Ty::Fixed {
+                    let mut generator = ExprGenerator {
+                        rng,
                         scope: refs,
                         plain: false,
                     };
-                    *expr = maker.expr(expr.ty);
+                    *expr = generator.expr(expr.ty);
                     if expr.ty == Ty::Condition && expr.uses.is_empty() {
                         expr.text = "terraform.workspace != \"nobody\"".to_owned();
                     }
-                } else if lost {
-                    // Marked, and dropped below.
+                } else if is_dangling {
+                    // Empty text marks the attribute for removal below.
                     expr.text.clear();
                 }
             }
-            Item::Block(block) => mend(&mut block.body, known, refs, chance),
+            Item::Block(block) => repair_body(&mut block.body, known, refs, rng),
         }
     }
     body.0

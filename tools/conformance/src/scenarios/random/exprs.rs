@@ -1,58 +1,57 @@
-//! Expressions made at random for a type, out of what can be referred to where they stand.
+//! Generates random expressions of a given type from the references in scope.
 
 use super::{case::Expr, kinds::Ty};
 use crate::chance::Chance;
 
-/// Something that can be referred to.
+/// A reference that expressions can use.
 #[derive(Clone, Debug)]
 pub(super) struct Ref {
-    /// As it is written.
+    /// The source text, such as `var.a`.
     pub(super) text: String,
+    /// [`Ty::Fixed`] for a whole resource or module call, which only meta-arguments refer to.
     pub(super) ty: Ty,
     pub(super) sensitive: bool,
-    /// Known while planning, whatever changes.
+    /// Whether the value is known during every plan.
     pub(super) known: bool,
     pub(super) nullable: bool,
 }
 
-/// Words that values are made of: few, so that edits also change nothing or change back.
+/// String values. The list is short so that some edits change nothing or restore an earlier value.
 pub(super) const WORDS: [&str; 10] = [
     "red", "blue", "ash", "tin", "new-1", "new-2", "a b", "Red", "", "ünï",
 ];
 
 const KEYS: [&str; 4] = ["k", "l", "m", "n"];
 
-/// Makes expressions.
-pub(super) struct Maker<'a> {
-    pub(super) chance: &'a mut Chance,
+pub(super) struct ExprGenerator<'a> {
+    pub(super) rng: &'a mut Chance,
     pub(super) scope: &'a [Ref],
-    /// Leave out what is sensitive or not known in planning.
+    /// If true, avoid values that are sensitive or unknown during planning.
     pub(super) plain: bool,
 }
 
-impl Maker<'_> {
-    /// An expression of this type.
+impl ExprGenerator<'_> {
     pub(super) fn expr(&mut self, ty: Ty) -> Expr {
         let mut uses = Vec::new();
         let text = self.text(ty, 2, &mut uses);
         Expr { text, uses, ty }
     }
 
-    /// An expression that calls and refers to nothing.
+    /// Generates an expression without function calls or references.
     pub(super) fn constant(&mut self, ty: Ty) -> Expr {
-        let mut maker = Maker {
-            chance: self.chance,
+        let mut generator = ExprGenerator {
+            rng: self.rng,
             scope: &[],
             plain: true,
         };
-        let word = |maker: &mut Maker<'_>| maker.word();
+        let word = |generator: &mut ExprGenerator<'_>| generator.word();
         let text = match ty {
-            Ty::Number | Ty::Bool => maker.text(ty, 0, &mut Vec::new()),
-            Ty::List => format!("[{}, {}]", word(&mut maker), word(&mut maker)),
-            Ty::Map => format!("{{ k = {}, l = {} }}", word(&mut maker), word(&mut maker)),
-            Ty::Any => format!("{{ on = [{}] }}", word(&mut maker)),
-            Ty::Plan => format!("{{ size = {} }}", maker.chance.below(40)),
-            _ => word(&mut maker),
+            Ty::Number | Ty::Bool => generator.text(ty, 0, &mut Vec::new()),
+            Ty::List => format!("[{}, {}]", word(&mut generator), word(&mut generator)),
+            Ty::Map => format!("{{ k = {}, l = {} }}", word(&mut generator), word(&mut generator)),
+            Ty::Any => format!("{{ on = [{}] }}", word(&mut generator)),
+            Ty::OptionalObject => format!("{{ size = {} }}", generator.rng.below(40)),
+            _ => word(&mut generator),
         };
         Expr {
             text,
@@ -61,9 +60,9 @@ impl Maker<'_> {
         }
     }
 
-    /// As [`Self::expr`], now and then null.
+    /// Like [`Self::expr`], but occasionally returns `null`.
     pub(super) fn optional(&mut self, ty: Ty) -> Expr {
-        if self.chance.odds(6) {
+        if self.rng.odds(6) {
             return Expr {
                 text: "null".to_owned(),
                 uses: Vec::new(),
@@ -74,31 +73,31 @@ impl Maker<'_> {
     }
 
     fn reference(&mut self, ty: Ty, nullable: bool, uses: &mut Vec<String>) -> Option<String> {
-        let fits: Vec<&Ref> = self
+        let candidates: Vec<&Ref> = self
             .scope
             .iter()
-            .filter(|one| one.ty == ty && (nullable || !one.nullable))
-            .filter(|one| !self.plain || (one.known && !one.sensitive))
+            .filter(|candidate| candidate.ty == ty && (nullable || !candidate.nullable))
+            .filter(|candidate| !self.plain || (candidate.known && !candidate.sensitive))
             .collect();
-        // What was made last is chosen more often, so that chains grow.
-        let at = self.chance.below(fits.len()).max(self.chance.below(fits.len()));
-        let found = fits.get(at)?;
+        // Prefer recent declarations, to produce longer dependency chains.
+        let index = self.rng.below(candidates.len()).max(self.rng.below(candidates.len()));
+        let found = candidates.get(index)?;
         uses.push(found.text.clone());
         Some(found.text.clone())
     }
 
     fn word(&mut self) -> String {
-        format!("{:?}", self.chance.pick(&WORDS).unwrap_or_default())
+        format!("{:?}", self.rng.pick(&WORDS).unwrap_or_default())
     }
 
     fn key(&mut self) -> &'static str {
-        self.chance.pick(&KEYS).unwrap_or("k")
+        self.rng.pick(&KEYS).unwrap_or("k")
     }
 
-    /// An expression that is not null where blocks and objects need one.
-    pub(super) fn needed(&mut self) -> Expr {
+    /// Generates a non-null string, for a required argument.
+    pub(super) fn required_string(&mut self) -> Expr {
         let mut uses = Vec::new();
-        let text = self.solid(&mut uses);
+        let text = self.non_null_string(&mut uses);
         Expr {
             text,
             uses,
@@ -107,28 +106,27 @@ impl Maker<'_> {
     }
 
     fn text(&mut self, ty: Ty, depth: usize, uses: &mut Vec<String>) -> String {
-        let simple = depth == 0 || self.chance.odds(30);
+        let simple = depth == 0 || self.rng.odds(30);
         match ty {
             Ty::Text if simple => self.word(),
-            Ty::Text => self.some_text(depth - 1, uses),
-            Ty::Number if simple => self.chance.below(40).to_string(),
+            Ty::Text => self.compound_string(depth - 1, uses),
+            Ty::Number if simple => self.rng.below(40).to_string(),
             Ty::Number => self.number(depth - 1, uses),
-            Ty::Bool if simple => if self.chance.odds(50) { "true" } else { "false" }.to_owned(),
+            Ty::Bool if simple => if self.rng.odds(50) { "true" } else { "false" }.to_owned(),
             Ty::Bool => self.boolean(depth - 1, uses),
             Ty::List => self.list(depth, uses),
             Ty::Map => self.map(depth, uses),
             Ty::Any => self.any(depth, uses),
             Ty::Condition => self.condition(uses),
             Ty::Message => self.message(uses),
-            Ty::Fails => self.fails(),
-            Ty::Fixed | Ty::MadeUp => "null".to_owned(),
-            shaped => self.shaped(shaped, depth.saturating_sub(1), uses),
+            Ty::FailingCalls => self.failing_calls(),
+            Ty::Fixed | Ty::RandomId => "null".to_owned(),
+            structured => self.structured(structured, depth.saturating_sub(1), uses),
         }
     }
 
-    /// A text that is not null.
-    fn solid(&mut self, uses: &mut Vec<String>) -> String {
-        let found = match self.chance.below(10) {
+    fn non_null_string(&mut self, uses: &mut Vec<String>) -> String {
+        let found = match self.rng.below(10) {
             0..=4 => self.reference(Ty::Text, false, uses),
             5 => self
                 .reference(Ty::Number, false, uses)
@@ -141,8 +139,8 @@ impl Maker<'_> {
         found.unwrap_or_else(|| self.word())
     }
 
-    fn some_text(&mut self, depth: usize, uses: &mut Vec<String>) -> String {
-        match self.chance.below(15) {
+    fn compound_string(&mut self, depth: usize, uses: &mut Vec<String>) -> String {
+        match self.rng.below(15) {
             0..=5 => self.reference(Ty::Text, true, uses),
             6 => self
                 .reference(Ty::Text, false, uses)
@@ -172,7 +170,7 @@ impl Maker<'_> {
                 let any = self.text(Ty::Any, depth, uses);
                 Some(format!("jsonencode({any})"))
             }
-            _ if self.chance.odds(30) && !self.plain => {
+            _ if self.rng.odds(30) && !self.plain => {
                 let text = self.word();
                 Some(format!("sensitive({text})"))
             }
@@ -184,7 +182,7 @@ impl Maker<'_> {
     }
 
     fn number(&mut self, depth: usize, uses: &mut Vec<String>) -> String {
-        match self.chance.below(6) {
+        match self.rng.below(6) {
             0..=2 => self.reference(Ty::Number, true, uses),
             3 => self
                 .reference(Ty::Number, false, uses)
@@ -197,11 +195,11 @@ impl Maker<'_> {
                 .reference(Ty::Number, false, uses)
                 .map(|it| format!("max({it}, 7)")),
         }
-        .unwrap_or_else(|| self.chance.below(40).to_string())
+        .unwrap_or_else(|| self.rng.below(40).to_string())
     }
 
     fn boolean(&mut self, depth: usize, uses: &mut Vec<String>) -> String {
-        match self.chance.below(6) {
+        match self.rng.below(6) {
             0 | 1 => self.reference(Ty::Bool, false, uses),
             2 => {
                 let word = self.word();
@@ -222,46 +220,46 @@ impl Maker<'_> {
     }
 
     fn list(&mut self, depth: usize, uses: &mut Vec<String>) -> String {
-        let made = match self.chance.below(9) {
+        let generated = match self.rng.below(9) {
             0 | 1 if depth > 0 => self.reference(Ty::List, false, uses),
             2 if depth > 0 => self
                 .reference(Ty::List, false, uses)
                 .map(|it| format!("[for x in {it} : \"${{x}}!\"]")),
             3 if depth > 0 => self.reference(Ty::List, false, uses).map(|it| {
-                let more = self.solid(uses);
-                format!("concat({it}, [{more}])")
+                let extra = self.non_null_string(uses);
+                format!("concat({it}, [{extra}])")
             }),
             4 if depth > 0 => self
                 .reference(Ty::Map, false, uses)
                 .map(|it| format!("keys({it})")),
             _ => None,
         };
-        made.unwrap_or_else(|| {
-            let count = self.chance.below(4);
-            let items: Vec<String> = (0..count).map(|_| self.solid(uses)).collect();
+        generated.unwrap_or_else(|| {
+            let count = self.rng.below(4);
+            let items: Vec<String> = (0..count).map(|_| self.non_null_string(uses)).collect();
             format!("[{}]", items.join(", "))
         })
     }
 
     fn map(&mut self, depth: usize, uses: &mut Vec<String>) -> String {
-        let made = match self.chance.below(9) {
+        let generated = match self.rng.below(9) {
             0 | 1 if depth > 0 => self.reference(Ty::Map, false, uses),
             2 if depth > 0 => self
                 .reference(Ty::Map, false, uses)
                 .map(|it| format!("{{ for k, v in {it} : k => \"${{k}}-x\" }}")),
             3 if depth > 0 => self.reference(Ty::Map, false, uses).map(|it| {
-                let more = self.solid(uses);
-                format!("merge({it}, {{ {} = {more} }})", self.key())
+                let extra = self.non_null_string(uses);
+                format!("merge({it}, {{ {} = {extra} }})", self.key())
             }),
             4 if depth > 0 => self
                 .reference(Ty::List, false, uses)
                 .map(|it| format!("{{ for i, v in {it} : \"i${{i}}\" => v }}")),
             _ => None,
         };
-        made.unwrap_or_else(|| {
-            let count = self.chance.below(4);
+        generated.unwrap_or_else(|| {
+            let count = self.rng.below(4);
             let items: Vec<String> = (0..count)
-                .map(|at| format!("{} = {}", KEYS[at], self.solid(uses)))
+                .map(|index| format!("{} = {}", KEYS[index], self.non_null_string(uses)))
                 .collect();
             format!("{{ {} }}", items.join(", "))
         })
@@ -269,7 +267,7 @@ impl Maker<'_> {
 
     fn any(&mut self, depth: usize, uses: &mut Vec<String>) -> String {
         let inner = depth.saturating_sub(1);
-        match self.chance.below(8) {
+        match self.rng.below(8) {
             0 | 1 => self.text(Ty::Text, inner, uses),
             2 => self.text(Ty::Number, inner, uses),
             3 => self.text(Ty::List, inner, uses),
@@ -278,8 +276,8 @@ impl Maker<'_> {
                 .reference(Ty::Any, true, uses)
                 .unwrap_or_else(|| "null".to_owned()),
             6 => {
-                let (one, other) = (self.text(Ty::Bool, inner, uses), self.text(Ty::Text, inner, uses));
-                format!("{{ on = {one}, of = [{other}, 1] }}")
+                let (flag, string) = (self.text(Ty::Bool, inner, uses), self.text(Ty::Text, inner, uses));
+                format!("{{ on = {flag}, of = [{string}, 1] }}")
             }
             _ => {
                 let list = self.text(Ty::List, inner, uses);
@@ -289,8 +287,8 @@ impl Maker<'_> {
     }
 
     fn condition(&mut self, uses: &mut Vec<String>) -> String {
-        let fails = self.chance.odds(8);
-        let made = match self.chance.below(5) {
+        let fails = self.rng.odds(8);
+        let generated = match self.rng.below(5) {
             0 | 1 => {
                 let sign = if fails { "==" } else { "!=" };
                 self.reference(Ty::Text, true, uses)
@@ -311,12 +309,12 @@ impl Maker<'_> {
                 format!("{not}contains(keys({it}), \"nobody\")")
             }),
         };
-        made.unwrap_or_else(|| if fails { "false" } else { "true" }.to_owned())
+        generated.unwrap_or_else(|| if fails { "false" } else { "true" }.to_owned())
     }
 
     fn message(&mut self, uses: &mut Vec<String>) -> String {
-        let number = self.chance.below(1000);
-        match self.chance.odds(15) {
+        let number = self.rng.below(1000);
+        match self.rng.odds(15) {
             true => self
                 .reference(Ty::Text, false, uses)
                 .map(|it| format!("\"Because of ${{{it}}}, {number}.\"")),
@@ -325,7 +323,7 @@ impl Maker<'_> {
         .unwrap_or_else(|| format!("\"Because of {number}.\""))
     }
 
-    fn fails(&mut self) -> String {
+    fn failing_calls(&mut self) -> String {
         let calls = [
             "plan",
             "plan_delete",
@@ -336,36 +334,36 @@ impl Maker<'_> {
             "create_partial",
             "update_partial",
         ];
-        format!("[{:?}]", self.chance.pick(&calls).unwrap_or("create"))
+        format!("[{:?}]", self.rng.pick(&calls).unwrap_or("create"))
     }
 
-    fn shaped(&mut self, ty: Ty, depth: usize, uses: &mut Vec<String>) -> String {
-        let items = self.chance.below(3) + 1;
+    fn structured(&mut self, ty: Ty, depth: usize, uses: &mut Vec<String>) -> String {
+        let items = self.rng.below(3) + 1;
         match ty {
             Ty::Origin => {
-                let (quarry, depth_of) = (
+                let (quarry, origin_depth) = (
                     self.text(Ty::Text, depth, uses),
                     self.text(Ty::Number, depth, uses),
                 );
-                format!("{{ quarry = {quarry}, depth = {depth_of} }}")
+                format!("{{ quarry = {quarry}, depth = {origin_depth} }}")
             }
             Ty::Label => {
-                let mut parts = vec![format!("text = {}", self.solid(uses))];
+                let mut parts = vec![format!("text = {}", self.non_null_string(uses))];
                 for name in ["ink", "paper", "secret"] {
-                    if self.chance.odds(40) {
+                    if self.rng.odds(40) {
                         parts.push(format!("{name} = {}", self.text(Ty::Text, depth, uses)));
                     }
                 }
                 format!("{{ {} }}", parts.join(", "))
             }
             Ty::Slots | Ty::Hooks => {
-                let more = if ty == Ty::Slots { "width" } else { "grade" };
-                let made: Vec<String> = (0..items)
+                let extra = if ty == Ty::Slots { "width" } else { "grade" };
+                let generated: Vec<String> = (0..items)
                     .map(|_| {
-                        let key = self.solid(uses);
-                        if self.chance.odds(50) {
+                        let key = self.non_null_string(uses);
+                        if self.rng.odds(50) {
                             format!(
-                                "{{ key = {key}, {more} = {} }}",
+                                "{{ key = {key}, {extra} = {} }}",
                                 self.text(Ty::Number, depth, uses)
                             )
                         } else {
@@ -373,40 +371,40 @@ impl Maker<'_> {
                         }
                     })
                     .collect();
-                match self.chance.odds(20) {
+                match self.rng.odds(20) {
                     true => self
                         .reference(Ty::List, false, uses)
                         .map(|it| format!("[for x in {it} : {{ key = x }}]")),
                     false => None,
                 }
-                .unwrap_or_else(|| format!("[{}]", made.join(", ")))
+                .unwrap_or_else(|| format!("[{}]", generated.join(", ")))
             }
             Ty::Drawers => {
-                let made: Vec<String> = (0..items)
-                    .map(|at| {
-                        let item = self.solid(uses);
-                        let note = if self.chance.odds(40) {
+                let generated: Vec<String> = (0..items)
+                    .map(|index| {
+                        let item = self.non_null_string(uses);
+                        let note = if self.rng.odds(40) {
                             format!(", note = {}", self.text(Ty::Text, depth, uses))
                         } else {
                             String::new()
                         };
-                        format!("{} = {{ item = {item}{note} }}", KEYS[at])
+                        format!("{} = {{ item = {item}{note} }}", KEYS[index])
                     })
                     .collect();
-                format!("{{ {} }}", made.join(", "))
+                format!("{{ {} }}", generated.join(", "))
             }
             Ty::AsBlocks => {
-                let made: Vec<String> = (0..items)
+                let generated: Vec<String> = (0..items)
                     .map(|_| {
-                        let key = self.solid(uses);
-                        format!("{{ key = {key}, width = {} }}", self.chance.below(9))
+                        let key = self.non_null_string(uses);
+                        format!("{{ key = {key}, width = {} }}", self.rng.below(9))
                     })
                     .collect();
-                format!("[{}]", made.join(", "))
+                format!("[{}]", generated.join(", "))
             }
             _ => {
                 let size = self.text(Ty::Number, depth, uses);
-                let tags = if self.chance.odds(50) {
+                let tags = if self.rng.odds(50) {
                     format!(", tags = {}", self.text(Ty::Map, depth, uses))
                 } else {
                     String::new()

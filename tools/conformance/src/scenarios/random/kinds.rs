@@ -1,6 +1,6 @@
-//! The resource types that configurations are made of: a table of what their arguments take and what can be read of them.
+//! The resource types and data sources that the generator uses, with their attributes.
 
-/// What an expression is for.
+/// The type or purpose of a generated expression.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Ty {
     Text,
@@ -9,284 +9,282 @@ pub(super) enum Ty {
     List,
     Map,
     Any,
-    /// A condition that mostly holds.
+    /// A condition that is usually true.
     Condition,
-    /// The message of a condition.
+    /// The `error_message` of a condition.
     Message,
-    /// `origin` of a pot.
+    /// The `origin` attribute of `kiln_pot`.
     Origin,
-    /// `label` of a shelf, and so on.
+    /// The `label` attribute of `kiln_shelf`. The next three variants are its other nested attributes.
     Label,
     Slots,
     Hooks,
     Drawers,
-    /// Of the second protocol's racks: an attribute as blocks.
+    /// The `slot` attribute of `kilnv5_rack`, which uses the attributes-as-blocks mode.
     AsBlocks,
-    /// An object of variables with optional attributes.
-    Plan,
-    /// The words that make a cracked thing fail.
-    Fails,
-    /// A text that we and Terraform each make up: what is made of it would differ, so that only a trigger refers to it.
-    MadeUp,
-    /// Written once; dropped when what it refers to goes.
+    /// The value of a variable whose object type has optional attributes.
+    OptionalObject,
+    /// The `fail` attribute of `kiln_cracked`, which lists the calls that fail.
+    FailingCalls,
+    /// A random ID that differs between Ashlar and Terraform. Derived values would differ too, so only
+    /// `replace_triggered_by` refers to it.
+    RandomId,
+    /// An expression that is never regenerated. Its attribute is removed when one of its references becomes invalid.
     Fixed,
 }
 
-/// How an argument may be written and read.
+/// Whether the configuration or the provider sets an attribute.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Use {
-    /// It may be set.
+pub(super) enum Usage {
     Optional,
-    /// It may be set, and the provider gives it a value if it is not.
-    Filled,
-    /// It must be set.
+    OptionalComputed,
     Required,
-    /// It may be set, and seldom is.
+    /// Optional, and rarely set by the generator.
     Rare,
-    /// It can only be read.
     Computed,
 }
 
-/// An attribute of a type.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Attribute {
     pub(super) name: &'static str,
     pub(super) ty: Ty,
-    pub(super) using: Use,
+    pub(super) usage: Usage,
     pub(super) sensitive: bool,
 }
 
-/// A type of resource or data source.
+/// A managed resource type or a data source.
 #[derive(Debug)]
-pub(super) struct Kind {
+pub(super) struct ResourceType {
     pub(super) name: &'static str,
     /// The local name of its provider.
     pub(super) provider: &'static str,
     pub(super) data: bool,
-    /// Its objects have names and can be changed, made and imported behind the provider's back.
+    /// Whether its objects are stored in the world. Such objects have a `name`, and can drift or be imported.
     pub(super) in_world: bool,
     pub(super) attributes: &'static [Attribute],
-    /// The nested blocks that it takes.
-    pub(super) racks: bool,
-    /// How often it is chosen.
+    /// Whether it accepts the nested blocks `frame`, `bar` and `peg`.
+    pub(super) has_rack_blocks: bool,
+    /// Relative probability that the generator chooses this type.
     pub(super) weight: usize,
 }
 
-const fn is(name: &'static str, ty: Ty, using: Use) -> Attribute {
+const fn attr(name: &'static str, ty: Ty, usage: Usage) -> Attribute {
     Attribute {
         name,
         ty,
-        using,
+        usage,
         sensitive: false,
     }
 }
 
-const fn secret(name: &'static str, using: Use) -> Attribute {
+const fn sensitive_attr(name: &'static str, usage: Usage) -> Attribute {
     Attribute {
         name,
         ty: Ty::Text,
-        using,
+        usage,
         sensitive: true,
     }
 }
 
-use Ty::{Any, AsBlocks, Bool, Drawers, Fails, Hooks, Label, List, MadeUp, Map, Number, Origin, Slots, Text};
-use Use::{Computed, Filled, Optional, Rare, Required};
+use Ty::{
+    Any, AsBlocks, Bool, Drawers, FailingCalls, Hooks, Label, List, Map, Number, Origin, RandomId, Slots,
+    Text,
+};
+use Usage::{Computed, Optional, OptionalComputed, Rare, Required};
 
-const ID: Attribute = is("id", Text, Computed);
+const ID: Attribute = attr("id", Text, Computed);
 
-/// All types there are.
-pub(super) const KINDS: &[Kind] = &[
-    Kind {
+pub(super) const RESOURCE_TYPES: &[ResourceType] = &[
+    ResourceType {
         name: "kiln_pot",
         provider: "kiln",
         data: false,
         in_world: true,
         attributes: &[
             ID,
-            is("region", Text, Computed),
-            is("revision", Number, Computed),
-            is("glaze", Text, Optional),
-            is("clay", Text, Optional),
-            is("firing_temp", Number, Optional),
-            is("size", Number, Filled),
-            is("color", Text, Filled),
-            is("finish", Text, Filled),
-            is("fired", Bool, Optional),
-            is("mass", Number, Optional),
-            is("tags", Map, Optional),
-            is("parts", List, Optional),
-            is("marks", List, Optional),
-            is("origin", Origin, Optional),
-            secret("secret", Optional),
-            secret("token", Computed),
-            is("old_name", Text, Rare),
+            attr("region", Text, Computed),
+            attr("revision", Number, Computed),
+            attr("glaze", Text, Optional),
+            attr("clay", Text, Optional),
+            attr("firing_temp", Number, Optional),
+            attr("size", Number, OptionalComputed),
+            attr("color", Text, OptionalComputed),
+            attr("finish", Text, OptionalComputed),
+            attr("fired", Bool, Optional),
+            attr("mass", Number, Optional),
+            attr("tags", Map, Optional),
+            attr("parts", List, Optional),
+            attr("marks", List, Optional),
+            attr("origin", Origin, Optional),
+            sensitive_attr("secret", Optional),
+            sensitive_attr("token", Computed),
+            attr("old_name", Text, Rare),
         ],
-        racks: false,
+        has_rack_blocks: false,
         weight: 30,
     },
-    Kind {
+    ResourceType {
         name: "kiln_shelf",
         provider: "kiln",
         data: false,
         in_world: true,
         attributes: &[
             ID,
-            is("revision", Number, Computed),
-            is("label", Label, Optional),
-            is("slots", Slots, Optional),
-            is("hooks", Hooks, Optional),
-            is("drawers", Drawers, Optional),
-            is("anything", Any, Optional),
-            is("stamp.maker", Text, Computed),
-            is("stamp.batch", Number, Computed),
+            attr("revision", Number, Computed),
+            attr("label", Label, Optional),
+            attr("slots", Slots, Optional),
+            attr("hooks", Hooks, Optional),
+            attr("drawers", Drawers, Optional),
+            attr("anything", Any, Optional),
+            attr("stamp.maker", Text, Computed),
+            attr("stamp.batch", Number, Computed),
         ],
-        racks: false,
+        has_rack_blocks: false,
         weight: 12,
     },
-    Kind {
+    ResourceType {
         name: "kiln_rack",
         provider: "kiln",
         data: false,
         in_world: true,
-        attributes: &[ID, is("note", Text, Optional)],
-        racks: true,
+        attributes: &[ID, attr("note", Text, Optional)],
+        has_rack_blocks: true,
         weight: 10,
     },
-    Kind {
+    ResourceType {
         name: "kiln_glaze",
         provider: "kiln",
         data: false,
         in_world: true,
         attributes: &[
             ID,
-            is("recipe", Text, Required),
-            is("checksum", Text, Computed),
-            is("batch", Text, Computed),
-            is("series", Text, Optional),
-            is("writes", Text, Computed),
-            is("protect", Bool, Rare),
-            is("warn", Text, Rare),
+            attr("recipe", Text, Required),
+            attr("checksum", Text, Computed),
+            attr("batch", Text, Computed),
+            attr("series", Text, Optional),
+            attr("writes", Text, Computed),
+            attr("protect", Bool, Rare),
+            attr("warn", Text, Rare),
         ],
-        racks: false,
+        has_rack_blocks: false,
         weight: 8,
     },
-    Kind {
+    ResourceType {
         name: "kiln_brick",
         provider: "kiln",
         data: false,
         in_world: true,
-        attributes: &[ID, is("site", Text, Filled), is("note", Text, Optional)],
-        racks: false,
+        attributes: &[ID, attr("site", Text, OptionalComputed), attr("note", Text, Optional)],
+        has_rack_blocks: false,
         weight: 6,
     },
-    Kind {
+    ResourceType {
         name: "kiln_jar",
         provider: "kiln",
         data: false,
         in_world: true,
-        attributes: &[ID, is("volume", Number, Optional)],
-        racks: false,
+        attributes: &[ID, attr("volume", Number, Optional)],
+        has_rack_blocks: false,
         weight: 5,
     },
-    Kind {
+    ResourceType {
         name: "kiln_urn",
         provider: "kiln",
         data: false,
         in_world: true,
-        attributes: &[ID, is("volume", Number, Optional), is("lid", Text, Optional)],
-        racks: false,
+        attributes: &[ID, attr("volume", Number, Optional), attr("lid", Text, Optional)],
+        has_rack_blocks: false,
         weight: 3,
     },
-    Kind {
+    ResourceType {
         name: "kiln_cracked",
         provider: "kiln",
         data: false,
         in_world: true,
         attributes: &[
             ID,
-            is("note", Text, Optional),
-            is("out", Text, Computed),
-            is("fail", Fails, Rare),
+            attr("note", Text, Optional),
+            attr("out", Text, Computed),
+            attr("fail", FailingCalls, Rare),
         ],
-        racks: false,
+        has_rack_blocks: false,
         weight: 5,
     },
-    Kind {
+    ResourceType {
         name: "kilnv5_pot",
         provider: "kilnv5",
         data: false,
         in_world: true,
         attributes: &[
             ID,
-            is("region", Text, Computed),
-            is("revision", Number, Computed),
-            is("glaze", Text, Optional),
-            is("clay", Text, Optional),
-            is("size", Number, Filled),
-            is("color", Text, Filled),
-            is("fired", Bool, Optional),
-            is("weight", Number, Optional),
-            is("slug", Text, Optional),
-            is("image", Text, Optional),
-            is("tags", Map, Optional),
-            is("parts", List, Optional),
-            is("marks", List, Optional),
-            secret("secret", Optional),
-            is("fingerprint", Text, Computed),
+            attr("region", Text, Computed),
+            attr("revision", Number, Computed),
+            attr("glaze", Text, Optional),
+            attr("clay", Text, Optional),
+            attr("size", Number, OptionalComputed),
+            attr("color", Text, OptionalComputed),
+            attr("fired", Bool, Optional),
+            attr("weight", Number, Optional),
+            attr("slug", Text, Optional),
+            attr("image", Text, Optional),
+            attr("tags", Map, Optional),
+            attr("parts", List, Optional),
+            attr("marks", List, Optional),
+            sensitive_attr("secret", Optional),
+            attr("fingerprint", Text, Computed),
         ],
-        racks: false,
+        has_rack_blocks: false,
         weight: 14,
     },
-    Kind {
+    ResourceType {
         name: "kilnv5_rack",
         provider: "kilnv5",
         data: false,
         in_world: true,
-        attributes: &[ID, is("note", Text, Optional), is("slot", AsBlocks, Optional)],
-        racks: true,
+        attributes: &[ID, attr("note", Text, Optional), attr("slot", AsBlocks, Optional)],
+        has_rack_blocks: true,
         weight: 6,
     },
-    Kind {
+    ResourceType {
         name: "kilnv5_brick",
         provider: "kilnv5",
         data: false,
         in_world: true,
-        attributes: &[ID, is("site", Text, Optional), is("note", Text, Optional)],
-        racks: false,
+        attributes: &[ID, attr("site", Text, Optional), attr("note", Text, Optional)],
+        has_rack_blocks: false,
         weight: 3,
     },
-    Kind {
+    ResourceType {
         name: "terraform_data",
         provider: "terraform",
         data: false,
         in_world: false,
         attributes: &[
-            is("id", MadeUp, Computed),
-            is("input", Any, Optional),
-            is("triggers_replace", Any, Optional),
-            is("output", Any, Computed),
+            attr("id", RandomId, Computed),
+            attr("input", Any, Optional),
+            attr("triggers_replace", Any, Optional),
+            attr("output", Any, Computed),
         ],
-        racks: false,
+        has_rack_blocks: false,
         weight: 9,
     },
-    Kind {
+    ResourceType {
         name: "kiln_echo",
         provider: "kiln",
         data: true,
         in_world: false,
         attributes: &[
-            is("input", Text, Required),
-            is("output", Text, Computed),
-            is("region", Text, Computed),
-            is("payload", Any, Optional),
+            attr("input", Text, Required),
+            attr("output", Text, Computed),
+            attr("region", Text, Computed),
+            attr("payload", Any, Optional),
         ],
-        racks: false,
+        has_rack_blocks: false,
         weight: 12,
     },
 ];
 
-/// The type of this name.
-pub(super) fn kind(name: &str, data: bool) -> Option<&'static Kind> {
-    KINDS.iter().find(|kind| kind.name == name && kind.data == data)
+/// Looks up a data source if `data` is true, and a managed resource type otherwise.
+pub(super) fn kind(name: &str, data: bool) -> Option<&'static ResourceType> {
+    RESOURCE_TYPES.iter().find(|kind| kind.name == name && kind.data == data)
 }

@@ -84,11 +84,11 @@ fn forgotten_dependency() -> Vec<Step> {
     let dependent = |clay| {
         resource("kiln_pot", "b")
             .with("clay", clay)
-            .inside(lifecycle("create_before_destroy", "true"))
+            .with_block(lifecycle("create_before_destroy", "true"))
     };
     let removed = Block::new("removed", &[])
         .with("from", Expr::fixed("kiln_pot.a"))
-        .inside(lifecycle("destroy", "false"));
+        .with_block(lifecycle("destroy", "false"));
     vec![
         step(
             "apply",
@@ -114,7 +114,7 @@ fn step(action: &str, blocks: &[Block]) -> Step {
     let blocks = blocks
         .iter()
         .cloned()
-        .chain([Block::new("terraform", &[]).inside(providers)]);
+        .chain([Block::new("terraform", &[]).with_block(providers)]);
     Step {
         name: action.to_owned(),
         action: action.to_owned(),

@@ -1,8 +1,8 @@
-//! Configurations made at random, run step by step by us and by real Terraform side by side, each from its own state and its
-//! own copy of the world.
+//! Runs randomly generated configurations step by step in Ashlar and Terraform, each with its own state and world.
 //!
-//! A seed and a number fix a configuration, its edits, the drift and the faults. What is compared is what scenarios compare.
-//! A difference is shrunk and written down as a scenario.
+//! The seed and the configuration's index determine the configuration, its edits, the drift and the injected failures.
+//! Results are compared in the same way as those of recorded scenarios. A case that differs is minimized and saved as a
+//! scenario.
 
 mod attribution;
 mod case;
@@ -26,15 +26,15 @@ mod shrink;
 use std::{path::PathBuf, process::ExitCode, time::Instant};
 
 pub(crate) use self::known::run as run_differences;
-pub(super) use self::peer::{Peer, flags, variables};
+pub(super) use self::peer::{TerraformCli, plan_flags, var_flags};
 use self::{
-    estate::Estate,
-    pair::{Pair, chance_of},
+    estate::Configuration,
+    pair::{Pair, seeded_rng},
 };
-use super::{normalise, step::Bench};
+use super::{normalise, step::Fixture};
 use crate::report::{Miss, Report};
 
-/// What the comparison is told.
+/// Arguments of the `random` suite.
 #[derive(clap::Args)]
 pub(crate) struct Args {
     /// Seed of the generator.
@@ -60,12 +60,12 @@ pub(crate) struct Args {
     differences: usize,
 }
 
-/// Runs all configurations that are asked for.
+/// Runs the selected configurations.
 pub(crate) fn run(args: &Args) -> anyhow::Result<ExitCode> {
     if args.show {
         for number in args.config..args.config + args.count {
-            let estate = Estate::new(&mut chance_of(args.seed, number));
-            for (name, body) in estate.files() {
+            let config = Configuration::new(&mut seeded_rng(args.seed, number));
+            for (name, body) in config.files() {
                 println!("# {name} of configuration {number}\n{}", body.text());
             }
         }
@@ -75,73 +75,75 @@ pub(crate) fn run(args: &Args) -> anyhow::Result<ExitCode> {
     let pair = Pair::new(scratch.path())?;
     let runtime = tokio::runtime::Builder::new_multi_thread().enable_all().build()?;
     let mut report = Report::default();
-    let mut differ = 0;
+    let mut failures = 0;
     for number in args.config..args.config + args.count {
         let started = Instant::now();
-        let found = runtime.block_on(pair.explore(args.seed, number))?;
+        let outcome = runtime.block_on(pair.explore(args.seed, number))?;
         let seconds = started.elapsed().as_secs_f32();
         let id = format!("seed {} configuration {number}", args.seed);
         println!(
             "{id}: {}; exceptions {:?}; {seconds:.1} s",
-            found.told, found.exceptions
+            outcome.exit_codes, outcome.exceptions
         );
-        let Some((case, miss)) = found.difference else {
-            report.case("random", &id, Ok(found.exceptions));
+        let Some((case, miss)) = outcome.difference else {
+            report.case("random", &id, Ok(outcome.exceptions));
             continue;
         };
-        differ += 1;
+        failures += 1;
         report.case("random", &id, Err(Miss::new(&miss.expected, &miss.got)));
-        let (case, tries) = if args.no_shrink {
+        let (case, attempts) = if args.no_shrink {
             (case, 0)
         } else {
             runtime.block_on(pair.shrink(case, &miss))?
         };
         if let Some(out) = &args.out {
-            let folder = out.join(format!("{}-{number}", args.seed));
-            let title = format!("Found at random: seed {}, configuration {number}.", args.seed);
-            let miss = runtime.block_on(pair.record(&case, &folder, &title))?;
-            println!("  after {tries} tries: {}", folder.display());
+            let dir = out.join(format!("{}-{number}", args.seed));
+            let title = format!("Randomly generated: seed {}, configuration {number}.", args.seed);
+            let miss = runtime.block_on(pair.record(&case, &dir, &title))?;
+            println!("  saved to {} after {attempts} minimization attempts", dir.display());
             if let Some(miss) = miss {
                 println!(
                     "  terraform: {}\n  ashlar:    {}",
-                    brief(&miss.expected),
-                    brief(&miss.got)
+                    truncate(&miss.expected),
+                    truncate(&miss.got)
                 );
             }
         }
-        if differ >= args.differences {
+        if failures >= args.differences {
             break;
         }
     }
     Ok(report.finish())
 }
 
-/// Scenarios whose record is made anew.
+/// Arguments of the `record` command.
 #[derive(clap::Args)]
 pub(crate) struct RecordArgs {
     /// Directories that each contain a `scenario.yaml`.
     #[arg(required = true, value_name = "DIR")]
-    folders: Vec<PathBuf>,
+    dirs: Vec<PathBuf>,
 }
 
-/// Runs scenarios in Terraform alone and writes down what it did. The order of calls is not told: one run does not show it.
+/// Runs scenarios in Terraform and writes their `expected.json`. Call order is omitted, because a single run cannot
+/// show which orderings are guaranteed.
 pub(crate) fn record(args: &RecordArgs) -> anyhow::Result<ExitCode> {
     let scratch = tempfile::Builder::new().prefix("ashlar-").tempdir()?;
     let pair = Pair::new(scratch.path())?;
-    for folder in &args.folders {
-        let scenario = super::read_scenario(folder)?;
+    for dir in &args.dirs {
+        let scenario = super::read_scenario(dir)?;
         let root = tempfile::Builder::new().prefix("ashlar-record-").tempdir()?;
-        let bench = Bench::new(root.path(), pair.settings.clone())?;
+        let fixture = Fixture::new(root.path(), pair.settings.clone())?;
         let mut expected = Vec::new();
         for step in scenario["steps"].as_array().into_iter().flatten() {
-            expected.push(pair.peer.run(&bench, step, expected.is_empty())?);
+            expected.push(pair.terraform.run(&fixture, step, expected.is_empty())?);
         }
-        let expected = normalise::normalise(expected, &super::words(&bench, root.path(), &pair.settings));
-        record::write_expected(folder, scenario["title"].as_str().unwrap_or_default(), expected)?;
+        let expected =
+            normalise::normalise(expected, &super::placeholders(&fixture, root.path(), &pair.settings));
+        record::write_expected(dir, scenario["title"].as_str().unwrap_or_default(), expected)?;
     }
     Ok(ExitCode::SUCCESS)
 }
 
-fn brief(text: &str) -> String {
+fn truncate(text: &str) -> String {
     text.chars().take(4000).collect()
 }

@@ -1,64 +1,64 @@
-//! The next step of a case, by chance.
+//! Generates the steps of a random case.
 
 use std::path::Path;
 
 use serde_json::{Map, Value as Json, json};
 
-use super::{case::Step, drift, estate::Estate};
+use super::{case::Step, drift, estate::Configuration};
 use crate::chance::Chance;
 
-/// The next step of a case: the configuration edited, the world changed.
+/// Generates the next step: configuration edits, drift, injected failures, the action and its options.
 pub(super) fn next_step(
-    at: usize,
-    estate: &mut Estate,
+    index: usize,
+    config: &mut Configuration,
     world: &Path,
     state: &Json,
-    chance: &mut Chance,
+    rng: &mut Chance,
 ) -> anyhow::Result<Step> {
     let mut edits = Vec::new();
     let mut options = Map::new();
     let mut action = "apply";
-    if at > 0 {
-        if chance.odds(35) {
-            edits.extend(drift::drift(world, chance)?);
+    if index > 0 {
+        if rng.odds(35) {
+            edits.extend(drift::drift(world, rng)?);
         }
-        if chance.odds(85) {
-            for _ in 0..1 + chance.below(3) {
-                edits.extend(estate.edit(chance));
+        if rng.odds(85) {
+            for _ in 0..1 + rng.below(3) {
+                edits.extend(config.edit(rng));
             }
         }
-        action = match chance.below(20) {
+        action = match rng.below(20) {
             0 | 1 => "refresh-only",
             2 => "plan",
-            3 if at == 1 => "destroy",
-            3..=5 if at > 1 => "destroy",
+            3 if index == 1 => "destroy",
+            3..=5 if index > 1 => "destroy",
             _ => "apply",
         };
         let addresses = drift::addresses(state);
-        if action == "apply" && chance.odds(12) && !addresses.is_empty() {
-            let address = &addresses[chance.below(addresses.len())];
+        if action == "apply" && rng.odds(12) && !addresses.is_empty() {
+            let address = &addresses[rng.below(addresses.len())];
             options.insert("replace".to_owned(), json!([address]));
         }
-        if action != "refresh-only" && chance.odds(8) {
+        if action != "refresh-only" && rng.odds(8) {
             options.insert("refresh".to_owned(), false.into());
         }
     }
-    let may_fail = if at == 0 { 8 } else { 16 };
-    if chance.odds(may_fail) {
-        edits.push(drift::faults(world, chance)?);
-    } else if at > 0 {
+    let failure_percent = if index == 0 { 8 } else { 16 };
+    if rng.odds(failure_percent) {
+        edits.push(drift::faults(world, rng)?);
+    } else if index > 0 {
         edits.push(json!({ "faults": [] }));
     }
     Ok(Step {
         name: ["first", "second", "third"]
-            .get(at)
+            .get(index)
             .copied()
             .unwrap_or("more")
             .to_owned(),
         action: action.to_owned(),
-        files: estate.files(),
+        files: config.files(),
         world: edits,
-        vars: estate.given(chance),
+        vars: config.variable_values(rng),
         options,
     })
 }

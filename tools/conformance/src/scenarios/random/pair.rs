@@ -1,4 +1,4 @@
-//! We and real Terraform side by side: both take the steps of a case, each in its own place.
+//! Runs the steps of a case in both Ashlar and Terraform, in separate directories.
 
 use std::{
     path::Path,
@@ -10,39 +10,42 @@ use ashlar_runner::Settings;
 use ashlar_testkit::tools::{self, Group};
 use serde_json::Value as Json;
 
-use super::{attribution, case::Case, estate::Estate, excused, next::next_step, peer::Peer, record, shrink};
+use super::{
+    attribution, case::Case, estate::Configuration, excused, next::next_step, peer::TerraformCli, record,
+    shrink,
+};
 use crate::{
     chance::Chance,
     exception::Exceptions,
     report::{Miss, Verdict},
-    scenarios::{self, normalise, step::Bench},
+    scenarios::{self, normalise, step::Fixture},
 };
 
-/// Steps of a case.
+/// The number of steps in a generated case.
 const STEPS: usize = 3;
-/// How many smaller cases are tried for one difference, and for how long.
-const TRIES: usize = 400;
-const PATIENCE: Duration = Duration::from_secs(600);
+/// Limits on the minimization of one failing case.
+const MAX_SHRINK_ATTEMPTS: usize = 400;
+const SHRINK_TIMEOUT: Duration = Duration::from_secs(600);
 
-/// What became of a configuration.
-pub(super) struct Found {
+/// The result of running one generated configuration.
+pub(super) struct Outcome {
     pub(super) difference: Option<(Case, Miss)>,
-    /// The exit of each phase, step by step.
-    pub(super) told: String,
+    /// The exit code of each of Terraform's phases, formatted for the progress line.
+    pub(super) exit_codes: String,
     pub(super) exceptions: Exceptions,
 }
 
-/// Both programs.
+/// The Terraform executable and Ashlar's runner settings.
 pub(super) struct Pair {
-    pub(super) peer: Peer,
+    pub(super) terraform: TerraformCli,
     pub(super) settings: Settings,
 }
 
-/// Where both take the steps of one case.
-struct Race<'a> {
+/// The directories and results of both programs for one case.
+struct CaseRun<'a> {
     pair: &'a Pair,
-    ours: (Bench, tempfile::TempDir),
-    theirs: (Bench, tempfile::TempDir),
+    ours: (Fixture, tempfile::TempDir),
+    theirs: (Fixture, tempfile::TempDir),
     got: Vec<Json>,
     expected: Vec<Json>,
     exceptions: Exceptions,
@@ -52,23 +55,23 @@ impl Pair {
     pub(super) fn new(scratch: &Path) -> anyhow::Result<Self> {
         let tools = tools::build(&[Group::Providers, Group::Terraform])?;
         Ok(Self {
-            peer: Peer {
+            terraform: TerraformCli {
                 program: tools.path("ASHLAR_TERRAFORM")?.to_owned(),
-                settings: tools.path("ASHLAR_TERRAFORM_CONFIG")?.to_owned(),
+                cli_config: tools.path("ASHLAR_TERRAFORM_CONFIG")?.to_owned(),
             },
             settings: scenarios::settings(tools.path("ASHLAR_PLUGIN_MIRROR")?, scratch)?,
         })
     }
 
-    fn race(&self) -> anyhow::Result<Race<'_>> {
-        let place = || -> anyhow::Result<(Bench, tempfile::TempDir)> {
+    fn start_run(&self) -> anyhow::Result<CaseRun<'_>> {
+        let new_fixture = || -> anyhow::Result<(Fixture, tempfile::TempDir)> {
             let root = tempfile::Builder::new().prefix("ashlar-random-").tempdir()?;
-            Ok((Bench::new(root.path(), self.settings.clone())?, root))
+            Ok((Fixture::new(root.path(), self.settings.clone())?, root))
         };
-        Ok(Race {
+        Ok(CaseRun {
             pair: self,
-            ours: place()?,
-            theirs: place()?,
+            ours: new_fixture()?,
+            theirs: new_fixture()?,
             got: Vec::new(),
             expected: Vec::new(),
             exceptions: Exceptions::new(),
@@ -78,143 +81,144 @@ impl Pair {
     /// Replays the earlier steps in a new directory, then has Terraform plan `step` for one instance.
     fn plan_target(&self, earlier: &[Json], step: &Json, address: &str) -> anyhow::Result<Json> {
         let root = tempfile::Builder::new().prefix("ashlar-random-").tempdir()?;
-        let bench = Bench::new(root.path(), self.settings.clone())?;
-        for (at, step) in earlier.iter().enumerate() {
-            self.peer.run(&bench, step, at == 0)?;
+        let fixture = Fixture::new(root.path(), self.settings.clone())?;
+        for (index, step) in earlier.iter().enumerate() {
+            self.terraform.run(&fixture, step, index == 0)?;
         }
         let mut step = step.clone();
         step["options"]["target"] = [address].into();
         step["options"]["plan_only"] = true.into();
-        self.peer.run(&bench, &step, earlier.is_empty())
+        self.terraform.run(&fixture, &step, earlier.is_empty())
     }
 
-    /// Makes a configuration and its edits while both run them, up to the first difference.
-    pub(super) async fn explore(&self, seed: u64, number: u64) -> anyhow::Result<Found> {
-        let mut chance = chance_of(seed, number);
-        let mut estate = Estate::new(&mut chance);
-        let mut race = self.race()?;
+    /// Generates and runs a case one step at a time, up to the first difference.
+    pub(super) async fn explore(&self, seed: u64, number: u64) -> anyhow::Result<Outcome> {
+        let mut rng = seeded_rng(seed, number);
+        let mut config = Configuration::new(&mut rng);
+        let mut run = self.start_run()?;
         let mut case = Case::default();
-        for at in 0..STEPS {
-            let world = race.theirs.0.world.clone();
-            let state = race
+        for index in 0..STEPS {
+            let world = run.theirs.0.world.clone();
+            let state = run
                 .expected
                 .last()
                 .map_or(Json::Null, |step| step["state"].clone());
             case.steps
-                .push(next_step(at, &mut estate, &world, &state, &mut chance)?);
-            if let Some(miss) = race.step(&case).await? {
-                return Ok(Found {
+                .push(next_step(index, &mut config, &world, &state, &mut rng)?);
+            if let Some(miss) = run.step(&case).await? {
+                return Ok(Outcome {
                     difference: Some((case, miss)),
-                    told: race.told(),
-                    exceptions: race.exceptions,
+                    exit_codes: run.exit_codes(),
+                    exceptions: run.exceptions,
                 });
             }
-            if !race.got[at]["init"].is_null() || excused::states_diverged(&race.exceptions) {
-                // What does not load is not told by the same command again.
+            if !run.got[index]["init"].is_null() || excused::states_diverged(&run.exceptions) {
+                // Terraform reruns `init` only when files change, so a later step would report a load error in another
+                // phase.
                 break;
             }
         }
-        Ok(Found {
+        Ok(Outcome {
             difference: None,
-            told: race.told(),
-            exceptions: race.exceptions,
+            exit_codes: run.exit_codes(),
+            exceptions: run.exceptions,
         })
     }
 
     /// Runs a fixed case on both sides, up to its first difference.
     pub(super) async fn compare(&self, case: &Case) -> anyhow::Result<Verdict> {
-        let mut race = self.race()?;
-        while race.got.len() < case.steps.len() && !excused::states_diverged(&race.exceptions) {
-            if let Some(miss) = race.step(case).await? {
+        let mut run = self.start_run()?;
+        while run.got.len() < case.steps.len() && !excused::states_diverged(&run.exceptions) {
+            if let Some(miss) = run.step(case).await? {
                 return Ok(Err(miss));
             }
         }
-        Ok(Ok(race.exceptions))
+        Ok(Ok(run.exceptions))
     }
 
-    /// The smallest case found that differs likewise, and how many were tried.
+    /// Returns the smallest case found that has the same kind of difference, and the number of attempts.
     pub(super) async fn shrink(&self, case: Case, miss: &Miss) -> anyhow::Result<(Case, usize)> {
-        let (wanted, started) = (kind_of(miss), Instant::now());
+        let (wanted, started) = (difference_kind(miss), Instant::now());
         let mut best = case;
-        let mut tries = 0;
-        'again: loop {
+        let mut attempts = 0;
+        'restart: loop {
             for smaller in shrink::candidates(&best) {
-                if tries == TRIES || started.elapsed() > PATIENCE {
-                    return Ok((best, tries));
+                if attempts == MAX_SHRINK_ATTEMPTS || started.elapsed() > SHRINK_TIMEOUT {
+                    return Ok((best, attempts));
                 }
-                tries += 1;
+                attempts += 1;
                 // A smaller case may fail to run, for example by editing an object that no longer exists.
                 if let Ok(Err(miss)) = self.compare(&smaller).await
-                    && kind_of(&miss) == wanted
+                    && difference_kind(&miss) == wanted
                 {
                     best = smaller;
-                    continue 'again;
+                    continue 'restart;
                 }
             }
-            return Ok((best, tries));
+            return Ok((best, attempts));
         }
     }
 
-    /// Writes a case down with what Terraform did.
+    /// Saves a case as a scenario, with Terraform's results as its `expected.json`.
     pub(super) async fn record(
         &self,
         case: &Case,
-        folder: &Path,
+        dir: &Path,
         title: &str,
     ) -> anyhow::Result<Option<Miss>> {
-        let mut race = self.race()?;
+        let mut run = self.start_run()?;
         let mut steps = case.scenario();
         let mut miss = None;
         for step in &mut steps {
-            let differs = race.step(case).await?;
+            let differs = run.step(case).await?;
             miss = miss.or(differs);
-            let done = race.expected.last().unwrap_or(&Json::Null);
+            let result = run.expected.last().unwrap_or(&Json::Null);
             let failed = ["init", "plan", "apply"]
                 .iter()
-                .find(|phase| done[**phase]["exit"].as_i64().is_some_and(|exit| exit != 0));
+                .find(|phase| result[**phase]["exit"].as_i64().is_some_and(|exit| exit != 0));
             if let Some(phase) = failed {
                 step["expect"] = format!("fail-{phase}").into();
             }
         }
-        record::write_scenario(folder, title, &steps)?;
-        record::write_expected(folder, title, race.expected())?;
+        record::write_scenario(dir, title, &steps)?;
+        record::write_expected(dir, title, run.expected())?;
         Ok(miss)
     }
 }
 
-impl Race<'_> {
+impl CaseRun<'_> {
     /// Runs the next step of the case on both sides.
     async fn step(&mut self, case: &Case) -> anyhow::Result<Option<Miss>> {
-        let (at, steps) = (self.got.len(), case.scenario());
-        let (step, first) = (&steps[at], at == 0);
+        let (index, steps) = (self.got.len(), case.scenario());
+        let (step, first) = (&steps[index], index == 0);
         let theirs = async {
-            // The program is waited for on a thread of its own, so that both run at once.
-            tokio::task::block_in_place(|| self.pair.peer.run(&self.theirs.0, step, first))
+            // Waiting for Terraform blocks this thread, so let the runtime move its other tasks elsewhere.
+            tokio::task::block_in_place(|| self.pair.terraform.run(&self.theirs.0, step, first))
         };
         let (got, expected) = tokio::join!(self.ours.0.run(step), theirs);
         let got = got?
-            .map_err(|what| anyhow::anyhow!(what))
-            .context("a step of ours")?;
+            .map_err(|message| anyhow::anyhow!(message))
+            .context("running the step in Ashlar")?;
         self.got.push(got);
         self.expected.push(expected?);
-        let words = scenarios::words(&self.ours.0, self.ours.1.path(), &self.pair.settings);
-        let got = normalise::normalise(self.got.clone(), &words).remove(at);
+        let placeholders = scenarios::placeholders(&self.ours.0, self.ours.1.path(), &self.pair.settings);
+        let got = normalise::normalise(self.got.clone(), &placeholders).remove(index);
         let mut history = self.expected();
-        let mut expected = history.remove(at);
+        let mut expected = history.remove(index);
         let prior = history.last().map_or(&Json::Null, |step| &step["state"]);
-        let plan_target = |address: &str| self.pair.plan_target(&steps[..at], step, address);
+        let plan_target = |address: &str| self.pair.plan_target(&steps[..index], step, address);
         self.exceptions
             .extend(attribution::align(&mut expected, &got, plan_target)?);
-        let verdict = excused::compare_step(expected, got, prior, &case.steps[at].files);
+        let verdict = excused::compare_step(expected, got, prior, &case.steps[index].files);
         Ok(verdict.map(|used| self.exceptions.extend(used)).err())
     }
 
     fn expected(&self) -> Vec<Json> {
-        let words = scenarios::words(&self.theirs.0, self.theirs.1.path(), &self.pair.settings);
-        normalise::normalise(self.expected.clone(), &words)
+        let placeholders = scenarios::placeholders(&self.theirs.0, self.theirs.1.path(), &self.pair.settings);
+        normalise::normalise(self.expected.clone(), &placeholders)
     }
 
-    fn told(&self) -> String {
+    fn exit_codes(&self) -> String {
         let step = |step: &Json| {
             let exits: Vec<String> = ["init", "plan", "apply"]
                 .iter()
@@ -227,18 +231,18 @@ impl Race<'_> {
     }
 }
 
-/// What a configuration is made with.
-pub(super) fn chance_of(seed: u64, number: u64) -> Chance {
+/// The random number generator for one configuration of a seed.
+pub(super) fn seeded_rng(seed: u64, number: u64) -> Chance {
     Chance::new(seed.wrapping_mul(1_000_003).wrapping_add(number).wrapping_add(1))
 }
 
-/// What kind of difference it is: the part of a step that differs.
-fn kind_of(miss: &Miss) -> String {
-    let what = miss
+/// Classifies a difference by the field of the step that differs, such as `plan.resource_changes`.
+fn difference_kind(miss: &Miss) -> String {
+    let message = miss
         .expected
         .split_once("] ")
-        .map_or(&*miss.expected, |(_, what)| what);
-    what.chars()
+        .map_or(&*miss.expected, |(_, message)| message);
+    message.chars()
         .take_while(|c| c.is_alphabetic() || *c == '.' || *c == '_')
         .collect()
 }

@@ -1,4 +1,4 @@
-//! The parts of a configuration, each made at random for the place where it will stand.
+//! Generates a configuration and its top-level blocks.
 
 use std::collections::BTreeMap;
 
@@ -7,15 +7,15 @@ use serde_json::Value as Json;
 use super::{
     case::{Block, Expr},
     drift::value,
-    estate::{CLEAN, Estate, Module, Part, What, add_own},
-    exprs::{Maker, Ref},
-    kinds::{KINDS, Ty},
+    estate::{DEFAULT_FLAGS, Configuration, Module, Declaration, Symbol, add_repetition_refs},
+    exprs::{ExprGenerator, Ref},
+    kinds::{RESOURCE_TYPES, Ty},
     resources::{condition, depends_on, object_name, repeat, resource, set_repeat},
 };
 use crate::chance::Chance;
 
-/// Types of values that variables, locals and outputs have.
-const PASSED: [Ty; 8] = [
+/// The types of variables, locals and outputs. Repeated entries are chosen more often.
+const VALUE_TYPES: [Ty; 8] = [
     Ty::Text,
     Ty::Text,
     Ty::Text,
@@ -26,150 +26,149 @@ const PASSED: [Ty; 8] = [
     Ty::Any,
 ];
 
-impl Estate {
-    /// A whole configuration.
-    pub(super) fn new(chance: &mut Chance) -> Self {
-        let mut estate = Self::default();
-        estate.modules.insert(String::new(), Module::default());
-        for _ in 0..1 + chance.below(4) {
-            estate.add_variable("", chance);
+impl Configuration {
+    /// Generates a complete configuration.
+    pub(super) fn new(rng: &mut Chance) -> Self {
+        let mut config = Self::default();
+        config.modules.insert(String::new(), Module::default());
+        for _ in 0..1 + rng.below(4) {
+            config.add_variable("", rng);
         }
-        estate.add_providers(chance);
-        let calls = [0, 0, 1, 1, 2][chance.below(5)];
+        config.add_providers(rng);
+        let calls = [0, 0, 1, 1, 2][rng.below(5)];
         for _ in 0..calls {
-            estate.add_module(chance);
+            config.add_module(rng);
         }
-        for _ in 0..3 + chance.below(5) {
-            if chance.odds(20) {
-                estate.add_local("", chance);
+        for _ in 0..3 + rng.below(5) {
+            if rng.odds(20) {
+                config.add_local("", rng);
             } else {
-                estate.add_resource("", chance);
+                config.add_resource("", rng);
             }
         }
         for _ in 0..calls {
-            estate.add_call("", chance);
-            if chance.odds(60) {
-                estate.add_resource("", chance);
+            config.add_call("", rng);
+            if rng.odds(60) {
+                config.add_resource("", rng);
             }
         }
-        for _ in 0..chance.below(4) {
-            estate.add_output("", chance);
+        for _ in 0..rng.below(4) {
+            config.add_output("", rng);
         }
-        if chance.odds(20) {
-            estate.add_check("", chance);
+        if rng.odds(20) {
+            config.add_check("", rng);
         }
-        estate.repair(chance);
-        estate
+        config.repair(rng);
+        config
     }
 
-    /// Values that are given for some of the root's variables.
-    pub(super) fn given(&self, chance: &mut Chance) -> BTreeMap<String, Json> {
-        let mut given = BTreeMap::new();
-        for part in &self.modules[""].parts {
-            if let What::Variable { name, ty, .. } = &part.what
+    /// Generates `-var` values for some of the root module's variables.
+    pub(super) fn variable_values(&self, rng: &mut Chance) -> BTreeMap<String, Json> {
+        let mut values = BTreeMap::new();
+        for decl in &self.modules[""].decls {
+            if let Symbol::Variable { name, ty, .. } = &decl.symbol
                 && matches!(ty, Ty::Text | Ty::Number | Ty::Bool)
-                && chance.odds(12)
-                && let Some(value) = value(*ty, chance)
+                && rng.odds(12)
+                && let Some(value) = value(*ty, rng)
             {
-                given.insert(name.clone(), value);
+                values.insert(name.clone(), value);
             }
         }
-        given
+        values
     }
 
-    /// A name that nothing has.
-    pub(super) fn name(&mut self) -> String {
-        self.names += 1;
-        let letter = char::from(b'a' + u8::try_from((self.names - 1) % 26).unwrap_or(0));
-        match (self.names - 1) / 26 {
+    /// Returns a name that is unique in the configuration.
+    pub(super) fn next_name(&mut self) -> String {
+        self.name_count += 1;
+        let letter = char::from(b'a' + u8::try_from((self.name_count - 1) % 26).unwrap_or(0));
+        match (self.name_count - 1) / 26 {
             0 => letter.to_string(),
             round => format!("{letter}{round}"),
         }
     }
 
-    fn end(&self, folder: &str) -> usize {
-        self.modules[folder].parts.len()
+    fn decl_count(&self, dir: &str) -> usize {
+        self.modules[dir].decls.len()
     }
 
-    fn push(&mut self, folder: &str, what: What, block: Block) {
-        if let Some(module) = self.modules.get_mut(folder) {
-            module.parts.push(Part { what, block });
+    fn push(&mut self, dir: &str, symbol: Symbol, block: Block) {
+        if let Some(module) = self.modules.get_mut(dir) {
+            module.decls.push(Declaration { symbol, block });
         }
-        self.settle();
+        self.propagate_flags();
     }
 
-    /// Configurations of the first provider: the default one, and others by alias.
-    fn add_providers(&mut self, chance: &mut Chance) {
-        let scope = self.scope("", self.end(""));
-        let mut maker = Maker {
-            chance,
+    /// Randomly adds a default and an aliased configuration of the `kiln` provider.
+    fn add_providers(&mut self, rng: &mut Chance) {
+        let scope = self.scope("", self.decl_count(""));
+        let mut generator = ExprGenerator {
+            rng,
             scope: &scope,
             plain: true,
         };
         let mut blocks = Vec::new();
         let mut aliases = Vec::new();
-        if maker.chance.odds(40) {
-            blocks.push(Block::new("provider", &["kiln"]).with("region", maker.expr(Ty::Text)));
+        if generator.rng.odds(40) {
+            blocks.push(Block::new("provider", &["kiln"]).with("region", generator.expr(Ty::Text)));
         }
-        if maker.chance.odds(40) {
+        if generator.rng.odds(40) {
             let block = Block::new("provider", &["kiln"]).with("alias", Expr::quoted("b"));
-            blocks.push(block.with("region", maker.expr(Ty::Text)));
+            blocks.push(block.with("region", generator.expr(Ty::Text)));
             aliases.push("kiln.b".to_owned());
         }
         for block in blocks {
-            self.push("", What::Other, block);
+            self.push("", Symbol::Other, block);
         }
         if let Some(module) = self.modules.get_mut("") {
             module.aliases = aliases;
         }
     }
 
-    /// A module that calls may name, with variables, parts and outputs.
-    fn add_module(&mut self, chance: &mut Chance) {
-        let folder = format!("m{}", self.modules.len());
-        let aliases = if chance.odds(25) {
+    /// Adds a child module with variables, resources and outputs. [`Self::add_call`] adds the calls to it.
+    fn add_module(&mut self, rng: &mut Chance) {
+        let dir = format!("m{}", self.modules.len());
+        let aliases = if rng.odds(25) {
             vec!["kiln.x".to_owned()]
         } else {
             Vec::new()
         };
         self.modules.insert(
-            folder.clone(),
+            dir.clone(),
             Module {
-                parts: Vec::new(),
+                decls: Vec::new(),
                 aliases,
             },
         );
         let prefix = Block::new("variable", &["prefix"]).with("type", Expr::fixed("string"));
-        let what = What::Variable {
+        let symbol = Symbol::Variable {
             name: "prefix".to_owned(),
             ty: Ty::Text,
-            flows: CLEAN,
+            flags: DEFAULT_FLAGS,
         };
-        self.push(&folder, what, prefix);
-        for _ in 0..chance.below(3) {
-            self.add_variable(&folder, chance);
+        self.push(&dir, symbol, prefix);
+        for _ in 0..rng.below(3) {
+            self.add_variable(&dir, rng);
         }
-        for _ in 0..1 + chance.below(3) {
-            self.add_resource(&folder, chance);
+        for _ in 0..1 + rng.below(3) {
+            self.add_resource(&dir, rng);
         }
-        if chance.odds(25) {
-            self.add_local(&folder, chance);
+        if rng.odds(25) {
+            self.add_local(&dir, rng);
         }
-        if self.modules.len() > 2 && chance.odds(50) {
-            self.add_call(&folder, chance);
+        if self.modules.len() > 2 && rng.odds(50) {
+            self.add_call(&dir, rng);
         }
-        for _ in 0..1 + chance.below(2) {
-            self.add_output(&folder, chance);
+        for _ in 0..1 + rng.below(2) {
+            self.add_output(&dir, rng);
         }
     }
 
-    /// An input variable.
-    pub(super) fn add_variable(&mut self, folder: &str, chance: &mut Chance) {
-        let name = self.name();
-        let ty = if chance.odds(10) {
-            Ty::Plan
+    pub(super) fn add_variable(&mut self, dir: &str, rng: &mut Chance) {
+        let name = self.next_name();
+        let ty = if rng.odds(10) {
+            Ty::OptionalObject
         } else {
-            chance.pick(&PASSED).unwrap_or(Ty::Text)
+            rng.pick(&VALUE_TYPES).unwrap_or(Ty::Text)
         };
         let constraint = match ty {
             Ty::Number => "number",
@@ -177,24 +176,24 @@ impl Estate {
             Ty::List => "list(string)",
             Ty::Map => "map(string)",
             Ty::Any => "any",
-            Ty::Plan => "object({ size = optional(number, 3), tags = optional(map(string), {}) })",
+            Ty::OptionalObject => "object({ size = optional(number, 3), tags = optional(map(string), {}) })",
             _ => "string",
         };
-        let mut maker = Maker {
-            chance,
+        let mut generator = ExprGenerator {
+            rng,
             scope: &[],
             plain: true,
         };
         let mut block = Block::new("variable", &[&name])
             .with("type", Expr::fixed(constraint))
-            .with("default", maker.constant(ty));
-        if chance.odds(8) {
+            .with("default", generator.constant(ty));
+        if rng.odds(8) {
             block = block.with("sensitive", Expr::fixed("true"));
         }
-        if chance.odds(8) {
+        if rng.odds(8) {
             block = block.with("nullable", Expr::fixed("false"));
         }
-        if chance.odds(10) {
+        if rng.odds(10) {
             let own = [Ref {
                 text: format!("var.{name}"),
                 ty,
@@ -202,161 +201,162 @@ impl Estate {
                 known: true,
                 nullable: false,
             }];
-            let mut maker = Maker {
-                chance,
+            let mut generator = ExprGenerator {
+                rng,
                 scope: &own,
                 plain: false,
             };
-            let condition = maker.expr(Ty::Condition);
+            let condition = generator.expr(Ty::Condition);
             if !condition.uses.is_empty() {
                 let validation = Block::new("validation", &[])
                     .with("condition", Expr::referring(condition.text, Vec::new()))
                     .with("error_message", Expr::quoted("Because it is not valid."));
-                block = block.inside(validation);
+                block = block.with_block(validation);
             }
         }
         self.push(
-            folder,
-            What::Variable {
+            dir,
+            Symbol::Variable {
                 name,
                 ty,
-                flows: CLEAN,
+                flags: DEFAULT_FLAGS,
             },
             block,
         );
     }
 
-    pub(super) fn add_local(&mut self, folder: &str, chance: &mut Chance) {
-        let name = self.name();
-        let ty = chance.pick(&PASSED).unwrap_or(Ty::Text);
-        let scope = self.scope(folder, self.end(folder));
-        let value = Maker {
-            chance,
+    pub(super) fn add_local(&mut self, dir: &str, rng: &mut Chance) {
+        let name = self.next_name();
+        let ty = rng.pick(&VALUE_TYPES).unwrap_or(Ty::Text);
+        let scope = self.scope(dir, self.decl_count(dir));
+        let value = ExprGenerator {
+            rng,
             scope: &scope,
             plain: false,
         }
         .expr(ty);
         let block = Block::new("locals", &[]).with(&name, value);
-        self.push(folder, What::Local { name, ty }, block);
+        self.push(dir, Symbol::Local { name, ty }, block);
     }
 
-    pub(super) fn add_output(&mut self, folder: &str, chance: &mut Chance) {
-        let name = self.name();
-        let scope = self.scope(folder, self.end(folder));
-        let ty = chance.pick(&PASSED).unwrap_or(Ty::Text);
-        let mut maker = Maker {
-            chance,
+    pub(super) fn add_output(&mut self, dir: &str, rng: &mut Chance) {
+        let name = self.next_name();
+        let scope = self.scope(dir, self.decl_count(dir));
+        let ty = rng.pick(&VALUE_TYPES).unwrap_or(Ty::Text);
+        let mut generator = ExprGenerator {
+            rng,
             scope: &scope,
             plain: false,
         };
-        let mut block = Block::new("output", &[&name]).with("value", maker.expr(ty));
-        if maker.chance.odds(7)
-            && let Some(condition) = condition("precondition", &mut maker)
+        let mut block = Block::new("output", &[&name]).with("value", generator.expr(ty));
+        if generator.rng.odds(7)
+            && let Some(condition) = condition("precondition", &mut generator)
         {
-            block = block.inside(condition);
+            block = block.with_block(condition);
         }
         self.push(
-            folder,
-            What::Output {
+            dir,
+            Symbol::Output {
                 name,
                 ty,
-                flows: CLEAN,
+                flags: DEFAULT_FLAGS,
             },
             block,
         );
     }
 
-    pub(super) fn add_check(&mut self, folder: &str, chance: &mut Chance) {
-        let name = self.name();
-        let scope = self.scope(folder, self.end(folder));
-        let mut maker = Maker {
-            chance,
+    pub(super) fn add_check(&mut self, dir: &str, rng: &mut Chance) {
+        let name = self.next_name();
+        let scope = self.scope(dir, self.decl_count(dir));
+        let mut generator = ExprGenerator {
+            rng,
             scope: &scope,
             plain: false,
         };
-        let Some(condition) = condition("assert", &mut maker) else {
+        let Some(condition) = condition("assert", &mut generator) else {
             return;
         };
-        let mut block = Block::new("check", &[&name]).inside(condition);
-        if maker.chance.odds(30) {
-            let scoped = Block::new("data", &["kiln_echo", &name]).with("input", maker.needed());
-            block = block.inside(scoped);
+        let mut block = Block::new("check", &[&name]).with_block(condition);
+        if generator.rng.odds(30) {
+            let scoped = Block::new("data", &["kiln_echo", &name]).with("input", generator.required_string());
+            block = block.with_block(scoped);
         }
-        self.push(folder, What::Other, block);
+        self.push(dir, Symbol::Other, block);
     }
 
-    /// A call of one of the modules whose folder comes after this one's.
-    pub(super) fn add_call(&mut self, folder: &str, chance: &mut Chance) {
+    /// Adds a `module` block, if there is a module that this one can call.
+    pub(super) fn add_call(&mut self, dir: &str, rng: &mut Chance) {
         let others: Vec<String> = self
             .modules
             .keys()
-            // A module was made after those that it calls.
-            .filter(|other| !other.is_empty() && (folder.is_empty() || other.as_str() < folder))
+            // A child module calls only modules that were generated before it, which prevents cycles.
+            .filter(|other| !other.is_empty() && (dir.is_empty() || other.as_str() < dir))
             .cloned()
             .collect();
-        let Some(called) = others.get(chance.below(others.len())).cloned() else {
+        let Some(called) = others.get(rng.below(others.len())).cloned() else {
             return;
         };
-        let name = self.name();
-        let scope = self.scope(folder, self.end(folder));
-        let repeat = repeat(chance);
-        let up = if folder.is_empty() { "./" } else { "../" };
-        let mut block = Block::new("module", &[&name]).with("source", Expr::quoted(&format!("{up}{called}")));
-        let mut maker = Maker {
-            chance,
+        let name = self.next_name();
+        let scope = self.scope(dir, self.decl_count(dir));
+        let repeat = repeat(rng);
+        let path_prefix = if dir.is_empty() { "./" } else { "../" };
+        let source = Expr::quoted(&format!("{path_prefix}{called}"));
+        let mut block = Block::new("module", &[&name]).with("source", source);
+        let mut generator = ExprGenerator {
+            rng,
             scope: &scope,
             plain: true,
         };
-        set_repeat(&mut block.body, &repeat, &mut maker);
-        block.body.set("prefix", object_name(folder, &name, &repeat));
+        set_repeat(&mut block.body, &repeat, &mut generator);
+        block.body.set("prefix", object_name(dir, &name, &repeat));
         if !self.modules[&called].aliases.is_empty() {
-            let mut theirs = vec!["kiln".to_owned()];
-            theirs.extend(self.modules[folder].aliases.iter().cloned());
-            let chosen = &theirs[maker.chance.below(theirs.len())];
+            let mut available = vec!["kiln".to_owned()];
+            available.extend(self.modules[dir].aliases.iter().cloned());
+            let chosen = &available[generator.rng.below(available.len())];
             let providers = format!("{{ kiln = kiln, kilnv5 = kilnv5, kiln.x = {chosen} }}");
             block.body.set("providers", Expr::fixed(providers));
         }
-        let what = What::Call {
+        let symbol = Symbol::Call {
             name,
-            folder: called.clone(),
+            dir: called.clone(),
             repeat,
         };
         let mut refs = scope.clone();
-        add_own(&what, &mut refs);
-        let mut maker = Maker {
-            chance,
+        add_repetition_refs(&symbol, &mut refs);
+        let mut generator = ExprGenerator {
+            rng,
             scope: &refs,
             plain: false,
         };
-        for part in &self.modules[&called].parts {
-            if let What::Variable { name, ty, .. } = &part.what
+        for decl in &self.modules[&called].decls {
+            if let Symbol::Variable { name, ty, .. } = &decl.symbol
                 && name != "prefix"
-                && maker.chance.odds(70)
+                && generator.rng.odds(70)
             {
-                let value = maker.expr(*ty);
+                let value = generator.expr(*ty);
                 block.body.set(name, value);
             }
         }
-        if maker.chance.odds(10) {
-            depends_on(&mut block.body, &scope, maker.chance);
+        if generator.rng.odds(10) {
+            depends_on(&mut block.body, &scope, generator.rng);
         }
-        self.push(folder, what, block);
+        self.push(dir, symbol, block);
     }
 
-    /// A resource or a data source.
-    pub(super) fn add_resource(&mut self, folder: &str, chance: &mut Chance) {
-        let name = self.name();
-        let total: usize = KINDS.iter().map(|kind| kind.weight).sum();
-        let mut at = chance.below(total);
-        let found = KINDS.iter().find(|kind| {
-            let here = at < kind.weight;
-            at = at.saturating_sub(kind.weight);
-            here
+    /// Adds a managed resource or a data source, choosing its type by weight.
+    pub(super) fn add_resource(&mut self, dir: &str, rng: &mut Chance) {
+        let name = self.next_name();
+        let total: usize = RESOURCE_TYPES.iter().map(|kind| kind.weight).sum();
+        let mut remaining = rng.below(total);
+        let found = RESOURCE_TYPES.iter().find(|kind| {
+            let is_chosen = remaining < kind.weight;
+            remaining = remaining.saturating_sub(kind.weight);
+            is_chosen
         });
         let Some(kind) = found else { return };
-        let scope = self.scope(folder, self.end(folder));
-        let aliases = &self.modules[folder].aliases;
-        let part = resource(folder, kind, &name, &scope, aliases, chance);
-        self.push(folder, part.what, part.block);
+        let scope = self.scope(dir, self.decl_count(dir));
+        let aliases = &self.modules[dir].aliases;
+        let decl = resource(dir, kind, &name, &scope, aliases, rng);
+        self.push(dir, decl.symbol, decl.block);
     }
 }

@@ -1,4 +1,4 @@
-//! Real Terraform taking the steps of a scenario, told in the records' form.
+//! Runs scenario steps in Terraform and converts the results to the format of `expected.json`.
 
 use std::{
     path::PathBuf,
@@ -10,112 +10,117 @@ use serde_json::{Value as Json, json};
 
 use crate::scenarios::{
     facts,
-    step::{Bench, strings, text_of},
+    step::{Fixture, strings, text_of},
 };
 
-/// The program, and the settings by which it finds the providers.
+/// The Terraform executable, and the CLI configuration file that points it to the provider mirror.
 #[derive(Clone)]
-pub(in crate::scenarios) struct Peer {
+pub(in crate::scenarios) struct TerraformCli {
     pub(in crate::scenarios) program: PathBuf,
-    pub(in crate::scenarios) settings: PathBuf,
+    pub(in crate::scenarios) cli_config: PathBuf,
 }
 
-/// What a command answered.
-struct Told {
+/// The exit code and standard output of a command. `events` contains the lines that are valid JSON.
+struct CommandOutput {
     exit: u8,
     events: Vec<Json>,
     text: String,
 }
 
-impl Peer {
-    /// Runs one step where the bench stands.
-    pub(in crate::scenarios) fn run(&self, bench: &Bench, step: &Json, first: bool) -> anyhow::Result<Json> {
-        bench.prepare(step)?;
-        let planned = bench.work.join("plan.bin");
-        if planned.exists() {
-            std::fs::remove_file(&planned)?;
+impl TerraformCli {
+    /// Runs one step in the fixture's working directory.
+    pub(in crate::scenarios) fn run(
+        &self,
+        fixture: &Fixture,
+        step: &Json,
+        first: bool,
+    ) -> anyhow::Result<Json> {
+        fixture.prepare(step)?;
+        let plan_file = fixture.work.join("plan.bin");
+        if plan_file.exists() {
+            std::fs::remove_file(&plan_file)?;
         }
-        let action = step["action"].as_str().context("a step without action")?;
+        let action = step["action"].as_str().context("the step has no action")?;
         let mut out = json!({ "name": step["name"], "action": action });
         if first || step["files"].is_object() {
-            let since = bench.marks();
-            let told = self.ask(bench, step, &["init", "-json", "-no-color", "-input=false"])?;
-            if told.exit != 0 {
-                out["init"] = bench.phase_of(told.exit, diagnostics(&told.events), &since)?;
-                return finish(bench, out);
+            let since = fixture.offsets();
+            let output = self.run_json(fixture, step, &["init", "-json", "-no-color", "-input=false"])?;
+            if output.exit != 0 {
+                out["init"] = fixture.phase_from_json(output.exit, diagnostics(&output.events), &since)?;
+                return finish(fixture, out);
             }
         }
-        let since = bench.marks();
-        let mut words = vec!["plan", "-json", "-no-color", "-input=false", "-out=plan.bin"];
+        let since = fixture.offsets();
+        let mut args = vec!["plan", "-json", "-no-color", "-input=false", "-out=plan.bin"];
         match action {
-            "destroy" => words.push("-destroy"),
-            "refresh-only" => words.push("-refresh-only"),
+            "destroy" => args.push("-destroy"),
+            "refresh-only" => args.push("-refresh-only"),
             _ => {}
         }
-        let flags = flags(step);
-        words.extend(flags.iter().map(String::as_str));
-        let told = self.ask(bench, step, &words)?;
-        let failed = told.exit != 0;
-        out["plan"] = bench.phase_of(told.exit, diagnostics(&told.events), &since)?;
-        if planned.exists() {
-            let shown = self.ask(bench, step, &["show", "-json", "-no-color", "plan.bin"])?;
+        let flags = plan_flags(step);
+        args.extend(flags.iter().map(String::as_str));
+        let output = self.run_json(fixture, step, &args)?;
+        let failed = output.exit != 0;
+        out["plan"] = fixture.phase_from_json(output.exit, diagnostics(&output.events), &since)?;
+        if plan_file.exists() {
+            let shown = self.run_json(fixture, step, &["show", "-json", "-no-color", "plan.bin"])?;
             if shown.exit == 0 {
                 for (name, value) in facts::plan(&serde_json::from_str(&shown.text)?) {
                     out["plan"][name] = value;
                 }
             } else {
-                out["plan"]["show_error"] = "it cannot be shown".into();
+                out["plan"]["show_error"] = "terraform show failed".into();
             }
         }
         if failed || action == "plan" || step["options"]["plan_only"] == true {
-            return finish(bench, out);
+            return finish(fixture, out);
         }
-        let since = bench.marks();
-        let told = self.ask(
-            bench,
+        let since = fixture.offsets();
+        let output = self.run_json(
+            fixture,
             step,
             &["apply", "-json", "-no-color", "-input=false", "plan.bin"],
         )?;
-        out["apply"] = bench.phase_of(told.exit, diagnostics(&told.events), &since)?;
-        let outputs = told.events.iter().find(|event| event["type"] == "outputs");
+        out["apply"] = fixture.phase_from_json(output.exit, diagnostics(&output.events), &since)?;
+        let outputs = output.events.iter().find(|event| event["type"] == "outputs");
         if let Some(outputs) = outputs.map(|event| &event["outputs"])
             && outputs.as_object().is_some_and(|outputs| !outputs.is_empty())
         {
             out["apply"]["outputs"] = outputs.clone();
         }
-        finish(bench, out)
+        finish(fixture, out)
     }
 
-    /// Runs a command line that tells what it does in JSON.
-    fn ask(&self, bench: &Bench, step: &Json, words: &[&str]) -> anyhow::Result<Told> {
-        let done = self.command(bench, step, words).output();
-        let done = done.with_context(|| format!("running {}", self.program.display()))?;
-        let text = String::from_utf8_lossy(&done.stdout).into_owned();
+    /// Runs a command with JSON output. Returns an error if the command fails without a diagnostic.
+    fn run_json(&self, fixture: &Fixture, step: &Json, args: &[&str]) -> anyhow::Result<CommandOutput> {
+        let output = self.command(fixture, step, args).output();
+        let output = output.with_context(|| format!("running {}", self.program.display()))?;
+        let text = String::from_utf8_lossy(&output.stdout).into_owned();
         let events: Vec<Json> = text
             .lines()
             .filter_map(|line| serde_json::from_str(line).ok())
             .collect();
-        let exit = done.status.code().context("it was killed")?;
-        let exit = u8::try_from(exit).context("an exit of no program")?;
+        let exit = output.status.code().context("Terraform was terminated by a signal")?;
+        let exit = u8::try_from(exit).context("Terraform's exit code is outside the range 0 to 255")?;
         if exit != 0 && !events.iter().any(|event| event["type"] == "diagnostic") {
             anyhow::bail!(
                 "{} {} failed: {}",
                 self.program.display(),
-                words.join(" "),
-                String::from_utf8_lossy(&done.stderr)
+                args.join(" "),
+                String::from_utf8_lossy(&output.stderr)
             );
         }
-        Ok(Told { exit, events, text })
+        Ok(CommandOutput { exit, events, text })
     }
 
-    /// The program, ready to run where the bench stands.
-    pub(in crate::scenarios) fn command(&self, bench: &Bench, step: &Json, words: &[&str]) -> Command {
+    /// Builds a Terraform command with the fixture's working directory and the step's environment.
+    pub(in crate::scenarios) fn command(&self, fixture: &Fixture, step: &Json, args: &[&str]) -> Command {
         let mut command = Command::new(&self.program);
         command
-            .args(words)
-            .current_dir(&bench.work)
-            .envs(bench.environment(step))
-            .env("TF_CLI_CONFIG_FILE", &self.settings)
+            .args(args)
+            .current_dir(&fixture.work)
+            .envs(fixture.environment(step))
+            .env("TF_CLI_CONFIG_FILE", &self.cli_config)
             .env("CHECKPOINT_DISABLE", "1")
             .env("TF_IN_AUTOMATION", "1")
             .stdin(Stdio::null());
@@ -123,13 +128,13 @@ impl Peer {
     }
 }
 
-fn finish(bench: &Bench, out: Json) -> anyhow::Result<Json> {
-    bench.finish(out)?.map_err(anyhow::Error::msg)
+fn finish(fixture: &Fixture, out: Json) -> anyhow::Result<Json> {
+    fixture.finish(out)?.map_err(anyhow::Error::msg)
 }
 
-/// What a plan of the step is told on the command line.
-pub(in crate::scenarios) fn flags(step: &Json) -> Vec<String> {
-    let mut flags = variables(&step["vars"]);
+/// The `terraform plan` flags for a step's variables and options.
+pub(in crate::scenarios) fn plan_flags(step: &Json) -> Vec<String> {
+    let mut flags = var_flags(&step["vars"]);
     let options = &step["options"];
     for name in strings(&step["var_files"]) {
         flags.push(format!("-var-file={name}"));
@@ -151,16 +156,16 @@ pub(in crate::scenarios) fn flags(step: &Json) -> Vec<String> {
     flags
 }
 
-/// Values of variables as they are given on the command line.
-pub(in crate::scenarios) fn variables(given: &Json) -> Vec<String> {
-    let given = given.as_object().into_iter().flatten();
-    given
+/// Converts an object of variable values to `-var` flags.
+pub(in crate::scenarios) fn var_flags(values: &Json) -> Vec<String> {
+    let values = values.as_object().into_iter().flatten();
+    values
         .map(|(name, value)| format!("-var={name}={}", text_of(value)))
         .collect()
 }
 
-/// The diagnostics in the records' form. Of a detail only those lines are kept that the configuration or a fault wrote:
-/// they all begin with "Because of", which none of Terraform's own details does.
+/// Converts diagnostics to the format of `expected.json`. Only the detail lines that come from the configuration or an
+/// injected failure are retained. They start with "Because of", which Terraform's own details never do.
 fn diagnostics(events: &[Json]) -> Json {
     let mut found: Vec<Json> = events
         .iter()
@@ -171,26 +176,26 @@ fn diagnostics(events: &[Json]) -> Json {
     found.into()
 }
 
-fn diagnostic(told: &Json) -> Json {
-    let mut out = json!({ "severity": told["severity"], "summary": told["summary"] });
-    let detail = told["detail"].as_str().unwrap_or_default();
-    let written: Vec<&str> = detail
+fn diagnostic(diag: &Json) -> Json {
+    let mut out = json!({ "severity": diag["severity"], "summary": diag["summary"] });
+    let detail = diag["detail"].as_str().unwrap_or_default();
+    let user_lines: Vec<&str> = detail
         .lines()
         .filter(|line| line.trim().starts_with("Because of "))
         .collect();
-    if !written.is_empty() {
-        out["detail_contains"] = written.into();
+    if !user_lines.is_empty() {
+        out["detail_contains"] = user_lines.into();
     }
-    if told["address"]
+    if diag["address"]
         .as_str()
         .is_some_and(|address| !address.is_empty())
     {
-        out["address"] = told["address"].clone();
+        out["address"] = diag["address"].clone();
     }
-    if told["range"].is_object() {
-        let (start, end) = (&told["range"]["start"], &told["range"]["end"]);
+    if diag["range"].is_object() {
+        let (start, end) = (&diag["range"]["start"], &diag["range"]["end"]);
         out["range"] = json!({
-            "file": told["range"]["filename"],
+            "file": diag["range"]["filename"],
             "start": [start["line"], start["column"]],
             "end": [end["line"], end["column"]],
         });

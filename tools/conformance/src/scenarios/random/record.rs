@@ -1,39 +1,39 @@
-//! Writes a case down as a scenario, in the form that the recorder of scenarios gives them.
+//! Writes `scenario.yaml` and `expected.json` in the format of the recorded scenarios.
 
 use std::{fmt::Write as _, path::Path};
 
 use serde_json::{Map, Value as Json};
 
-/// Keys that come first, since they tell most.
-const FIRST: [&str; 13] = [
+/// Keys that are written first, in this order, because they help most in reading a result.
+const LEADING_KEYS: [&str; 13] = [
     "scenario", "steps", "name", "action", "exit", "address", "summary", "init", "validate", "command",
     "plan", "apply", "state",
 ];
 
 /// Writes `scenario.yaml`.
-pub(super) fn write_scenario(folder: &Path, title: &str, steps: &[Json]) -> anyhow::Result<()> {
-    std::fs::create_dir_all(folder)?;
-    Ok(std::fs::write(folder.join("scenario.yaml"), yaml(title, steps))?)
+pub(super) fn write_scenario(dir: &Path, title: &str, steps: &[Json]) -> anyhow::Result<()> {
+    std::fs::create_dir_all(dir)?;
+    Ok(std::fs::write(dir.join("scenario.yaml"), yaml(title, steps))?)
 }
 
-/// Writes `expected.json`: what was done in each step, but for what only the comparison needs.
-pub(super) fn write_expected(folder: &Path, title: &str, mut expected: Vec<Json>) -> anyhow::Result<()> {
+/// Writes `expected.json`. The `before` pairs are omitted, because they describe the call order of only one run.
+pub(super) fn write_expected(dir: &Path, title: &str, mut expected: Vec<Json>) -> anyhow::Result<()> {
     let phases = expected.iter_mut().filter_map(Json::as_object_mut);
     for phase in phases.flat_map(Map::values_mut).filter_map(Json::as_object_mut) {
         phase.remove("before");
     }
     let body = serde_json::json!({ "scenario": title, "steps": expected });
     Ok(std::fs::write(
-        folder.join("expected.json"),
+        dir.join("expected.json"),
         pretty(&body, "") + "\n",
     )?)
 }
 
-/// A scenario; values that are no text are written as JSON, which YAML takes.
+/// Renders a scenario. Structured values are written as JSON, which is valid YAML.
 fn yaml(title: &str, steps: &[Json]) -> String {
     let mut out = format!("title: {}\nsteps:\n", Json::from(title));
     for step in steps {
-        // Writing to a text cannot fail.
+        // Writing to a `String` cannot fail.
         let _ = writeln!(out, "- name: {}", step["name"]);
         if let Some(files) = step["files"].as_object() {
             out.push_str("  files:\n");
@@ -70,7 +70,7 @@ fn yaml(title: &str, steps: &[Json]) -> String {
     out
 }
 
-/// JSON with what fits on a line on one line.
+/// Formats JSON, breaking only the values that do not fit on one line.
 fn pretty(value: &Json, indent: &str) -> String {
     let line = flat(value);
     let is_leaf = match value {
@@ -86,8 +86,8 @@ fn pretty(value: &Json, indent: &str) -> String {
         Json::Object(fields) => {
             let mut names: Vec<&String> = fields.keys().collect();
             names.sort_by_key(|name| {
-                let rank = FIRST.iter().position(|first| first == name);
-                (rank.unwrap_or(FIRST.len()), (*name).clone())
+                let rank = LEADING_KEYS.iter().position(|first| first == name);
+                (rank.unwrap_or(LEADING_KEYS.len()), (*name).clone())
             });
             let line = |name: &&String| {
                 let field = pretty(&fields[name.as_str()], &inner);
@@ -104,7 +104,7 @@ fn pretty(value: &Json, indent: &str) -> String {
     format!("{open}\n{}\n{indent}{close}", lines.join(",\n"))
 }
 
-/// JSON on one line, with spaces, keys sorted.
+/// Formats JSON on one line, with spaces and sorted keys.
 fn flat(value: &Json) -> String {
     match value {
         Json::Object(fields) => {

@@ -1,36 +1,36 @@
-//! Resources and data sources made at random, with all that may stand in their blocks.
+//! Generates `resource` and `data` blocks with their arguments, nested blocks and meta-arguments.
 
 use super::{
     case::{Block, Body, Expr, Item},
-    estate::{Part, Repeat, What, add_own},
-    exprs::{Maker, Ref},
-    kinds::{Kind, Ty, Use},
+    estate::{Declaration, Repeat, Symbol, add_repetition_refs},
+    exprs::{ExprGenerator, Ref},
+    kinds::{ResourceType, Ty, Usage},
 };
 use crate::chance::Chance;
 
-/// How many there are of something new.
-pub(super) fn repeat(chance: &mut Chance) -> Repeat {
-    match chance.below(20) {
+/// Chooses the `count` or `for_each` of a new block.
+pub(super) fn repeat(rng: &mut Chance) -> Repeat {
+    match rng.below(20) {
         0..=11 => Repeat::One,
-        12..=14 => Repeat::Count(1 + chance.below(3)),
-        15..=17 => Repeat::Each(keys(chance)),
+        12..=14 => Repeat::Count(1 + rng.below(3)),
+        15..=17 => Repeat::Each(keys(rng)),
         18 => Repeat::Counted,
         _ => Repeat::Keyed,
     }
 }
 
-/// Keys of instances.
-pub(super) fn keys(chance: &mut Chance) -> Vec<String> {
+/// Chooses one or two `for_each` keys.
+pub(super) fn keys(rng: &mut Chance) -> Vec<String> {
     let mut keys: Vec<String> = ["p", "q", "r s"].iter().map(|key| (*key).to_owned()).collect();
-    keys.remove(chance.below(3));
-    if chance.odds(40) {
+    keys.remove(rng.below(3));
+    if rng.odds(40) {
         keys.pop();
     }
     keys
 }
 
-/// Writes how many there are.
-pub(super) fn set_repeat(body: &mut Body, repeat: &Repeat, maker: &mut Maker<'_>) {
+/// Replaces the `count` or `for_each` argument of a block.
+pub(super) fn set_repeat(body: &mut Body, repeat: &Repeat, generator: &mut ExprGenerator<'_>) {
     body.remove("count");
     body.remove("for_each");
     match repeat {
@@ -38,13 +38,13 @@ pub(super) fn set_repeat(body: &mut Body, repeat: &Repeat, maker: &mut Maker<'_>
         Repeat::Count(count) => body.set("count", Expr::fixed(count.to_string())),
         Repeat::Each(keys) => {
             let mut uses = Vec::new();
-            let text = if maker.chance.odds(50) {
+            let text = if generator.rng.odds(50) {
                 let keys: Vec<String> = keys.iter().map(|key| format!("{key:?}")).collect();
                 format!("toset([{}])", keys.join(", "))
             } else {
                 let mut items = Vec::new();
                 for key in keys {
-                    let value = maker.expr(Ty::Text);
+                    let value = generator.expr(Ty::Text);
                     uses.extend(value.uses);
                     items.push(format!("{key:?} = {}", value.text));
                 }
@@ -53,188 +53,189 @@ pub(super) fn set_repeat(body: &mut Body, repeat: &Repeat, maker: &mut Maker<'_>
             body.set("for_each", Expr::referring(text, uses));
         }
         Repeat::Counted => {
-            let value = maker.expr(Ty::List);
+            let value = generator.expr(Ty::List);
             body.set(
                 "count",
                 Expr::referring(format!("length({})", value.text), value.uses),
             );
         }
         Repeat::Keyed => {
-            let value = maker.expr(Ty::Map);
+            let value = generator.expr(Ty::Map);
             body.set("for_each", Expr::referring(value.text, value.uses));
         }
     }
 }
 
-/// The expression for the name of an object, one for each instance.
-pub(super) fn object_name(folder: &str, name: &str, repeat: &Repeat) -> Expr {
-    let prefix = if folder.is_empty() { "" } else { "${var.prefix}-" };
-    let tail = match repeat {
+/// Builds a `name` expression that is unique to each instance.
+pub(super) fn object_name(dir: &str, name: &str, repeat: &Repeat) -> Expr {
+    let prefix = if dir.is_empty() { "" } else { "${var.prefix}-" };
+    let suffix = match repeat {
         Repeat::One => "",
         Repeat::Count(_) | Repeat::Counted => "-${count.index}",
         Repeat::Each(_) | Repeat::Keyed => "-${each.key}",
     };
-    Expr::fixed(format!("\"{prefix}{name}{tail}\""))
+    Expr::fixed(format!("\"{prefix}{name}{suffix}\""))
 }
 
-/// A resource or a data source of a kind.
+/// Generates a `resource` or `data` block of the given type.
 pub(super) fn resource(
-    folder: &str,
-    kind: &'static Kind,
+    dir: &str,
+    kind: &'static ResourceType,
     name: &str,
     scope: &[Ref],
     aliases: &[String],
-    chance: &mut Chance,
-) -> Part {
-    let word = if kind.data { "data" } else { "resource" };
-    let mut block = Block::new(word, &[kind.name, name]);
-    let repeat = repeat(chance);
+    rng: &mut Chance,
+) -> Declaration {
+    let block_type = if kind.data { "data" } else { "resource" };
+    let mut block = Block::new(block_type, &[kind.name, name]);
+    let repeat = repeat(rng);
     if kind.provider == "kiln"
-        && chance.odds(25)
-        && let Some(alias) = aliases.get(chance.below(aliases.len()))
+        && rng.odds(25)
+        && let Some(alias) = aliases.get(rng.below(aliases.len()))
     {
         block.body.set("provider", Expr::fixed(alias.clone()));
     }
     set_repeat(
         &mut block.body,
         &repeat,
-        &mut Maker {
-            chance,
+        &mut ExprGenerator {
+            rng,
             scope,
             plain: true,
         },
     );
     if kind.in_world {
-        block.body.set("name", object_name(folder, name, &repeat));
+        block.body.set("name", object_name(dir, name, &repeat));
     }
-    let what = What::Resource {
+    let symbol = Symbol::Resource {
         kind,
         name: name.to_owned(),
         repeat,
     };
     let mut refs = scope.to_vec();
-    add_own(&what, &mut refs);
-    let mut maker = Maker {
-        chance,
+    add_repetition_refs(&symbol, &mut refs);
+    let mut generator = ExprGenerator {
+        rng,
         scope: &refs,
         plain: false,
     };
     for attribute in kind.attributes {
-        let percent = match attribute.using {
-            Use::Required => 100,
-            Use::Optional => 35,
-            Use::Filled => 30,
-            Use::Rare => 2,
-            Use::Computed => 0,
+        let percent = match attribute.usage {
+            Usage::Required => 100,
+            Usage::Optional => 35,
+            Usage::OptionalComputed => 30,
+            Usage::Rare => 2,
+            Usage::Computed => 0,
         };
-        if maker.chance.odds(percent) {
-            let value = if attribute.using == Use::Required {
-                maker.needed()
+        if generator.rng.odds(percent) {
+            let value = if attribute.usage == Usage::Required {
+                generator.required_string()
             } else {
-                maker.optional(attribute.ty)
+                generator.optional(attribute.ty)
             };
             block.body.set(attribute.name, value);
         }
     }
-    if kind.racks {
-        rack(&mut block.body, kind, &mut maker);
+    if kind.has_rack_blocks {
+        add_rack_blocks(&mut block.body, kind, &mut generator);
     }
-    if maker.chance.odds(10) {
-        depends_on(&mut block.body, scope, maker.chance);
+    if generator.rng.odds(10) {
+        depends_on(&mut block.body, scope, generator.rng);
     }
-    lifecycle(&mut block.body, kind, &mut maker);
-    Part { what, block }
+    lifecycle(&mut block.body, kind, &mut generator);
+    Declaration { symbol, block }
 }
 
-/// The nested blocks of a rack.
-pub(super) fn rack(body: &mut Body, kind: &Kind, maker: &mut Maker<'_>) {
-    if maker.chance.odds(50) {
-        let mut frame = Block::new("frame", &[]).with("material", maker.needed());
-        if maker.chance.odds(40) {
-            frame = frame.with("finish", maker.expr(Ty::Text));
+/// Adds random `frame`, `bar` and `peg` blocks.
+pub(super) fn add_rack_blocks(body: &mut Body, kind: &ResourceType, generator: &mut ExprGenerator<'_>) {
+    if generator.rng.odds(50) {
+        let mut frame = Block::new("frame", &[]).with("material", generator.required_string());
+        if generator.rng.odds(40) {
+            frame = frame.with("finish", generator.expr(Ty::Text));
         }
         body.0.push(Item::Block(frame));
     }
-    for _ in 0..maker.chance.below(3) {
-        let mut bar = Block::new("bar", &[]).with("key", maker.needed());
-        if maker.chance.odds(50) {
-            bar = bar.with("length", maker.optional(Ty::Number));
+    for _ in 0..generator.rng.below(3) {
+        let mut bar = Block::new("bar", &[]).with("key", generator.required_string());
+        if generator.rng.odds(50) {
+            bar = bar.with("length", generator.optional(Ty::Number));
         }
-        for _ in 0..maker.chance.below(3) {
-            bar = bar.inside(Block::new("clip", &[]).with("size", maker.expr(Ty::Number)));
+        for _ in 0..generator.rng.below(3) {
+            bar = bar.with_block(Block::new("clip", &[]).with("size", generator.expr(Ty::Number)));
         }
         body.0.push(Item::Block(bar));
     }
-    if maker.chance.odds(40) && kind.provider == "kiln" {
-        let list = maker.expr(Ty::List);
+    if generator.rng.odds(40) && kind.provider == "kiln" {
+        let list = generator.expr(Ty::List);
         let key = Expr::referring("peg.value", Vec::new());
         let content = Block::new("content", &[]).with("key", key);
-        let of = Expr {
+        let for_each = Expr {
             text: format!("toset({})", list.text),
             uses: list.uses,
             ty: Ty::Fixed,
         };
         let dynamic = Block::new("dynamic", &["peg"])
-            .with("for_each", of)
-            .inside(content);
+            .with("for_each", for_each)
+            .with_block(content);
         body.0.push(Item::Block(dynamic));
     } else {
-        for _ in 0..maker.chance.below(3) {
-            let mut peg = Block::new("peg", &[]).with("key", maker.needed());
-            if maker.chance.odds(40) {
-                peg = peg.with("depth", maker.expr(Ty::Number));
+        for _ in 0..generator.rng.below(3) {
+            let mut peg = Block::new("peg", &[]).with("key", generator.required_string());
+            if generator.rng.odds(40) {
+                peg = peg.with("depth", generator.expr(Ty::Number));
             }
             body.0.push(Item::Block(peg));
         }
     }
 }
 
-/// Rules for the life of a resource.
-pub(super) fn lifecycle(body: &mut Body, kind: &Kind, maker: &mut Maker<'_>) {
+/// Adds random `lifecycle` arguments and conditions.
+pub(super) fn lifecycle(body: &mut Body, kind: &ResourceType, generator: &mut ExprGenerator<'_>) {
     if !kind.data {
-        if maker.chance.odds(25) {
-            body.single("lifecycle")
+        if generator.rng.odds(25) {
+            body.get_or_insert_block("lifecycle")
                 .set("create_before_destroy", Expr::fixed("true"));
         }
-        if maker.chance.odds(10) {
+        if generator.rng.odds(10) {
             let settable: Vec<&str> = kind
                 .attributes
                 .iter()
-                .filter(|attribute| attribute.using != Use::Computed)
+                .filter(|attribute| attribute.usage != Usage::Computed)
                 .map(|attribute| attribute.name)
                 .collect();
-            let text = match settable.get(maker.chance.below(settable.len() + 1)) {
+            let text = match settable.get(generator.rng.below(settable.len() + 1)) {
                 Some(name) => format!("[{name}]"),
                 None => "all".to_owned(),
             };
-            body.single("lifecycle").set("ignore_changes", Expr::fixed(text));
+            body.get_or_insert_block("lifecycle").set("ignore_changes", Expr::fixed(text));
         }
-        if maker.chance.odds(3) {
-            body.single("lifecycle")
+        if generator.rng.odds(3) {
+            body.get_or_insert_block("lifecycle")
                 .set("prevent_destroy", Expr::fixed("true"));
         }
-        if maker.chance.odds(10) {
-            let managed = |one: &&Ref| {
-                let is_resource = one.text.starts_with("kiln") || one.text.starts_with("terraform_data");
-                is_resource && !one.text.contains(['*', '('])
+        if generator.rng.odds(10) {
+            let managed = |reference: &&Ref| {
+                let is_resource =
+                    reference.text.starts_with("kiln") || reference.text.starts_with("terraform_data");
+                is_resource && !reference.text.contains(['*', '('])
             };
-            let fits: Vec<&Ref> = maker.scope.iter().filter(managed).collect();
-            if let Some(one) = maker.chance.pick(&fits) {
-                let value = Expr::referring(format!("[{}]", one.text), vec![one.text.clone()]);
-                body.single("lifecycle").set("replace_triggered_by", value);
+            let candidates: Vec<&Ref> = generator.scope.iter().filter(managed).collect();
+            if let Some(reference) = generator.rng.pick(&candidates) {
+                let value = Expr::referring(format!("[{}]", reference.text), vec![reference.text.clone()]);
+                body.get_or_insert_block("lifecycle").set("replace_triggered_by", value);
             }
         }
     }
-    if maker.chance.odds(8)
-        && let Some(block) = condition("precondition", maker)
+    if generator.rng.odds(8)
+        && let Some(block) = condition("precondition", generator)
     {
-        body.single("lifecycle").0.push(Item::Block(block));
+        body.get_or_insert_block("lifecycle").0.push(Item::Block(block));
     }
-    if maker.chance.odds(8) {
-        let own: Vec<Ref> = kind
+    if generator.rng.odds(8) {
+        let self_refs: Vec<Ref> = kind
             .attributes
             .iter()
-            .filter(|attribute| matches!(attribute.using, Use::Computed | Use::Filled))
+            .filter(|attribute| matches!(attribute.usage, Usage::Computed | Usage::OptionalComputed))
             .map(|attribute| Ref {
                 text: format!("self.{}", attribute.name),
                 ty: attribute.ty,
@@ -243,32 +244,32 @@ pub(super) fn lifecycle(body: &mut Body, kind: &Kind, maker: &mut Maker<'_>) {
                 nullable: false,
             })
             .collect();
-        let mut maker = Maker {
-            chance: maker.chance,
-            scope: &own,
+        let mut generator = ExprGenerator {
+            rng: generator.rng,
+            scope: &self_refs,
             plain: false,
         };
-        if let Some(block) = condition("postcondition", &mut maker) {
-            body.single("lifecycle").0.push(Item::Block(block));
+        if let Some(block) = condition("postcondition", &mut generator) {
+            body.get_or_insert_block("lifecycle").0.push(Item::Block(block));
         }
     }
 }
 
-/// A condition; none when there is nothing to say it of.
-pub(super) fn condition(kind: &str, maker: &mut Maker<'_>) -> Option<Block> {
-    let condition = maker.expr(Ty::Condition);
+/// Generates a condition block. Returns `None` if the condition has no references, which Terraform rejects.
+pub(super) fn condition(kind: &str, generator: &mut ExprGenerator<'_>) -> Option<Block> {
+    let condition = generator.expr(Ty::Condition);
     if condition.uses.is_empty() {
         return None;
     }
     let block = Block::new(kind, &[]).with("condition", condition);
-    Some(block.with("error_message", maker.expr(Ty::Message)))
+    Some(block.with("error_message", generator.expr(Ty::Message)))
 }
 
-/// Says that all of something comes first.
-pub(super) fn depends_on(body: &mut Body, scope: &[Ref], chance: &mut Chance) {
-    let whole: Vec<&Ref> = scope.iter().filter(|one| one.ty == Ty::Fixed).collect();
-    if let Some(one) = chance.pick(&whole) {
-        let value = Expr::referring(format!("[{}]", one.text), vec![one.text.clone()]);
+/// Sets `depends_on` to a random resource or module call in scope.
+pub(super) fn depends_on(body: &mut Body, scope: &[Ref], rng: &mut Chance) {
+    let candidates: Vec<&Ref> = scope.iter().filter(|reference| reference.ty == Ty::Fixed).collect();
+    if let Some(reference) = rng.pick(&candidates) {
+        let value = Expr::referring(format!("[{}]", reference.text), vec![reference.text.clone()]);
         body.set("depends_on", value);
     }
 }

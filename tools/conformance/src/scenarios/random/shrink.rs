@@ -1,4 +1,4 @@
-//! A case made smaller while it differs in the same way.
+//! Generates smaller variants of a failing case, for minimization.
 
 use std::collections::BTreeSet;
 
@@ -7,18 +7,18 @@ use super::{
     kinds::Ty,
 };
 
-/// Ways to make a case smaller, the most promising first.
+/// Returns smaller variants of a case, the most promising first.
 pub(super) fn candidates(case: &Case) -> Vec<Case> {
     let mut found = Vec::new();
-    for at in (0..case.steps.len()).rev() {
+    for index in (0..case.steps.len()).rev() {
         if case.steps.len() > 1 {
             let mut smaller = case.clone();
-            smaller.steps.remove(at);
+            smaller.steps.remove(index);
             found.push(smaller);
         }
     }
-    let places = places(case);
-    let blocks: Vec<&Place> = places.iter().filter(|place| place.items.len() == 1).collect();
+    let paths = item_paths(case);
+    let blocks: Vec<&ItemPath> = paths.iter().filter(|path| path.items.len() == 1).collect();
     let mut size = blocks.len() / 2;
     while size > 1 {
         for group in blocks.chunks(size) {
@@ -26,24 +26,24 @@ pub(super) fn candidates(case: &Case) -> Vec<Case> {
         }
         size /= 2;
     }
-    found.extend(blocks.iter().rev().map(|place| without(case, &[place])));
-    for at in 0..case.steps.len() {
-        for edit in 0..case.steps[at].world.len() {
+    found.extend(blocks.iter().rev().map(|path| without(case, &[path])));
+    for index in 0..case.steps.len() {
+        for edit in 0..case.steps[index].world.len() {
             let mut smaller = case.clone();
-            smaller.steps[at].world.remove(edit);
+            smaller.steps[index].world.remove(edit);
             found.push(smaller);
         }
-        for name in case.steps[at].options.keys() {
+        for name in case.steps[index].options.keys() {
             let mut smaller = case.clone();
-            smaller.steps[at].options.remove(name);
+            smaller.steps[index].options.remove(name);
             found.push(smaller);
         }
-        for name in case.steps[at].vars.keys() {
+        for name in case.steps[index].vars.keys() {
             let mut smaller = case.clone();
-            smaller.steps[at].vars.remove(name);
+            smaller.steps[index].vars.remove(name);
             found.push(smaller);
         }
-        let names: Vec<String> = case.steps[at].files.keys().cloned().collect();
+        let names: Vec<String> = case.steps[index].files.keys().cloned().collect();
         for name in names.iter().filter(|name| *name != "main.tf") {
             let mut smaller = case.clone();
             for step in &mut smaller.steps {
@@ -53,32 +53,33 @@ pub(super) fn candidates(case: &Case) -> Vec<Case> {
         }
     }
     found.extend(
-        places
+        paths
             .iter()
-            .filter(|place| place.items.len() > 1)
-            .map(|place| without(case, &[place])),
+            .filter(|path| path.items.len() > 1)
+            .map(|path| without(case, &[path])),
     );
-    // One step as the one before it, so that less changes.
-    for at in 1..case.steps.len() {
-        if case.steps[at].files != case.steps[at - 1].files {
+    // Reuse the previous step's files, to eliminate the edits between the two steps.
+    for index in 1..case.steps.len() {
+        if case.steps[index].files != case.steps[index - 1].files {
             let mut smaller = case.clone();
-            smaller.steps[at].files = smaller.steps[at - 1].files.clone();
+            smaller.steps[index].files = smaller.steps[index - 1].files.clone();
             found.push(smaller);
         }
     }
-    found.extend(simpler(case));
+    found.extend(with_simpler_exprs(case));
     found.retain(|smaller| smaller != case);
     found
 }
 
-/// Where something stands: the file, and the way down to it.
+/// Identifies an attribute or block by its file and the keys of the items that lead to it.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
-struct Place {
+struct ItemPath {
     file: String,
     items: Vec<String>,
 }
 
-/// The names of items of a body: the same for what is the same thing in several steps.
+/// Returns a key for each item of a body. An item has the same key in every step, so it can be removed from all of
+/// them.
 fn keys(body: &Body) -> Vec<String> {
     let mut seen: Vec<String> = Vec::new();
     for item in &body.0 {
@@ -95,20 +96,20 @@ fn keys(body: &Body) -> Vec<String> {
     seen
 }
 
-fn places(case: &Case) -> Vec<Place> {
+fn item_paths(case: &Case) -> Vec<ItemPath> {
     let mut found = BTreeSet::new();
     let mut ordered = Vec::new();
     for step in &case.steps {
         for (file, body) in &step.files {
-            let mut below = Vec::new();
-            gather(body, &mut Vec::new(), &mut below);
-            for items in below {
-                let place = Place {
+            let mut in_file = Vec::new();
+            collect_paths(body, &mut Vec::new(), &mut in_file);
+            for items in in_file {
+                let path = ItemPath {
                     file: file.clone(),
                     items,
                 };
-                if found.insert(place.clone()) {
-                    ordered.push(place);
+                if found.insert(path.clone()) {
+                    ordered.push(path);
                 }
             }
         }
@@ -116,67 +117,67 @@ fn places(case: &Case) -> Vec<Place> {
     ordered
 }
 
-fn gather(body: &Body, above: &mut Vec<String>, found: &mut Vec<Vec<String>>) {
+fn collect_paths(body: &Body, prefix: &mut Vec<String>, found: &mut Vec<Vec<String>>) {
     for (item, key) in body.0.iter().zip(keys(body)) {
-        above.push(key);
-        found.push(above.clone());
+        prefix.push(key);
+        found.push(prefix.clone());
         if let Item::Block(block) = item {
-            gather(&block.body, above, found);
+            collect_paths(&block.body, prefix, found);
         }
-        above.pop();
+        prefix.pop();
     }
 }
 
-fn without(case: &Case, places: &[&Place]) -> Case {
+fn without(case: &Case, paths: &[&ItemPath]) -> Case {
     let mut smaller = case.clone();
     for step in &mut smaller.steps {
         for (file, body) in &mut step.files {
-            let here: Vec<&[String]> = places
+            let matching: Vec<&[String]> = paths
                 .iter()
-                .filter(|place| place.file == *file)
-                .map(|place| &*place.items)
+                .filter(|path| path.file == *file)
+                .map(|path| &*path.items)
                 .collect();
-            drop_items(body, &here);
+            drop_items(body, &matching);
         }
     }
     smaller
 }
 
-fn drop_items(body: &mut Body, places: &[&[String]]) {
+fn drop_items(body: &mut Body, paths: &[&[String]]) {
     let keys = keys(body);
-    let mut at = 0;
+    let mut index = 0;
     body.0.retain_mut(|item| {
-        let key = &keys[at];
-        at += 1;
-        let here: Vec<&[String]> = places
+        let key = &keys[index];
+        index += 1;
+        let matching: Vec<&[String]> = paths
             .iter()
-            .filter(|place| place.first() == Some(key))
-            .map(|place| &place[1..])
+            .filter(|path| path.first() == Some(key))
+            .map(|path| &path[1..])
             .collect();
-        if here.iter().any(|rest| rest.is_empty()) {
+        if matching.iter().any(|rest| rest.is_empty()) {
             return false;
         }
-        if let (Item::Block(block), false) = (item, here.is_empty()) {
-            drop_items(&mut block.body, &here);
+        if let (Item::Block(block), false) = (item, matching.is_empty()) {
+            drop_items(&mut block.body, &matching);
         }
         true
     });
 }
 
-/// Cases with one expression made simpler wherever it stands.
-fn simpler(case: &Case) -> Vec<Case> {
-    let mut texts: Vec<Expr> = Vec::new();
+/// Returns variants in which all occurrences of one expression are replaced with a constant or one of its references.
+fn with_simpler_exprs(case: &Case) -> Vec<Case> {
+    let mut exprs: Vec<Expr> = Vec::new();
     for step in &case.steps {
         for body in step.files.values() {
-            each(body, &mut |expr| {
-                if !texts.iter().any(|known| known.text == expr.text) {
-                    texts.push(expr.clone());
+            visit_exprs(body, &mut |expr| {
+                if !exprs.iter().any(|known| known.text == expr.text) {
+                    exprs.push(expr.clone());
                 }
             });
         }
     }
     let mut found = Vec::new();
-    for expr in texts {
+    for expr in exprs {
         let simple: &[&str] = match expr.ty {
             Ty::Text => &["\"x\""],
             Ty::Number => &["1"],
@@ -189,9 +190,9 @@ fn simpler(case: &Case) -> Vec<Case> {
         if simple.contains(&&*expr.text) {
             continue;
         }
-        let shorter = expr.uses.iter().map(String::as_str);
-        let whole = shorter.filter(|used| *used != expr.text && expr.ty != Ty::Fixed);
-        for text in simple.iter().copied().chain(whole) {
+        let references = expr.uses.iter().map(String::as_str);
+        let replacements = references.filter(|used| *used != expr.text && expr.ty != Ty::Fixed);
+        for text in simple.iter().copied().chain(replacements) {
             let mut smaller = case.clone();
             for body in smaller.steps.iter_mut().flat_map(|step| step.files.values_mut()) {
                 replace(body, &expr.text, text);
@@ -202,11 +203,11 @@ fn simpler(case: &Case) -> Vec<Case> {
     found
 }
 
-fn each(body: &Body, seen: &mut impl FnMut(&Expr)) {
+fn visit_exprs(body: &Body, visit: &mut impl FnMut(&Expr)) {
     for item in &body.0 {
         match item {
-            Item::Attribute(_, expr) => seen(expr),
-            Item::Block(block) => each(&block.body, &mut *seen),
+            Item::Attribute(_, expr) => visit(expr),
+            Item::Block(block) => visit_exprs(&block.body, &mut *visit),
         }
     }
 }

@@ -1,13 +1,14 @@
-//! The servers that published providers talk to: a Kubernetes control plane, and moto in place of AWS, one for each side.
+//! The servers that published providers connect to: a shared Kubernetes control plane, and one moto (an AWS mock) for
+//! each side.
 
 use std::path::{Path, PathBuf};
 
 use ashlar_testkit::{cluster::Cluster, tools::Tools};
 
-use super::Words;
+use super::Placeholders;
 use crate::moto::Moto;
 
-/// The servers that run.
+/// The servers started so far.
 pub(super) struct Servers<'a> {
     tools: &'a Tools,
     scratch: PathBuf,
@@ -25,28 +26,28 @@ impl<'a> Servers<'a> {
         }
     }
 
-    /// What stands in one side's files for the words of a group, whose servers are started.
-    pub(super) fn side(&mut self, group: &str, side: &str) -> anyhow::Result<Words> {
-        let mut words = vec![("@SIDE@", format!("side-{side}"))];
+    /// Starts the servers that a group needs, and returns the placeholder values for one side.
+    pub(super) fn side(&mut self, group: &str, side: &str) -> anyhow::Result<Placeholders> {
+        let mut placeholders = vec![("@SIDE@", format!("side-{side}"))];
         match group {
             "kubernetes" => {
                 if self.cluster.is_none() {
                     self.cluster = Some(Cluster::up(&self.scratch.join("cluster"), self.tools)?);
                 }
                 let kubeconfig = self.cluster.as_ref().map(Cluster::kubeconfig).unwrap_or_default();
-                words.push(("@KUBECONFIG@", kubeconfig.display().to_string()));
+                placeholders.push(("@KUBECONFIG@", kubeconfig.display().to_string()));
             }
             "aws" => {
                 let moto = Moto::start(self.tools, &[])?;
-                words.push(("@AWS@", moto.url.clone()));
+                placeholders.push(("@AWS@", moto.url.clone()));
                 self.motos.push(moto);
             }
             _ => {}
         }
-        Ok(words)
+        Ok(placeholders)
     }
 
-    /// Ends them.
+    /// Stops the servers. Unlike `drop`, reports a failure to destroy the cluster.
     pub(super) fn stop(mut self) -> anyhow::Result<()> {
         self.cluster.take().map_or(Ok(()), Cluster::destroy)
     }
@@ -55,7 +56,7 @@ impl<'a> Servers<'a> {
 impl Drop for Servers<'_> {
     fn drop(&mut self) {
         if let Some(cluster) = self.cluster.take() {
-            // The run fails already with what happened before.
+            // `stop` was not reached, so the run is already failing with an earlier error.
             let _ = cluster.destroy();
         }
     }

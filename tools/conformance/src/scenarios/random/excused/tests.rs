@@ -23,7 +23,7 @@ fn files(reference: &str) -> BTreeMap<String, Body> {
         call("secret", "local.token"),
         call("plain", "kiln_pot.a[0].id"),
         Block::new("check", &["c"])
-            .inside(Block::new("data", &["kiln_echo", "c"]).with("input", to(reference))),
+            .with_block(Block::new("data", &["kiln_echo", "c"]).with("input", to(reference))),
     ];
     let output = Block::new("output", &["o"]).with("value", to("var.v"));
     [
