@@ -14,36 +14,36 @@ use std::time::Duration;
 
 use anyhow::{Context, Result, bail};
 
-/// No state of ours comes near; more is a mistake.
-const LONGEST_BODY: u64 = 1 << 30;
-const LONGEST_HEAD: u64 = 1 << 16;
+/// In bytes. The states of the benchmarks are much smaller.
+const MAX_BODY: u64 = 1 << 30;
+const MAX_HEAD: u64 = 1 << 16;
 
 /// Serves until it is dropped.
 pub(super) struct Backend {
     address: SocketAddr,
-    ended: Arc<AtomicBool>,
+    stopped: Arc<AtomicBool>,
     thread: Option<JoinHandle<()>>,
 }
 
 impl Backend {
     /// Serves the file `state`, which need not exist yet, on a free port.
     pub(super) fn start(state: PathBuf) -> Result<Self> {
-        let listener = TcpListener::bind(("127.0.0.1", 0)).context("no port on loopback")?;
+        let listener = TcpListener::bind(("127.0.0.1", 0)).context("no free port on loopback")?;
         let address = listener.local_addr()?;
-        let kept = Arc::new(Mutex::new(Kept { state, lock: None }));
-        let ended = Arc::new(AtomicBool::new(false));
+        let store = Arc::new(Mutex::new(Store { state, lock: None }));
+        let stopped = Arc::new(AtomicBool::new(false));
         let thread = thread::spawn({
-            let ended = ended.clone();
-            move || accept(&listener, &kept, &ended)
+            let stopped = stopped.clone();
+            move || accept(&listener, &store, &stopped)
         });
         Ok(Self {
             address,
-            ended,
+            stopped,
             thread: Some(thread),
         })
     }
 
-    /// The block that makes Terraform keep its state here.
+    /// The `terraform` block that selects this backend.
     pub(super) fn configuration(&self) -> String {
         let url = format!("http://{}/state", self.address);
         format!(
@@ -55,8 +55,8 @@ impl Backend {
 
 impl Drop for Backend {
     fn drop(&mut self) {
-        self.ended.store(true, Ordering::SeqCst);
-        // Wakes the thread, which waits for a connection. Where this fails, it has ended already.
+        self.stopped.store(true, Ordering::SeqCst);
+        // Wakes the thread, which waits for a connection. If connecting fails, the thread has already exited.
         let _ = TcpStream::connect(self.address);
         if let Some(thread) = self.thread.take() {
             let _ = thread.join();
@@ -64,16 +64,16 @@ impl Drop for Backend {
     }
 }
 
-/// What is kept.
-struct Kept {
+/// The state file and its lock.
+struct Store {
     state: PathBuf,
-    /// What the holder of the lock sent.
+    /// The body of the request that acquired the lock.
     lock: Option<Vec<u8>>,
 }
 
-impl Kept {
+impl Store {
     /// Handles one request and writes the response.
-    fn answer(&mut self, method: &str, mut body: impl Read, out: &mut impl Write) -> io::Result<()> {
+    fn handle(&mut self, method: &str, mut body: impl Read, out: &mut impl Write) -> io::Result<()> {
         let mut respond = |status: u16, length: u64, content: &mut dyn Read| {
             let head =
                 format!("HTTP/1.1 {status} -\r\nContent-Length: {length}\r\nConnection: close\r\n\r\n");
@@ -108,67 +108,67 @@ impl Kept {
     }
 }
 
-fn lock(kept: &Mutex<Kept>) -> MutexGuard<'_, Kept> {
-    kept.lock().unwrap_or_else(PoisonError::into_inner)
+fn lock(store: &Mutex<Store>) -> MutexGuard<'_, Store> {
+    store.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
-fn accept(listener: &TcpListener, kept: &Arc<Mutex<Kept>>, ended: &AtomicBool) {
+fn accept(listener: &TcpListener, store: &Arc<Mutex<Store>>, stopped: &AtomicBool) {
     for connection in listener.incoming() {
-        if ended.load(Ordering::SeqCst) {
+        if stopped.load(Ordering::SeqCst) {
             return;
         }
         let Ok(stream) = connection else { continue };
-        let kept = kept.clone();
+        let store = store.clone();
         thread::spawn(move || {
-            if let Err(error) = serve(&stream, &kept) {
+            if let Err(error) = serve(&stream, &store) {
                 eprintln!("state backend: {error:#}");
             }
         });
     }
 }
 
-/// One request on one connection, which is closed after the answer.
-fn serve(mut stream: &TcpStream, kept: &Mutex<Kept>) -> Result<()> {
+/// Serves one request, and then closes the connection.
+fn serve(mut stream: &TcpStream, store: &Mutex<Store>) -> Result<()> {
     stream.set_read_timeout(Some(Duration::from_secs(60)))?;
     let mut reader = BufReader::new(stream);
     let mut head = Vec::new();
     loop {
         let before = head.len();
-        (&mut reader).take(LONGEST_HEAD).read_until(b'\n', &mut head)?;
+        (&mut reader).take(MAX_HEAD).read_until(b'\n', &mut head)?;
         match &head[before..] {
-            // Opened ahead of need and never used.
+            // The client opened the connection but never used it.
             [] if before == 0 => return Ok(()),
-            [] => bail!("a request ended within its head"),
+            [] => bail!("the connection closed in the middle of the request's headers"),
             b"\r\n" | b"\n" => break,
-            _ if head.len() as u64 > LONGEST_HEAD => bail!("a request with a head too long"),
+            _ if head.len() as u64 > MAX_HEAD => bail!("the request's headers exceed {MAX_HEAD} bytes"),
             _ => {}
         }
     }
-    let head = String::from_utf8(head).context("a request with a head that is no UTF-8")?;
-    let (method, length) = read_head(&head)?;
-    if length > LONGEST_BODY {
-        bail!("a request with a body of {length} bytes");
+    let head = String::from_utf8(head).context("the request's headers are not UTF-8")?;
+    let (method, length) = parse_head(&head)?;
+    if length > MAX_BODY {
+        bail!("the request's body has {length} bytes, but the limit is {MAX_BODY}");
     }
-    Ok(lock(kept).answer(method, reader.take(length), &mut stream)?)
+    Ok(lock(store).handle(method, reader.take(length), &mut stream)?)
 }
 
-/// Method, and length of the body.
-fn read_head(head: &str) -> Result<(&str, u64)> {
+/// Returns the method and the length of the body.
+fn parse_head(head: &str) -> Result<(&str, u64)> {
     let mut lines = head.lines();
     let method = lines
         .next()
         .and_then(|line| line.split_once(' '))
         .map(|(method, _)| method)
-        .context("a request without a method")?;
+        .context("the request has no method")?;
     let mut length = 0;
     for (name, value) in lines.filter_map(|line| line.split_once(':')) {
         if name.eq_ignore_ascii_case("content-length") {
             length = value
                 .trim()
                 .parse()
-                .context("a request with a length that is no number")?;
+                .context("the request's Content-Length is not a number")?;
         } else if name.eq_ignore_ascii_case("transfer-encoding") {
-            bail!("a request without a length");
+            bail!("Transfer-Encoding is not supported; the request needs a Content-Length");
         }
     }
     Ok((method, length))
@@ -179,20 +179,20 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_state_is_kept_and_locked() {
+    fn stores_and_locks_a_state() {
         let dir = tempfile::tempdir().unwrap();
-        let mut kept = Kept {
+        let mut store = Store {
             state: dir.path().join("state"),
             lock: None,
         };
-        let mut check = |method: &str, body: &str, status: u16, answer: &str| {
+        let mut check = |method: &str, body: &str, status: u16, expected: &str| {
             let mut response = Vec::new();
-            kept.answer(method, body.as_bytes(), &mut response).unwrap();
+            store.handle(method, body.as_bytes(), &mut response).unwrap();
             let response = String::from_utf8(response).unwrap();
-            let head = format!("HTTP/1.1 {status} -\r\nContent-Length: {}\r\n", answer.len());
+            let head = format!("HTTP/1.1 {status} -\r\nContent-Length: {}\r\n", expected.len());
             assert!(response.starts_with(&head), "{method} {body}: {response}");
             assert!(
-                response.ends_with(&format!("\r\n\r\n{answer}")),
+                response.ends_with(&format!("\r\n\r\n{expected}")),
                 "{method} {body}: {response}"
             );
         };
@@ -209,19 +209,19 @@ mod tests {
     }
 
     #[test]
-    fn heads_are_read() {
+    fn parses_request_heads() {
         assert_eq!(
-            read_head("POST /state?ID=1 HTTP/1.1\r\nHost: a:1\r\ncontent-length: 12\r\n\r\n").unwrap(),
+            parse_head("POST /state?ID=1 HTTP/1.1\r\nHost: a:1\r\ncontent-length: 12\r\n\r\n").unwrap(),
             ("POST", 12)
         );
-        assert_eq!(read_head("GET /state HTTP/1.1\r\n\r\n").unwrap(), ("GET", 0));
+        assert_eq!(parse_head("GET /state HTTP/1.1\r\n\r\n").unwrap(), ("GET", 0));
         for head in [
             "",
             "GET",
             "POST / HTTP/1.1\r\nContent-Length: -1\r\n\r\n",
             "POST / HTTP/1.1\r\nTransfer-Encoding: chunked\r\n\r\n",
         ] {
-            assert!(read_head(head).is_err(), "{head}");
+            assert!(parse_head(head).is_err(), "{head}");
         }
     }
 }

@@ -9,16 +9,16 @@ use std::time::{Duration, Instant};
 
 use anyhow::{Context, Result, ensure};
 use ashlar_testkit::browser::Browser;
+use ashlar_testkit::cargo::{Profile, ashlar_or_build};
 use ashlar_testkit::cluster::Cluster;
 use ashlar_testkit::local_console::LocalConsole;
+use ashlar_testkit::testbed::{Scratch, Testbed};
 use ashlar_testkit::tools::{self, Group};
 use ashlar_testkit::{http, process};
 use serde_json::{Value, json};
 
 use super::measure;
 use super::table::{self, mark, megabytes, seconds, thousands};
-use ashlar_testkit::cargo::{Profile, ashlar_or_build};
-use ashlar_testkit::testbed::{Scratch, Testbed};
 
 const TARGET_TIME: Duration = Duration::from_secs(1);
 const TARGET_BYTES: u64 = 150_000_000;

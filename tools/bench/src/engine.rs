@@ -1,6 +1,6 @@
-//! `cargo xtask bench engine`: plan, apply, no-change plan and destroy of large configurations, beside Terraform and OpenTofu.
+//! `cargo xtask bench engine`: compares the plan, apply, no-change plan and destroy of large configurations with the peers'.
 //!
-//! The programs run one at a time. Each measurement is saved at once, so a run can be split or resumed.
+//! The programs run one at a time. Each measurement is saved immediately, so a run can be split or resumed.
 //!
 //! Each program writes its usual output to a file, where the benchmark checks the resource count. The peers' update checks are off.
 //! Their no-change plan and destroy start from a state that Ashlar wrote, which is stored in the tool cache.
@@ -13,6 +13,7 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use anyhow::{Context, Result};
+use ashlar_testkit::cargo::{Profile, ashlar_or_build};
 use ashlar_testkit::layout;
 use ashlar_testkit::tools::{self, Group};
 use clap::ValueEnum as _;
@@ -24,7 +25,6 @@ use super::measure::{self, Cost};
 use super::shapes::Shape;
 use super::workdir::{self, Program, Step, Workdir};
 use super::{table, watch};
-use ashlar_testkit::cargo::{Profile, ashlar_or_build};
 
 const LARGEST_PEER_PLAN: usize = 10_000;
 /// Larger applies take the peers many minutes, and need `--peer-apply`.

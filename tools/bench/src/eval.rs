@@ -1,8 +1,8 @@
-//! `cargo xtask bench eval`: expressions, evaluated by `ashlar` and by Terraform.
+//! `cargo xtask bench eval`: compares the cost of evaluating expressions with Terraform's.
 //!
-//! Each stands in an output of a module without resources, which both programs plan. What a plan costs without any
-//! evaluation is a row of its own, and is taken off the others for the last columns. Both results must be the same.
-//! The last columns are empty if Ashlar's remaining time is within noise.
+//! Each expression is the output of a module without resources. Both programs plan the module, and must return the same value.
+//! The first row is the cost of start-up, which the last two columns subtract. They are empty if Ashlar's remaining time is
+//! within noise.
 
 use std::fmt::Write as _;
 use std::fs;
@@ -11,13 +11,13 @@ use std::process::Command;
 use std::time::Duration;
 
 use anyhow::{Context, Result, bail};
+use ashlar_testkit::cargo::{Profile, ashlar_or_build};
 use ashlar_testkit::tools::{self, Group};
 use ashlar_testkit::{layout, process};
 
 use super::eval_rows::{ROWS, Row, START_UP};
 use super::measure::{self, Cost};
 use super::table;
-use ashlar_testkit::cargo::{Profile, ashlar_or_build};
 
 /// Measure expression evaluation.
 #[derive(clap::Args)]
@@ -48,7 +48,7 @@ pub(super) fn run(args: &Args) -> Result<()> {
         runs: args.runs,
     };
     let machine = measure::machine()?;
-    let outcome = bench.all(&args.only);
+    let outcome = bench.measure_all(&args.only);
     process::remove_directory(&bench.scratch)?;
     let (text, rows) = outcome?;
     print!("{machine}\n\n{text}");
@@ -66,76 +66,79 @@ struct Bench {
     runs: u32,
 }
 
-/// Ours and the peer's.
-type Both = (Cost, Cost);
+/// The costs of Ashlar and of Terraform.
+type Costs = (Cost, Cost);
 
 /// An expression's name and costs.
-type Measured = (&'static str, Both);
+type Measured = (&'static str, Costs);
 
 impl Bench {
     /// The full table, and the figures of its expressions.
-    fn all(&self, only: &str) -> Result<(String, Vec<Measured>)> {
+    fn measure_all(&self, only: &str) -> Result<(String, Vec<Measured>)> {
         let mut text = String::from(
             "| expression | Ashlar: wall | CPU | peak | Terraform: wall | CPU | peak | ratio: wall | CPU | peak | \
              without start-up: wall | CPU |\n|---|---:|---:|---:|---:|---:|---:|---:|---:|---:|---:|---:|\n",
         );
-        let start_up = self.row(&START_UP)?;
-        line(&mut text, START_UP.name, &start_up, None);
+        let start_up = self.measure_row(&START_UP)?;
+        append_row(&mut text, START_UP.name, &start_up, None);
         let mut rows = Vec::new();
         for row in ROWS.iter().filter(|row| row.name.contains(only)) {
-            let both = self.row(row)?;
-            line(&mut text, row.name, &both, Some(&start_up));
-            rows.push((row.name, both));
+            let costs = self.measure_row(row)?;
+            append_row(&mut text, row.name, &costs, Some(&start_up));
+            rows.push((row.name, costs));
         }
         Ok((text, rows))
     }
 
     /// The medians of one row.
-    fn row(&self, row: &Row) -> Result<Both> {
-        let folder = |name: &str| -> Result<PathBuf> {
-            let folder = self.scratch.join(name);
-            process::remove_directory(&folder)?;
-            fs::create_dir_all(&folder).with_context(|| format!("cannot make {}", folder.display()))?;
-            fs::write(folder.join("main.tf"), module(row))?;
-            if let Some((name, make)) = row.file {
-                fs::write(folder.join(name), make())?;
+    fn measure_row(&self, row: &Row) -> Result<Costs> {
+        let write_module = |name: &str| -> Result<PathBuf> {
+            let dir = self.scratch.join(name);
+            process::remove_directory(&dir)?;
+            fs::create_dir_all(&dir).with_context(|| format!("cannot create {}", dir.display()))?;
+            fs::write(dir.join("main.tf"), module(row))?;
+            if let Some((name, generate)) = row.file {
+                fs::write(dir.join(name), generate())?;
             }
-            Ok(folder)
+            Ok(dir)
         };
-        let (ours, peers) = (folder("ashlar")?, folder("terraform")?);
-        let settings = self.scratch.join("terraformrc");
-        fs::write(&settings, "disable_checkpoint = true\n")?;
-        let (mut our_costs, mut peer_costs) = (Vec::new(), Vec::new());
+        let (ashlar_dir, terraform_dir) = (write_module("ashlar")?, write_module("terraform")?);
+        let cli_config = self.scratch.join("terraformrc");
+        fs::write(&cli_config, "disable_checkpoint = true\n")?;
+        let (mut ashlar_costs, mut peer_costs) = (Vec::new(), Vec::new());
         for _ in 0..self.runs {
             let mut ashlar = Command::new(&self.ashlar);
-            ashlar.args(["plan", "--no-color", "--dir"]).arg(&ours);
-            let (cost, our_result) = self.measured(&mut ashlar)?;
-            our_costs.push(cost);
+            ashlar.args(["plan", "--no-color", "--dir"]).arg(&ashlar_dir);
+            let (cost, ashlar_result) = self.measure_plan(&mut ashlar)?;
+            ashlar_costs.push(cost);
             let mut terraform = Command::new(&self.terraform);
             terraform
-                .current_dir(&peers)
-                .env("TF_CLI_CONFIG_FILE", &settings)
+                .current_dir(&terraform_dir)
+                .env("TF_CLI_CONFIG_FILE", &cli_config)
                 .env("CHECKPOINT_DISABLE", "1")
                 .args(["plan", "-input=false", "-no-color"]);
-            let (cost, peer_result) = self.measured(&mut terraform)?;
+            let (cost, peer_result) = self.measure_plan(&mut terraform)?;
             peer_costs.push(cost);
-            if our_result != peer_result {
-                bail!("{}: ashlar says {our_result}, terraform {peer_result}", row.name);
+            if ashlar_result != peer_result {
+                bail!(
+                    "{}: Ashlar returned {ashlar_result}, but Terraform returned {peer_result}",
+                    row.name
+                );
             }
         }
         let middle = |costs: &[Cost]| measure::median(costs).context("nothing was measured");
-        let both = (middle(&our_costs)?, middle(&peer_costs)?);
+        let costs = (middle(&ashlar_costs)?, middle(&peer_costs)?);
         eprintln!(
             "{:<60} {:>8.1} ms {:>9.1} ms",
             row.name,
-            milliseconds(both.0.wall),
-            milliseconds(both.1.wall)
+            milliseconds(costs.0.wall),
+            milliseconds(costs.1.wall)
         );
-        Ok(both)
+        Ok(costs)
     }
 
-    /// The cost of a plan, and what it says of the output.
-    fn measured(&self, command: &mut Command) -> Result<(Cost, String)> {
+    /// Returns the cost of a plan and the planned value of the output.
+    fn measure_plan(&self, command: &mut Command) -> Result<(Cost, String)> {
         let log = self.scratch.join("log");
         let cost = measure::run(command, &log)?;
         Ok((cost, result(&log)?))
@@ -155,7 +158,7 @@ fn result(log: &Path) -> Result<String> {
     text.lines()
         .find_map(|line| line.trim().strip_prefix("+ result = "))
         .map(str::to_owned)
-        .with_context(|| format!("a plan without the output:\n{text}"))
+        .with_context(|| format!("the plan does not show the output `result`:\n{text}"))
 }
 
 fn milliseconds(time: Duration) -> f64 {
@@ -164,7 +167,7 @@ fn milliseconds(time: Duration) -> f64 {
 
 /// The expressions with the lowest, median and highest ratio of wall time, or `None` without expressions.
 fn summary(mut rows: Vec<Measured>) -> Option<String> {
-    let ratio = |(ours, peer): &Both| peer.wall.div_duration_f64(ours.wall);
+    let ratio = |(ashlar, peer): &Costs| peer.wall.div_duration_f64(ashlar.wall);
     rows.sort_by(|a, b| ratio(&a.1).total_cmp(&ratio(&b.1)));
     let last = rows.len().checked_sub(1)?;
     let mut text = format!(
@@ -172,21 +175,21 @@ fn summary(mut rows: Vec<Measured>) -> Option<String> {
         rows.len()
     );
     for (rank, index) in [("lowest", 0), ("median", last / 2), ("highest", last)] {
-        let (name, both) = rows.get(index)?;
+        let (name, costs) = rows.get(index)?;
         let _ = writeln!(
             text,
             "| {rank} | {name} | {:.1} ms | {:.1} |",
-            milliseconds(both.0.wall),
-            ratio(both)
+            milliseconds(costs.0.wall),
+            ratio(costs)
         );
     }
     Some(text)
 }
 
-/// Appends a line of the table. A ratio is the peer's figure divided by ours.
-fn line(text: &mut String, name: &str, (ours, peer): &Both, start_up: Option<&Both>) {
+/// Appends a line of the table. A ratio is the peer's figure divided by Ashlar's.
+fn append_row(text: &mut String, name: &str, (ashlar, peer): &Costs, start_up: Option<&Costs>) {
     let _ = write!(text, "| {name} |");
-    for cost in [ours, peer] {
+    for cost in [ashlar, peer] {
         let _ = write!(
             text,
             " {:.1} ms | {:.1} ms | {:.0} MB |",
@@ -199,23 +202,28 @@ fn line(text: &mut String, name: &str, (ours, peer): &Both, start_up: Option<&Bo
     let _ = write!(
         text,
         " {} | {} | {:.1} |",
-        times(peer.wall, ours.wall),
-        times(peer.cpu, ours.cpu),
-        peer.peak as f64 / ours.peak as f64
+        times(peer.wall, ashlar.wall),
+        times(peer.cpu, ashlar.cpu),
+        peer.peak as f64 / ashlar.peak as f64
     );
-    let rest = |pick: fn(&Cost) -> Duration| -> String {
-        let Some((our_start, peer_start)) = start_up else {
+    let without_start_up = |pick: fn(&Cost) -> Duration| -> String {
+        let Some((ashlar_start, peer_start)) = start_up else {
             return "-".to_owned();
         };
-        let ours = pick(ours).saturating_sub(pick(our_start));
+        let ashlar = pick(ashlar).saturating_sub(pick(ashlar_start));
         let peer = pick(peer).saturating_sub(pick(peer_start));
-        // Shorter than what two starts differ by, it tells nothing.
-        if ours < Duration::from_micros(500) {
+        // Start-up times vary by more than this, so the ratio would be noise.
+        if ashlar < Duration::from_micros(500) {
             return "-".to_owned();
         }
-        times(peer, ours)
+        times(peer, ashlar)
     };
-    let _ = writeln!(text, " {} | {} |", rest(|cost| cost.wall), rest(|cost| cost.cpu));
+    let _ = writeln!(
+        text,
+        " {} | {} |",
+        without_start_up(|cost| cost.wall),
+        without_start_up(|cost| cost.cpu)
+    );
 }
 
 #[cfg(test)]
@@ -238,16 +246,16 @@ mod tests {
     }
 
     #[test]
-    fn start_up_is_taken_off() {
+    fn start_up_is_subtracted() {
         let cost = |wall, cpu| Cost {
             wall: Duration::from_millis(wall),
             cpu: Duration::from_millis(cpu),
             peak: 10_000_000,
         };
         let start = (cost(10, 5), cost(200, 150));
-        let shown = |both: Both, start: Option<&Both>| {
+        let shown = |costs: Costs, start: Option<&Costs>| {
             let mut text = String::new();
-            line(&mut text, "x", &both, start);
+            append_row(&mut text, "x", &costs, start);
             text
         };
         assert_eq!(

@@ -1,37 +1,37 @@
-//! The expressions that are measured.
+//! The expressions of the evaluation benchmark.
 //!
-//! Each boils down to a small result, so that neither program spends its time on printing, and so that the results can
-//! be compared. Lists are made by the language itself where that is cheap beside what is measured.
+//! Each expression has a small result, which is quick to print and easy to compare. The module generates the inputs itself if
+//! that costs little compared with the measured expression.
 
 use std::fmt::Write as _;
 
-/// One expression with the module around it.
+/// An expression and the module that it needs.
 pub(super) struct Row {
-    /// What the table calls it.
+    /// The label in the table.
     pub(super) name: &'static str,
-    /// Text of `main.tf` that the expression refers to.
+    /// The declarations in `main.tf` that the expression refers to.
     pub(super) module: &'static str,
-    /// A file beside it.
+    /// An additional file in the module's directory.
     pub(super) file: Option<File>,
-    /// What is evaluated.
+    /// The value of the module's output.
     pub(super) expression: &'static str,
 }
 
-/// The name of a file, and what makes its text.
+/// The name of a file, and the function that generates its content.
 type File = (&'static str, fn() -> String);
 
-/// `local.many`: 10,000 numbers. `range` makes no more than 1,024.
+/// `local.many`: 10,000 numbers. The loops are nested because `range` is limited to 1,024 elements.
 const MANY: &str =
     "locals {\n  many = flatten([for a in range(100) : [for b in range(100) : a * 100 + b]])\n}\n";
-/// `local.words`: 10,000 texts, in no order.
+/// `local.words`: 10,000 unsorted strings.
 const WORDS: &str = "locals {\n  words = flatten([for a in range(100) : [for b in range(100) : format(\"w%d\", (a * 100 + b) * 7919 % 10007)]])\n}\n";
 /// `local.objects`: 5,000 objects.
 const OBJECTS: &str = "locals {\n  objects = flatten([for a in range(50) : [for b in range(100) : { name = \"n${a}-${b}\", size = b, \
                        tags = { team = \"t${a}\" } }]])\n}\n";
-/// `local.document`: what `document` holds, read.
+/// `local.document`: the decoded content of `document.json`.
 const DOCUMENT: &str = "locals {\n  document = jsondecode(file(\"${path.module}/document.json\"))\n}\n";
 
-/// The row that tells what is spent before and after any evaluation.
+/// Measures the fixed cost of a plan, without evaluation.
 pub(super) const START_UP: Row = row("start-up (the expression `1`)", "", "1");
 
 const fn row(name: &'static str, module: &'static str, expression: &'static str) -> Row {
@@ -43,7 +43,7 @@ const fn row(name: &'static str, module: &'static str, expression: &'static str)
     }
 }
 
-/// All others, in the order of the table.
+/// The other rows, in the order of the table.
 pub(super) const ROWS: &[Row] = &[
     row("`for` over 10,000", MANY, "sum([for n in local.many : n * 2 + 1 if n % 3 != 0])"),
     row(
@@ -86,7 +86,7 @@ pub(super) const ROWS: &[Row] = &[
         expression: "length(jsondecode(file(\"${path.module}/document.json\")))",
     },
     Row {
-        name: "`jsonencode` to 1 MB (of what `jsondecode` read)",
+        name: "`jsonencode` to 1 MB (including `jsondecode`)",
         module: DOCUMENT,
         file: Some(("document.json", document)),
         expression: "length(jsonencode(local.document))",
@@ -98,18 +98,18 @@ pub(super) const ROWS: &[Row] = &[
         expression: "length(yamldecode(file(\"${path.module}/document.yaml\")))",
     },
     Row {
-        name: "`yamlencode` to 1 MB (of what `jsondecode` read)",
+        name: "`yamlencode` to 1 MB (including `jsondecode`)",
         module: DOCUMENT,
         file: Some(("document.json", document)),
         expression: "length(yamlencode(local.document))",
     },
     row(
-        "`cidrsubnets` in a loop, 25,000 nets",
+        "`cidrsubnets` in a loop, 25,000 subnets",
         "",
         "length(flatten([for n in range(100) : cidrsubnets(\"10.${n}.0.0/16\", [for i in range(250) : 8]...)]))",
     ),
     row(
-        "`cidrsubnet` and `cidrhost`, 10,000",
+        "`cidrsubnet` and `cidrhost`, 2,000",
         MANY,
         "length(distinct([for n in local.many : cidrhost(cidrsubnet(\"10.0.0.0/8\", 14, n), 5) if n < 2000]))",
     ),
@@ -124,12 +124,12 @@ pub(super) const ROWS: &[Row] = &[
         "length({ for e in flatten([for name, net in local.nets : [for key, number in net.subnets : { net = name, key = key, number = number }]]) : \"${e.net}.${e.key}\" => e })",
     ),
     row(
-        "`regexall` over 10,000 texts",
+        "`regexall` over 10,000 strings",
         WORDS,
         "length(flatten([for w in local.words : regexall(\"[0-9]\", w)]))",
     ),
     row(
-        "`replace` by pattern in a text of 100 KB",
+        "`replace` with a regular expression in 100 KB",
         WORDS,
         "length(replace(join(\" \", local.words), \"/w([0-9]+)/\", \"<$1>\"))",
     ),
@@ -232,7 +232,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn documents_have_a_megabyte() {
+    fn each_document_is_about_one_megabyte() {
         for text in [document(), document_yaml()] {
             assert!((900_000..1_200_000).contains(&text.len()), "{}", text.len());
         }

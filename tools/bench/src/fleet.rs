@@ -11,13 +11,13 @@ mod report;
 use std::path::{Path, PathBuf};
 
 use anyhow::Result;
+use ashlar_testkit::cargo::{Profile, ashlar_or_build};
 use ashlar_testkit::cluster::Cluster;
+use ashlar_testkit::testbed::{OPERATOR_NAMESPACE, Scratch, Testbed};
 use ashlar_testkit::tools::{self, Group, Tools};
 use clap::builder::RangedU64ValueParser;
 
 use super::{measure, table};
-use ashlar_testkit::cargo::{Profile, ashlar_or_build};
-use ashlar_testkit::testbed::{OPERATOR_NAMESPACE, Scratch, Testbed};
 
 /// Measure the operator's API requests, memory and latency with many Workspaces.
 #[derive(clap::Args)]

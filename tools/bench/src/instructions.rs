@@ -10,13 +10,13 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 
 use anyhow::{Context, Result, ensure};
+use ashlar_testkit::cargo::{Profile, ashlar_or_build};
 use ashlar_testkit::{layout, process};
 use serde::{Deserialize, Serialize};
 
 use super::shapes::Shape;
 use super::watch;
 use super::workdir::{Program, Step, Workdir};
-use ashlar_testkit::cargo::{Profile, ashlar_or_build};
 
 const FILE: &str = "benches/instructions.json";
 const SIZE: usize = 1000;

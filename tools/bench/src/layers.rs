@@ -1,26 +1,28 @@
-//! The configuration that is measured: layers of resources, each of which needs one of the layer before.
+//! The `layers` shape: each resource refers to one of the first ten resources of the previous layer.
 //!
-//! Only the ten first of a layer are referred to, so that some objects have many dependents and most have none, as in
-//! real modules; the depth grows with the size.
+//! As in real modules, a few resources have many dependents, and most have none. The depth grows with the size.
 
 use std::fmt::Write as _;
 
-const LAYER: usize = 100;
-const REFERRED: usize = 10;
+const LAYER_SIZE: usize = 100;
+const REFERENCED: usize = 10;
 
-/// A root module of `count` resources of `terraform_data`, which lies in the program itself: no plugin is measured.
+/// A root module with `count` resources. Their type, `terraform_data`, is built in, so no provider process starts.
 pub(super) fn module(count: usize) -> String {
     let mut text = String::new();
     for index in 0..count {
-        let (layer, place) = (index / LAYER, index % LAYER);
+        let (layer, position) = (index / LAYER_SIZE, index % LAYER_SIZE);
         let input = match layer.checked_sub(1) {
-            Some(before) => format!("${{terraform_data.r{before}_{}.id}} {place}", place % REFERRED),
-            None => place.to_string(),
+            Some(previous) => format!(
+                "${{terraform_data.r{previous}_{}.id}} {position}",
+                position % REFERENCED
+            ),
+            None => position.to_string(),
         };
         // Writing to a String cannot fail.
         let _ = write!(
             text,
-            "resource \"terraform_data\" \"r{layer}_{place}\" {{\n  input = \"{input}\"\n}}\n\n"
+            "resource \"terraform_data\" \"r{layer}_{position}\" {{\n  input = \"{input}\"\n}}\n\n"
         );
     }
     text
@@ -31,7 +33,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn each_needs_one_of_the_layer_before() {
+    fn each_resource_depends_on_the_previous_layer() {
         let text = module(250);
         assert_eq!(text.matches("resource \"terraform_data\"").count(), 250);
         assert!(
@@ -44,7 +46,7 @@ mod tests {
             ),
             "{text}"
         );
-        assert!(!text.contains("_10.id"), "only the first ten are referred to");
+        assert!(!text.contains("_10.id"), "only the first ten have dependents");
         assert_eq!(text.matches("terraform_data.r0_3.id").count(), 10);
     }
 }

@@ -1,4 +1,8 @@
-//! `cargo xtask bench`: the time and memory that Ashlar needs, beside Terraform and OpenTofu on the same machine.
+//! `cargo xtask bench`: measures Ashlar's time and memory, and compares them with those of its *peers*, Terraform and OpenTofu.
+//!
+//! Each benchmark is a module with an `Args` type and a `run` function. `measure` and `watch` measure commands, and `table`
+//! stores the results in `benches/README.md`.
+#![expect(clippy::print_stdout, clippy::print_stderr, reason = "a command line tool")]
 
 mod backend;
 mod console;
@@ -22,17 +26,33 @@ mod warm;
 mod watch;
 mod workdir;
 
-use anyhow::Result;
+use std::process::ExitCode;
 
-/// Compare run time and memory use with Terraform, or measure the operator at scale.
-#[derive(clap::Args)]
-pub(crate) struct Args {
+use anyhow::Result;
+use clap::Parser;
+
+/// Run Ashlar's benchmarks.
+#[derive(Parser)]
+#[command(name = "cargo xtask", bin_name = "cargo xtask")]
+struct Cli {
     #[command(subcommand)]
-    what: What,
+    task: Task,
 }
 
 #[derive(clap::Subcommand)]
-enum What {
+enum Task {
+    Bench(Args),
+}
+
+/// Compare run time and memory use with Terraform, or measure the operator at scale.
+#[derive(clap::Args)]
+struct Args {
+    #[command(subcommand)]
+    benchmark: Benchmark,
+}
+
+#[derive(clap::Subcommand)]
+enum Benchmark {
     Console(console::Args),
     Engine(engine::Args),
     Eval(eval::Args),
@@ -46,18 +66,29 @@ enum What {
     Warm(warm::Args),
 }
 
-pub(crate) fn run(args: &Args) -> Result<()> {
-    match &args.what {
-        What::Console(args) => console::run(args),
-        What::Engine(args) => engine::run(args),
-        What::Eval(args) => eval::run(args),
-        What::Fleet(args) => fleet::run(args),
-        What::Instructions(args) => instructions::run(args),
-        What::Providers(args) => providers::run(args),
-        What::PullRequests(args) => pull_requests::run(args),
-        What::Schema(args) => schema::run(args),
-        What::State(args) => state::run(args),
-        What::Tree(args) => tree::run(args),
-        What::Warm(args) => warm::run(args),
+fn main() -> ExitCode {
+    let Task::Bench(args) = Cli::parse().task;
+    match run(&args.benchmark) {
+        Ok(()) => ExitCode::SUCCESS,
+        Err(error) => {
+            eprintln!("error: {error:#}");
+            ExitCode::FAILURE
+        }
+    }
+}
+
+fn run(benchmark: &Benchmark) -> Result<()> {
+    match benchmark {
+        Benchmark::Console(args) => console::run(args),
+        Benchmark::Engine(args) => engine::run(args),
+        Benchmark::Eval(args) => eval::run(args),
+        Benchmark::Fleet(args) => fleet::run(args),
+        Benchmark::Instructions(args) => instructions::run(args),
+        Benchmark::Providers(args) => providers::run(args),
+        Benchmark::PullRequests(args) => pull_requests::run(args),
+        Benchmark::Schema(args) => schema::run(args),
+        Benchmark::State(args) => state::run(args),
+        Benchmark::Tree(args) => tree::run(args),
+        Benchmark::Warm(args) => warm::run(args),
     }
 }

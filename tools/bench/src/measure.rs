@@ -1,4 +1,4 @@
-//! What one command costs: wall time, CPU time, peak memory, as the kernel counted them.
+//! Measures a command's wall time, CPU time and peak memory with the kernel's counters.
 
 use std::collections::BTreeMap;
 use std::fs::{self, File};
@@ -12,17 +12,25 @@ use anyhow::{Context, Result, bail};
 use ashlar_testkit::process;
 use wait4::{ResUse, Wait4 as _};
 
+/// The deadline of an unmeasured command, such as `terraform init`. Large configurations and providers can take minutes.
+pub(super) const SETUP_TIMEOUT: Duration = Duration::from_secs(3600);
+
 /// The cost of one command.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub(super) struct Cost {
     pub(super) wall: Duration,
-    /// Of the program in user mode and in the kernel, with the children that it waited for.
+    /// User and system time of the program and of the children that it waited for.
     pub(super) cpu: Duration,
     /// Largest resident set of the program or of one of its children, in bytes.
     pub(super) peak: u64,
 }
 
-/// Runs `command`, with both outputs in the file `log`. Any status but 0 is an error that quotes the end of the log.
+/// Runs a command that prepares a measurement.
+pub(super) fn set_up(command: &mut Command) -> Result<()> {
+    process::output_from(command, Stdio::null(), SETUP_TIMEOUT).map(drop)
+}
+
+/// Runs `command` with both outputs in the file `log`. If it fails, the error quotes the end of the log.
 pub(super) fn run(command: &mut Command, log: &Path) -> Result<Cost> {
     let file = File::create(log).with_context(|| format!("cannot write {}", log.display()))?;
     command
@@ -37,7 +45,7 @@ pub(super) fn run(command: &mut Command, log: &Path) -> Result<Cost> {
     let wall = start.elapsed();
     if !status.success() {
         bail!(
-            "{} ended with {status}; the end of what it printed:\n{}",
+            "{} failed ({status}); its output ends:\n{}",
             process::show(command),
             process::tail(log, 4000)?
         );
@@ -49,9 +57,9 @@ pub(super) fn run(command: &mut Command, log: &Path) -> Result<Cost> {
     })
 }
 
-/// As [`run`], with the peak of the program alone, and that of all programs that it started, added up. What is short-lived
-/// is looked at every few milliseconds.
-pub(super) fn run_with_plugins(command: &mut Command, log: &Path) -> Result<(Cost, u64)> {
+/// Like [`run`], but the peak excludes providers. Also returns the sum of the providers' peaks, in bytes. Memory is sampled
+/// every 5 ms.
+pub(super) fn run_with_providers(command: &mut Command, log: &Path) -> Result<(Cost, u64)> {
     let file = File::create(log).with_context(|| format!("cannot write {}", log.display()))?;
     command
         .stdin(Stdio::null())
@@ -62,32 +70,32 @@ pub(super) fn run_with_plugins(command: &mut Command, log: &Path) -> Result<(Cos
         .spawn()
         .with_context(|| format!("cannot start {}", process::show(command)))?;
     let id = child.id();
-    let ended = AtomicBool::new(false);
+    let exited = AtomicBool::new(false);
     let (waited, mut peaks) = thread::scope(|scope| {
-        let watch = scope.spawn(|| {
+        let sampler = scope.spawn(|| {
             let mut peaks = BTreeMap::new();
-            while !ended.load(Ordering::Relaxed) {
-                look(id, &mut peaks);
+            while !exited.load(Ordering::Relaxed) {
+                sample_peaks(id, &mut peaks);
                 thread::sleep(Duration::from_millis(5));
             }
             peaks
         });
         let waited = child.wait4().map(|used| (used, start.elapsed()));
-        ended.store(true, Ordering::Relaxed);
-        (waited, watch.join().unwrap_or_default())
+        exited.store(true, Ordering::Relaxed);
+        (waited, sampler.join().unwrap_or_default())
     });
     let (ResUse { status, rusage }, wall) = waited?;
     if !status.success() {
         bail!(
-            "{} ended with {status}; the end of what it printed:\n{}",
+            "{} failed ({status}); its output ends:\n{}",
             process::show(command),
             process::tail(log, 4000)?
         );
     }
-    let seen = peaks.remove(&id);
-    let peak = match seen {
-        Some(seen) if !peaks.is_empty() => seen,
-        // With nobody else in it, the kernel's figure is the program's own, and exact.
+    let sampled = peaks.remove(&id);
+    let peak = match sampled {
+        Some(sampled) if !peaks.is_empty() => sampled,
+        // Without children, the kernel's figure is the program's exact peak.
         _ => rusage.maxrss,
     };
     let cost = Cost {
@@ -98,14 +106,14 @@ pub(super) fn run_with_plugins(command: &mut Command, log: &Path) -> Result<(Cos
     Ok((cost, peaks.values().sum()))
 }
 
-/// Notes the largest resident sets, in bytes, of a process and of all below it. After a process has become another program
-/// its figure starts anew, so the last one counts.
-fn look(top: u32, peaks: &mut BTreeMap<u32, u64>) {
-    let mut family = vec![top];
+/// Records the peak memory of a process and of each descendant, in bytes. `exec` resets a process's peak, so each sample
+/// replaces the previous one.
+fn sample_peaks(root: u32, peaks: &mut BTreeMap<u32, u64>) {
+    let mut processes = vec![root];
     let mut next = 0;
-    while let Some(parent) = family.get(next).copied() {
+    while let Some(parent) = processes.get(next).copied() {
         next += 1;
-        family.extend(children(parent));
+        processes.extend(children(parent));
         if let Some(peak) = peak(parent) {
             peaks.insert(parent, peak);
         }
@@ -142,7 +150,7 @@ pub(super) fn middle<T: Ord>(figures: impl Iterator<Item = T>) -> Option<T> {
     sorted.into_iter().nth(middle)
 }
 
-/// The median of each figure by itself; the lower one of the two in the middle. `None` without costs.
+/// Applies [`middle`] to each figure separately. Returns `None` if `costs` is empty.
 pub(super) fn median(costs: &[Cost]) -> Option<Cost> {
     Some(Cost {
         wall: middle(costs.iter().map(|cost| cost.wall))?,
@@ -151,7 +159,7 @@ pub(super) fn median(costs: &[Cost]) -> Option<Cost> {
     })
 }
 
-/// A line that tells what the figures were measured on, and how busy that was before.
+/// Describes the machine's CPU and current load in one line.
 pub(super) fn machine() -> Result<String> {
     let read = |file: &str| fs::read_to_string(file).with_context(|| format!("cannot read {file}"));
     let cores = std::thread::available_parallelism()?;
@@ -159,7 +167,7 @@ pub(super) fn machine() -> Result<String> {
     let model = cpu
         .lines()
         .find_map(|line| line.strip_prefix("model name")?.split_once(": "))
-        .map_or("unnamed", |(_, name)| name);
+        .map_or("unknown model", |(_, name)| name);
     let load = read("/proc/loadavg")?;
     let Some((load, _)) = load.split_once(' ') else {
         bail!("/proc/loadavg is empty")
@@ -174,7 +182,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_median_is_taken_of_each_figure() {
+    fn each_figure_has_its_own_median() {
         let cost = |wall, cpu, peak| Cost {
             wall: Duration::from_millis(wall),
             cpu: Duration::from_millis(cpu),

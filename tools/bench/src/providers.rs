@@ -8,6 +8,7 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use anyhow::{Context, Result, ensure};
+use ashlar_testkit::cargo::{Profile, ashlar_or_build};
 use ashlar_testkit::tools::{self, Group, Tools};
 use clap::value_parser;
 
@@ -17,7 +18,6 @@ use super::shapes::Files;
 use super::table::{self, mark, megabytes, seconds, thousands};
 use super::watch::{self, Usage};
 use super::workdir::{self, Program, Step, Workdir};
-use ashlar_testkit::cargo::{Profile, ashlar_or_build};
 
 /// Ashlar's largest acceptable share of the CPU time with a warm cache, in percent.
 const SHARE_TARGET: f64 = 15.0;

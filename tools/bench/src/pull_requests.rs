@@ -12,16 +12,16 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use anyhow::{Context, Result};
+use ashlar_testkit::cargo::{Profile, ashlar_or_build};
 use ashlar_testkit::cluster::Cluster;
 use ashlar_testkit::git_hosts::Gitea;
+use ashlar_testkit::testbed::{Scratch, Testbed, moto::Moto};
 use ashlar_testkit::tools::{self, Group};
 
 use self::pushes::Sample;
 use self::workload::Workload;
 use super::measure;
 use super::table::{self, mark, seconds};
-use ashlar_testkit::cargo::{Profile, ashlar_or_build};
-use ashlar_testkit::testbed::{Scratch, Testbed, moto::Moto};
 
 /// The median with `random` must be below this.
 const TARGET: Duration = Duration::from_secs(3);

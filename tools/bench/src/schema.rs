@@ -1,21 +1,21 @@
-//! `cargo xtask bench schema`: what it costs to have the schema of a large provider, beside Terraform.
+//! `cargo xtask bench schema`: compares the cost of loading a large provider's schema with Terraform's.
 //!
-//! The command is `show -json` of a state that holds one object of the provider `aws`: it needs the schema and nothing else, so
-//! that Terraform starts the provider for it, and `ashlar` does so once for a binary. What the same command costs with one
-//! object of the provider `random`, whose schema is small, is taken off: all but the schema's size is the same there.
+//! The command is `show -json` for a state with one `aws` resource, which needs only the provider's schema. Terraform starts the
+//! provider every time, and Ashlar starts it once for each provider binary. The "added" columns subtract the cost of the same
+//! command with the `random` provider, whose schema is small.
 
 use std::fmt::Write as _;
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-use anyhow::{Context, Result};
+use anyhow::{Context, Result, ensure};
+use ashlar_testkit::cargo::{Profile, ashlar_or_build};
 use ashlar_testkit::tools::{self, Group, Tools};
 use ashlar_testkit::{layout, process};
 
 use super::measure::{self, Cost};
 use super::table;
-use ashlar_testkit::cargo::{Profile, ashlar_or_build};
 
 /// Measure loading the schema of a large provider.
 #[derive(clap::Args)]
@@ -47,11 +47,11 @@ fn state(object: &str) -> String {
     )
 }
 
-/// A folder with a configuration and a state.
-fn folder(at: &Path, config: &str, object: &str) -> Result<()> {
-    fs::create_dir_all(at).with_context(|| format!("cannot make {}", at.display()))?;
-    fs::write(at.join("main.tf"), config)?;
-    Ok(fs::write(at.join("terraform.tfstate"), state(object))?)
+/// Writes a configuration and a state with one object into `dir`.
+fn write_module(dir: &Path, config: &str, object: &str) -> Result<()> {
+    fs::create_dir_all(dir).with_context(|| format!("cannot create {}", dir.display()))?;
+    fs::write(dir.join("main.tf"), config)?;
+    Ok(fs::write(dir.join("terraform.tfstate"), state(object))?)
 }
 
 pub(super) fn run(args: &Args) -> Result<()> {
@@ -68,8 +68,8 @@ pub(super) fn run(args: &Args) -> Result<()> {
         "| program | wall | CPU | peak | provider peak | added wall | added peak |\n\
          |---|---:|---:|---:|---:|---:|---:|\n",
     );
-    for (name, (cost, plugins), base) in measured? {
-        let more = cost.wall.saturating_sub(base.wall);
+    for (name, (cost, providers), base) in measured? {
+        let added = cost.wall.saturating_sub(base.wall);
         // Writing to a String cannot fail.
         let _ = writeln!(
             section,
@@ -77,38 +77,38 @@ pub(super) fn run(args: &Args) -> Result<()> {
             cost.wall.as_secs_f64() * 1e3,
             cost.cpu.as_secs_f64() * 1e3,
             cost.peak as f64 / 1e6,
-            plugins as f64 / 1e6,
-            more.as_secs_f64() * 1e3,
+            providers as f64 / 1e6,
+            added.as_secs_f64() * 1e3,
             cost.peak.saturating_sub(base.peak) as f64 / 1e6,
         );
     }
     table::publish("schema", &section, args.write)
 }
 
-/// What one command costs, with the peak of its plugins.
+/// The cost of one command, and the peak memory of its providers.
 type Measured = (Cost, u64);
 
-/// A program's name, what it costs, and what it costs with a small schema.
+/// A program's name, and its costs with the large and the small schema.
 type Row = (&'static str, Measured, Cost);
 
 /// The medians of each program.
 fn measure_all(args: &Args, ashlar: &Path, tools: &Tools, scratch: &Path) -> Result<Vec<Row>> {
     let large = scratch.join("large");
     let small = scratch.join("small");
-    folder(&large, CONFIG, OBJECT)?;
-    folder(&small, SMALL_CONFIG, SMALL_OBJECT)?;
-    let kept = scratch.join("kept");
-    let ours = |dir: &Path, mirror: &str| -> Result<Command> {
+    write_module(&large, CONFIG, OBJECT)?;
+    write_module(&small, SMALL_CONFIG, SMALL_OBJECT)?;
+    let cache = scratch.join("cache");
+    let ashlar_show = |dir: &Path, mirror: &str| -> Result<Command> {
         let mut command = Command::new(ashlar);
         command
             .args(["show", "-json", "--dir"])
             .arg(dir)
             .arg("--mirror")
             .arg(tools.path(mirror)?)
-            .env("XDG_CACHE_HOME", &kept);
+            .env("XDG_CACHE_HOME", &cache);
         Ok(command)
     };
-    let theirs = |dir: &Path, config: &str, arguments: &[&str]| -> Result<Command> {
+    let terraform = |dir: &Path, config: &str, arguments: &[&str]| -> Result<Command> {
         let mut command = Command::new(tools.path("ASHLAR_TERRAFORM")?);
         command
             .args(arguments)
@@ -117,7 +117,7 @@ fn measure_all(args: &Args, ashlar: &Path, tools: &Tools, scratch: &Path) -> Res
             .env("CHECKPOINT_DISABLE", "1");
         Ok(command)
     };
-    let places = [
+    let cases = [
         (
             &large,
             "ASHLAR_CLOUD_MIRROR",
@@ -132,29 +132,32 @@ fn measure_all(args: &Args, ashlar: &Path, tools: &Tools, scratch: &Path) -> Res
         ),
     ];
     let log = scratch.join("log");
-    // By folder: the first time, from then on, the peer.
+    // For each case: Ashlar's first runs, Ashlar's later runs, and Terraform's runs.
     let mut all: [[Vec<Measured>; 3]; 2] = Default::default();
-    for (dir, _, config, _) in &places {
-        process::output(&mut theirs(dir, config, &["init", "-input=false", "-no-color"])?)?;
+    for (dir, _, config, _) in &cases {
+        measure::set_up(&mut terraform(dir, config, &["init", "-input=false", "-no-color"])?)?;
     }
     for _ in 0..args.runs {
-        process::remove_directory(&kept)?;
-        for ((dir, mirror, config, shown), [first, later, peer]) in places.iter().zip(&mut all) {
+        process::remove_directory(&cache)?;
+        for ((dir, mirror, config, resource_type), [first, later, peer]) in cases.iter().zip(&mut all) {
             for (costs, mut command) in [
-                (first, ours(dir, mirror)?),
-                (later, ours(dir, mirror)?),
-                (peer, theirs(dir, config, &["show", "-json"])?),
+                (first, ashlar_show(dir, mirror)?),
+                (later, ashlar_show(dir, mirror)?),
+                (peer, terraform(dir, config, &["show", "-json"])?),
             ] {
-                costs.push(measure::run_with_plugins(&mut command, &log)?);
-                let told = fs::read_to_string(&log)?;
-                anyhow::ensure!(told.contains(shown), "the object is not shown: {told}");
+                costs.push(measure::run_with_providers(&mut command, &log)?);
+                let output = fs::read_to_string(&log)?;
+                ensure!(
+                    output.contains(resource_type),
+                    "`show -json` printed no {resource_type} resource: {output}"
+                );
             }
         }
     }
     let median = |costs: &[Measured]| {
-        let (costs, mut plugins): (Vec<_>, Vec<_>) = costs.iter().copied().unzip();
-        plugins.sort_unstable();
-        let median = measure::median(&costs).zip(plugins.get(costs.len().saturating_sub(1) / 2).copied());
+        let (costs, mut providers): (Vec<_>, Vec<_>) = costs.iter().copied().unzip();
+        providers.sort_unstable();
+        let median = measure::median(&costs).zip(providers.get(costs.len().saturating_sub(1) / 2).copied());
         median.context("nothing was measured")
     };
     let [large, small] = all;

@@ -11,14 +11,14 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 
 use anyhow::{Context, Result, ensure};
+use ashlar_testkit::cargo::{Profile, ashlar_or_build};
 use ashlar_testkit::cluster::Cluster;
+use ashlar_testkit::testbed::{Scratch, Testbed};
 use ashlar_testkit::tools::{self, Group};
 use serde_json::{Value, json};
 use sha2::{Digest, Sha256};
 
 use super::{measure, table};
-use ashlar_testkit::cargo::{Profile, ashlar_or_build};
-use ashlar_testkit::testbed::{Scratch, Testbed};
 
 const NAME: &str = "large";
 

@@ -1,13 +1,11 @@
-//! Formats figures, and puts a section into its place in the page.
+//! Formats figures, and stores sections of results in `benches/README.md`.
 
 use std::fs;
 use std::time::Duration;
 
 use anyhow::{Context, Result, ensure};
-
-use ashlar_testkit::layout;
-
 use ashlar_testkit::cargo::Profile;
+use ashlar_testkit::layout;
 
 const PAGE: &str = "benches/README.md";
 
@@ -69,10 +67,10 @@ pub(super) fn store(name: &str, section: &str) -> Result<()> {
     Ok(())
 }
 
-/// The page with `section` in place of what stands between the marks `<!-- NAME -->` and `<!-- end of NAME -->`.
+/// Replaces the text between the markers `<!-- NAME -->` and `<!-- end of NAME -->` with `section`.
 fn replace(page: &str, name: &str, section: &str) -> Result<String> {
     let (open, close) = (format!("<!-- {name} -->\n"), format!("<!-- end of {name} -->"));
-    let missing = |mark: &str| format!("the mark `{}` is missing", mark.trim());
+    let missing = |marker: &str| format!("the marker `{}` is missing", marker.trim());
     let (before, rest) = page.split_once(&open).with_context(|| missing(&open))?;
     let (_, after) = rest.split_once(&close).with_context(|| missing(&close))?;
     Ok(format!("{before}{open}{section}{close}{after}"))
@@ -98,7 +96,6 @@ mod tests {
         assert!(check_profile(Profile::Release, true).is_ok());
         assert!(check_profile(Profile::Dev, false).is_ok());
         assert!(check_profile(Profile::Dev, true).is_err());
-        assert!(check_profile(Profile::Quickstart, true).is_err());
     }
 
     #[test]

@@ -4,17 +4,16 @@
 //! provider, and half use the built-in provider. Provider memory is reported separately, as the maximum of all runs.
 
 use std::fmt::Write as _;
-use std::fs;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::process::Command;
 
 use anyhow::{Context, Result};
-use ashlar_testkit::tools::{self, Group};
+use ashlar_testkit::cargo::{Profile, ashlar_or_build};
+use ashlar_testkit::tools::{self, Group, Tools};
 use ashlar_testkit::{layout, process};
 
 use super::measure::{self, Cost};
 use super::{table, tree_config};
-use ashlar_testkit::cargo::{Profile, ashlar_or_build};
 
 /// Measure validation of a large module tree.
 #[derive(clap::Args)]
@@ -30,7 +29,7 @@ pub(crate) struct Args {
     ashlar: Option<PathBuf>,
 }
 
-/// What a run cost without its plugins' memory, and that.
+/// The cost of each run, and the peak memory of its providers.
 type Costs = (Vec<Cost>, Vec<u64>);
 
 pub(super) fn run(args: &Args) -> Result<()> {
@@ -42,14 +41,14 @@ pub(super) fn run(args: &Args) -> Result<()> {
     let machine = measure::machine()?;
     let outcome = measure_both(args, &ashlar, &tools, &scratch);
     process::remove_directory(&scratch)?;
-    let (ours, peer) = outcome?;
+    let (ashlar_costs, peer_costs) = outcome?;
     let mut section = format!("{machine}\n\n");
     section.push_str(
         "| program | wall | CPU with providers | peak | provider peak |\n|---|---:|---:|---:|---:|\n",
     );
-    for (name, (costs, plugins)) in [("Ashlar", &ours), ("Terraform", &peer)] {
+    for (name, (costs, providers)) in [("Ashlar", &ashlar_costs), ("Terraform", &peer_costs)] {
         let cost = measure::median(costs).context("nothing was measured")?;
-        let plugins = plugins.iter().max().copied().unwrap_or_default();
+        let providers = providers.iter().max().copied().unwrap_or_default();
         // Writing to a String cannot fail.
         let _ = writeln!(
             section,
@@ -57,57 +56,48 @@ pub(super) fn run(args: &Args) -> Result<()> {
             cost.wall.as_secs_f64(),
             cost.cpu.as_secs_f64(),
             cost.peak as f64 / 1e6,
-            plugins as f64 / 1e6
+            providers as f64 / 1e6
         );
     }
     table::publish("tree", &section, args.write)
 }
 
-fn measure_both(
-    args: &Args,
-    ashlar: &std::path::Path,
-    tools: &tools::Tools,
-    scratch: &std::path::Path,
-) -> Result<(Costs, Costs)> {
+fn measure_both(args: &Args, ashlar: &Path, tools: &Tools, scratch: &Path) -> Result<(Costs, Costs)> {
     let mirror = tools.path("ASHLAR_PLUGIN_MIRROR")?;
-    let folder = |name: &str| -> Result<PathBuf> {
-        let folder = scratch.join(name);
-        fs::create_dir_all(&folder).with_context(|| format!("cannot make {}", folder.display()))?;
-        tree_config::write(&folder)?;
-        Ok(folder)
-    };
-    let (ours, peers) = (folder("ashlar")?, folder("terraform")?);
+    let (ashlar_dir, terraform_dir) = (scratch.join("ashlar"), scratch.join("terraform"));
+    tree_config::write(&ashlar_dir)?;
+    tree_config::write(&terraform_dir)?;
     let terraform = || -> Result<Command> {
         let mut command = Command::new(tools.path("ASHLAR_TERRAFORM")?);
         command
-            .current_dir(&peers)
+            .current_dir(&terraform_dir)
             .env("TF_CLI_CONFIG_FILE", tools.path("ASHLAR_TERRAFORM_CONFIG")?)
             .env("CHECKPOINT_DISABLE", "1");
         Ok(command)
     };
-    process::output(terraform()?.args(["init", "-input=false", "-no-color"]))?;
+    measure::set_up(terraform()?.args(["init", "-input=false", "-no-color"]))?;
     let log = scratch.join("log");
-    let (mut our_costs, mut peer_costs) = (Costs::default(), Costs::default());
+    let (mut ashlar_costs, mut peer_costs) = (Costs::default(), Costs::default());
     for _ in 0..args.runs {
         let mut command = Command::new(ashlar);
         command
             .args(["validate", "--no-color", "--dir"])
-            .arg(&ours)
+            .arg(&ashlar_dir)
             .arg("--mirror")
             .arg(mirror);
         for (name, command, costs) in [
-            ("ashlar", &mut command, &mut our_costs),
+            ("ashlar", &mut command, &mut ashlar_costs),
             (
                 "terraform",
                 terraform()?.args(["validate", "-no-color"]),
                 &mut peer_costs,
             ),
         ] {
-            let (cost, plugins) = measure::run_with_plugins(command, &log)?;
+            let (cost, providers) = measure::run_with_providers(command, &log)?;
             eprintln!("{name:<10} {:>8.2} s", cost.wall.as_secs_f64());
             costs.0.push(cost);
-            costs.1.push(plugins);
+            costs.1.push(providers);
         }
     }
-    Ok((our_costs, peer_costs))
+    Ok((ashlar_costs, peer_costs))
 }

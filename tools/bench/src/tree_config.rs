@@ -1,4 +1,4 @@
-//! A configuration of many modules: a root that calls groups, which call leaves, each in a folder of its own.
+//! The configuration of the tree benchmark. The root module calls group modules, which call leaf modules.
 
 use std::fmt::Write as _;
 use std::fs;
@@ -6,17 +6,18 @@ use std::path::Path;
 
 use anyhow::{Context, Result};
 
-/// Modules, the root one counted.
+/// The number of modules, including the root.
 pub(super) const MODULES: usize = 2_000;
-/// Blocks at the top of files, in all modules together.
+/// The total number of top-level blocks.
 pub(super) const BLOCKS: usize = 10_000;
 
 const GROUPS: usize = 40;
 const LEAVES: usize = MODULES - 1 - GROUPS;
 
-const NEEDS: &str = "terraform {\n  required_providers {\n    kiln = {\n      source = \"forge.test/studio/kiln\"\n    }\n  }\n}\n\n";
+const REQUIRED_PROVIDERS: &str = "terraform {\n  required_providers {\n    kiln = {\n      \
+                                  source = \"forge.test/studio/kiln\"\n    }\n  }\n}\n\n";
 
-/// Four blocks of a leaf that needs no plugin, and of one that needs one. Either is given what the leaf before came to.
+/// A leaf with the built-in provider, and a leaf with the `kiln` provider. Each receives the previous leaf's output.
 const LEAF: [&str; 2] = [
     "variable \"given\" {\n  type = object({ name = string, after = string })\n}\n\n\
      locals {\n  parts = [for part in split(\"-\", var.given.name) : upper(part)]\n}\n\n\
@@ -27,18 +28,19 @@ const LEAF: [&str; 2] = [
      output \"id\" {\n  value = kiln_pot.a.id\n}\n",
 ];
 
-/// Modules by folder, the root's with the empty name.
+/// The directory and text of each module. The root's directory is the empty string.
 pub(super) fn modules() -> Vec<(String, String)> {
     let mut all = Vec::with_capacity(MODULES);
-    let mut root =
-        format!("{NEEDS}provider \"kiln\" {{}}\n\nvariable \"name\" {{\n  default = \"tree\"\n}}\n\n");
+    let mut root = format!(
+        "{REQUIRED_PROVIDERS}provider \"kiln\" {{}}\n\nvariable \"name\" {{\n  default = \"tree\"\n}}\n\n"
+    );
     // Writing to a String cannot fail.
     for group in 0..GROUPS {
         let leaves = LEAVES / GROUPS + usize::from(group < LEAVES % GROUPS);
         let mut text = "variable \"name\" {\n  type = string\n}\n\n".to_owned();
         for leaf in 0..leaves {
             let after = match leaf.checked_sub(1) {
-                Some(before) => format!("module.l{before}.id"),
+                Some(previous) => format!("module.l{previous}.id"),
                 None => "var.name".to_owned(),
             };
             let _ = write!(
@@ -46,8 +48,11 @@ pub(super) fn modules() -> Vec<(String, String)> {
                 "module \"l{leaf}\" {{\n  source = \"./l{leaf}\"\n  given  = {{ name = \"${{var.name}}-{leaf}\", after = {after} }}\n}}\n\n"
             );
             let kind = leaf % 2;
-            let needs = if kind == 1 { NEEDS } else { "" };
-            all.push((format!("g{group}/l{leaf}"), format!("{needs}{}", LEAF[kind])));
+            let requirements = if kind == 1 { REQUIRED_PROVIDERS } else { "" };
+            all.push((
+                format!("g{group}/l{leaf}"),
+                format!("{requirements}{}", LEAF[kind]),
+            ));
         }
         let ids: Vec<String> = (0..leaves).map(|leaf| format!("module.l{leaf}.id")).collect();
         let _ = writeln!(text, "output \"ids\" {{\n  value = [{}]\n}}", ids.join(", "));
@@ -69,19 +74,19 @@ pub(super) fn modules() -> Vec<(String, String)> {
     all
 }
 
-/// How many blocks stand at the top of a file that is written as those here.
+/// Counts the top-level blocks of a file in which all nested lines are indented.
 fn blocks(text: &str) -> usize {
     text.lines()
         .filter(|line| line.starts_with(|c: char| c.is_ascii_alphabetic()))
         .count()
 }
 
-/// Writes them all.
-pub(super) fn write(folder: &Path) -> Result<()> {
+/// Writes all modules below `root`.
+pub(super) fn write(root: &Path) -> Result<()> {
     for (name, text) in modules() {
-        let folder = folder.join(name);
-        fs::create_dir_all(&folder).with_context(|| format!("cannot make {}", folder.display()))?;
-        fs::write(folder.join("main.tf"), text)?;
+        let directory = root.join(name);
+        fs::create_dir_all(&directory).with_context(|| format!("cannot create {}", directory.display()))?;
+        fs::write(directory.join("main.tf"), text)?;
     }
     Ok(())
 }
@@ -91,7 +96,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn there_are_as_many_as_are_told() {
+    fn the_tree_has_the_stated_numbers_of_modules_and_blocks() {
         let all = modules();
         assert_eq!(all.len(), MODULES);
         assert_eq!(all.iter().map(|(_, text)| blocks(text)).sum::<usize>(), BLOCKS);

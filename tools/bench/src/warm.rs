@@ -1,18 +1,20 @@
-//! `cargo xtask bench warm`: a plan that finds no change, with providers that an earlier run left, beside Terraform; and whether
-//! anything is left behind after hundreds of them.
+//! `cargo xtask bench warm`: compares a no-change plan that reuses provider processes with Terraform's.
+//!
+//! Hundreds of consecutive plans then reveal leaks of memory, file descriptors, processes and files.
 
 use std::fmt::Write as _;
 use std::fs;
 use std::path::{Path, PathBuf};
-use std::process::Command;
+use std::process::{Command, Stdio};
 use std::time::Duration;
 
 use anyhow::{Context, Result, bail};
-use ashlar_testkit::process;
+use ashlar_testkit::cargo::{BUILD_TIMEOUT, Profile, WORKSPACE, ashlar_or_build, cargo};
 use ashlar_testkit::tools::{self, Group, Tools};
+use ashlar_testkit::{layout, process};
+use serde_json::Value;
 
 use super::{measure, table};
-use ashlar_testkit::cargo::{Profile, ashlar_or_build, build};
 
 /// Measure repeated plans that reuse provider processes.
 #[derive(clap::Args)]
@@ -66,13 +68,13 @@ pub(super) fn run(args: &Args) -> Result<()> {
                 file.display()
             )
         })?,
-        None => build("--example warm", profile)?,
+        None => build_example(args.dev)?,
     };
     let tools = tools::build(&[Group::Terraform, Group::Providers])?;
-    // Short: sockets lie below.
+    // The directory contains sockets, whose paths are limited in length.
     let scratch = std::env::temp_dir().join(format!("w{}", std::process::id()));
     let machine = measure::machine()?;
-    let report = measured(args, &ashlar, &example, &tools, &scratch);
+    let report = measure_all(args, &ashlar, &example, &tools, &scratch);
     process::remove_directory(&scratch)?;
     let Report { times, usage, growth } = report?;
     print!("{machine}\n\n{times}\n{usage}");
@@ -80,6 +82,25 @@ pub(super) fn run(args: &Args) -> Result<()> {
         table::store("warm", &format!("{machine}\n\n{times}{growth}"))?;
     }
     Ok(())
+}
+
+/// Builds `operator/runner/examples/warm.rs` and returns its path. The options match those of the `ashlar` binary, so that
+/// the two builds share their dependencies.
+fn build_example(dev: bool) -> Result<PathBuf> {
+    let line = if dev {
+        format!("build {WORKSPACE} --test launcher --example warm")
+    } else {
+        "build --workspace --profile optimized --example warm".to_owned()
+    };
+    let label = "build the warm example";
+    process::logged(label, &mut cargo(&line), &layout::log(label)?, BUILD_TIMEOUT)?;
+    // Nothing is compiled now, and the messages contain the path.
+    process::output(cargo(&line).args(["--message-format", "json"]))?
+        .lines()
+        .filter_map(|line| serde_json::from_str::<Value>(line).ok())
+        .filter(|message| message["target"]["name"] == "warm")
+        .find_map(|message| Some(PathBuf::from(message.get("executable")?.as_str()?)))
+        .context("cargo did not report the path of the warm example")
 }
 
 /// The parts of the results, in Markdown.
@@ -91,66 +112,65 @@ struct Report {
     growth: String,
 }
 
-fn measured(args: &Args, ashlar: &Path, example: &Path, tools: &Tools, scratch: &Path) -> Result<Report> {
-    let folder = scratch.join("terraform");
-    fs::create_dir_all(&folder)?;
-    fs::write(folder.join("main.tf"), CONFIG)?;
+fn measure_all(args: &Args, ashlar: &Path, example: &Path, tools: &Tools, scratch: &Path) -> Result<Report> {
+    let directory = scratch.join("terraform");
+    fs::create_dir_all(&directory)?;
+    fs::write(directory.join("main.tf"), CONFIG)?;
     let terraform = |arguments: &[&str]| -> Result<Command> {
         let mut command = Command::new(tools.path("ASHLAR_TERRAFORM")?);
         command
             .args(arguments)
-            .current_dir(&folder)
+            .current_dir(&directory)
             .env("TF_CLI_CONFIG_FILE", tools.path("ASHLAR_TERRAFORM_CONFIG")?)
             .env("CHECKPOINT_DISABLE", "1");
         Ok(command)
     };
-    process::output(&mut terraform(&["init", "-input=false", "-no-color"])?)?;
-    process::output(&mut terraform(&[
+    measure::set_up(&mut terraform(&["init", "-input=false", "-no-color"])?)?;
+    measure::set_up(&mut terraform(&[
         "apply",
         "-auto-approve",
         "-input=false",
         "-no-color",
     ])?)?;
     let log = scratch.join("log");
-    let mut peers = Vec::new();
+    let mut peer_costs = Vec::new();
     for _ in 0..args.runs {
         let plan = ["plan", "-detailed-exitcode", "-input=false", "-no-color"];
-        peers.push(measure::run(&mut terraform(&plan)?, &log)?);
+        peer_costs.push(measure::run(&mut terraform(&plan)?, &log)?);
     }
-    let peer = measure::median(&peers).context("nothing was measured")?;
-    let mut ours = Command::new(example);
-    ours.args([
-        ashlar,
-        tools.path("ASHLAR_PLUGIN_MIRROR")?,
-        folder.as_path(),
-        scratch,
-    ])
-    .args([args.plans.to_string(), args.tenants.to_string()]);
-    let told = process::output(&mut ours)?;
-    report(&told, peer.wall)
+    let peer = measure::median(&peer_costs).context("nothing was measured")?;
+    let mut command = Command::new(example);
+    let mirror = tools.path("ASHLAR_PLUGIN_MIRROR")?;
+    command
+        .args([ashlar, mirror, directory.as_path(), scratch])
+        .args([args.plans.to_string(), args.tenants.to_string()]);
+    // The deadline grows with --plans.
+    let timeout = measure::SETUP_TIMEOUT + Duration::from_secs(args.plans.into());
+    let output = process::output_from(&mut command, Stdio::null(), timeout)?;
+    report(&output, peer.wall)
 }
 
 /// Formats the example's output.
-fn report(told: &str, peer: Duration) -> Result<Report> {
+fn report(output: &str, peer: Duration) -> Result<Report> {
     let (mut first, mut warm, mut started, mut rows) = (None, Vec::new(), None, String::new());
     let (mut samples, mut remaining) = (Vec::new(), None);
-    for line in told.lines() {
+    for line in output.lines() {
         match line.split(' ').collect::<Vec<_>>()[..] {
-            ["first", took] => first = took.parse::<f64>().ok(),
-            ["warm", took] => warm.extend(took.parse::<f64>()),
+            ["first", time] => first = time.parse::<f64>().ok(),
+            ["warm", time] => warm.extend(time.parse::<f64>()),
             ["started", count] => started = count.parse::<u64>().ok(),
             [
                 kind @ ("row" | "end"),
                 at,
-                took,
+                time,
                 resident,
                 descriptors,
                 children,
                 files,
             ] => {
-                let (name, took) = match kind {
+                let (name, time) = match kind {
                     "end" => ("after shutdown", "-"),
-                    _ => (at, took),
+                    _ => (at, time),
                 };
                 let resident = resident.parse::<f64>()? / 1e6;
                 if kind == "row" {
@@ -161,16 +181,16 @@ fn report(told: &str, peer: Duration) -> Result<Report> {
                 // Writing to a String cannot fail.
                 let _ = writeln!(
                     rows,
-                    "| {name} | {took} | {resident:.1} MB | {descriptors} | {children} | {files} |"
+                    "| {name} | {time} | {resident:.1} MB | {descriptors} | {children} | {files} |"
                 );
             }
-            _ => bail!("this is none of the figures: {line}"),
+            _ => bail!("the warm example printed an unexpected line: {line}"),
         }
     }
     warm.sort_by(f64::total_cmp);
     let median = warm.get(warm.len() / 2).copied();
     let (Some(first), Some(median), Some(started)) = (first, median, started) else {
-        bail!("figures are missing in:\n{told}");
+        bail!("the output of the warm example is incomplete:\n{output}");
     };
     let peer = peer.as_secs_f64() * 1e3;
     let times = format!(
@@ -202,8 +222,8 @@ mod tests {
 
     #[test]
     fn figures_become_tables() {
-        let told = "first 100.0\nwarm 3.0\nwarm 1.0\nwarm 2.0\nstarted 0\nrow 50 2.5 1000000 20 4 9\nrow 100 2.5 1200000 21 5 9\nend 0 0 900000 12 0 0\n";
-        let Report { times, usage, growth } = report(told, Duration::from_millis(400)).unwrap();
+        let output = "first 100.0\nwarm 3.0\nwarm 1.0\nwarm 2.0\nstarted 0\nrow 50 2.5 1000000 20 4 9\nrow 100 2.5 1200000 21 5 9\nend 0 0 900000 12 0 0\n";
+        let Report { times, usage, growth } = report(output, Duration::from_millis(400)).unwrap();
         let text = format!("{times}{usage}");
         assert!(
             text.contains("| Ashlar, later runs | 2.0 ms | 0 | 200.0 |"),

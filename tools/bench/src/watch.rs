@@ -51,7 +51,7 @@ pub(super) fn run(command: &mut Command, log: &Path, options: Options) -> Result
         // Providers that the command does not wait for become our children.
         rustix::process::set_child_subreaper(Some(rustix::process::getpid()))?;
     }
-    // A child's maximum resident memory starts at its parent's. This resets ours to the current value.
+    // A child's maximum resident memory starts at its parent's. This resets the parent's to its current value.
     fs::write("/proc/self/clear_refs", "5").context("cannot reset the peak memory")?;
 
     let start = Instant::now();
@@ -80,7 +80,7 @@ pub(super) fn run(command: &mut Command, log: &Path, options: Options) -> Result
     let timed_out = killed && !status.success();
     ensure!(
         status.success() || timed_out,
-        "{} ended with {status}; the end of its output:\n{}",
+        "{} failed ({status}); its output ends:\n{}",
         process::show(command),
         process::tail(log, 4000)?
     );

@@ -13,6 +13,7 @@ use serde::{Deserialize, Serialize};
 use tempfile::TempDir;
 
 use super::backend::Backend;
+use super::measure;
 use super::shapes::Files;
 use super::watch::{self, Usage};
 
@@ -172,7 +173,7 @@ impl Workdir {
         let backend = Backend::start(self.state())?;
         fs::write(self.path("module/backend.tf"), backend.configuration())?;
         process::remove_directory(&self.path("module/.terraform"))?;
-        process::output(self.command().args(["init", "-input=false", "-no-color"]))?;
+        measure::set_up(self.command().args(["init", "-input=false", "-no-color"]))?;
         Ok(backend)
     }
 
@@ -200,7 +201,7 @@ impl Workdir {
         }
         if found != expected {
             bail!(
-                "{} {}: expected {expected} lines with `{text}`, found {found}; the end of the output:\n{}",
+                "{} {}: expected {expected} lines with `{text}`, found {found}; the output ends:\n{}",
                 self.program.name(),
                 step.name(),
                 process::tail(log, 2000)?

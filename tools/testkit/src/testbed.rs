@@ -1,12 +1,12 @@
 //! A temporary control plane with the chart installed cluster-wide and operator replicas running as processes.
 
-mod scratch;
 mod git;
 pub mod kiln;
 mod launcher;
 pub mod moto;
 pub mod pool;
 mod replica;
+mod scratch;
 mod watch;
 
 use std::fs;
@@ -17,20 +17,22 @@ use std::thread::sleep;
 use std::time::{Duration, Instant};
 
 use anyhow::{Context, Result, ensure};
+use serde_json::json;
+
 use crate::cluster::Cluster;
 use crate::job_runner::JobRunner;
 use crate::process::{self, ExitHook, Progress};
 use crate::release::{self, Release};
 use crate::tools::Tools;
-use serde_json::json;
 
 pub use crate::cluster::Api;
-pub use scratch::Scratch;
 pub use git::{GitServer, Repository};
 pub use launcher::Launcher;
 pub use replica::Replica;
-pub use watch::{Watch, Workspace};
+pub use scratch::Scratch;
+pub use watch::{Failure, Lock, Plan, PlanRef, Run, Status, UncertainChange, Watch, Workspace};
 
+/// The namespace in which the chart is installed.
 pub const OPERATOR_NAMESPACE: &str = "ashlar-system";
 /// The time to which [`Testbed::expire_leases`] backdates a Lease.
 pub const LONG_AGO: &str = "2000-01-01T00:00:00.000000Z";
@@ -39,10 +41,15 @@ const STALL_TIMEOUT: Duration = Duration::from_secs(180);
 /// Time for every replica to see a new member Lease.
 const MEMBERSHIP_DELAY: Duration = Duration::from_secs(4);
 
+/// An installation of the operator. Dropping it stops its processes and deletes its files.
 pub struct Testbed {
+    /// The running replicas, in the order in which they started.
     pub replicas: Vec<Replica>,
+    /// A client with the administrator's permissions.
     pub api: Api,
+    /// The latest status of every Workspace.
     pub watch: Watch,
+    /// The control plane.
     pub cluster: Cluster,
     release: Release,
     ashlar: PathBuf,
@@ -83,6 +90,7 @@ impl Testbed {
         })
     }
 
+    /// Creates an empty namespace.
     pub fn create_namespace(&self, name: &str) -> Result<()> {
         self.api
             .post("/api/v1/namespaces", &json!({"metadata": {"name": name}}))
@@ -103,7 +111,7 @@ impl Testbed {
         Ok(())
     }
 
-    /// Starts a proxy whose requests are those of `username`.
+    /// Returns a client that impersonates `username`.
     pub fn connect_as(&self, username: &str) -> Result<Api> {
         let directory = self.scratch.path.join(username);
         fs::create_dir(&directory)?;
@@ -155,7 +163,7 @@ impl Testbed {
         self.watch.check_running()
     }
 
-    /// Waits until `done` reaches `total`. `label` names what it counts.
+    /// Waits until `done` reaches `total`. `label` names the counted items. Fails after three minutes without progress.
     pub fn wait(
         &mut self,
         label: &str,
@@ -230,7 +238,7 @@ impl Testbed {
         for file in logs.chain(files.iter().filter(|file| file.exists()).cloned()) {
             fs::copy(&file, directory.join(file.file_name().unwrap_or_default()))?;
         }
-        // The API server may be what failed.
+        // The API server may be down.
         if let Ok(workspaces) = self.api.get(Api::WORKSPACES) {
             fs::write(directory.join("workspaces.json"), format!("{workspaces:#}"))?;
         }

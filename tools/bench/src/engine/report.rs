@@ -125,17 +125,17 @@ impl Report<'_> {
     /// The ratios of wall time and of peak to the better peer.
     fn ratios(&self, shape: Shape, size: usize, step: Step) -> Option<[String; 2]> {
         let (fastest, smallest) = self.best_peers(shape, size, step)?;
-        let ours = self.ashlar(shape, size, step)?;
+        let ashlar = self.ashlar(shape, size, step)?;
         let has_target = shape == Shape::Layers && size == MAIN_SIZE && !step.writes_state();
-        let wall = fastest.cost.wall.div_duration_f64(ours.wall);
-        let peak = smallest.cost.peak as f64 / ours.peak as f64;
+        let wall = fastest.cost.wall.div_duration_f64(ashlar.wall);
+        let peak = smallest.cost.peak as f64 / ashlar.peak as f64;
         Some([
             fastest.ratio(wall, has_target.then_some(WALL_TARGET)),
             smallest.ratio(peak, has_target.then_some(PEAK_TARGET)),
         ])
     }
 
-    /// The cells with the peers' figures and the ratios, or `None` if the peers were not asked to run.
+    /// The cells with the peers' figures and the ratios, or `None` if no peer was selected.
     fn comparison(&self, shape: Shape, size: usize, step: Step) -> Option<String> {
         let skipped = |peer| self.results.get(Key::new(shape, size, step, peer)) == Some(&Outcome::Skipped);
         let skipped: Vec<_> = Program::PEERS.into_iter().filter(|&peer| skipped(peer)).collect();
@@ -167,11 +167,11 @@ impl Report<'_> {
             .clone()
             .any(|(shape, step)| self.comparison(shape, size, step).is_some());
         let rows = cases.filter_map(|(shape, step)| {
-            let (ours, peers) = (self.ashlar(shape, size, step), self.comparison(shape, size, step));
-            if ours.is_none() && peers.is_none() {
+            let (ashlar, peers) = (self.ashlar(shape, size, step), self.comparison(shape, size, step));
+            if ashlar.is_none() && peers.is_none() {
                 return None;
             }
-            let mut cells = ours.map_or("- | - | -".into(), |cost| {
+            let mut cells = ashlar.map_or("- | - | -".into(), |cost| {
                 format!(
                     "{} | {} | {}",
                     seconds(cost.wall),

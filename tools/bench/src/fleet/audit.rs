@@ -6,9 +6,8 @@ use std::io::{BufRead as _, BufReader};
 use std::path::Path;
 
 use anyhow::{Context, Result};
-use serde::Deserialize;
-
 use ashlar_testkit::testbed::OPERATOR_NAMESPACE;
+use serde::Deserialize;
 
 /// Request counts by a label such as `patch workspaces/status`.
 pub(super) type Counts = BTreeMap<String, usize>;

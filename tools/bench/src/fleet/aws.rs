@@ -21,6 +21,7 @@ use std::path::PathBuf;
 use std::time::Duration;
 
 use anyhow::{Result, ensure};
+use ashlar_testkit::cargo::ashlar_or_build;
 use ashlar_testkit::tools::{self, Group, Tools};
 use clap::builder::RangedU64ValueParser;
 
@@ -30,7 +31,6 @@ use self::terraform::Terraform;
 use self::workload::Workload;
 use super::Args;
 use crate::{measure, table};
-use ashlar_testkit::cargo::ashlar_or_build;
 
 /// The shortest `spec.interval` that the operator accepts.
 const MIN_INTERVAL: Duration = Duration::from_secs(30);
@@ -166,7 +166,7 @@ impl Settings {
     }
 }
 
-/// What the measurements of one run share.
+/// The setup that all measurements of one run share.
 struct Bench {
     settings: Settings,
     ashlar: PathBuf,

@@ -15,12 +15,12 @@ use std::thread::{self, sleep};
 use std::time::{Duration, Instant};
 
 use anyhow::{Context, Result, anyhow, ensure};
+use ashlar_testkit::testbed::{Testbed, Workspace};
 use serde_json::{Value, json};
 
 use super::Args;
 use super::audit::{AuditLog, Requests};
 use super::report::{self, Case};
-use ashlar_testkit::testbed::{Testbed, Workspace};
 
 const NAMESPACES: usize = 20;
 const RESOURCES: usize = 5;

@@ -5,9 +5,9 @@ use std::time::{Duration, Instant};
 
 use anyhow::{Result, ensure};
 use ashlar_testkit::git_hosts::{DEFAULT_BRANCH, GitHost, Gitea, NewPullRequest};
+use ashlar_testkit::testbed::Testbed;
 
 use super::workload::{AFFECTED, CHANGED_MODULE, WORKSPACES, Workload};
-use ashlar_testkit::testbed::Testbed;
 
 const BRANCH: &str = "change";
 /// The resolution of the measurement. More frequent requests would take CPU time from the operator.
@@ -56,7 +56,7 @@ pub(super) fn measure(
     Ok(samples)
 }
 
-/// A comment about unfinished or failed previews has another headline.
+/// A comment about unfinished or failed previews has a different headline.
 fn wait_for_result(testbed: &mut Testbed, gitea: &Gitea, number: u64, commit: &str) -> Result<()> {
     let headline = format!("### Ashlar: {AFFECTED} Workspaces with changes");
     let scope = format!("Preview of commit `{commit:.12}` for {AFFECTED} of {WORKSPACES} Workspaces");

@@ -4,9 +4,8 @@ use std::net::SocketAddr;
 
 use anyhow::Result;
 use ashlar_testkit::git_hosts::{BOT, DEFAULT_BRANCH, GitHost, Gitea};
-use serde_json::{Value, json};
-
 use ashlar_testkit::testbed::{Testbed, Workspace};
+use serde_json::{Value, json};
 
 pub(super) const WORKSPACES: usize = 10;
 pub(super) const AFFECTED: usize = 3;

@@ -9,21 +9,23 @@ use std::thread;
 use std::time::{Duration, Instant};
 
 use anyhow::{Context, Result, ensure};
-use crate::process;
-use crate::tools::Tools;
 use serde_json::Value;
 
 use super::Testbed;
+use crate::process;
+use crate::tools::Tools;
 
 const START_TIMEOUT: Duration = Duration::from_secs(60);
 
 /// Serves `/git/NAME.git` over HTTP until the testbed is dropped.
 pub struct GitServer {
+    /// The server's HTTP address on loopback.
     pub address: SocketAddr,
     directory: PathBuf,
 }
 
 impl GitServer {
+    /// Starts the server and waits until it listens.
     pub fn start(testbed: &Testbed, tools: &Tools) -> Result<Self> {
         let directory = testbed.scratch.path.join("hosts");
         let mut command = Command::new(tools.path("ASHLAR_HOSTS")?);
@@ -43,6 +45,7 @@ impl GitServer {
         Ok(Self { address, directory })
     }
 
+    /// Creates an empty repository with the default branch `main`.
     pub fn create_repository(&self, name: &str) -> Result<Repository> {
         let path = self.directory.join(format!("git/{name}.git"));
         process::output(
@@ -54,6 +57,7 @@ impl GitServer {
     }
 }
 
+/// A bare repository on a [`GitServer`].
 pub struct Repository {
     path: PathBuf,
     commits: usize,

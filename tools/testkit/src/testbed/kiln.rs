@@ -1,18 +1,20 @@
-//! The `kiln` test provider's view of what happened: its log and its objects.
+//! Reads and edits the files of the `kiln` test provider: its log, its objects and its injected faults.
 
 use std::fs;
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context, Result};
-use crate::tools::Tools;
 use serde::Deserialize;
 use serde_json::{Value, json};
+
+use crate::tools::Tools;
 
 const LOG: &str = "ops.jsonl";
 const FAULTS: &str = "faults.json";
 const OBJECTS: &str = "objects/kiln_pot";
 const COUNTERS: &str = "counters/kiln_pot";
 
+/// The `terraform` block that declares the provider.
 pub const REQUIRED_PROVIDERS: &str =
     "terraform {\n  required_providers {\n    kiln = { source = \"forge.test/studio/kiln\" }\n  }\n}\n";
 
@@ -20,15 +22,20 @@ pub const REQUIRED_PROVIDERS: &str =
 #[derive(Default, Deserialize)]
 #[serde(default)]
 pub struct Entry {
+    /// The stage of the operation, such as `start`, `blocked` or `finish`.
     pub event: String,
+    /// The operation, such as `create` or `read`.
     pub op: String,
     /// The name of the object.
     pub key: String,
+    /// `ok` if the operation finished successfully.
     pub result: String,
+    /// Data that depends on the operation, such as the object's ID and attributes.
     pub detail: Value,
 }
 
 impl Entry {
+    /// Whether the operation is a create, update or delete.
     pub fn is_change(&self) -> bool {
         ["create", "update", "delete"].contains(&self.op.as_str())
     }
@@ -37,17 +44,26 @@ impl Entry {
 /// A `kiln_pot`, as the provider or a state describes it.
 #[derive(Clone, Debug, Default, Deserialize, PartialEq)]
 pub struct Pot {
+    /// The ID that the provider assigned.
     pub id: String,
+    /// The configured name, which identifies the pot in the log.
     pub name: String,
+    /// An argument that can be updated in place.
     pub glaze: Option<String>,
+    /// An argument whose change replaces the pot.
     pub clay: Option<String>,
+    /// A counter that each update increments.
     pub revision: u64,
 }
 
 /// The directory that the provider uses as its remote system.
-pub struct World(pub(crate) PathBuf);
+pub struct World(
+    /// The path of the directory.
+    pub PathBuf,
+);
 
 impl World {
+    /// Creates a world in `directory`, without objects and with an empty log.
     pub fn create(directory: PathBuf) -> Result<Self> {
         for name in [OBJECTS, COUNTERS] {
             fs::create_dir_all(directory.join(name))?;
@@ -65,6 +81,7 @@ impl World {
         Ok(Self(directory))
     }
 
+    /// Replaces the rules that make the provider's operations fail or block.
     pub fn set_faults(&self, faults: &[Value]) -> Result<()> {
         replace(&self.0.join(FAULTS), &json!(faults))
     }
@@ -93,6 +110,7 @@ impl World {
         Ok(())
     }
 
+    /// The path of the provider's log, which has one JSON object per line.
     pub fn log_path(&self) -> PathBuf {
         self.0.join(LOG)
     }
@@ -116,6 +134,7 @@ impl World {
             .collect()
     }
 
+    /// All existing pots, in no particular order.
     pub fn pots(&self) -> Result<Vec<Pot>> {
         let mut pots = Vec::new();
         for entry in fs::read_dir(self.0.join(OBJECTS))? {
@@ -128,6 +147,7 @@ impl World {
         Ok(pots)
     }
 
+    /// Deletes a pot without the provider.
     pub fn delete(&self, id: &str) -> Result<()> {
         Ok(fs::remove_file(self.object_path(id))?)
     }
@@ -139,9 +159,9 @@ impl World {
 
 /// Writes a file atomically, because a provider may be reading it.
 fn replace(path: &Path, content: &Value) -> Result<()> {
-    let draft = path.with_extension("draft");
-    fs::write(&draft, content.to_string())?;
-    Ok(fs::rename(draft, path)?)
+    let temporary = path.with_extension("draft");
+    fs::write(&temporary, content.to_string())?;
+    Ok(fs::rename(temporary, path)?)
 }
 
 /// The chart values that make the provider available and let it write below `directory`.

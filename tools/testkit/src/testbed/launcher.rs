@@ -14,18 +14,21 @@ const RBAC: &str = "/apis/rbac.authorization.k8s.io/v1/namespaces";
 const METRICS: &str = "ASHLAR_METRICS_ADDRESS";
 const WEBHOOKS: &str = "ASHLAR_WEBHOOK_ADDRESS";
 
-/// Reads the Deployment and requests a token only once, because hundreds of replicas start.
+/// Starts replicas that each manage one namespace.
+///
+/// It reads the Deployment and requests a token only once, because hundreds of replicas start.
 pub struct Launcher<'a> {
     testbed: &'a Testbed,
     template: Command,
     kubeconfig: Value,
     /// The chart's Roles and RoleBindings in the operator's namespace, with their resource names.
     permissions: Vec<(&'static str, Value)>,
-    /// Forwards requests to the API server with their own `Authorization` header.
+    /// The socket of a proxy that forwards requests to the API server with their own `Authorization` header.
     pub upstream: PathBuf,
 }
 
 impl<'a> Launcher<'a> {
+    /// Prepares the replicas' command and credentials, and starts the [`Self::upstream`] proxy.
     pub fn new(testbed: &'a Testbed) -> Result<Self> {
         let directory = testbed.scratch.path.join("shared");
         fs::create_dir(&directory)?;
@@ -69,7 +72,7 @@ impl<'a> Launcher<'a> {
         Ok(())
     }
 
-    /// Starts a replica whose key and Leases are also in `namespace`, so that it sees no replica of another one.
+    /// Starts a replica whose key and Leases are also in `namespace`, so that it does not see the replicas of other namespaces.
     pub fn start(&self, id: String, namespace: &str, proxy: SocketAddr) -> Result<Replica> {
         let cluster = json!({"server": format!("http://{proxy}")});
         self.launch(id, namespace, namespace, cluster, &[])
@@ -120,7 +123,7 @@ impl<'a> Launcher<'a> {
         cluster
     }
 
-    /// `addresses` are those on which the replica listens, by the names of their environment variables.
+    /// `addresses` are the replica's listening addresses, each with the name of its environment variable.
     fn launch(
         &self,
         id: String,

@@ -6,6 +6,7 @@ use std::thread::sleep;
 use std::time::{Duration, Instant};
 
 use anyhow::{Context, Result, ensure};
+
 use crate::process::{self, Process};
 use crate::tools::Tools;
 
@@ -13,11 +14,13 @@ const START_TIMEOUT: Duration = Duration::from_secs(120);
 
 /// A server that runs until it is dropped.
 pub struct Moto {
+    /// The endpoint for all AWS services.
     pub url: String,
     child: Child,
 }
 
 impl Moto {
+    /// Starts the server on a free port and waits until it listens.
     pub fn start(tools: &Tools) -> Result<Self> {
         let address = TcpListener::bind("127.0.0.1:0")?.local_addr()?;
         let child = Command::new(process::need("python3", "run moto")?)
@@ -46,6 +49,7 @@ impl Moto {
         Ok(moto)
     }
 
+    /// The server's process. Fails if it has exited.
     pub fn process(&self) -> Result<Process> {
         Process::find(self.child.id().cast_signed()).context("moto has exited")
     }

@@ -7,15 +7,15 @@ use std::thread::sleep;
 use std::time::{Duration, Instant};
 
 use anyhow::{Result, bail, ensure};
-use crate::process;
 use rustix::process::{Pid, Signal, kill_process};
 
-use crate::process::ExitHook;
+use crate::process::{self, ExitHook};
 
 const SHUTDOWN_TIMEOUT: Duration = Duration::from_secs(180);
 
-/// Dropping a replica sends it SIGKILL.
+/// An operator process. Dropping it sends SIGKILL.
 pub struct Replica {
+    /// The value of `--replica-id`.
     pub id: String,
     child: Child,
     log: PathBuf,
@@ -32,6 +32,7 @@ impl Replica {
         Ok(Self { id, child, log })
     }
 
+    /// Opens the file with the replica's standard output and standard error.
     pub fn open_log(&self) -> Result<File> {
         Ok(File::open(&self.log)?)
     }
@@ -46,6 +47,7 @@ impl Replica {
         is_computing(&self.child.id().to_string())
     }
 
+    /// Fails with the end of the log if the replica has exited.
     pub fn check_running(&mut self) -> Result<()> {
         if let Some(status) = self.child.try_wait()? {
             let log = process::tail(&self.log, 4000)?;
@@ -54,14 +56,17 @@ impl Replica {
         Ok(())
     }
 
+    /// Sends SIGTERM, without waiting for the replica to exit.
     pub fn terminate(&self) -> Result<()> {
         self.signal(Signal::TERM)
     }
 
+    /// Sends a signal to the operator's process, but not to its providers.
     pub fn signal(&self, signal: Signal) -> Result<()> {
         Ok(kill_process(Pid::from_child(&self.child), signal)?)
     }
 
+    /// Waits up to three minutes for the replica to exit after [`Self::terminate`].
     pub fn wait_for_exit(mut self) -> Result<()> {
         let start = Instant::now();
         while self.child.try_wait()?.is_none() {

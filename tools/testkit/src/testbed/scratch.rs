@@ -24,7 +24,7 @@ impl Scratch {
             .permissions(fs::Permissions::from_mode(0o700))
             .tempdir_in("/tmp")?
             .keep();
-        // The second attempt removes what other processes wrote while they were being killed.
+        // The second attempt removes files that other processes wrote while they were being killed.
         let cleanup = ExitHook::new(r#"rm -rf "$1" || { sleep 1; rm -rf "$1"; }"#, &[&path])?;
         Ok(Self { path, cleanup })
     }

@@ -13,6 +13,7 @@ use super::Api;
 
 type Cache = BTreeMap<String, Workspace>;
 
+/// The Workspaces of all namespaces. A background thread keeps them up to date.
 pub struct Watch {
     cache: Arc<Mutex<Cache>>,
     /// Ends with an error when the proxy stops.
@@ -57,10 +58,11 @@ impl Watch {
     }
 
     /// The Workspaces by name. The watch pauses while the guard is held.
-    pub fn workspaces(&self) -> MutexGuard<'_, Cache> {
+    pub fn workspaces(&self) -> MutexGuard<'_, BTreeMap<String, Workspace>> {
         self.cache.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
+    /// The number of Workspaces for which `matches` is true.
     pub fn count(&self, matches: impl Fn(&Workspace) -> bool) -> usize {
         self.workspaces()
             .values()
@@ -69,10 +71,12 @@ impl Watch {
     }
 }
 
-/// The latest version of a Workspace, and what the watch has seen of its history.
+/// The latest version of a Workspace, with a summary of its earlier versions.
 #[derive(Default)]
 pub struct Workspace {
+    /// The value of `metadata.generation`.
     pub generation: u64,
+    /// The latest status.
     pub status: Status,
     /// When the first status with a plan arrived.
     pub first_plan: Option<Instant>,
@@ -101,10 +105,12 @@ impl Workspace {
             .find(|condition| condition.r#type == "Ready" && condition.observed_generation == self.generation)
     }
 
+    /// Whether `Ready` is true for the current generation.
     pub fn is_ready(&self) -> bool {
         self.ready_condition().is_some_and(|ready| ready.status == "True")
     }
 
+    /// Whether the reason of `Ready` is `UncertainChanges`.
     pub fn has_stopped_as_uncertain(&self) -> bool {
         self.reason() == Some("UncertainChanges")
     }
@@ -139,14 +145,21 @@ struct Metadata {
     generation: u64,
 }
 
+/// The fields of a Workspace's status that the testbed's users read.
 #[derive(Default, Deserialize)]
 #[serde(default, rename_all = "camelCase")]
 pub struct Status {
+    /// The last value of the annotation `ashlar.dev/requestedAt` that the operator handled.
     pub last_handled_reconcile_at: Option<String>,
+    /// The run in progress, or the last run if it left uncertain changes.
     pub run: Option<Run>,
+    /// The state lock, while a run holds it or waits for it.
     pub lock: Option<Lock>,
+    /// Present once the Workspace has a state.
     pub state: Option<serde::de::IgnoredAny>,
+    /// The latest plan.
     pub plan: Option<Plan>,
+    /// The error of the last run, until a plan or apply succeeds.
     pub last_failure: Option<Failure>,
     conditions: Vec<Condition>,
     next_run_at: Option<String>,
@@ -161,38 +174,54 @@ struct Condition {
     observed_generation: u64,
 }
 
+/// The fields of `status.plan`.
 #[derive(Clone, Deserialize)]
 pub struct Plan {
+    /// The digest by which the plan is approved.
     pub digest: String,
+    /// The Plan object with the full diff, if one was published.
     pub diff: Option<PlanRef>,
+    /// `Pending`, `Empty` or `Applied`.
     pub standing: String,
+    /// The warnings of the run that created the plan.
     #[serde(default)]
     pub warnings: Vec<String>,
+    /// Present if the plan acts on changes that were made outside Ashlar.
     pub drift: Option<serde::de::IgnoredAny>,
 }
 
+/// The fields of `status.lastFailure`.
 #[derive(Deserialize)]
 pub struct Failure {
+    /// The error message.
     pub message: String,
 }
 
+/// A reference to a Plan object.
 #[derive(Clone, Deserialize)]
 pub struct PlanRef {
+    /// The object's name in the Workspace's namespace.
     pub name: String,
 }
 
+/// The fields of `status.run`.
 #[derive(Deserialize)]
 pub struct Run {
+    /// The changes whose outcome is unknown.
     #[serde(default)]
     pub uncertain: Vec<UncertainChange>,
 }
 
+/// A change that started, but whose result was not recorded.
 #[derive(Deserialize)]
 pub struct UncertainChange {
+    /// The address of the resource instance.
     pub address: String,
 }
 
+/// The fields of `status.lock`.
 #[derive(Deserialize)]
 pub struct Lock {
+    /// The replica or CLI user that holds the lock.
     pub holder: String,
 }

@@ -6,9 +6,8 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use anyhow::{Context, Result};
-use tempfile::TempDir;
-
 use ashlar_testkit::process::ExitHook;
+use tempfile::TempDir;
 
 /// The subcommand of a Job.
 pub(super) const JOB: &str = "job";

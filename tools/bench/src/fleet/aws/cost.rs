@@ -97,11 +97,11 @@ struct Cost {
     checks: usize,
     cpu: Duration,
     requests: f64,
-    /// Of provider processes or of Jobs.
+    /// Starts of provider processes or of Jobs.
     starts: f64,
     /// The fraction of checks that needed no private provider.
     shared: f64,
-    /// Of the replica or of one Job.
+    /// Peak memory of the replica or of one Job, in bytes.
     peak: u64,
 }
 

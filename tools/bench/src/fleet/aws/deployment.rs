@@ -7,6 +7,7 @@ use std::time::Duration;
 
 use anyhow::{Context, Result, bail};
 use ashlar_testkit::cluster::{Cluster, Program};
+use ashlar_testkit::testbed::{Scratch, Testbed};
 use ashlar_testkit::{http, process};
 use serde_json::{Value, json};
 
@@ -15,11 +16,10 @@ use super::metrics::Metrics;
 use super::tally::{Observation, Outcome};
 use super::workload::{self, Stack};
 use super::{Bench, Executor};
-use ashlar_testkit::testbed::{Scratch, Testbed};
 
 pub(super) const SHARE_PROVIDERS: &str = "warmProviders.shareForChecks=true";
 
-/// What differs between the deployments of the measurements.
+/// The settings that differ between measurements.
 pub(super) struct Setup {
     pub(super) executor: Executor,
     pub(super) values: &'static [&'static str],

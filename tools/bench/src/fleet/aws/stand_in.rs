@@ -12,11 +12,11 @@ use std::time::Duration;
 
 use anyhow::{Context, Result, bail, ensure};
 use ashlar_testkit::http::{self, Reply, Request};
+use ashlar_testkit::testbed::moto::Moto;
 use ashlar_testkit::tools::Tools;
 use serde_json::json;
 
 use super::workload::Stack;
-use ashlar_testkit::testbed::moto::Moto;
 
 const MOTO_TIMEOUT: Duration = Duration::from_secs(120);
 /// The headers that moto needs. It builds the URLs of queues from `Host`.

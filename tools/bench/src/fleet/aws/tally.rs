@@ -4,9 +4,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use anyhow::{Result, bail};
+use ashlar_testkit::testbed::Workspace;
 
 use super::workload::Stack;
-use ashlar_testkit::testbed::Workspace;
 
 /// The result of a Workspace's latest plan.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -18,7 +18,7 @@ pub(super) enum Outcome {
     Failed(String),
 }
 
-/// What the status of a Workspace shows.
+/// The figures that the benchmark reads from a Workspace's status.
 pub(super) struct Observation {
     /// The number of times that its next check has been scheduled. Each plan does that.
     pub(super) plans: usize,

@@ -16,6 +16,8 @@ use super::window::SAMPLE_INTERVAL;
 use super::workload::{self, MODULE, RESOURCES, RETENTION_DAYS, Stack, Workload};
 
 const STATE: &str = "terraform.tfstate";
+/// The deadline of each command. `--latency` delays every request, so an apply can take many minutes.
+const TIMEOUT: Duration = Duration::from_secs(3600);
 
 /// An initialized directory with a local state.
 pub(super) struct Terraform {
@@ -43,6 +45,7 @@ impl Terraform {
                 &format!("terraform {}", arguments.join(" ")),
                 &mut terraform.command(arguments, workload, Stack::ORIGINAL),
                 &terraform.path("log"),
+                TIMEOUT,
             )?;
         }
         terraform.state = fs::read_to_string(terraform.path(STATE))?;
@@ -57,7 +60,7 @@ impl Terraform {
         let log = self.path("log");
         let (cpu_before, mut peak) = (self.containers.cpu_time()?, 0);
         thread::scope(|scope| {
-            let plan = scope.spawn(|| process::logged("terraform plan", &mut command, &log));
+            let plan = scope.spawn(|| process::logged("terraform plan", &mut command, &log, TIMEOUT));
             while !plan.is_finished() {
                 for container in self.containers.list()? {
                     peak = peak.max(self.containers.memory(&container)?.total);

@@ -30,9 +30,9 @@ pub(super) struct Window {
 
 /// Counters since the start of a deployment, or their increase during a window.
 pub(super) struct Totals {
-    /// Of the replica, the Jobs and all their descendants.
+    /// CPU time of the replica, the Jobs and all their descendants.
     pub(super) cpu: Duration,
-    /// Of moto and this process, which contains the stand-in.
+    /// CPU time of moto and this process, which contains the stand-in.
     pub(super) mock_cpu: Duration,
     pub(super) control_plane_cpu: Duration,
     pub(super) jobs: usize,
@@ -204,7 +204,7 @@ impl Totals {
 
 #[derive(Default)]
 struct Sample {
-    /// Since the window opened.
+    /// Time since the window opened.
     time: Duration,
     cpu: Duration,
     requests: usize,

@@ -68,7 +68,7 @@ impl Workload {
         ]
     }
 
-    /// A request for any other host than loopback goes to the proxy, which is the stand-in and rejects it.
+    /// A request for any host other than loopback goes to the proxy, which is the stand-in and rejects it.
     pub(super) fn environment(&self) -> [(&'static str, &str); 4] {
         [
             ("AWS_ENDPOINT_URL", &self.endpoint),
@@ -104,7 +104,7 @@ impl Workload {
     }
 }
 
-/// The value of `spec.variables`. Another retention than [`RETENTION_DAYS`] changes four resources.
+/// The value of `spec.variables`. A retention other than [`RETENTION_DAYS`] changes four resources.
 pub(super) fn variables(stack: Stack, retention_days: u32) -> Value {
     json!([{"name": "name", "value": stack.name()}, {"name": "retention_days", "value": retention_days}])
 }
