@@ -6,7 +6,7 @@ import (
 	"strings"
 )
 
-// secret is the content of a file, or nothing when there is no such file.
+// secret returns the trimmed contents of a file, or an empty string if the file cannot be read.
 func secret(file string) string {
 	text, err := os.ReadFile(file)
 	if err != nil {
@@ -15,14 +15,14 @@ func secret(file string) string {
 	return strings.TrimSpace(string(text))
 }
 
-// guarded asks for user and password when there are any.
+// guarded requires HTTP basic authentication, unless password returns an empty string.
 func guarded(password func(*http.Request) string, inner http.Handler) http.Handler {
 	return http.HandlerFunc(func(response http.ResponseWriter, request *http.Request) {
 		wanted := password(request)
 		user, given, _ := request.BasicAuth()
 		if wanted != "" && user+":"+given != wanted {
 			response.Header().Set("WWW-Authenticate", `Basic realm="hosts"`)
-			http.Error(response, "who are you?", http.StatusUnauthorized)
+			http.Error(response, "authentication required", http.StatusUnauthorized)
 			return
 		}
 		inner.ServeHTTP(response, request)

@@ -8,7 +8,7 @@ import (
 	"strings"
 )
 
-// gitOverHTTP serves the folder git by git's own CGI program.
+// gitOverHTTP serves the repositories in the git subdirectory with git-http-backend.
 func gitOverHTTP(folder string) http.Handler {
 	git, err := exec.LookPath("git")
 	must(err)
@@ -17,7 +17,7 @@ func gitOverHTTP(folder string) http.Handler {
 		Args: []string{"http-backend"},
 		Root: "/git",
 		Env:  []string{"GIT_PROJECT_ROOT=" + filepath.Join(folder, "git"), "GIT_HTTP_EXPORT_ALL=1"},
-		// The repositories may belong to someone else.
+		// The repositories may be owned by another user.
 		InheritEnv: []string{"PATH", "HOME"},
 	}
 	setting := func(request *http.Request, file string) string {

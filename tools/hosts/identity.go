@@ -13,7 +13,7 @@ import (
 	"time"
 )
 
-// identity makes an authority, and a certificate of it for the host.
+// identity creates a CA. It returns a certificate for the host, signed by that CA, and the CA's certificate as PEM.
 func identity(host string) (tls.Certificate, []byte) {
 	template := func(name string, serial int64) *x509.Certificate {
 		return &x509.Certificate{
@@ -38,7 +38,7 @@ func identity(host string) (tls.Certificate, []byte) {
 	return tls.Certificate{Certificate: [][]byte{chain}, PrivateKey: serverKey}, text
 }
 
-// issue signs a new key's certificate; without an issuer it signs itself.
+// issue generates a key and its certificate. If issuer is nil, the certificate is self-signed.
 func issue(template, issuer *x509.Certificate, signer *ecdsa.PrivateKey) (*ecdsa.PrivateKey, []byte) {
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	must(err)

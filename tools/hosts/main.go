@@ -1,24 +1,26 @@
-// Hosts of sources, on loopback, for tests: git over http and ssh by the real git-upload-pack, the OCI registry of
-// go-containerregistry, and a FAKE module registry that speaks Terraform's module registry protocol (the public one is
-// out of reach of the tests; nothing here claims to be it).
+// Command hosts runs module source servers on loopback addresses, for tests. It serves Git over HTTP and SSH with
+// git-upload-pack, an OCI registry from go-containerregistry, and a mock that implements Terraform's module registry
+// protocol. The tests cannot reach the public registry.
 //
-// All that is served lies in one folder, read anew at each request:
+// The servers read their content from one directory on every request:
 //
-//	git/NAME.git           a bare repository; with a file "password" (USER:PASSWORD) in it, only to who knows that
+//	git/NAME.git           a bare repository; if it has a file "password" (USER:PASSWORD), HTTP requires those credentials
 //	git/NAME.git/outage    if it has text, HTTP requests for the repository fail with status 503
-//	authorized_keys        who may use ssh: at first only who has deploy_key, which is made beside it
-//	oci-password           USER:PASSWORD; the registry is open without it
-//	modules/NS/NAME/SYSTEM/VERSION/   a module of the fake registry
-//	module-token           what the fake registry asks for; it is open without it
-//	mirror/                a network mirror of providers, beside the fake registry and behind its token
-//	archives/              files served over http as they are
+//	authorized_keys        the keys that may use SSH; initially only deploy_key, which is generated in the same directory
+//	oci-password           USER:PASSWORD for the OCI registry; without it, access is anonymous
+//	modules/NS/NAME/SYSTEM/VERSION/   a module in the mock registry
+//	module-token           the bearer token for the mock registry; without it, access is anonymous
+//	mirror/                a provider network mirror, with the same host and token as the mock registry
+//	archives/              static files, served over HTTP
 //
-// "hosts push" puts a folder into an OCI registry, as Flux's command line does, and prints the manifest's digest. "hosts
-// pack" makes a tar.gz of one, as Flux's artifacts are, and prints its digest.
+// Once all servers are listening, it writes their addresses to hosts.json in that directory. Clients verify the servers
+// with known_hosts and ca.crt.
 //
-// "hosts registry" serves providers and git to the Pods of the test node: see providers.go.
+// "hosts push" uploads a directory to an OCI registry in the same way as the Flux CLI, and prints the manifest's digest.
 //
-// hosts.json appears there once all serve, and tells where; known_hosts and ca.crt are what clients need to trust them.
+// "hosts pack" writes a directory as a tar.gz file in the format of a Flux artifact, and prints its digest.
+//
+// "hosts registry" serves providers and Git repositories to the Pods of the test node. See providers.go.
 package main
 
 import (
@@ -44,7 +46,7 @@ func main() {
 		return
 	}
 	if len(os.Args) != 2 {
-		log.Fatal("usage: hosts FOLDER | hosts push HOST/REPOSITORY:TAG FOLDER (OCI_PASSWORD=USER:PASSWORD) | hosts pack FOLDER FILE | hosts registry ADDRESS FOLDER PROVIDER...")
+		log.Fatal("usage: hosts DIR | hosts push HOST/REPOSITORY:TAG DIR (OCI_PASSWORD=USER:PASSWORD) | hosts pack DIR FILE | hosts registry ADDRESS DIR PROVIDER...")
 	}
 	folder, err := filepath.Abs(os.Args[1])
 	must(err)
@@ -65,7 +67,7 @@ func main() {
 	serve("http", plain)
 	serve("oci", ociRegistry(folder))
 	modules, shell := listen(), listen()
-	// The certificate is that of localhost.
+	// The certificate is issued for localhost.
 	_, port, err := net.SplitHostPort(modules.Addr().String())
 	must(err)
 	addresses["modules"] = "localhost:" + port

@@ -14,7 +14,7 @@ import (
 	"path/filepath"
 )
 
-// fakeModuleRegistry answers as Terraform's module registry protocol has it. Its packages are made at each request.
+// fakeModuleRegistry implements Terraform's module registry protocol. It builds each archive on request.
 func fakeModuleRegistry(folder string) http.Handler {
 	mux := http.NewServeMux()
 	modules := filepath.Join(folder, "modules")
@@ -51,7 +51,7 @@ func fakeModuleRegistry(folder string) http.Handler {
 		response.Header().Set("X-Terraform-Get", "./package.tar.gz")
 		response.WriteHeader(http.StatusNoContent)
 	}))
-	// Terraform sends no token where an archive comes from, not even to the same host.
+	// Terraform does not send the token when it downloads an archive, even from the same host.
 	mux.HandleFunc("GET /v1/modules/{namespace}/{name}/{system}/{version}/package.tar.gz", func(response http.ResponseWriter, request *http.Request) {
 		response.Header().Set("Content-Type", "application/gzip")
 		folder := filepath.Join(place(request), filepath.Base(request.PathValue("version")))
@@ -59,10 +59,10 @@ func fakeModuleRegistry(folder string) http.Handler {
 			http.Error(response, "not found", http.StatusNotFound)
 			return
 		}
-		// A client that went away is no fault.
+		// A client that disconnects is not an error.
 		_ = pack(response, folder)
 	})
-	// A network mirror of providers is plain files; as above, its archives want no token.
+	// A provider network mirror consists of static files. As for modules, its archives require no token.
 	files := http.FileServer(http.Dir(folder))
 	mux.HandleFunc("GET /mirror/", func(response http.ResponseWriter, request *http.Request) {
 		if filepath.Ext(request.URL.Path) == ".zip" {
@@ -79,7 +79,7 @@ func answer(response http.ResponseWriter, value any) {
 	_ = json.NewEncoder(response).Encode(value)
 }
 
-// pack writes a folder as a tar.gz.
+// pack writes a directory as a tar.gz archive.
 func pack(to io.Writer, folder string) error {
 	zipped := gzip.NewWriter(to)
 	archive := tar.NewWriter(zipped)

@@ -16,7 +16,7 @@ import (
 	"github.com/google/go-containerregistry/pkg/v1/types"
 )
 
-// push makes an artifact of the form that Flux has, and sends it.
+// push uploads a directory as a Flux OCI artifact and prints its digest.
 func push(reference, folder string) {
 	tag, err := name.ParseReference(reference)
 	must(err)
@@ -37,7 +37,7 @@ func push(reference, folder string) {
 	fmt.Println(digest)
 }
 
-// packFile writes a folder as a tar.gz.
+// packFile writes a directory to a tar.gz file and prints its digest.
 func packFile(folder, file string) {
 	var packed bytes.Buffer
 	must(pack(&packed, folder))

@@ -17,7 +17,7 @@ import (
 	"golang.org/x/crypto/ssh/knownhosts"
 )
 
-// serveSSH lets the keys in authorized_keys run git-upload-pack and nothing else; it returns a line for known_hosts.
+// serveSSH allows the keys in authorized_keys to run only git-upload-pack. It returns a line for known_hosts.
 func serveSSH(listener net.Listener, folder string) []byte {
 	_, key, err := ed25519.GenerateKey(rand.Reader)
 	must(err)
@@ -36,7 +36,7 @@ func serveSSH(listener net.Listener, folder string) []byte {
 					return nil, nil
 				}
 			}
-			return nil, fmt.Errorf("the key is not known")
+			return nil, fmt.Errorf("the key is not in authorized_keys")
 		},
 	}
 	config.AddHostKey(host)
@@ -98,7 +98,7 @@ func session(channel ssh.Channel, requests <-chan *ssh.Request, repositories str
 				return
 			}
 			_ = request.Reply(true, nil)
-			// Only the name counts, so nothing leads out of the folder.
+			// Use only the base name, to prevent path traversal.
 			name := filepath.Base(strings.Trim(path, "'\" "))
 			status := uploadPack(channel, filepath.Join(repositories, name), protocol)
 			_, _ = channel.SendRequest("exit-status", false, ssh.Marshal(struct{ Status uint32 }{status}))
@@ -113,7 +113,7 @@ func uploadPack(channel ssh.Channel, repository, protocol string) uint32 {
 	command := exec.Command("git-upload-pack", repository)
 	command.Env = append(os.Environ(), "GIT_PROTOCOL="+protocol)
 	command.Stdout, command.Stderr = channel, channel.Stderr()
-	// Not command.Stdin: the client may keep its side open until the program has ended.
+	// With command.Stdin, Wait would block: the client may keep its side open until the process has exited.
 	input, err := command.StdinPipe()
 	if err != nil || command.Start() != nil {
 		return 1

@@ -1,7 +1,7 @@
-//! The `expressions` cases: an expression in a fixed context, and what Terraform makes of it.
+//! The `expressions` suite: evaluates expressions in a fixed context and compares them with Terraform's recorded results.
 //!
-//! Compared strictly: type, value, unknown parts with their refinements, marks; of errors the summary and place of the
-//! first and of those that follow. A panic is a miss, never the end of the run.
+//! A value must match in its type, content, unknown parts, refinements and marks. Each error must match in its summary
+//! and source range. A panic fails the case, and the suite continues.
 
 mod compare;
 mod files;
@@ -36,20 +36,20 @@ pub(crate) struct Case {
     result: Json,
 }
 
-/// A value given to a variable.
+/// The value that a case assigns to an input variable.
 #[derive(Deserialize)]
 pub(crate) struct Input {
-    via: Via,
+    via: InputSource,
     text: String,
 }
 
-/// How it is given.
+/// The source of a variable's value.
 #[derive(Deserialize, PartialEq, Clone, Copy)]
 #[serde(rename_all = "lowercase")]
-pub(crate) enum Via {
-    /// As an expression in `terraform.tfvars`.
+pub(crate) enum InputSource {
+    /// An expression in `terraform.tfvars`.
     Tfvars,
-    /// As text of a `-var` argument.
+    /// The text of a `-var` argument.
     Arg,
 }
 
@@ -57,18 +57,18 @@ pub(crate) enum Via {
 pub(crate) fn run(cases: &Path, dialect: Dialect, report: &mut Report) -> anyhow::Result<()> {
     let base = module::Base::read(cases, dialect)?;
     let mut paths: Vec<_> = std::fs::read_dir(cases)
-        .with_context(|| format!("reading {}", cases.display()))?
+        .with_context(|| format!("failed to read {}", cases.display()))?
         .filter_map(|entry| entry.ok().map(|entry| entry.path()))
         .filter(|path| path.extension().is_some_and(|extension| extension == "jsonl"))
         .collect();
     paths.sort();
     for path in paths {
-        let text = std::fs::read_to_string(&path).with_context(|| format!("reading {}", path.display()))?;
-        for (at, line) in text.lines().enumerate() {
+        let text = std::fs::read_to_string(&path).with_context(|| format!("failed to read {}", path.display()))?;
+        for (index, line) in text.lines().enumerate() {
             let case: Case =
-                serde_json::from_str(line).with_context(|| format!("{} line {}", path.display(), at + 1))?;
+                serde_json::from_str(line).with_context(|| format!("invalid case at {}:{}", path.display(), index + 1))?;
             if report.wants(&case.id) {
-                let outcome = catch_unwind(AssertUnwindSafe(|| judge::judge(&base, &case)));
+                let outcome = catch_unwind(AssertUnwindSafe(|| judge::check_case(&base, &case)));
                 let outcome = outcome.unwrap_or_else(|_| Err(Miss::new(case.result.to_string(), "a panic")));
                 report.case(&case.group, &case.id, outcome);
             }
@@ -82,19 +82,19 @@ mod tests {
     use super::*;
 
     #[test]
-    fn every_recorded_case_passes_but_those_listed() {
+    fn recorded_cases_pass_unless_pending() {
         let oracle = ashlar_testkit::layout::root().join("tests/oracle");
         let pending = std::fs::read_to_string(oracle.join("pending.txt")).unwrap();
-        for (folder, dialect, least) in [
+        for (directory, dialect, minimum) in [
             ("expressions", Dialect::Terraform, 9000),
             ("expressions-opentofu", Dialect::OpenTofu, 80),
         ] {
-            let ran = all_pass(&oracle.join(folder), dialect, &pending);
-            assert!(ran > least, "only {ran} cases found in {folder}");
+            let ran = assert_all_pass(&oracle.join(directory), dialect, &pending);
+            assert!(ran > minimum, "only {ran} cases found in {directory}");
         }
     }
 
-    fn all_pass(cases: &Path, dialect: Dialect, pending: &str) -> usize {
+    fn assert_all_pass(cases: &Path, dialect: Dialect, pending: &str) -> usize {
         let base = module::Base::read(cases, dialect).unwrap();
         let mut ran = 0;
         for entry in std::fs::read_dir(cases).unwrap() {
@@ -106,7 +106,7 @@ mod tests {
                 let case: Case = serde_json::from_str(line).unwrap();
                 ran += 1;
                 let listed = pending.lines().any(|id| id == case.id);
-                match judge::judge(&base, &case) {
+                match judge::check_case(&base, &case) {
                     Ok(_) => assert!(!listed, "{} passes, but is listed as pending", case.id),
                     Err(_) if listed => {}
                     Err(miss) => panic!("{}: expected {}, got {}", case.id, miss.expected, miss.got),

@@ -1,7 +1,8 @@
 //! Checks the signatures and examples of the built-in functions against Terraform and OpenTofu.
 //!
-//! One console process takes all examples, in an empty folder: those about files ask for files that are not there, and
-//! those that differ each time say what is always true of them. What a console does not have is asked by a plan.
+//! The examples are evaluated with `terraform console` in an empty directory. Examples of file functions therefore use
+//! files that do not exist, and examples of impure functions test a property that holds for every result. Functions that
+//! the console does not support are evaluated in a plan.
 
 mod console;
 mod signatures;
@@ -23,60 +24,60 @@ pub(crate) struct Args {
 
 pub(crate) fn run(args: &Args) -> Result<()> {
     let tools = tools::build(&[Group::Terraform])?;
-    let mut peers = vec![(Dialect::Terraform, tools.path("ASHLAR_TERRAFORM")?.to_owned())];
+    let mut programs = vec![(Dialect::Terraform, tools.path("ASHLAR_TERRAFORM")?.to_owned())];
     if let Some(tofu) = &args.tofu {
         let tofu = tofu
             .canonicalize()
-            .with_context(|| format!("there is no {}", tofu.display()))?;
-        peers.push((Dialect::OpenTofu, tofu));
+            .with_context(|| format!("failed to find the OpenTofu binary {}", tofu.display()))?;
+        programs.push((Dialect::OpenTofu, tofu));
     }
     let mut differences = Vec::new();
-    for (dialect, program) in peers {
+    for (dialect, program) in programs {
         differences.extend(compare(dialect, &program)?);
     }
     for difference in &differences {
         println!("{difference}");
     }
     if !differences.is_empty() {
-        bail!("{} differences", differences.len());
+        bail!("found {} differences", differences.len());
     }
     Ok(())
 }
 
-/// An example with the function it shows.
+/// A function and one of its examples.
 type Example = (&'static Builtin, &'static str);
 
-/// Everything that differs, a line each.
+/// Returns one line for each difference.
 fn compare(dialect: Dialect, program: &Path) -> Result<Vec<String>> {
     let started = Instant::now();
-    let mut differences = signatures::compare(&signatures::ask(program)?, dialect);
+    let mut differences = signatures::compare(&signatures::fetch(program)?, dialect);
     let examples = ashlar_funcs::all()
         .filter(|builtin| builtin.is_in(dialect))
         .flat_map(|builtin| builtin.examples.iter().map(move |example| (builtin, *example)));
-    let (planned, asked): (Vec<Example>, Vec<Example>) =
+    let (planned, in_console): (Vec<Example>, Vec<Example>) =
         examples.partition(|(builtin, _)| builtin.purity == Purity::PlanTime);
-    let told = console::ask(program, &asked)?
+    let results = console::evaluate(program, &in_console)?
         .into_iter()
-        .zip(&asked)
-        .chain(console::plan(program, &planned)?.into_iter().zip(&planned));
-    let mut true_ones = 0;
-    for (told, (builtin, example)) in told {
-        if told == "true" {
-            true_ones += 1;
+        .zip(&in_console)
+        .chain(console::evaluate_in_plan(program, &planned)?.into_iter().zip(&planned));
+    let mut passed = 0;
+    for (result, (builtin, example)) in results {
+        if result == "true" {
+            passed += 1;
         } else {
-            differences.push(format!("{dialect}: {}: {example} gives {told}", builtin.name));
+            differences.push(format!("{dialect}: {}: {example} returned {result}", builtin.name));
         }
     }
     let count = |purity: Purity| {
-        let of = asked.iter().filter(|(builtin, _)| builtin.purity == purity);
-        of.count()
+        let matching = in_console.iter().filter(|(builtin, _)| builtin.purity == purity);
+        matching.count()
     };
     println!(
-        "{dialect} {}: {} signatures, {} examples, {true_ones} true ({} about files, {} different each time, {} by a plan), in \
-         {:.1} s",
+        "{dialect} {}: {} signatures, {} examples, {passed} true \
+         ({} read files, {} impure, {} need a plan), in {:.1} s",
         console::version(program)?,
         signatures::count(dialect),
-        asked.len() + planned.len(),
+        in_console.len() + planned.len(),
         count(Purity::Files),
         count(Purity::Impure),
         planned.len(),

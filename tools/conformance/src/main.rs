@@ -55,14 +55,14 @@ enum Suite {
     /// Check value encoding, decoding, conversion and type unification.
     Wire(Run),
     /// Check the types, values, refinements and marks of expressions.
-    Expressions(InDialect),
+    Expressions(DialectArgs),
     /// Check the plans, applies and states of recorded scenarios.
     Scenarios(Run),
     /// Run randomly generated configurations in Ashlar and Terraform.
     Random(scenarios::RandomArgs),
     /// Compare the plans and provider requests of Terraform and Ashlar for root modules.
     Compare(compare::directories::Args),
-    /// Compare them for configurations that are generated from provider schemas.
+    /// Compare plans and provider requests for configurations that are generated from provider schemas.
     Schemas(compare::generated::Args),
     /// Reproduce the differences that `random` accepts, to check that each exception is still needed.
     Differences(Options),
@@ -75,7 +75,7 @@ enum Suite {
     /// Check the diagnostics and planned values of configurations.
     Lang(Run),
     /// Check the diagnostics of `validate`.
-    Validate(InDialect),
+    Validate(DialectArgs),
     /// Parse files and random mutations with Ashlar and hashicorp/hcl.
     Corpus(corpus::Args),
     /// Load every module in a repository, optionally comparing with Terraform.
@@ -87,7 +87,7 @@ enum Suite {
 }
 
 #[derive(clap::Args)]
-struct InDialect {
+struct DialectArgs {
     #[command(flatten)]
     run: Run,
     /// Dialect of the cases: terraform or opentofu.
@@ -104,15 +104,15 @@ struct Run {
 }
 
 fn main() -> ExitCode {
-    // Providers of scenarios are started through this program, as the operator starts them through `ashlar launch`.
-    if std::env::args_os().nth(1).is_some_and(|word| word == "launch") {
+    // Scenarios start providers through this program, in the same way that the operator uses `ashlar launch`.
+    if std::env::args_os().nth(1).is_some_and(|argument| argument == "launch") {
         eprintln!("{}", ashlar_provider::launch::run(std::env::args_os().skip(2)));
         return ExitCode::from(126);
     }
-    // The command line of scenarios: that of the product, whole.
+    // Scenarios also run the complete `ashlar` CLI through this program.
     if std::env::args_os()
         .nth(1)
-        .is_some_and(|word| word == scenarios::COMMAND_LINE)
+        .is_some_and(|argument| argument == scenarios::COMMAND_LINE)
     {
         return ashlar_cli::main(std::env::args_os().skip(1).collect());
     }
@@ -139,8 +139,8 @@ fn run(suite: Suite) -> anyhow::Result<ExitCode> {
         Suite::ShowJson(args) => return scenarios::run_documents(args),
         Suite::Syntax(args)
         | Suite::Wire(args)
-        | Suite::Expressions(InDialect { run: args, .. })
-        | Suite::Validate(InDialect { run: args, .. })
+        | Suite::Expressions(DialectArgs { run: args, .. })
+        | Suite::Validate(DialectArgs { run: args, .. })
         | Suite::Scenarios(args)
         | Suite::Real(args)
         | Suite::Lang(args) => args,

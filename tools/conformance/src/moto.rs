@@ -1,4 +1,4 @@
-//! moto, a stand-in for AWS, on loopback.
+//! Runs moto, a mock of the AWS APIs, on a loopback address.
 
 use std::{
     net::{TcpListener, TcpStream},

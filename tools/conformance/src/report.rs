@@ -1,7 +1,6 @@
-//! Counting and printing, the same for every suite.
+//! Counts and prints the results of a suite.
 //!
-//! A suite hands in one outcome per case; this file decides what it means (a case may be known to miss) and what is
-//! printed. It must never hide a miss: without a list of pending cases every miss counts as failed.
+//! A suite submits one verdict per case. A mismatch counts as a failure unless the case is listed as pending.
 
 use std::{
     collections::{BTreeMap, HashSet},
@@ -13,8 +12,8 @@ use anyhow::Context;
 
 use crate::exception::{Exception, Exceptions};
 
-/// The longest text printed of what was expected or got, in characters.
-const SHOWN: usize = 2000;
+/// The maximum number of characters to print of an expected or actual result.
+const MAX_PRINTED_CHARS: usize = 2000;
 
 /// Options shared by the suites.
 #[derive(clap::Args)]
@@ -33,17 +32,14 @@ pub(crate) struct Options {
 /// The exceptions that a case needed in order to match, or its first difference.
 pub(crate) type Verdict = Result<Exceptions, Miss>;
 
-/// A case that did not come out as recorded.
+/// A difference between the expected and the actual result of a case.
 #[derive(Debug)]
 pub(crate) struct Miss {
-    /// What the record says.
     pub(crate) expected: String,
-    /// What came out.
     pub(crate) got: String,
 }
 
 impl Miss {
-    /// A miss, from anything that prints.
     pub(crate) fn new(expected: impl Into<String>, got: impl Into<String>) -> Self {
         Self {
             expected: expected.into(),
@@ -72,7 +68,7 @@ impl std::fmt::Display for Count {
     }
 }
 
-/// The outcomes so far.
+/// The results of the cases that have run.
 #[derive(Default)]
 pub(crate) struct Report {
     quiet: bool,
@@ -84,12 +80,12 @@ pub(crate) struct Report {
 }
 
 impl Report {
-    /// Starts a report; reads the list of pending cases if one is named.
+    /// Creates an empty report and reads the `--pending` file, if there is one.
     pub(crate) fn new(options: &Options) -> anyhow::Result<Self> {
         let mut pending = HashSet::new();
         if let Some(path) = &options.pending {
             let text =
-                std::fs::read_to_string(path).with_context(|| format!("reading {}", path.display()))?;
+                std::fs::read_to_string(path).with_context(|| format!("failed to read {}", path.display()))?;
             let ids = text
                 .lines()
                 .map(|line| line.split('#').next().unwrap_or("").trim());
@@ -103,19 +99,19 @@ impl Report {
         })
     }
 
-    /// Is this case to be run?
+    /// Whether `--filter` selects the case.
     pub(crate) fn wants(&self, id: &str) -> bool {
         self.filter.as_ref().is_none_or(|part| id.contains(part.as_str()))
     }
 
-    /// Takes the outcome of one case.
+    /// Counts the verdict of a case, and prints it if the case failed or is inconclusive.
     pub(crate) fn case(&mut self, group: &str, id: &str, outcome: Verdict) {
-        let known = self.pending.contains(id);
+        let is_pending = self.pending.contains(id);
         let count = self.groups.entry(group.to_owned()).or_default();
         match outcome {
-            Ok(_) if known => {
+            Ok(_) if is_pending => {
                 count.failed += 1;
-                println!("{id}: passes, but is listed as pending");
+                println!("FAILED {id}: passes, but is listed as pending");
             }
             Ok(used) => {
                 match used.iter().find(|exception| exception.is_inconclusive()) {
@@ -129,12 +125,12 @@ impl Report {
                     *self.exceptions.entry(exception).or_default() += 1;
                 }
             }
-            Err(_) if known => count.pending += 1,
+            Err(_) if is_pending => count.pending += 1,
             Err(miss) => {
                 count.failed += 1;
                 if !self.quiet {
                     println!(
-                        "{id}\n  expected {}\n  got      {}",
+                        "FAILED {id}\n  expected {}\n  got      {}",
                         shorten(&miss.expected),
                         shorten(&miss.got)
                     );
@@ -143,7 +139,7 @@ impl Report {
         }
     }
 
-    /// Prints the counts; success only if nothing failed and something ran.
+    /// Prints the totals. Succeeds only if at least one case ran and none failed.
     pub(crate) fn finish(self) -> ExitCode {
         let mut total = Count::default();
         for (group, count) in &self.groups {
@@ -170,7 +166,7 @@ impl Report {
 }
 
 fn shorten(text: &str) -> String {
-    match text.char_indices().nth(SHOWN) {
+    match text.char_indices().nth(MAX_PRINTED_CHARS) {
         Some((end, _)) => format!("{}…", text.get(..end).unwrap_or(text)),
         None => text.to_owned(),
     }
@@ -222,7 +218,7 @@ mod tests {
     }
 
     #[test]
-    fn a_pending_case_must_miss_and_any_other_must_pass() {
+    fn pending_cases_must_fail_and_others_must_pass() {
         check(&[], &[("a", true)], ExitCode::SUCCESS);
         check(&[], &[("a", true), ("b", false)], ExitCode::FAILURE);
         check(&["b"], &[("a", true), ("b", false)], ExitCode::SUCCESS);

@@ -1,7 +1,7 @@
-//! The `syntax` cases: a source text, and hclsyntax's tree or diagnostics for it; in JSON, hcl's diagnostics.
+//! The `syntax` suite: compares syntax trees and parser diagnostics with those recorded from hashicorp/hcl.
 //!
-//! Our tree is put into the normal form that the cases are written in, also what is left of it beside errors; nothing is
-//! left out of the comparison but the ranges that the record leaves out itself.
+//! Ashlar's tree, including the partial tree of an invalid input, is converted to the normal form of the records. The
+//! comparison ignores only the ranges that a record omits. JSON cases record diagnostics only.
 
 use std::path::Path;
 
@@ -34,7 +34,7 @@ struct Recorded {
     byte: usize,
 }
 
-/// The files of cases, with the name that each of their sources has.
+/// Each case file, and the file name under which its sources are parsed.
 const FILES: [(&str, &str); 3] = [
     ("edges.jsonl", "case.tf"),
     ("mutants.jsonl", "case.tf"),
@@ -44,27 +44,27 @@ const FILES: [(&str, &str); 3] = [
 /// Runs every case under `cases`.
 pub(crate) fn run(cases: &Path, report: &mut Report) -> anyhow::Result<()> {
     let files = FILES.map(|(file, source)| (cases.join(file), source));
-    let there: Vec<_> = files.iter().filter(|(path, _)| path.is_file()).collect();
-    anyhow::ensure!(!there.is_empty(), "there are no cases in {}", cases.display());
-    for (path, source) in there {
+    let existing: Vec<_> = files.iter().filter(|(path, _)| path.is_file()).collect();
+    anyhow::ensure!(!existing.is_empty(), "no cases found in {}", cases.display());
+    for (path, source) in existing {
         run_file(path, source, report)?;
     }
     Ok(())
 }
 
 fn run_file(path: &Path, name: &str, report: &mut Report) -> anyhow::Result<()> {
-    let text = std::fs::read_to_string(path).with_context(|| format!("reading {}", path.display()))?;
-    for (at, line) in text.lines().enumerate() {
-        let case: Case = serde_json::from_str(line).with_context(|| format!("line {}", at + 1))?;
+    let text = std::fs::read_to_string(path).with_context(|| format!("failed to read {}", path.display()))?;
+    for (index, line) in text.lines().enumerate() {
+        let case: Case = serde_json::from_str(line).with_context(|| format!("invalid case on line {}", index + 1))?;
         if report.wants(&case.id) {
             let group = case.id.rsplit_once('/').map_or("", |(group, _)| group);
-            report.case(group, &case.id, judge(name, &case));
+            report.case(group, &case.id, check_case(name, &case));
         }
     }
     Ok(())
 }
 
-fn judge(name: &str, case: &Case) -> Verdict {
+fn check_case(name: &str, case: &Case) -> Verdict {
     let mut sources = Sources::new();
     let file = sources.add(name, case.source.as_str());
     let (parsed, diags) = parse_file(&sources, file);
@@ -74,7 +74,7 @@ fn judge(name: &str, case: &Case) -> Verdict {
             let start = diag
                 .subject
                 .and_then(|span| sources.resolve(span))
-                .map(|place| place.start);
+                .map(|location| location.start);
             let (line, column, byte) =
                 start.map_or((0, 0, 0), |start| (start.line, start.column, start.byte));
             Recorded {
@@ -113,7 +113,7 @@ mod tests {
             let text = std::fs::read_to_string(cases.join(file)).unwrap();
             for line in text.lines() {
                 let case: Case = serde_json::from_str(line).unwrap();
-                if let Err(miss) = judge(name, &case) {
+                if let Err(miss) = check_case(name, &case) {
                     panic!("{}: expected {}, got {}", case.id, miss.expected, miss.got);
                 }
             }

@@ -1,4 +1,4 @@
-//! Our tree in the normal form of `tests/oracle/syntax`, in which hcl's tree is written too.
+//! Converts Ashlar's syntax tree to the normal form in which `tests/oracle/syntax` records hcl's tree.
 
 use ashlar_diag::Span;
 use ashlar_syntax::{
@@ -7,7 +7,7 @@ use ashlar_syntax::{
 };
 use serde_json::{Value, json};
 
-/// Is this the expected tree? A range that is not recorded (null, 0 0 or negative) may be any.
+/// Whether two trees match. An unrecorded range (null, `0 0` or negative) matches any range.
 pub(crate) fn matches(expected: &Value, got: &Value) -> bool {
     let (Some(wanted), Some(found)) = (expected.as_array(), got.as_array()) else {
         return expected == got;
@@ -25,7 +25,7 @@ pub(crate) fn matches(expected: &Value, got: &Value) -> bool {
             .iter()
             .zip(found)
             .enumerate()
-            .all(|(at, (wanted, found))| skipped.contains(&at) || matches(wanted, found))
+            .all(|(index, (wanted, found))| skipped.contains(&index) || matches(wanted, found))
 }
 
 /// The normal form of a body.
@@ -112,7 +112,7 @@ pub(crate) fn expr(node: &Expr) -> Value {
         }
         ExprKind::For(node) => for_expr(node, start, end),
         ExprKind::Template(parts) => match parts.as_slice() {
-            // The record writes a template of one piece of text as that text.
+            // The records represent a template with a single literal part as that literal.
             [
                 Expr {
                     kind: ExprKind::Literal(text @ Literal::String(_)),
@@ -120,9 +120,9 @@ pub(crate) fn expr(node: &Expr) -> Value {
                 },
             ] => literal(text, Some(node.span)),
             parts => {
-                // The record leaves out text that was trimmed to nothing.
-                let some = parts.iter().filter(|part| !is_empty_text(part));
-                json!(["tmpl", start, end, some.map(expr).collect::<Vec<_>>()])
+                // The records omit literal parts that are empty after trimming.
+                let non_empty = parts.iter().filter(|part| !is_empty_text(part));
+                json!(["tmpl", start, end, non_empty.map(expr).collect::<Vec<_>>()])
             }
         },
         ExprKind::Wrap(inner) => json!(["wrap", start, end, expr(inner)]),
@@ -143,11 +143,11 @@ pub(crate) fn expr(node: &Expr) -> Value {
     }
 }
 
-/// What a string in JSON is when it is evaluated: a template, or the faults in one.
+/// The template that a JSON string contains, or the summaries of its parse errors.
 fn template(string: &JsonString) -> Value {
     match string.template() {
         Ok(template) => template.map_or(Value::Null, expr),
-        Err(faults) => json!(faults.iter().map(|fault| &*fault.summary).collect::<Vec<_>>()),
+        Err(diags) => json!(diags.iter().map(|diag| &*diag.summary).collect::<Vec<_>>()),
     }
 }
 
@@ -170,7 +170,7 @@ fn for_expr(node: &For, start: u32, end: u32) -> Value {
     ])
 }
 
-/// The normal form of a path.
+/// The normal form of a traversal.
 pub(crate) fn path(traversal: &Traversal) -> Value {
     let root = &traversal.root;
     steps_from(
@@ -199,13 +199,13 @@ fn literal(value: &Literal, span: Option<Span>) -> Value {
     match value {
         Literal::Null => json!(["null", start, end]),
         Literal::Bool(value) => json!(["bool", start, end, value]),
-        Literal::Number(text) => json!(["num", start, end, exact(text)]),
+        Literal::Number(text) => json!(["num", start, end, normalise_number(text)]),
         Literal::String(text) => json!(["str", start, end, &**text]),
     }
 }
 
-/// A number as the record writes it: significant digits without a point, then the exponent; zero is `0`.
-fn exact(text: &str) -> String {
+/// Formats a number as in the records: the significant digits without a decimal point, then the exponent. Zero is `0`.
+fn normalise_number(text: &str) -> String {
     let (sign, text) = text.strip_prefix('-').map_or(("", text), |text| ("-", text));
     let (mantissa, exponent) = text.split_once(['e', 'E']).unwrap_or((text, "0"));
     let (whole, fraction) = mantissa.split_once('.').unwrap_or((mantissa, ""));
@@ -259,7 +259,7 @@ mod tests {
             ("-0", "0"),
         ];
         for (text, expected) in cases {
-            assert_eq!(exact(text), expected);
+            assert_eq!(normalise_number(text), expected);
         }
     }
 

@@ -1,6 +1,7 @@
-//! Configurations and what `terraform validate` or `tofu validate` says of them: severity, summary and place of each diagnostic, as a set.
+//! The `validate` suite: compares diagnostics with those of `terraform validate` or `tofu validate`.
 //!
-//! A case is a folder; `expected.json` in it is what that said.
+//! Each case is a directory with a configuration and the recorded output in `expected.json`. Diagnostics are compared as
+//! a set, by severity, summary and source range.
 
 use std::{
     collections::BTreeSet,
@@ -20,21 +21,21 @@ use crate::{
 
 const EXPECTED: &str = "expected.json";
 
-/// Runs every case below a folder.
+/// Runs every case under `cases`.
 pub(crate) fn run(cases: &Path, dialect: Dialect, report: &mut Report) -> anyhow::Result<()> {
-    run_folders(cases, EXPECTED, report, move |folder, settings| {
-        run_one(folder, settings, dialect)
+    run_folders(cases, EXPECTED, report, move |directory, settings| {
+        run_one(directory, settings, dialect)
     })
 }
 
-async fn run_one(folder: PathBuf, settings: Settings, dialect: Dialect) -> anyhow::Result<Verdict> {
-    let expected: Json = serde_json::from_slice(&std::fs::read(folder.join(EXPECTED))?)?;
-    let mut files = read_config_files(&folder, "", dialect)?;
+async fn run_one(directory: PathBuf, settings: Settings, dialect: Dialect) -> anyhow::Result<Verdict> {
+    let expected: Json = serde_json::from_slice(&std::fs::read(directory.join(EXPECTED))?)?;
+    let mut files = read_config_files(&directory, "", dialect)?;
     files.retain(|(name, _)| &**name != EXPECTED);
     let mut sources = Sources::new();
     let diags = validate(
         &settings,
-        folder,
+        directory,
         files,
         &Default::default(),
         None,
@@ -47,11 +48,11 @@ async fn run_one(folder: PathBuf, settings: Settings, dialect: Dialect) -> anyho
         .as_array()
         .into_iter()
         .flatten()
-        .map(recorded)
+        .map(format_json_diag)
         .collect();
     Ok(same_diagnostics(
         wanted,
-        diags.iter().map(|diag| fact(diag, &sources)).collect(),
+        diags.iter().map(|diag| format_diag(diag, &sources)).collect(),
     ))
 }
 
@@ -73,27 +74,27 @@ pub(crate) fn same_diagnostics(mut wanted: Vec<String>, mut got: Vec<String>) ->
     Err(Miss::new(only(&wanted, &got), only(&got, &wanted)))
 }
 
-/// Severity, summary and place, as they are compared.
-pub(crate) fn fact(diag: &Diag, sources: &Sources) -> String {
+/// Formats the parts of a diagnostic that are compared: severity, summary and source range.
+pub(crate) fn format_diag(diag: &Diag, sources: &Sources) -> String {
     let severity = match diag.severity {
         Severity::Error => "error",
         Severity::Warning => "warning",
     };
-    let place = diag.subject.and_then(|span| sources.resolve(span)).map(|place| {
+    let location = diag.subject.and_then(|span| sources.resolve(span)).map(|location| {
         // Terraform shows an empty range as one character wide.
-        let end = place.end.column + usize::from(place.start == place.end);
+        let end = location.end.column + usize::from(location.start == location.end);
         format!(
             "{}:{}:{}-{}:{end}",
-            place.file, place.start.line, place.start.column, place.end.line
+            location.file, location.start.line, location.start.column, location.end.line
         )
     });
-    line(severity, &diag.summary, place)
+    line(severity, &diag.summary, location)
 }
 
-/// The same of a diagnostic as Terraform writes it down.
-pub(crate) fn recorded(diag: &Json) -> String {
+/// Formats a diagnostic from Terraform's JSON output in the same way as [`format_diag`].
+pub(crate) fn format_json_diag(diag: &Json) -> String {
     let text = |key: &str| diag[key].as_str().unwrap_or_default();
-    let place = diag["range"].as_object().map(|range| {
+    let location = diag["range"].as_object().map(|range| {
         let at = |end: &str, part: &str| range.get(end).map_or(0, |end| end[part].as_u64().unwrap_or(0));
         format!(
             "{}:{}:{}-{}:{}",
@@ -104,23 +105,23 @@ pub(crate) fn recorded(diag: &Json) -> String {
             at("end", "column")
         )
     });
-    line(text("severity"), text("summary"), place)
+    line(text("severity"), text("summary"), location)
 }
 
-fn line(severity: &str, summary: &str, place: Option<String>) -> String {
-    format!("{severity}: {} {}", members(summary), place.unwrap_or_default())
+fn line(severity: &str, summary: &str, location: Option<String>) -> String {
+    format!("{severity}: {} {}", normalise_cycle(summary), location.unwrap_or_default())
 }
 
-/// Members of a circle come in any order, and with words in brackets that do not count.
-fn members(summary: &str) -> String {
+/// Sorts the members of a cycle and removes suffixes such as `(expand)`, because neither is significant.
+fn normalise_cycle(summary: &str) -> String {
     let Some(list) = summary.strip_prefix("Cycle: ") else {
         return summary.to_owned();
     };
-    let plain = |member: &str| match member.rsplit_once(" (") {
+    let strip_note = |member: &str| match member.rsplit_once(" (") {
         Some((name, note)) if note.ends_with(')') => name.to_owned(),
         _ => member.to_owned(),
     };
-    let names: BTreeSet<String> = list.split(", ").map(plain).collect();
+    let names: BTreeSet<String> = list.split(", ").map(strip_note).collect();
     format!("Cycle: {}", names.into_iter().collect::<Vec<_>>().join(", "))
 }
 

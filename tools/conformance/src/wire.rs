@@ -1,7 +1,7 @@
-//! The `wire` cases: values on the wire, converted, unified.
+//! The `wire` suite: checks value encoding, decoding, conversion and type unification.
 //!
-//! Each file asks one kind of question; the README beside the cases tells the forms. Values are compared part by part
-//! with the record, sets in order, numbers by value and precision.
+//! Each case file covers one operation, in the format that the README in the case directory describes. Values are
+//! compared with the record element by element. Sets must have the same order, and numbers the same value and precision.
 
 mod input;
 mod matching;
@@ -15,31 +15,31 @@ use serde_json::Value as Json;
 use crate::exception::{Exception, Exceptions};
 use crate::report::{Miss, Report, Verdict};
 
-/// One question and its answer: fills in what came out, or what is wrong with the case itself.
-type Ask = fn(&Json) -> anyhow::Result<Verdict>;
+/// Runs one case. Returns an error if the case itself is malformed.
+type Check = fn(&Json) -> anyhow::Result<Verdict>;
 
-const FILES: [(&str, Ask); 5] = [
+const FILES: [(&str, Check); 5] = [
     ("encode", encode),
     ("decode", decode),
     ("json_decode", json_decode),
-    ("convert", converted),
-    ("unify", unified),
+    ("convert", check_conversion),
+    ("unify", check_unification),
 ];
 
 /// Runs every case under `cases`.
 pub(crate) fn run(cases: &Path, report: &mut Report) -> anyhow::Result<()> {
-    for (file, ask) in FILES {
+    for (file, run_case) in FILES {
         let path = cases.join(file).with_extension("jsonl");
-        let text = std::fs::read_to_string(&path).with_context(|| format!("reading {}", path.display()))?;
+        let text = std::fs::read_to_string(&path).with_context(|| format!("failed to read {}", path.display()))?;
         for line in text.lines().filter(|line| !line.trim().is_empty()) {
             let case: Json =
-                serde_json::from_str(line).with_context(|| format!("a line of {}", path.display()))?;
+                serde_json::from_str(line).with_context(|| format!("invalid case in {}", path.display()))?;
             let id = format!("{file}/{}", text_of(&case, "id")?);
             if !report.wants(&id) {
                 continue;
             }
-            let outcome = panic::catch_unwind(|| ask(&case))
-                .unwrap_or_else(|_| Ok(Err(Miss::new("an answer", "a panic"))))
+            let outcome = panic::catch_unwind(|| run_case(&case))
+                .unwrap_or_else(|_| Ok(Err(Miss::new("a result", "a panic"))))
                 .with_context(|| format!("case {id}"))?;
             report.case(file, &id, outcome);
         }
@@ -50,28 +50,28 @@ pub(crate) fn run(cases: &Path, report: &mut Report) -> anyhow::Result<()> {
 fn text_of<'c>(case: &'c Json, field: &str) -> anyhow::Result<&'c str> {
     case.get(field)
         .and_then(Json::as_str)
-        .ok_or_else(|| anyhow!("there is no text {field:?}"))
+        .ok_or_else(|| anyhow!("missing string field {field:?}"))
 }
 
 fn type_of(case: &Json, field: &str) -> anyhow::Result<Type> {
     let json = case
         .get(field)
-        .ok_or_else(|| anyhow!("there is no type {field:?}"))?;
-    json::type_from_json(json).map_err(|error| anyhow!("type {field:?}: {error}"))
+        .ok_or_else(|| anyhow!("missing type field {field:?}"))?;
+    json::type_from_json(json).map_err(|error| anyhow!("invalid type in {field:?}: {error}"))
 }
 
 fn value_of(case: &Json, ty: &Type) -> anyhow::Result<Value> {
-    input::value(case.get("value").ok_or_else(|| anyhow!("there is no value"))?, ty)
+    input::value(case.get("value").ok_or_else(|| anyhow!("missing field `value`"))?, ty)
 }
 
 fn encode(case: &Json) -> anyhow::Result<Verdict> {
     let ty = type_of(case, "type")?;
-    let own = if case.get("value_type").is_some() {
+    let value_type = if case.get("value_type").is_some() {
         type_of(case, "value_type")?
     } else {
         ty.clone()
     };
-    let value = value_of(case, &own)?;
+    let value = value_of(case, &value_type)?;
     let want = match case.get("msgpack_hex") {
         None | Some(Json::Null) => None,
         Some(hex) => Some(input::bytes(hex)?),
@@ -97,10 +97,10 @@ fn decode(case: &Json) -> anyhow::Result<Verdict> {
     let ty = type_of(case, "type")?;
     let bytes = input::bytes(
         case.get("msgpack_hex")
-            .ok_or_else(|| anyhow!("there are no bytes"))?,
+            .ok_or_else(|| anyhow!("missing field `msgpack_hex`"))?,
     )?;
     let got = msgpack::decode(&bytes, &ty).map_err(|error| error.to_string());
-    result(case, &ty, got)
+    compare_result(case, &ty, got)
 }
 
 fn json_decode(case: &Json) -> anyhow::Result<Verdict> {
@@ -112,16 +112,16 @@ fn json_decode(case: &Json) -> anyhow::Result<Verdict> {
     } else if let Some(parts) = case.get("json_rep") {
         input::repeated(parts, |text| Ok(text.as_bytes().to_vec()))?
     } else {
-        bail!("there is no JSON");
+        bail!("missing field `json`, `json_hex` or `json_rep`");
     };
     let got = json::decode(&text, &ty).map_err(|error| error.to_string());
-    result(case, &ty, got)
+    compare_result(case, &ty, got)
 }
 
-fn converted(case: &Json) -> anyhow::Result<Verdict> {
+fn check_conversion(case: &Json) -> anyhow::Result<Verdict> {
     let (from, to) = (type_of(case, "from_type")?, type_of(case, "to_type")?);
     let value = value_of(case, &from)?;
-    // The record asks about the type that the value turned out to have.
+    // The recorded flag refers to the actual type of the value, which can be more specific than `from_type`.
     let safe = convert::is_safe(&value.ty(), &to);
     if Some(safe) != case.get("safe").and_then(Json::as_bool) {
         return Ok(Err(Miss::new(
@@ -130,19 +130,19 @@ fn converted(case: &Json) -> anyhow::Result<Verdict> {
         )));
     }
     let got = convert::convert(&value, &to).map_err(|error| error.to_string());
-    result(case, &to, got)
+    compare_result(case, &to, got)
 }
 
-fn unified(case: &Json) -> anyhow::Result<Verdict> {
+fn check_unification(case: &Json) -> anyhow::Result<Verdict> {
     let types = case
         .get("types")
         .and_then(Json::as_array)
-        .ok_or_else(|| anyhow!("there are no types"))?;
+        .ok_or_else(|| anyhow!("missing field `types`"))?;
     let types = types
         .iter()
         .map(json::type_from_json)
         .collect::<Result<Vec<_>, _>>();
-    let types = types.map_err(|error| anyhow!("types: {error}"))?;
+    let types = types.map_err(|error| anyhow!("invalid type in `types`: {error}"))?;
     for (field, got) in [
         ("safe", convert::unify_safe(&types)),
         ("unsafe", convert::unify(&types)),
@@ -161,12 +161,12 @@ fn unified(case: &Json) -> anyhow::Result<Verdict> {
     Ok(Ok(Exceptions::new()))
 }
 
-/// Compares with `spec` if there is one, else with `result` or `error`; an error passes under `or_error` too.
-fn result(case: &Json, ty: &Type, got: Result<Value, String>) -> anyhow::Result<Verdict> {
+/// Compares with the first of `spec`, `result` and `error` that the case has. With `or_error`, an error also passes.
+fn compare_result(case: &Json, ty: &Type, got: Result<Value, String>) -> anyhow::Result<Verdict> {
     let want = ["spec", "result", "error"]
         .into_iter()
         .find_map(|field| case.get(field));
-    let want = want.ok_or_else(|| anyhow!("there is no answer"))?;
+    let want = want.ok_or_else(|| anyhow!("missing field `spec`, `result` or `error`"))?;
     let wants_error = want.get("error").is_some();
     let passes = match &got {
         Err(_) => wants_error || case.get("or_error").and_then(Json::as_bool) == Some(true),
@@ -231,7 +231,7 @@ mod tests {
             Some(vec![Exception::NoReferenceResult])
         );
         assert!(
-            result(&case, &Type::Bool, Ok(Value::unknown(Type::String)))
+            compare_result(&case, &Type::Bool, Ok(Value::unknown(Type::String)))
                 .unwrap()
                 .is_err()
         );

@@ -1,4 +1,4 @@
-//! Addresses: what is read is written as it can be read again, to the same address.
+//! Checks that formatting a parsed address and parsing it again returns the same address.
 
 use std::{fmt, str::FromStr};
 
@@ -7,35 +7,35 @@ use ashlar_addr::{
     Version,
 };
 
-/// Reads the text as every kind of address.
+/// Parses the input as every kind of address.
 pub(crate) fn check(input: &[u8]) -> bool {
     let Ok(text) = std::str::from_utf8(input) else {
         return false;
     };
-    let read = [
-        both_ways::<ModuleInstance>(text),
-        both_ways::<ConfigResource>(text),
-        both_ways::<ResourceInstance>(text),
-        both_ways::<DeposedKey>(text),
-        both_ways::<Provider>(text),
-        both_ways::<ProviderConfig>(text),
-        both_ways::<Version>(text),
+    let parsed = [
+        round_trip::<ModuleInstance>(text),
+        round_trip::<ConfigResource>(text),
+        round_trip::<ResourceInstance>(text),
+        round_trip::<DeposedKey>(text),
+        round_trip::<Provider>(text),
+        round_trip::<ProviderConfig>(text),
+        round_trip::<Version>(text),
     ];
-    // Constraints are only read; a message shows them as they were written.
-    read.contains(&true) || text.parse::<Constraints>().is_ok()
+    // Constraints have no round trip to check, because messages show their original text.
+    parsed.contains(&true) || text.parse::<Constraints>().is_ok()
 }
 
-fn both_ways<T>(text: &str) -> bool
+fn round_trip<T>(text: &str) -> bool
 where
     T: FromStr + fmt::Display + fmt::Debug + PartialEq,
 {
     let Ok(address) = text.parse::<T>() else {
         return false;
     };
-    let written = address.to_string();
-    match written.parse::<T>() {
-        Ok(again) => assert_eq!(again, address, "{text:?} is written as {written:?}"),
-        Err(_) => panic!("{text:?} is written as {written:?}, which cannot be read"),
+    let formatted = address.to_string();
+    match formatted.parse::<T>() {
+        Ok(reparsed) => assert_eq!(reparsed, address, "{text:?} is formatted as {formatted:?}"),
+        Err(_) => panic!("{text:?} is formatted as {formatted:?}, which fails to parse"),
     }
     true
 }

@@ -20,11 +20,12 @@ mod stored;
 mod syntax;
 mod wire;
 
-/// A check, by the name that its fuzzer, its corpus and its found inputs go by.
+/// A fuzz target.
 pub struct Target {
-    /// The name.
+    /// The name of the fuzzer binary, the corpus file and the directory in `found/`.
     pub name: &'static str,
-    /// Panics if the input shows a fault. `false` if it was refused, and so tried little.
+    /// Panics if the input violates an invariant. Returns `false` if the input was rejected, and so exercised little
+    /// code.
     pub check: fn(&[u8]) -> bool,
 }
 
@@ -32,7 +33,7 @@ const fn target(name: &'static str, check: fn(&[u8]) -> bool) -> Target {
     Target { name, check }
 }
 
-/// All of them.
+/// All fuzz targets.
 pub const TARGETS: &[Target] = &[
     target("native", syntax::native),
     target("json_syntax", syntax::json),
@@ -46,7 +47,7 @@ pub const TARGETS: &[Target] = &[
     target("archive", package::archive),
 ];
 
-/// Runs the check of this name.
+/// Runs the target with this name on one input.
 pub fn check(name: &str, input: &[u8]) {
     let Some(target) = TARGETS.iter().find(|target| target.name == name) else {
         panic!("unknown fuzz target {name}")

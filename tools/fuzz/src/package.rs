@@ -1,4 +1,4 @@
-//! Packages of modules, as anyone may send them.
+//! Checks that unpacking an untrusted module archive stays within the target directory and the limits.
 
 use std::{
     fs,
@@ -9,7 +9,7 @@ use std::{
 
 use ashlar_sources::{Limits, digest_of_files, unpack_into};
 
-/// Small ones, so that they are reached.
+/// Low limits, so that the fuzzer reaches them.
 const LIMITS: Limits = Limits {
     package_bytes: 8 << 10,
     unpacked_bytes: 64 << 10,
@@ -23,61 +23,61 @@ const LIMITS: Limits = Limits {
     cache_bytes: 0,
 };
 
-/// A zip, or a tar with checksums that are right: no fuzzer hits upon those.
+/// Unpacks the input as a zip or tar archive. Tar checksums are corrected first, because a fuzzer cannot guess them.
 pub(crate) fn archive(input: &[u8]) -> bool {
     if input.starts_with(b"PK") {
-        unpacked("zip", input)
+        check_archive("zip", input)
     } else {
-        unpacked("tar", &summed(input))
+        check_archive("tar", &with_tar_checksums(input))
     }
 }
 
-fn unpacked(kind: &str, bytes: &[u8]) -> bool {
+fn check_archive(kind: &str, bytes: &[u8]) -> bool {
     match unpack(kind, bytes) {
-        Ok(was_read) => was_read,
-        Err(error) => panic!("this machine has no room for packages: {error}"),
+        Ok(is_accepted) => is_accepted,
+        Err(error) => panic!("I/O error in the temporary directory: {error}"),
     }
 }
 
 fn unpack(kind: &str, bytes: &[u8]) -> std::io::Result<bool> {
-    let place = tempfile::tempdir()?;
-    let folder = place.path().join("tree");
-    fs::create_dir(&folder)?;
+    let parent = tempfile::tempdir()?;
+    let directory = parent.path().join("tree");
+    fs::create_dir(&directory)?;
     let mut file = tempfile::tempfile()?;
     file.write_all(bytes)?;
     file.seek(SeekFrom::Start(0))?;
-    let outcome = unpack_into(&folder, kind, file, &LIMITS);
+    let outcome = unpack_into(&directory, kind, file, &LIMITS);
     assert_eq!(
-        fs::read_dir(place.path())?.count(),
+        fs::read_dir(parent.path())?.count(),
         1,
-        "something was written beside the folder"
+        "the archive wrote outside the target directory"
     );
     let (mut entries, mut size) = (0, 0);
-    measure(&folder, &mut entries, &mut size)?;
+    measure(&directory, &mut entries, &mut size)?;
     assert!(
         entries <= LIMITS.files,
-        "more files and folders than the limit: {entries}"
+        "{entries} entries exceed the limit"
     );
     // The chunk that crosses a limit is never written.
-    assert!(size <= LIMITS.unpacked_bytes, "more bytes than the limit: {size}");
+    assert!(size <= LIMITS.unpacked_bytes, "{size} bytes exceed the limit");
     if let Ok(digest) = &outcome {
         assert_eq!(
             *digest,
-            digest_of_files(&folder)?,
-            "the digest is another than that of the files"
+            digest_of_files(&directory)?,
+            "the digest does not match the unpacked files"
         );
     }
     Ok(outcome.is_ok() && entries > 0)
 }
 
-/// Counts what lies in a folder; only plain files and folders may.
-fn measure(folder: &Path, entries: &mut usize, size: &mut u64) -> std::io::Result<()> {
-    for entry in fs::read_dir(folder)? {
+/// Adds up the entries and bytes in a directory, and checks that it contains only regular files and directories.
+fn measure(directory: &Path, entries: &mut usize, size: &mut u64) -> std::io::Result<()> {
+    for entry in fs::read_dir(directory)? {
         let entry = entry?;
         let kind = entry.file_type()?;
         assert!(
             kind.is_dir() || kind.is_file(),
-            "neither file nor folder: {:?}",
+            "{:?} is not a regular file or directory",
             entry.path()
         );
         *entries += 1;
@@ -90,22 +90,22 @@ fn measure(folder: &Path, entries: &mut usize, size: &mut u64) -> std::io::Resul
     Ok(())
 }
 
-/// A tar's block is summed with blanks for the sum.
-fn summed(input: &[u8]) -> Vec<u8> {
+/// Corrects the checksum of each tar header. The checksum field counts as spaces in the sum.
+fn with_tar_checksums(input: &[u8]) -> Vec<u8> {
     const SUM: std::ops::Range<usize> = 148..156;
     let mut bytes = input.to_vec();
     for block in bytes.chunks_exact_mut(512) {
         if block.get(257..262) == Some(b"ustar")
-            && let Some(place) = block.get_mut(SUM)
+            && let Some(field) = block.get_mut(SUM)
         {
-            place.fill(b' ');
+            field.fill(b' ');
             let sum: u32 = block.iter().copied().map(u32::from).sum();
-            for (place, digit) in block
+            for (byte, digit) in block
                 .iter_mut()
                 .skip(SUM.start)
                 .zip(format!("{sum:06o}\0 ").bytes())
             {
-                *place = digit;
+                *byte = digit;
             }
         }
     }

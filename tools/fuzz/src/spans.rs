@@ -1,10 +1,11 @@
-//! All places of a tree: each must lie within its text, in native syntax on the borders of characters. (In JSON, hcl blames
-//! single bytes.)
+//! Checks that every span in a syntax tree is within its source text.
+//!
+//! In native syntax, a span must also start and end at character boundaries. In JSON, hcl reports errors on single bytes.
 
 use ashlar_diag::{FileId, Sources, Span};
 use ashlar_syntax::{Attribute, Block, Body, Call, Expr, ExprKind, For, Ident, Step, Traversal};
 
-/// The text that places must lie in.
+/// The source file that must contain the spans.
 pub(crate) struct Check<'s> {
     sources: &'s Sources,
     file: FileId,
@@ -15,28 +16,28 @@ impl<'s> Check<'s> {
         Self { sources, file }
     }
 
-    pub(crate) fn place(&self, span: Span) {
+    pub(crate) fn span(&self, span: Span) {
         assert_eq!(span.file, self.file);
-        let lies = self.sources.get(span.file).is_some_and(|source| {
+        let is_valid = self.sources.get(span.file).is_some_and(|source| {
             let (start, end) = (span.start as usize, span.end as usize);
             let within = start <= end && end <= source.text.len();
             within && (source.is_json() || source.text.get(start..end).is_some())
         });
-        assert!(lies, "{span:?} is no place in the text");
+        assert!(is_valid, "{span:?} is not a valid range of the source text");
     }
 
-    fn word(&self, ident: &Ident) {
-        self.place(ident.span);
+    fn ident(&self, ident: &Ident) {
+        self.span(ident.span);
     }
 
-    fn places<const N: usize>(&self, spans: [Span; N]) {
-        spans.into_iter().for_each(|span| self.place(span));
+    fn spans<const N: usize>(&self, spans: [Span; N]) {
+        spans.into_iter().for_each(|span| self.span(span));
     }
 }
 
 pub(crate) fn body(check: &Check<'_>, body: &Body) {
     let own = [body.span, body.end, body.missing, body.missing_item()];
-    own.into_iter().flatten().for_each(|span| check.place(span));
+    own.into_iter().flatten().for_each(|span| check.span(span));
     body.attributes.iter().for_each(|item| attribute(check, item));
     body.blocks.iter().for_each(|item| block(check, item));
     if let Some(unread) = &body.unread {
@@ -45,30 +46,30 @@ pub(crate) fn body(check: &Check<'_>, body: &Body) {
 }
 
 pub(crate) fn attribute(check: &Check<'_>, attribute: &Attribute) {
-    check.word(&attribute.name);
-    check.places([attribute.equals, attribute.span]);
+    check.ident(&attribute.name);
+    check.spans([attribute.equals, attribute.span]);
     expr(check, &attribute.expr);
 }
 
 pub(crate) fn block(check: &Check<'_>, block: &Block) {
-    check.word(&block.kind);
-    block.labels.iter().for_each(|label| check.word(label));
-    check.places([block.open, block.close, block.header()]);
+    check.ident(&block.kind);
+    block.labels.iter().for_each(|label| check.ident(label));
+    check.spans([block.open, block.close, block.header()]);
     body(check, &block.body);
 }
 
 pub(crate) fn traversal(check: &Check<'_>, traversal: &Traversal) {
-    check.word(&traversal.root);
-    check.place(traversal.span());
+    check.ident(&traversal.root);
+    check.span(traversal.span());
     steps(check, &traversal.steps);
 }
 
 fn steps(check: &Check<'_>, steps: &[Step]) {
-    steps.iter().for_each(|step| check.place(step.span()));
+    steps.iter().for_each(|step| check.span(step.span()));
 }
 
 pub(crate) fn expr(check: &Check<'_>, outer: &Expr) {
-    check.places([outer.span, outer.start()]);
+    check.spans([outer.span, outer.start()]);
     let inner = |inner: &Expr| expr(check, inner);
     match &outer.kind {
         ExprKind::Literal(_) | ExprKind::JsonScalar(_) | ExprKind::Item | ExprKind::Broken => {}
@@ -84,12 +85,12 @@ pub(crate) fn expr(check: &Check<'_>, outer: &Expr) {
         } => {
             inner(collection);
             inner(key);
-            check.place(*brackets);
+            check.span(*brackets);
         }
         ExprKind::Splat { source, each, marker } => {
             inner(source);
             inner(each);
-            check.place(*marker);
+            check.span(*marker);
         }
         ExprKind::Call(Call {
             name,
@@ -98,8 +99,8 @@ pub(crate) fn expr(check: &Check<'_>, outer: &Expr) {
             open,
             close,
         }) => {
-            check.word(name);
-            check.places([*open, *close]);
+            check.ident(name);
+            check.spans([*open, *close]);
             args.iter().for_each(inner);
         }
         ExprKind::Conditional { condition, yes, no } => {
@@ -112,15 +113,15 @@ pub(crate) fn expr(check: &Check<'_>, outer: &Expr) {
             symbol,
         } => {
             inner(operand);
-            check.place(*symbol);
+            check.span(*symbol);
         }
         ExprKind::Parens(part) | ExprKind::Wrap(part) | ExprKind::Join(part) => inner(part),
         ExprKind::Tuple { items, open } => {
-            check.place(*open);
+            check.span(*open);
             items.iter().for_each(inner);
         }
         ExprKind::Object { items, open } => {
-            check.place(*open);
+            check.span(*open);
             for item in items {
                 inner(&item.key.expr);
                 inner(&item.value);
@@ -134,10 +135,10 @@ pub(crate) fn expr(check: &Check<'_>, outer: &Expr) {
             }
         }
         ExprKind::JsonObject(object) => {
-            check.places([object.open, object.close]);
+            check.spans([object.open, object.close]);
             for item in &object.items {
                 inner(&item.key);
-                check.place(item.colon);
+                check.span(item.colon);
                 inner(&item.value);
             }
         }
@@ -156,9 +157,9 @@ fn for_expr(check: &Check<'_>, found: &For) {
         open,
         close,
     } = found;
-    key_name.iter().for_each(|name| check.word(name));
-    check.word(value_name);
-    check.places([*open, *close]);
+    key_name.iter().for_each(|name| check.ident(name));
+    check.ident(value_name);
+    check.spans([*open, *close]);
     let rest = [key, condition].into_iter().flatten();
     [collection, value]
         .into_iter()

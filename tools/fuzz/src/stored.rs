@@ -1,54 +1,54 @@
-//! What is kept between runs: states, plans, journals.
+//! Checks the stored formats: states, plans and journals.
 
 use ashlar_state::{Journal, State};
 use sha2::{Digest as _, Sha256};
 
-/// A state file: what is read is written as it can be read again, to the same state.
+/// Checks that encoding a decoded state and decoding it again returns the same state.
 pub(crate) fn state(input: &[u8]) -> bool {
     let Ok(state) = ashlar_state::read(input) else {
         return false;
     };
-    let bytes = written(&state);
+    let bytes = encode_state(&state);
     match ashlar_state::read(&bytes) {
-        Ok(again) => {
-            assert!(ashlar_state::same_content(&state, &again), "{state:?}\n{again:?}");
-            assert_eq!(written(&again), bytes, "the second writing differs");
+        Ok(decoded) => {
+            assert!(ashlar_state::same_content(&state, &decoded), "{state:?}\n{decoded:?}");
+            assert_eq!(encode_state(&decoded), bytes, "the encoding changed after a round trip");
         }
-        Err(diags) => panic!("a state that was written cannot be read: {diags}"),
+        Err(diags) => panic!("failed to decode an encoded state: {diags}"),
     }
     true
 }
 
-fn written(state: &State) -> Vec<u8> {
+fn encode_state(state: &State) -> Vec<u8> {
     match ashlar_state::write(state, "1.15.5") {
         Ok(bytes) => bytes,
-        Err(diags) => panic!("a state that was read cannot be written: {diags}"),
+        Err(diags) => panic!("failed to encode a decoded state: {diags}"),
     }
 }
 
-/// A stored plan: as a state, by the bytes of the second writing, for plans are not compared.
+/// Checks the round trip of a stored plan by comparing its encoded bytes.
 pub(crate) fn plan(input: &[u8]) -> bool {
     let Ok(plan) = ashlar_plan::wire::decode(input) else {
         return false;
     };
     let write = |plan| match ashlar_plan::wire::encode(plan, "1.15.5") {
         Ok(bytes) => bytes,
-        Err(diags) => panic!("a plan that was read cannot be written: {diags}"),
+        Err(diags) => panic!("failed to encode a decoded plan: {diags}"),
     };
     let bytes = write(&plan);
     match ashlar_plan::wire::decode(&bytes) {
-        Ok(again) => assert!(write(&again) == bytes, "the second writing differs"),
-        Err(diags) => panic!("a plan that was written cannot be read: {diags}"),
+        Ok(decoded) => assert!(write(&decoded) == bytes, "the encoding changed after a round trip"),
+        Err(diags) => panic!("failed to decode an encoded plan: {diags}"),
     }
     true
 }
 
-/// A journal as it stands, and one whose lines hold those of the input, with numbers and checksums that are right: no
-/// fuzzer hits upon a checksum.
+/// Reads the input as a journal. Then wraps each line in a record with a valid sequence number and checksum, which a
+/// fuzzer cannot guess, and reads the result.
 pub(crate) fn journal(input: &[u8]) -> bool {
     read_journal(input);
     let mut number = 0;
-    let mut sealed = Vec::new();
+    let mut framed = Vec::new();
     for line in input.split(|byte| *byte == b'\n') {
         let Ok(line) = std::str::from_utf8(line) else {
             return false;
@@ -61,34 +61,34 @@ pub(crate) fn journal(input: &[u8]) -> bool {
             .chain_update(line)
             .finalize();
         let sum = hex::encode(&digest[..8]);
-        sealed.extend(format!("{{\"n\":{number},\"sum\":\"{sum}\",\"line\":{line}}}\n").bytes());
+        framed.extend(format!("{{\"n\":{number},\"sum\":\"{sum}\",\"line\":{line}}}\n").bytes());
     }
-    read_journal(&sealed)
+    read_journal(&framed)
 }
 
 fn read_journal(bytes: &[u8]) -> bool {
-    let Ok((journal, good)) = Journal::read(bytes) else {
+    let Ok((journal, valid_len)) = Journal::read(bytes) else {
         return false;
     };
-    assert!(good <= bytes.len());
-    // What follows the good part is cut off.
-    match Journal::read(&bytes[..good]) {
-        Ok((again, all)) => assert!(all == good && again.last() == journal.last()),
-        Err(diags) => panic!("the good part of a journal cannot be read: {diags}"),
+    assert!(valid_len <= bytes.len());
+    // Recovery truncates the journal to its valid prefix.
+    match Journal::read(&bytes[..valid_len]) {
+        Ok((decoded, decoded_len)) => assert!(decoded_len == valid_len && decoded.last() == journal.last()),
+        Err(diags) => panic!("failed to decode the valid prefix of a journal: {diags}"),
     }
     let records = journal.since(0);
     drop(ashlar_state::uncertain_changes(&State::default(), &records));
     if let Ok((state, _)) = ashlar_state::replay(State::default(), &records) {
-        drop(written(&state));
+        drop(encode_state(&state));
     }
-    let Ok(kept) = journal.bytes() else { return true };
-    match Journal::read(&kept) {
-        Ok((again, all)) => {
-            assert_eq!(all, kept.len());
-            assert_eq!(again.last(), journal.last());
-            assert_eq!(again.bytes().ok(), Some(kept));
+    let Ok(encoded) = journal.bytes() else { return true };
+    match Journal::read(&encoded) {
+        Ok((decoded, decoded_len)) => {
+            assert_eq!(decoded_len, encoded.len());
+            assert_eq!(decoded.last(), journal.last());
+            assert_eq!(decoded.bytes().ok(), Some(encoded));
         }
-        Err(diags) => panic!("a journal that was written cannot be read: {diags}"),
+        Err(diags) => panic!("failed to decode an encoded journal: {diags}"),
     }
     true
 }

@@ -1,26 +1,25 @@
-//! Values in MessagePack and JSON, as plugins and states bring them.
+//! Checks the MessagePack and JSON encodings of values, which providers and state files use.
 //!
-//! An input is a type in JSON, a line feed, and the bytes that are read as a value of it.
+//! An input consists of a type in JSON, a line feed, and the bytes to decode as a value of that type.
 
 use ashlar_value::{Number, Type, Value, json, msgpack};
 
-/// MessagePack.
 pub(crate) fn msgpack(input: &[u8]) -> bool {
-    both_ways(input, msgpack::decode, msgpack::encode)
+    check_codec(input, msgpack::decode, msgpack::encode)
 }
 
-/// JSON, with a type and without.
+/// Decodes JSON both with the given type and with its implied type.
 pub(crate) fn json(input: &[u8]) -> bool {
-    let read = both_ways(input, json::decode, json::encode);
+    let is_accepted = check_codec(input, json::decode, json::encode);
     let Some((_, bytes)) = split(input) else {
         return false;
     };
     if let Ok(value) = json::decode_implied(bytes) {
         assert!(value.is_wholly_known() && value.marks_deep().is_empty());
-        again(&value, &value.ty(), json::decode, json::encode);
+        assert_round_trip(&value, &value.ty(), json::decode, json::encode);
         return true;
     }
-    read
+    is_accepted
 }
 
 type Decode = fn(&[u8], &Type) -> Result<Value, json::WireError>;
@@ -29,15 +28,15 @@ type Encode = fn(&Value, &Type) -> Result<Vec<u8>, json::WireError>;
 fn split(input: &[u8]) -> Option<(Type, &[u8])> {
     let end = input.iter().position(|byte| *byte == b'\n')?;
     let ty = json::type_from_text(&input[..end]).ok()?;
-    let written = json::type_to_text(&ty);
-    match json::type_from_text(written.as_bytes()) {
-        Ok(again) => assert_eq!(again, ty, "the type is written as {written}"),
-        Err(error) => panic!("the type is written as {written}, which cannot be read: {error:?}"),
+    let encoded = json::type_to_text(&ty);
+    match json::type_from_text(encoded.as_bytes()) {
+        Ok(decoded) => assert_eq!(decoded, ty, "the type is encoded as {encoded}"),
+        Err(error) => panic!("the type is encoded as {encoded}, which fails to decode: {error:?}"),
     }
     Some((ty, &input[end + 1..]))
 }
 
-fn both_ways(input: &[u8], decode: Decode, encode: Encode) -> bool {
+fn check_codec(input: &[u8], decode: Decode, encode: Encode) -> bool {
     let Some((ty, bytes)) = split(input) else {
         return false;
     };
@@ -45,84 +44,84 @@ fn both_ways(input: &[u8], decode: Decode, encode: Encode) -> bool {
         return false;
     };
     assert!(value.marks_deep().is_empty());
-    assert!(fits(&value.ty(), &ty), "{} is no {ty}", value.ty());
-    again(&value, &ty, decode, encode);
+    assert!(conforms(&value.ty(), &ty), "{} does not conform to {ty}", value.ty());
+    assert_round_trip(&value, &ty, decode, encode);
     true
 }
 
-/// What was read can be written, and is then read as the same.
-fn again(value: &Value, ty: &Type, decode: Decode, encode: Encode) {
+/// Checks that a decoded value can be encoded, and that the result decodes to the same value.
+fn assert_round_trip(value: &Value, ty: &Type, decode: Decode, encode: Encode) {
     let bytes = match encode(value, ty) {
         Ok(bytes) => bytes,
-        // Text may be read as an infinite number, and JSON has none.
-        Err(_) if holds(value, |part| part.as_number().is_some_and(Number::is_infinite)) => return,
-        Err(error) => panic!("{value:?} was read as {ty} and cannot be written: {error:?}"),
+        // A string can decode to an infinite number, which JSON cannot represent.
+        Err(_) if any_part(value, |part| part.as_number().is_some_and(Number::is_infinite)) => return,
+        Err(error) => panic!("failed to encode {value:?} of {ty}: {error:?}"),
     };
-    // Minus zero is written as zero, which may be in the same set.
-    let minus_zero = |part: &Value| {
+    // Negative zero is encoded as zero, which the same set may already contain.
+    let has_negative_zero = |part: &Value| {
         let bounds = part
             .refinement()
             .into_iter()
-            .flat_map(|facts| [&facts.min, &facts.max]);
+            .flat_map(|refinement| [&refinement.min, &refinement.max]);
         let mut numbers = bounds.flatten().map(|bound| &bound.value).chain(part.as_number());
         numbers.any(Number::is_negative_zero)
     };
-    if holds(value, minus_zero) {
+    if any_part(value, has_negative_zero) {
         return;
     }
     let second = match decode(&bytes, ty) {
         Ok(second) => second,
-        Err(error) => panic!("{value:?} of {ty} is written so that it cannot be read: {error:?}"),
+        Err(error) => panic!("failed to decode the encoding of {value:?} of {ty}: {error:?}"),
     };
     assert_eq!(encode(&second, ty).ok(), Some(bytes), "{value:?} of {ty}");
-    // What is too long to be promised is cut or left out, and large whole numbers are written with the digits that their
-    // precision needs, which are those of another number.
-    let altered = |part: &Value| {
-        let long = part.refinement().is_some_and(|facts| {
-            let bounds = [&facts.min, &facts.max].into_iter().flatten();
-            facts.prefix.as_ref().is_some_and(|prefix| prefix.len() >= LONG)
+    // The encoder truncates long prefixes and omits long bounds. It also writes a large integer with only the digits that
+    // its precision requires, which can decode to a different number.
+    let is_lossy = |part: &Value| {
+        let long = part.refinement().is_some_and(|refinement| {
+            let bounds = [&refinement.min, &refinement.max].into_iter().flatten();
+            refinement.prefix.as_ref().is_some_and(|prefix| prefix.len() >= LONG_REFINEMENT)
                 || bounds
                     .map(|bound| bound.value.to_string())
-                    .any(|text| text.len() >= LONG)
+                    .any(|text| text.len() >= LONG_REFINEMENT)
         });
         long || part
             .as_number()
             .is_some_and(|number| number.is_integer() && number.to_i64().is_none())
     };
     assert!(
-        second == *value || format!("{second:?}") == format!("{value:?}") || holds(value, altered),
-        "{value:?} of {ty} is read again as {second:?}"
+        second == *value || format!("{second:?}") == format!("{value:?}") || any_part(value, is_lossy),
+        "{value:?} of {ty} became {second:?} after a round trip"
     );
 }
 
-/// In bytes; shorter ones are written whole.
-const LONG: usize = 250;
+/// Prefixes and bounds with fewer bytes than this are encoded unchanged.
+const LONG_REFINEMENT: usize = 250;
 
-fn holds(value: &Value, wanted: impl Fn(&Value) -> bool) -> bool {
+fn any_part(value: &Value, predicate: impl Fn(&Value) -> bool) -> bool {
     let mut found = false;
     value.walk(&mut |_, part| {
-        found = found || wanted(part);
+        found = found || predicate(part);
         !found
     });
     found
 }
 
-/// Is a value of type `of` one of type `ty`, where `ty` may leave parts open?
-fn fits(of: &Type, ty: &Type) -> bool {
-    match (of, ty) {
+/// Whether the type `actual` conforms to the constraint `ty`, which may have dynamic parts.
+fn conforms(actual: &Type, ty: &Type) -> bool {
+    match (actual, ty) {
         (_, Type::Dynamic) => true,
         (Type::List(a), Type::List(b)) | (Type::Set(a), Type::Set(b)) | (Type::Map(a), Type::Map(b)) => {
-            fits(a, b)
+            conforms(a, b)
         }
         (Type::Tuple(a), Type::Tuple(b)) => {
-            a.len() == b.len() && a.iter().zip(b.iter()).all(|(a, b)| fits(a, b))
+            a.len() == b.len() && a.iter().zip(b.iter()).all(|(a, b)| conforms(a, b))
         }
         (Type::Object(a), Type::Object(b)) => {
             let (a, b) = (a.attrs(), b.attrs());
             a.len() == b.len()
                 && a.iter()
                     .zip(b)
-                    .all(|(a, b)| a.name == b.name && fits(&a.ty, &b.ty))
+                    .all(|(a, b)| a.name == b.name && conforms(&a.ty, &b.ty))
         }
         (a, b) => a == b,
     }

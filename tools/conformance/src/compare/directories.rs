@@ -13,9 +13,9 @@ use ashlar_plan::show::compare_values;
 use serde_json::Value as Json;
 
 use super::{
-    differences,
+    classify, differences,
     engines::{Engine, Engines, Failure, Planned, Site},
-    is_replacement, judge,
+    is_replacement,
 };
 use crate::{
     exception::{Exception, Exceptions},
@@ -38,7 +38,7 @@ pub(crate) struct Args {
     /// Also apply with each engine against moto, and compare the next plans. This runs provisioners.
     #[arg(long)]
     apply: bool,
-    /// Number of directories to compare at the same time.
+    /// Number of directories to compare concurrently.
     #[arg(long, default_value = "2")]
     jobs: std::num::NonZeroUsize,
     /// Time limit of each command, in seconds.
@@ -131,7 +131,7 @@ fn compare(id: &str, site: Site<'_>, applies: bool) -> Result<Verdict> {
         &outcomes[0],
         &outcomes[1],
     );
-    Ok(judge(&found, &[], false).map(|_| used))
+    Ok(classify(&found, &[], false).map(|_| used))
 }
 
 fn resource_changes(planned: &Planned) -> impl Iterator<Item = &Json> {
@@ -165,16 +165,16 @@ fn compare_plans(id: &str, site: Site<'_>, terraform: &Planned) -> Result<Verdic
     }
     let found = differences(terraform, &ashlar);
     let replaces = resource_changes(terraform).any(is_replacement);
-    if let Ok(used) = judge(&found, &[], replaces) {
+    if let Ok(used) = classify(&found, &[], replaces) {
         return Ok(Ok(used));
     }
-    let again = site.plan(Engine::Terraform, &[])?;
-    let unstable = if again.error.is_none() {
-        differences(terraform, &again)
+    let repeated = site.plan(Engine::Terraform, &[])?;
+    let unstable = if repeated.error.is_none() {
+        differences(terraform, &repeated)
     } else {
         Vec::new()
     };
-    Ok(judge(&found, &unstable, replaces))
+    Ok(classify(&found, &unstable, replaces))
 }
 
 fn inconclusive(id: &str, command: &str, error: &Failure) -> Exceptions {

@@ -1,4 +1,4 @@
-//! Runs both engines with recorded providers, in an environment that directs cloud APIs to local stand-ins.
+//! Runs both engines with recorded providers, in an environment that directs cloud APIs to local mocks.
 
 use std::{
     collections::BTreeSet,
@@ -36,8 +36,8 @@ pub(super) struct Engines {
     tools: Tools,
     /// Holds the mirror of recorded providers, and is the engines' home and temporary directory.
     home: TempDir,
-    /// A server that refuses every request.
-    refuser: SocketAddr,
+    /// A server that rejects every request.
+    deny_server: SocketAddr,
     timeout_seconds: u32,
 }
 
@@ -94,7 +94,7 @@ impl Engines {
         Ok(Self {
             tools,
             home,
-            refuser: refuse_requests()?,
+            deny_server: start_deny_server()?,
             timeout_seconds,
         })
     }
@@ -176,9 +176,9 @@ impl Site<'_> {
     }
 
     fn isolated(self, engine: Engine) -> Result<Command> {
-        let (home, refuser) = (self.engines.home.path(), self.engines.refuser);
-        let refused = format!("http://{refuser}");
-        let aws = self.moto.map_or(&refused, |moto| &moto.url);
+        let (home, deny_server) = (self.engines.home.path(), self.engines.deny_server);
+        let deny_url = format!("http://{deny_server}");
+        let aws = self.moto.map_or(&deny_url, |moto| &moto.url);
         let mut command = self.command(engine)?;
         command
             .env_clear()
@@ -187,7 +187,7 @@ impl Site<'_> {
         command.envs([("HOME", home), ("TMPDIR", home), ("KILN_DIR", home)]);
         command.env("XDG_CACHE_HOME", layout::cache()?.join("comparison"));
         command.envs([
-            ("HTTPS_PROXY", refused.as_str()),
+            ("HTTPS_PROXY", deny_url.as_str()),
             // The aws provider puts account IDs in front of the endpoint's host name.
             ("HTTP_PROXY", aws),
             ("AWS_ENDPOINT_URL", aws),
@@ -200,8 +200,8 @@ impl Site<'_> {
             ("GOOGLE_PROJECT", "test-project"),
             ("GOOGLE_REGION", "us-central1"),
             ("GOOGLE_ZONE", "us-central1-a"),
-            ("GCE_METADATA_HOST", &refuser.to_string()),
-            ("KUBE_HOST", &refused),
+            ("GCE_METADATA_HOST", &deny_server.to_string()),
+            ("KUBE_HOST", &deny_url),
             ("RECORDER_LENIENT", if self.is_lenient { "1" } else { "" }),
         ]);
         Ok(command)
@@ -249,8 +249,8 @@ fn wrap_providers(from: &Path, to: &Path, recorder: &Path) -> Result<()> {
     Ok(())
 }
 
-/// Answers with a status that clients do not retry, until the process ends.
-fn refuse_requests() -> Result<SocketAddr> {
+/// Starts a server that responds with a status that clients do not retry. It runs until the process exits.
+fn start_deny_server() -> Result<SocketAddr> {
     let listener = TcpListener::bind("127.0.0.1:0")?;
     let address = listener.local_addr()?;
     std::thread::spawn(move || {

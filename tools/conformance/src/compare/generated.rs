@@ -14,10 +14,10 @@ use ashlar_plan::show::{Difference, compare_values};
 use serde_json::{Value as Json, json};
 
 use super::{
-    differences,
+    classify, differences,
     engines::{Engine, Engines, Planned, Site},
     generator::Generator,
-    is_replacement, judge,
+    is_replacement,
 };
 use crate::{
     chance::Chance,
@@ -51,7 +51,7 @@ impl Provider {
 
 #[derive(clap::Args)]
 pub(crate) struct Args {
-    /// The same seed gives the same configurations.
+    /// Random seed. The same seed generates the same configurations.
     #[arg(long, default_value_t = 1)]
     seed: u32,
     /// Number of configurations for each provider.
@@ -208,7 +208,7 @@ fn compare_batch(
                 .filter(|difference| case.is_subject_of(difference))
                 .cloned(),
         );
-        let mut verdict = judge(&own, &[], case.change(&second).is_some_and(is_replacement));
+        let mut verdict = classify(&own, &[], case.change(&second).is_some_and(is_replacement));
         match (&mut verdict, out) {
             (Ok(used), _) => used.extend(
                 case.change(&second)
@@ -235,12 +235,12 @@ fn compare_batch(
     Ok(())
 }
 
-/// The state as if a plan had been applied. Unknown strings at the top level get a value, and other unknown values become null.
+/// The state after a simulated apply. Unknown strings at the top level get a value, and other unknown values become null.
 fn state(provider: Provider, cases: &[&Case<'_>], planned: &Planned) -> Json {
     let resources = cases.iter().filter_map(|case| {
         let change = &case.change(planned)?["change"];
         let mut attributes = change["after"].clone();
-let sensitive = sensitive_paths(&case.schema["block"], &change["after_sensitive"], &[]);
+        let sensitive = sensitive_paths(&case.schema["block"], &change["after_sensitive"], &[]);
         for (name, attribute) in case.schema["block"]["attributes"].as_object()? {
             if change["after_unknown"][name] == true && attribute["type"] == "string" {
                 attributes[name] = json!("computed");

@@ -41,7 +41,7 @@ impl Generator {
         )
     }
 
-    fn chance(&self, path: &str) -> Chance {
+    fn random_for(&self, path: &str) -> Chance {
         let hash = path.bytes().fold(self.seed, |hash, byte| {
             (hash ^ u64::from(byte)).wrapping_mul(0x0100_0000_01b3)
         });
@@ -59,35 +59,35 @@ impl Generator {
         let mut text = String::new();
         for (name, attribute) in attributes {
             let path = format!("{path}.{name}");
-            let (mut chance, is_required) = (self.chance(&path), attribute["required"] == true);
+            let (mut random, is_required) = (self.random_for(&path), attribute["required"] == true);
             let element = element_as_block(&attribute["type"]);
-            if !is_required && !chance.odds(if element.is_some() { 70 } else { percent }) {
+            if !is_required && !random.odds(if element.is_some() { 70 } else { percent }) {
                 continue;
             }
-            text += &match element.filter(|_| chance.odds(75)) {
+            text += &match element.filter(|_| random.odds(75)) {
                 Some(element) => {
                     let nested = json!({"block": element, "min_items": u8::from(is_required)});
-                    self.blocks(name, &nested, &path, depth, &mut chance)
+                    self.blocks(name, &nested, &path, depth, &mut random)
                 }
                 None => format!(
                     "{name} = {}\n",
-                    expression(&attribute["type"], !is_required, &mut chance)
+                    expression(&attribute["type"], !is_required, &mut random)
                 ),
             };
         }
         for (name, nested) in entries(&block["block_types"]) {
             let path = format!("{path}.{name}");
-            let mut chance = self.chance(&path);
+            let mut random = self.random_for(&path);
             // `timeouts` accepts only durations.
-            let is_wanted = depth < MAX_DEPTH && name != "timeouts" && chance.odds(percent);
+            let is_wanted = depth < MAX_DEPTH && name != "timeouts" && random.odds(percent);
             if is_wanted || nested["min_items"].as_u64().is_some_and(|min| min > 0) {
-                text += &self.blocks(name, nested, &path, depth, &mut chance);
+                text += &self.blocks(name, nested, &path, depth, &mut random);
             }
         }
         text
     }
 
-    fn blocks(&self, name: &str, nested: &Json, path: &str, depth: usize, chance: &mut Chance) -> String {
+    fn blocks(&self, name: &str, nested: &Json, path: &str, depth: usize, random: &mut Chance) -> String {
         let limit = |key: &str| nested[key].as_u64().and_then(|limit| usize::try_from(limit).ok());
         let min = limit("min_items").unwrap_or(0);
         let max = if nested["nesting_mode"] == "single" {
@@ -96,7 +96,7 @@ impl Generator {
             limit("max_items").unwrap_or(2).min(2)
         }
         .max(min);
-        let count = min + chance.below(max - min + 1);
+        let count = min + random.below(max - min + 1);
         let body = |index: usize| self.body(&nested["block"], &format!("{path}[{index}]"), depth + 1);
         let literal = |count: usize| {
             String::from_iter((0..count).map(|index| format!("{name} {{\n{}}}\n", body(index))))
@@ -107,7 +107,7 @@ impl Generator {
                 body(0)
             )
         };
-        match chance.below(10) {
+        match random.below(10) {
             0 => dynamic(UNKNOWN),
             1 => dynamic(&format!("sensitive(range({count}))")),
             2 | 3 => dynamic(&format!("range({min})")),
@@ -118,7 +118,7 @@ impl Generator {
     }
 
     fn lifecycle(&self, block: &Json) -> String {
-        let mut chance = self.chance("lifecycle");
+        let mut random = self.random_for("lifecycle");
         let mut paths = Vec::new();
         for (name, attribute) in
             entries(&block["attributes"]).filter(|(name, attribute)| is_settable(name, attribute))
@@ -135,15 +135,15 @@ impl Generator {
                 paths.extend(inner.map(|(inner, _)| format!("{name}[0].{inner}")));
             }
         }
-        paths.retain(|_| chance.odds(30));
-        let ignored = match chance.below(10) {
+        paths.retain(|_| random.odds(30));
+        let ignored = match random.below(10) {
             0 => "all".to_owned(),
             1..=4 => format!("[{}]", paths.join(", ")),
             _ => return String::new(),
         };
         format!(
             "lifecycle {{\nignore_changes = {ignored}\ncreate_before_destroy = {}\n}}\n",
-            chance.odds(25)
+            random.odds(25)
         )
     }
 }
@@ -156,45 +156,45 @@ fn element_as_block(ty: &Json) -> Option<Json> {
     (is_collection && ty[1][0] == "object").then(|| json!({"attributes": Map::from_iter(attributes)}))
 }
 
-fn expression(ty: &Json, may_be_null: bool, chance: &mut Chance) -> String {
-    match chance.below(20) {
+fn expression(ty: &Json, may_be_null: bool, random: &mut Chance) -> String {
+    match random.below(20) {
         0 | 1 if may_be_null => "null".to_owned(),
-        2 | 3 => literal(ty, true, chance),
+        2 | 3 => literal(ty, true, random),
         4 => UNKNOWN.to_owned(),
         5 if ty == "string" => format!("\"prefix-${{{UNKNOWN_STRING}}}\""),
         5 if ty == "number" => format!("length({UNKNOWN_STRING})"),
         5 if ty == "bool" => UNKNOWN_BOOL.to_owned(),
         5 if ty[1].is_string() && ty[1] != "dynamic" => format!(
             "({UNKNOWN_BOOL} ? {} : {})",
-            literal(ty, false, chance),
-            literal(ty, true, chance)
+            literal(ty, false, random),
+            literal(ty, true, random)
         ),
-        6 | 7 => format!("sensitive({})", expression(ty, may_be_null, chance)),
-        _ => literal(ty, false, chance),
+        6 | 7 => format!("sensitive({})", expression(ty, may_be_null, random)),
+        _ => literal(ty, false, random),
     }
 }
 
-fn literal(ty: &Json, is_empty: bool, chance: &mut Chance) -> String {
-    let count = if is_empty { 0 } else { 1 + chance.below(2) };
+fn literal(ty: &Json, is_empty: bool, random: &mut Chance) -> String {
+    let count = if is_empty { 0 } else { 1 + random.below(2) };
     let items: Vec<String> = match ty.as_str().or(ty[0].as_str()) {
         Some("number") => return count.to_string(),
         Some("bool") => return (count == 1).to_string(),
         Some("list" | "set") => {
             return format!(
                 "[{}]",
-                Vec::from_iter((0..count).map(|_| expression(&ty[1], false, chance))).join(", ")
+                Vec::from_iter((0..count).map(|_| expression(&ty[1], false, random))).join(", ")
             );
         }
         Some("map") => ["a", "b"]
             .iter()
             .take(count)
-            .map(|key| format!("{key} = {}", expression(&ty[1], false, chance)))
+            .map(|key| format!("{key} = {}", expression(&ty[1], false, random)))
             .collect(),
         Some("object") => entries(&ty[1])
-            .map(|(name, ty)| format!("\"{name}\" = {}", expression(ty, true, chance)))
+            .map(|(name, ty)| format!("\"{name}\" = {}", expression(ty, true, random)))
             .collect(),
         _ if is_empty => return "\"\"".to_owned(),
-        _ => return format!("\"text-{}\"", chance.below(4)),
+        _ => return format!("\"text-{}\"", random.below(4)),
     };
     format!("{{ {} }}", items.join(", "))
 }

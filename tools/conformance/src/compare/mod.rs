@@ -22,11 +22,11 @@ fn differences(terraform: &Planned, ashlar: &Planned) -> Vec<Difference> {
     found
 }
 
-/// Decides a case. `unstable` has the differences between two plans of Terraform, and `replaces` says whether its plan
-/// replaces a resource.
-fn judge(found: &[Difference], unstable: &[Difference], replaces: bool) -> Verdict {
+/// Returns the verdict of a case. `unstable` contains the differences between two Terraform plans of the same
+/// configuration, and `replaces` is true if Terraform's plan replaces a resource.
+fn classify(found: &[Difference], unstable: &[Difference], replaces: bool) -> Verdict {
     let (mut used, mut remaining) = (Exceptions::new(), Vec::new());
-    // Each unstable value excuses one difference, because the requests for one resource type share their subject.
+    // Each unstable value permits one difference, because the requests for one resource type share their subject.
     let mut unstable = Vec::from_iter(unstable);
     for difference in found {
         let is_same =
@@ -71,23 +71,23 @@ mod tests {
     }
 
     #[test]
-    fn only_a_path_that_terraform_itself_varies_is_excused() {
+    fn only_paths_that_vary_in_terraform_may_differ() {
         let found = difference("a", false);
         assert_eq!(
-            judge(&found, &found, false).unwrap(),
+            classify(&found, &found, false).unwrap(),
             [Exception::GeneratedValue].into()
         );
-        assert!(judge(&found, &difference("b", false), true).is_err());
-        assert!(judge(&[found.clone(), found.clone()].concat(), &found, false).is_err());
+        assert!(classify(&found, &difference("b", false), true).is_err());
+        assert!(classify(&[found.clone(), found.clone()].concat(), &found, false).is_err());
     }
 
     #[test]
-    fn extra_masking_is_excused_only_with_a_replacement() {
+    fn extra_masking_is_accepted_only_with_a_replacement() {
         let found = difference("a", true);
         assert_eq!(
-            judge(&found, &[], true).unwrap(),
+            classify(&found, &[], true).unwrap(),
             [Exception::ReplacementSensitivity].into()
         );
-        assert!(judge(&found, &[], false).is_err());
+        assert!(classify(&found, &[], false).is_err());
     }
 }

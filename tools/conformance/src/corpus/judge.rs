@@ -1,13 +1,13 @@
-//! One text, read twice.
+//! Parses an input with Ashlar and hashicorp/hcl, and compares the results.
 
 use ashlar_diag::{Diags, LineColumn, Sources, Span};
 use ashlar_syntax::{parse_expression, parse_file, parse_template, parse_traversal};
 use serde_json::{Value, json};
 
-use super::peer::{Answer, Peer};
+use super::peer::{Peer, Response};
 use crate::tree;
 
-/// What a text is read as.
+/// Selects the parser for an input.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Kind {
     Native,
@@ -17,62 +17,60 @@ pub(crate) enum Kind {
     Path,
 }
 
-/// A text to be read.
 #[derive(Clone)]
-pub(crate) struct Text {
-    /// Where it came from.
+pub(crate) struct Input {
+    /// The path of the original file.
     pub(crate) name: String,
     pub(crate) kind: Kind,
     pub(crate) text: String,
 }
 
-/// What is not the same, the gravest of it.
+/// The categories of differences, most severe first. An input is assigned the first one that applies.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) enum What {
+pub(crate) enum Category {
     Panic,
+    /// Only one of the parsers accepts the input.
     Verdict,
     FirstDiagnostic,
     Diagnostics,
     Ranges,
     Tree,
     PartialTree,
-    /// Only columns in JSON behind odd characters, or the end of a fault in a JSON string, which hcl puts one column behind
-    /// the line.
+    /// Only columns differ. In JSON, this happens after unusual characters and at the end of an invalid string, which hcl
+    /// reports one column past the end of the line.
     Columns,
 }
 
-/// How the two went.
+/// The result of comparing the parsers on one input.
 pub(crate) enum Outcome {
     Same {
         accepted: bool,
     },
-    /// The text nests deeper than we read, or than this compares.
-    Beyond,
+    /// The input exceeds the nesting limit of Ashlar's parser, or that of the decoder for hcl's response.
+    TooDeep,
     Differ(Difference),
 }
 
-/// What is not the same.
 pub(crate) struct Difference {
-    pub(crate) what: What,
+    pub(crate) category: Category,
     pub(crate) expected: String,
     pub(crate) got: String,
 }
 
-/// Reads a text by both.
-pub(crate) fn judge(text: &Text, peer: &mut Peer) -> anyhow::Result<Outcome> {
-    let Some(answer) = peer.ask(text)? else {
-        return Ok(Outcome::Beyond);
+pub(crate) fn compare_parsers(text: &Input, peer: &mut Peer) -> anyhow::Result<Outcome> {
+    let Some(response) = peer.parse(text)? else {
+        return Ok(Outcome::TooDeep);
     };
-    Ok(compare(text, answer, ours(text)))
+    Ok(compare(text, response, parse_with_ashlar(text)))
 }
 
 /// The parser's nesting limit. Each level takes at least one punctuation character.
 const NESTING_LIMIT: usize = 400;
 
-fn compare(text: &Text, answer: Answer, (tree, diagnostics): (Value, Value)) -> Outcome {
+fn compare(text: &Input, response: Response, (tree, diagnostics): (Value, Value)) -> Outcome {
     let list = |value: &Value| value.as_array().cloned().unwrap_or_default();
-    let (mut wanted, mut got) = (list(&answer.diagnostics), list(&diagnostics));
-    // In JSON hcl takes a byte for a character, also at the end of the text.
+    let (mut wanted, mut got) = (list(&response.diagnostics), list(&diagnostics));
+    // In JSON, hcl treats a byte as a character, even at the end of the input.
     for point in points(&mut wanted).chain(points(&mut got)) {
         let byte = point[2].as_u64().and_then(|byte| usize::try_from(byte).ok());
         point[2] = json!(byte.map(|byte| text.text.ceil_char_boundary(byte)));
@@ -80,44 +78,44 @@ fn compare(text: &Text, answer: Answer, (tree, diagnostics): (Value, Value)) -> 
     if got.iter().any(|diag| diag[0] == "Excessive nesting")
         && text.text.bytes().filter(u8::is_ascii_punctuation).count() >= NESTING_LIMIT
     {
-        return Outcome::Beyond;
+        return Outcome::TooDeep;
     }
     let heads = |list: &[Value]| -> Vec<_> {
         let head = |diag: &Value| (diag[0].clone(), diag[1][0][0].clone(), diag[1][0][2].clone());
         list.iter().map(head).collect()
     };
-    let what = if !answer.panic.is_empty() {
-        What::Panic
+    let category = if !response.panic.is_empty() {
+        Category::Panic
     } else if wanted.is_empty() != got.is_empty() {
-        What::Verdict
+        Category::Verdict
     } else if heads(&wanted).first() != heads(&got).first() {
-        What::FirstDiagnostic
+        Category::FirstDiagnostic
     } else if heads(&wanted) != heads(&got) {
-        What::Diagnostics
-    } else if places(&wanted) != places(&got) {
-        What::Ranges
-    } else if wanted != got && tree::matches(&answer.tree, &tree) {
-        What::Columns
-    } else if tree::matches(&answer.tree, &tree) || text.kind == Kind::Path && !got.is_empty() {
-        // What there is of a broken path nobody looks at.
+        Category::Diagnostics
+    } else if without_columns(&wanted) != without_columns(&got) {
+        Category::Ranges
+    } else if wanted != got && tree::matches(&response.tree, &tree) {
+        Category::Columns
+    } else if tree::matches(&response.tree, &tree) || text.kind == Kind::Path && !got.is_empty() {
+        // The partial tree of an invalid traversal is never used.
         return Outcome::Same {
             accepted: wanted.is_empty(),
         };
     } else if wanted.is_empty() {
-        What::Tree
+        Category::Tree
     } else {
-        What::PartialTree
+        Category::PartialTree
     };
-    let (expected, got) = match what {
-        What::Panic => (answer.panic, String::new()),
-        What::Tree | What::PartialTree => (answer.tree.to_string(), tree.to_string()),
-        _ => (answer.diagnostics.to_string(), diagnostics.to_string()),
+    let (expected, got) = match category {
+        Category::Panic => (response.panic, String::new()),
+        Category::Tree | Category::PartialTree => (response.tree.to_string(), tree.to_string()),
+        _ => (response.diagnostics.to_string(), diagnostics.to_string()),
     };
-    Outcome::Differ(Difference { what, expected, got })
+    Outcome::Differ(Difference { category, expected, got })
 }
 
-/// The diagnostics without what [`What::Columns`] tells of.
-fn places(diagnostics: &[Value]) -> Vec<Value> {
+/// Removes the positions that may differ in [`Category::Columns`].
+fn without_columns(diagnostics: &[Value]) -> Vec<Value> {
     let mut diagnostics = diagnostics.to_vec();
     for diag in &mut diagnostics {
         if diag[0] == "Invalid JSON string" {
@@ -130,7 +128,7 @@ fn places(diagnostics: &[Value]) -> Vec<Value> {
     diagnostics
 }
 
-/// All starts and ends: line, column, byte.
+/// The start and end of every range, each as `[line, column, byte]`.
 fn points(diagnostics: &mut [Value]) -> impl Iterator<Item = &mut Value> {
     diagnostics
         .iter_mut()
@@ -140,18 +138,18 @@ fn points(diagnostics: &mut [Value]) -> impl Iterator<Item = &mut Value> {
         .flatten()
 }
 
-/// The difference in words.
-pub(crate) fn explain(name: &str, text: &Text, peer: &mut Peer) -> anyhow::Result<String> {
-    Ok(match judge(text, peer)? {
-        Outcome::Differ(Difference { what, expected, got }) => format!(
-            "{what:?} of {name} as {:?}\n  text     {:?}\n  expected {expected}\n  got      {got}",
+/// Describes the difference for the report.
+pub(crate) fn explain(name: &str, text: &Input, peer: &mut Peer) -> anyhow::Result<String> {
+    Ok(match compare_parsers(text, peer)? {
+        Outcome::Differ(Difference { category, expected, got }) => format!(
+            "{category:?} of {name} as {:?}\n  text     {:?}\n  expected {expected}\n  got      {got}",
             text.kind, text.text
         ),
-        _ => format!("{name}: no difference any more in {:?}", text.text),
+        _ => format!("{name}: the difference is no longer reproducible with {:?}", text.text),
     })
 }
 
-fn ours(text: &Text) -> (Value, Value) {
+fn parse_with_ashlar(text: &Input) -> (Value, Value) {
     let mut sources = Sources::new();
     let name = if text.kind == Kind::Json {
         "case.json"
@@ -177,18 +175,18 @@ fn ours(text: &Text) -> (Value, Value) {
             (path.as_ref().map_or(Value::Null, tree::path), diags)
         }
     };
-    (tree, facts(&sources, &diags))
+    (tree, diagnostics_to_json(&sources, &diags))
 }
 
-fn facts(sources: &Sources, diags: &Diags) -> Value {
-    let place = |span: Option<Span>| {
+fn diagnostics_to_json(sources: &Sources, diags: &Diags) -> Value {
+    let range = |span: Option<Span>| {
         let point = |at: LineColumn| json!([at.line, at.column, at.byte]);
-        let place = span.and_then(|span| sources.resolve(span));
-        place.map(|place| json!([point(place.start), point(place.end)]))
+        let range = span.and_then(|span| sources.resolve(span));
+        range.map(|range| json!([point(range.start), point(range.end)]))
     };
     diags
         .iter()
-        .map(|diag| json!([&*diag.summary, place(diag.subject), place(diag.context)]))
+        .map(|diag| json!([&*diag.summary, range(diag.subject), range(diag.context)]))
         .collect()
 }
 
@@ -198,7 +196,7 @@ mod tests {
 
     /// Each side is a tree and its diagnostics.
     fn differs(kind: Kind, source: &str, (tree, diagnostics): (Value, Value), ours: (Value, Value)) -> bool {
-        let text = Text {
+        let text = Input {
             name: String::new(),
             kind,
             text: source.into(),
@@ -206,7 +204,7 @@ mod tests {
         matches!(
             compare(
                 &text,
-                Answer {
+                Response {
                     diagnostics,
                     tree,
                     panic: String::new()

@@ -1,7 +1,8 @@
-//! Files and mutants of them, read by us and by hcl at the same time.
+//! Parses files and their mutants with both Ashlar and hashicorp/hcl.
 //!
-//! hcl is a program (`tests/corpus`) that is asked over a pipe. All it tells is compared: verdict, every diagnostic with
-//! its ranges, and the tree, also what is left of it beside errors. A difference is shrunk before it is printed.
+//! hcl runs in a separate process, built from `tests/corpus`. The comparison covers whether the input is accepted, every
+//! diagnostic with its ranges, and the syntax tree, including the partial tree of an invalid input. Inputs that differ
+//! are minimised before they are printed.
 
 mod judge;
 mod mutate;
@@ -23,16 +24,15 @@ use anyhow::Context;
 use crate::chance::Chance;
 
 use self::{
-    judge::{Kind, Outcome, Text, What},
+    judge::{Category, Input, Kind, Outcome},
     peer::Peer,
 };
 
-/// What the comparison is told.
 #[derive(clap::Args)]
 pub(crate) struct Args {
     /// Directories to parse. Each gets a row in the report.
     #[arg(required = true, value_name = "DIR")]
-    folders: Vec<PathBuf>,
+    directories: Vec<PathBuf>,
     /// Reference parser, built from tests/corpus.
     #[arg(long, value_name = "PROGRAM")]
     peer: PathBuf,
@@ -52,163 +52,163 @@ pub(crate) struct Args {
 
 #[derive(Default)]
 struct Count {
-    texts: usize,
+    inputs: usize,
     bytes: usize,
     accepted: usize,
-    refused: usize,
-    beyond: usize,
+    rejected: usize,
+    too_deep: usize,
     differ: usize,
 }
 
 impl Count {
-    fn add(&mut self, text: &Text, outcome: &Outcome) {
-        self.texts += 1;
+    fn add(&mut self, text: &Input, outcome: &Outcome) {
+        self.inputs += 1;
         self.bytes += text.text.len();
         match outcome {
             Outcome::Same { accepted: true } => self.accepted += 1,
-            Outcome::Same { accepted: false } => self.refused += 1,
-            Outcome::Beyond => self.beyond += 1,
+            Outcome::Same { accepted: false } => self.rejected += 1,
+            Outcome::TooDeep => self.too_deep += 1,
             Outcome::Differ(_) => self.differ += 1,
         }
     }
 
-    fn row(&self, name: &str) {
+    fn print_row(&self, name: &str) {
         let megabytes = self.bytes / 1_000;
         println!(
             "| {name} | {} | {}.{:03} | {} | {} | {} | {} |",
-            self.texts,
+            self.inputs,
             megabytes / 1_000,
             megabytes % 1_000,
             self.accepted,
-            self.refused,
-            self.beyond,
+            self.rejected,
+            self.too_deep,
             self.differ
         );
     }
 }
 
-/// A file of one of the folders.
 struct File {
-    folder: usize,
-    text: Text,
+    /// An index into `Args::directories`.
+    directory: usize,
+    text: Input,
 }
 
 /// Compares all files, then the mutants.
 pub(crate) fn run(args: &Args) -> anyhow::Result<ExitCode> {
     let mut files = Vec::new();
-    let mut no_text = 0;
-    for (at, folder) in args.folders.iter().enumerate() {
+    let mut not_utf8 = 0;
+    for (index, directory) in args.directories.iter().enumerate() {
         let mut found = Vec::new();
-        gather(folder, &mut found)?;
+        collect_files(directory, &mut found)?;
         found.sort();
         for path in found {
             let Some(kind) = path.to_str().and_then(kind_of) else {
                 continue;
             };
-            let bytes = std::fs::read(&path).with_context(|| format!("reading {}", path.display()))?;
+            let bytes = std::fs::read(&path).with_context(|| format!("failed to read {}", path.display()))?;
             match String::from_utf8(bytes) {
                 Ok(text) => files.push(File {
-                    folder: at,
-                    text: Text {
+                    directory: index,
+                    text: Input {
                         name: path.display().to_string(),
                         kind,
                         text,
                     },
                 }),
-                Err(_) => no_text += 1,
+                Err(_) => not_utf8 += 1,
             }
         }
     }
-    anyhow::ensure!(!files.is_empty(), "the folders hold no file to read");
+    anyhow::ensure!(!files.is_empty(), "the directories contain no HCL files");
     println!("| repository | files | MB | accepted | rejected | too deep | differ |");
     println!("|---|---|---|---|---|---|---|");
-    let whole = each(args, files.len(), |at| files[at].text.clone())?;
+    let originals = compare_all(args, files.len(), |index| files[index].text.clone())?;
     let mut total = Count::default();
-    let mut by_folder: BTreeMap<usize, Count> = BTreeMap::new();
-    for (at, outcome) in &whole {
-        let file = &files[*at];
-        by_folder.entry(file.folder).or_default().add(&file.text, outcome);
+    let mut by_directory: BTreeMap<usize, Count> = BTreeMap::new();
+    for (index, outcome) in &originals {
+        let file = &files[*index];
+        by_directory.entry(file.directory).or_default().add(&file.text, outcome);
         total.add(&file.text, outcome);
     }
-    for (folder, count) in &by_folder {
-        let name = args.folders[*folder].file_name().unwrap_or_default();
-        count.row(&name.to_string_lossy());
+    for (directory, count) in &by_directory {
+        let name = args.directories[*directory].file_name().unwrap_or_default();
+        count.print_row(&name.to_string_lossy());
     }
-    total.row("all files");
+    total.print_row("all files");
     let mut mutants = Count::default();
-    let mutant = |at: usize| {
-        let mut chance = Chance::new(args.seed.wrapping_add(at as u64));
-        let file = &files[chance.below(files.len())];
-        mutate::mutant(&file.text, &mut chance)
+    let mutant = |index: usize| {
+        let mut random = Chance::new(args.seed.wrapping_add(index as u64));
+        let file = &files[random.below(files.len())];
+        mutate::mutant(&file.text, &mut random)
     };
-    let mutated = each(args, args.mutants, mutant)?;
-    for (at, outcome) in &mutated {
-        mutants.add(&mutant(*at), outcome);
+    let mutated = compare_all(args, args.mutants, mutant)?;
+    for (index, outcome) in &mutated {
+        mutants.add(&mutant(*index), outcome);
     }
-    mutants.row("mutants");
-    if no_text > 0 {
-        println!("\n{no_text} files are no text and were left out");
+    mutants.print_row("mutants");
+    if not_utf8 > 0 {
+        println!("\nskipped {not_utf8} files that are not valid UTF-8");
     }
-    let mut kinds: BTreeMap<What, usize> = BTreeMap::new();
-    for (_, outcome) in whole.iter().chain(&mutated) {
+    let mut categories: BTreeMap<Category, usize> = BTreeMap::new();
+    for (_, outcome) in originals.iter().chain(&mutated) {
         if let Outcome::Differ(difference) = outcome {
-            *kinds.entry(difference.what).or_default() += 1;
+            *categories.entry(difference.category).or_default() += 1;
         }
     }
-    for (what, number) in kinds {
-        println!("differ in {what:?}: {number}");
+    for (category, number) in categories {
+        println!("differences in {category:?}: {number}");
     }
     let mut shown = Vec::new();
-    let texts = whole
+    let inputs = originals
         .iter()
-        .map(|(at, outcome)| (files[*at].text.clone(), outcome));
-    let texts = texts.chain(mutated.iter().map(|(at, outcome)| (mutant(*at), outcome)));
-    let mut differ: Vec<_> = texts
+        .map(|(index, outcome)| (files[*index].text.clone(), outcome));
+    let inputs = inputs.chain(mutated.iter().map(|(index, outcome)| (mutant(*index), outcome)));
+    let mut differ: Vec<_> = inputs
         .filter_map(|(text, outcome)| match outcome {
-            Outcome::Differ(difference) => Some((difference.what, text)),
+            Outcome::Differ(difference) => Some((difference.category, text)),
             _ => None,
         })
         .collect();
-    differ.sort_by_key(|(what, text)| (*what, text.text.len()));
+    differ.sort_by_key(|(category, text)| (*category, text.text.len()));
     let mut peer = Peer::start(&args.peer)?;
-    for (what, text) in differ {
+    for (category, text) in differ {
         if shown.len() >= args.shown {
             break;
         }
-        let small = shrink::shrink(&text, what, &mut peer)?;
-        if !shown.contains(&small.text) {
-            println!("\n{}", judge::explain(&text.name, &small, &mut peer)?);
-            shown.push(small.text);
+        let minimal = shrink::shrink(&text, category, &mut peer)?;
+        if !shown.contains(&minimal.text) {
+            println!("\n{}", judge::explain(&text.name, &minimal, &mut peer)?);
+            shown.push(minimal.text);
         }
     }
-    let good = total.differ + mutants.differ == 0;
-    Ok(if good {
+    let passed = total.differ + mutants.differ == 0;
+    Ok(if passed {
         ExitCode::SUCCESS
     } else {
         ExitCode::FAILURE
     })
 }
 
-/// Compares many texts, side by side; the outcomes in order.
-fn each(
+/// Compares `number` inputs concurrently and returns the outcomes in input order.
+fn compare_all(
     args: &Args,
     number: usize,
-    text: impl Fn(usize) -> Text + Sync,
+    text: impl Fn(usize) -> Input + Sync,
 ) -> anyhow::Result<Vec<(usize, Outcome)>> {
     let next = AtomicUsize::new(0);
     let outcomes = Mutex::new(Vec::with_capacity(number));
     let work = || -> anyhow::Result<()> {
         let mut peer = Peer::start(&args.peer)?;
         loop {
-            let at = next.fetch_add(1, Ordering::Relaxed);
-            if at >= number {
+            let index = next.fetch_add(1, Ordering::Relaxed);
+            if index >= number {
                 return Ok(());
             }
-            let outcome = judge::judge(&text(at), &mut peer)?;
+            let outcome = judge::compare_parsers(&text(index), &mut peer)?;
             outcomes
                 .lock()
                 .unwrap_or_else(PoisonError::into_inner)
-                .push((at, outcome));
+                .push((index, outcome));
         }
     };
     std::thread::scope(|scope| {
@@ -216,20 +216,20 @@ fn each(
         workers.into_iter().try_for_each(|worker| {
             worker
                 .join()
-                .unwrap_or_else(|_| Err(anyhow::anyhow!("our parser panicked; see above")))
+                .unwrap_or_else(|_| Err(anyhow::anyhow!("Ashlar's parser panicked; see the message above")))
         })
     })?;
     let mut outcomes = outcomes.into_inner().unwrap_or_else(PoisonError::into_inner);
-    outcomes.sort_by_key(|(at, _)| *at);
+    outcomes.sort_by_key(|(index, _)| *index);
     Ok(outcomes)
 }
 
-fn gather(folder: &Path, found: &mut Vec<PathBuf>) -> anyhow::Result<()> {
-    for entry in std::fs::read_dir(folder).with_context(|| format!("reading {}", folder.display()))? {
+fn collect_files(directory: &Path, found: &mut Vec<PathBuf>) -> anyhow::Result<()> {
+    for entry in std::fs::read_dir(directory).with_context(|| format!("failed to read {}", directory.display()))? {
         let entry = entry?;
         let kind = entry.file_type()?;
         if kind.is_dir() {
-            gather(&entry.path(), found)?;
+            collect_files(&entry.path(), found)?;
         } else if kind.is_file() {
             found.push(entry.path());
         }
@@ -237,7 +237,7 @@ fn gather(folder: &Path, found: &mut Vec<PathBuf>) -> anyhow::Result<()> {
     Ok(())
 }
 
-/// How a file is read, if at all.
+/// Selects the parser by file extension. Returns `None` for files to skip.
 fn kind_of(path: &str) -> Option<Kind> {
     let json = [
         ".tf.json",

@@ -1,12 +1,12 @@
-//! Texts broken at random, each from its own seed.
+//! Applies random mutations to inputs. The seed determines each mutant.
 
-use super::judge::{Kind, Text};
+use super::judge::{Input, Kind};
 use crate::chance::Chance;
 
-/// The longest piece of a file that a mutant is made of, in bytes.
-const PIECE: usize = 2_500;
+/// The size in bytes above which a mutant is derived from an excerpt of the file.
+const EXCERPT_BYTES: usize = 2_500;
 
-/// What is put where it does not belong in native syntax.
+/// Tokens to insert into native syntax.
 const NATIVE: [&str; 104] = [
     "{",
     "}",
@@ -114,7 +114,7 @@ const NATIVE: [&str; 104] = [
     "x \"y\" {",
 ];
 
-/// The same in JSON.
+/// Tokens to insert into JSON syntax.
 const JSON: [&str; 34] = [
     "{",
     "}",
@@ -152,8 +152,8 @@ const JSON: [&str; 34] = [
     "/*",
 ];
 
-/// Characters that few texts hold.
-const ODD: [char; 22] = [
+/// Characters that rarely occur in real files.
+const UNUSUAL_CHARS: [char; 22] = [
     '\0',
     '\u{1}',
     '\u{b}',
@@ -178,105 +178,105 @@ const ODD: [char; 22] = [
     '\u{37a}',
 ];
 
-/// A broken piece of a text.
-pub(crate) fn mutant(of: &Text, chance: &mut Chance) -> Text {
-    let mut pieces = pieces(window(&of.text, chance));
-    let kind = match (of.kind, chance.below(20)) {
+/// Returns a mutated excerpt of the input.
+pub(crate) fn mutant(original: &Input, random: &mut Chance) -> Input {
+    let mut tokens = tokenize(window(&original.text, random));
+    let kind = match (original.kind, random.below(20)) {
         (Kind::Native, 0 | 1) => Kind::Expression,
         (Kind::Native, 2 | 3) => Kind::Template,
         (Kind::Native, 4) => Kind::Path,
         (kind, _) => kind,
     };
     if matches!(kind, Kind::Expression | Kind::Path) {
-        let start = chance.below(pieces.len());
-        let length = 1 + chance.below(if kind == Kind::Path { 12 } else { 60 });
-        pieces = pieces.into_iter().skip(start).take(length).collect();
+        let start = random.below(tokens.len());
+        let length = 1 + random.below(if kind == Kind::Path { 12 } else { 60 });
+        tokens = tokens.into_iter().skip(start).take(length).collect();
     }
-    for _ in 0..=chance.below(4) {
-        edit(&mut pieces, kind, chance);
+    for _ in 0..=random.below(4) {
+        edit(&mut tokens, kind, random);
     }
-    let mut text = pieces.concat();
-    if chance.below(12) == 0 {
-        let end = text.floor_char_boundary(chance.below(text.len() + 1));
+    let mut text = tokens.concat();
+    if random.below(12) == 0 {
+        let end = text.floor_char_boundary(random.below(text.len() + 1));
         text.truncate(end);
     }
-    Text {
-        name: of.name.clone(),
+    Input {
+        name: original.name.clone(),
         kind,
         text,
     }
 }
 
-fn edit(pieces: &mut Vec<String>, kind: Kind, chance: &mut Chance) {
-    let at = chance.below(pieces.len());
-    let other = chance.below(pieces.len());
-    let stock: &[&str] = if kind == Kind::Json { &JSON } else { &NATIVE };
-    let near = (at + 1 + chance.below(3)).min(pieces.len().saturating_sub(1));
-    match chance.below(10) {
-        _ if pieces.is_empty() => pieces.push("x".to_owned()),
+fn edit(tokens: &mut Vec<String>, kind: Kind, random: &mut Chance) {
+    let at = random.below(tokens.len());
+    let other = random.below(tokens.len());
+    let insertions: &[&str] = if kind == Kind::Json { &JSON } else { &NATIVE };
+    let near = (at + 1 + random.below(3)).min(tokens.len().saturating_sub(1));
+    match random.below(10) {
+        _ if tokens.is_empty() => tokens.push("x".to_owned()),
         0 | 1 => {
-            pieces.remove(at);
+            tokens.remove(at);
         }
-        2 => pieces.insert(at, pieces[at].clone()),
-        3 => pieces.swap(at, near),
-        4 => pieces.swap(at, other),
-        5 => pieces[at] = pieces[other].clone(),
-        6 => pieces[at] = chance.pick(stock).unwrap_or("").to_owned(),
+        2 => tokens.insert(at, tokens[at].clone()),
+        3 => tokens.swap(at, near),
+        4 => tokens.swap(at, other),
+        5 => tokens[at] = tokens[other].clone(),
+        6 => tokens[at] = random.pick(insertions).unwrap_or("").to_owned(),
         7 => {
-            let odd = chance.pick(&ODD).unwrap_or(' ');
-            let inside = pieces[at].floor_char_boundary(chance.below(pieces[at].len() + 1));
-            pieces[at].insert(inside, odd);
+            let unusual = random.pick(&UNUSUAL_CHARS).unwrap_or(' ');
+            let inside = tokens[at].floor_char_boundary(random.below(tokens[at].len() + 1));
+            tokens[at].insert(inside, unusual);
         }
-        8 => pieces.insert(
+        8 => tokens.insert(
             at,
-            chance
+            random
                 .pick(&["\n", " ", "\t", "\r\n", " # c\n", "/* c */"])
                 .unwrap_or("")
                 .to_owned(),
         ),
-        _ => pieces.insert(at, chance.pick(stock).unwrap_or("").to_owned()),
+        _ => tokens.insert(at, random.pick(insertions).unwrap_or("").to_owned()),
     }
 }
 
-/// Some whole lines of the text.
-fn window<'t>(text: &'t str, chance: &mut Chance) -> &'t str {
-    if text.len() <= PIECE {
+/// Selects a random range of whole lines.
+fn window<'t>(text: &'t str, random: &mut Chance) -> &'t str {
+    if text.len() <= EXCERPT_BYTES {
         return text;
     }
-    let start = text.floor_char_boundary(chance.below(text.len() - PIECE / 2));
+    let start = text.floor_char_boundary(random.below(text.len() - EXCERPT_BYTES / 2));
     let start = text
         .get(..start)
         .and_then(|before| before.rfind('\n'))
         .map_or(0, |at| at + 1);
-    let end = text.ceil_char_boundary((start + 200 + chance.below(PIECE)).min(text.len()));
+    let end = text.ceil_char_boundary((start + 200 + random.below(EXCERPT_BYTES)).min(text.len()));
     let end = text
         .get(end..)
         .and_then(|after| after.find('\n'))
         .map_or(text.len(), |at| end + at + 1);
-    let end = text.ceil_char_boundary(end.min(start + 2 * PIECE));
+    let end = text.ceil_char_boundary(end.min(start + 2 * EXCERPT_BYTES));
     text.get(start..end).unwrap_or(text)
 }
 
-/// The text in pieces that are about tokens: words, blanks, signs.
-fn pieces(text: &str) -> Vec<String> {
-    const SIGNS: [&str; 16] = [
+/// Splits text into approximate tokens: words, whitespace and punctuation.
+fn tokenize(text: &str) -> Vec<String> {
+    const SYMBOLS: [&str; 16] = [
         "${~", "%{~", "<<-", "...", "${", "%{", "~}", "<<", "&&", "||", "==", "!=", "=>", ">=", "<=", "\r\n",
     ];
     let mut out = Vec::new();
     let mut rest = text;
     while let Some(first) = rest.chars().next() {
-        let run = |of: fn(char) -> bool| rest.find(|c| !of(c)).unwrap_or(rest.len());
+        let run = |predicate: fn(char) -> bool| rest.find(|c| !predicate(c)).unwrap_or(rest.len());
         let word = |c: char| c.is_alphanumeric() || c == '_' || c == '-';
         let length = match first {
             c if word(c) => run(word),
             ' ' | '\t' => run(|c| c == ' ' || c == '\t'),
-            c => SIGNS
+            c => SYMBOLS
                 .iter()
-                .find(|sign| rest.starts_with(**sign))
-                .map_or(c.len_utf8(), |sign| sign.len()),
+                .find(|symbol| rest.starts_with(**symbol))
+                .map_or(c.len_utf8(), |symbol| symbol.len()),
         };
-        let (piece, after) = rest.split_at(length.max(first.len_utf8()));
-        out.push(piece.to_owned());
+        let (token, after) = rest.split_at(length.max(first.len_utf8()));
+        out.push(token.to_owned());
         rest = after;
     }
     out
@@ -287,23 +287,23 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_mutant_is_the_same_each_time() {
-        let text = Text {
+    fn the_seed_determines_the_mutant() {
+        let text = Input {
             name: String::new(),
             kind: Kind::Native,
             text: "a = [1, \"${x}\"]\n".repeat(400),
         };
-        let made = |seed| mutant(&text, &mut Chance::new(seed)).text;
-        assert_eq!(made(7), made(7));
-        assert_ne!(made(7), made(8));
+        let generate = |seed| mutant(&text, &mut Chance::new(seed)).text;
+        assert_eq!(generate(7), generate(7));
+        assert_ne!(generate(7), generate(8));
     }
 
     #[test]
-    fn pieces_make_up_the_text() {
+    fn tokens_concatenate_to_the_input() {
         let text = "a-b = \"${~ x ~}\"\r\n<<-E\né 語\n";
-        let pieces = pieces(text);
-        assert_eq!(pieces.concat(), text);
-        assert!(pieces.iter().any(|piece| piece == "${~"));
-        assert!(pieces.iter().any(|piece| piece == "a-b"));
+        let tokens = tokenize(text);
+        assert_eq!(tokens.concat(), text);
+        assert!(tokens.iter().any(|token| token == "${~"));
+        assert!(tokens.iter().any(|token| token == "a-b"));
     }
 }

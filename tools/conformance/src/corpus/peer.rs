@@ -1,4 +1,4 @@
-//! The program that asks hcl.
+//! The client for the reference parser, a Go program in `tests/corpus` that wraps hashicorp/hcl.
 
 use std::{
     io::{BufReader, Read, Write},
@@ -10,22 +10,22 @@ use anyhow::Context;
 use serde::Deserialize;
 use serde_json::Value;
 
-use super::judge::{Kind, Text};
+use super::judge::{Input, Kind};
 
-/// A running peer; it ends when this is dropped.
+/// A reference parser process, which exits when this value is dropped.
 pub(crate) struct Peer {
     child: Child,
     requests: Option<ChildStdin>,
-    answers: BufReader<ChildStdout>,
+    responses: BufReader<ChildStdout>,
 }
 
-/// What hcl makes of a text.
+/// The result of parsing an input with hcl.
 #[derive(Deserialize)]
-pub(crate) struct Answer {
-    /// Each as summary, subject, context.
+pub(crate) struct Response {
+    /// A list of `[summary, subject, context]`.
     pub(crate) diagnostics: Value,
     pub(crate) tree: Value,
-    /// hcl itself went down.
+    /// The message of a panic in hcl, or empty if there was none.
     #[serde(default)]
     pub(crate) panic: String,
 }
@@ -36,18 +36,18 @@ impl Peer {
             .stdin(Stdio::piped())
             .stdout(Stdio::piped())
             .spawn()
-            .with_context(|| format!("starting {}", program.display()))?;
+            .with_context(|| format!("failed to start {}", program.display()))?;
         let requests = child.stdin.take();
-        let answers = child.stdout.take().context("the peer has no output")?;
+        let responses = child.stdout.take().context("the reference parser has no stdout")?;
         Ok(Self {
             child,
             requests,
-            answers: BufReader::new(answers),
+            responses: BufReader::new(responses),
         })
     }
 
-    /// What hcl makes of the text; `None` if the tree is too deep to be taken in.
-    pub(crate) fn ask(&mut self, text: &Text) -> anyhow::Result<Option<Answer>> {
+    /// Parses the input with hcl. Returns `None` if the tree is nested too deeply to decode.
+    pub(crate) fn parse(&mut self, text: &Input) -> anyhow::Result<Option<Response>> {
         let kind = match text.kind {
             Kind::Native => b'n',
             Kind::Json => b'j',
@@ -59,22 +59,22 @@ impl Peer {
         let mut request = vec![kind];
         request.extend(length.to_be_bytes());
         request.extend(text.text.as_bytes());
-        let requests = self.requests.as_mut().context("the peer has no input")?;
-        requests.write_all(&request).context("asking the peer")?;
-        let mut head = [0; 4];
-        self.answers.read_exact(&mut head).context("hearing the peer")?;
-        let mut answer = vec![0; u32::from_be_bytes(head) as usize];
-        self.answers.read_exact(&mut answer).context("hearing the peer")?;
-        match serde_json::from_slice(&answer) {
+        let requests = self.requests.as_mut().context("the reference parser has no stdin")?;
+        requests.write_all(&request).context("failed to write to the reference parser")?;
+        let mut header = [0; 4];
+        self.responses.read_exact(&mut header).context("failed to read from the reference parser")?;
+        let mut response = vec![0; u32::from_be_bytes(header) as usize];
+        self.responses.read_exact(&mut response).context("failed to read from the reference parser")?;
+        match serde_json::from_slice(&response) {
             Err(error) if error.to_string().starts_with("recursion limit") => Ok(None),
-            answer => answer.map(Some).context("the peer's answer"),
+            response => response.map(Some).context("invalid response from the reference parser"),
         }
     }
 }
 
 impl Drop for Peer {
     fn drop(&mut self) {
-        // Its input ends, so it does.
+        // The process exits when its standard input is closed.
         self.requests = None;
         let _ = self.child.wait();
     }

@@ -1,41 +1,41 @@
-//! A text made smaller while it differs in the same way.
+//! Minimises an input on which the parsers differ.
 
 use super::{
-    judge::{self, Outcome, Text, What},
+    judge::{self, Category, Input, Outcome},
     peer::Peer,
 };
 
-/// How many texts are tried for one difference.
-const TRIES: usize = 3_000;
+/// The maximum number of candidates to try for one difference.
+const MAX_ATTEMPTS: usize = 3_000;
 
-/// The smallest text found that differs likewise.
-pub(crate) fn shrink(text: &Text, what: What, peer: &mut Peer) -> anyhow::Result<Text> {
+/// Returns the smallest input found that has a difference of the same category.
+pub(crate) fn shrink(text: &Input, category: Category, peer: &mut Peer) -> anyhow::Result<Input> {
     let mut best = text.clone();
-    let mut tries = 0;
+    let mut attempts = 0;
     let mut size = best.text.chars().count() / 2;
     while size > 0 {
         let mut shorter = false;
-        let mut at = 0;
+        let mut index = 0;
         loop {
             let chars: Vec<char> = best.text.chars().collect();
-            if at >= chars.len() {
+            if index >= chars.len() {
                 break;
             }
-            tries += 1;
-            if tries > TRIES {
+            attempts += 1;
+            if attempts > MAX_ATTEMPTS {
                 return Ok(best);
             }
-            let kept = chars.iter().take(at).chain(chars.iter().skip(at + size));
-            let candidate = Text {
-                text: kept.collect(),
+            let remaining = chars.iter().take(index).chain(chars.iter().skip(index + size));
+            let candidate = Input {
+                text: remaining.collect(),
                 ..best.clone()
             };
-            if matches!(judge::judge(&candidate, peer)?, Outcome::Differ(difference) if difference.what == what)
-            {
+            let outcome = judge::compare_parsers(&candidate, peer)?;
+            if matches!(outcome, Outcome::Differ(difference) if difference.category == category) {
                 best = candidate;
                 shorter = true;
             } else {
-                at += size;
+                index += size;
             }
         }
         if !shorter || size > 1 {

@@ -10,7 +10,7 @@ pub(super) fn compare(recorded: &Json, got: &Json) -> Option<Exceptions> {
     if recorded.get("crash").is_some() {
         return Some([Exception::NoReferenceResult].into());
     }
-    let expected = normal(recorded);
+    let expected = normalise(recorded);
     let mut used = Exceptions::new();
     if expected["more_errors"] != recorded["more_errors"] {
         used.insert(Exception::FilelessRange);
@@ -39,8 +39,8 @@ pub(super) fn compare(recorded: &Json, got: &Json) -> Option<Exceptions> {
     (fields.len() == got.as_object()?.len()).then_some(used)
 }
 
-/// The record without what is not compared.
-fn normal(recorded: &Json) -> Json {
+/// Removes the parts of a record that are not compared.
+fn normalise(recorded: &Json) -> Json {
     let mut out = recorded.as_object().cloned().unwrap_or_default();
     out.remove("warnings");
     if let Some(sensitive) = out.get("sensitive").map(shape::prune) {
@@ -51,7 +51,7 @@ fn normal(recorded: &Json) -> Json {
         }
     }
     if let Some(Json::Array(more)) = out.get_mut("more_errors") {
-        // What Terraform adds of an empty name after a reference that could not be read says nothing to a user.
+        // After an invalid reference, Terraform adds an error without a file name, which is of no use to a user.
         more.retain(|error| error.get("in") != Some(&json!("")));
         if more.is_empty() {
             out.remove("more_errors");
@@ -95,7 +95,7 @@ fn same_errors(expected: &Json, got: &Json, used: &mut Exceptions) -> bool {
             .all(|line| detail.contains(line))
 }
 
-/// The number's text without an exponent, and zero without a sign: what wrote the record down kept neither apart.
+/// Formats a number without an exponent, and zero without a sign. The records preserve neither.
 fn decimal(text: &str) -> String {
     let (sign, digits) = text.strip_prefix('-').map_or(("", text), |digits| ("-", digits));
     let (mantissa, exponent) = digits.split_once(['e', 'E']).unwrap_or((digits, "0"));

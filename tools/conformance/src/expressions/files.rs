@@ -1,25 +1,27 @@
-//! The outside as recorded: the case folder as working directory, one home, time and randomness as while planning.
+//! Reproduces the environment in which the cases were recorded.
+//!
+//! The case directory is the working directory, and the home directory is fixed. As during a plan, the time and random
+//! values are unknown, except in console cases.
 
 use std::{fs, path::PathBuf};
 
 use ashlar_funcs::{FileError, FileKind, FunctionContext};
 
-/// Files under the case folder.
 #[derive(Clone)]
 pub(crate) struct Files {
-    /// Absolute.
+    /// The absolute path of the case directory.
     pub(crate) root: PathBuf,
-    /// Is there a clock and randomness, as in a console?
+    /// Whether the time and random values are available, as in `terraform console`.
     pub(crate) live: bool,
 }
 
 impl Files {
-    fn at(&self, path: &str) -> PathBuf {
+    fn resolve(&self, path: &str) -> PathBuf {
         self.root.join(path)
     }
 }
 
-fn failed(error: &std::io::Error) -> FileError {
+fn file_error(error: &std::io::Error) -> FileError {
     if error.kind() == std::io::ErrorKind::NotFound {
         FileError::Absent
     } else {
@@ -39,19 +41,19 @@ fn kind(kind: fs::FileType) -> FileKind {
 
 impl FunctionContext for Files {
     fn read_file(&self, path: &str) -> Result<Vec<u8>, FileError> {
-        fs::read(self.at(path)).map_err(|error| failed(&error))
+        fs::read(self.resolve(path)).map_err(|error| file_error(&error))
     }
 
     fn file_kind(&self, path: &str) -> Result<FileKind, FileError> {
-        fs::metadata(self.at(path))
+        fs::metadata(self.resolve(path))
             .map(|meta| kind(meta.file_type()))
-            .map_err(|error| failed(&error))
+            .map_err(|error| file_error(&error))
     }
 
     fn list_dir(&self, path: &str) -> Result<Vec<(String, FileKind)>, FileError> {
         let mut names = Vec::new();
-        for entry in fs::read_dir(self.at(path)).map_err(|error| failed(&error))? {
-            let entry = entry.map_err(|error| failed(&error))?;
+        for entry in fs::read_dir(self.resolve(path)).map_err(|error| file_error(&error))? {
+            let entry = entry.map_err(|error| file_error(&error))?;
             if let Ok(meta) = fs::metadata(entry.path()) {
                 names.push((
                     entry.file_name().to_string_lossy().into_owned(),

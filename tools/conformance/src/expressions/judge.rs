@@ -1,4 +1,4 @@
-//! Evaluates a case and compares.
+//! Evaluates a case and compares the result with its record.
 
 use std::{collections::BTreeMap, sync::Arc};
 
@@ -12,7 +12,7 @@ use serde_json::{Map, Value as Json, json};
 
 use crate::{
     expressions::{
-        Case, Via,
+        Case, InputSource,
         compare::compare,
         module::{Base, Module, Phase},
         shape,
@@ -22,24 +22,23 @@ use crate::{
 
 const HEAD: &str = "locals {\n  subject = ";
 
-/// What came of a case.
+/// The result of evaluating a case.
 struct Outcome {
     value: Option<Value>,
-    /// Console text.
+    /// The output of a console case.
     text: Option<String>,
     diags: Diags,
     sources: Sources,
     main: FileId,
 }
 
-/// Does the case come out as recorded?
-pub(crate) fn judge(base: &Base, case: &Case) -> Verdict {
+pub(crate) fn check_case(base: &Base, case: &Case) -> Verdict {
     let outcome = if case.group == "console" {
         console(base, case)
     } else {
         plan(base, case)
     };
-    let got = told(base, case, &outcome);
+    let got = to_record(base, case, &outcome);
     let expected = &case.result;
     if let Some(used) = compare(expected, &got) {
         Ok(used)
@@ -67,8 +66,8 @@ fn plan(base: &Base, case: &Case) -> Outcome {
             .map(|(name, text)| format!("  {name} = {text}\n"))
             .collect();
         let file = sources.add("locals.tf", format!("locals {{\n{text}}}\n"));
-        let (body, faults) = parse_file(&sources, file);
-        diags.extend(faults);
+        let (body, new_diags) = parse_file(&sources, file);
+        diags.extend(new_diags);
         entries(&body)
     };
     let value = run(base, case, &locals, subject(&body), &mut sources, &mut diags);
@@ -81,7 +80,7 @@ fn plan(base: &Base, case: &Case) -> Outcome {
     }
 }
 
-/// Reads the variables, validates, then plans; each only if nothing was wrong before.
+/// Reads the variables, validates, and then plans. Stops after the first stage that reports an error.
 fn run(
     base: &Base,
     case: &Case,
@@ -103,9 +102,9 @@ fn run(
         if diags.has_errors() {
             return None;
         }
-        let (got, faults) = evaluate(&subject, &module);
-        diags.extend(module.told());
-        diags.extend(faults);
+        let (got, new_diags) = evaluate(&subject, &module);
+        diags.extend(module.local_diags());
+        diags.extend(new_diags);
         if diags.has_errors() {
             return None;
         }
@@ -125,7 +124,7 @@ fn subject(body: &Body) -> Option<Expr> {
     entries(body).remove("subject")
 }
 
-/// The variables of a case, and those of the base that it may give other values.
+/// The variables that a case declares, the base variables that it may override, and their input values.
 struct Variables {
     declared: BTreeMap<Arc<str>, Variable>,
     base: BTreeMap<Arc<str>, Variable>,
@@ -133,19 +132,19 @@ struct Variables {
 }
 
 impl Variables {
-    /// Reads declarations and the values given; `None` if something is wrong.
+    /// Reads the declarations and input values. Returns `None` if there are errors.
     fn read(case: &Case, sources: &mut Sources, diags: &mut Diags) -> Option<Self> {
         let file = sources.add("variables.tf", case.variables.clone().unwrap_or_default());
-        let (body, faults) = parse_file(sources, file);
-        diags.extend(faults);
+        let (body, new_diags) = parse_file(sources, file);
+        diags.extend(new_diags);
         let mut declared: BTreeMap<Arc<str>, Variable> = BTreeMap::new();
         for block in body.blocks_of("variable") {
             if let Some(extra) = block.labels.get(1) {
                 diags.push(Diag::error("Extraneous label for variable", "One label.").at(extra.span));
                 continue;
             }
-            let (variable, faults) = Variable::read(block);
-            diags.extend(faults);
+            let (variable, new_diags) = Variable::read(block);
+            diags.extend(new_diags);
             let Some(variable) = variable else { continue };
             if declared.contains_key(&variable.name) {
                 diags.push(
@@ -158,7 +157,7 @@ impl Variables {
             return None;
         }
         let base = base_variables(sources);
-        let given = given(case, &declared, &base, sources, diags);
+        let given = read_inputs(case, &declared, &base, sources, diags);
         for (name, variable) in &declared {
             if variable.default.is_none() && !given.contains_key(name) {
                 let detail = format!("{name} is not set.");
@@ -172,7 +171,7 @@ impl Variables {
         })
     }
 
-    /// Gives them their values, checked, or while validating their types alone.
+    /// Assigns the variables and runs their validation rules. During validation, only their types are known.
     fn set(&self, module: &mut Module<'_>, diags: &mut Diags) {
         if module.phase == Phase::Validate {
             module.forget_values();
@@ -190,21 +189,21 @@ impl Variables {
                 }
                 continue;
             }
-            let (value, faults) = variable.value(given);
-            let failed = faults.has_errors();
-            diags.extend(faults);
+            let (value, new_diags) = variable.value(given);
+            let failed = new_diags.has_errors();
+            diags.extend(new_diags);
             module.set(variable.name.clone(), variable.marked(value));
             if !failed {
-                let place = given.and_then(|given| given.place).unwrap_or(variable.declared);
+                let span = given.and_then(|given| given.place).unwrap_or(variable.declared);
                 for rule in &variable.validations {
-                    diags.extend(rule.validate_variable(module, place));
+                    diags.extend(rule.validate_variable(module, span));
                 }
             }
         }
     }
 }
 
-/// The variables of the base that cases give other values.
+/// The variables of the base context that cases override.
 fn base_variables(sources: &mut Sources) -> BTreeMap<Arc<str>, Variable> {
     let text = "variable \"str\" {\n  type = string\n  default = \"text\"\n}\nvariable \"names\" {\n  type = list(string)\n  \
                 default = [\"ann\", \"bob\", \"cy\"]\n}\nvariable \"any\" {\n  type = any\n  default = { a = 1, b = [\"x\"] \
@@ -218,7 +217,7 @@ fn base_variables(sources: &mut Sources) -> BTreeMap<Arc<str>, Variable> {
     read.map(|variable| (variable.name.clone(), variable)).collect()
 }
 
-fn given(
+fn read_inputs(
     case: &Case,
     declared: &BTreeMap<Arc<str>, Variable>,
     base: &BTreeMap<Arc<str>, Variable>,
@@ -226,17 +225,17 @@ fn given(
     diags: &mut Diags,
 ) -> BTreeMap<Arc<str>, VariableInput> {
     let mut given = BTreeMap::new();
-    let of = |via: Via| case.inputs.iter().filter(move |(_, input)| input.via == via);
-    let text: String = of(Via::Tfvars)
+    let inputs_from = |via: InputSource| case.inputs.iter().filter(move |(_, input)| input.via == via);
+    let text: String = inputs_from(InputSource::Tfvars)
         .map(|(name, input)| format!("{name} = {}\n", input.text))
         .collect();
     let file = sources.add("terraform.tfvars", text);
-    let (body, faults) = parse_file(sources, file);
-    diags.extend(faults);
+    let (body, new_diags) = parse_file(sources, file);
+    diags.extend(new_diags);
     for item in &body.attributes {
-        let (value, faults) = evaluate_constant(&item.expr);
-        let failed = faults.has_errors();
-        diags.extend(faults);
+        let (value, new_diags) = evaluate_constant(&item.expr);
+        let failed = new_diags.has_errors();
+        diags.extend(new_diags);
         if !failed {
             given.insert(
                 item.name.name.clone(),
@@ -247,11 +246,11 @@ fn given(
             );
         }
     }
-    for (name, input) in of(Via::Arg) {
+    for (name, input) in inputs_from(InputSource::Arg) {
         if let Some(variable) = declared.get(&**name).or_else(|| base.get(&**name)) {
-            let (value, faults) = variable.parse_text(&input.text, sources);
-            let failed = faults.has_errors();
-            diags.extend(faults);
+            let (value, new_diags) = variable.parse_text(&input.text, sources);
+            let failed = new_diags.has_errors();
+            diags.extend(new_diags);
             if !failed {
                 given.insert(variable.name.clone(), VariableInput { value, place: None });
             }
@@ -267,8 +266,8 @@ fn console(base: &Base, case: &Case) -> Outcome {
     let module = Module::new(base, Phase::Console, BTreeMap::new());
     let mut text = None;
     if !diags.has_errors() {
-        let (shown, faults) = evaluate_for_console(&expr, &module);
-        diags.extend(faults);
+        let (shown, new_diags) = evaluate_for_console(&expr, &module);
+        diags.extend(new_diags);
         text = Some(format!("{shown}\n"));
     }
     Outcome {
@@ -280,19 +279,19 @@ fn console(base: &Base, case: &Case) -> Outcome {
     }
 }
 
-/// What came out, in recorded form.
-fn told(base: &Base, case: &Case, outcome: &Outcome) -> Json {
+/// Converts an outcome to the format of the records.
+fn to_record(base: &Base, case: &Case, outcome: &Outcome) -> Json {
     let errors: Vec<&Diag> = outcome.diags.iter().filter(|diag| diag.is_error()).collect();
     if let Some((first, rest)) = errors.split_first() {
         let mut out = Map::new();
         out.insert("error".into(), error(case, first, outcome));
         if !rest.is_empty() {
-            // The record holds each fault once, also where it was met for several elements.
+            // A record lists each error once, even if it occurred for several elements.
             let mut more: Vec<Json> = Vec::new();
             for diag in rest {
                 let next = error(case, diag, outcome);
-                let told = |known: &Json| same_fault(case, known, &next);
-                if !told(&out["error"]) && !more.iter().any(told) {
+                let is_duplicate = |known: &Json| is_same_error(case, known, &next);
+                if !is_duplicate(&out["error"]) && !more.iter().any(is_duplicate) {
                     more.push(next);
                 }
             }
@@ -300,7 +299,7 @@ fn told(base: &Base, case: &Case, outcome: &Outcome) -> Json {
                 out.insert("more_errors".into(), Json::Array(more));
             }
         }
-        // Newer records also say how many there were with those told again.
+        // Some records also have the total number of errors, including duplicates.
         if case.result.get("errors").is_some() {
             out.insert("errors".into(), json!(errors.len()));
         }
@@ -316,16 +315,16 @@ fn told(base: &Base, case: &Case, outcome: &Outcome) -> Json {
         return json!({"ephemeral": true});
     }
     let cwd = base.files.root.to_string_lossy();
-    replaced(&shape::write(value), &cwd)
+    replace_cwd(&shape::write(value), &cwd)
 }
 
-fn replaced(json: &Json, cwd: &str) -> Json {
+fn replace_cwd(json: &Json, cwd: &str) -> Json {
     match json {
         Json::String(text) => json!(text.replace(cwd, "<cwd>")),
-        Json::Array(items) => items.iter().map(|item| replaced(item, cwd)).collect(),
+        Json::Array(items) => items.iter().map(|item| replace_cwd(item, cwd)).collect(),
         Json::Object(entries) => entries
             .iter()
-            .map(|(name, item)| (name.clone(), replaced(item, cwd)))
+            .map(|(name, item)| (name.clone(), replace_cwd(item, cwd)))
             .collect(),
         other => other.clone(),
     }
@@ -360,8 +359,8 @@ fn error(case: &Case, diag: &Diag, outcome: &Outcome) -> Json {
     Json::Object(out)
 }
 
-/// Where the record counts faults, prose does not tell them apart.
-fn same_fault(case: &Case, a: &Json, b: &Json) -> bool {
+/// In a record that has an error count, errors that differ only in their detail are duplicates.
+fn is_same_error(case: &Case, a: &Json, b: &Json) -> bool {
     let counted = case.result.get("errors").is_some();
     let parts: &[&str] = if counted {
         &["summary", "span", "in"]
@@ -383,8 +382,8 @@ mod tests {
         };
         let (counted, uncounted) = (case(json!({"errors": 2})), case(json!({})));
         let error = json!({"summary": "a", "span": [0, 1], "detail": "x"});
-        assert!(same_fault(&counted, &error, &edited(&error, "/detail", "y")));
-        assert!(!same_fault(&uncounted, &error, &edited(&error, "/detail", "y")));
-        assert!(!same_fault(&counted, &error, &edited(&error, "/span/1", 2)));
+        assert!(is_same_error(&counted, &error, &edited(&error, "/detail", "y")));
+        assert!(!is_same_error(&uncounted, &error, &edited(&error, "/detail", "y")));
+        assert!(!is_same_error(&counted, &error, &edited(&error, "/span/1", 2)));
     }
 }

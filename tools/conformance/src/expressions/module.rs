@@ -1,5 +1,4 @@
-//! The root module a case is evaluated in: its base context, the locals and variables of the case, and the scope that
-//! references see.
+//! The root module in which a case is evaluated. It combines the base context with the case's locals and variables.
 
 use std::{
     collections::BTreeMap,
@@ -24,14 +23,14 @@ use serde_json::Value as Json;
 
 use crate::expressions::{files::Files, shape};
 
-/// What every case can refer to.
+/// The objects that every case can refer to.
 pub(crate) struct Base {
     pub(crate) vars: BTreeMap<Arc<str>, Value>,
     pub(crate) locals: BTreeMap<Arc<str>, Value>,
-    /// Type, then name.
+    /// Keyed by resource type and name.
     pub(crate) resources: BTreeMap<(Arc<str>, Arc<str>), Value>,
     pub(crate) files: Files,
-    /// That of the one resource type there is, `terraform_data`.
+    /// The schema of `terraform_data`, the only resource type in the cases.
     pub(crate) schema: schema::Block,
     pub(crate) dialect: Dialect,
 }
@@ -41,8 +40,8 @@ impl Base {
     pub(crate) fn read(cases: &Path, dialect: Dialect) -> anyhow::Result<Self> {
         let root = cases
             .canonicalize()
-            .with_context(|| format!("finding {}", cases.display()))?;
-        let text = std::fs::read_to_string(root.join("context.json")).context("reading context.json")?;
+            .with_context(|| format!("failed to resolve {}", cases.display()))?;
+        let text = std::fs::read_to_string(root.join("context.json")).context("failed to read context.json")?;
         let context: BTreeMap<String, Json> = serde_json::from_str(&text)?;
         let mut base = Base {
             vars: BTreeMap::new(),
@@ -54,7 +53,7 @@ impl Base {
         };
         for (name, recorded) in &context {
             let value = shape::read(recorded).with_context(|| name.clone())?;
-            let (first, second) = name.split_once('.').context("a name without a period")?;
+            let (first, second) = name.split_once('.').context("a name in context.json has no period")?;
             match first {
                 "var" => base.vars.insert(second.into(), value),
                 "local" => base.locals.insert(second.into(), value),
@@ -91,22 +90,22 @@ fn terraform_data() -> schema::Block {
     }
 }
 
-/// A local value, evaluated when first needed.
+/// The state of a lazily evaluated local value.
 enum Local {
-    Written(Arc<Expr>),
-    Running,
+    Pending(Arc<Expr>),
+    Evaluating,
     Known(Value),
     Failed,
 }
 
-/// What is known of the module's objects.
+/// Determines which values are known.
 #[derive(Clone, Copy, PartialEq)]
 pub(crate) enum Phase {
     /// Types only: Terraform validates before it plans.
     Validate,
     /// Planned values.
     Plan,
-    /// No state yet, but real time and randomness.
+    /// There is no state, but the time and random values are available.
     Console,
 }
 
@@ -117,15 +116,15 @@ pub(crate) struct Module<'b> {
     files: Files,
     vars: BTreeMap<Arc<str>, Value>,
     locals: Mutex<BTreeMap<Arc<str>, Local>>,
-    /// Faults of locals, told once.
-    told: Mutex<Diags>,
+    /// The diagnostics of local values, collected here so that each is reported once.
+    local_diags: Mutex<Diags>,
 }
 
 impl<'b> Module<'b> {
     pub(crate) fn new(base: &'b Base, phase: Phase, locals: BTreeMap<Arc<str>, Expr>) -> Self {
         let locals = locals
             .into_iter()
-            .map(|(name, expr)| (name, Local::Written(Arc::new(expr))))
+            .map(|(name, expr)| (name, Local::Pending(Arc::new(expr))))
             .collect();
         let vars = base.vars.clone();
         Self {
@@ -137,16 +136,16 @@ impl<'b> Module<'b> {
             },
             vars,
             locals: Mutex::new(locals),
-            told: Mutex::new(Diags::new()),
+            local_diags: Mutex::new(Diags::new()),
         }
     }
 
-    /// Declares a variable, or gives one of the base another value.
+    /// Declares a variable, or overrides one of the base context.
     pub(crate) fn set(&mut self, name: Arc<str>, value: Value) {
         self.vars.insert(name, value);
     }
 
-    /// Keeps of the variables of the base what validation knows: types and marks.
+    /// Makes the base variables unknown. Validation knows only their types and marks.
     pub(crate) fn forget_values(&mut self) {
         for (name, value) in &mut self.vars {
             let ty = if &**name == "any" {
@@ -158,9 +157,8 @@ impl<'b> Module<'b> {
         }
     }
 
-    /// Faults met while evaluating locals.
-    pub(crate) fn told(&self) -> Diags {
-        self.told.lock().unwrap_or_else(PoisonError::into_inner).clone()
+    pub(crate) fn local_diags(&self) -> Diags {
+        self.local_diags.lock().unwrap_or_else(PoisonError::into_inner).clone()
     }
 
     fn swap(&self, name: &str, new: impl FnOnce(&mut Local) -> Local) -> Option<Local> {
@@ -172,18 +170,18 @@ impl<'b> Module<'b> {
 
     fn local(&self, name: &str) -> Option<Result<Value, Diags>> {
         let state = self.swap(name, |local| match local {
-            Local::Written(_) | Local::Running => Local::Running,
+            Local::Pending(_) | Local::Evaluating => Local::Evaluating,
             Local::Known(value) => Local::Known(value.clone()),
             Local::Failed => Local::Failed,
         })?;
         Some(match state {
             Local::Known(value) => Ok(value),
             Local::Failed => Err(Diags::new()),
-            Local::Running => Err(Diag::error("Cycle", format!("local.{name} depends on itself.")).into()),
-            Local::Written(expr) => {
+            Local::Evaluating => Err(Diag::error("Cycle", format!("local.{name} depends on itself.")).into()),
+            Local::Pending(expr) => {
                 let (value, diags) = evaluate(&expr, self);
                 let failed = diags.has_errors();
-                self.told
+                self.local_diags
                     .lock()
                     .unwrap_or_else(PoisonError::into_inner)
                     .extend(diags);
@@ -233,7 +231,7 @@ impl Scope for Module<'_> {
             }),
             Subject::Local(name) => match (self.local(name), known(&self.base.locals, name)) {
                 (Some(result), _) => result,
-                // Only the id of a resource has a type of its own before there is state.
+                // Without a state, only a resource's `id` has a concrete type.
                 (None, Some(_)) if self.phase != Phase::Plan && &**name == "u_id" => {
                     Ok(Value::unknown(Type::String))
                 }
@@ -252,7 +250,7 @@ impl Scope for Module<'_> {
                     .resources
                     .get(&(resource.kind.clone(), resource.name.clone()))
                 {
-                    // Without state no more is known of a resource than what attributes it has.
+                    // Without a state, only the attribute names and types of a resource are known.
                     Some(_) if self.phase != Phase::Plan => {
                         let attributes = self.base.schema.attributes.iter();
                         Ok(Value::object(

@@ -1,4 +1,4 @@
-//! Values in the form the cases are recorded in: type, value, unknown parts, marks.
+//! Converts values to and from the format of the records: type, value, unknown parts and marks.
 
 use std::collections::BTreeMap;
 
@@ -8,7 +8,7 @@ use serde_json::{Map, Value as Json, json};
 
 /// Reads a recorded value of `context.json`.
 pub(crate) fn read(recorded: &Json) -> anyhow::Result<Value> {
-    let ty = recorded.get("type").context("no type")?;
+    let ty = recorded.get("type").context("the recorded value has no type")?;
     let ty = json::type_from_json(ty).map_err(|error| anyhow::anyhow!(error.message))?;
     let value = if recorded.get("unknown").is_some() {
         unknown(ty, recorded.get("refinement"))?
@@ -55,13 +55,13 @@ fn known(
         (Type::String, Json::String(text)) => Value::string(text),
         (Type::Bool, Json::Bool(value)) => Value::bool(*value),
         (Type::Number, Json::Number(number)) => {
-            Value::number(Number::parse(&number.to_string()).context("no number")?)
+            Value::number(Number::parse(&number.to_string()).context("invalid recorded number")?)
         }
         (Type::List(element) | Type::Set(element), Json::Array(items)) => {
             let items = items
                 .iter()
                 .enumerate()
-                .map(|(at, item)| inner(element, item, json!(at)));
+                .map(|(index, item)| inner(element, item, json!(index)));
             let items = items.collect::<anyhow::Result<Vec<_>>>()?;
             match ty {
                 Type::List(_) => Value::list((**element).clone(), items),
@@ -73,7 +73,7 @@ fn known(
                 .iter()
                 .zip(items)
                 .enumerate()
-                .map(|(at, (ty, item))| inner(ty, item, json!(at)));
+                .map(|(index, (ty, item))| inner(ty, item, json!(index)));
             Value::tuple(items.collect::<anyhow::Result<Vec<_>>>()?)
         }
         (Type::Map(element), Json::Object(entries)) => {
@@ -111,21 +111,21 @@ fn unknown(ty: Type, recorded: Option<&Json>) -> anyhow::Result<Value> {
 fn bound(recorded: &Json) -> anyhow::Result<Bound> {
     let value = recorded
         .get("value")
-        .context("a bound without a value")?
+        .context("the recorded bound has no value")?
         .to_string();
     Ok(Bound {
-        value: Number::parse(&value).context("a bound that is no number")?,
+        value: Number::parse(&value).context("the recorded bound is not a number")?,
         inclusive: recorded.get("inclusive") == Some(&Json::Bool(true)),
     })
 }
 
-/// Writes a value as it would be recorded, but for the form of numbers in values that are partly unknown.
+/// Converts a value to the format of the records. Unlike the records, it does not round numbers in partly unknown values.
 pub(crate) fn write(value: &Value) -> Json {
     let mut out = Map::new();
     out.insert("type".into(), json::type_to_json(&value.ty()));
     if let Data::Unknown(_, refinement) = value.data() {
         out.insert("unknown".into(), Json::Bool(true));
-        if let Some(refinement) = refinement.as_deref().and_then(refined) {
+        if let Some(refinement) = refinement.as_deref().and_then(write_refinement) {
             out.insert("refinement".into(), refinement);
         }
     } else if let Some(number) = value.as_number().filter(|number| number.is_infinite()) {
@@ -135,7 +135,7 @@ pub(crate) fn write(value: &Value) -> Json {
         );
     } else {
         let mut unknowns = Vec::new();
-        out.insert("value".into(), plain(value, &mut Vec::new(), &mut unknowns));
+        out.insert("value".into(), write_data(value, &mut Vec::new(), &mut unknowns));
         if !unknowns.is_empty() {
             out.insert("unknown_paths".into(), Json::Array(unknowns));
         }
@@ -147,7 +147,7 @@ pub(crate) fn write(value: &Value) -> Json {
     Json::Object(out)
 }
 
-fn refined(refinement: &Refinement) -> Option<Json> {
+fn write_refinement(refinement: &Refinement) -> Option<Json> {
     let mut out = Map::new();
     if refinement.not_null {
         out.insert("null".into(), Json::Bool(false));
@@ -175,14 +175,14 @@ fn refined(refinement: &Refinement) -> Option<Json> {
 }
 
 fn number(number: &Number) -> Json {
-    // The workspace's serde_json keeps a number's text.
+    // The workspace configures serde_json to preserve the text of numbers.
     serde_json::from_str(&number.to_string()).unwrap_or_else(|_| Json::String(number.to_string()))
 }
 
-fn plain(value: &Value, path: &mut Vec<Json>, unknowns: &mut Vec<Json>) -> Json {
+fn write_data(value: &Value, path: &mut Vec<Json>, unknowns: &mut Vec<Json>) -> Json {
     let mut inner = |item: &Value, step: Json| {
         path.push(step);
-        let out = plain(item, path, unknowns);
+        let out = write_data(item, path, unknowns);
         path.pop();
         out
     };
@@ -192,7 +192,7 @@ fn plain(value: &Value, path: &mut Vec<Json>, unknowns: &mut Vec<Json>) -> Json 
             let mut entry = Map::new();
             entry.insert("path".into(), Json::Array(path.clone()));
             entry.insert("type".into(), json::type_to_json(ty));
-            if let Some(refinement) = refinement.as_deref().and_then(refined) {
+            if let Some(refinement) = refinement.as_deref().and_then(write_refinement) {
                 entry.insert("refinement".into(), refinement);
             }
             unknowns.push(Json::Object(entry));
@@ -205,7 +205,7 @@ fn plain(value: &Value, path: &mut Vec<Json>, unknowns: &mut Vec<Json>) -> Json 
             items
                 .iter()
                 .enumerate()
-                .map(|(at, item)| inner(item, json!(at)))
+                .map(|(index, item)| inner(item, json!(index)))
                 .collect(),
         ),
         Data::Map(_, entries) | Data::Object(entries) => Json::Object(
@@ -217,7 +217,7 @@ fn plain(value: &Value, path: &mut Vec<Json>, unknowns: &mut Vec<Json>) -> Json 
     }
 }
 
-/// The structure of sensitive marks, parts without any left out.
+/// Describes which parts of a value are sensitive, omitting the unmarked parts.
 fn sensitive(value: &Value) -> Json {
     if value.marks().contains(Mark::Sensitive) {
         return Json::Bool(true);
@@ -236,7 +236,7 @@ fn sensitive(value: &Value) -> Json {
     }
 }
 
-/// Takes parts without a mark out of such a structure.
+/// Removes the unmarked parts from a description of sensitive marks.
 pub(crate) fn prune(structure: &Json) -> Json {
     match structure {
         Json::Array(items) => {
@@ -248,15 +248,15 @@ pub(crate) fn prune(structure: &Json) -> Json {
             }
         }
         Json::Object(entries) => {
-            let kept: Map<String, Json> = entries
+            let marked: Map<String, Json> = entries
                 .iter()
                 .map(|(name, item)| (name.clone(), prune(item)))
                 .filter(|(_, item)| *item != Json::Bool(false))
                 .collect();
-            if kept.is_empty() {
+            if marked.is_empty() {
                 Json::Bool(false)
             } else {
-                Json::Object(kept)
+                Json::Object(marked)
             }
         }
         other => other.clone(),

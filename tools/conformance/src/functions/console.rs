@@ -1,4 +1,4 @@
-//! Asking the real program what expressions give.
+//! Evaluates expressions with Terraform or OpenTofu.
 
 use std::fs;
 use std::io::Write as _;
@@ -10,17 +10,17 @@ use serde_json::Value;
 
 use super::Example;
 
-/// An empty folder to run in, removed at the end.
-struct Folder(PathBuf);
+/// A temporary working directory, which is removed on drop.
+struct WorkDir(PathBuf);
 
-impl Folder {
+impl WorkDir {
     fn new() -> Result<Self> {
         let path = std::env::temp_dir().join(format!("ashlar-oracle-{}", std::process::id()));
-        fs::create_dir_all(&path).with_context(|| format!("cannot make {}", path.display()))?;
+        fs::create_dir_all(&path).with_context(|| format!("failed to create {}", path.display()))?;
         Ok(Self(path))
     }
 
-    /// The program, run here, without a user's settings and without looking for newer versions of itself.
+    /// Returns a command that runs in this directory, ignores the user's CLI configuration and skips the update check.
     fn command(&self, program: &Path) -> Command {
         let mut command = Command::new(program);
         command.current_dir(&self.0).env("CHECKPOINT_DISABLE", "1");
@@ -32,122 +32,122 @@ impl Folder {
     }
 }
 
-impl Drop for Folder {
+impl Drop for WorkDir {
     fn drop(&mut self) {
-        // What is left is a few bytes in a temporary folder.
+        // A failure leaves only a few bytes in the temporary directory.
         let _ = fs::remove_dir_all(&self.0);
     }
 }
 
-fn folder() -> Result<Folder> {
-    let folder = Folder::new()?;
-    fs::write(folder.0.join("settings"), "disable_checkpoint = true\n")?;
-    Ok(folder)
+fn create_work_dir() -> Result<WorkDir> {
+    let directory = WorkDir::new()?;
+    fs::write(directory.0.join("settings"), "disable_checkpoint = true\n")?;
+    Ok(directory)
 }
 
-/// The version that the program tells.
 pub(super) fn version(program: &Path) -> Result<String> {
-    let output = folder()?.command(program).arg("version").arg("-json").output()?;
-    let told: Value = serde_json::from_slice(&output.stdout).context("the answer to `version -json`")?;
-    Ok(told["terraform_version"].as_str().unwrap_or_default().to_owned())
+    let output = create_work_dir()?.command(program).arg("version").arg("-json").output()?;
+    let version: Value = serde_json::from_slice(&output.stdout).context("failed to parse the output of `version -json`")?;
+    Ok(version["terraform_version"].as_str().unwrap_or_default().to_owned())
 }
 
-/// What `metadata functions -json` answers.
+/// Returns the output of `metadata functions -json`.
 pub(super) fn functions(program: &Path) -> Result<Value> {
-    let output = folder()?
+    let output = create_work_dir()?
         .command(program)
         .args(["metadata", "functions", "-json"])
         .output()?;
-    serde_json::from_slice(&output.stdout).context("the answer to `metadata functions -json`")
+    serde_json::from_slice(&output.stdout).context("failed to parse the output of `metadata functions -json`")
 }
 
-/// So many examples go into one line of a console, which takes no line of more than 64 KiB.
-const AT_ONCE: usize = 300;
+/// The number of examples per line of input. The console limits a line to 64 KiB.
+const BATCH_SIZE: usize = 300;
 
-/// What each example gives in a console, as JSON, or its fault. One process answers for all; a fault costs one more.
-pub(super) fn ask(program: &Path, examples: &[Example]) -> Result<Vec<String>> {
-    let folder = folder()?;
+/// Evaluates the examples in the console, and returns each result as JSON or as an error message.
+///
+/// One process evaluates a whole batch. An example that fails runs again in its own process to obtain the message.
+pub(super) fn evaluate(program: &Path, examples: &[Example]) -> Result<Vec<String>> {
+    let directory = create_work_dir()?;
     let console = |line: &str| -> Result<Output> {
-        let mut command = folder.command(program);
+        let mut command = directory.command(program);
         command.arg("console").env("TF_CLI_ARGS", "-no-color");
-        fed(command, format!("{line}\n"))
+        run_with_stdin(command, format!("{line}\n"))
     };
-    let mut told = Vec::with_capacity(examples.len());
-    for examples in examples.chunks(AT_ONCE) {
+    let mut results = Vec::with_capacity(examples.len());
+    for examples in examples.chunks(BATCH_SIZE) {
         let tries: Vec<String> = examples
             .iter()
             .map(|(_, example)| format!("nonsensitive(try({example}, null))"))
             .collect();
         let output = console(&format!("jsonencode([{}])", tries.join(", ")))?;
-        // A text of JSON, in quotes.
-        let answers = serde_json::from_slice::<String>(&output.stdout)
+        // The console prints the JSON document as a quoted string.
+        let values = serde_json::from_slice::<String>(&output.stdout)
             .and_then(|text| serde_json::from_str::<Vec<Value>>(&text))
             .with_context(|| {
                 format!(
-                    "the console answered: {}",
+                    "failed to parse the console's output; its stderr was: {}",
                     String::from_utf8_lossy(&output.stderr)
                 )
             })?;
-        if answers.len() != examples.len() {
+        if values.len() != examples.len() {
             bail!(
-                "the console answered {} of {} examples",
-                answers.len(),
+                "the console returned {} results for {} examples",
+                values.len(),
                 examples.len()
             );
         }
-        for (answer, (_, example)) in answers.iter().zip(examples) {
-            told.push(if answer.is_null() {
+        for (value, (_, example)) in values.iter().zip(examples) {
+            results.push(if value.is_null() {
                 let output = console(example)?;
-                let said = [output.stdout, output.stderr].concat();
-                let said = String::from_utf8_lossy(&said);
-                said.split_whitespace().collect::<Vec<_>>().join(" ")
+                let message = [output.stdout, output.stderr].concat();
+                let message = String::from_utf8_lossy(&message);
+                message.split_whitespace().collect::<Vec<_>>().join(" ")
             } else {
-                answer.to_string()
+                value.to_string()
             });
         }
     }
-    Ok(told)
+    Ok(results)
 }
 
-/// As [`ask`], by a plan with one output for each.
-pub(super) fn plan(program: &Path, examples: &[Example]) -> Result<Vec<String>> {
+/// Like [`evaluate`], but creates a plan with one output for each example.
+pub(super) fn evaluate_in_plan(program: &Path, examples: &[Example]) -> Result<Vec<String>> {
     if examples.is_empty() {
         return Ok(Vec::new());
     }
-    let folder = folder()?;
+    let directory = create_work_dir()?;
     let outputs = examples.iter().zip(0..);
     let text: String = outputs
-        .map(|((_, example), at)| format!("output \"e{at}\" {{\n  value = {example}\n}}\n"))
+        .map(|((_, example), index)| format!("output \"e{index}\" {{\n  value = {example}\n}}\n"))
         .collect();
-    fs::write(folder.0.join("main.tf"), text)?;
-    let plan = folder
+    fs::write(directory.0.join("main.tf"), text)?;
+    let plan = directory
         .command(program)
         .args(["plan", "-input=false", "-out=planned"])
         .output()?;
     if !plan.status.success() {
         bail!("the plan failed: {}", String::from_utf8_lossy(&plan.stderr));
     }
-    let shown = folder
+    let shown = directory
         .command(program)
         .args(["show", "-json", "planned"])
         .output()?;
-    let shown: Value = serde_json::from_slice(&shown.stdout).context("the answer to `show -json`")?;
+    let shown: Value = serde_json::from_slice(&shown.stdout).context("failed to parse the output of `show -json`")?;
     let outputs = &shown["planned_values"]["outputs"];
     Ok((0..examples.len())
-        .map(|at| outputs[format!("e{at}")]["value"].to_string())
+        .map(|index| outputs[format!("e{index}")]["value"].to_string())
         .collect())
 }
 
-/// Runs a command with a text on its standard input.
-fn fed(mut command: Command, text: String) -> Result<Output> {
+fn run_with_stdin(mut command: Command, text: String) -> Result<Output> {
     let mut child = command
         .stdin(Stdio::piped())
         .stdout(Stdio::piped())
         .stderr(Stdio::piped())
         .spawn()
-        .context("the program cannot be started")?;
-    let mut input = child.stdin.take().context("the program has no standard input")?;
-    // It may end before it has read all.
+        .context("failed to start the console")?;
+    let mut input = child.stdin.take().context("the console has no stdin")?;
+    // The process may exit before it has read all of its input.
     let writer = std::thread::spawn(move || input.write_all(text.as_bytes()));
     let output = child.wait_with_output()?;
     let _ = writer.join();

@@ -1,4 +1,4 @@
-//! Names, parameters and results of functions, as a real program tells them and as the tables say.
+//! Compares Ashlar's function signatures with those that Terraform or OpenTofu reports.
 
 use std::path::Path;
 
@@ -9,10 +9,10 @@ use serde_json::{Map, Value, json};
 
 use super::console;
 
-/// The signatures by name, those with `core::` too, in the form of the recorded ones.
-pub(super) fn ask(program: &Path) -> Result<Map<String, Value>> {
-    let told = console::functions(program)?;
-    let functions = told["function_signatures"]
+/// Returns the program's signatures by name, including the `core::` aliases, in the format of the records.
+pub(super) fn fetch(program: &Path) -> Result<Map<String, Value>> {
+    let reported = console::functions(program)?;
+    let functions = reported["function_signatures"]
         .as_object()
         .cloned()
         .unwrap_or_default();
@@ -31,45 +31,45 @@ pub(super) fn ask(program: &Path) -> Result<Map<String, Value>> {
         .collect())
 }
 
-fn param(told: &Value) -> Value {
-    let mut out = json!({ "name": told["name"], "type": told["type"] });
-    if told["is_nullable"] == true {
+fn param(reported: &Value) -> Value {
+    let mut out = json!({ "name": reported["name"], "type": reported["type"] });
+    if reported["is_nullable"] == true {
         out["nullable"] = json!(true);
     }
     out
 }
 
-/// How many signatures a program should tell.
+/// The number of signatures that the program should report. Each function also has a `core::` alias.
 pub(super) fn count(dialect: Dialect) -> usize {
-    2 * named(dialect).count()
+    2 * published(dialect).count()
 }
 
-/// The functions that a program tells of; it says nothing of those that only raise an error or are only for consoles.
-fn named(dialect: Dialect) -> impl Iterator<Item = &'static Builtin> {
+/// The functions that have a published signature. `list` and `map` always fail, and `type` exists only in the console.
+fn published(dialect: Dialect) -> impl Iterator<Item = &'static Builtin> {
     ashlar_funcs::all()
         .filter(move |builtin| builtin.is_in(dialect) && !["list", "map", "type"].contains(&builtin.name))
 }
 
-/// What differs, a line each.
-pub(super) fn compare(told: &Map<String, Value>, dialect: Dialect) -> Vec<String> {
+/// Returns one line for each difference.
+pub(super) fn compare(reported: &Map<String, Value>, dialect: Dialect) -> Vec<String> {
     let mut differences = Vec::new();
-    for builtin in named(dialect) {
+    for builtin in published(dialect) {
         for name in [builtin.name.to_owned(), format!("core::{}", builtin.name)] {
             let ours = signature(builtin);
-            match told.get(&name) {
+            match reported.get(&name) {
                 Some(theirs) if *theirs == ours => {}
                 Some(theirs) => {
                     differences.push(format!(
-                        "{dialect}: {name}: it tells {theirs}, the table says {ours}"
+                        "{dialect}: {name}: expected {theirs}, but Ashlar has {ours}"
                     ));
                 }
-                None => differences.push(format!("{dialect}: {name}: it has no such function")),
+                None => differences.push(format!("{dialect}: {name}: only Ashlar has this function")),
             }
         }
     }
-    for name in told.keys() {
-        if !named(dialect).any(|builtin| builtin.name == name.trim_start_matches("core::")) {
-            differences.push(format!("{dialect}: {name}: the tables have no such function"));
+    for name in reported.keys() {
+        if !published(dialect).any(|builtin| builtin.name == name.trim_start_matches("core::")) {
+            differences.push(format!("{dialect}: {name}: Ashlar does not have this function"));
         }
     }
     differences
@@ -100,46 +100,46 @@ mod tests {
 
     use super::*;
 
-    fn recorded(folder: &str) -> Map<String, Value> {
+    fn recorded(directory: &str) -> Map<String, Value> {
         let file = layout::root()
             .join("tests/oracle")
-            .join(folder)
+            .join(directory)
             .join("functions.json");
         let recorded: Map<String, Value> =
             serde_json::from_str(&std::fs::read_to_string(file).unwrap()).unwrap();
         let prefixed = recorded
             .iter()
-            .map(|(name, told)| (format!("core::{name}"), told.clone()));
+            .map(|(name, signature)| (format!("core::{name}"), signature.clone()));
         prefixed.chain(recorded.clone()).collect()
     }
 
     #[test]
-    fn signatures_are_terraforms() {
+    fn signatures_match_terraform() {
         let tools = tools::build(&[Group::Terraform]).unwrap();
-        let told = ask(tools.path("ASHLAR_TERRAFORM").unwrap()).unwrap();
-        assert_eq!(compare(&told, Dialect::Terraform), Vec::<String>::new());
-        assert_eq!(told.len(), count(Dialect::Terraform));
+        let reported = fetch(tools.path("ASHLAR_TERRAFORM").unwrap()).unwrap();
+        assert_eq!(compare(&reported, Dialect::Terraform), Vec::<String>::new());
+        assert_eq!(reported.len(), count(Dialect::Terraform));
     }
 
     #[test]
-    fn what_is_recorded_is_told() {
-        for (folder, dialect) in [
+    fn signatures_match_the_records() {
+        for (directory, dialect) in [
             ("expressions", Dialect::Terraform),
             ("expressions-opentofu", Dialect::OpenTofu),
         ] {
-            assert_eq!(compare(&recorded(folder), dialect), Vec::<String>::new());
+            assert_eq!(compare(&recorded(directory), dialect), Vec::<String>::new());
         }
     }
 
     #[test]
-    fn a_difference_is_told() {
-        let mut told = recorded("expressions");
-        told.remove("abs");
-        told["upper"]["returns"] = json!("number");
-        told.insert("nope".to_owned(), json!({}));
+    fn differences_are_reported() {
+        let mut reported = recorded("expressions");
+        reported.remove("abs");
+        reported["upper"]["returns"] = json!("number");
+        reported.insert("nope".to_owned(), json!({}));
         // `list` is exempt only while Terraform publishes no signature for it.
-        told.insert("list".to_owned(), json!({}));
-        let differences = compare(&told, Dialect::Terraform);
+        reported.insert("list".to_owned(), json!({}));
+        let differences = compare(&reported, Dialect::Terraform);
         assert_eq!(differences.len(), 4, "{differences:?}");
     }
 }

@@ -1,8 +1,8 @@
-//! Public repositories of modules: every folder with configuration, loaded as a root module.
+//! Loads every configuration directory of a repository as a root module.
 //!
-//! Local modules are followed; a module of a registry or another repository is stood in for by a [`stub`] that takes what it
-//! is given. Providers are not at hand, so what is judged is the language alone. With a Terraform at hand it is asked the
-//! same, and whatever it tells of a folder is compared. Nothing is written into the folders.
+//! Local child modules are loaded. A remote module is replaced with a [`stub`] that accepts the arguments of its call.
+//! Providers are not installed, so only the language is checked. With `--terraform`, the diagnostics are compared with
+//! Terraform's. The repositories are not modified.
 
 mod stub;
 mod terraform;
@@ -25,9 +25,8 @@ use ashlar_runner::{RunFiles, read_config_files};
 use ashlar_value::Dialect;
 
 use self::stub::Stubs;
-use crate::validate::fact;
+use crate::validate::format_diag;
 
-/// What is loaded.
 #[derive(clap::Args)]
 pub(crate) struct Args {
     /// Repository checkouts. Each gets a row in the report.
@@ -41,52 +40,52 @@ pub(crate) struct Args {
     jobs: usize,
 }
 
-/// What came of one folder.
+/// The result of loading one directory.
 struct Outcome {
     files: usize,
     modules: usize,
     blocks: usize,
     stubs: usize,
     time: Duration,
-    refused: Vec<String>,
-    /// What only Terraform and what only we tell.
+    errors: Vec<String>,
+    /// The diagnostics that only Terraform reports, and those that only Ashlar reports.
     differ: Option<(Vec<String>, Vec<String>)>,
 }
 
 #[derive(Default)]
 struct Count {
-    folders: usize,
+    directories: usize,
     files: usize,
     modules: usize,
     blocks: usize,
     stubs: usize,
-    refused: usize,
+    rejected: usize,
     differ: usize,
     time: Duration,
 }
 
 impl Count {
     fn add(&mut self, outcome: &Outcome) {
-        self.folders += 1;
+        self.directories += 1;
         self.files += outcome.files;
         self.modules += outcome.modules;
         self.blocks += outcome.blocks;
         self.stubs += outcome.stubs;
-        self.refused += usize::from(!outcome.refused.is_empty());
+        self.rejected += usize::from(!outcome.errors.is_empty());
         self.differ += usize::from(outcome.differ.is_some());
         self.time += outcome.time;
     }
 
-    fn row(&self, name: &str, compared: bool) {
+    fn print_row(&self, name: &str, compared: bool) {
         println!(
             "| {name} | {} | {} | {} | {} | {} | {} | {} | {} | {}.{:03} |",
-            self.folders,
+            self.directories,
             self.files,
             self.modules,
             self.blocks,
             self.stubs,
-            self.folders - self.refused,
-            self.refused,
+            self.directories - self.rejected,
+            self.rejected,
             if compared {
                 self.differ.to_string()
             } else {
@@ -98,20 +97,20 @@ impl Count {
     }
 }
 
-/// Loads every folder of every repository.
+/// Loads every configuration directory of every repository.
 pub(crate) fn run(args: &Args) -> anyhow::Result<ExitCode> {
-    let mut folders = Vec::new();
-    for (at, repository) in args.repositories.iter().enumerate() {
+    let mut directories = Vec::new();
+    for (index, repository) in args.repositories.iter().enumerate() {
         let mut found = BTreeSet::new();
-        gather(repository, &mut found)?;
+        collect_directories(repository, &mut found)?;
         anyhow::ensure!(
             !found.is_empty(),
-            "{} holds no configuration",
+            "{} contains no configuration files",
             repository.display()
         );
-        folders.extend(found.into_iter().map(|folder| (at, folder)));
+        directories.extend(found.into_iter().map(|directory| (index, directory)));
     }
-    let outcomes = each(args, &folders)?;
+    let outcomes = load_all(args, &directories)?;
     println!(
         "| repository | directories | files | modules | blocks | remote calls | \
          accepted | rejected | differ | seconds |"
@@ -119,23 +118,23 @@ pub(crate) fn run(args: &Args) -> anyhow::Result<ExitCode> {
     println!("|---|---|---|---|---|---|---|---|---|---|");
     let mut counts: BTreeMap<usize, Count> = BTreeMap::new();
     let mut total = Count::default();
-    for ((repository, _), outcome) in folders.iter().zip(&outcomes) {
+    for ((repository, _), outcome) in directories.iter().zip(&outcomes) {
         counts.entry(*repository).or_default().add(outcome);
         total.add(outcome);
     }
-    for (at, count) in &counts {
-        let name = args.repositories[*at].file_name().unwrap_or_default();
-        count.row(&name.to_string_lossy(), args.terraform.is_some());
+    for (index, count) in &counts {
+        let name = args.repositories[*index].file_name().unwrap_or_default();
+        count.print_row(&name.to_string_lossy(), args.terraform.is_some());
     }
-    total.row("all", args.terraform.is_some());
-    for ((_, folder), outcome) in folders.iter().zip(&outcomes) {
-        for fault in &outcome.refused {
-            println!("\n{}: {fault}", folder.display());
+    total.print_row("all", args.terraform.is_some());
+    for ((_, directory), outcome) in directories.iter().zip(&outcomes) {
+        for error in &outcome.errors {
+            println!("\n{}: {error}", directory.display());
         }
         if let Some((theirs, ours)) = &outcome.differ {
-            println!("\nDIFFERS {}", folder.display());
-            theirs.iter().for_each(|fact| println!("  Terraform: {fact}"));
-            ours.iter().for_each(|fact| println!("  we:        {fact}"));
+            println!("\nDIFFERS {}", directory.display());
+            theirs.iter().for_each(|diag| println!("  Terraform: {diag}"));
+            ours.iter().for_each(|diag| println!("  Ashlar:    {diag}"));
         }
     }
     Ok(if total.differ == 0 {
@@ -145,21 +144,21 @@ pub(crate) fn run(args: &Args) -> anyhow::Result<ExitCode> {
     })
 }
 
-fn each(args: &Args, folders: &[(usize, PathBuf)]) -> anyhow::Result<Vec<Outcome>> {
+fn load_all(args: &Args, directories: &[(usize, PathBuf)]) -> anyhow::Result<Vec<Outcome>> {
     let next = AtomicUsize::new(0);
     let outcomes = Mutex::new(BTreeMap::new());
     let work = || -> anyhow::Result<()> {
         loop {
-            let at = next.fetch_add(1, Ordering::Relaxed);
-            let Some((_, folder)) = folders.get(at) else {
+            let index = next.fetch_add(1, Ordering::Relaxed);
+            let Some((_, directory)) = directories.get(index) else {
                 return Ok(());
             };
-            let outcome = one(folder, args.terraform.as_deref())
-                .with_context(|| format!("loading {}", folder.display()))?;
+            let outcome = load_directory(directory, args.terraform.as_deref())
+                .with_context(|| format!("failed to load {}", directory.display()))?;
             outcomes
                 .lock()
                 .unwrap_or_else(PoisonError::into_inner)
-                .insert(at, outcome);
+                .insert(index, outcome);
         }
     };
     std::thread::scope(|scope| {
@@ -167,19 +166,19 @@ fn each(args: &Args, folders: &[(usize, PathBuf)]) -> anyhow::Result<Vec<Outcome
         workers.into_iter().try_for_each(|worker| {
             worker
                 .join()
-                .unwrap_or_else(|_| Err(anyhow::anyhow!("the loader panicked; see above")))
+                .unwrap_or_else(|_| Err(anyhow::anyhow!("the loader panicked; see the message above")))
         })
     })?;
     let outcomes = outcomes.into_inner().unwrap_or_else(PoisonError::into_inner);
     Ok(outcomes.into_values().collect())
 }
 
-fn one(folder: &Path, terraform: Option<&Path>) -> anyhow::Result<Outcome> {
-    // Where Terraform keeps what it knows of this folder, and where the stubs are.
+fn load_directory(directory: &Path, terraform: Option<&Path>) -> anyhow::Result<Outcome> {
+    // Serves as `TF_DATA_DIR` and contains the stubs.
     let data = tempfile::Builder::new().prefix("ashlar-modules-").tempdir()?;
-    let mut stubs = Stubs::new(folder, data.path());
+    let mut stubs = Stubs::new(directory, data.path());
     let load = |stubs: &mut Stubs, sources: &mut Sources| -> anyhow::Result<(Tree, Diags)> {
-        let files = read_config_files(folder, "", Dialect::Terraform)?;
+        let files = read_config_files(directory, "", Dialect::Terraform)?;
         Ok(ashlar_config::load(
             files,
             Dialect::Terraform,
@@ -190,43 +189,43 @@ fn one(folder: &Path, terraform: Option<&Path>) -> anyhow::Result<Outcome> {
     };
     let (mut tree, mut diags, mut sources, mut time);
     loop {
-        let begun = Instant::now();
+        let started = Instant::now();
         sources = Sources::new();
         (tree, diags) = load(&mut stubs, &mut sources)?;
-        time = begun.elapsed();
-        // A stub is made of its call, which is not known before the first time.
-        if !stubs.make(&tree)? {
+        time = started.elapsed();
+        // A stub is generated from its module call, which is known only after the caller has been loaded.
+        if !stubs.generate_missing(&tree)? {
             break;
         }
     }
-    // Without a provider there is nothing to wait for, and everything is checked, as Terraform does.
+    // As in Terraform, a configuration that needs no provider schemas is validated completely.
     if !diags.has_errors() && tree.requirements().is_empty() {
         diags.extend(check_schemas(
             &tree,
             &|_| None,
-            &files_of(folder),
+            &run_files(directory),
             &skip_provider_validation,
         ));
     }
-    let facts: BTreeSet<String> = diags.iter().map(|diag| fact(diag, &sources)).collect();
+    let ours: BTreeSet<String> = diags.iter().map(|diag| format_diag(diag, &sources)).collect();
     let differ = match terraform {
         None => None,
         Some(program) => {
-            let told = terraform::ask(program, folder, data.path(), &stubs)?;
-            difference(&told, facts)
+            let theirs = terraform::validate(program, directory, data.path(), &stubs)?;
+            difference(&theirs, ours)
         }
     };
-    let modules = tree.members.len() - stubs.used();
+    let modules = tree.members.len() - stubs.count();
     Ok(Outcome {
-        files: read_config_files(folder, "", Dialect::Terraform)?.len(),
+        files: read_config_files(directory, "", Dialect::Terraform)?.len(),
         modules,
         blocks: tree.members.values().map(|member| blocks(&member.module)).sum(),
-        stubs: stubs.used(),
+        stubs: stubs.count(),
         time,
-        refused: diags
+        errors: diags
             .iter()
             .filter(|diag| diag.is_error())
-            .map(|diag| told(diag, &sources))
+            .map(|diag| format_with_detail(diag, &sources))
             .collect(),
         differ,
     })
@@ -242,10 +241,10 @@ fn difference(theirs: &BTreeSet<String>, ours: BTreeSet<String>) -> Option<(Vec<
     })
 }
 
-/// What functions read.
-fn files_of(folder: &Path) -> RunFiles {
+/// The environment for functions that read files.
+fn run_files(directory: &Path) -> RunFiles {
     RunFiles {
-        folder: folder.to_owned(),
+        folder: directory.to_owned(),
         confines: None,
         held: Vec::new(),
         home: None,
@@ -271,19 +270,19 @@ fn blocks(module: &Module) -> usize {
         + module.imports.len()
 }
 
-fn told(diag: &Diag, sources: &Sources) -> String {
-    format!("{}: {}", fact(diag, sources), diag.detail)
+fn format_with_detail(diag: &Diag, sources: &Sources) -> String {
+    format!("{}: {}", format_diag(diag, sources), diag.detail)
 }
 
-/// Every folder with a configuration file in it.
-fn gather(folder: &Path, found: &mut BTreeSet<PathBuf>) -> anyhow::Result<()> {
-    for entry in std::fs::read_dir(folder).with_context(|| format!("reading {}", folder.display()))? {
+/// Collects the directories that contain a configuration file.
+fn collect_directories(directory: &Path, found: &mut BTreeSet<PathBuf>) -> anyhow::Result<()> {
+    for entry in std::fs::read_dir(directory).with_context(|| format!("failed to read {}", directory.display()))? {
         let entry = entry?;
         let kind = entry.file_type()?;
         if kind.is_dir() && entry.file_name() != ".git" {
-            gather(&entry.path(), found)?;
+            collect_directories(&entry.path(), found)?;
         } else if is_config(&entry.file_name().to_string_lossy(), Dialect::Terraform) && !kind.is_dir() {
-            found.insert(folder.to_owned());
+            found.insert(directory.to_owned());
         }
     }
     Ok(())

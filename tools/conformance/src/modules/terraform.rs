@@ -1,4 +1,4 @@
-//! What Terraform tells of the same folder. It is told where all modules are by the list that its own `get` keeps.
+//! Runs `terraform validate` on a directory. A generated `modules.json` points Terraform to the local modules and stubs.
 
 use std::{collections::BTreeSet, path::Path, process::Command};
 
@@ -6,9 +6,9 @@ use anyhow::Context;
 use serde_json::{Value as Json, json};
 
 use super::stub::Stubs;
-use crate::validate::recorded;
+use crate::validate::format_json_diag;
 
-/// Told when the configuration is sound and a provider was asked for.
+/// Errors that Terraform reports for a valid configuration because its providers are not installed.
 const NO_PROVIDERS: [&str; 4] = [
     "Missing required provider",
     "Inconsistent dependency lock file",
@@ -16,69 +16,69 @@ const NO_PROVIDERS: [&str; 4] = [
     "Failed to query available provider packages",
 ];
 
-/// Told of values in files that are links to nowhere; values are not looked at here.
+/// Reported for a variables file that is a dangling symbolic link. This suite does not check variable values.
 const NO_VALUES: &str = "Failed to read variables file";
 
-/// Told when a module is not on the list, since it cannot be loaded: `init` says why.
+/// Reported when a module is missing from `modules.json` because it failed to load. `init` reports the cause.
 const NO_MODULE: [&str; 2] = ["Module not installed", "Module source has changed"];
 
-/// The first words of what `init` says before anything else.
+/// The start of the introductory diagnostic of `init`.
 const PREAMBLE: &str = "Terraform encountered problems during initialisation";
 
-/// Its diagnostics about the configuration.
-pub(crate) fn ask(
+/// Returns Terraform's diagnostics about the configuration.
+pub(crate) fn validate(
     program: &Path,
-    folder: &Path,
+    directory: &Path,
     data: &Path,
     stubs: &Stubs,
 ) -> anyhow::Result<BTreeSet<String>> {
     let mut modules = vec![json!({"Key": "", "Source": "", "Dir": "."})];
     for (path, stub) in stubs.iter() {
-        let Some(dir) = &stub.folder else { continue };
+        let Some(dir) = &stub.directory else { continue };
         let mut entry = json!({"Key": path.0.join("."), "Source": stub.source, "Dir": dir});
         if let Some(version) = &stub.version {
             entry["Version"] = version.as_str().into();
         }
         modules.push(entry);
     }
-    for (path, (source, dir)) in &stubs.folders {
+    for (path, (source, dir)) in &stubs.local_modules {
         modules.push(json!({"Key": path.0.join("."), "Source": source, "Dir": dir}));
     }
-    let list = data.join("modules");
-    std::fs::create_dir_all(&list)?;
-    std::fs::write(list.join("modules.json"), json!({"Modules": modules}).to_string())?;
-    let terraform = |words: &[&str]| -> anyhow::Result<String> {
-        let done = Command::new(program)
-            .args(words)
+    let manifest_dir = data.join("modules");
+    std::fs::create_dir_all(&manifest_dir)?;
+    std::fs::write(manifest_dir.join("modules.json"), json!({"Modules": modules}).to_string())?;
+    let terraform = |arguments: &[&str]| -> anyhow::Result<String> {
+        let output = Command::new(program)
+            .args(arguments)
             .arg("-no-color")
-            .current_dir(folder)
+            .current_dir(directory)
             .env("TF_DATA_DIR", data)
             .env("CHECKPOINT_DISABLE", "1")
             .env("TF_IN_AUTOMATION", "1")
             .output()
-            .with_context(|| format!("running {}", program.display()))?;
-        Ok(String::from_utf8_lossy(&done.stdout).into_owned())
+            .with_context(|| format!("failed to run {}", program.display()))?;
+        Ok(String::from_utf8_lossy(&output.stdout).into_owned())
     };
-    let told = terraform(&["validate", "-json"])?;
-    let told: Json = serde_json::from_str(&told).with_context(|| format!("its answer: {told}"))?;
-    let mut diags = told["diagnostics"].as_array().cloned().unwrap_or_default();
+    let output = terraform(&["validate", "-json"])?;
+    let output: Json = serde_json::from_str(&output).with_context(|| format!("invalid output of `validate -json`: {output}"))?;
+    let mut diags = output["diagnostics"].as_array().cloned().unwrap_or_default();
     let summary = |diag: &Json| diag["summary"].as_str().unwrap_or_default().to_owned();
     if diags.iter().any(|diag| NO_MODULE.contains(&&*summary(diag))) {
-        let told = terraform(&[
+        let output = terraform(&[
             "init",
             "-json",
             "-backend=false",
             "-input=false",
             "-lockfile=readonly",
         ])?;
-        let events = told
+        let events = output
             .lines()
             .filter_map(|line| serde_json::from_str::<Json>(line).ok());
-        let told = events.filter(|event| event["type"] == "diagnostic");
-        diags = told.map(|event| event["diagnostic"].clone()).collect();
+        let events = events.filter(|event| event["type"] == "diagnostic");
+        diags = events.map(|event| event["diagnostic"].clone()).collect();
     }
     diags.retain(|diag| is_about_configuration(&summary(diag)));
-    Ok(diags.iter().map(recorded).collect())
+    Ok(diags.iter().map(format_json_diag).collect())
 }
 
 fn is_about_configuration(summary: &str) -> bool {

@@ -1,12 +1,10 @@
-//! The manual of the builtin functions, `docs/functions.md`, written from their tables.
-//!
-//! It says what the tables say and nothing else: whoever wants another sentence there changes the table.
+//! Generates `docs/functions.md` from the function tables in `ashlar_funcs`. To change an entry, edit its table.
 
 use std::fmt::Write as _;
 
 use ashlar_funcs::{Builtin, Param, Purity, Ty, TypeRule, families};
 
-/// Where it belongs.
+/// The path of the page, relative to the repository root.
 pub(crate) const FILE: &str = "docs/functions.md";
 
 const HEAD: &str = "\
@@ -34,7 +32,6 @@ These rules apply unless a function's entry states otherwise.
   limits](security.md#evaluation-limits) apply both in a cluster and in the CLI.
 ";
 
-/// The whole text.
 pub(crate) fn text() -> String {
     let mut out = HEAD.to_owned();
     out.push_str("\n## Contents\n\n");
@@ -74,7 +71,7 @@ fn entry(out: &mut String, builtin: &Builtin) {
     }
 }
 
-/// As a person writes it down: `join(separator string, lists list(string)...) -> string`.
+/// Formats a signature, such as `join(separator string, lists list(string)...) -> string`.
 fn signature(builtin: &Builtin) -> String {
     let param = |param: &Param| format!("{} {}", param.name, ty(param.ty));
     let mut params: Vec<String> = builtin.params.iter().map(param).collect();
@@ -90,7 +87,7 @@ fn ty(ty: Ty) -> String {
     ty.to_type().to_string()
 }
 
-/// What differs from what holds for all.
+/// Lists the function's exceptions to the general rules.
 fn notes(builtin: &Builtin) -> Vec<String> {
     let params = || builtin.params.iter().chain(&builtin.variadic);
     let named = |which: fn(&Param) -> bool| -> Option<String> {
@@ -146,14 +143,14 @@ mod tests {
                 assert!(text.contains(example), "{example}");
             }
         }
-        assert_eq!(text.matches("**OpenTofu only.**").count(), of(Dialect::OpenTofu));
+        assert_eq!(text.matches("**OpenTofu only.**").count(), count_exclusive(Dialect::OpenTofu));
         assert_eq!(
             text.matches("**Terraform only.**").count(),
-            of(Dialect::Terraform)
+            count_exclusive(Dialect::Terraform)
         );
     }
 
-    fn of(dialect: Dialect) -> usize {
+    fn count_exclusive(dialect: Dialect) -> usize {
         ashlar_funcs::all()
             .filter(|builtin| builtin.only == Some(dialect))
             .count()

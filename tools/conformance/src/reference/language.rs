@@ -16,7 +16,7 @@ use serde::Deserialize;
 
 use self::table::{Chapter, Row, chapters};
 
-/// Where it belongs.
+/// The path of the page, relative to the repository root.
 pub(crate) const FILE: &str = "docs/language.md";
 
 const HEAD: &str = "\
@@ -52,7 +52,7 @@ impl Schema {
     }
 }
 
-/// What the two programs know.
+/// The recorded schemas of both dialects.
 struct Records {
     terraform: Record,
     opentofu: Record,
@@ -62,8 +62,8 @@ impl Records {
     fn read() -> Result<Self> {
         let read = |name: &str| -> Result<Record> {
             let file = layout::root().join("tests/oracle/blocks").join(name);
-            let text = std::fs::read(&file).with_context(|| format!("cannot read {}", file.display()))?;
-            serde_json::from_slice(&text).with_context(|| format!("{} is no record", file.display()))
+            let text = std::fs::read(&file).with_context(|| format!("failed to read {}", file.display()))?;
+            serde_json::from_slice(&text).with_context(|| format!("failed to parse {}", file.display()))
         };
         Ok(Self {
             terraform: read("terraform.json")?,
@@ -71,13 +71,12 @@ impl Records {
         })
     }
 
-    /// A block's schema in both. OpenTofu has one for data sources and ephemeral resources.
-    fn of(&self, chapter: &Chapter) -> [Option<&Schema>; 2] {
+    /// The block's schemas in Terraform and OpenTofu. OpenTofu shares one between data sources and ephemeral resources.
+    fn schemas_of(&self, chapter: &Chapter) -> [Option<&Schema>; 2] {
         [&self.terraform, &self.opentofu].map(|record| record.schemas.get(chapter.schema))
     }
 }
 
-/// The whole text.
 pub(crate) fn text() -> Result<String> {
     let records = Records::read()?;
     let mut out = HEAD.to_owned();
@@ -106,8 +105,8 @@ pub(crate) fn text() -> Result<String> {
 }
 
 fn write_chapter(out: &mut String, chapter: &Chapter, records: &Records) -> Result<()> {
-    let form = form_of(chapter);
-    let refusal = refusal(chapter)?;
+    let spec = spec_of(chapter);
+    let limitation = find_limitation(chapter)?;
     let title = if chapter.block.is_empty() {
         "Top-level blocks"
     } else {
@@ -117,19 +116,19 @@ fn write_chapter(out: &mut String, chapter: &Chapter, records: &Records) -> Resu
         out,
         "\n## {title}\n\n{}{}",
         chapter.about,
-        whose(records.of(chapter), chapter)
+        availability(records.schemas_of(chapter), chapter)
     );
-    if let Some(refusal) = &refusal {
-        let _ = writeln!(out, "\n**{}: {}**", refusal.word(), refusal.why);
+    if let Some(limitation) = &limitation {
+        let _ = writeln!(out, "\n**{}: {}**", limitation.label(), limitation.reason);
     }
     let (mut without_notes, mut table) = (Vec::new(), String::new());
     for row in chapter.rows {
-        let is_decoded = form.map_or(chapter.has_custom_decoder, |form| {
-            row.name == "*" || has(form, row.name)
+        let is_decoded = spec.map_or(chapter.has_custom_decoder, |spec| {
+            row.name == "*" || has(spec, row.name)
         });
         let support = if is_decoded { "" } else { "Not supported. " };
-        let notes = notes(row, records.of(chapter));
-        let name = shown(row, chapter, records);
+        let notes = notes(row, records.schemas_of(chapter));
+        let name = format_name(row, chapter, records);
         if is_decoded && matches!(notes.as_str(), "" | "See below.") {
             without_notes.push(name);
         } else {
@@ -146,35 +145,35 @@ fn write_chapter(out: &mut String, chapter: &Chapter, records: &Records) -> Resu
     Ok(())
 }
 
-fn form_of(chapter: &Chapter) -> Option<&'static BlockSpec> {
-    BLOCK_SPECS.iter().find(|form| form.block == chapter.block)
+fn spec_of(chapter: &Chapter) -> Option<&'static BlockSpec> {
+    BLOCK_SPECS.iter().find(|spec| spec.block == chapter.block)
 }
 
-fn has(form: &BlockSpec, name: &str) -> bool {
-    [&form.shape, &form.opentofu]
+fn has(spec: &BlockSpec, name: &str) -> bool {
+    [&spec.shape, &spec.opentofu]
         .into_iter()
-        .any(|shape| takes(shape, name))
+        .any(|shape| accepts(shape, name))
 }
 
-fn takes(shape: &Shape, name: &str) -> bool {
+fn accepts(shape: &Shape, name: &str) -> bool {
     shape.required.contains(&name)
         || shape.optional.contains(&name)
         || shape.blocks.iter().any(|(kind, _)| *kind == name)
 }
 
-/// The name, as it is written.
-fn shown(row: &Row, chapter: &Chapter, records: &Records) -> String {
+/// Formats the name of an argument, or the header of a nested block.
+fn format_name(row: &Row, chapter: &Chapter, records: &Records) -> String {
     if row.name == "*" {
         return "*other arguments*".to_owned();
     }
-    let form = form_of(chapter);
-    let own = form.and_then(|form| {
-        let mut blocks = form.shape.blocks.iter().chain(form.opentofu.blocks);
+    let spec = spec_of(chapter);
+    let own = spec.and_then(|spec| {
+        let mut blocks = spec.shape.blocks.iter().chain(spec.opentofu.blocks);
         blocks.find(|(kind, _)| *kind == row.name)
     });
     let recorded = || {
         records
-            .of(chapter)
+            .schemas_of(chapter)
             .into_iter()
             .flatten()
             .find_map(|schema| schema.blocks.get(row.name))
@@ -188,16 +187,16 @@ fn shown(row: &Row, chapter: &Chapter, records: &Records) -> String {
             let labels: String = labels.iter().map(|label| format!("\"{label}\" ")).collect();
             format!("`{} {labels}{{}}`", row.name)
         }
-        None if form.is_some_and(|form| form.shape.required.contains(&row.name)) => {
+        None if spec.is_some_and(|spec| spec.shape.required.contains(&row.name)) => {
             format!("`{}` (required)", row.name)
         }
         None => format!("`{}`", row.name),
     }
 }
 
-/// Which dialect the whole block belongs to, if not to both.
-fn whose(schemas: [Option<&Schema>; 2], chapter: &Chapter) -> String {
-    let unread = if form_of(chapter).is_none() && !chapter.has_custom_decoder {
+/// Notes that a block exists in only one dialect, or that Ashlar does not support it.
+fn availability(schemas: [Option<&Schema>; 2], chapter: &Chapter) -> String {
+    let unread = if spec_of(chapter).is_none() && !chapter.has_custom_decoder {
         " Ashlar reports it as unsupported."
     } else {
         ""
@@ -225,52 +224,52 @@ fn notes(row: &Row, schemas: [Option<&Schema>; 2]) -> String {
     notes
 }
 
-/// What the engine says of a block that it does not act by.
-struct Refusal {
-    /// Is it passed over, not refused?
-    passed_over: bool,
-    why: String,
+/// The engine's diagnostic for a block that it does not implement.
+struct Limitation {
+    /// Whether the block is ignored with a warning, rather than rejected.
+    is_ignored: bool,
+    reason: String,
 }
 
-impl Refusal {
-    fn word(&self) -> &'static str {
-        if self.passed_over { "Ignored" } else { "Rejected" }
+impl Limitation {
+    fn label(&self) -> &'static str {
+        if self.is_ignored { "Ignored" } else { "Rejected" }
     }
 }
 
-/// Asks about a configuration with the block.
-fn refusal(chapter: &Chapter) -> Result<Option<Refusal>> {
+/// Loads the chapter's example and returns the engine's diagnostic for the block, if there is one.
+fn find_limitation(chapter: &Chapter) -> Result<Option<Limitation>> {
     let (tree, diags, _) = load(chapter);
     anyhow::ensure!(
         !diags.has_errors(),
-        "the example of {:?} does not load: {:?}",
+        "the example of {:?} failed to load: {:?}",
         chapter.block,
         diags.iter().map(|diag| &diag.summary).collect::<Vec<_>>()
     );
-    let told = check_supported_features(&tree);
-    // The innermost block that something is said of.
+    let unsupported = check_supported_features(&tree);
+    // Find the innermost block that a diagnostic mentions.
     let about = |word: &str| {
         let named = format!("{word} block");
-        told.iter()
+        unsupported.iter()
             .find(|diag| diag.summary.contains(&named) || diag.detail.contains(&named))
     };
     let mut words = chapter.block.split(' ').next().unwrap_or_default().rsplit('.');
-    let told = words.find_map(|word| about(word).filter(|_| !word.is_empty()));
-    Ok(told.map(|diag| {
+    let found = words.find_map(|word| about(word).filter(|_| !word.is_empty()));
+    Ok(found.map(|diag| {
         let first = diag.detail.split_inclusive(". ").next().unwrap_or_default();
-        Refusal {
-            passed_over: !diag.is_error(),
-            why: first.trim_end().to_owned(),
+        Limitation {
+            is_ignored: !diag.is_error(),
+            reason: first.trim_end().to_owned(),
         }
     }))
 }
 
-/// A block that Terraform does not have is shown as OpenTofu has it.
+/// The example of a block that Terraform does not have is loaded in the OpenTofu dialect.
 fn dialect_of(chapter: &Chapter) -> Dialect {
-    match form_of(chapter) {
-        Some(form)
-            if [form.shape.required, form.shape.optional].concat().is_empty()
-                && form.shape.blocks.is_empty() =>
+    match spec_of(chapter) {
+        Some(spec)
+            if [spec.shape.required, spec.shape.optional].concat().is_empty()
+                && spec.shape.blocks.is_empty() =>
         {
             Dialect::OpenTofu
         }
@@ -282,14 +281,14 @@ fn load(chapter: &Chapter) -> (ashlar_config::Tree, Diags, Sources) {
     let mut sources = Sources::new();
     let files = vec![(Arc::from("main.tf"), Arc::from(chapter.example))];
     let given = BTreeMap::new();
-    let (tree, diags) = ashlar_config::load(files, dialect_of(chapter), &given, &mut Empty, &mut sources);
+    let (tree, diags) = ashlar_config::load(files, dialect_of(chapter), &given, &mut EmptyModules, &mut sources);
     (tree, diags, sources)
 }
 
-/// Every module that is called is there, and empty.
-struct Empty;
+/// Resolves every module call to an empty module.
+struct EmptyModules;
 
-impl ModuleResolver for Empty {
+impl ModuleResolver for EmptyModules {
     fn find(&mut self, _: &ModuleRequest<'_>) -> Result<ResolvedModule, Diags> {
         Ok(ResolvedModule {
             folder: "a".into(),

@@ -1,4 +1,4 @@
-//! Comparing a value with the record of one.
+//! Compares a value with a recorded tagged value.
 
 use std::cmp::Ordering;
 
@@ -8,35 +8,35 @@ use serde_json::Value as Json;
 
 use super::input::{items, number, pair, refinement};
 
-/// Is `got` what `want` records, `ty` being expected at its place?
+/// Whether `got` matches the record `want`. `ty` is the type constraint at this position.
 pub(super) fn matches(want: &Json, ty: &Type, got: &Value) -> anyhow::Result<bool> {
     let object = want
         .as_object()
-        .ok_or_else(|| anyhow!("{want} is no tagged value"))?;
+        .ok_or_else(|| anyhow!("{want} is not a tagged value"))?;
     let (tag, content) = object
         .iter()
         .find(|(tag, _)| *tag != "prec")
         .ok_or_else(|| anyhow!("{want} has no tag"))?;
     Ok(match (tag.as_str(), got.data()) {
         ("any", _) => got.ty() == *ty,
-        ("null", Data::Null(own)) => own == ty,
-        ("unknown", Data::Unknown(own, facts)) => {
-            own == ty
-                && same_facts(
+        ("null", Data::Null(value_type)) => value_type == ty,
+        ("unknown", Data::Unknown(value_type, actual)) => {
+            value_type == ty
+                && same_refinement(
                     &refinement(content)?,
-                    &facts.as_deref().cloned().unwrap_or_default(),
+                    &actual.as_deref().cloned().unwrap_or_default(),
                 )
         }
-        ("bool", Data::Bool(truth)) => content.as_bool() == Some(*truth),
+        ("bool", Data::Bool(flag)) => content.as_bool() == Some(*flag),
         ("str", Data::String(text)) => content.as_str() == Some(&**text),
         ("str_rep", Data::String(text)) => {
             let (part, count) = pair(content)?;
-            let count = usize::try_from(count.as_u64().context("a count")?)?;
-            part.as_str().context("a text")?.repeat(count) == **text
+            let count = usize::try_from(count.as_u64().context("expected a count")?)?;
+            part.as_str().context("expected a string")?.repeat(count) == **text
         }
         ("num", Data::Number(got)) => {
             let want = number(
-                content.as_str().context("digits")?,
+                content.as_str().context("expected a number as a string")?,
                 object.get("prec").and_then(Json::as_u64),
             )?;
             want.compare(got) == Ordering::Equal
@@ -45,18 +45,18 @@ pub(super) fn matches(want: &Json, ty: &Type, got: &Value) -> anyhow::Result<boo
         }
         ("list", Data::List(element, got)) | ("set", Data::Set(element, got)) => {
             let want = items(content)?;
-            element_type(ty, element, want.is_empty())
-                && all(want.iter().map(|want| (want, element_of(ty, element))), got)?
+            element_type_matches(ty, element, want.is_empty())
+                && all_match(want.iter().map(|want| (want, element_of(ty, element))), got)?
         }
         ("tuple", Data::Tuple(got)) => match ty {
             Type::Tuple(types) => {
-                types.len() == got.len() && all(items(content)?.iter().zip(types.iter()), got)?
+                types.len() == got.len() && all_match(items(content)?.iter().zip(types.iter()), got)?
             }
             _ => false,
         },
         ("map", Data::Map(element, got)) => {
-            let want = content.as_object().context("a map")?;
-            let mut same = want.len() == got.len() && element_type(ty, element, want.is_empty());
+            let want = content.as_object().context("expected a map")?;
+            let mut same = want.len() == got.len() && element_type_matches(ty, element, want.is_empty());
             for (key, want) in want {
                 same = same
                     && got
@@ -67,7 +67,7 @@ pub(super) fn matches(want: &Json, ty: &Type, got: &Value) -> anyhow::Result<boo
         }
         ("object", Data::Object(got)) => {
             let Type::Object(attrs) = ty else { return Ok(false) };
-            let want = content.as_object().context("an object")?;
+            let want = content.as_object().context("expected an object")?;
             let mut same = want.len() == got.len() && attrs.attrs().len() == got.len();
             for (name, want) in want {
                 same = same
@@ -79,34 +79,34 @@ pub(super) fn matches(want: &Json, ty: &Type, got: &Value) -> anyhow::Result<boo
             same
         }
         ("typed", _) => {
-            let (own, inner) = pair(content)?;
-            // Types of values have no optional attributes with us; the oracle forgets to take some off.
-            let own = json::type_from_json(own)
-                .map_err(|error| anyhow!("{own}: {error}"))?
+            let (value_type, inner) = pair(content)?;
+            // In Ashlar, the type of a value never has optional attributes. go-cty fails to remove some of them.
+            let value_type = json::type_from_json(value_type)
+                .map_err(|error| anyhow!("{value_type}: {error}"))?
                 .without_optional();
-            own == got.ty() && matches(inner, &own, got)?
+            value_type == got.ty() && matches(inner, &value_type, got)?
         }
         (
             "null" | "unknown" | "bool" | "str" | "num" | "list" | "set" | "tuple" | "map" | "object"
             | "str_rep",
             _,
         ) => false,
-        _ => bail!("{tag:?} is no tag of a result"),
+        _ => bail!("unknown result tag {tag:?}"),
     })
 }
 
-/// Where dynamic elements are expected the record gives the type of each.
+/// If the element type is dynamic, the record states the type of each element.
 fn element_of<'t>(ty: &'t Type, element: &'t Type) -> &'t Type {
     ty.element().unwrap_or(element)
 }
 
-/// An element type that holds dynamic parts is told by the elements, if there are any.
-fn element_type(ty: &Type, element: &Type, empty: bool) -> bool {
+/// Checks the element type. In a non-empty collection, the elements determine its dynamic parts.
+fn element_type_matches(ty: &Type, element: &Type, empty: bool) -> bool {
     ty.element()
         .is_some_and(|want| want == element || (want.has_dynamic() && !empty))
 }
 
-fn all<'t>(want: impl ExactSizeIterator<Item = (&'t Json, &'t Type)>, got: &[Value]) -> anyhow::Result<bool> {
+fn all_match<'t>(want: impl ExactSizeIterator<Item = (&'t Json, &'t Type)>, got: &[Value]) -> anyhow::Result<bool> {
     if want.len() != got.len() {
         return Ok(false);
     }
@@ -118,7 +118,7 @@ fn all<'t>(want: impl ExactSizeIterator<Item = (&'t Json, &'t Type)>, got: &[Val
     Ok(true)
 }
 
-fn same_facts(want: &Refinement, got: &Refinement) -> bool {
+fn same_refinement(want: &Refinement, got: &Refinement) -> bool {
     let same_number = |a: &Number, b: &Number| a.compare(b) == Ordering::Equal;
     let same_bound = |a: &Option<Bound>, b: &Option<Bound>| match (a, b) {
         (Some(a), Some(b)) => same_number(&a.value, &b.value) && a.inclusive == b.inclusive,

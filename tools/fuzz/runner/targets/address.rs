@@ -1,4 +1,4 @@
-//! Runs the check `address` on inputs that libFuzzer makes.
+//! The libFuzzer entry point of the `address` target.
 #![no_main]
 
 libfuzzer_sys::fuzz_target!(|input: &[u8]| ashlar_fuzz::check("address", input));

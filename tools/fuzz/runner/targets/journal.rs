@@ -1,4 +1,4 @@
-//! Runs the check `journal` on inputs that libFuzzer makes.
+//! The libFuzzer entry point of the `journal` target.
 #![no_main]
 
 libfuzzer_sys::fuzz_target!(|input: &[u8]| ashlar_fuzz::check("journal", input));

@@ -1,34 +1,34 @@
-//! Whether what was said of a result agrees with the result.
+//! Compares the results of one expression for different variables.
 
 use std::cmp::Ordering;
 
 use ashlar_value::{Bound, Data, Mark, Number, Refinement, Type, Value};
 
-/// Is all that `unknown` says true of `known`? The error tells where not.
-pub(crate) fn foretold(unknown: &Value, known: &Value) -> Result<(), String> {
+/// Checks that `known` is a possible final value of `unknown`. The error describes the first contradiction.
+pub(crate) fn check_consistent(unknown: &Value, known: &Value) -> Result<(), String> {
     match (unknown.data(), known.data()) {
-        (Data::Unknown(ty, facts), _) => {
+        (Data::Unknown(ty, refinement), _) => {
             if !may_become(ty, &known.ty()) {
-                return Err(format!("a {ty} became {}", known.ty()));
+                return Err(format!("the type changed from {ty} to {}", known.ty()));
             }
-            facts.as_deref().map_or(Ok(()), |facts| holds(facts, known))
+            refinement.as_deref().map_or(Ok(()), |refinement| check_refinement(refinement, known))
         }
         (Data::Null(a), Data::Null(b)) if may_become(a, b) => Ok(()),
         (Data::List(_, a), Data::List(_, b)) | (Data::Tuple(a), Data::Tuple(b)) if a.len() == b.len() => {
-            a.iter().zip(b.iter()).try_for_each(|(a, b)| foretold(a, b))
+            a.iter().zip(b.iter()).try_for_each(|(a, b)| check_consistent(a, b))
         }
         (Data::Set(a_element, a), Data::Set(b_element, b)) => {
             if !may_become(a_element, b_element) {
-                return Err(format!("a set of {a_element} became one of {b_element}"));
+                return Err(format!("the element type changed from {a_element} to {b_element}"));
             }
             // Unknown elements may turn out to be equal to each other, or to known ones.
-            let (sure, open): (Vec<_>, Vec<_>) = a.iter().partition(|item| item.is_wholly_known());
-            match sure
+            let (certain, uncertain): (Vec<_>, Vec<_>) = a.iter().partition(|item| item.is_wholly_known());
+            match certain
                 .iter()
-                .find(|item| !b.iter().any(|now| foretold(item, now).is_ok()))
+                .find(|item| !b.iter().any(|candidate| check_consistent(item, candidate).is_ok()))
             {
-                Some(item) => Err(format!("{item:?} went out of the set")),
-                None if b.len() > sure.len() + open.len() => Err("the set became larger".to_owned()),
+                Some(item) => Err(format!("the set no longer contains {item:?}")),
+                None if b.len() > certain.len() + uncertain.len() => Err("the set became larger".to_owned()),
                 None => Ok(()),
             }
         }
@@ -36,47 +36,47 @@ pub(crate) fn foretold(unknown: &Value, known: &Value) -> Result<(), String> {
             if !a.keys().eq(b.keys()) {
                 return Err(format!("{:?} became {:?}", a.keys(), b.keys()));
             }
-            a.values().zip(b.values()).try_for_each(|(a, b)| foretold(a, b))
+            a.values().zip(b.values()).try_for_each(|(a, b)| check_consistent(a, b))
         }
         _ if unknown == known => Ok(()),
         _ => Err(format!("{unknown:?} became {known:?}")),
     }
 }
 
-fn holds(facts: &Refinement, known: &Value) -> Result<(), String> {
+fn check_refinement(refinement: &Refinement, known: &Value) -> Result<(), String> {
     let length = match known.data() {
-        Data::Null(_) if facts.not_null => return Err("it became null".to_owned()),
-        // Other facts tell what it is unless it is null.
+        Data::Null(_) if refinement.not_null => return Err("a value refined as not null became null".to_owned()),
+        // The other refinements apply only if the value is not null.
         Data::Null(_) => return Ok(()),
         Data::List(_, items) | Data::Set(_, items) => Some(items.len() as u64),
         Data::Map(_, entries) => Some(entries.len() as u64),
         _ => None,
     };
-    let prefix = facts.prefix.as_deref().unwrap_or("");
-    let starts = known.as_str().is_none_or(|text| text.starts_with(prefix));
-    let in_bounds = known.as_number().is_none_or(|number| bounded(facts, number));
-    let long = length.is_none_or(|length| {
-        facts.length_min.is_none_or(|least| least <= length)
-            && facts.length_max.is_none_or(|most| length <= most)
+    let prefix = refinement.prefix.as_deref().unwrap_or("");
+    let has_prefix = known.as_str().is_none_or(|text| text.starts_with(prefix));
+    let in_bounds = known.as_number().is_none_or(|number| is_within_bounds(refinement, number));
+    let has_length = length.is_none_or(|length| {
+        refinement.length_min.is_none_or(|min| min <= length)
+            && refinement.length_max.is_none_or(|max| length <= max)
     });
-    if starts && in_bounds && long {
+    if has_prefix && in_bounds && has_length {
         Ok(())
     } else {
-        Err(format!("{facts:?} is not true of {known:?}"))
+        Err(format!("{known:?} violates {refinement:?}"))
     }
 }
 
-fn bounded(facts: &Refinement, number: &Number) -> bool {
+fn is_within_bounds(refinement: &Refinement, number: &Number) -> bool {
     let within = |bound: Option<&Bound>, side: Ordering| {
         bound.is_none_or(|bound| match number.compare(&bound.value) {
             Ordering::Equal => bound.inclusive,
             order => order == side,
         })
     };
-    within(facts.min.as_ref(), Ordering::Greater) && within(facts.max.as_ref(), Ordering::Less)
+    within(refinement.min.as_ref(), Ordering::Greater) && within(refinement.max.as_ref(), Ordering::Less)
 }
 
-/// Can a value of which the type `before` was told be of type `after`?
+/// Whether a value with the planned type `before` may have the final type `after`.
 pub(crate) fn may_become(before: &Type, after: &Type) -> bool {
     match (before, after) {
         (Type::Dynamic, _) | (_, Type::Dynamic) => true,
@@ -93,14 +93,14 @@ pub(crate) fn may_become(before: &Type, after: &Type) -> bool {
                     .zip(b)
                     .all(|(a, b)| a.name == b.name && may_become(&a.ty, &b.ty))
         }
-        // Where parts of open type are brought to a common one, that is a guess from the others, in Terraform too; it errs
-        // between primitive types alone.
+        // As in Terraform, unification infers dynamic parts from the other operands. The inferred type can be wrong, but
+        // only between primitive types.
         (a, b) => a == b || a.is_primitive() && b.is_primitive(),
     }
 }
 
-/// Is each place at which two results differ marked in `marked`, which is the first of them?
-pub(crate) fn covered(one: &Value, other: &Value, marked: &Value) -> Result<(), String> {
+/// Checks that every part in which `one` and `other` differ is sensitive in `marked`, the marked version of `one`.
+pub(crate) fn check_marked(one: &Value, other: &Value, marked: &Value) -> Result<(), String> {
     if one == other || marked.marks().contains(Mark::Sensitive) {
         return Ok(());
     }
@@ -110,15 +110,15 @@ pub(crate) fn covered(one: &Value, other: &Value, marked: &Value) -> Result<(), 
             if a.len() == b.len() && a.len() == c.len() =>
         {
             let rest = b.iter().zip(c.iter());
-            a.iter().zip(rest).try_for_each(|(a, (b, c))| covered(a, b, c))
+            a.iter().zip(rest).try_for_each(|(a, (b, c))| check_marked(a, b, c))
         }
         (Data::Map(_, a), Data::Map(_, b), Data::Map(_, c))
         | (Data::Object(a), Data::Object(b), Data::Object(c))
             if a.keys().eq(b.keys()) && a.keys().eq(c.keys()) =>
         {
             let rest = b.values().zip(c.values());
-            a.values().zip(rest).try_for_each(|(a, (b, c))| covered(a, b, c))
+            a.values().zip(rest).try_for_each(|(a, (b, c))| check_marked(a, b, c))
         }
-        _ => Err(format!("{one:?} could be {other:?}")),
+        _ => Err(format!("{one:?} differs from {other:?} but is not sensitive")),
     }
 }

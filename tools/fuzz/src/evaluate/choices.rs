@@ -1,6 +1,6 @@
-//! Choices, taken from the bytes of an input; where these are used up, always the first.
+//! Derives choices from the bytes of a fuzz input. After the last byte, every choice is the first option.
 
-/// The bytes left.
+/// The unread bytes of the input.
 pub(crate) struct Choices<'i>(&'i [u8]);
 
 impl<'i> Choices<'i> {
@@ -23,12 +23,10 @@ impl<'i> Choices<'i> {
         usize::from(self.byte()) % count.max(1)
     }
 
-    /// One of these.
-    pub(crate) fn one<T: Copy>(&mut self, of: &[T]) -> T {
-        of[self.below(of.len())]
+    pub(crate) fn pick<T: Copy>(&mut self, options: &[T]) -> T {
+        options[self.below(options.len())]
     }
 
-    /// One of two.
     pub(crate) fn flip(&mut self) -> bool {
         self.below(2) == 1
     }

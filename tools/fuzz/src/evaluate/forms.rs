@@ -1,9 +1,10 @@
-//! The forms that expressions are made of.
+//! The templates, called forms, from which expressions are generated.
 
-/// A kind of value, by the letter that stands for it in a form.
+/// The letter that represents a type in a form: `s` string, `n` number, `b` bool, `l` list of strings, `m` list of
+/// numbers, `z` set, `p` map, `o` object or `t` tuple.
 pub(super) type Kind = char;
 
-/// What has no parts, by kind. The first of each ends everything.
+/// Expressions without operands, by kind. The first of each kind is used once the input is exhausted.
 pub(super) const LEAVES: &[(Kind, &[&str])] = &[
     ('s', &["s", "\"x\"", "\"\"", "o.a", "t[0]", "\"a-1\"", "null"]),
     (
@@ -61,11 +62,11 @@ pub(super) const LEAVES: &[(Kind, &[&str])] = &[
     ('t', &["t", "[]", "[s, n, b]", "[null]"]),
 ];
 
-/// What any place takes.
+/// All kinds.
 pub(super) const ANY: &[Kind] = &['s', 'n', 'b', 'l', 'm', 'z', 'p', 'o', 't'];
 
-/// Forms by the kind of what they give. `@k` is a part of kind `k` (`x`: of any); `@^k` is a new name of kind `k`, which
-/// parts behind `@!` may use.
+/// Forms by the kind of their result. `@k` is an operand of kind `k`, and `@x` an operand of any kind. `@^k` declares a
+/// variable of kind `k`, which is in scope after `@!`.
 pub(super) const FORMS: &[(Kind, &[&str])] = &[
     (
         's',
@@ -396,10 +397,9 @@ pub(super) const FORMS: &[(Kind, &[&str])] = &[
     ),
 ];
 
-/// The entries of a kind.
-pub(super) fn of(table: &'static [(Kind, &'static [&'static str])], kind: Kind) -> &'static [&'static str] {
+pub(super) fn entries(table: &'static [(Kind, &'static [&'static str])], kind: Kind) -> &'static [&'static str] {
     table
         .iter()
-        .find(|(of, _)| *of == kind)
+        .find(|(other, _)| *other == kind)
         .map_or(&[], |(_, forms)| forms)
 }

@@ -1,35 +1,35 @@
-//! The names that expressions refer to: each with a known value, one that it could be as well, and what may be known of it
-//! beforehand.
+//! Generates the variables that expressions refer to.
 
 use ashlar_value::{Bound, Data, Number, Refinement, Type, Value, ops};
 use std::sync::Arc;
 
 use super::{MARK, choices::Choices};
 
-/// All names, a kind of value each.
+/// The variable names. Each has a fixed type.
 pub(crate) const NAMES: [&str; 9] = ["s", "n", "b", "ls", "ln", "ss", "ms", "o", "t"];
 
-/// One name.
 #[derive(Debug)]
-struct One {
+struct Variable {
     name: &'static str,
     value: Value,
+    /// An alternative value, used to find the parts of a result that depend on this variable.
     other: Value,
+    /// A wholly or partly unknown version of `value`, or `None` if the variable is always known.
     unknown: Option<Value>,
     sensitive: bool,
 }
 
-/// What is given to one expression.
+/// The variables of one expression.
 #[derive(Debug)]
-pub(crate) struct Given(Vec<One>);
+pub(crate) struct Variables(Vec<Variable>);
 
-impl Given {
-    pub(crate) fn make(choices: &mut Choices<'_>) -> Self {
-        let one = |name| {
+impl Variables {
+    pub(crate) fn generate(choices: &mut Choices<'_>) -> Self {
+        let variable = |name| {
             let (value, other) = (value(name, choices), value(name, choices));
-            let unknown = choices.flip().then(|| before(&value, choices));
+            let unknown = choices.flip().then(|| planned_value(&value, choices));
             let sensitive = choices.flip();
-            One {
+            Variable {
                 name,
                 value,
                 other,
@@ -37,27 +37,33 @@ impl Given {
                 sensitive,
             }
         };
-        Self(NAMES.into_iter().map(one).collect())
+        Self(NAMES.into_iter().map(variable).collect())
     }
 
-    /// All known.
+    /// The final values.
     pub(crate) fn known(&self) -> Vec<(&'static str, Value)> {
-        self.0.iter().map(|one| (one.name, one.value.clone())).collect()
+        self.0.iter().map(|variable| (variable.name, variable.value.clone())).collect()
     }
 
-    /// Some unknown, wholly or in part.
+    /// The planned values, some of which are wholly or partly unknown.
     pub(crate) fn unknown(&self) -> Vec<(&'static str, Value)> {
-        let value = |one: &One| one.unknown.clone().unwrap_or_else(|| one.value.clone());
-        self.0.iter().map(|one| (one.name, value(one))).collect()
+        let value = |variable: &Variable| variable.unknown.clone().unwrap_or_else(|| variable.value.clone());
+        self.0.iter().map(|variable| (variable.name, value(variable))).collect()
     }
 
-    /// All known, one of another value.
+    /// The final values, with the alternative value for `name`.
     pub(crate) fn changed(&self, name: &str) -> Vec<(&'static str, Value)> {
-        let value = |one: &One| if one.name == name { &one.other } else { &one.value }.clone();
-        self.0.iter().map(|one| (one.name, value(one))).collect()
+        let value = |variable: &Variable| {
+            if variable.name == name {
+                variable.other.clone()
+            } else {
+                variable.value.clone()
+            }
+        };
+        self.0.iter().map(|variable| (variable.name, value(variable))).collect()
     }
 
-    /// These values, some of them marked.
+    /// Marks the values of the sensitive variables.
     pub(crate) fn sensitive(&self, values: Vec<(&'static str, Value)>) -> Vec<(&'static str, Value)> {
         let mark = |(name, value): (&'static str, Value)| {
             let value = if self.is_sensitive(name) {
@@ -70,15 +76,15 @@ impl Given {
         values.into_iter().map(mark).collect()
     }
 
-    /// Is there one of which not even the type is known beforehand?
-    pub(crate) fn has_open_types(&self) -> bool {
+    /// Whether any planned value has a dynamic type.
+    pub(crate) fn has_dynamic_types(&self) -> bool {
         self.0
             .iter()
-            .any(|one| one.unknown.as_ref().is_some_and(|value| value.ty().has_dynamic()))
+            .any(|variable| variable.unknown.as_ref().is_some_and(|value| value.ty().has_dynamic()))
     }
 
     pub(crate) fn is_sensitive(&self, name: &str) -> bool {
-        self.0.iter().any(|one| one.name == name && one.sensitive)
+        self.0.iter().any(|variable| variable.name == name && variable.sensitive)
     }
 }
 
@@ -110,15 +116,15 @@ const NUMBERS: [&str; 10] = [
 ];
 
 fn text(choices: &mut Choices<'_>) -> Value {
-    Value::string(choices.one(&TEXTS))
+    Value::string(choices.pick(&TEXTS))
 }
 
 fn number(choices: &mut Choices<'_>) -> Value {
-    Number::parse(choices.one(&NUMBERS)).map_or_else(|| Value::number(7), Value::number)
+    Number::parse(choices.pick(&NUMBERS)).map_or_else(|| Value::number(7), Value::number)
 }
 
-fn some<T>(choices: &mut Choices<'_>, make: fn(&mut Choices<'_>) -> T) -> Vec<T> {
-    (0..choices.below(4)).map(|_| make(choices)).collect()
+fn repeat<T>(choices: &mut Choices<'_>, generate: fn(&mut Choices<'_>) -> T) -> Vec<T> {
+    (0..choices.below(4)).map(|_| generate(choices)).collect()
 }
 
 fn value(name: &str, choices: &mut Choices<'_>) -> Value {
@@ -126,32 +132,32 @@ fn value(name: &str, choices: &mut Choices<'_>) -> Value {
         "s" => text(choices),
         "n" => number(choices),
         "b" => Value::bool(choices.flip()),
-        "ls" => Value::list(Type::String, some(choices, text)),
-        "ln" => Value::list(Type::Number, some(choices, number)),
-        "ss" => Value::set(Type::String, some(choices, text)),
+        "ls" => Value::list(Type::String, repeat(choices, text)),
+        "ln" => Value::list(Type::Number, repeat(choices, number)),
+        "ss" => Value::set(Type::String, repeat(choices, text)),
         "ms" => Value::map(
             Type::String,
-            some(choices, |choices| {
-                (choices.one(&["a", "b", "c d"]), text(choices))
+            repeat(choices, |choices| {
+                (choices.pick(&["a", "b", "c d"]), text(choices))
             }),
         ),
         "o" => Value::object([
             ("a", text(choices)),
             ("b", number(choices)),
-            ("c", Value::list(Type::String, some(choices, text))),
+            ("c", Value::list(Type::String, repeat(choices, text))),
         ]),
         _ => Value::tuple(vec![text(choices), number(choices), Value::bool(choices.flip())]),
     }
 }
 
-/// What could be said of the value before it is known.
-fn before(value: &Value, choices: &mut Choices<'_>) -> Value {
+/// Generates a planned value that is consistent with the final `value`.
+fn planned_value(value: &Value, choices: &mut Choices<'_>) -> Value {
     let ty = value.ty();
     match choices.below(4) {
         0 => Value::unknown(ty),
         1 => Value::dynamic(),
         2 => ops::unknown_refined(ty, refinement(value, choices)),
-        _ => in_part(value, choices),
+        _ => partly_unknown(value, choices),
     }
 }
 
@@ -190,8 +196,8 @@ fn lengths(length: usize, known: &mut Refinement, choices: &mut Choices<'_>) {
     known.length_max = choices.flip().then(|| length + choices.below(2) as u64);
 }
 
-/// The value with some unknown parts.
-fn in_part(value: &Value, choices: &mut Choices<'_>) -> Value {
+/// Replaces random elements with unknown values.
+fn partly_unknown(value: &Value, choices: &mut Choices<'_>) -> Value {
     let mut part = |value: &Value| {
         if choices.flip() {
             Value::unknown(value.ty())

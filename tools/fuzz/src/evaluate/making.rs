@@ -1,42 +1,41 @@
-//! Expressions as text, each of a kind that fits its place, so that most of them can be evaluated.
+//! Generates the source text of expressions. Operands usually have the expected type, so most expressions are valid.
 
 use super::choices::Choices;
-use super::forms::{ANY, FORMS, Kind, LEAVES, of};
+use super::forms::{ANY, FORMS, Kind, LEAVES, entries};
 
-/// How deep forms stand in each other.
-const DEPTH: usize = 5;
+/// The maximum nesting depth of forms.
+const MAX_DEPTH: usize = 5;
 
-/// Makes an expression.
 pub(crate) fn expression(choices: &mut Choices<'_>) -> String {
-    let mut making = Making {
+    let mut generator = Generator {
         choices,
         text: String::new(),
         names: Vec::new(),
-        made: 0,
+        declared: 0,
     };
-    let kind = making.choices.one(ANY);
-    making.part(kind, DEPTH);
-    making.text
+    let kind = generator.choices.pick(ANY);
+    generator.operand(kind, MAX_DEPTH);
+    generator.text
 }
 
-struct Making<'c, 'i> {
+struct Generator<'c, 'i> {
     choices: &'c mut Choices<'i>,
     text: String,
-    /// Local names in sight, with their kinds.
+    /// The `for` variables in scope, with their kinds.
     names: Vec<(String, Kind)>,
-    /// How many names were made, so that each is new.
-    made: usize,
+    /// The number of variables declared so far, which makes each name unique.
+    declared: usize,
 }
 
-impl Making<'_, '_> {
-    fn part(&mut self, kind: Kind, depth: usize) {
-        // Now and then a part is of another kind than its place asks for.
+impl Generator<'_, '_> {
+    fn operand(&mut self, kind: Kind, depth: usize) {
+        // Occasionally generate an operand of the wrong kind.
         let kind = if kind == 'x' || self.choices.below(24) == 23 {
-            self.choices.one(ANY)
+            self.choices.pick(ANY)
         } else {
             kind
         };
-        let forms = of(FORMS, kind);
+        let forms = entries(FORMS, kind);
         let chosen = self.choices.below(forms.len() + forms.len() / 2 + 1);
         match forms.get(chosen.wrapping_sub(1 + forms.len() / 2)) {
             Some(form) if depth > 0 => self.form(form, depth - 1),
@@ -45,10 +44,10 @@ impl Making<'_, '_> {
     }
 
     fn leaf(&mut self, kind: Kind) {
-        let near = self.names.iter().rev().find(|(_, of)| *of == kind);
-        match near {
+        let innermost = self.names.iter().rev().find(|(_, other)| *other == kind);
+        match innermost {
             Some((name, _)) if self.choices.flip() => self.text.push_str(name),
-            _ => self.text.push_str(self.choices.one(of(LEAVES, kind))),
+            _ => self.text.push_str(self.choices.pick(entries(LEAVES, kind))),
         }
     }
 
@@ -63,13 +62,13 @@ impl Making<'_, '_> {
             }
             match letters.next() {
                 Some('^') => {
-                    let name = format!("v{}", self.made);
-                    self.made += 1;
+                    let name = format!("v{}", self.declared);
+                    self.declared += 1;
                     self.text.push_str(&name);
                     pending.extend(letters.next().map(|kind| (name, kind)));
                 }
                 Some('!') => self.names.append(&mut pending),
-                Some(kind) => self.part(kind, depth),
+                Some(kind) => self.operand(kind, depth),
                 None => {}
             }
         }

@@ -1,9 +1,15 @@
-//! The evaluator: an expression is made from the input, and evaluated with inputs that are known, unknown and sensitive.
+//! Generates an expression from the input, and evaluates it with known, unknown and sensitive variables.
 //!
-//! What must hold: no panic and no endless time; what is said of a result while inputs are unknown is true once they are
-//! known; a mark changes no value; what depends on a sensitive input is sensitive. Where Terraform itself breaks a promise,
-//! what does so is left out and named. Results that are not known are not asked for marks: calls lose them whose
-//! arguments' types are open, in Terraform as here, and an unknown value gives nothing away.
+//! The invariants are:
+//!
+//! - Evaluation terminates and does not panic.
+//! - The result with unknown variables is consistent with the result once they are known.
+//! - Marks do not change a value.
+//! - Any part of the result that depends on a sensitive variable is sensitive.
+//!
+//! Cases in which Terraform itself violates an invariant are skipped, each with a comment. The marks of unknown results
+//! are not checked. As in Terraform, a function call loses them if its arguments have dynamic types, and an unknown value
+//! reveals nothing.
 
 mod agree;
 mod choices;
@@ -20,14 +26,13 @@ use ashlar_syntax::{Expr, parse_expression};
 use ashlar_value::{Marks, Type, Value, convert};
 
 use choices::Choices;
-use given::{Given, NAMES};
+use given::{NAMES, Variables};
 
-/// Makes an expression and evaluates it.
 pub(crate) fn check(input: &[u8]) -> bool {
     let mut choices = Choices::new(input);
-    let given = Given::make(&mut choices);
+    let variables = Variables::generate(&mut choices);
     let text = making::expression(&mut choices);
-    Case::new(&text).promises(&given)
+    Case::new(&text).check_invariants(&variables)
 }
 
 struct Case<'t> {
@@ -39,14 +44,14 @@ struct Case<'t> {
 impl<'t> Case<'t> {
     fn new(text: &'t str) -> Self {
         let mut sources = Sources::new();
-        let file = sources.add("made", text);
+        let file = sources.add("generated", text);
         let (expr, diags) = parse_expression(&sources, file);
         assert!(diags.is_empty(), "{text}\n{diags}");
         Self { text, sources, expr }
     }
 
-    /// The value; `None` if there was an error.
-    fn value(&self, names: impl IntoIterator<Item = (&'static str, Value)>) -> Option<Value> {
+    /// Returns `None` if evaluation reports an error.
+    fn evaluate(&self, names: impl IntoIterator<Item = (&'static str, Value)>) -> Option<Value> {
         let scope = MapScope::with_caps(names, Budget(AtomicUsize::new(1 << 24)));
         let (value, diags) = evaluate(&self.expr, &scope);
         for diag in diags.iter() {
@@ -55,53 +60,54 @@ impl<'t> Case<'t> {
         (!diags.has_errors()).then_some(value)
     }
 
-    fn promises(&self, given: &Given) -> bool {
+    fn check_invariants(&self, variables: &Variables) -> bool {
         let plain = |value: Value| value.unmark_deep().0;
-        let known = self.value(given.known()).map(plain);
-        let unknown = self.value(given.unknown()).map(plain);
+        let known = self.evaluate(variables.known()).map(plain);
+        let unknown = self.evaluate(variables.unknown()).map(plain);
         if let (Some(known), Some(unknown)) = (&known, &unknown)
-            // A conditional whose one arm is at fault, or of open type, has the type of the other, in Terraform too.
-            && (!self.text.contains(" ? ") || !given.has_open_types() && agree::may_become(&unknown.ty(), &known.ty()))
-            // A loop over a set goes through unknown members that may turn out to be one, in Terraform too.
+            // As in Terraform, if one branch of a conditional fails or has a dynamic type, the other determines the type.
+            && (!self.text.contains(" ? ") || !variables.has_dynamic_types() && agree::may_become(&unknown.ty(), &known.ty()))
+            // As in Terraform, `for` iterates over unknown set elements that may later turn out to be equal.
             && !(self.text.contains("for ") && self.text.contains("set"))
-            // `try` takes what is known of its first argument, though part of that may turn out to be at fault, in Terraform too.
+            // As in Terraform, `try` returns a partly unknown first argument although it may fail once it is known.
             && !self.text.contains("try(")
-            // `flatten` takes a marked value of open type for one that is no list, in Terraform too.
+            // As in Terraform, `flatten` assumes that a marked value with a dynamic type is not a list.
             && !(self.text.contains("flatten(") && self.text.contains("sensitive("))
-            && let Err(why) = agree::foretold(&settled(unknown, &known.ty(), given), known)
+            && let Err(reason) = agree::check_consistent(&convert_to_final_type(unknown, &known.ty(), variables), known)
         {
             panic!(
-                "{}\nwith {given:?}\nis {known:?}\nwhere it was said to be {unknown:?}: {why}",
+                "{}\nwith {variables:?}\nreturned {known:?}\nbut was planned as {unknown:?}: {reason}",
                 self.text
             );
         }
         let Some(known) = known else { return false };
         drop(format_value(&known));
-        // `issensitive` tells marks, `nonsensitive` takes them off; both are for that.
+        // By design, `issensitive` depends on marks and `nonsensitive` removes them.
         if self.text.contains("sensitive(") {
             return true;
         }
-        let marked = self.value(given.sensitive(given.known()));
+        let marked = self.evaluate(variables.sensitive(variables.known()));
         let Some(marked) = marked else { return true };
         let plain = marked.clone().unmark_deep().0;
-        // A bare null that is marked takes no part in the type of a conditional, in Terraform too.
+        // As in Terraform, a marked untyped null does not contribute to the type of a conditional.
         let untyped = self.text.contains(" ? ") && self.text.contains("null");
         assert!(
             plain == known || untyped,
-            "{}\nwith {given:?}\nis {known:?}, but with marks {plain:?}",
+            "{}\nwith {variables:?}\nreturned {known:?} without marks, but {plain:?} with marks",
             self.text
         );
-        // `can` and `try` tell no mark where they only tell whether something is at fault; so in Terraform.
+        // As in Terraform, `can` and `try` drop marks when the result reveals only whether an argument failed.
         if self.text.contains("can(") || self.text.contains("try(") {
             return true;
         }
-        for name in NAMES.into_iter().filter(|name| given.is_sensitive(name)) {
-            let Some(other) = self.value(given.changed(name)) else {
+        for name in NAMES.into_iter().filter(|name| variables.is_sensitive(name)) {
+            let Some(other) = self.evaluate(variables.changed(name)) else {
                 continue;
             };
-            if let Err(why) = agree::covered(&known, &other, &marked) {
+            if let Err(reason) = agree::check_marked(&known, &other, &marked) {
                 panic!(
-                    "{}\nwith {given:?}\nis {known:?}, and {other:?} if {name} were another, yet only {marked:?} is marked: {why}",
+                    "{}\nwith {variables:?}\nreturned {known:?}, and {other:?} with a different {name}, \
+                     but the marked result is {marked:?}: {reason}",
                     self.text
                 );
             }
@@ -110,16 +116,18 @@ impl<'t> Case<'t> {
     }
 }
 
-/// Members of open type leave the type of a whole to be guessed from the others, in Terraform too (it plans
-/// `tomap({ a = UNKNOWN, b = -1 })` with the number -1); what turns out to be of another type is converted to it.
-fn settled(unknown: &Value, ty: &Type, given: &Given) -> Value {
+/// Converts a partly unknown result to its final type, if a variable had a dynamic type.
+///
+/// Like Terraform, Ashlar then infers the type of a collection from its other elements. For example, it plans `tomap({ a
+/// = UNKNOWN, b = -1 })` with the number -1, which is converted if `a` turns out to be a string.
+fn convert_to_final_type(unknown: &Value, ty: &Type, variables: &Variables) -> Value {
     match convert(unknown, ty) {
-        Ok(value) if given.has_open_types() => value,
+        Ok(value) if variables.has_dynamic_types() => value,
         _ => unknown.clone(),
     }
 }
 
-/// Nothing outside, and an end to memory.
+/// A function context with no file access and a memory limit in bytes.
 struct Budget(AtomicUsize);
 
 impl FunctionContext for Budget {
@@ -164,5 +172,5 @@ impl FunctionContext for Budget {
     }
 }
 
-/// The mark that inputs get.
+/// The mark of sensitive variables.
 const MARK: Marks = Marks::SENSITIVE;

@@ -4,19 +4,19 @@ mod module;
 mod object;
 mod query;
 
-/// A block.
+/// The section of the reference that describes one block.
 pub(super) struct Chapter {
-    /// With the blocks around it, as `ashlar_config::BLOCK_SPECS` names it.
+    /// The block's name with its enclosing blocks, as in `ashlar_config::BLOCK_SPECS`.
     pub(super) block: &'static str,
-    /// Its schema in `tests/oracle/blocks`, if there is one.
+    /// The name of its schema in `tests/oracle/blocks`, or empty if it has none.
     pub(super) schema: &'static str,
-    /// What it is.
+    /// The introductory paragraph.
     pub(super) about: &'static str,
-    /// Whether Ashlar decodes the block although it has no entry in `FORMS`.
+    /// Whether Ashlar decodes the block although it has no entry in `BLOCK_SPECS`.
     pub(super) has_custom_decoder: bool,
-    /// A configuration that has it, and nothing else that may be refused.
+    /// A configuration that contains the block, and no other block that Ashlar might reject.
     pub(super) example: &'static str,
-    /// Its arguments and nested blocks. `*` stands for any.
+    /// Its arguments and nested blocks. `*` matches any name.
     pub(super) rows: &'static [Row],
 }
 
@@ -30,7 +30,7 @@ const fn row(name: &'static str, note: &'static str) -> Row {
     Row { name, note }
 }
 
-/// Kept by the language for later: always an error.
+/// A name that the language reserves for future use.
 const fn reserved(name: &'static str) -> Row {
     row(name, "Reserved. Using it is an error.")
 }
@@ -40,7 +40,7 @@ const RULES: &[Row] = &[
     row("error_message", ""),
 ];
 
-const FOR_PEOPLE: &str = "Documentation only.";
+const DOCUMENTATION_ONLY: &str = "Documentation only.";
 
 /// All blocks, in the order of the manual.
 pub(super) fn chapters() -> impl Iterator<Item = &'static Chapter> {

@@ -1,6 +1,6 @@
-//! Settings, providers, values and calls of modules.
+//! Describes the blocks for settings, providers, values and module calls.
 
-use super::{Chapter, FOR_PEOPLE, RULES, reserved, row};
+use super::{Chapter, DOCUMENTATION_ONLY, RULES, reserved, row};
 
 pub(super) const CHAPTERS: &[Chapter] = &[
     Chapter {
@@ -149,7 +149,7 @@ pub(super) const CHAPTERS: &[Chapter] = &[
         has_custom_decoder: false,
         example: "variable \"a\" {\n  type    = string\n  default = \"b\"\n}\n",
         rows: &[
-            row("description", FOR_PEOPLE),
+            row("description", DOCUMENTATION_ONLY),
             row("default", ""),
             row("type", ""),
             row("sensitive", ""),
@@ -190,7 +190,7 @@ pub(super) const CHAPTERS: &[Chapter] = &[
         example: "output \"a\" {\n  value = 1\n}\n",
         rows: &[
             row("value", ""),
-            row("description", FOR_PEOPLE),
+            row("description", DOCUMENTATION_ONLY),
             row("depends_on", ""),
             row("sensitive", ""),
             row("ephemeral", "Not allowed in the root module."),

@@ -1,4 +1,4 @@
-//! Objects, what is done with them, and how they change their addresses.
+//! Describes the blocks for resources, their lifecycle and changes to their addresses.
 
 use super::{Chapter, RULES, reserved, row};
 

@@ -1,4 +1,4 @@
-//! Query files, which no plan reads.
+//! Describes the blocks of query files, which do not affect plans.
 
 use super::{Chapter, row};
 
