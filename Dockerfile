@@ -16,7 +16,7 @@ COPY . .
 # older checkout can defeat, so Ashlar's own crates are always rebuilt.
 RUN --mount=type=cache,id=ashlar-registry,target=/usr/local/cargo/registry,sharing=locked \
     --mount=type=cache,id=ashlar-target-$TARGETARCH,target=/src/target,sharing=locked \
-    find operator proto tools/xtask -type f -exec touch {} + \
+    find operator proto tools -type f -exec touch {} + \
     && target="$(rustc --print host-tuple)" \
     && RUSTFLAGS='-C target-feature=+crt-static -C link-arg=-Wl,-z,pack-relative-relocs' \
        cargo build --release --locked --package ashlar-cli --target "$target" \

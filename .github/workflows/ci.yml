@@ -17,24 +17,23 @@ jobs:
   test:
     runs-on: ubuntu-24.04
     timeout-minutes: 150
-    # The node tests run a kubelet as root, and build the image from the files of a Debian 12 system.
+    # The node tests run a kubelet as root, and build the image from the files of a Debian 12 system. With cgroup v2, they
+    # enable controllers in the root cgroup, which fails in a private cgroup namespace because its root has processes.
     container:
       image: rust:1.95-bookworm
-      options: --privileged --init
+      options: --privileged --init --cgroupns=host
     steps:
       - uses: actions/checkout@v6
         with:
           persist-credentials: false
-      - uses: actions/setup-go@v6
-        with:
-          go-version: "1.26"
-          cache: false
-      - name: Prepare the container
-        run: |
-          git config --global --add safe.directory "$GITHUB_WORKSPACE"
-          apt-get update && apt-get install --yes --no-install-recommends python3-pip
+      - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - uses: actions/cache@v5
         with:
           path: ~/.cache/ashlar/tools
-          key: tools-${{ hashFiles('tools/xtask/src/tools/*.rs', '**/go.sum', '**/*.go') }}
-      - run: .ci/run --all
+          key: tools-${{ hashFiles('tools/testkit/src/tools/*.rs', '**/go.sum', '**/*.go') }}
+      - run: .ci/run
+      - if: failure()
+        uses: actions/upload-artifact@v7
+        with:
+          name: logs
+          path: target/logs

@@ -1,76 +1,56 @@
-//! The control plane and the programs under test, as `cargo xtask e2e` hands them over.
+//! The control plane and the programs under test, which `cargo xtask` passes in the environment.
 
 use std::{
     env,
-    io::Write,
+    io::{Seek, Write},
     path::PathBuf,
-    process::{Command, Output, Stdio},
-    sync::{Arc, OnceLock},
+    process::{Command, Output},
+    sync::Arc,
 };
 
 use anyhow::{Context, Result, bail};
 use ashlar_testkit::{
     cluster::{Cluster, quota},
-    process,
+    process, release,
 };
 
 use crate::private_cluster::PrivateCluster;
 
-/// Where things are.
+/// The paths of the control plane's kubeconfig and of the programs.
 #[derive(Clone, Debug)]
 pub struct Bench {
     /// The administrator's kubeconfig.
     pub kubeconfig: PathBuf,
     /// The built `ashlar`.
     pub ashlar: PathBuf,
-    /// Folder with provider packages.
+    /// The provider mirror.
     pub mirror: PathBuf,
-    /// The program for `git_hosts::Gitea::start`.
-    pub gitea: PathBuf,
-    /// The file for `git_hosts::Description::github`.
-    pub github_openapi: PathBuf,
-    terraform: PathBuf,
-    terraform_settings: PathBuf,
     pub(crate) helm: PathBuf,
-    pub(crate) hosts: PathBuf,
-    pub(crate) flux_source_controller: PathBuf,
-    pub(crate) flux_definitions: PathBuf,
     pub(crate) kubectl: PathBuf,
     is_strict: bool,
     /// The control plane that [`Self::private`] started.
     private: Option<Arc<PrivateCluster>>,
 }
 
+/// The path in an environment variable that `cargo xtask` sets. Only the tools of the selected tests are installed.
+pub fn tool(variable: &str) -> Result<PathBuf> {
+    env::var_os(variable)
+        .map(PathBuf::from)
+        .with_context(|| format!("{variable} is not set: run `cargo xtask e2e`"))
+}
+
 impl Bench {
-    /// Reads the environment, and installs the kinds once per process.
+    /// Reads the environment. The control plane already has the CRDs.
     pub fn open() -> Result<Self> {
-        let path = |name: &str| {
-            env::var_os(name)
-                .map(PathBuf::from)
-                .with_context(|| format!("{name} is not set: run `cargo xtask e2e`"))
-        };
-        let bench = Self {
-            kubeconfig: path("KUBECONFIG")?,
-            ashlar: path("ASHLAR_BIN")?,
-            mirror: path("ASHLAR_PLUGIN_MIRROR")?,
-            gitea: path("ASHLAR_GITEA")?,
-            github_openapi: path("ASHLAR_GITHUB_OPENAPI")?,
-            terraform: path("ASHLAR_TERRAFORM")?,
-            terraform_settings: path("ASHLAR_TERRAFORM_CONFIG")?,
-            helm: path("ASHLAR_HELM")?,
-            hosts: path("ASHLAR_HOSTS")?,
-            flux_source_controller: path("ASHLAR_FLUX_SOURCE_CONTROLLER")?,
-            flux_definitions: path("ASHLAR_FLUX_DEFINITIONS")?,
-            kubectl: process::need("kubectl", "it is how the scenarios look at the cluster")?,
+        Ok(Self {
+            kubeconfig: tool("KUBECONFIG")?,
+            ashlar: tool("ASHLAR_BIN")?,
+            mirror: tool("ASHLAR_PLUGIN_MIRROR")?,
+            helm: tool("ASHLAR_HELM")?,
+            kubectl: tool("ASHLAR_KUBECTL")?,
             is_strict: env::var_os("ASHLAR_E2E_PLAIN").is_none(),
             private: None,
-        };
-        static INSTALLED: OnceLock<Result<(), String>> = OnceLock::new();
-        let installed = INSTALLED.get_or_init(|| bench.install().map_err(|error| format!("{error:#}")));
-        match installed {
-            Ok(()) => Ok(bench),
-            Err(error) => bail!("the kinds could not be installed: {error}"),
-        }
+        })
     }
 
     /// Starts a control plane for one scenario, with the CRDs. It stops when the last clone of the result is dropped.
@@ -109,32 +89,7 @@ impl Bench {
             private: None,
             ..self.clone()
         };
-        bench.install().map(|()| bench)
-    }
-
-    fn install(&self) -> Result<()> {
-        let definitions = process::output(Command::new(&self.ashlar).arg("crd"))?;
-        self.kubectl_with(
-            &["apply", "--server-side", "--force-conflicts", "-f", "-"],
-            &definitions,
-        )?;
-        self.kubectl(&[
-            "wait",
-            "--for=condition=Established",
-            "crd/workspaces.ashlar.dev",
-            "crd/plans.ashlar.dev",
-            "crd/runs.ashlar.dev",
-            "crd/planapprovals.ashlar.dev",
-            "crd/planpolicies.ashlar.dev",
-            "crd/providerconfigs.ashlar.dev",
-            "crd/clusterproviderconfigs.ashlar.dev",
-            "crd/operations.ashlar.dev",
-            "crd/repositories.ashlar.dev",
-            "crd/pullrequests.ashlar.dev",
-            "crd/notifiers.ashlar.dev",
-            "--timeout=60s",
-        ])?;
-        Ok(())
+        release::install_crds(&bench.ashlar, &bench.kubeconfig).map(|()| bench)
     }
 
     /// The `ashlar` CLI, as the administrator.
@@ -144,21 +99,21 @@ impl Bench {
         command
     }
 
-    /// Terraform itself, as the administrator, with the same provider packages and no others.
-    pub fn terraform(&self) -> Command {
-        let mut command = Command::new(&self.terraform);
+    /// Terraform, as the administrator, with only the providers in the mirror.
+    pub fn terraform(&self) -> Result<Command> {
+        let mut command = Command::new(tool("ASHLAR_TERRAFORM")?);
         command
-            .env("TF_CLI_CONFIG_FILE", &self.terraform_settings)
+            .env("TF_CLI_CONFIG_FILE", tool("ASHLAR_TERRAFORM_CONFIG")?)
             .env("KUBE_CONFIG_PATH", &self.kubeconfig);
-        command
+        Ok(command)
     }
 
-    /// Runs kubectl and gives what it prints; an error tells what it said.
+    /// Runs kubectl and returns its output. The error quotes its standard error.
     pub fn kubectl(&self, arguments: &[&str]) -> Result<String> {
         self.kubectl_with(arguments, "")
     }
 
-    /// The same, with this on its standard input.
+    /// Like [`Self::kubectl`], with this standard input.
     pub fn kubectl_with(&self, arguments: &[&str], input: &str) -> Result<String> {
         let output = quota::retry(|| self.run_kubectl(arguments, input))?;
         if !output.status.success() {
@@ -172,20 +127,16 @@ impl Bench {
     }
 
     fn run_kubectl(&self, arguments: &[&str], input: &str) -> Result<Output> {
-        let mut child = Command::new(&self.kubectl)
+        let mut stdin = tempfile::tempfile()?;
+        stdin.write_all(input.as_bytes())?;
+        stdin.rewind()?;
+        let mut kubectl = Command::new(&self.kubectl);
+        kubectl
             .args(arguments)
             .env("KUBECONFIG", &self.kubeconfig)
             // Garbage collection takes a quarter of the CPU time of a short command.
             .env("GOGC", "off")
-            .stdin(Stdio::piped())
-            .stdout(Stdio::piped())
-            .stderr(Stdio::piped())
-            .spawn()
-            .context("kubectl cannot be started")?;
-        if let Some(mut stdin) = child.stdin.take() {
-            // kubectl may end before it has read all; then it says why.
-            let _ = stdin.write_all(input.as_bytes());
-        }
-        Ok(child.wait_with_output()?)
+            .stdin(stdin);
+        process::capture(&mut kubectl, process::TIMEOUT)
     }
 }

@@ -1,19 +1,17 @@
-//! Flux's source-controller as a process, for the sources of one namespace. It acts as the administrator: what Flux may do
-//! is not what is looked at here.
+//! Flux's source-controller as a process, for the sources of one namespace. It has the administrator's permissions.
 
 use std::{
     fs::File,
     net::TcpListener,
     path::PathBuf,
     process::{Child, Command, Stdio},
-    sync::{Mutex, MutexGuard, PoisonError},
 };
 
 use anyhow::{Context, Result};
-use ashlar_testkit::process::tail;
+use ashlar_testkit::process::{self, tail};
 use tempfile::TempDir;
 
-use crate::Namespace;
+use crate::{Namespace, tool};
 
 /// The kinds that Workspaces take their sources from.
 pub const KINDS: [&str; 4] = [
@@ -23,36 +21,32 @@ pub const KINDS: [&str; 4] = [
     "externalartifacts",
 ];
 
-/// A running source-controller, ended when it is dropped.
+/// A running source-controller, which is killed when this is dropped.
 pub struct Flux {
     child: Child,
-    folder: TempDir,
+    directory: TempDir,
 }
 
 impl Flux {
     /// Flux's CRDs are shared by the whole cluster, so a scenario holds this lock while it uses them.
-    pub fn lock() -> MutexGuard<'static, ()> {
-        static LOCK: Mutex<()> = Mutex::new(());
-        LOCK.lock().unwrap_or_else(PoisonError::into_inner)
+    pub fn lock() -> Result<File> {
+        process::lock(&tool("KUBECONFIG")?.with_file_name("flux.lock"), "Flux")
     }
 
-    /// Removes the kinds, which an earlier run may have left.
+    /// Removes the CRDs, which an earlier test may have left.
     pub fn uninstall(namespace: &Namespace) -> Result<()> {
-        let definitions = namespace.bench.flux_definitions.display().to_string();
+        let definitions = tool("ASHLAR_FLUX_DEFINITIONS")?.display().to_string();
         let line = ["delete", "--ignore-not-found", "--wait", "-f", &definitions];
         namespace.bench.kubectl(&line).map(drop)
     }
 
-    /// Installs the kinds and starts it.
+    /// Installs the CRDs and starts the controller.
     pub fn start(namespace: &Namespace) -> Result<Self> {
         let bench = &namespace.bench;
-        let definitions = bench.flux_definitions.display().to_string();
+        let definitions = tool("ASHLAR_FLUX_DEFINITIONS")?.display().to_string();
         bench.kubectl(&["apply", "--server-side", "-f", &definitions])?;
-        for kind in KINDS {
-            let kind = format!("crd/{kind}.source.toolkit.fluxcd.io");
-            bench.kubectl(&["wait", "--for=condition=Established", &kind, "--timeout=60s"])?;
-        }
-        let folder = tempfile::Builder::new().prefix("f").tempdir_in("/tmp")?;
+        ashlar_testkit::release::wait_for_crds(&bench.kubeconfig)?;
+        let directory = tempfile::Builder::new().prefix("f").tempdir_in("/tmp")?;
         let ports: Vec<TcpListener> = (0..3)
             .map(|_| TcpListener::bind(("127.0.0.1", 0)))
             .collect::<std::io::Result<_>>()?;
@@ -61,15 +55,15 @@ impl Flux {
             .map(|port| port.local_addr().map(|address| address.to_string()))
             .collect::<std::io::Result<Vec<String>>>()?;
         drop(ports);
-        let log = File::create(folder.path().join("log"))?;
-        let child = Command::new(&bench.flux_source_controller)
+        let log = File::create(directory.path().join("log"))?;
+        let child = Command::new(tool("ASHLAR_FLUX_SOURCE_CONTROLLER")?)
             .env_clear()
             .env("KUBECONFIG", &bench.kubeconfig)
             .env("RUNTIME_NAMESPACE", &namespace.name)
-            .env("HOME", folder.path())
-            .env("TMPDIR", folder.path())
+            .env("HOME", directory.path())
+            .env("TMPDIR", directory.path())
             .args(["--watch-all-namespaces=false", "--storage-path"])
-            .arg(folder.path())
+            .arg(directory.path())
             .arg(format!("--storage-addr={}", addresses[0]))
             .arg(format!("--storage-adv-addr={}", addresses[0]))
             .arg(format!("--metrics-addr={}", addresses[1]))
@@ -79,19 +73,19 @@ impl Flux {
             .stdout(log.try_clone()?)
             .stderr(log)
             .spawn()
-            .context("source-controller cannot be started")?;
-        Ok(Self { child, folder })
+            .context("cannot start source-controller")?;
+        Ok(Self { child, directory })
     }
 
     fn log(&self) -> PathBuf {
-        self.folder.path().join("log")
+        self.directory.path().join("log")
     }
 }
 
 impl Drop for Flux {
     #[expect(clippy::print_stderr, reason = "a failed test shows the controller's log")]
     fn drop(&mut self) {
-        // One that has ended already is no fault.
+        // The process may have exited already.
         let _ = self.child.kill();
         let _ = self.child.wait();
         if std::thread::panicking() {

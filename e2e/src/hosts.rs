@@ -1,5 +1,4 @@
-//! Servers of sources on loopback, each test's own: git over http and ssh, an OCI registry, and a fake module registry;
-//! see `tools/hosts`.
+//! Source servers for one test, on loopback: Git over HTTP and SSH, an OCI registry and a module registry. See `tools/hosts`.
 
 use std::{
     fs::{self, File},
@@ -14,39 +13,40 @@ use ashlar_testkit::process;
 use serde_json::Value;
 use tempfile::TempDir;
 
-use crate::Bench;
+use crate::tool;
 
-/// Running servers, ended when they are dropped.
+/// Running servers, which are killed when this is dropped.
 pub struct Hosts {
     child: Child,
     program: PathBuf,
-    folder: TempDir,
+    directory: TempDir,
     addresses: Value,
 }
 
 impl Hosts {
-    /// Starts them.
-    pub fn start(bench: &Bench) -> Result<Self> {
-        let folder = tempfile::Builder::new().prefix("h").tempdir_in("/tmp")?;
-        let log = File::create(folder.path().join("log"))?;
-        let child = Command::new(&bench.hosts)
-            .arg(folder.path())
+    /// Starts the servers.
+    pub fn start() -> Result<Self> {
+        let program = tool("ASHLAR_HOSTS")?;
+        let directory = tempfile::Builder::new().prefix("h").tempdir_in("/tmp")?;
+        let log = File::create(directory.path().join("log"))?;
+        let child = Command::new(&program)
+            .arg(directory.path())
             .stdin(Stdio::null())
             .stdout(log.try_clone()?)
             .stderr(log)
             .spawn()
-            .context("the hosts cannot be started")?;
+            .context("cannot start the source servers")?;
         let mut hosts = Self {
             child,
-            program: bench.hosts.clone(),
-            folder,
+            program,
+            directory,
             addresses: Value::Null,
         };
         let file = hosts.path("hosts.json");
-        let end = Instant::now() + Duration::from_secs(60);
+        let end = Instant::now() + process::TIMEOUT;
         while !file.exists() {
             if Instant::now() > end {
-                bail!("the hosts do not serve: {}", hosts.text("log")?);
+                bail!("the source servers did not start: {}", hosts.text("log")?);
             }
             sleep(Duration::from_millis(50));
         }
@@ -54,32 +54,31 @@ impl Hosts {
         Ok(hosts)
     }
 
-    /// `HOST:PORT` of one: http, ssh, oci or modules.
+    /// The `HOST:PORT` of a server: http, ssh, oci or modules.
     pub fn address(&self, name: &str) -> &str {
         self.addresses[name].as_str().unwrap_or_default()
     }
 
-    /// A file of theirs, to be read or written.
+    /// The path of a file in the servers' directory.
     pub fn path(&self, name: &str) -> PathBuf {
-        self.folder.path().join(name)
+        self.directory.path().join(name)
     }
 
-    /// What a file of theirs holds.
+    /// Reads a file in the servers' directory.
     pub fn text(&self, name: &str) -> Result<String> {
-        fs::read_to_string(self.path(name)).with_context(|| format!("the hosts have no {name}"))
+        fs::read_to_string(self.path(name)).with_context(|| format!("cannot read the servers' file {name}"))
     }
 
-    /// Writes a file of theirs.
+    /// Writes a file in the servers' directory.
     pub fn write(&self, name: &str, text: &str) -> Result<()> {
         let path = self.path(name);
-        if let Some(folder) = path.parent() {
-            fs::create_dir_all(folder)?;
+        if let Some(directory) = path.parent() {
+            fs::create_dir_all(directory)?;
         }
         Ok(fs::write(path, text)?)
     }
 
-    /// Commits these files (path and text) to the branch main of a repository, on top of what is there, and gives the
-    /// commit's name.
+    /// Commits these files (path and text) to the branch `main` of a repository, and returns the commit ID.
     pub fn commit(&self, repository: &str, files: &[(&str, &str)]) -> Result<String> {
         let bare = self.path(&format!("git/{repository}.git"));
         let work = self.path(&format!("work/{repository}"));
@@ -102,22 +101,22 @@ impl Hosts {
         Ok(name.trim().to_owned())
     }
 
-    /// Packs these files into an archive that is served over http, and gives its digest.
+    /// Packs these files into an archive that is served over HTTP, and returns its digest.
     pub fn pack(&self, name: &str, files: &[(&str, &str)]) -> Result<String> {
-        let folder = laid_out(files)?;
+        let directory = write_files(files)?;
         let archive = self.path(&format!("archives/{name}"));
         fs::create_dir_all(self.path("archives"))?;
         let mut pack = Command::new(&self.program);
-        pack.arg("pack").arg(folder.path()).arg(&archive);
+        pack.arg("pack").arg(directory.path()).arg(&archive);
         Ok(process::output(&mut pack)?.trim().to_owned())
     }
 
-    /// Puts these files into the OCI registry, as `REPOSITORY:TAG`, and gives the manifest's digest.
+    /// Pushes these files to the OCI registry as `REPOSITORY:TAG`, and returns the manifest's digest.
     pub fn push(&self, tag: &str, files: &[(&str, &str)]) -> Result<String> {
-        let folder = laid_out(files)?;
+        let directory = write_files(files)?;
         let mut push = Command::new(&self.program);
         push.args(["push", &format!("{}/{tag}", self.address("oci"))])
-            .arg(folder.path())
+            .arg(directory.path())
             .env(
                 "OCI_PASSWORD",
                 self.text("oci-password").unwrap_or_default().trim(),
@@ -128,28 +127,28 @@ impl Hosts {
 
 impl Drop for Hosts {
     fn drop(&mut self) {
-        // One that has ended already is no fault.
+        // The process may have exited already.
         let _ = self.child.kill();
         let _ = self.child.wait();
     }
 }
 
-fn laid_out(files: &[(&str, &str)]) -> Result<TempDir> {
-    let folder = tempfile::tempdir()?;
+fn write_files(files: &[(&str, &str)]) -> Result<TempDir> {
+    let directory = tempfile::tempdir()?;
     for (path, text) in files {
-        let path = folder.path().join(path);
+        let path = directory.path().join(path);
         if let Some(parent) = path.parent() {
             fs::create_dir_all(parent)?;
         }
         fs::write(path, text)?;
     }
-    Ok(folder)
+    Ok(directory)
 }
 
-/// git, without whatever the person at this machine has set up.
-fn git(folder: &Path) -> Result<Command> {
-    let mut git = Command::new(process::need("git", "make the repositories that are served")?);
-    git.current_dir(folder)
+/// A Git command that ignores the user's configuration.
+fn git(directory: &Path) -> Result<Command> {
+    let mut git = Command::new(process::need("git", "create test repositories")?);
+    git.current_dir(directory)
         .env("GIT_CONFIG_GLOBAL", "/dev/null")
         .env("GIT_CONFIG_NOSYSTEM", "1")
         .args(["-c", "user.name=Test", "-c", "user.email=test@example.test"]);

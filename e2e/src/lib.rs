@@ -17,7 +17,7 @@ mod sidecar;
 mod world;
 
 pub use ashlar_testkit::job_runner::JobRunner;
-pub use bench::Bench;
+pub use bench::{Bench, tool};
 pub use collector::Collector;
 pub use flux::{Flux, KINDS as FLUX_KINDS};
 pub use hosts::Hosts;

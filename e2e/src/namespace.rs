@@ -1,4 +1,4 @@
-//! A namespace of its own for each test, with the ways to write to it, to look, and to wait.
+//! A namespace for one test, with helpers that write objects, read them and wait for them.
 
 use std::{
     path::Path,
@@ -17,12 +17,12 @@ use serde_json::Value;
 
 use crate::{Bench, JobRunner, World, reader::Reader};
 
-/// How long a scenario waits for one thing, on a slow and busy machine.
-const PATIENCE: Duration = Duration::from_secs(180);
+/// How long a scenario waits for one result, on a slow and busy machine.
+const TIMEOUT: Duration = Duration::from_secs(180);
 
 /// Sleeps between two polls of a wait that times out at `end`. A poll may start kubectl, so long waits poll less often.
 fn pause(end: Instant) {
-    let waited = PATIENCE.saturating_sub(end.saturating_duration_since(Instant::now()));
+    let waited = TIMEOUT.saturating_sub(end.saturating_duration_since(Instant::now()));
     sleep((waited / 5).clamp(Duration::from_millis(400), Duration::from_millis(1500)));
 }
 
@@ -34,18 +34,18 @@ fn polled_resource(kind: &str) -> Option<&'static str> {
 
 /// The namespace of one scenario. It remains until the control plane is removed.
 pub struct Namespace {
-    /// Where it is.
+    /// The control plane and the programs.
     pub bench: Bench,
     /// Its name.
     pub name: String,
-    /// What the test provider manages.
+    /// The objects that the test provider manages.
     pub world: World,
     jobs: Option<JobRunner>,
     reader: Reader,
 }
 
 impl Namespace {
-    /// Makes one whose name begins so, with the chart installed in it.
+    /// Creates a namespace whose name starts with `prefix`, and installs the chart in it.
     pub fn new(bench: &Bench, prefix: &str) -> Result<Self> {
         Self::with_values(bench, prefix, &[])
     }
@@ -82,7 +82,7 @@ impl Namespace {
     pub fn with_values(bench: &Bench, prefix: &str, more: &[String]) -> Result<Self> {
         let mut namespace = Self::create(bench, prefix)?;
         let list = |name: &str, path: &Path| format!("{name}={{{}}}", path.display());
-        // It looks after its own namespace only: the scenarios run side by side.
+        // Scenarios run concurrently, so each operator watches only its own namespace.
         let values = [
             "crds.install=false,protectNamespaces=false,rbac.aggregate=false".to_owned(),
             format!("watchNamespaces={{{}}}", namespace.name),
@@ -109,7 +109,7 @@ impl Namespace {
                 .install(&values)
                 .arg("--disable-openapi-validation"),
         )
-        .context("the chart cannot be installed")?;
+        .context("cannot install the chart")?;
         // The quota comes last, because helm does not retry a conflict when it stores the release.
         namespace.with_quota()
     }
@@ -133,7 +133,7 @@ impl Namespace {
         &self.reader.api
     }
 
-    /// Runs kubectl in it.
+    /// Runs kubectl in the namespace.
     pub fn kubectl(&self, arguments: &[&str]) -> Result<String> {
         let mut all = vec!["--namespace", &self.name];
         all.extend(arguments);
@@ -154,7 +154,7 @@ impl Namespace {
         self.bench.kubectl_with(&arguments, manifest).map(drop)
     }
 
-    /// One object; `None` if there is none.
+    /// Reads an object, if it exists.
     pub fn get(&self, kind: &str, name: &str) -> Result<Option<Value>> {
         if let Some(resource) = polled_resource(kind) {
             return self.reader.get(&self.name, resource, name);
@@ -167,10 +167,10 @@ impl Namespace {
         }
     }
 
-    /// One Workspace, which must be there.
+    /// Reads a Workspace, which must exist.
     pub fn workspace(&self, name: &str) -> Result<Value> {
         self.get("workspaces.ashlar.dev", name)?
-            .with_context(|| format!("there is no Workspace {name}"))
+            .with_context(|| format!("Workspace {name} does not exist"))
     }
 
     /// Changes a Workspace by a merge patch.
@@ -186,9 +186,9 @@ impl Namespace {
         )
     }
 
-    /// Waits until a Workspace is as `wanted` finds it, and gives what that gives. The error shows how it was last.
+    /// Polls a Workspace until `wanted` returns a value. The timeout error has `what` and the last status.
     pub fn wait<T>(&self, name: &str, what: &str, wanted: impl Fn(&Value) -> Option<T>) -> Result<T> {
-        let end = Instant::now() + PATIENCE;
+        let end = Instant::now() + TIMEOUT;
         loop {
             let workspace = self.workspace(name)?;
             if let Some(found) = wanted(&workspace) {
@@ -196,7 +196,7 @@ impl Namespace {
             }
             if Instant::now() > end {
                 bail!(
-                    "waited in vain until {what}; the status is {:#}",
+                    "timed out waiting until {what}; the status is {:#}",
                     workspace["status"]
                 );
             }
@@ -204,16 +204,16 @@ impl Namespace {
         }
     }
 
-    /// The digest of the plan that waits for approval, once there is one other than `old`.
+    /// Waits until a plan other than `old` awaits approval, and returns its digest.
     pub fn pending(&self, name: &str, old: &str) -> Result<String> {
-        self.wait(name, "a new plan waits", |workspace| {
+        self.wait(name, "a new plan awaits approval", |workspace| {
             let digest = workspace["status"]["plan"]["digest"].as_str()?;
             let waits = condition(workspace, "AwaitingApproval").as_deref() == Some("True");
             (waits && digest != old).then(|| digest.to_owned())
         })
     }
 
-    /// Asks for a plan at once.
+    /// Requests an immediate plan.
     pub fn request(&self, name: &str, token: &str) -> Result<()> {
         self.patch(
             name,
@@ -221,7 +221,7 @@ impl Namespace {
         )
     }
 
-    /// Waits until its condition has this status.
+    /// Waits until a Workspace's condition has this status.
     pub fn wait_for(&self, name: &str, kind: &str, status: &str) -> Result<Value> {
         self.wait(name, &format!("{kind} is {status}"), |workspace| {
             (condition(workspace, kind).as_deref() == Some(status)).then(|| workspace.clone())
@@ -246,11 +246,11 @@ impl Namespace {
 
     /// Waits until a Workspace is gone.
     pub fn wait_gone(&self, name: &str) -> Result<()> {
-        let end = Instant::now() + PATIENCE;
+        let end = Instant::now() + TIMEOUT;
         while let Some(workspace) = self.get("workspaces.ashlar.dev", name)? {
             if Instant::now() > end {
                 bail!(
-                    "waited in vain until {name} is gone; the status is {:#}",
+                    "timed out waiting until {name} is gone; the status is {:#}",
                     workspace["status"]
                 );
             }
@@ -289,7 +289,7 @@ fn find<'a>(workspace: &'a Value, kind: &str) -> Option<&'a Value> {
         .find(|condition| condition["type"] == kind)
 }
 
-/// The status of a condition of the object's present generation.
+/// The status of a condition of the object's current generation.
 pub fn condition(workspace: &Value, kind: &str) -> Option<String> {
     let found = find(workspace, kind)?;
     let current = found["observedGeneration"] == workspace["metadata"]["generation"];
@@ -323,7 +323,7 @@ pub fn output(workspace: &Value, name: &str) -> Result<Value> {
 
 /// Polls until `reached` returns true. `what` describes the expected result for the timeout error.
 pub fn eventually(what: &str, reached: impl Fn() -> Result<bool>) -> Result<()> {
-    let end = Instant::now() + PATIENCE;
+    let end = Instant::now() + TIMEOUT;
     while !reached()? {
         if Instant::now() > end {
             bail!("timed out waiting until {what}");

@@ -28,10 +28,3 @@ impl PrivateCluster {
         })
     }
 }
-
-impl Drop for PrivateCluster {
-    fn drop(&mut self) {
-        // `cargo xtask e2e` reports a program that survives.
-        let _ = self.cluster.kill_all();
-    }
-}

@@ -13,7 +13,7 @@ pub(super) fn cluster_objects(namespace: &str, values: &str) -> Result<Vec<Value
 
 /// Like [`cluster_objects`], for a cluster that also serves `apis`, each given as `GROUP/VERSION/KIND`.
 pub(super) fn cluster_objects_with_apis(namespace: &str, values: &str, apis: &[&str]) -> Result<Vec<Value>> {
-    let helm = env::var_os("ASHLAR_HELM").context("ASHLAR_HELM is not set: run `cargo xtask e2e`")?;
+    let helm = ashlar_e2e::tool("ASHLAR_HELM")?;
     let values = format!("--set=crds.install=false,{values}");
     let arguments = [
         "template",

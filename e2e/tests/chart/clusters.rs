@@ -30,7 +30,7 @@ fn helm(command: &str, values: &str, lookup: &str, reuses_values: bool) -> Resul
     let template = fs::read_to_string(&path)?;
     ensure!(template.contains(LOOKUP), "the lookup has changed");
     fs::write(path, template.replace(LOOKUP, lookup))?;
-    let helm = env::var_os("ASHLAR_HELM").context("ASHLAR_HELM is not set: run `cargo xtask e2e`")?;
+    let helm = ashlar_e2e::tool("ASHLAR_HELM")?;
     let arguments = command
         .split(' ')
         .chain(["--values=user.yaml", "--set=crds.install=false"]);

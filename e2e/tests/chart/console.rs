@@ -13,7 +13,7 @@ const ENABLED: &str = "console.enabled=true,console.url=https://ashlar.example.c
 
 /// The console's objects.
 fn render(values: &str) -> Result<Vec<Value>> {
-    let helm = env::var_os("ASHLAR_HELM").context("ASHLAR_HELM is not set: run `cargo xtask e2e`")?;
+    let helm = ashlar_e2e::tool("ASHLAR_HELM")?;
     let mut command = Command::new(helm);
     command.args([
         "template",

@@ -10,7 +10,7 @@ const ACTIONS: [&str; 4] = ["approve", "reconcile", "suspend", "resume"];
 
 fn render(arguments: &[&str]) -> Result<String> {
     process::output(
-        Command::new(env::var_os("ASHLAR_HELM").context("ASHLAR_HELM is not set: run `cargo xtask e2e`")?)
+        Command::new(ashlar_e2e::tool("ASHLAR_HELM")?)
             .args(["template", "ashlar", "charts/ashlar"])
             .args(arguments)
             .current_dir(layout::root()),

@@ -52,7 +52,7 @@ impl Deployment {
     }
 
     fn template(directory: &Path) -> Result<Self> {
-        let helm = env::var_os("ASHLAR_HELM").context("ASHLAR_HELM is not set: run `cargo xtask e2e`")?;
+        let helm = ashlar_e2e::tool("ASHLAR_HELM")?;
         let arguments = [
             "template",
             "./ashlar",

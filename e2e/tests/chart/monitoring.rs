@@ -30,7 +30,7 @@ pub(super) fn render(values: &str) -> Result<BTreeMap<String, Value>> {
     process::output(Command::new("cp").arg("-R").arg(chart).arg(directory))?;
     fs::write(directory.join("user.yaml"), values)?;
     let template = || -> Result<BTreeMap<String, Value>> {
-        let helm = env::var_os("ASHLAR_HELM").context("ASHLAR_HELM is not set: run `cargo xtask e2e`")?;
+        let helm = ashlar_e2e::tool("ASHLAR_HELM")?;
         let arguments =
             "template ashlar ./ashlar --namespace=ops --values=user.yaml --set=crds.install=false";
         let text = process::output(

@@ -93,7 +93,7 @@ fn wait_counted(system: &Namespace, origin: &Namespace) -> Result<()> {
 #[test]
 fn an_encrypted_chunked_state_of_a_deleted_namespace_is_adopted_with_its_pins() -> Result<()> {
     let bench = Bench::open()?;
-    let hosts = Hosts::start(&bench)?;
+    let hosts = Hosts::start()?;
     let (old, new) = (
         Namespace::without_release(&bench, "old")?,
         Namespace::without_release(&bench, "new")?,

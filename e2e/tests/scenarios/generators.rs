@@ -71,7 +71,7 @@ fn create(team: &Team, hosts: &Hosts, options: &str) -> Result<String> {
 fn an_onboarded_team_creates_a_workspace_and_cuts_over() -> Result<()> {
     let team = Team::new("generators", &["identity.serviceAccounts=required"])?;
     let (namespace, dana) = (&team.namespace, team.user("dana"));
-    let (hosts, server) = (Hosts::start(&namespace.bench)?, ObjectServer::start()?);
+    let (hosts, server) = (Hosts::start()?, ObjectServer::start()?);
     let name = &namespace.name;
     namespace.apply(&dana.plugin(&format!(
         "onboard {name} --role-prefix ashlar-{name} --secret aws --output-secret app:out --editor user:dana --approver user:dana"

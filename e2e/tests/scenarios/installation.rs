@@ -44,7 +44,7 @@ pub(crate) fn write_mirror(bench: &Bench, mirror: &Path) -> Result<()> {
 #[test]
 fn a_private_mirror_works_once_the_secret_has_a_valid_token() -> Result<()> {
     let bench = Bench::open()?;
-    let hosts = Hosts::start(&bench)?;
+    let hosts = Hosts::start()?;
     write_mirror(&bench, &hosts.path("mirror"))?;
     let host = hosts.address("modules");
     hosts.write("module-token", "right-token")?;

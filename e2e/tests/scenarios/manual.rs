@@ -37,7 +37,7 @@ fn render_chart(values: &Value) -> Result<String> {
     let file = tempfile::NamedTempFile::new()?;
     fs::write(&file, values.to_string())?;
     process::output(
-        Command::new(env::var_os("ASHLAR_HELM").context("ASHLAR_HELM is not set")?)
+        Command::new(ashlar_e2e::tool("ASHLAR_HELM")?)
             .args([
                 "template",
                 "charts/ashlar",

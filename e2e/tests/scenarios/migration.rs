@@ -48,7 +48,7 @@ impl<'a> Shell<'a> {
 
     /// Returns the standard output and error. The namespace `team-a` is replaced with the scenario's.
     fn run(&self, script: &str) -> Result<String> {
-        let terraform = self.namespace.bench.terraform();
+        let terraform = self.namespace.bench.terraform()?;
         let path = format!("{}/bin:{}", self.directory.path().display(), env::var("PATH")?);
         let result = Command::new("sh")
             .args(["-ec", &script.replace("team-a", &self.namespace.name)])
@@ -135,7 +135,7 @@ fn apply_as_tofu_controller<'a>(
 #[test]
 fn tofu_controller_objects_are_adopted_without_changes() -> Result<()> {
     let bench = Bench::open()?;
-    let (namespace, hosts) = (Namespace::new(&bench, "migrate")?, Hosts::start(&bench)?);
+    let (namespace, hosts) = (Namespace::new(&bench, "migrate")?, Hosts::start()?);
     let shell = apply_as_tofu_controller(&namespace, "terraform", "network", "default")?;
     // A Workspace of this name has another suffix by default.
     apply_as_tofu_controller(&namespace, "tofu", "region-1", "blue")?;
@@ -160,7 +160,7 @@ fn tofu_controller_objects_are_adopted_without_changes() -> Result<()> {
         -o 'jsonpath={.items[*].spec}{.items[*].data}'";
     let before = shell.run(snapshot)?;
 
-    let _exclusive = Flux::lock();
+    let _exclusive = Flux::lock()?;
     let _flux = Flux::start(&namespace)?;
     let _cleanup = DeleteRepositories(&namespace);
     hosts.commit(

@@ -91,7 +91,7 @@ fn an_indirect_dependent_counts_after_the_workspace_between_is_gone() -> Result<
 #[test]
 fn one_commit_is_applied_in_order_whichever_workspace_polls_first() -> Result<()> {
     let fleet = Fleet::start("monorepo", &[])?;
-    let hosts = Hosts::start(&fleet.namespace.bench)?;
+    let hosts = Hosts::start()?;
     let commit = |glaze: &str| {
         let [net, app] =
             ["net", "app"].map(|name| format!("{PROVIDERS}{}", pot(name, &format!("glaze = \"{glaze}\""))));

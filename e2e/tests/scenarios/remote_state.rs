@@ -164,7 +164,7 @@ fn the_cli_reads_what_terraform_reads() -> Result<()> {
         (http("401", ""), "", Err("Error loading state")),
         (http("state", "") + BLUE, "", Err("Error loading state")),
     ] {
-        check(bench.terraform(), &server, &case)?;
+        check(bench.terraform()?, &server, &case)?;
         let text = check(bench.cli(), &server, &case)?;
         assert!(!text.contains("CANARY"), "{text}");
     }
@@ -180,7 +180,7 @@ fn role_and_encryption_settings_are_sent_as_by_terraform() -> Result<()> {
          transitive_tag_keys = [\"a\"], policy_arns = [\"arn:aws:iam::111122223333:policy/p\"] }}",
         "A".repeat(43)
     );
-    for command in [bench.terraform(), bench.cli()] {
+    for command in [bench.terraform()?, bench.cli()] {
         check(command, &server, &(s3(&config), KEY, Ok("app as AENV")))?;
         let requests = server.take_requests();
         for part in [

@@ -75,7 +75,7 @@ fn install(bench: &Bench, world: &World) -> Result<(Namespace, Namespace)> {
 #[test]
 fn a_restored_workspace_plans_no_changes_and_repeats_nothing() -> Result<()> {
     let bench = Bench::open()?;
-    let (world, hosts, directory) = (World::new()?, Hosts::start(&bench)?, tempfile::tempdir()?);
+    let (world, hosts, directory) = (World::new()?, Hosts::start()?, tempfile::tempdir()?);
     let (origin, system) = install(&bench, &world)?;
     hosts.commit("shelf", &[("main.tf", r#"output "name" { value = "first" }"#)])?;
     let operator = Operator::start(&system, &[])?;

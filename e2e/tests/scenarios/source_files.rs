@@ -21,7 +21,7 @@ impl Repository {
         let namespace = Namespace::new(&bench, prefix)?;
         Ok(Self {
             _operator: Operator::start(&namespace, &["--allow-local-exec"])?,
-            hosts: Hosts::start(&bench)?,
+            hosts: Hosts::start()?,
             namespace,
         })
     }

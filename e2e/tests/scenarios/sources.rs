@@ -79,7 +79,7 @@ fn wait_glaze(namespace: &Namespace, glaze: &str) -> Result<()> {
 fn a_repository_is_fetched_over_ssh_with_a_deploy_key() -> Result<()> {
     let bench = Bench::open()?;
     let namespace = Namespace::new(&bench, "git")?;
-    let hosts = Hosts::start(&bench)?;
+    let hosts = Hosts::start()?;
     let _operator = Operator::start(&namespace, &[])?;
     let shelf = "output \"of\" {\n  value = path.module\n}\n";
     hosts.commit("shelf", &[("parts/shelf/main.tf", shelf)])?;
@@ -222,10 +222,10 @@ fn set_artifact(namespace: &Namespace, url: &str, digest: &str) -> Result<()> {
 
 #[test]
 fn flux_sources_are_watched_and_their_artifacts_verified() -> Result<()> {
-    let _exclusive = Flux::lock();
+    let _exclusive = Flux::lock()?;
     let bench = Bench::open()?;
     let namespace = Namespace::new(&bench, "flux")?;
-    let hosts = Hosts::start(&bench)?;
+    let hosts = Hosts::start()?;
     Flux::uninstall(&namespace)?;
     let _operator = Operator::start(&namespace, &[])?;
     let first = hosts.commit(
@@ -332,7 +332,7 @@ fn archive(hosts: &Hosts, files: &[(&str, &str)]) -> Result<(String, String)> {
 fn an_oci_artifact_is_fetched_and_polled_for_newer_versions() -> Result<()> {
     let bench = Bench::open()?;
     let namespace = Namespace::new(&bench, "oci")?;
-    let hosts = Hosts::start(&bench)?;
+    let hosts = Hosts::start()?;
     hosts.write("oci-password", "robot:s3cret-word")?;
     let _operator = Operator::start(&namespace, &[])?;
     let first = hosts.push("pots:1.0.0", &[("main.tf", MAIN), ("glaze.txt", "blue")])?;
@@ -400,7 +400,7 @@ output "folder" {
 fn modules_of_a_private_registry_are_fetched_with_its_token_and_pinned() -> Result<()> {
     let bench = Bench::open()?;
     let namespace = Namespace::new(&bench, "registry")?;
-    let hosts = Hosts::start(&bench)?;
+    let hosts = Hosts::start()?;
     let _operator = Operator::start(&namespace, &[])?;
     let publish = |version: &str, glaze: &str| -> Result<()> {
         let module = format!("modules/studio/pot/kiln/{version}");
@@ -532,7 +532,7 @@ fn the_api_server_rejects_invalid_sources() -> Result<()> {
 fn sources_on_loopback_addresses_are_blocked() -> Result<()> {
     let bench = Bench::open()?;
     let namespace = Namespace::new(&bench, "reach")?;
-    let hosts = Hosts::start(&bench)?;
+    let hosts = Hosts::start()?;
     hosts.commit("pots", &[("main.tf", MAIN)])?;
     // Overrides the test default, which permits loopback addresses.
     let _operator = Operator::start(&namespace, &["--permit-network", "192.0.2.0/24"])?;
@@ -553,7 +553,7 @@ fn sources_on_loopback_addresses_are_blocked() -> Result<()> {
 fn submodules_are_fetched_on_request_and_unrelated_files_are_ignored() -> Result<()> {
     let bench = Bench::open()?;
     let namespace = Namespace::new(&bench, "submodules")?;
-    let hosts = Hosts::start(&bench)?;
+    let hosts = Hosts::start()?;
     let _operator = Operator::start(&namespace, &[])?;
     hosts.commit("shared", &[("glaze.txt", "blue")])?;
     let main = MAIN.replace("/glaze.txt", "/shared/glaze.txt");

@@ -26,7 +26,7 @@ impl<'a> Terraform<'a> {
     }
 
     pub(crate) fn run(&self, arguments: &[&str]) -> Result<String> {
-        let mut command = self.namespace.bench.terraform();
+        let mut command = self.namespace.bench.terraform()?;
         let output = command
             .args(arguments)
             .arg("-no-color")

@@ -254,7 +254,7 @@ fn every_typo_is_rejected_or_reported() -> Result<()> {
     let bench = Bench::open()?;
     let namespace =
         Namespace::with_values(&bench, "typos", &["identity.serviceAccounts=optional".to_owned()])?;
-    let (name, hosts) = (&*namespace.name, Hosts::start(&bench)?);
+    let (name, hosts) = (&*namespace.name, Hosts::start()?);
     // The events of cluster-scoped objects belong to a namespace that this operator does not watch.
     let account = format!("--serviceaccount={name}:ashlar");
     bench.kubectl(&[

@@ -85,7 +85,7 @@ impl Unattended {
         let team = Team::new(prefix, values)?;
         team.grant("admin", "state-admin")?;
         let this = Self {
-            hosts: Hosts::start(&team.namespace.bench)?,
+            hosts: Hosts::start()?,
             team,
             counter: Cell::new(0),
         };

@@ -29,7 +29,7 @@ fn config_map(name: &str, data: &Value) -> String {
 fn a_commit_changes_only_the_environment_that_lists_the_file() -> Result<()> {
     let bench = Bench::open()?;
     let namespace = Namespace::new(&bench, "tfvars")?;
-    let (_operator, hosts) = (Operator::start(&namespace, &[])?, Hosts::start(&bench)?);
+    let (_operator, hosts) = (Operator::start(&namespace, &[])?, Hosts::start()?);
     hosts.commit(
         "infra",
         &[

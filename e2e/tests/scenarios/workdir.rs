@@ -121,7 +121,7 @@ fn scripts_binary_files_and_lock_files_reach_the_run() -> Result<()> {
     let bench = Bench::open()?;
     let namespace = Namespace::new(&bench, "files")?;
     let _operator = Operator::start(&namespace, &["--allow-local-exec"])?;
-    let hosts = Hosts::start(&bench)?;
+    let hosts = Hosts::start()?;
     let module = r#"
 data "external" "build" { program = ["${path.module}/build.sh"] }
 resource "terraform_data" "a" {

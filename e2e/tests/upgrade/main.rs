@@ -18,7 +18,7 @@ use ashlar_testkit::layout;
 use support::Build;
 
 fn run(fixture: &str, check: fn(&Build, &Path) -> Result<()>) -> Result<()> {
-    let binary = env::var_os("ASHLAR_BIN").context("ASHLAR_BIN is not set: run `cargo xtask e2e`")?;
+    let binary = ashlar_e2e::tool("ASHLAR_BIN")?;
     let build = Build::new(Path::new(&binary), layout::root())?;
     check(&build, &layout::root().join("tests/upgrade").join(fixture))
 }

@@ -3,8 +3,9 @@
 use std::ffi::OsString;
 
 use anyhow::Result;
+use ashlar_testkit::process;
 
-use crate::{cargo::conformance, step};
+use crate::oracle::conformance;
 
 /// Compare the plans and provider requests of Terraform and Ashlar for root modules.
 #[derive(clap::Args)]
@@ -21,5 +22,5 @@ pub(crate) fn run(args: &Args) -> Result<()> {
         .current_dir(std::env::current_dir()?)
         .arg("compare")
         .args(&args.arguments);
-    step::stream(command)
+    process::foreground(&mut command)
 }

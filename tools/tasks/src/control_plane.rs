@@ -1,4 +1,4 @@
-//! `cargo xtask cluster`: a control plane to try things on, kept until it is taken down.
+//! `cargo xtask cluster`: a control plane for experiments, which runs until it is stopped.
 
 use std::path::PathBuf;
 
@@ -12,14 +12,14 @@ use clap::Subcommand;
 #[derive(clap::Args)]
 pub(crate) struct Args {
     #[command(subcommand)]
-    command: Order,
+    command: Action,
     /// Data directory of the control plane [default: `cluster` in the tool cache].
     #[arg(long, global = true)]
     dir: Option<PathBuf>,
 }
 
 #[derive(Subcommand)]
-enum Order {
+enum Action {
     /// Start the control plane and wait until it is ready.
     Up {
         /// Enforce the permissions for owner references, as `cargo xtask e2e --dir` requires.
@@ -39,34 +39,35 @@ enum Order {
 }
 
 pub(crate) fn run(args: &Args) -> Result<()> {
-    let folder = match &args.dir {
-        Some(folder) => folder.clone(),
+    let directory = match &args.dir {
+        Some(directory) => directory.clone(),
         None => layout::cache()?.join("cluster"),
     };
-    let laid_out = || {
-        let open = Cluster::open(&folder)?;
+    let existing = || {
+        let open = Cluster::open(&directory)?;
         open.with_context(|| {
             format!(
-                "no control plane in {}: `cargo xtask cluster up` makes one",
-                folder.display()
+                "no control plane in {}: `cargo xtask cluster up` creates one",
+                directory.display()
             )
         })
     };
     match args.command {
-        Order::Up { strict } => {
+        Action::Up { strict } => {
             let up = if strict { Cluster::up_strict } else { Cluster::up };
-            let cluster = up(&folder, &tools::build(&[Group::Kube])?)?;
-            println!("The API server is at {}; for kubectl:", cluster.url());
+            let mut cluster = up(&directory, &tools::build(&[Group::Kube])?)?;
+            cluster.detach()?;
+            println!("The API server is at {}. To use it with kubectl, run:", cluster.url());
             println!("export KUBECONFIG={}", cluster.kubeconfig().display());
             Ok(())
         }
-        Order::Down { delete: false } => laid_out()?.down(),
-        Order::Down { delete: true } => Cluster::open(&folder)?.map_or(Ok(()), Cluster::destroy),
-        Order::Env => {
-            println!("export KUBECONFIG={}", laid_out()?.kubeconfig().display());
+        Action::Down { delete: false } => existing()?.down(),
+        Action::Down { delete: true } => Cluster::open(&directory)?.map_or(Ok(()), Cluster::destroy),
+        Action::Env => {
+            println!("export KUBECONFIG={}", existing()?.kubeconfig().display());
             Ok(())
         }
-        Order::Status => status(&laid_out()?),
+        Action::Status => status(&existing()?),
     }
 }
 

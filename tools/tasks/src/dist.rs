@@ -33,7 +33,7 @@ pub(crate) const VERSION: &str = env!("CARGO_PKG_VERSION");
 /// File name of the packaged chart in the archive.
 pub(crate) const CHART: &str = concat!("ashlar-", env!("CARGO_PKG_VERSION"), ".tgz");
 /// Only tracked files below these paths are packaged, so a state file left in an example is never released.
-const SOURCES: [&str; 5] = ["LICENSE", "README.md", "crds", "docs", "examples/quickstart"];
+const SOURCES: [&str; 6] = ["LICENSE", "README.md", "crds", "docs", "examples/quickstart", "examples/tutorial"];
 pub(crate) const SBOM_EXTENSION: &str = "cdx.json";
 pub(crate) const CHECKSUMS: &str = "SHA256SUMS";
 

@@ -1,29 +1,20 @@
-//! `cargo xtask e2e`: the cluster scenarios, against a control plane started for them.
-//!
-//! What the tests get by environment: KUBECONFIG, ASHLAR_BIN (the built `ashlar`), and the variable of every tool.
+//! `cargo xtask e2e`: runs selected end-to-end tests against a temporary control plane.
 
-use std::fs;
-use std::path::{Path, PathBuf};
-use std::process::Command;
+use std::path::PathBuf;
 
 use anyhow::{Result, ensure};
-use ashlar_testkit::cluster::Cluster;
-use ashlar_testkit::tools::{self, Group, Tools};
-use ashlar_testkit::{layout, process};
+use ashlar_testkit::tools::Group;
 
-use ashlar_testkit::cargo::{Profile, WORKSPACE, ashlar_or_build, cargo};
-use crate::shard::Shard;
-use crate::step::Count;
-use crate::targets::Suite;
-use crate::{node, supervise};
+use crate::suite::{Environment, Suite, any};
+use crate::{node, step};
 
-/// Run the end-to-end tests.
+/// Run the end-to-end tests, or those that match a name.
 #[derive(clap::Args)]
 pub(crate) struct Args {
     /// Run only the tests whose name contains this. `node` selects the tests in real Pods instead, which need root.
-    /// `long` selects the scenarios that CI skips.
+    /// `long` selects the ignored tests.
     name: Option<String>,
-    /// After `node`: run only the node tests whose name contains this.
+    /// After `node` or `long`: run only the tests whose name contains this. `node long` selects the ignored node tests.
     filter: Option<String>,
     /// Use the control plane in this directory, starting it if necessary, and leave it running.
     #[arg(long)]
@@ -57,149 +48,67 @@ const IN_PROCESS_ONLY: &[&str] = &[
     "identity::credential_files",
     "plan_diff::history",
     "requests::a_plan_without_the_lock",
-    UPGRADE,
-];
-/// Selects the upgrade tests.
-pub(crate) const UPGRADE: &str = "upgrade_";
-/// The scenarios that CI repeats with Jobs.
-pub(crate) const JOB_SAMPLE: &[&str] = &[
-    "approval::",
-    "operations::the_state_is_edited",
-    "provider_configs::",
+    "upgrade_",
 ];
 
-/// Tests on a cluster mostly wait for leases and polling intervals, so more of them run than a small machine has cores.
-fn set_threads(command: &mut Command) {
-    if std::env::var_os("RUST_TEST_THREADS").is_none() {
-        command.args(["--test-threads", "6"]);
+/// The tests that match `filter`, on a strict control plane and with all tools that scenarios use.
+pub(crate) fn suite(targets: &str, filter: String) -> Suite {
+    Suite {
+        targets: targets.to_owned(),
+        filter,
+        tools: Group::DEFAULT.to_vec(),
+        environment: Environment::Scenarios {
+            is_strict: true,
+            directory: None,
+        },
+        ..Suite::default()
     }
 }
 
 pub(crate) fn run(args: &Args) -> Result<()> {
-    let name = args.name.as_deref();
-    let names = name.as_slice();
-    let ashlar = args.ashlar.as_deref();
-    if name == Some("node") {
-        ensure!(
-            args.dir.is_none(),
-            "the node tests start their own cluster: omit --dir"
-        );
-        return node::test(args.filter.as_deref(), ashlar, Shard::All).map(drop);
-    }
-    ensure!(
-        args.filter.is_none(),
-        "give one test name, or `node` followed by one"
-    );
-    let bench = Bench {
-        is_plain: args.plain,
-        ..Bench::build(ashlar)?
+    step::run_all(vec![vec![vec![select(args)?.step("end to end")]]])
+}
+
+fn select(args: &Args) -> Result<Suite> {
+    let (name, filter) = (args.name.as_deref(), args.filter.as_deref());
+    let containing = |text: Option<&str>| text.map_or("all()".to_owned(), |text| format!("test(~{text})"));
+    let mut suite = match name {
+        Some("node") => {
+            ensure!(
+                args.dir.is_none() && !args.jobs && !args.plain,
+                "the node tests start their own cluster: omit --dir, --jobs and --plain"
+            );
+            node::check_prerequisites()?;
+            return Ok(Suite {
+                runs_ignored: filter.is_some_and(|filter| filter.contains("long")),
+                ashlar: args.ashlar.clone(),
+                ..node::suite(&containing(filter))
+            });
+        }
+        Some("long") => {
+            let mut suite = suite("--test scenarios --test cli", containing(filter));
+            // Inside a test, these installations would show no progress.
+            suite
+                .tools
+                .extend([Group::Kustomize, Group::Azurite, Group::FakeGcs]);
+            suite.runs_ignored = true;
+            suite
+        }
+        _ => {
+            ensure!(filter.is_none(), "give one test name, or `node` or `long` followed by one");
+            suite("--test scenarios --test upgrade --test chart", containing(name))
+        }
     };
-    let tests = |cluster: &Cluster| bench.tests(names, args.jobs, Shard::All, cluster);
-    match &args.dir {
-        Some(folder) => tests(&bench.start(folder)?).map(drop),
-        None => on_fresh(|folder| bench.start(folder), tests).map(drop),
+    if args.jobs {
+        suite.filter += &format!(" & !{}", any("test", IN_PROCESS_ONLY));
     }
-}
-
-/// Runs the tests against a strict control plane of their own.
-pub(crate) fn fresh(names: &[&str], jobs: bool, shard: Shard) -> Result<Count> {
-    let bench = Bench::build(None)?;
-    on_fresh(
-        |folder| bench.start(folder),
-        |cluster| bench.tests(names, jobs, shard, cluster),
-    )
-}
-
-/// The stores' tests against a control plane of their own.
-pub(crate) fn stores(shard: Shard) -> Result<Count> {
-    let tools = tools::build(&[Group::Kube])?;
-    on_fresh(
-        |folder| Cluster::up(folder, &tools),
-        |cluster| {
-            let mut command = Suite::Stores.command()?;
-            set_threads(&mut command);
-            command.env("KUBECONFIG", cluster.kubeconfig());
-            shard.run(command, Suite::Stores.command()?)
+    Ok(Suite {
+        environment: Environment::Scenarios {
+            is_strict: !args.plain,
+            directory: args.dir.clone(),
         },
-    )
-}
-
-/// Starts a control plane, which is removed afterwards, whatever became of the tests.
-fn on_fresh(
-    start: impl FnOnce(&Path) -> Result<Cluster>,
-    tests: impl FnOnce(&Cluster) -> Result<Count>,
-) -> Result<Count> {
-    let folder = layout::cache()?.join("e2e");
-    remove_abandoned(&folder)?;
-    let cluster = start(&folder.join(std::process::id().to_string()))?;
-    let outcome = tests(&cluster);
-    let removed = cluster.destroy();
-    let count = outcome?;
-    removed.map(|()| count)
-}
-
-/// What must be built before a test can run.
-struct Bench {
-    ashlar: PathBuf,
-    tools: Tools,
-    is_plain: bool,
-}
-
-impl Bench {
-    fn build(ashlar: Option<&Path>) -> Result<Self> {
-        Ok(Self {
-            ashlar: ashlar_or_build(ashlar, Profile::Dev)?,
-            tools: tools::build(&Group::DEFAULT)?,
-            is_plain: false,
-        })
-    }
-
-    fn start(&self, folder: &Path) -> Result<Cluster> {
-        if self.is_plain {
-            Cluster::up(folder, &self.tools)
-        } else {
-            Cluster::up_strict(folder, &self.tools)
-        }
-    }
-
-    fn tests(&self, names: &[&str], jobs: bool, shard: Shard, cluster: &Cluster) -> Result<Count> {
-        let mut command = Suite::EndToEnd.command()?;
-        set_threads(&mut command);
-        if names == ["long"] {
-            // Inside a test, the build would show no progress.
-            tools::build(&[Group::Kustomize])?;
-            command.arg("--ignored");
-        }
-        if self.is_plain {
-            command.env("ASHLAR_E2E_PLAIN", "true");
-        }
-        if jobs {
-            command.env("ASHLAR_E2E_JOBS", "true");
-            command.args(IN_PROCESS_ONLY.iter().flat_map(|name| ["--skip", name]));
-        }
-        command
-            .args(names)
-            .env("KUBECONFIG", cluster.kubeconfig())
-            .env("ASHLAR_BIN", &self.ashlar);
-        self.tools.set(&mut command);
-        // The chart tests are quick, so only the scenarios are divided.
-        let mut scenarios = cargo(&format!("test {WORKSPACE} --test scenarios --"));
-        scenarios.args(names);
-        shard.run(supervise::wrap(&command)?, scenarios)
-    }
-}
-
-/// Removes control planes whose test run was killed: their folders are named after its process id.
-fn remove_abandoned(folder: &Path) -> Result<()> {
-    if !folder.exists() {
-        return Ok(());
-    }
-    for entry in fs::read_dir(folder)? {
-        let entry = entry?;
-        if !Path::new("/proc").join(entry.file_name()).exists() {
-            Cluster::open(&entry.path())?.map_or(Ok(()), Cluster::destroy)?;
-            process::remove_directory(&entry.path())?;
-        }
-    }
-    Ok(())
+        uses_jobs: args.jobs,
+        ashlar: args.ashlar.clone(),
+        ..suite
+    })
 }

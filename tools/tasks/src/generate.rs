@@ -9,10 +9,10 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 
 use anyhow::{Context, Result, bail};
+use ashlar_testkit::cargo::{self, Profile, WORKSPACE, cargo};
 use ashlar_testkit::{layout, process};
 
-use ashlar_testkit::cargo::{Profile, WORKSPACE, build_ashlar, cargo, conformance};
-use crate::step;
+use crate::oracle::conformance;
 
 /// Regenerate the CRDs and reference pages.
 #[derive(clap::Args)]
@@ -22,23 +22,23 @@ pub(crate) struct Args {
     check: bool,
 }
 
-/// One command of `ashlar` whose output belongs into the tree.
+/// A command of `ashlar` whose output is committed.
 struct Source {
     /// The subcommand; it prints YAML documents, each with `metadata.name`.
     command: &'static str,
-    /// The folder that holds one file per document, and nothing else ending in `.yaml`.
-    folder: &'static str,
+    /// The directory that has one file for each document, and no other `.yaml` file.
+    directory: &'static str,
 }
 
 const SOURCES: &[Source] = &[
     Source {
         command: "crd",
-        folder: "crds",
+        directory: "crds",
     },
-    // A chart reads no file outside of itself.
+    // A chart cannot read files outside its directory.
     Source {
         command: "crd",
-        folder: "charts/ashlar/definitions",
+        directory: "charts/ashlar/definitions",
     },
 ];
 
@@ -53,7 +53,7 @@ pub(crate) fn run(args: &Args) -> Result<()> {
         write()?;
         snapshots.env("UPDATE_EXPECT", "1");
     }
-    step::counted(snapshots).map(drop)
+    process::foreground(&mut snapshots)
 }
 
 /// Fails when a generated file is missing, stale, or left over. Snapshots are checked by their own tests.
@@ -89,22 +89,22 @@ fn write() -> Result<()> {
     Ok(())
 }
 
-/// The files that are not as they should be, with the content they should have; `None` for one that should not be.
+/// The outdated files with their correct content, or `None` for a file that should be removed.
 fn differences() -> Result<BTreeMap<PathBuf, Option<String>>> {
-    let ashlar = build_ashlar(Profile::Dev)?;
+    let ashlar = cargo::build("ashlar", Profile::Dev)?;
     let mut differences = BTreeMap::new();
     for source in SOURCES {
         let printed = process::output(Command::new(&ashlar).arg(source.command))?;
         let wanted = documents(&printed).with_context(|| format!("ashlar {}", source.command))?;
-        let folder = layout::root().join(source.folder);
-        for file in yaml_files(&folder)? {
+        let directory = layout::root().join(source.directory);
+        for file in yaml_files(&directory)? {
             if !wanted.contains_key(&file) {
-                differences.insert(Path::new(source.folder).join(file), None);
+                differences.insert(Path::new(source.directory).join(file), None);
             }
         }
         for (file, content) in wanted {
-            if fs::read_to_string(folder.join(&file)).ok().as_deref() != Some(&content) {
-                differences.insert(Path::new(source.folder).join(file), Some(content));
+            if fs::read_to_string(directory.join(&file)).ok().as_deref() != Some(&content) {
+                differences.insert(Path::new(source.directory).join(file), Some(content));
             }
         }
     }
@@ -117,11 +117,11 @@ fn differences() -> Result<BTreeMap<PathBuf, Option<String>>> {
     Ok(differences)
 }
 
-fn yaml_files(folder: &Path) -> Result<Vec<String>> {
-    if !folder.exists() {
+fn yaml_files(directory: &Path) -> Result<Vec<String>> {
+    if !directory.exists() {
         return Ok(Vec::new());
     }
-    let names = fs::read_dir(folder)?.map(|entry| Ok(entry?.file_name().to_string_lossy().into_owned()));
+    let names = fs::read_dir(directory)?.map(|entry| Ok(entry?.file_name().to_string_lossy().into_owned()));
     names
         .filter(|name: &Result<String>| name.as_ref().is_ok_and(|name| name.ends_with(".yaml")))
         .collect()
@@ -171,7 +171,7 @@ mod tests {
     }
 
     #[test]
-    fn a_stream_without_names_or_with_one_name_twice_is_refused() {
+    fn a_stream_without_names_or_with_one_name_twice_is_rejected() {
         for stream in [
             "",
             "kind: A\n",

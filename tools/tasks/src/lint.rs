@@ -1,75 +1,97 @@
-//! Formatters and linters for the Go, Python, JavaScript, CSS, shell and Lua sources, and the GitHub workflows.
+//! `cargo xtask lint`: clippy, the dependency checks, and the linters of other languages.
 
 use std::ffi::OsStr;
 use std::process::Command;
 
-use anyhow::{Result, ensure};
+use anyhow::{Result, bail, ensure};
+use ashlar_testkit::cargo::{WORKSPACE, cargo};
 use ashlar_testkit::tools::{self, Group};
 use ashlar_testkit::{layout, process};
 
-use crate::step::{self, Step};
+use crate::step::{self, Run, Skipped, Step};
 
-/// Check the Go, Python, JavaScript, CSS, shell and Lua sources, and the GitHub workflows.
+/// Run clippy, check the dependencies, and lint the Go, Python, JavaScript, CSS, shell, Lua and workflow files.
 #[derive(clap::Args)]
 pub(crate) struct Args {}
 
-const GO_MODULES: [&str; 4] = ["tools/gitops", "tools/hosts", "tools/recorder", "tests/providers"];
-/// Git pathspecs. The recorders of Terraform's behaviour have no type annotations, and scripts in test cases are data.
+/// Git pathspecs.
+const GO: &[&str] = &["*.go", ":!tests/oracle"];
+/// The recorders of Terraform's behaviour have no type annotations, and scripts in test cases are data.
 const PYTHON: &[&str] = &["*.py", ":!tests/lang", ":!tests/oracle"];
-const SHELL: &[&str] = &["*.sh", ".ci/run", ":!tests/lang", ":!tests/oracle"];
+const SHELL: &[&str] = &["*.sh", ".ci", ":!tests/lang", ":!tests/oracle"];
 
 pub(crate) fn run(Args {}: &Args) -> Result<()> {
-    step::run_all(steps())
+    step::run_all(vec![vec![rust(), other_languages()]])
 }
 
-pub(crate) fn steps() -> Vec<Step> {
+/// The steps that use Cargo.
+pub(crate) fn rust() -> Vec<Step> {
+    let clippy = format!("clippy {WORKSPACE} --all-targets --keep-going -- -D warnings");
     vec![
-        Step::new("Go lints", || go().map(|()| None)),
-        Step::new("Python lints", || python().map(|()| None)),
-        Step::new("web lints", || web().map(|()| None)),
-        Step::new("shell lints", || shell().map(|()| None)),
-        Step::new("Lua lints", || lua().map(|()| None)),
-        Step::new("workflow lints", || workflows().map(|()| None)),
+        Step::command("clippy", cargo(&clippy)),
+        Step::new("dependencies", |run| run.command(&mut deny("licenses bans sources")?)),
+        Step::new("advisories", |_| advisories()),
     ]
 }
 
-fn go() -> Result<()> {
-    let gofmt = process::need("gofmt", "check the format of Go sources")?;
-    let unformatted = process::output(command(gofmt, "-l").args(GO_MODULES))?;
-    ensure!(
-        unformatted.is_empty(),
-        "run `gofmt -w` on these files:\n{unformatted}"
-    );
-    let go = process::need("go", "check Go sources")?;
-    // With -trimpath, vet reuses the packages compiled for the tools.
-    GO_MODULES
-        .iter()
-        .try_for_each(|module| step::stream(command(&go, &format!("-C {module} vet -trimpath ./..."))))
+pub(crate) fn other_languages() -> Vec<Step> {
+    vec![
+        Step::new("Go lints", go),
+        Step::new("Python lints", python),
+        Step::new("web lints", web),
+        Step::new("shell lints", shell),
+        Step::new("Lua lints", lua),
+        Step::new("workflow lints", workflows),
+    ]
 }
 
-fn python() -> Result<()> {
+fn deny(checks: &str) -> Result<Command> {
+    let arguments = format!("--log-level=error check --hide-inclusion-graph {checks}");
+    Ok(command(tools::cargo_deny()?, &arguments))
+}
+
+/// Checks the dependencies for known vulnerabilities. Skipped if the database is unreachable.
+fn advisories() -> Result<()> {
+    let output = process::capture(&mut deny("advisories")?, process::TIMEOUT)?;
+    let text = String::from_utf8_lossy(&output.stderr);
+    if text.contains("failed to fetch advisory database") {
+        bail!(Skipped("the advisory database is unreachable".into()));
+    }
+    ensure!(output.status.success(), "a dependency has a known vulnerability:\n{text}");
+    Ok(())
+}
+
+fn go(run: &mut Run<'_>) -> Result<()> {
+    let mut gofmt = tools::go("gofmt")?;
+    gofmt.current_dir(layout::root()).arg("-l").args(files(GO)?);
+    let unformatted = process::output(&mut gofmt)?;
+    ensure!(unformatted.is_empty(), "run `gofmt -w` on these files:\n{unformatted}");
+    tools::go_vet()?.iter_mut().try_for_each(|vet| run.command(vet))
+}
+
+fn python(run: &mut Run<'_>) -> Result<()> {
     let tools = tools::build(&[Group::Linters])?;
     let ruff = tools.path("ASHLAR_RUFF")?;
-    check(command(ruff, "format --no-cache --diff"), PYTHON)?;
-    check(command(ruff, "check --no-cache --extend-select ANN"), PYTHON)?;
+    check(run, command(ruff, "format --no-cache --diff"), PYTHON)?;
+    check(run, command(ruff, "check --no-cache --extend-select ANN"), PYTHON)?;
     let mut mypy = command(process::need("python3", "run mypy")?, "-m mypy --strict");
     mypy.env("PYTHONPATH", tools.path("ASHLAR_MYPY")?)
         .env("MYPY_CACHE_DIR", layout::cache()?.join("mypy"));
-    check(mypy, PYTHON)
+    check(run, mypy, PYTHON)
 }
 
-fn web() -> Result<()> {
+fn web(run: &mut Run<'_>) -> Result<()> {
     let tools = tools::build(&[Group::Web])?;
     let script = |variable, arguments: &str| -> Result<Command> {
         let mut node = command(tools.path("ASHLAR_NODEJS")?, "");
         node.arg(tools.path(variable)?).args(arguments.split(' '));
         Ok(node)
     };
-    check(
+    check(run, 
         script("ASHLAR_BIOME", "ci --error-on-warnings --config-path=tools/web")?,
         &["operator/*.js", "operator/*.css"],
     )?;
-    check(
+    check(run, 
         script(
             "ASHLAR_TSC",
             "--allowJs --checkJs --noEmit --strict --target es2023",
@@ -78,29 +100,33 @@ fn web() -> Result<()> {
     )
 }
 
-fn shell() -> Result<()> {
+fn shell(run: &mut Run<'_>) -> Result<()> {
     let tools = tools::build(&[Group::Linters])?;
-    check(command(tools.path("ASHLAR_SHELLCHECK")?, ""), SHELL)
+    check(run, command(tools.path("ASHLAR_SHELLCHECK")?, ""), SHELL)
 }
 
-fn lua() -> Result<()> {
+fn lua(run: &mut Run<'_>) -> Result<()> {
     let tools = tools::build(&[Group::Linters])?;
     let selene = command(tools.path("ASHLAR_SELENE")?, "--config tools/gitops/selene.toml");
-    check(selene, &["*.lua"])
+    check(run, selene, &["*.lua"])
 }
 
-fn workflows() -> Result<()> {
+fn workflows(run: &mut Run<'_>) -> Result<()> {
     let tools = tools::build(&[Group::Linters])?;
     let mut actionlint = command(tools.path("ASHLAR_ACTIONLINT")?, "-shellcheck");
     actionlint.arg(tools.path("ASHLAR_SHELLCHECK")?);
-    check(actionlint, &[".github/workflows"])
+    check(run, actionlint, &[".github/workflows"])
 }
 
 /// Runs `linter` on the files that match `pathspecs`.
-fn check(mut linter: Command, pathspecs: &[&str]) -> Result<()> {
+fn check(run: &mut Run<'_>, mut linter: Command, pathspecs: &[&str]) -> Result<()> {
+    run.command(linter.args(files(pathspecs)?))
+}
+
+fn files(pathspecs: &[&str]) -> Result<Vec<String>> {
     let mut list = command("git", "ls-files -z --cached --others --exclude-standard --");
-    linter.args(process::output(list.args(pathspecs))?.split_terminator('\0'));
-    step::stream(linter)
+    let text = process::output(list.args(pathspecs))?;
+    Ok(text.split_terminator('\0').map(str::to_owned).collect())
 }
 
 fn command(program: impl AsRef<OsStr>, arguments: &str) -> Command {

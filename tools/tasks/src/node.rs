@@ -13,16 +13,14 @@ mod lifecycle;
 use std::ffi::OsString;
 use std::path::{Path, PathBuf};
 use std::process::Command;
-use std::{env, fs};
+use std::fs;
 
-use anyhow::{Context, Result, bail, ensure};
+use anyhow::{Context, Result, ensure};
 use ashlar_testkit::tools::{self, Group, Tools};
-use ashlar_testkit::{layout, process};
+use ashlar_testkit::{cargo, layout, process};
 
 use self::daemon::Daemon;
-use ashlar_testkit::cargo::{self, Profile};
-use crate::shard::Shard;
-use crate::step::{self, Count};
+use crate::suite::{Environment, Suite};
 
 /// Address of the node and gateway of its Pods. Mock servers listen here.
 const ADDRESS: &str = "10.244.0.1";
@@ -37,7 +35,7 @@ const PROVIDERS: [&str; 7] = [
     "time",
     "tls",
 ];
-const GROUPS: [Group; 6] = [
+pub(crate) const GROUPS: [Group; 6] = [
     Group::Kube,
     Group::Node,
     Group::Helm,
@@ -72,35 +70,27 @@ pub(crate) struct Args {
     command: Vec<OsString>,
 }
 
-/// Runs the node tests whose names contain `filter`. The long tests run only if it contains `long`.
-pub(crate) fn test(filter: Option<&str>, ashlar: Option<&Path>, shard: Shard) -> Result<Count> {
-    check_prerequisites()?;
-    let ashlar = cargo::ashlar_or_build(ashlar, Profile::Dev)?;
-    let tests = cargo::build("--test node", Profile::Dev)?;
-    let mut command = isolation::child_command();
-    command
-        .arg(cargo::this_program()?)
-        .args(["node", "--ashlar"])
-        .arg(ashlar);
-    command.arg("--").arg(&tests).arg("--test-threads=1").args(filter);
-    if filter.is_some_and(|filter| filter.contains("long")) {
-        command.args(["--ignored", "--nocapture"]);
+/// The node tests that match the filterset `filter`.
+pub(crate) fn suite(filter: &str) -> Suite {
+    Suite {
+        targets: "--test node".to_owned(),
+        filter: filter.to_owned(),
+        environment: Environment::Node,
+        ..Suite::default()
     }
-    shard.run(command, Command::new(tests))
 }
 
-/// Runs the node tests if `CI=true`, and reports them as skipped otherwise.
-pub(crate) fn test_in_ci(shard: Shard) -> Result<Count> {
-    if env::var_os("CI").is_none_or(|value| value != "true") {
-        bail!(step::Skipped(
-            "needs root: run `cargo xtask e2e node`, or set CI=true"
-        ));
-    }
-    test(None, None, shard)
+/// Returns a command that runs `command` against a node, whose images contain `ashlar`.
+pub(crate) fn wrap(command: &Command, ashlar: &Path) -> Result<Command> {
+    let mut wrapper = Command::new(cargo::this_program()?);
+    cargo::remove_package_variables(&mut wrapper);
+    wrapper.current_dir(layout::root()).args(["node", "--ashlar"]).arg(ashlar);
+    wrapper.arg("--").arg(command.get_program()).args(command.get_args());
+    Ok(wrapper)
 }
 
 /// Fails with a remedy if this machine cannot run a node.
-fn check_prerequisites() -> Result<()> {
+pub(crate) fn check_prerequisites() -> Result<()> {
     ensure!(
         cfg!(target_os = "linux") && rustix::process::geteuid().is_root(),
         "the node runs containerd and a kubelet: run this task as root on Linux"

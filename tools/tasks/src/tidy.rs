@@ -33,7 +33,7 @@ const PURE: [&str; 3] = ["foundation", "language", "engine"];
 const IO_CRATES: [&str; 5] = ["tokio", "tonic", "kube", "k8s", "reqwest"];
 const PRODUCT: &str = "operator/";
 const MAX_LINES: usize = 700;
-const ALLOW: &str = "tools/xtask/tidy.allow";
+const ALLOW: &str = "tools/tasks/tidy.allow";
 /// Output recorded from another program. It must stay verbatim, so most rules skip it.
 const RECORDED: &str = "tests/oracle/";
 

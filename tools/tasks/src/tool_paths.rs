@@ -1,15 +1,15 @@
-//! `cargo xtask tools`: builds the pinned tools and tells where they are.
+//! `cargo xtask tools`: installs the pinned tools and prints their paths.
 
 use anyhow::Result;
 use ashlar_testkit::tools::{self, Group};
 
-/// Build the pinned tools that tests need, into the cache folder; what is there already is left alone.
+/// Install the pinned tools that are missing from the cache directory, and print their paths.
 #[derive(clap::Args)]
 pub(crate) struct Args {
-    /// Groups to build; by default providers, kube, helm, terraform, hosts, flux, prometheus, gitops, gitea and
+    /// Groups to install. The default is providers, kube, helm, terraform, hosts, flux, prometheus, gitops, gitea and
     /// github-openapi.
     groups: Vec<Group>,
-    /// Print only NAME=PATH lines, as a shell takes them.
+    /// Print only NAME=PATH lines, for use in a shell.
     #[arg(long)]
     print: bool,
 }
@@ -22,7 +22,7 @@ pub(crate) fn run(args: &Args) -> Result<()> {
     };
     let tools = tools::build(groups)?;
     if !args.print {
-        println!("The tools are there:");
+        println!("The tools are installed:");
     }
     for (name, path) in tools.variables() {
         println!("{name}={}", path.display());

@@ -44,7 +44,7 @@ pub(super) fn start(bench: &Bench) -> Result<(Issuer, HostedConsole, HostedConso
     ];
     let redirects = ports.map(|port| format!("{}/auth/callback", origin(port)));
     let issuer = Issuer::start(
-        &bench.gitea,
+        &ashlar_e2e::tool("ASHLAR_GITEA")?,
         &cluster.serving_certificate(),
         &USERS,
         &redirects,

@@ -14,13 +14,13 @@ fn run(workspace: &Value, arguments: &[&str]) -> Result<Value> {
     let mut input = tempfile::tempfile()?;
     input.write_all(workspace.to_string().as_bytes())?;
     input.rewind()?;
-    let program = env::var_os("ASHLAR_GITOPS").context("ASHLAR_GITOPS is not set: run `cargo xtask e2e`")?;
-    let output = process::output(
+    let program = ashlar_e2e::tool("ASHLAR_GITOPS")?;
+    let output = process::output_from(
         Command::new(program)
             .args(["-config", "examples/argocd/argocd-cm.yaml"])
             .args(arguments)
-            .current_dir(layout::root())
-            .stdin(input),
+            .current_dir(layout::root()),
+ input, process::TIMEOUT,
     )?;
     Ok(serde_json::from_str(&output)?)
 }

@@ -55,9 +55,9 @@ fn example(path: &str) -> Result<String> {
 #[test]
 #[ignore = "builds kustomize-controller; run `cargo xtask e2e long`"]
 fn long_flux_drives_three_dependent_workspaces() -> Result<()> {
-    let _exclusive = Flux::lock();
+    let _exclusive = Flux::lock()?;
     let bench = Bench::open()?;
-    let (namespace, hosts) = (Namespace::new(&bench, "gitops")?, Hosts::start(&bench)?);
+    let (namespace, hosts) = (Namespace::new(&bench, "gitops")?, Hosts::start()?);
     let _controllers = (
         Flux::start(&namespace)?,
         KustomizeController::start(&namespace)?,

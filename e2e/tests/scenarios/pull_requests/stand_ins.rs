@@ -21,16 +21,8 @@ use crate::team::{APP, User};
 
 /// Starts an operator and a stand-in for GitHub that validates its requests. `values` are for the chart.
 pub(super) fn start_github(prefix: &str, values: &[&str]) -> Result<Fixture<StandIn>> {
-    // The file is large, so it is parsed only once.
-    static DESCRIPTION: OnceLock<Result<Description>> = OnceLock::new();
     let (bench, host) = (Bench::open()?, StandIn::github()?);
-    let description = DESCRIPTION.get_or_init(|| Description::github(&bench.github_openapi));
-    host.validate_requests(
-        description
-            .as_ref()
-            .map_err(|error| anyhow!("{error:#}"))?
-            .clone(),
-    );
+    host.validate_requests(Description::github(&ashlar_e2e::tool("ASHLAR_GITHUB_OPENAPI")?)?);
     Fixture::start(&bench, prefix, host, values)
 }
 

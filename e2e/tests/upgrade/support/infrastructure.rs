@@ -2,10 +2,7 @@
 //!
 //! States and plans contain the path of the directory, so the recorder and the test must use the same one.
 
-use std::{
-    path::{Path, PathBuf},
-    sync::{Mutex, MutexGuard, PoisonError},
-};
+use std::path::{Path, PathBuf};
 
 use anyhow::{Context, Result};
 use ashlar_testkit::process::remove_directory;
@@ -35,20 +32,18 @@ pub(crate) fn pot_file(name: &str) -> Result<PathBuf> {
 }
 
 /// The directory and the git server. The server's port also gives this process exclusive use of the directory.
+///
+/// `.config/nextest.toml` runs the tests that use it one at a time, so that none waits for the port.
 pub(crate) struct Infrastructure {
     pub(crate) git: GitServer,
-    _turn: MutexGuard<'static, ()>,
 }
 
 impl Infrastructure {
     pub(crate) fn new(build: &Build) -> Result<Self> {
-        // Another test can run for longer than the server waits for its port.
-        static TURN: Mutex<()> = Mutex::new(());
-        let turn = TURN.lock().unwrap_or_else(PoisonError::into_inner);
         let git = GitServer::start(build, OPERATOR_ADDRESS)?;
         remove_directory(Path::new(DIRECTORY))?;
         std::fs::create_dir(DIRECTORY)?;
-        Ok(Self { git, _turn: turn })
+        Ok(Self { git })
     }
 
     /// The chart values that the case needs.

@@ -7,9 +7,9 @@ use std::{fs::File, path::Path};
 use anyhow::{Context, Result};
 use ashlar_e2e::{JobRunner, condition};
 use ashlar_testkit::{
-    cluster::{Cluster, Program},
+    cluster::Cluster,
     process,
-    release::Release,
+    release::{self, Release},
 };
 use serde_json::{Value, json};
 use tempfile::TempDir;
@@ -68,11 +68,7 @@ impl<'a> Installation<'a> {
     /// Creates or updates the CRDs in a YAML text.
     pub(crate) fn install_crd(&self, yaml: &str) -> Result<()> {
         self.submit(&["apply", "--server-side"], yaml)?;
-        // `kubectl wait` fails on a new CRD that has no conditions yet.
-        let established = ["wait", "--for=condition=Established", "crd", "--all"];
-        poll("the CRD is established", || {
-            Ok(self.kubectl(&established).ok().map(drop))
-        })
+        release::wait_for_crds(&self.cluster.kubeconfig())
     }
 
     /// Starts the operator with the chart's settings and ServiceAccount.
@@ -220,15 +216,6 @@ impl<'a> Installation<'a> {
                 .current_dir(self.path())
                 .env("KUBECONFIG", self.cluster.kubeconfig()),
         )?)
-    }
-}
-
-impl Drop for Installation<'_> {
-    fn drop(&mut self) {
-        for program in Program::IN_ORDER.into_iter().rev() {
-            // One failure must not leave the other programs running.
-            let _ = self.cluster.kill(program);
-        }
     }
 }
 

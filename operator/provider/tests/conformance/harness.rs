@@ -28,6 +28,8 @@ struct Filter {
     skipped: Vec<String>,
     exact: bool,
     list: bool,
+    /// Selects the ignored cases, of which there are none.
+    ignored: bool,
 }
 
 impl Filter {
@@ -37,6 +39,7 @@ impl Filter {
             match argument.as_str() {
                 "--exact" => selection.exact = true,
                 "--list" => selection.list = true,
+                "--ignored" => selection.ignored = true,
                 "--skip" => selection.skipped.extend(arguments.next()),
                 "--test-threads" | "--format" | "--color" | "--logfile" => {
                     arguments.next();
@@ -56,7 +59,7 @@ impl Filter {
                 name.contains(part.as_str())
             }
         };
-        (self.included.is_empty() || self.included.iter().any(named)) && !self.skipped.iter().any(named)
+        !self.ignored && (self.included.is_empty() || self.included.iter().any(named)) && !self.skipped.iter().any(named)
     }
 }
 

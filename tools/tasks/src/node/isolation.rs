@@ -25,16 +25,11 @@ const SYSCTLS: [&str; 6] = [
     "vm/panic_on_oom",
 ];
 
-/// A command prefix for a program that is killed when this process ends.
-pub(super) fn child_command() -> Command {
+/// A command prefix for a program that runs in new namespaces, under an init process that reaps orphans. It is killed
+/// when this process ends.
+pub(super) fn unshare() -> Command {
     let mut command = Command::new("setpriv");
     command.args(["--pdeathsig", "KILL"]);
-    command
-}
-
-/// A command prefix for a program that runs in new namespaces, under an init process that reaps orphans.
-pub(super) fn unshare() -> Command {
-    let mut command = child_command();
     command.args([
         "unshare",
         "--net",

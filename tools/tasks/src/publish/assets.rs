@@ -11,7 +11,7 @@ use ashlar_testkit::process;
 use super::TAG;
 use super::images::Architecture;
 use crate::dist::{self, CHART, CHECKSUMS, VERSION, checksums};
-use crate::{notices, step};
+use crate::notices;
 
 pub(super) const NOTES: &str = "notes.md";
 /// A krew index requires the file to have the name of the plugin.
@@ -162,7 +162,7 @@ pub(super) fn upload(directory: &Path, repository: &Repository) -> Result<()> {
     .args(files)
     .arg(CHECKSUMS)
     .current_dir(directory);
-    step::stream(gh)
+    process::foreground(&mut gh)
 }
 
 #[cfg(test)]

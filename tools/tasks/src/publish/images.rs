@@ -11,7 +11,7 @@ use serde_json::Value;
 use super::assets::Repository;
 use super::buildah;
 use crate::dist::{self, VERSION};
-use crate::{notices, step};
+use crate::notices;
 
 /// The published stages of the Dockerfile, each with the suffix of its tag.
 const STAGES: [(&str, &str); 2] = [("operator", ""), ("shell", "-shell")];
@@ -70,7 +70,7 @@ pub(super) fn build(
             // Cached layers let both images share one compilation.
             None => build.arg("--layers").arg(layout::root()),
         };
-        step::stream(build)?;
+        process::foreground(&mut build)?;
         println!("{}", file.display());
     }
     Ok(())

@@ -1,61 +1,54 @@
-//! The walk without a cluster: plan, apply through the gate, a second plan without changes.
+//! The quickstart without a cluster: the CLI plans and applies a copy of `examples/quickstart`.
 
 use std::fs;
 use std::path::Path;
 use std::process::Command;
 
-use anyhow::{Context, Result, bail};
-use ashlar_testkit::process;
-use ashlar_testkit::tools::{self, Group, Tools};
+use anyhow::{Context, Result, ensure};
+use ashlar_testkit::tools::Tools;
 
-use super::{Approver, EXAMPLE, Installation};
-use crate::step;
+use super::Installation;
+use super::terminal::Terminal;
 
-pub(super) fn walk(installation: &Installation, folder: &Path, approver: Approver) -> Result<()> {
-    let tools = tools::build(&[Group::Quickstart])?;
-    let module = installation.root.join(EXAMPLE).join("main.tf");
-    fs::create_dir_all(folder).with_context(|| format!("cannot make {}", folder.display()))?;
-    fs::copy(&module, folder.join("main.tf")).with_context(|| format!("cannot copy {}", module.display()))?;
-    let walk = Walk {
-        ashlar: &installation.ashlar,
-        folder,
-        tools: &tools,
+pub(super) fn run(
+    installation: &Installation,
+    tools: &Tools,
+    directory: &Path,
+    terminal: &mut Terminal,
+) -> Result<()> {
+    let module = installation.root.join("examples/quickstart/main.tf");
+    fs::create_dir_all(directory).with_context(|| format!("cannot create {}", directory.display()))?;
+    fs::copy(&module, directory.join("main.tf"))
+        .with_context(|| format!("cannot copy {}", module.display()))?;
+    let ashlar = |arguments: &str| {
+        let mut command = Command::new(&installation.ashlar);
+        tools.set(command.args(arguments.split(' ')).current_dir(directory));
+        (format!("ashlar {arguments}"), command)
     };
-    let plan = step::text(walk.command(&["plan"]))?;
-    let digest = digest(&plan).context("the plan shows no digest")?;
-    match approver {
-        Approver::Person => {
-            let mut command = walk.command(&["apply"]);
-            let status = command.status().context("cannot start ashlar")?;
-            if !status.success() {
-                bail!("{} ended with {status}", process::show(&command));
-            }
-        }
-        Approver::Digest => {
-            let text = step::text(walk.command(&["apply", "--approve", digest]))?;
-            if !text.lines().any(|line| line.trim_end() == "Outputs:") {
-                bail!("the apply shows no outputs");
-            }
-        }
-    }
-    step::stream(walk.command(&["plan", "--detailed-exitcode"])).context("the second plan has changes")
-}
+    let show = |terminal: &mut Terminal, arguments: &str| {
+        let (line, mut command) = ashlar(arguments);
+        terminal.run(&line, &mut command)
+    };
 
-struct Walk<'a> {
-    ashlar: &'a Path,
-    folder: &'a Path,
-    tools: &'a Tools,
-}
-
-impl Walk<'_> {
-    /// A command of `ashlar`, printed as a person would type it in the folder.
-    fn command(&self, words: &[&str]) -> Command {
-        println!("\n$ ashlar {}", words.join(" "));
-        let mut command = Command::new(self.ashlar);
-        command.args(words).current_dir(self.folder);
-        self.tools.set(&mut command);
-        command
+    terminal.say(
+        "This runs a copy of examples/quickstart/main.tf. A plan is the list of changes that would make the real\n\
+         resources match that configuration. Planning changes nothing.",
+    )?;
+    let plan = show(terminal, "plan")?;
+    let digest = digest(&plan).context("the plan has no digest")?;
+    terminal.say("Ashlar applies only the plan that you approve. The digest identifies that plan.")?;
+    if terminal.is_interactive {
+        let (line, mut command) = ashlar("apply");
+        terminal.run_interactively(&line, &mut command)?;
+    } else {
+        let text = show(terminal, &format!("apply --approve {digest}"))?;
+        let has_outputs = text.lines().any(|line| line.trim_end() == "Outputs:");
+        ensure!(has_outputs, "the apply printed no outputs");
     }
+    terminal.say("The resources now match the configuration, so the next plan is empty.")?;
+    show(terminal, "plan --detailed-exitcode")
+        .map(drop)
+        .context("the second plan is not empty")
 }
 
 /// The digest in the text of a plan.

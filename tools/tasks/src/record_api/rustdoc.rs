@@ -12,7 +12,6 @@ use rustdoc_types::{Crate, FORMAT_VERSION};
 use serde_json::Value;
 
 use ashlar_testkit::cargo::{WORKSPACE, cargo};
-use crate::step;
 
 /// Hidden items count, because the old name of a renamed item is a hidden alias.
 pub(super) const FLAGS: &str =
@@ -73,7 +72,7 @@ fn document(commit: &str, cache: &Path, output: &Path) -> Result<()> {
         .current_dir(&tree)
         .env("RUSTDOC", &wrapper)
         .env("CARGO_TARGET_DIR", &target);
-    step::stream(command)?;
+    process::foreground(&mut command)?;
 
     fs::create_dir(&staged)?;
     for name in product_crates(&tree)? {

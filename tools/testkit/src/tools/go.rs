@@ -248,6 +248,17 @@ pub fn command(program: &str) -> Result<Command> {
     Ok(command)
 }
 
+/// A `go vet` command for each module that has its own code. With the flags of the build, it reuses the compiled packages.
+pub fn vet_commands() -> Result<Vec<Command>> {
+    let vet = |module: &Module| {
+        let mut go = command("go")?;
+        go.current_dir(layout::root().join(module.directory));
+        go.arg("vet").args(module.flags).arg("./...");
+        Ok(go)
+    };
+    [GITOPS, HOSTS, RECORDER, TEST_PROVIDERS].iter().map(vet).collect()
+}
+
 /// Builds a module if necessary, and returns its cache entry.
 pub(super) fn build(module: &Module) -> Result<PathBuf> {
     let directory = layout::root().join(module.directory);

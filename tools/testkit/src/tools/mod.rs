@@ -20,7 +20,7 @@ use std::process::Command;
 use anyhow::{Context, Result};
 use clap::ValueEnum;
 
-pub use go::command as go;
+pub use go::{command as go, vet_commands as go_vet};
 pub use kubernetes::KubernetesVersion;
 
 /// Tools that are built together.

@@ -30,9 +30,9 @@ output "files" {
 
 #[test]
 fn an_approval_survives_the_merge_although_flux_omits_files() -> Result<()> {
-    let _exclusive = Flux::lock();
+    let _exclusive = Flux::lock()?;
     let bench = Bench::open()?;
-    let fixture = Fixture::start(&bench, "preview-flux", Gitea::start(&bench.gitea)?, &[])?;
+    let fixture = Fixture::start(&bench, "preview-flux", Gitea::start(&ashlar_e2e::tool("ASHLAR_GITEA")?)?, &[])?;
     let (namespace, host) = (&fixture.namespace, &fixture.host);
     let files = [
         ("app/main.tf", MODULE),

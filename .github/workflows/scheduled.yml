@@ -1,0 +1,65 @@
+# The tests that are too long for every commit: the ignored tests, the comparison on the aws provider, and the campaigns.
+name: Scheduled
+
+on:
+  schedule:
+    - cron: "17 2 * * *"
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+jobs:
+  test:
+    name: ${{ matrix.name }}
+    runs-on: ubuntu-24.04
+    timeout-minutes: 240
+    strategy:
+      fail-fast: false
+      matrix:
+        # Each run has new seeds. The log shows them, and the same command repeats the run.
+        include:
+          - name: ignored tests
+            task: e2e long
+          - name: ignored node tests
+            task: e2e node long
+          - name: aws comparison
+            task: oracle real --filter aws
+          - name: random configurations
+            task: oracle random --seed ${{ github.run_number }} --count 200 --out target/differences
+          - name: random schemas
+            task: oracle schemas --seed ${{ github.run_number }} --count 200 --out target/differences
+          - name: stories
+            task: stories --seed ${{ github.run_number }}000 --count 300
+          - name: review stories
+            task: stories --family review --seed ${{ github.run_number }}000 --count 60
+          - name: fault injection
+            task: faults --seed ${{ github.run_number }}
+          - name: replica failures
+            task: chaos --seed ${{ github.run_number }}
+    # As in ci.yml.
+    container:
+      image: rust:1.95-bookworm
+      options: --privileged --init --cgroupns=host
+    env:
+      CARGO_INCREMENTAL: "0"
+    steps:
+      - uses: actions/checkout@v6
+        with:
+          persist-credentials: false
+      - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - uses: actions/cache/restore@v5
+        with:
+          path: ~/.cache/ashlar/tools
+          key: tools-${{ hashFiles('tools/testkit/src/tools/*.rs', '**/go.sum', '**/*.go') }}
+      - run: .ci/install-packages
+      - run: cargo xtask ${{ matrix.task }}
+      - if: failure()
+        uses: actions/upload-artifact@v7
+        with:
+          name: ${{ matrix.name }}
+          path: |
+            target/logs
+            target/stories
+            target/differences
+            /tmp/ashlar-logs-*

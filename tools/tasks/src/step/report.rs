@@ -1,0 +1,172 @@
+//! The report at the end of a run: a table of the steps, and the causes of failures.
+
+use std::path::PathBuf;
+use std::time::Duration;
+
+use super::count::Count;
+
+/// The prefixes with which nextest, the suites, Cargo and rustfmt introduce a failure, most specific first.
+const FAILURE_PREFIXES: [&[&str]; 2] = [&["FAIL", "SIG", "TIMEOUT", "Diff in"], &["error"]];
+/// The most lines of one cause.
+const CAUSE_LINES: usize = 12;
+
+pub(super) struct Outcome {
+    pub(super) name: String,
+    pub(super) is_required: bool,
+    pub(super) verdict: Verdict,
+    pub(super) count: Option<Count>,
+    pub(super) skips: Vec<String>,
+    pub(super) time: Duration,
+}
+
+pub(super) enum Verdict {
+    Passed,
+    Skipped,
+    Failed { cause: String, log: PathBuf },
+}
+
+impl Verdict {
+    pub(super) fn label(&self) -> &'static str {
+        match self {
+            Self::Passed => "ok",
+            Self::Skipped => "skipped",
+            Self::Failed { .. } => "FAILED",
+        }
+    }
+}
+
+impl Outcome {
+    pub(super) fn stops_the_run(&self) -> bool {
+        self.is_required && matches!(self.verdict, Verdict::Failed { .. })
+    }
+
+    /// A step without counted tests is one test, and a failed step has at least one failure.
+    fn tests(&self) -> Count {
+        let mut count = self.count.unwrap_or_default();
+        match self.verdict {
+            Verdict::Passed if self.count.is_none() => count.passed = 1,
+            Verdict::Passed => {}
+            Verdict::Skipped => count.skipped = count.skipped.max(1),
+            Verdict::Failed { .. } => count.failed = count.failed.max(1),
+        }
+        count
+    }
+}
+
+/// The table of all steps. Its last line is `N passed, N failed, N skipped`.
+pub(super) fn table(outcomes: &[Outcome], time: Duration) -> String {
+    let mut text = format!(
+        "\n{:<36} {:<7} {:>7} {:>7} {:>7} {:>8}\n",
+        "step", "result", "passed", "failed", "skipped", "time"
+    );
+    let mut total = Count::default();
+    for outcome in outcomes {
+        let count = outcome.tests();
+        total += count;
+        text += &format!(
+            "{:<36} {:<7} {:>7} {:>7} {:>7} {:>6} s\n",
+            outcome.name,
+            outcome.verdict.label(),
+            count.passed,
+            count.failed,
+            count.skipped,
+            outcome.time.as_secs()
+        );
+    }
+    for skip in outcomes.iter().flat_map(|outcome| &outcome.skips) {
+        text += &format!("{skip}\n");
+    }
+    text + &format!(
+        "\nTotal time: {} s. Some steps run concurrently.\n{} passed, {} failed, {} skipped",
+        time.as_secs(),
+        total.passed,
+        total.failed,
+        total.skipped
+    )
+}
+
+/// The cause and the log of each failed step, if there is one.
+pub(super) fn failures(outcomes: &[Outcome]) -> Option<String> {
+    let failures = Vec::from_iter(outcomes.iter().filter_map(|outcome| {
+        let Verdict::Failed { cause, log } = &outcome.verdict else {
+            return None;
+        };
+        Some(format!("\n\n{}: {cause}\nThe log is in {}", outcome.name, log.display()))
+    }));
+    (!failures.is_empty()).then(|| format!("{} of {} steps failed{}", failures.len(), outcomes.len(), failures.concat()))
+}
+
+/// Summarizes a failure from its `error` and from the lines of the step's `output` that name what failed.
+pub(super) fn cause(error: &str, output: &str) -> String {
+    let mut lines = Vec::from_iter(error.lines().map(str::trim));
+    for prefixes in FAILURE_PREFIXES {
+        let before = lines.len();
+        for line in output.lines().map(str::trim) {
+            if prefixes.iter().any(|prefix| line.starts_with(prefix)) && !lines.contains(&line) {
+                lines.push(line);
+            }
+        }
+        if lines.len() > before {
+            break;
+        }
+    }
+    if lines.len() > CAUSE_LINES {
+        lines.splice(CAUSE_LINES - 1.., ["..."]);
+    }
+    lines.join("\n  ")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn outcome(verdict: Verdict, passed: Option<u64>) -> Outcome {
+        Outcome {
+            name: "step".into(),
+            is_required: false,
+            verdict,
+            count: passed.map(|passed| Count {
+                passed,
+                ..Count::default()
+            }),
+            skips: Vec::new(),
+            time: Duration::ZERO,
+        }
+    }
+
+    fn failed() -> Verdict {
+        Verdict::Failed {
+            cause: "no test ran".into(),
+            log: "logs/step.log".into(),
+        }
+    }
+
+    #[test]
+    fn every_step_counts() {
+        for (outcome, expected) in [
+            (outcome(Verdict::Passed, None), "1 passed, 0 failed, 0 skipped"),
+            (outcome(Verdict::Passed, Some(5)), "5 passed, 0 failed, 0 skipped"),
+            (outcome(Verdict::Skipped, None), "0 passed, 0 failed, 1 skipped"),
+            (outcome(failed(), None), "0 passed, 1 failed, 0 skipped"),
+            (outcome(failed(), Some(5)), "5 passed, 1 failed, 0 skipped"),
+        ] {
+            assert_eq!(table(&[outcome], Duration::ZERO).lines().last(), Some(expected));
+        }
+    }
+
+    #[test]
+    fn a_failure_ends_with_its_cause_and_its_log() {
+        assert_eq!(failures(&[outcome(Verdict::Skipped, None)]), None);
+        assert_eq!(
+            failures(&[outcome(Verdict::Passed, None), outcome(failed(), None)]).unwrap(),
+            "1 of 2 steps failed\n\nstep: no test ran\nThe log is in logs/step.log"
+        );
+    }
+
+    #[test]
+    fn the_cause_names_each_failed_test_once() {
+        let output = "  PASS [1s] a\n  FAIL [2s] b\n  FAIL [2s] b\nerror: test run failed\n";
+        assert_eq!(cause("1 failed", output), "1 failed\n  FAIL [2s] b");
+        assert_eq!(cause("failed", "Compiling a\nerror[E1]: x\n"), "failed\n  error[E1]: x");
+    }
+}

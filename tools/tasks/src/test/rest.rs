@@ -1,0 +1,126 @@
+//! The linters, and the tests that the contributor's tests omit. A new test target runs here without being listed.
+
+use std::env;
+use std::path::Path;
+use std::process::Command;
+
+use anyhow::{Result, bail};
+use ashlar_testkit::cargo::{self, Profile, WORKSPACE, cargo};
+use ashlar_testkit::layout;
+use ashlar_testkit::tools::Group;
+
+use super::{conformance, core, install, program};
+use crate::step::{Run, Skipped, Stage, Step};
+use crate::suite::{Environment, Suite, any};
+use crate::{dist, e2e, lint, node};
+
+const TARGETS: &str = "--bins --tests";
+/// The test targets that need a cluster.
+const CLUSTER_TESTS: [&str; 4] = ["=node", "=real_cluster", "=scenarios", "=upgrade"];
+/// The scenarios that are repeated with Jobs.
+const JOB_SAMPLE: [&str; 3] = ["approval::", "operations::the_state_is_edited", "provider_configs::"];
+
+pub(super) fn stages() -> Vec<Stage> {
+    let mut compilation = vec![
+        Step::command("build the other tests", cargo(&format!("build {WORKSPACE} {TARGETS}"))).required(),
+        // All other builds have the features of the development tools too.
+        Step::command("release features", cargo("check --package ashlar-cli --locked")),
+    ];
+    compilation.extend(lint::rust());
+    compilation.extend(has_doctests().then(|| {
+        Step::command("documentation tests", cargo(&format!("test {WORKSPACE} --doc")))
+    }));
+    let groups = [&Group::DEFAULT[..], &[Group::Nextest, Group::Clouds, Group::Recorder, Group::Web]].concat();
+    let mut preparation = vec![install("other tools", groups)];
+    preparation.extend(lint::other_languages());
+
+    let scenarios = e2e::suite("--test scenarios", format!("!{}", core::scenarios()));
+    let with_jobs = Suite {
+        uses_jobs: true,
+        ..e2e::suite("--test scenarios", any("test", JOB_SAMPLE))
+    };
+    let stores = Suite {
+        targets: "--test real_cluster".to_owned(),
+        filter: "all()".to_owned(),
+        environment: Environment::Kubernetes,
+        ..Suite::default()
+    };
+    vec![
+        vec![compilation, preparation],
+        vec![
+            local_tests(),
+            vec![stores.step("stores on a cluster"), with_jobs.step("scenarios with Jobs")],
+        ],
+        vec![vec![scenarios.step("other scenarios")]],
+        vec![
+            vec![Step::new("scenarios on a node", node_tests), Step::new("release archive", release)],
+            campaigns(),
+        ],
+    ]
+}
+
+fn local_tests() -> Vec<Step> {
+    let integration = Suite {
+        targets: TARGETS.to_owned(),
+        filter: format!("!{} & !{}", core::unit_tests(), any("binary", CLUSTER_TESTS)),
+        tools: vec![Group::Providers, Group::Helm],
+        ..Suite::default()
+    };
+    vec![
+        integration.step("integration tests"),
+        conformance("known differences", "differences"),
+        conformance("random configurations", "random --seed 1 --count 4 --no-shrink"),
+        conformance("random schemas", "schemas --seed 1 --count 60 --providers kilnv5"),
+        // The scheduled workflow runs the aws case, which takes six CPU-minutes.
+        conformance("offline providers", "real tests/real --filter offline"),
+        conformance("kubernetes provider", "real tests/real --filter kubernetes"),
+    ]
+}
+
+/// Fixed samples of the campaigns.
+fn campaigns() -> Vec<Step> {
+    let campaign = |step, arguments| program(step, "ashlar-campaigns", arguments);
+    vec![
+        // Sharing also covers private checks, which follow every apply and every shared check that finds a change.
+        campaign(
+            "stories",
+            "stories tests/stories --count=6 --events=20 --no-shrink --set warmProviders.shareForChecks=true",
+        ),
+        campaign("review stories", "stories --family=review --seed=7 --count=2 --no-shrink"),
+        campaign("fault injection", "faults --sample=1"),
+    ]
+}
+
+/// The node tests are skipped on a machine that cannot run a node, except in CI.
+fn node_tests(run: &mut Run<'_>) -> Result<()> {
+    match node::check_prerequisites() {
+        Err(error) if env::var_os("CI").is_none_or(|value| value != "true") => bail!(Skipped(error.to_string())),
+        result => result?,
+    }
+    node::suite("all()").run(run)
+}
+
+/// Builds a release archive from the debug binary, and runs both quickstarts from it.
+fn release(run: &mut Run<'_>) -> Result<()> {
+    let directory = tempfile::tempdir()?;
+    let archive = dist::build(&cargo::build("ashlar", Profile::Dev)?, directory.path())?;
+    ["--local", "--cluster"]
+        .into_iter()
+        .try_for_each(|mode| run.command(&mut quickstart(mode, &archive)?))
+}
+
+fn quickstart(mode: &str, archive: &Path) -> Result<Command> {
+    let mut command = Command::new(cargo::this_program()?);
+    command.args(["quickstart", mode, "--archive"]).arg(archive);
+    Ok(command)
+}
+
+/// Whether a documentation comment may contain a code block. rustdoc processes every crate even if none does.
+fn has_doctests() -> bool {
+    let mut grep = Command::new("git");
+    grep.args(["grep", "--untracked", "-qE", "^ *//[/!] *```", "--", "*.rs"]);
+    !grep
+        .current_dir(layout::root())
+        .status()
+        .is_ok_and(|status| status.code() == Some(1))
+}
