@@ -41,10 +41,7 @@ jobs:
       - uses: actions/checkout@v6
         with:
           persist-credentials: false
-      - name: Prepare the container
-        run: |
-          git config --global --add safe.directory "$GITHUB_WORKSPACE"
-          apt-get update && apt-get install --yes --no-install-recommends python3-pip
+      - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - run: cargo xtask publish archive
       - uses: actions/upload-artifact@v7
         with:

@@ -48,15 +48,15 @@ func main() {
 	if len(os.Args) != 2 {
 		log.Fatal("usage: hosts DIR | hosts push HOST/REPOSITORY:TAG DIR (OCI_PASSWORD=USER:PASSWORD) | hosts pack DIR FILE | hosts registry ADDRESS DIR PROVIDER...")
 	}
-	folder, err := filepath.Abs(os.Args[1])
+	directory, err := filepath.Abs(os.Args[1])
 	must(err)
-	must(os.MkdirAll(filepath.Join(folder, "git"), 0o755))
+	must(os.MkdirAll(filepath.Join(directory, "git"), 0o755))
 
 	plain := http.NewServeMux()
-	plain.Handle("/git/", gitOverHTTP(folder))
-	plain.Handle("/archives/", http.StripPrefix("/archives/", http.FileServer(http.Dir(filepath.Join(folder, "archives")))))
+	plain.Handle("/git/", gitOverHTTP(directory))
+	plain.Handle("/archives/", http.StripPrefix("/archives/", http.FileServer(http.Dir(filepath.Join(directory, "archives")))))
 	certificate, authority := identity("localhost")
-	must(os.WriteFile(filepath.Join(folder, "ca.crt"), authority, 0o644))
+	must(os.WriteFile(filepath.Join(directory, "ca.crt"), authority, 0o644))
 
 	addresses := map[string]string{}
 	serve := func(name string, handler http.Handler) {
@@ -65,21 +65,21 @@ func main() {
 		go func() { log.Fatal(http.Serve(listener, handler)) }()
 	}
 	serve("http", plain)
-	serve("oci", ociRegistry(folder))
+	serve("oci", ociRegistry(directory))
 	modules, shell := listen(), listen()
 	// The certificate is issued for localhost.
 	_, port, err := net.SplitHostPort(modules.Addr().String())
 	must(err)
 	addresses["modules"] = "localhost:" + port
-	go func() { log.Fatal(serveTLS(modules, certificate, fakeModuleRegistry(folder))) }()
+	go func() { log.Fatal(serveTLS(modules, certificate, fakeModuleRegistry(directory))) }()
 	addresses["ssh"] = shell.Addr().String()
-	must(os.WriteFile(filepath.Join(folder, "known_hosts"), serveSSH(shell, folder), 0o644))
+	must(os.WriteFile(filepath.Join(directory, "known_hosts"), serveSSH(shell, directory), 0o644))
 
 	text, err := json.Marshal(addresses)
 	must(err)
-	draft := filepath.Join(folder, "hosts.json.new")
+	draft := filepath.Join(directory, "hosts.json.new")
 	must(os.WriteFile(draft, text, 0o644))
-	must(os.Rename(draft, filepath.Join(folder, "hosts.json")))
+	must(os.Rename(draft, filepath.Join(directory, "hosts.json")))
 	select {}
 }
 

@@ -15,12 +15,12 @@ import (
 )
 
 // fakeModuleRegistry implements Terraform's module registry protocol. It builds each archive on request.
-func fakeModuleRegistry(folder string) http.Handler {
+func fakeModuleRegistry(directory string) http.Handler {
 	mux := http.NewServeMux()
-	modules := filepath.Join(folder, "modules")
+	modules := filepath.Join(directory, "modules")
 	known := func(handler http.HandlerFunc) http.HandlerFunc {
 		return func(response http.ResponseWriter, request *http.Request) {
-			token := secret(filepath.Join(folder, "module-token"))
+			token := secret(filepath.Join(directory, "module-token"))
 			if token != "" && request.Header.Get("Authorization") != "Bearer "+token {
 				http.Error(response, `{"errors":["Unauthorized"]}`, http.StatusUnauthorized)
 				return
@@ -54,16 +54,16 @@ func fakeModuleRegistry(folder string) http.Handler {
 	// Terraform does not send the token when it downloads an archive, even from the same host.
 	mux.HandleFunc("GET /v1/modules/{namespace}/{name}/{system}/{version}/package.tar.gz", func(response http.ResponseWriter, request *http.Request) {
 		response.Header().Set("Content-Type", "application/gzip")
-		folder := filepath.Join(place(request), filepath.Base(request.PathValue("version")))
-		if _, err := os.Stat(folder); err != nil {
+		directory := filepath.Join(place(request), filepath.Base(request.PathValue("version")))
+		if _, err := os.Stat(directory); err != nil {
 			http.Error(response, "not found", http.StatusNotFound)
 			return
 		}
 		// A client that disconnects is not an error.
-		_ = pack(response, folder)
+		_ = pack(response, directory)
 	})
 	// A provider network mirror consists of static files. As for modules, its archives require no token.
-	files := http.FileServer(http.Dir(folder))
+	files := http.FileServer(http.Dir(directory))
 	mux.HandleFunc("GET /mirror/", func(response http.ResponseWriter, request *http.Request) {
 		if filepath.Ext(request.URL.Path) == ".zip" {
 			files.ServeHTTP(response, request)
@@ -80,14 +80,14 @@ func answer(response http.ResponseWriter, value any) {
 }
 
 // pack writes a directory as a tar.gz archive.
-func pack(to io.Writer, folder string) error {
+func pack(to io.Writer, directory string) error {
 	zipped := gzip.NewWriter(to)
 	archive := tar.NewWriter(zipped)
-	err := filepath.WalkDir(folder, func(path string, entry fs.DirEntry, err error) error {
+	err := filepath.WalkDir(directory, func(path string, entry fs.DirEntry, err error) error {
 		if err != nil || entry.IsDir() {
 			return err
 		}
-		name, err := filepath.Rel(folder, path)
+		name, err := filepath.Rel(directory, path)
 		if err != nil {
 			return err
 		}

@@ -10,7 +10,7 @@ import (
 )
 
 // ociRegistry returns a registry that stores artifacts in memory.
-func ociRegistry(folder string) http.Handler {
+func ociRegistry(directory string) http.Handler {
 	inner := registry.New(registry.Logger(log.New(io.Discard, "", 0)))
-	return guarded(func(*http.Request) string { return secret(filepath.Join(folder, "oci-password")) }, inner)
+	return guarded(func(*http.Request) string { return secret(filepath.Join(directory, "oci-password")) }, inner)
 }

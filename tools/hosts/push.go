@@ -17,11 +17,11 @@ import (
 )
 
 // push uploads a directory as a Flux OCI artifact and prints its digest.
-func push(reference, folder string) {
+func push(reference, directory string) {
 	tag, err := name.ParseReference(reference)
 	must(err)
 	var packed bytes.Buffer
-	must(pack(&packed, folder))
+	must(pack(&packed, directory))
 	layer := static.NewLayer(packed.Bytes(), types.MediaType("application/vnd.cncf.flux.content.v1.tar+gzip"))
 	image := mutate.MediaType(empty.Image, types.OCIManifestSchema1)
 	image = mutate.ConfigMediaType(image, types.MediaType("application/vnd.cncf.flux.config.v1+json"))
@@ -38,9 +38,9 @@ func push(reference, folder string) {
 }
 
 // packFile writes a directory to a tar.gz file and prints its digest.
-func packFile(folder, file string) {
+func packFile(directory, file string) {
 	var packed bytes.Buffer
-	must(pack(&packed, folder))
+	must(pack(&packed, directory))
 	must(os.WriteFile(file, packed.Bytes(), 0o644))
 	fmt.Printf("sha256:%x\n", sha256.Sum256(packed.Bytes()))
 }

@@ -18,14 +18,14 @@ import (
 )
 
 // serveSSH allows the keys in authorized_keys to run only git-upload-pack. It returns a line for known_hosts.
-func serveSSH(listener net.Listener, folder string) []byte {
+func serveSSH(listener net.Listener, directory string) []byte {
 	_, key, err := ed25519.GenerateKey(rand.Reader)
 	must(err)
 	host, err := ssh.NewSignerFromKey(key)
 	must(err)
 	config := &ssh.ServerConfig{
 		PublicKeyCallback: func(_ ssh.ConnMetadata, given ssh.PublicKey) (*ssh.Permissions, error) {
-			rest, _ := os.ReadFile(filepath.Join(folder, "authorized_keys"))
+			rest, _ := os.ReadFile(filepath.Join(directory, "authorized_keys"))
 			for len(rest) > 0 {
 				var known ssh.PublicKey
 				var err error
@@ -44,15 +44,15 @@ func serveSSH(listener net.Listener, folder string) []byte {
 	must(err)
 	known, err := ssh.NewPublicKey(public)
 	must(err)
-	must(os.WriteFile(filepath.Join(folder, "authorized_keys"), ssh.MarshalAuthorizedKey(known), 0o644))
+	must(os.WriteFile(filepath.Join(directory, "authorized_keys"), ssh.MarshalAuthorizedKey(known), 0o644))
 	block, err := ssh.MarshalPrivateKey(private, "")
 	must(err)
-	must(os.WriteFile(filepath.Join(folder, "deploy_key"), pem.EncodeToMemory(block), 0o600))
+	must(os.WriteFile(filepath.Join(directory, "deploy_key"), pem.EncodeToMemory(block), 0o600))
 	go func() {
 		for {
 			connection, err := listener.Accept()
 			must(err)
-			go talk(connection, config, filepath.Join(folder, "git"))
+			go talk(connection, config, filepath.Join(directory, "git"))
 		}
 	}()
 	return []byte(knownhosts.Line([]string{listener.Addr().String()}, host.PublicKey()) + "\n")

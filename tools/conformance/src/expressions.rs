@@ -20,7 +20,7 @@ use ashlar_value::Dialect;
 use serde::Deserialize;
 use serde_json::Value as Json;
 
-use crate::report::{Miss, Report};
+use crate::report::{Mismatch, Report};
 
 /// One recorded case.
 #[derive(Deserialize)]
@@ -67,9 +67,9 @@ pub(crate) fn run(cases: &Path, dialect: Dialect, report: &mut Report) -> anyhow
         for (index, line) in text.lines().enumerate() {
             let case: Case =
                 serde_json::from_str(line).with_context(|| format!("invalid case at {}:{}", path.display(), index + 1))?;
-            if report.wants(&case.id) {
+            if report.is_selected(&case.id) {
                 let outcome = catch_unwind(AssertUnwindSafe(|| judge::check_case(&base, &case)));
-                let outcome = outcome.unwrap_or_else(|_| Err(Miss::new(case.result.to_string(), "a panic")));
+                let outcome = outcome.unwrap_or_else(|_| Err(Mismatch::new(case.result.to_string(), "a panic")));
                 report.case(&case.group, &case.id, outcome);
             }
         }

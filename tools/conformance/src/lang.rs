@@ -8,8 +8,8 @@ use ashlar_runner::Settings;
 use serde_json::{Map, Value as Json, json};
 
 use crate::{
-    report::{Miss, Report, Verdict},
-    scenarios::{run_folders, step::Fixture},
+    report::{Mismatch, Report, Verdict},
+    scenarios::{run_case_directories, step::Fixture},
     validate::same_diagnostics,
 };
 
@@ -17,7 +17,7 @@ const EXPECTED: &str = "expected.json";
 
 /// Runs all cases under `cases`.
 pub(crate) fn run(cases: &Path, report: &mut Report) -> anyhow::Result<()> {
-    run_folders(cases, EXPECTED, report, run_one)
+    run_case_directories(cases, EXPECTED, report, run_one)
 }
 
 async fn run_one(dir: PathBuf, settings: Settings) -> anyhow::Result<Verdict> {
@@ -33,7 +33,7 @@ async fn run_one(dir: PathBuf, settings: Settings) -> anyhow::Result<Verdict> {
     let step = json!({"name": "plan", "action": "plan"});
     Ok(match fixture.run(&step).await? {
         Ok(result) => compare(&expected, &result),
-        Err(unsupported) => Err(Miss::new("a plan", unsupported)),
+        Err(unsupported) => Err(Mismatch::new("a plan", unsupported)),
     })
 }
 
@@ -83,7 +83,7 @@ fn compare_planned_values<'c>(
     kind: &str,
     expected: &Json,
     got: impl Iterator<Item = (&'c str, &'c Json)>,
-) -> Result<(), Miss> {
+) -> Result<(), Mismatch> {
     let planned = |change: &Json| -> Json {
         let keys = ["after", "after_unknown"].into_iter();
         let pairs = keys.filter_map(|key| Some((key.to_owned(), change.get(key)?.clone())));
@@ -98,7 +98,7 @@ fn compare_planned_values<'c>(
         let (wanted, found) = (expected.get(name), got.get(name));
         if wanted != found {
             let text = |value: Option<&Json>| format!("{kind} {name}: {}", value.unwrap_or(&Json::Null));
-            return Err(Miss::new(text(wanted), text(found)));
+            return Err(Mismatch::new(text(wanted), text(found)));
         }
     }
     Ok(())

@@ -15,7 +15,7 @@
     reason = "a tool whose output is its text"
 )]
 
-mod chance;
+mod rng;
 mod compare;
 mod corpus;
 mod exception;

@@ -30,16 +30,16 @@ pub(crate) struct Options {
 }
 
 /// The exceptions that a case needed in order to match, or its first difference.
-pub(crate) type Verdict = Result<Exceptions, Miss>;
+pub(crate) type Verdict = Result<Exceptions, Mismatch>;
 
 /// A difference between the expected and the actual result of a case.
 #[derive(Debug)]
-pub(crate) struct Miss {
+pub(crate) struct Mismatch {
     pub(crate) expected: String,
     pub(crate) got: String,
 }
 
-impl Miss {
+impl Mismatch {
     pub(crate) fn new(expected: impl Into<String>, got: impl Into<String>) -> Self {
         Self {
             expected: expected.into(),
@@ -100,7 +100,7 @@ impl Report {
     }
 
     /// Whether `--filter` selects the case.
-    pub(crate) fn wants(&self, id: &str) -> bool {
+    pub(crate) fn is_selected(&self, id: &str) -> bool {
         self.filter.as_ref().is_none_or(|part| id.contains(part.as_str()))
     }
 
@@ -190,7 +190,7 @@ mod tests {
                 if *passes {
                     Ok(Exceptions::new())
                 } else {
-                    Err(Miss::new("a", "b"))
+                    Err(Mismatch::new("a", "b"))
                 },
             );
         }

@@ -33,7 +33,7 @@ pub(crate) use self::{
     random::{Args as RandomArgs, RecordArgs, record, run as run_random, run_differences},
     real::run as run_real,
 };
-use crate::report::{Miss, Report, Verdict};
+use crate::report::{Mismatch, Report, Verdict};
 
 /// The first argument that makes this program run the Ashlar CLI instead of a suite.
 pub(crate) const COMMAND_LINE: &str = "ashlar";
@@ -42,13 +42,13 @@ const MAX_CONCURRENT_CASES: usize = 4;
 
 /// Runs all scenarios under `cases`.
 pub(crate) fn run(cases: &Path, report: &mut Report) -> anyhow::Result<()> {
-    run_folders(cases, "scenario.yaml", report, |dir, settings| async move {
+    run_case_directories(cases, "scenario.yaml", report, |dir, settings| async move {
         run_one(&dir, &settings).await
     })
 }
 
 /// Runs the case in each `<group>/<name>` directory under `cases` that contains a file named `marker`.
-pub(crate) fn run_folders<F>(
+pub(crate) fn run_case_directories<F>(
     cases: &Path,
     marker: &str,
     report: &mut Report,
@@ -59,7 +59,7 @@ where
 {
     let found: Vec<(String, PathBuf)> = find_cases(cases, marker)?
         .into_iter()
-        .filter(|(id, _)| report.wants(id))
+        .filter(|(id, _)| report.is_selected(id))
         .collect();
     let tools = ashlar_testkit::tools::build(&[ashlar_testkit::tools::Group::Providers])?;
     let scratch = tempfile::Builder::new().prefix("ashlar-").tempdir()?;
@@ -127,8 +127,8 @@ where
             let outcome = tokio::time::timeout(std::time::Duration::from_secs(120), work).await;
             let outcome = match outcome {
                 Ok(Ok(outcome)) => outcome,
-                Ok(Err(error)) => Err(Miss::new("a completed run", format!("{error:#}"))),
-                Err(_) => Err(Miss::new("a completed run", "timed out after two minutes")),
+                Ok(Err(error)) => Err(Mismatch::new("a completed run", format!("{error:#}"))),
+                Err(_) => Err(Mismatch::new("a completed run", "timed out after two minutes")),
             };
             (id, outcome)
         }));
@@ -139,7 +139,7 @@ where
         match task.await {
             Ok(outcome) => outcomes.push(outcome),
             Err(error) => {
-                let miss = Miss::new("a completed run", error.to_string());
+                let miss = Mismatch::new("a completed run", error.to_string());
                 outcomes.push(("panic".to_owned(), Err(miss)));
             }
         }
@@ -192,7 +192,7 @@ async fn run_one(dir: &Path, settings: &Settings) -> anyhow::Result<Verdict> {
     for step in definitions {
         match fixture.run(step).await? {
             Ok(result) => steps.push(result),
-            Err(unsupported) => return Ok(Err(Miss::new("a supported step", unsupported))),
+            Err(unsupported) => return Ok(Err(Mismatch::new("a supported step", unsupported))),
         }
     }
     let got = normalise::normalise(steps, &placeholders(&fixture, root.path(), settings));

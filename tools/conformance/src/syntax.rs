@@ -13,7 +13,7 @@ use serde_json::Value;
 
 use crate::{
     exception::{Exception, Exceptions},
-    report::{Miss, Report, Verdict},
+    report::{Mismatch, Report, Verdict},
     tree,
 };
 
@@ -56,7 +56,7 @@ fn run_file(path: &Path, name: &str, report: &mut Report) -> anyhow::Result<()> 
     let text = std::fs::read_to_string(path).with_context(|| format!("failed to read {}", path.display()))?;
     for (index, line) in text.lines().enumerate() {
         let case: Case = serde_json::from_str(line).with_context(|| format!("invalid case on line {}", index + 1))?;
-        if report.wants(&case.id) {
+        if report.is_selected(&case.id) {
             let group = case.id.rsplit_once('/').map_or("", |(group, _)| group);
             report.case(group, &case.id, check_case(name, &case));
         }
@@ -87,7 +87,7 @@ fn check_case(name: &str, case: &Case) -> Verdict {
         .collect();
     let expected = case.diagnostics.as_deref().unwrap_or(&[]);
     if case.accept == diags.has_errors() || got != expected {
-        return Err(Miss::new(format!("{expected:?}"), format!("{got:?}")));
+        return Err(Mismatch::new(format!("{expected:?}"), format!("{got:?}")));
     }
     let Some(wanted) = &case.tree else {
         return Ok(Exceptions::new());
@@ -98,7 +98,7 @@ fn check_case(name: &str, case: &Case) -> Verdict {
             (*wanted != got).then_some(Exception::UnrecordedRange),
         ))
     } else {
-        Err(Miss::new(wanted.to_string(), got.to_string()))
+        Err(Mismatch::new(wanted.to_string(), got.to_string()))
     }
 }
 

@@ -15,15 +15,15 @@ use serde_json::Value as Json;
 
 use crate::{
     exception::{Exception, Exceptions},
-    report::{Miss, Report, Verdict},
-    scenarios::run_folders,
+    report::{Mismatch, Report, Verdict},
+    scenarios::run_case_directories,
 };
 
 const EXPECTED: &str = "expected.json";
 
 /// Runs every case under `cases`.
 pub(crate) fn run(cases: &Path, dialect: Dialect, report: &mut Report) -> anyhow::Result<()> {
-    run_folders(cases, EXPECTED, report, move |directory, settings| {
+    run_case_directories(cases, EXPECTED, report, move |directory, settings| {
         run_one(directory, settings, dialect)
     })
 }
@@ -71,7 +71,7 @@ pub(crate) fn same_diagnostics(mut wanted: Vec<String>, mut got: Vec<String>) ->
         let only: Vec<&str> = these.difference(those).map(String::as_str).collect();
         only.join("\n           ")
     };
-    Err(Miss::new(only(&wanted, &got), only(&got, &wanted)))
+    Err(Mismatch::new(only(&wanted, &got), only(&got, &wanted)))
 }
 
 /// Formats the parts of a diagnostic that are compared: severity, summary and source range.

@@ -13,7 +13,7 @@ use ashlar_value::{Type, Value, convert, json, msgpack};
 use serde_json::Value as Json;
 
 use crate::exception::{Exception, Exceptions};
-use crate::report::{Miss, Report, Verdict};
+use crate::report::{Mismatch, Report, Verdict};
 
 /// Runs one case. Returns an error if the case itself is malformed.
 type Check = fn(&Json) -> anyhow::Result<Verdict>;
@@ -35,11 +35,11 @@ pub(crate) fn run(cases: &Path, report: &mut Report) -> anyhow::Result<()> {
             let case: Json =
                 serde_json::from_str(line).with_context(|| format!("invalid case in {}", path.display()))?;
             let id = format!("{file}/{}", text_of(&case, "id")?);
-            if !report.wants(&id) {
+            if !report.is_selected(&id) {
                 continue;
             }
             let outcome = panic::catch_unwind(|| run_case(&case))
-                .unwrap_or_else(|_| Ok(Err(Miss::new("a result", "a panic"))))
+                .unwrap_or_else(|_| Ok(Err(Mismatch::new("a result", "a panic"))))
                 .with_context(|| format!("case {id}"))?;
             report.case(file, &id, outcome);
         }
@@ -78,7 +78,7 @@ fn encode(case: &Json) -> anyhow::Result<Verdict> {
     };
     let got = msgpack::encode(&value, &ty).ok();
     if got != want {
-        return Ok(Err(Miss::new(
+        return Ok(Err(Mismatch::new(
             format!("{:02x?}", want),
             format!("{:02x?} for {value:?}", got),
         )));
@@ -88,7 +88,7 @@ fn encode(case: &Json) -> anyhow::Result<Verdict> {
         .ok()
         .map(|bytes| String::from_utf8_lossy(&bytes).into_owned());
     if got.as_deref() != want {
-        return Ok(Err(Miss::new(format!("{want:?}"), format!("{got:?}"))));
+        return Ok(Err(Mismatch::new(format!("{want:?}"), format!("{got:?}"))));
     }
     Ok(Ok(Exceptions::new()))
 }
@@ -124,7 +124,7 @@ fn check_conversion(case: &Json) -> anyhow::Result<Verdict> {
     // The recorded flag refers to the actual type of the value, which can be more specific than `from_type`.
     let safe = convert::is_safe(&value.ty(), &to);
     if Some(safe) != case.get("safe").and_then(Json::as_bool) {
-        return Ok(Err(Miss::new(
+        return Ok(Err(Mismatch::new(
             format!("safe: {:?}", case.get("safe")),
             format!("safe: {safe}"),
         )));
@@ -152,7 +152,7 @@ fn check_unification(case: &Json) -> anyhow::Result<Verdict> {
             Some(_) => Some(type_of(case, field)?),
         };
         if got != want {
-            return Ok(Err(Miss::new(
+            return Ok(Err(Mismatch::new(
                 format!("{field}: {want:?}"),
                 format!("{field}: {got:?}"),
             )));
@@ -184,7 +184,7 @@ fn compare_result(case: &Json, ty: &Type, got: Result<Value, String>) -> anyhow:
         Ok(value) => format!("{value:?} of type {}", value.ty()),
         Err(error) => format!("error: {error}"),
     };
-    Ok(Err(Miss::new(want.to_string(), got)))
+    Ok(Err(Mismatch::new(want.to_string(), got)))
 }
 
 #[cfg(test)]

@@ -19,7 +19,7 @@ use super::{
 };
 use crate::{
     exception::{Exception, Exceptions},
-    report::{Miss, Options, Report, Verdict},
+    report::{Mismatch, Options, Report, Verdict},
 };
 
 const STATE_FILE: &str = "terraform.tfstate";
@@ -51,7 +51,7 @@ pub(crate) struct Args {
 pub(crate) fn run(args: &Args) -> Result<ExitCode> {
     let (mut report, scratch) = (Report::new(&args.options)?, tempfile::tempdir()?);
     let mut copies = copy_all(args, scratch.path())?;
-    copies.retain(|(id, _)| report.wants(id));
+    copies.retain(|(id, _)| report.is_selected(id));
     let engines = Engines::install(true, args.timeout)?;
     let moto = engines.start_moto()?;
     let (queue, (sender, results)) = (Mutex::new(copies.iter()), mpsc::channel());
@@ -69,7 +69,7 @@ pub(crate) fn run(args: &Args) -> Result<ExitCode> {
                     };
                     let verdict = compare(id, site, args.apply);
                     let verdict =
-                        verdict.unwrap_or_else(|error| Err(Miss::new("a run", format!("{error:#}"))));
+                        verdict.unwrap_or_else(|error| Err(Mismatch::new("a run", format!("{error:#}"))));
                     drop(sender.send((id, verdict)));
                 }
             });
@@ -108,7 +108,7 @@ fn compare(id: &str, site: Site<'_>, applies: bool) -> Result<Verdict> {
         match (engine, result) {
             (Engine::Terraform, Err(error)) => return Ok(Ok(inconclusive(id, "apply", &error))),
             (Engine::Ashlar, Err(error)) => {
-                return Ok(Err(Miss::new("a successful apply", error.to_string())));
+                return Ok(Err(Mismatch::new("a successful apply", error.to_string())));
             }
             (_, Ok(_)) => {}
         }
@@ -116,7 +116,7 @@ fn compare(id: &str, site: Site<'_>, applies: bool) -> Result<Verdict> {
         match compare_plans(id, site, &terraform)? {
             Ok(more) => used.extend(more),
             Err(miss) => {
-                return Ok(Err(Miss::new(
+                return Ok(Err(Mismatch::new(
                     format!("{} after {engine:?} applied", miss.expected),
                     miss.got,
                 )));
@@ -155,13 +155,13 @@ fn compare_plans(id: &str, site: Site<'_>, terraform: &Planned) -> Result<Verdic
             return Ok(Ok(inconclusive(id, "plan", error)));
         }
         (Some(error), Some(other)) => {
-            return Ok(Err(Miss::new(
+            return Ok(Err(Mismatch::new(
                 format!("as in Terraform: {error}"),
                 other.to_string(),
             )));
         }
-        (Some(error), None) => return Ok(Err(Miss::new(format!("as in Terraform: {error}"), "a plan"))),
-        (None, Some(error)) => return Ok(Err(Miss::new("a plan", error.to_string()))),
+        (Some(error), None) => return Ok(Err(Mismatch::new(format!("as in Terraform: {error}"), "a plan"))),
+        (None, Some(error)) => return Ok(Err(Mismatch::new("a plan", error.to_string()))),
     }
     let found = differences(terraform, &ashlar);
     let replaces = resource_changes(terraform).any(is_replacement);

@@ -20,7 +20,7 @@ use super::{
     is_replacement,
 };
 use crate::{
-    chance::Chance,
+    rng::Rng,
     exception::Exception,
     report::{Options, Report},
 };
@@ -122,9 +122,9 @@ pub(crate) fn run(args: &Args) -> Result<ExitCode> {
         let types = Vec::from_iter(types.context("the provider has no resource types")?);
         let cases = (0..args.count).filter_map(|number| {
             let seed = u64::from(args.seed) << 32 | u64::from(number);
-            let (ty, schema) = Chance::new(seed).pick(&types)?;
+            let (ty, schema) = Rng::new(seed).pick(&types)?;
             let id = format!("{}/{}-{number}-{ty}", provider.name(), args.seed);
-            report.wants(&id).then(|| Case {
+            report.is_selected(&id).then(|| Case {
                 id,
                 seed,
                 ty,

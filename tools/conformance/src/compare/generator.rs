@@ -5,7 +5,7 @@
 
 use serde_json::{Map, Value as Json, json};
 
-use crate::chance::Chance;
+use crate::rng::Rng;
 
 /// Unknown values. They use no references, which Terraform misses in nested `dynamic` blocks of attributes-as-blocks fields.
 const UNKNOWN: &str = "jsondecode(timestamp())";
@@ -41,12 +41,12 @@ impl Generator {
         )
     }
 
-    fn random_for(&self, path: &str) -> Chance {
+    fn random_for(&self, path: &str) -> Rng {
         let hash = path.bytes().fold(self.seed, |hash, byte| {
             (hash ^ u64::from(byte)).wrapping_mul(0x0100_0000_01b3)
         });
-        let changes = self.is_second_version && Chance::new(!hash).odds(20);
-        Chance::new(hash.wrapping_add(changes.into()))
+        let changes = self.is_second_version && Rng::new(!hash).percent(20);
+        Rng::new(hash.wrapping_add(changes.into()))
     }
 
     fn body(&self, block: &Json, path: &str, depth: usize) -> String {
@@ -61,10 +61,10 @@ impl Generator {
             let path = format!("{path}.{name}");
             let (mut random, is_required) = (self.random_for(&path), attribute["required"] == true);
             let element = element_as_block(&attribute["type"]);
-            if !is_required && !random.odds(if element.is_some() { 70 } else { percent }) {
+            if !is_required && !random.percent(if element.is_some() { 70 } else { percent }) {
                 continue;
             }
-            text += &match element.filter(|_| random.odds(75)) {
+            text += &match element.filter(|_| random.percent(75)) {
                 Some(element) => {
                     let nested = json!({"block": element, "min_items": u8::from(is_required)});
                     self.blocks(name, &nested, &path, depth, &mut random)
@@ -79,7 +79,7 @@ impl Generator {
             let path = format!("{path}.{name}");
             let mut random = self.random_for(&path);
             // `timeouts` accepts only durations.
-            let is_wanted = depth < MAX_DEPTH && name != "timeouts" && random.odds(percent);
+            let is_wanted = depth < MAX_DEPTH && name != "timeouts" && random.percent(percent);
             if is_wanted || nested["min_items"].as_u64().is_some_and(|min| min > 0) {
                 text += &self.blocks(name, nested, &path, depth, &mut random);
             }
@@ -87,7 +87,7 @@ impl Generator {
         text
     }
 
-    fn blocks(&self, name: &str, nested: &Json, path: &str, depth: usize, random: &mut Chance) -> String {
+    fn blocks(&self, name: &str, nested: &Json, path: &str, depth: usize, random: &mut Rng) -> String {
         let limit = |key: &str| nested[key].as_u64().and_then(|limit| usize::try_from(limit).ok());
         let min = limit("min_items").unwrap_or(0);
         let max = if nested["nesting_mode"] == "single" {
@@ -135,7 +135,7 @@ impl Generator {
                 paths.extend(inner.map(|(inner, _)| format!("{name}[0].{inner}")));
             }
         }
-        paths.retain(|_| random.odds(30));
+        paths.retain(|_| random.percent(30));
         let ignored = match random.below(10) {
             0 => "all".to_owned(),
             1..=4 => format!("[{}]", paths.join(", ")),
@@ -143,7 +143,7 @@ impl Generator {
         };
         format!(
             "lifecycle {{\nignore_changes = {ignored}\ncreate_before_destroy = {}\n}}\n",
-            random.odds(25)
+            random.percent(25)
         )
     }
 }
@@ -156,7 +156,7 @@ fn element_as_block(ty: &Json) -> Option<Json> {
     (is_collection && ty[1][0] == "object").then(|| json!({"attributes": Map::from_iter(attributes)}))
 }
 
-fn expression(ty: &Json, may_be_null: bool, random: &mut Chance) -> String {
+fn expression(ty: &Json, may_be_null: bool, random: &mut Rng) -> String {
     match random.below(20) {
         0 | 1 if may_be_null => "null".to_owned(),
         2 | 3 => literal(ty, true, random),
@@ -174,7 +174,7 @@ fn expression(ty: &Json, may_be_null: bool, random: &mut Chance) -> String {
     }
 }
 
-fn literal(ty: &Json, is_empty: bool, random: &mut Chance) -> String {
+fn literal(ty: &Json, is_empty: bool, random: &mut Rng) -> String {
     let count = if is_empty { 0 } else { 1 + random.below(2) };
     let items: Vec<String> = match ty.as_str().or(ty[0].as_str()) {
         Some("number") => return count.to_string(),

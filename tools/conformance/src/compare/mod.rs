@@ -13,7 +13,7 @@ use ashlar_plan::show::{Difference, compare_plans};
 use self::engines::Planned;
 use crate::{
     exception::{Exception, Exceptions},
-    report::{Miss, Verdict},
+    report::{Mismatch, Verdict},
 };
 
 fn differences(terraform: &Planned, ashlar: &Planned) -> Vec<Difference> {
@@ -43,7 +43,7 @@ fn classify(found: &[Difference], unstable: &[Difference], replaces: bool) -> Ve
     if remaining.is_empty() {
         return Ok(used);
     }
-    Err(Miss::new(
+    Err(Mismatch::new(
         "no differences",
         format!("{}:{}", remaining.len(), remaining.concat()),
     ))

@@ -21,7 +21,7 @@ use std::{
 
 use anyhow::Context;
 
-use crate::chance::Chance;
+use crate::rng::Rng;
 
 use self::{
     judge::{Category, Input, Kind, Outcome},
@@ -137,7 +137,7 @@ pub(crate) fn run(args: &Args) -> anyhow::Result<ExitCode> {
     total.print_row("all files");
     let mut mutants = Count::default();
     let mutant = |index: usize| {
-        let mut random = Chance::new(args.seed.wrapping_add(index as u64));
+        let mut random = Rng::new(args.seed.wrapping_add(index as u64));
         let file = &files[random.below(files.len())];
         mutate::mutant(&file.text, &mut random)
     };

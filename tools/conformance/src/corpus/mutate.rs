@@ -1,7 +1,7 @@
 //! Applies random mutations to inputs. The seed determines each mutant.
 
 use super::judge::{Input, Kind};
-use crate::chance::Chance;
+use crate::rng::Rng;
 
 /// The size in bytes above which a mutant is derived from an excerpt of the file.
 const EXCERPT_BYTES: usize = 2_500;
@@ -179,7 +179,7 @@ const UNUSUAL_CHARS: [char; 22] = [
 ];
 
 /// Returns a mutated excerpt of the input.
-pub(crate) fn mutant(original: &Input, random: &mut Chance) -> Input {
+pub(crate) fn mutant(original: &Input, random: &mut Rng) -> Input {
     let mut tokens = tokenize(window(&original.text, random));
     let kind = match (original.kind, random.below(20)) {
         (Kind::Native, 0 | 1) => Kind::Expression,
@@ -207,7 +207,7 @@ pub(crate) fn mutant(original: &Input, random: &mut Chance) -> Input {
     }
 }
 
-fn edit(tokens: &mut Vec<String>, kind: Kind, random: &mut Chance) {
+fn edit(tokens: &mut Vec<String>, kind: Kind, random: &mut Rng) {
     let at = random.below(tokens.len());
     let other = random.below(tokens.len());
     let insertions: &[&str] = if kind == Kind::Json { &JSON } else { &NATIVE };
@@ -239,7 +239,7 @@ fn edit(tokens: &mut Vec<String>, kind: Kind, random: &mut Chance) {
 }
 
 /// Selects a random range of whole lines.
-fn window<'t>(text: &'t str, random: &mut Chance) -> &'t str {
+fn window<'t>(text: &'t str, random: &mut Rng) -> &'t str {
     if text.len() <= EXCERPT_BYTES {
         return text;
     }
@@ -293,7 +293,7 @@ mod tests {
             kind: Kind::Native,
             text: "a = [1, \"${x}\"]\n".repeat(400),
         };
-        let generate = |seed| mutant(&text, &mut Chance::new(seed)).text;
+        let generate = |seed| mutant(&text, &mut Rng::new(seed)).text;
         assert_eq!(generate(7), generate(7));
         assert_ne!(generate(7), generate(8));
     }

@@ -17,7 +17,7 @@ use crate::{
         module::{Base, Module, Phase},
         shape,
     },
-    report::{Miss, Verdict},
+    report::{Mismatch, Verdict},
 };
 
 const HEAD: &str = "locals {\n  subject = ";
@@ -48,7 +48,7 @@ pub(crate) fn check_case(base: &Base, case: &Case) -> Verdict {
             .iter()
             .map(|diag| format!("\n           {diag}"))
             .collect();
-        Err(Miss::new(
+        Err(Mismatch::new(
             format!("{expected}\n           {}", case.expr.escape_debug()),
             format!("{got}{details}"),
         ))

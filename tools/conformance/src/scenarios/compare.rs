@@ -6,7 +6,7 @@ use serde_json::{Value as Json, json};
 
 use super::facts::is_compared;
 use crate::exception::{Exception, Exceptions};
-use crate::report::{Miss, Verdict};
+use crate::report::{Mismatch, Verdict};
 
 const PHASES: &[&str] = &["init", "validate", "command", "plan", "apply"];
 
@@ -17,7 +17,7 @@ pub(super) fn compare(expected: &Json, got: &[Json]) -> Verdict {
     for (wanted, step) in steps.iter().zip(got) {
         let name = wanted["name"].as_str().unwrap_or_default();
         compare_step(wanted, step, &mut used).map_err(|miss| {
-            Miss::new(
+            Mismatch::new(
                 format!("[{name}] {}", miss.expected),
                 format!("[{name}] {}", miss.got),
             )
@@ -26,27 +26,27 @@ pub(super) fn compare(expected: &Json, got: &[Json]) -> Verdict {
     if steps.len() == got.len() {
         Ok(used)
     } else {
-        Err(Miss::new(
+        Err(Mismatch::new(
             format!("{} steps", steps.len()),
             format!("{} steps", got.len()),
         ))
     }
 }
 
-fn compare_step(wanted: &Json, got: &Json, used: &mut Exceptions) -> Result<(), Miss> {
+fn compare_step(wanted: &Json, got: &Json, used: &mut Exceptions) -> Result<(), Mismatch> {
     let wanted = &without_repeated_warnings(wanted, got, used);
     for phase in PHASES {
         match (wanted.get(*phase), got.get(*phase)) {
             (None, None) => {}
             (Some(wanted), Some(got)) => compare_phase(phase, wanted, got, used)?,
             (None, Some(got)) => {
-                return Err(Miss::new(
+                return Err(Mismatch::new(
                     format!("no {phase}"),
                     format!("{phase}: {}", brief(got)),
                 ));
             }
             (Some(wanted), None) => {
-                return Err(Miss::new(
+                return Err(Mismatch::new(
                     format!("{phase}: {}", brief(wanted)),
                     format!("no {phase}"),
                 ));
@@ -135,7 +135,7 @@ const PLAN_FIELDS: [&str; 9] = [
     "deferred_changes",
 ];
 
-fn compare_phase(phase: &str, wanted: &Json, got: &Json, used: &mut Exceptions) -> Result<(), Miss> {
+fn compare_phase(phase: &str, wanted: &Json, got: &Json, used: &mut Exceptions) -> Result<(), Mismatch> {
     compare_diagnostics(phase, &wanted["diagnostics"], &got["diagnostics"], used)?;
     let errored = errored_by_cycle(wanted);
     used.extend(errored.is_some().then_some(Exception::ApplyCycle));
@@ -167,7 +167,7 @@ fn compare_phase(phase: &str, wanted: &Json, got: &Json, used: &mut Exceptions) 
         let before = got["before"].as_array().map_or(&[][..], Vec::as_slice);
         for pair in wanted["order"].as_array().into_iter().flatten() {
             if !before.contains(pair) {
-                return Err(Miss::new(
+                return Err(Mismatch::new(
                     format!("{} before {}", pair[0], pair[1]),
                     "a different order, or a missing call".to_owned(),
                 ));
@@ -198,7 +198,7 @@ fn operation(call: &Json) -> &str {
 }
 
 /// Checks that opens and closes balance for each ephemeral resource type. The log omits the key of a close.
-fn check_all_closed(phase: &str, ops: &Json) -> Result<(), Miss> {
+fn check_all_closed(phase: &str, ops: &Json) -> Result<(), Mismatch> {
     let mut open: BTreeMap<&str, i64> = BTreeMap::new();
     for call in calls(ops) {
         let times = call["times"].as_i64().unwrap_or(1);
@@ -213,7 +213,7 @@ fn check_all_closed(phase: &str, ops: &Json) -> Result<(), Miss> {
     if open.is_empty() {
         return Ok(());
     }
-    Err(Miss::new(
+    Err(Mismatch::new(
         format!("{phase}: one close for each open"),
         format!("{phase}: opens minus closes: {open:?}"),
     ))
@@ -221,9 +221,9 @@ fn check_all_closed(phase: &str, ops: &Json) -> Result<(), Miss> {
 
 /// Compares diagnostics in any order. Severity, summary, address and range must be equal, and the detail must contain
 /// the recorded text.
-fn compare_diagnostics(phase: &str, wanted: &Json, got: &Json, used: &mut Exceptions) -> Result<(), Miss> {
+fn compare_diagnostics(phase: &str, wanted: &Json, got: &Json, used: &mut Exceptions) -> Result<(), Mismatch> {
     let mismatch = || {
-        Miss::new(
+        Mismatch::new(
             format!("{phase}.diagnostics {wanted}"),
             format!("{phase}.diagnostics {got}"),
         )
@@ -368,12 +368,12 @@ fn uncommented(text: &Json) -> Json {
     json!(blocks)
 }
 
-fn check_equal(field: &str, wanted: &Json, got: &Json) -> Result<(), Miss> {
+fn check_equal(field: &str, wanted: &Json, got: &Json) -> Result<(), Mismatch> {
     if wanted == got {
         return Ok(());
     }
     let (path, wanted, got) = first_difference(field.to_owned(), wanted, got);
-    Err(Miss::new(format!("{path} = {wanted}"), format!("{path} = {got}")))
+    Err(Mismatch::new(format!("{path} = {wanted}"), format!("{path} = {got}")))
 }
 
 /// The path of the first difference between two values, and the value on each side.

@@ -5,7 +5,7 @@
 
 mod comparable;
 mod differences;
-mod theirs;
+mod terraform;
 
 use std::{
     ffi::OsString,
@@ -25,7 +25,7 @@ use serde_json::{Value as Json, json};
 
 use self::comparable::comparable;
 use super::{normalise, random::TerraformCli, step::Fixture};
-use crate::report::{Miss, Options, Report, Verdict};
+use crate::report::{Mismatch, Options, Report, Verdict};
 
 /// The file in a case directory that contains Terraform's documents.
 const RECORD: &str = "documents.json";
@@ -51,7 +51,7 @@ pub(crate) struct Args {
 pub(crate) fn run(args: &Args) -> anyhow::Result<std::process::ExitCode> {
     let mut report = Report::new(&args.options)?;
     let is_missing = |(id, dir): &(String, PathBuf)| {
-        report.wants(id) && (args.record || recorded(dir, args.kept.as_deref()).is_none())
+        report.is_selected(id) && (args.record || recorded(dir, args.kept.as_deref()).is_none())
     };
     let terraform = if super::find_cases(&args.cases, "scenario.yaml")?.iter().any(is_missing) {
         let tools = tools::build(&[Group::Providers, Group::Terraform])?;
@@ -68,7 +68,7 @@ pub(crate) fn run(args: &Args) -> anyhow::Result<std::process::ExitCode> {
         record: args.record,
         all: args.all,
     });
-    super::run_folders(&args.cases, "scenario.yaml", &mut report, |dir, settings| {
+    super::run_case_directories(&args.cases, "scenario.yaml", &mut report, |dir, settings| {
         let harness = harness.clone();
         async move { harness.run_one(&dir, &settings).await }
     })?;
@@ -132,7 +132,7 @@ impl Harness {
         for step in steps {
             match run_ashlar(&fixture, step).await? {
                 Ok(document) => documents.push(document),
-                Err(unsupported) => return Ok(Err(Miss::new("a supported step", unsupported))),
+                Err(unsupported) => return Ok(Err(Mismatch::new("a supported step", unsupported))),
             }
         }
         let placeholders = super::placeholders(&fixture, root.path(), settings);
@@ -158,7 +158,7 @@ impl Harness {
         let fixture = Fixture::new(root.path(), settings.clone())?;
         let mut documents = Vec::new();
         for (index, step) in steps.iter().enumerate() {
-            documents.push(theirs::step(terraform, &fixture, step, index == 0)?);
+            documents.push(terraform::step(terraform, &fixture, step, index == 0)?);
         }
         let placeholders = super::placeholders(&fixture, root.path(), settings);
         Ok(normalise::documents(comparable(documents), &placeholders))

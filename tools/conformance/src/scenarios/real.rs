@@ -19,14 +19,14 @@ use serde_json::{Map, Value as Json, json};
 use self::servers::Servers;
 use super::{compare, instance_addresses, normalise, random::TerraformCli, step::Fixture};
 use crate::exception::{Exception, Exceptions};
-use crate::report::{Miss, Report, Verdict};
+use crate::report::{Mismatch, Report, Verdict};
 
 /// Runs all cases under `cases`.
 pub(crate) fn run(cases: &Path, report: &mut Report) -> anyhow::Result<()> {
     use ashlar_testkit::tools::{self, Group};
     let found: Vec<(String, PathBuf)> = super::find_cases(cases, "main.tf")?
         .into_iter()
-        .filter(|(id, _)| report.wants(id))
+        .filter(|(id, _)| report.is_selected(id))
         .collect();
     let tools = tools::build(&[Group::Clouds, Group::Terraform, Group::Kube])?;
     let scratch = tempfile::Builder::new().prefix("ashlar-").tempdir()?;
@@ -49,7 +49,7 @@ pub(crate) fn run(cases: &Path, report: &mut Report) -> anyhow::Result<()> {
             [Ok(ours), Ok(theirs)] => harness.run_one(&group, &dir, &ours, &theirs),
             [Err(error), _] | [_, Err(error)] => Err(error),
         };
-        let outcome = outcome.unwrap_or_else(|error| Err(Miss::new("a completed run", format!("{error:#}"))));
+        let outcome = outcome.unwrap_or_else(|error| Err(Mismatch::new("a completed run", format!("{error:#}"))));
         report.case(&group, &id, outcome);
     }
     servers.stop()
@@ -191,7 +191,7 @@ impl Harness {
                 _ => succeeded(&got),
             });
             if let Err(miss) = outcome {
-                return Ok(Err(Miss::new(
+                return Ok(Err(Mismatch::new(
                     format!("[{name}] {}", miss.expected),
                     format!("[{name}] {}", miss.got),
                 )));
@@ -203,7 +203,7 @@ impl Harness {
 }
 
 /// Checks that the plan has managed resources, and that all of them have these actions.
-fn check_actions(step: &Json, actions: &[&str]) -> Result<(), Miss> {
+fn check_actions(step: &Json, actions: &[&str]) -> Result<(), Mismatch> {
     succeeded(step)?;
     let managed = step["plan"]["resource_changes"]
         .as_array()
@@ -214,20 +214,20 @@ fn check_actions(step: &Json, actions: &[&str]) -> Result<(), Miss> {
     for change in managed {
         has_resources = true;
         if change["change"]["actions"] != json!(actions) {
-            return Err(Miss::new(format!("actions {actions:?} for every resource"), change.to_string()));
+            return Err(Mismatch::new(format!("actions {actions:?} for every resource"), change.to_string()));
         }
     }
     if has_resources {
         Ok(())
     } else {
-        Err(Miss::new("at least one managed resource in the plan", "none"))
+        Err(Mismatch::new("at least one managed resource in the plan", "none"))
     }
 }
 
-fn succeeded(step: &Json) -> Result<(), Miss> {
+fn succeeded(step: &Json) -> Result<(), Mismatch> {
     for phase in ["init", "plan", "apply"] {
         if step[phase]["exit"].as_i64().is_some_and(|exit| exit != 0) {
-            return Err(Miss::new(format!("a successful {phase}"), step[phase].to_string()));
+            return Err(Mismatch::new(format!("a successful {phase}"), step[phase].to_string()));
         }
     }
     Ok(())

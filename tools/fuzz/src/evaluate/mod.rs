@@ -11,11 +11,11 @@
 //! are not checked. As in Terraform, a function call loses them if its arguments have dynamic types, and an unknown value
 //! reveals nothing.
 
-mod agree;
+mod invariants;
 mod choices;
 mod forms;
-mod given;
-mod making;
+mod variables;
+mod generator;
 
 use std::sync::atomic::{AtomicUsize, Ordering};
 
@@ -26,12 +26,12 @@ use ashlar_syntax::{Expr, parse_expression};
 use ashlar_value::{Marks, Type, Value, convert};
 
 use choices::Choices;
-use given::{NAMES, Variables};
+use variables::{NAMES, Variables};
 
 pub(crate) fn check(input: &[u8]) -> bool {
     let mut choices = Choices::new(input);
     let variables = Variables::generate(&mut choices);
-    let text = making::expression(&mut choices);
+    let text = generator::expression(&mut choices);
     Case::new(&text).check_invariants(&variables)
 }
 
@@ -66,14 +66,14 @@ impl<'t> Case<'t> {
         let unknown = self.evaluate(variables.unknown()).map(plain);
         if let (Some(known), Some(unknown)) = (&known, &unknown)
             // As in Terraform, if one branch of a conditional fails or has a dynamic type, the other determines the type.
-            && (!self.text.contains(" ? ") || !variables.has_dynamic_types() && agree::may_become(&unknown.ty(), &known.ty()))
+            && (!self.text.contains(" ? ") || !variables.has_dynamic_types() && invariants::may_become(&unknown.ty(), &known.ty()))
             // As in Terraform, `for` iterates over unknown set elements that may later turn out to be equal.
             && !(self.text.contains("for ") && self.text.contains("set"))
             // As in Terraform, `try` returns a partly unknown first argument although it may fail once it is known.
             && !self.text.contains("try(")
             // As in Terraform, `flatten` assumes that a marked value with a dynamic type is not a list.
             && !(self.text.contains("flatten(") && self.text.contains("sensitive("))
-            && let Err(reason) = agree::check_consistent(&convert_to_final_type(unknown, &known.ty(), variables), known)
+            && let Err(reason) = invariants::check_consistent(&convert_to_final_type(unknown, &known.ty(), variables), known)
         {
             panic!(
                 "{}\nwith {variables:?}\nreturned {known:?}\nbut was planned as {unknown:?}: {reason}",
@@ -104,7 +104,7 @@ impl<'t> Case<'t> {
             let Some(other) = self.evaluate(variables.changed(name)) else {
                 continue;
             };
-            if let Err(reason) = agree::check_marked(&known, &other, &marked) {
+            if let Err(reason) = invariants::check_marked(&known, &other, &marked) {
                 panic!(
                     "{}\nwith {variables:?}\nreturned {known:?}, and {other:?} with a different {name}, \
                      but the marked result is {marked:?}: {reason}",

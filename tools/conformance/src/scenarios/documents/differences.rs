@@ -6,7 +6,7 @@ use serde_json::Value as Json;
 
 use super::comparable::restore_sensitivity;
 use crate::exception::{Exception, Exceptions};
-use crate::report::Miss;
+use crate::report::Mismatch;
 
 /// The maximum number of differences in the verdict of a case.
 const MAX_REPORTED: usize = 8;
@@ -88,7 +88,7 @@ fn collect_differences(path: String, wanted: Option<&Json>, got: Option<&Json>, 
 }
 
 /// Fails with the first few differences, if there are any.
-pub(super) fn verdict(found: &[Difference]) -> Result<(), Miss> {
+pub(super) fn verdict(found: &[Difference]) -> Result<(), Mismatch> {
     if found.is_empty() {
         return Ok(());
     }
@@ -99,7 +99,7 @@ pub(super) fn verdict(found: &[Difference]) -> Result<(), Miss> {
             .collect();
         lines.join("\n           ")
     };
-    Err(Miss::new(
+    Err(Mismatch::new(
         describe(|one| one.wanted.as_ref()),
         describe(|one| one.got.as_ref()),
     ))

@@ -7,7 +7,7 @@ use serde_json::Value as Json;
 
 use super::{
     derived::without_keys,
-    excused::{agree, items},
+    exceptions::{agree, items},
 };
 use crate::exception::{Exception, Exceptions};
 

@@ -9,17 +9,17 @@ use super::{
     kinds::{Ty, kind},
 };
 use crate::{
-    chance::Chance,
+    rng::Rng,
     scenarios::{instance_addresses, world},
 };
 
 /// A random attribute value, or `None` if the type is not a primitive, list or map.
-pub(super) fn value(ty: Ty, rng: &mut Chance) -> Option<Json> {
-    let word = |rng: &mut Chance| Json::from(rng.pick(&WORDS).unwrap_or_default());
+pub(super) fn value(ty: Ty, rng: &mut Rng) -> Option<Json> {
+    let word = |rng: &mut Rng| Json::from(rng.pick(&WORDS).unwrap_or_default());
     Some(match ty {
         Ty::Text => word(rng),
         Ty::Number => rng.below(40).into(),
-        Ty::Bool => rng.odds(50).into(),
+        Ty::Bool => rng.percent(50).into(),
         Ty::List => (0..rng.below(3)).map(|_| word(rng)).collect(),
         Ty::Map => json!({ "k": word(rng) }),
         _ => return None,
@@ -27,7 +27,7 @@ pub(super) fn value(ty: Ty, rng: &mut Chance) -> Option<Json> {
 }
 
 /// Generates world edits that modify or delete existing objects.
-pub(super) fn drift(dir: &Path, rng: &mut Chance) -> anyhow::Result<Vec<Json>> {
+pub(super) fn drift(dir: &Path, rng: &mut Rng) -> anyhow::Result<Vec<Json>> {
     let mut objects = world::objects(dir)?;
     let mut edits = Vec::new();
     for _ in 0..rng.below(3) {
@@ -38,17 +38,17 @@ pub(super) fn drift(dir: &Path, rng: &mut Chance) -> anyhow::Result<Vec<Json>> {
         let Some((stored_type, id)) = object.as_str().and_then(|text| text.split_once('/')) else {
             continue;
         };
-        if rng.odds(30) {
+        if rng.percent(30) {
             edits.push(json!({ "delete": { "type": stored_type, "id": id } }));
             continue;
         }
         let Some(kind) = kind(stored_type, false) else { continue };
         let mut attributes = Map::new();
         for attribute in kind.attributes.iter().filter(|attribute| attribute.name != "id") {
-            if rng.odds(15)
+            if rng.percent(15)
                 && let Some(value) = value(attribute.ty, rng)
             {
-                let value = if rng.odds(15) { Json::Null } else { value };
+                let value = if rng.percent(15) { Json::Null } else { value };
                 attributes.insert(attribute.name.to_owned(), value);
             }
         }
@@ -61,7 +61,7 @@ pub(super) fn drift(dir: &Path, rng: &mut Chance) -> anyhow::Result<Vec<Json>> {
 
 /// Generates a world edit that injects errors or warnings into provider calls, selected by operation, resource type and
 /// optionally object name.
-pub(super) fn faults(dir: &Path, rng: &mut Chance) -> anyhow::Result<Json> {
+pub(super) fn faults(dir: &Path, rng: &mut Rng) -> anyhow::Result<Json> {
     let operations = [
         "create",
         "create",
@@ -84,7 +84,7 @@ pub(super) fn faults(dir: &Path, rng: &mut Chance) -> anyhow::Result<Json> {
         let mut type_name = rng.pick(&kinds).unwrap_or("").to_owned();
         let mut key = String::new();
         // An object's ID has the form `<type>-<name>-<number>`.
-        if rng.odds(70)
+        if rng.percent(70)
             && let Some(object) = objects.get(rng.below(objects.len()))
             && let Some((stored_type, id)) = object.as_str().and_then(|text| text.split_once('/'))
         {
@@ -93,7 +93,7 @@ pub(super) fn faults(dir: &Path, rng: &mut Chance) -> anyhow::Result<Json> {
             type_name = stored_type.to_owned();
         }
         faults.push(json!({
-            "op": operation, "type": type_name, "key": key, "warning": rng.odds(25),
+            "op": operation, "type": type_name, "key": key, "warning": rng.percent(25),
             "summary": "Injected", "detail": format!("Because of fault {number}."),
         }));
     }

@@ -4,21 +4,21 @@ use serde_json::Value as Json;
 
 use super::{
     case::{Block, Expr, Item},
-    estate::{Configuration, Declaration, Repeat, Symbol, add_repetition_refs},
+    configuration::{Configuration, Declaration, Repeat, Symbol, add_repetition_refs},
     exprs::ExprGenerator,
     kinds::{ResourceType, Usage},
     moves::moved,
     resources::{add_rack_blocks, keys, lifecycle, object_name, repeat, set_repeat},
 };
-use crate::chance::Chance;
+use crate::rng::Rng;
 
 impl Configuration {
     /// Makes one random edit. If it adds an `import` block, may return the world edit that creates the object to
     /// import.
-    pub(super) fn edit(&mut self, rng: &mut Chance) -> Option<Json> {
+    pub(super) fn edit(&mut self, rng: &mut Rng) -> Option<Json> {
         let dirs: Vec<String> = self.modules.keys().cloned().collect();
         // Favour the root module: it receives at least half of the edits.
-        let dir = match rng.odds(50) {
+        let dir = match rng.percent(50) {
             true => String::new(),
             false => dirs[rng.below(dirs.len())].clone(),
         };
@@ -27,7 +27,7 @@ impl Configuration {
             0..=8 => self.change_argument(&dir, rng),
             9 | 10 => {
                 self.add_resource(&dir, rng);
-                if rng.odds(40) {
+                if rng.percent(40) {
                     self.add_output(&dir, rng);
                 }
             }
@@ -53,7 +53,7 @@ impl Configuration {
     pub(super) fn pick(
         &self,
         dir: &str,
-        rng: &mut Chance,
+        rng: &mut Rng,
         predicate: impl Fn(&Declaration) -> bool,
     ) -> Option<usize> {
         let decls = self.modules[dir].decls.iter().enumerate();
@@ -68,7 +68,7 @@ impl Configuration {
     pub(super) fn pick_resource(
         &self,
         dir: &str,
-        rng: &mut Chance,
+        rng: &mut Rng,
     ) -> Option<(usize, &'static ResourceType, String, Repeat)> {
         let index = self.pick(dir, rng, |decl| matches!(decl.symbol, Symbol::Resource { .. }))?;
         match &self.modules[dir].decls[index].symbol {
@@ -90,7 +90,7 @@ impl Configuration {
         }
     }
 
-    fn change_argument(&mut self, dir: &str, rng: &mut Chance) {
+    fn change_argument(&mut self, dir: &str, rng: &mut Rng) {
         let Some((index, kind, ..)) = self.pick_resource(dir, rng) else {
             return;
         };
@@ -102,14 +102,14 @@ impl Configuration {
             scope: &refs,
             plain: false,
         };
-        if kind.has_rack_blocks && generator.rng.odds(50) {
+        if kind.has_rack_blocks && generator.rng.percent(50) {
             let is_rack = |item: &Item| matches!(item, Item::Block(block) if block.kind != "lifecycle");
-            if generator.rng.odds(50) {
+            if generator.rng.percent(50) {
                 decl.block.body.0.retain(|item| !is_rack(item));
             } else if let Some(last) = decl.block.body.0.iter().rposition(is_rack) {
                 decl.block.body.0.remove(last);
             }
-            if generator.rng.odds(70) {
+            if generator.rng.percent(70) {
                 add_rack_blocks(&mut decl.block.body, kind, &mut generator);
                 // The schema allows only one `frame` block.
                 let mut frames = 0;
@@ -131,7 +131,7 @@ impl Configuration {
         };
         if attribute.usage != Usage::Required
             && decl.block.body.get(attribute.name).is_some()
-            && generator.rng.odds(25)
+            && generator.rng.percent(25)
         {
             decl.block.body.remove(attribute.name);
         } else {
@@ -144,26 +144,26 @@ impl Configuration {
         }
     }
 
-    fn remove(&mut self, dir: &str, rng: &mut Chance) {
+    fn remove(&mut self, dir: &str, rng: &mut Rng) {
         let Some((index, kind, name, _)) = self.pick_resource(dir, rng) else {
             return;
         };
         if let Some(module) = self.modules.get_mut(dir) {
             module.decls.remove(index);
         }
-        if !kind.data && rng.odds(35) {
-            let destroy = if rng.odds(50) { "true" } else { "false" };
+        if !kind.data && rng.percent(35) {
+            let destroy = if rng.percent(50) { "true" } else { "false" };
             let rule = Block::new("lifecycle", &[]).with("destroy", Expr::fixed(destroy));
             let from = Expr::fixed(format!("{}.{name}", kind.name));
             self.add_other_in(dir, Block::new("removed", &[]).with("from", from).with_block(rule));
         }
     }
 
-    fn change_repeat(&mut self, dir: &str, rng: &mut Chance) {
+    fn change_repeat(&mut self, dir: &str, rng: &mut Rng) {
         let Some((index, kind, name, old)) = self.pick_resource(dir, rng) else {
             return;
         };
-        let new = match (&old, rng.odds(60)) {
+        let new = match (&old, rng.percent(60)) {
             (Repeat::Count(_), true) => Repeat::Count(rng.below(4)),
             (Repeat::Each(_), true) => Repeat::Each(keys(rng)),
             _ => repeat(rng),
@@ -179,7 +179,7 @@ impl Configuration {
         if kind.in_world {
             let mut object = object_name(dir, &name, &new);
             // Sometimes retain the first instance's object name, so that the move needs no other change.
-            if let (Repeat::One, Repeat::Each(keys), true) = (&old, &new, generator.rng.odds(50)) {
+            if let (Repeat::One, Repeat::Each(keys), true) = (&old, &new, generator.rng.percent(50)) {
                 let (one, many) = (object_name(dir, &name, &old).text, object.text);
                 object = Expr::fixed(format!("each.key == {:?} ? {one} : {many}", keys[0]));
             }
@@ -198,7 +198,7 @@ impl Configuration {
         if let (Some(from), Some(to)) = (first(&old), first(&new))
             && from != to
             && !kind.data
-            && rng.odds(60)
+            && rng.percent(60)
         {
             let address = format!("{}.{name}", kind.name);
             let block = moved(format!("{address}{from}"), format!("{address}{to}"));
@@ -206,7 +206,7 @@ impl Configuration {
         }
     }
 
-    fn change_lifecycle(&mut self, dir: &str, rng: &mut Chance) {
+    fn change_lifecycle(&mut self, dir: &str, rng: &mut Rng) {
         let Some((index, kind, ..)) = self.pick_resource(dir, rng) else {
             return;
         };
@@ -226,7 +226,7 @@ impl Configuration {
     }
 
     /// Changes the default of a variable or the value of a local.
-    fn change_value(&mut self, dir: &str, rng: &mut Chance) {
+    fn change_value(&mut self, dir: &str, rng: &mut Rng) {
         let has_value = |decl: &Declaration| match &decl.symbol {
             Symbol::Variable { name, .. } => name != "prefix",
             Symbol::Local { .. } => true,
@@ -254,17 +254,17 @@ impl Configuration {
         decl.block.body.set(&name, value);
     }
 
-    fn change_call(&mut self, dir: &str, rng: &mut Chance) {
+    fn change_call(&mut self, dir: &str, rng: &mut Rng) {
         let Some(index) = self.pick(dir, rng, |decl| matches!(decl.symbol, Symbol::Call { .. })) else {
             self.add_call(dir, rng);
             return;
         };
-        if rng.odds(15) {
+        if rng.percent(15) {
             let Some(module) = self.modules.get_mut(dir) else {
                 return;
             };
             let decl = module.decls.remove(index);
-            if let (Symbol::Call { name, .. }, true) = (&decl.symbol, rng.odds(30)) {
+            if let (Symbol::Call { name, .. }, true) = (&decl.symbol, rng.percent(30)) {
                 let rule = Block::new("lifecycle", &[]).with("destroy", Expr::fixed("false"));
                 let from = Expr::fixed(format!("module.{name}"));
                 self.add_other_in(dir, Block::new("removed", &[]).with("from", from).with_block(rule));
@@ -283,7 +283,7 @@ impl Configuration {
             }
         }
         let Some(decl) = self.decl_mut(dir, index) else { return };
-        if rng.odds(40)
+        if rng.percent(40)
             && let Symbol::Call {
                 name, repeat: old, ..
             } = &mut decl.symbol
@@ -298,7 +298,7 @@ impl Configuration {
             };
             set_repeat(&mut decl.block.body, &new, &mut generator);
             decl.block.body.set("prefix", object_name(dir, &name, &new));
-            if let (Repeat::One, Repeat::Count(1..), true) = (&before, &new, rng.odds(60)) {
+            if let (Repeat::One, Repeat::Count(1..), true) = (&before, &new, rng.percent(60)) {
                 self.add_other_in(
                     dir,
                     moved(format!("module.{name}"), format!("module.{name}[0]")),
@@ -316,8 +316,8 @@ impl Configuration {
         }
     }
 
-    fn add_or_remove_output(&mut self, dir: &str, rng: &mut Chance) {
-        if rng.odds(50) {
+    fn add_or_remove_output(&mut self, dir: &str, rng: &mut Rng) {
+        if rng.percent(50) {
             self.add_output(dir, rng);
         } else if let Some(index) = self.pick(dir, rng, |decl| matches!(decl.symbol, Symbol::Output { .. }))
             && let Some(module) = self.modules.get_mut(dir)
@@ -326,7 +326,7 @@ impl Configuration {
         }
     }
 
-    fn change_provider(&mut self, dir: &str, rng: &mut Chance) {
+    fn change_provider(&mut self, dir: &str, rng: &mut Rng) {
         let Some((index, kind, ..)) = self.pick_resource(dir, rng) else {
             return;
         };
@@ -339,7 +339,7 @@ impl Configuration {
         }
     }
 
-    fn change_region(&mut self, rng: &mut Chance) {
+    fn change_region(&mut self, rng: &mut Rng) {
         let Some(index) = self.pick("", rng, |decl| decl.block.kind == "provider") else {
             return;
         };

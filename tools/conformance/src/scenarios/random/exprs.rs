@@ -1,7 +1,7 @@
 //! Generates random expressions of a given type from the references in scope.
 
 use super::{case::Expr, kinds::Ty};
-use crate::chance::Chance;
+use crate::rng::Rng;
 
 /// A reference that expressions can use.
 #[derive(Clone, Debug)]
@@ -24,7 +24,7 @@ pub(super) const WORDS: [&str; 10] = [
 const KEYS: [&str; 4] = ["k", "l", "m", "n"];
 
 pub(super) struct ExprGenerator<'a> {
-    pub(super) rng: &'a mut Chance,
+    pub(super) rng: &'a mut Rng,
     pub(super) scope: &'a [Ref],
     /// If true, avoid values that are sensitive or unknown during planning.
     pub(super) plain: bool,
@@ -62,7 +62,7 @@ impl ExprGenerator<'_> {
 
     /// Like [`Self::expr`], but occasionally returns `null`.
     pub(super) fn optional(&mut self, ty: Ty) -> Expr {
-        if self.rng.odds(6) {
+        if self.rng.percent(6) {
             return Expr {
                 text: "null".to_owned(),
                 uses: Vec::new(),
@@ -106,13 +106,13 @@ impl ExprGenerator<'_> {
     }
 
     fn text(&mut self, ty: Ty, depth: usize, uses: &mut Vec<String>) -> String {
-        let simple = depth == 0 || self.rng.odds(30);
+        let simple = depth == 0 || self.rng.percent(30);
         match ty {
             Ty::Text if simple => self.word(),
             Ty::Text => self.compound_string(depth - 1, uses),
             Ty::Number if simple => self.rng.below(40).to_string(),
             Ty::Number => self.number(depth - 1, uses),
-            Ty::Bool if simple => if self.rng.odds(50) { "true" } else { "false" }.to_owned(),
+            Ty::Bool if simple => if self.rng.percent(50) { "true" } else { "false" }.to_owned(),
             Ty::Bool => self.boolean(depth - 1, uses),
             Ty::List => self.list(depth, uses),
             Ty::Map => self.map(depth, uses),
@@ -170,7 +170,7 @@ impl ExprGenerator<'_> {
                 let any = self.text(Ty::Any, depth, uses);
                 Some(format!("jsonencode({any})"))
             }
-            _ if self.rng.odds(30) && !self.plain => {
+            _ if self.rng.percent(30) && !self.plain => {
                 let text = self.word();
                 Some(format!("sensitive({text})"))
             }
@@ -287,7 +287,7 @@ impl ExprGenerator<'_> {
     }
 
     fn condition(&mut self, uses: &mut Vec<String>) -> String {
-        let fails = self.rng.odds(8);
+        let fails = self.rng.percent(8);
         let generated = match self.rng.below(5) {
             0 | 1 => {
                 let sign = if fails { "==" } else { "!=" };
@@ -314,7 +314,7 @@ impl ExprGenerator<'_> {
 
     fn message(&mut self, uses: &mut Vec<String>) -> String {
         let number = self.rng.below(1000);
-        match self.rng.odds(15) {
+        match self.rng.percent(15) {
             true => self
                 .reference(Ty::Text, false, uses)
                 .map(|it| format!("\"Because of ${{{it}}}, {number}.\"")),
@@ -350,7 +350,7 @@ impl ExprGenerator<'_> {
             Ty::Label => {
                 let mut parts = vec![format!("text = {}", self.non_null_string(uses))];
                 for name in ["ink", "paper", "secret"] {
-                    if self.rng.odds(40) {
+                    if self.rng.percent(40) {
                         parts.push(format!("{name} = {}", self.text(Ty::Text, depth, uses)));
                     }
                 }
@@ -361,7 +361,7 @@ impl ExprGenerator<'_> {
                 let generated: Vec<String> = (0..items)
                     .map(|_| {
                         let key = self.non_null_string(uses);
-                        if self.rng.odds(50) {
+                        if self.rng.percent(50) {
                             format!(
                                 "{{ key = {key}, {extra} = {} }}",
                                 self.text(Ty::Number, depth, uses)
@@ -371,7 +371,7 @@ impl ExprGenerator<'_> {
                         }
                     })
                     .collect();
-                match self.rng.odds(20) {
+                match self.rng.percent(20) {
                     true => self
                         .reference(Ty::List, false, uses)
                         .map(|it| format!("[for x in {it} : {{ key = x }}]")),
@@ -383,7 +383,7 @@ impl ExprGenerator<'_> {
                 let generated: Vec<String> = (0..items)
                     .map(|index| {
                         let item = self.non_null_string(uses);
-                        let note = if self.rng.odds(40) {
+                        let note = if self.rng.percent(40) {
                             format!(", note = {}", self.text(Ty::Text, depth, uses))
                         } else {
                             String::new()
@@ -404,7 +404,7 @@ impl ExprGenerator<'_> {
             }
             _ => {
                 let size = self.text(Ty::Number, depth, uses);
-                let tags = if self.rng.odds(50) {
+                let tags = if self.rng.percent(50) {
                     format!(", tags = {}", self.text(Ty::Map, depth, uses))
                 } else {
                     String::new()

@@ -13,7 +13,7 @@ use super::{
 };
 use crate::{
     exception::Exception,
-    report::{Miss, Options, Report},
+    report::{Mismatch, Options, Report},
 };
 
 /// Runs the selected cases.
@@ -42,11 +42,11 @@ pub(crate) fn run(options: &Options) -> anyhow::Result<ExitCode> {
         // Terraform may happen to name the same instance as Ashlar.
         ("failing-instances", failing_instances(), None),
     ] {
-        if report.wants(id) {
+        if report.is_selected(id) {
             let verdict = runtime
                 .block_on(pair.compare(&Case { steps }))?
                 .and_then(|used| match required {
-                    Some(exception) if !used.contains(&exception) => Err(Miss::new(
+                    Some(exception) if !used.contains(&exception) => Err(Mismatch::new(
                         format!("exception {exception:?}"),
                         format!("exceptions {used:?}"),
                     )),

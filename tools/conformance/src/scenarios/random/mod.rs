@@ -9,8 +9,8 @@ mod case;
 mod derived;
 mod drift;
 mod edits;
-mod estate;
-mod excused;
+mod configuration;
+mod exceptions;
 mod exprs;
 mod kinds;
 mod known;
@@ -28,11 +28,11 @@ use std::{path::PathBuf, process::ExitCode, time::Instant};
 pub(crate) use self::known::run as run_differences;
 pub(super) use self::peer::{TerraformCli, plan_flags, var_flags};
 use self::{
-    estate::Configuration,
+    configuration::Configuration,
     pair::{Pair, seeded_rng},
 };
 use super::{normalise, step::Fixture};
-use crate::report::{Miss, Report};
+use crate::report::{Mismatch, Report};
 
 /// Arguments of the `random` suite.
 #[derive(clap::Args)]
@@ -90,7 +90,7 @@ pub(crate) fn run(args: &Args) -> anyhow::Result<ExitCode> {
             continue;
         };
         failures += 1;
-        report.case("random", &id, Err(Miss::new(&miss.expected, &miss.got)));
+        report.case("random", &id, Err(Mismatch::new(&miss.expected, &miss.got)));
         let (case, attempts) = if args.no_shrink {
             (case, 0)
         } else {

@@ -4,14 +4,14 @@ use serde_json::{Value as Json, json};
 
 use super::{
     case::{Block, Expr, Item},
-    estate::{Configuration, Declaration, Repeat, Symbol},
+    configuration::{Configuration, Declaration, Repeat, Symbol},
     kinds::kind,
     resources::object_name,
 };
-use crate::chance::Chance;
+use crate::rng::Rng;
 
 impl Configuration {
-    pub(super) fn rename(&mut self, dir: &str, rng: &mut Chance) {
+    pub(super) fn rename(&mut self, dir: &str, rng: &mut Rng) {
         let is_named = |decl: &Declaration| match &decl.symbol {
             Symbol::Resource { kind, .. } => !kind.data,
             Symbol::Call { .. } => true,
@@ -43,13 +43,13 @@ impl Configuration {
                 rename_in(&mut decl.block.body.0, &from, &to);
             }
         }
-        if rng.odds(85) {
+        if rng.percent(85) {
             self.add_other_in(dir, moved(from, to));
         }
     }
 
     /// Moves a `kiln_jar` resource to the type `kiln_urn`.
-    pub(super) fn change_type(&mut self, dir: &str, rng: &mut Chance) {
+    pub(super) fn change_type(&mut self, dir: &str, rng: &mut Rng) {
         let is_jar = |decl: &Declaration| match &decl.symbol {
             Symbol::Resource { kind, .. } => kind.name == "kiln_jar",
             _ => false,
@@ -72,7 +72,7 @@ impl Configuration {
         self.add_other_in(dir, moved(from, to));
     }
 
-    pub(super) fn move_into_module(&mut self, rng: &mut Chance) {
+    pub(super) fn move_into_module(&mut self, rng: &mut Rng) {
         let is_single_call =
             |decl: &Declaration| matches!(decl.symbol, Symbol::Call { repeat: Repeat::One, .. });
         let Some(call) = self.pick("", rng, is_single_call) else {
@@ -113,7 +113,7 @@ impl Configuration {
 
     /// Adds a resource with an `import` block, and returns the world edit that creates the object. Occasionally omits
     /// that edit so that the import fails.
-    pub(super) fn import(&mut self, rng: &mut Chance) -> Option<Json> {
+    pub(super) fn import(&mut self, rng: &mut Rng) -> Option<Json> {
         let before = self.modules[""].decls.len();
         self.add_resource("", rng);
         let decl = self.modules[""].decls.get(before)?;
@@ -142,14 +142,14 @@ impl Configuration {
         self.add_other(block);
         let mut attributes = json!({});
         for attribute in kind.attributes {
-            if rng.odds(40)
+            if rng.percent(40)
                 && let Some(value) = super::drift::value(attribute.ty, rng)
             {
                 attributes[attribute.name] = value;
             }
         }
         attributes["id"] = id.as_str().into();
-        if rng.odds(4) {
+        if rng.percent(4) {
             return None;
         }
         Some(json!({ "create": { "type": stored_type, "id": id, "name": object, "attributes": attributes } }))

@@ -4,8 +4,8 @@ use std::path::Path;
 
 use serde_json::{Map, Value as Json, json};
 
-use super::{case::Step, drift, estate::Configuration};
-use crate::chance::Chance;
+use super::{case::Step, drift, configuration::Configuration};
+use crate::rng::Rng;
 
 /// Generates the next step: configuration edits, drift, injected failures, the action and its options.
 pub(super) fn next_step(
@@ -13,16 +13,16 @@ pub(super) fn next_step(
     config: &mut Configuration,
     world: &Path,
     state: &Json,
-    rng: &mut Chance,
+    rng: &mut Rng,
 ) -> anyhow::Result<Step> {
     let mut edits = Vec::new();
     let mut options = Map::new();
     let mut action = "apply";
     if index > 0 {
-        if rng.odds(35) {
+        if rng.percent(35) {
             edits.extend(drift::drift(world, rng)?);
         }
-        if rng.odds(85) {
+        if rng.percent(85) {
             for _ in 0..1 + rng.below(3) {
                 edits.extend(config.edit(rng));
             }
@@ -35,16 +35,16 @@ pub(super) fn next_step(
             _ => "apply",
         };
         let addresses = drift::addresses(state);
-        if action == "apply" && rng.odds(12) && !addresses.is_empty() {
+        if action == "apply" && rng.percent(12) && !addresses.is_empty() {
             let address = &addresses[rng.below(addresses.len())];
             options.insert("replace".to_owned(), json!([address]));
         }
-        if action != "refresh-only" && rng.odds(8) {
+        if action != "refresh-only" && rng.percent(8) {
             options.insert("refresh".to_owned(), false.into());
         }
     }
     let failure_percent = if index == 0 { 8 } else { 16 };
-    if rng.odds(failure_percent) {
+    if rng.percent(failure_percent) {
         edits.push(drift::faults(world, rng)?);
     } else if index > 0 {
         edits.push(json!({ "faults": [] }));

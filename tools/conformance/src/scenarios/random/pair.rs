@@ -11,13 +11,13 @@ use ashlar_testkit::tools::{self, Group};
 use serde_json::Value as Json;
 
 use super::{
-    attribution, case::Case, estate::Configuration, excused, next::next_step, peer::TerraformCli, record,
+    attribution, case::Case, configuration::Configuration, excused, next::next_step, peer::TerraformCli, record,
     shrink,
 };
 use crate::{
-    chance::Chance,
+    rng::Rng,
     exception::Exceptions,
-    report::{Miss, Verdict},
+    report::{Mismatch, Verdict},
     scenarios::{self, normalise, step::Fixture},
 };
 
@@ -29,7 +29,7 @@ const SHRINK_TIMEOUT: Duration = Duration::from_secs(600);
 
 /// The result of running one generated configuration.
 pub(super) struct Outcome {
-    pub(super) difference: Option<(Case, Miss)>,
+    pub(super) difference: Option<(Case, Mismatch)>,
     /// The exit code of each of Terraform's phases, formatted for the progress line.
     pub(super) exit_codes: String,
     pub(super) exceptions: Exceptions,
@@ -112,7 +112,7 @@ impl Pair {
                     exceptions: run.exceptions,
                 });
             }
-            if !run.got[index]["init"].is_null() || excused::states_diverged(&run.exceptions) {
+            if !run.got[index]["init"].is_null() || exceptions::states_diverged(&run.exceptions) {
                 // Terraform reruns `init` only when files change, so a later step would report a load error in another
                 // phase.
                 break;
@@ -128,7 +128,7 @@ impl Pair {
     /// Runs a fixed case on both sides, up to its first difference.
     pub(super) async fn compare(&self, case: &Case) -> anyhow::Result<Verdict> {
         let mut run = self.start_run()?;
-        while run.got.len() < case.steps.len() && !excused::states_diverged(&run.exceptions) {
+        while run.got.len() < case.steps.len() && !exceptions::states_diverged(&run.exceptions) {
             if let Some(miss) = run.step(case).await? {
                 return Ok(Err(miss));
             }
@@ -137,7 +137,7 @@ impl Pair {
     }
 
     /// Returns the smallest case found that has the same kind of difference, and the number of attempts.
-    pub(super) async fn shrink(&self, case: Case, miss: &Miss) -> anyhow::Result<(Case, usize)> {
+    pub(super) async fn shrink(&self, case: Case, miss: &Mismatch) -> anyhow::Result<(Case, usize)> {
         let (wanted, started) = (difference_kind(miss), Instant::now());
         let mut best = case;
         let mut attempts = 0;
@@ -165,7 +165,7 @@ impl Pair {
         case: &Case,
         dir: &Path,
         title: &str,
-    ) -> anyhow::Result<Option<Miss>> {
+    ) -> anyhow::Result<Option<Mismatch>> {
         let mut run = self.start_run()?;
         let mut steps = case.scenario();
         let mut miss = None;
@@ -188,7 +188,7 @@ impl Pair {
 
 impl CaseRun<'_> {
     /// Runs the next step of the case on both sides.
-    async fn step(&mut self, case: &Case) -> anyhow::Result<Option<Miss>> {
+    async fn step(&mut self, case: &Case) -> anyhow::Result<Option<Mismatch>> {
         let (index, steps) = (self.got.len(), case.scenario());
         let (step, first) = (&steps[index], index == 0);
         let theirs = async {
@@ -209,7 +209,7 @@ impl CaseRun<'_> {
         let plan_target = |address: &str| self.pair.plan_target(&steps[..index], step, address);
         self.exceptions
             .extend(attribution::align(&mut expected, &got, plan_target)?);
-        let verdict = excused::compare_step(expected, got, prior, &case.steps[index].files);
+        let verdict = exceptions::compare_step(expected, got, prior, &case.steps[index].files);
         Ok(verdict.map(|used| self.exceptions.extend(used)).err())
     }
 
@@ -232,12 +232,12 @@ impl CaseRun<'_> {
 }
 
 /// The random number generator for one configuration of a seed.
-pub(super) fn seeded_rng(seed: u64, number: u64) -> Chance {
-    Chance::new(seed.wrapping_mul(1_000_003).wrapping_add(number).wrapping_add(1))
+pub(super) fn seeded_rng(seed: u64, number: u64) -> Rng {
+    Rng::new(seed.wrapping_mul(1_000_003).wrapping_add(number).wrapping_add(1))
 }
 
 /// Classifies a difference by the field of the step that differs, such as `plan.resource_changes`.
-fn difference_kind(miss: &Miss) -> String {
+fn difference_kind(miss: &Mismatch) -> String {
     let message = miss
         .expected
         .split_once("] ")

@@ -7,12 +7,12 @@ use serde_json::Value as Json;
 use super::{
     case::{Block, Expr},
     drift::value,
-    estate::{DEFAULT_FLAGS, Configuration, Module, Declaration, Symbol, add_repetition_refs},
+    configuration::{DEFAULT_FLAGS, Configuration, Module, Declaration, Symbol, add_repetition_refs},
     exprs::{ExprGenerator, Ref},
     kinds::{RESOURCE_TYPES, Ty},
     resources::{condition, depends_on, object_name, repeat, resource, set_repeat},
 };
-use crate::chance::Chance;
+use crate::rng::Rng;
 
 /// The types of variables, locals and outputs. Repeated entries are chosen more often.
 const VALUE_TYPES: [Ty; 8] = [
@@ -28,7 +28,7 @@ const VALUE_TYPES: [Ty; 8] = [
 
 impl Configuration {
     /// Generates a complete configuration.
-    pub(super) fn new(rng: &mut Chance) -> Self {
+    pub(super) fn new(rng: &mut Rng) -> Self {
         let mut config = Self::default();
         config.modules.insert(String::new(), Module::default());
         for _ in 0..1 + rng.below(4) {
@@ -40,7 +40,7 @@ impl Configuration {
             config.add_module(rng);
         }
         for _ in 0..3 + rng.below(5) {
-            if rng.odds(20) {
+            if rng.percent(20) {
                 config.add_local("", rng);
             } else {
                 config.add_resource("", rng);
@@ -48,14 +48,14 @@ impl Configuration {
         }
         for _ in 0..calls {
             config.add_call("", rng);
-            if rng.odds(60) {
+            if rng.percent(60) {
                 config.add_resource("", rng);
             }
         }
         for _ in 0..rng.below(4) {
             config.add_output("", rng);
         }
-        if rng.odds(20) {
+        if rng.percent(20) {
             config.add_check("", rng);
         }
         config.repair(rng);
@@ -63,12 +63,12 @@ impl Configuration {
     }
 
     /// Generates `-var` values for some of the root module's variables.
-    pub(super) fn variable_values(&self, rng: &mut Chance) -> BTreeMap<String, Json> {
+    pub(super) fn variable_values(&self, rng: &mut Rng) -> BTreeMap<String, Json> {
         let mut values = BTreeMap::new();
         for decl in &self.modules[""].decls {
             if let Symbol::Variable { name, ty, .. } = &decl.symbol
                 && matches!(ty, Ty::Text | Ty::Number | Ty::Bool)
-                && rng.odds(12)
+                && rng.percent(12)
                 && let Some(value) = value(*ty, rng)
             {
                 values.insert(name.clone(), value);
@@ -99,7 +99,7 @@ impl Configuration {
     }
 
     /// Randomly adds a default and an aliased configuration of the `kiln` provider.
-    fn add_providers(&mut self, rng: &mut Chance) {
+    fn add_providers(&mut self, rng: &mut Rng) {
         let scope = self.scope("", self.decl_count(""));
         let mut generator = ExprGenerator {
             rng,
@@ -108,10 +108,10 @@ impl Configuration {
         };
         let mut blocks = Vec::new();
         let mut aliases = Vec::new();
-        if generator.rng.odds(40) {
+        if generator.rng.percent(40) {
             blocks.push(Block::new("provider", &["kiln"]).with("region", generator.expr(Ty::Text)));
         }
-        if generator.rng.odds(40) {
+        if generator.rng.percent(40) {
             let block = Block::new("provider", &["kiln"]).with("alias", Expr::quoted("b"));
             blocks.push(block.with("region", generator.expr(Ty::Text)));
             aliases.push("kiln.b".to_owned());
@@ -125,9 +125,9 @@ impl Configuration {
     }
 
     /// Adds a child module with variables, resources and outputs. [`Self::add_call`] adds the calls to it.
-    fn add_module(&mut self, rng: &mut Chance) {
+    fn add_module(&mut self, rng: &mut Rng) {
         let dir = format!("m{}", self.modules.len());
-        let aliases = if rng.odds(25) {
+        let aliases = if rng.percent(25) {
             vec!["kiln.x".to_owned()]
         } else {
             Vec::new()
@@ -152,10 +152,10 @@ impl Configuration {
         for _ in 0..1 + rng.below(3) {
             self.add_resource(&dir, rng);
         }
-        if rng.odds(25) {
+        if rng.percent(25) {
             self.add_local(&dir, rng);
         }
-        if self.modules.len() > 2 && rng.odds(50) {
+        if self.modules.len() > 2 && rng.percent(50) {
             self.add_call(&dir, rng);
         }
         for _ in 0..1 + rng.below(2) {
@@ -163,9 +163,9 @@ impl Configuration {
         }
     }
 
-    pub(super) fn add_variable(&mut self, dir: &str, rng: &mut Chance) {
+    pub(super) fn add_variable(&mut self, dir: &str, rng: &mut Rng) {
         let name = self.next_name();
-        let ty = if rng.odds(10) {
+        let ty = if rng.percent(10) {
             Ty::OptionalObject
         } else {
             rng.pick(&VALUE_TYPES).unwrap_or(Ty::Text)
@@ -187,13 +187,13 @@ impl Configuration {
         let mut block = Block::new("variable", &[&name])
             .with("type", Expr::fixed(constraint))
             .with("default", generator.constant(ty));
-        if rng.odds(8) {
+        if rng.percent(8) {
             block = block.with("sensitive", Expr::fixed("true"));
         }
-        if rng.odds(8) {
+        if rng.percent(8) {
             block = block.with("nullable", Expr::fixed("false"));
         }
-        if rng.odds(10) {
+        if rng.percent(10) {
             let own = [Ref {
                 text: format!("var.{name}"),
                 ty,
@@ -210,7 +210,7 @@ impl Configuration {
             if !condition.uses.is_empty() {
                 let validation = Block::new("validation", &[])
                     .with("condition", Expr::referring(condition.text, Vec::new()))
-                    .with("error_message", Expr::quoted("Because it is not valid."));
+                    .with("error_message", Expr::quoted("Because of its value."));
                 block = block.with_block(validation);
             }
         }
@@ -225,7 +225,7 @@ impl Configuration {
         );
     }
 
-    pub(super) fn add_local(&mut self, dir: &str, rng: &mut Chance) {
+    pub(super) fn add_local(&mut self, dir: &str, rng: &mut Rng) {
         let name = self.next_name();
         let ty = rng.pick(&VALUE_TYPES).unwrap_or(Ty::Text);
         let scope = self.scope(dir, self.decl_count(dir));
@@ -239,7 +239,7 @@ impl Configuration {
         self.push(dir, Symbol::Local { name, ty }, block);
     }
 
-    pub(super) fn add_output(&mut self, dir: &str, rng: &mut Chance) {
+    pub(super) fn add_output(&mut self, dir: &str, rng: &mut Rng) {
         let name = self.next_name();
         let scope = self.scope(dir, self.decl_count(dir));
         let ty = rng.pick(&VALUE_TYPES).unwrap_or(Ty::Text);
@@ -249,7 +249,7 @@ impl Configuration {
             plain: false,
         };
         let mut block = Block::new("output", &[&name]).with("value", generator.expr(ty));
-        if generator.rng.odds(7)
+        if generator.rng.percent(7)
             && let Some(condition) = condition("precondition", &mut generator)
         {
             block = block.with_block(condition);
@@ -265,7 +265,7 @@ impl Configuration {
         );
     }
 
-    pub(super) fn add_check(&mut self, dir: &str, rng: &mut Chance) {
+    pub(super) fn add_check(&mut self, dir: &str, rng: &mut Rng) {
         let name = self.next_name();
         let scope = self.scope(dir, self.decl_count(dir));
         let mut generator = ExprGenerator {
@@ -277,7 +277,7 @@ impl Configuration {
             return;
         };
         let mut block = Block::new("check", &[&name]).with_block(condition);
-        if generator.rng.odds(30) {
+        if generator.rng.percent(30) {
             let scoped = Block::new("data", &["kiln_echo", &name]).with("input", generator.required_string());
             block = block.with_block(scoped);
         }
@@ -285,7 +285,7 @@ impl Configuration {
     }
 
     /// Adds a `module` block, if there is a module that this one can call.
-    pub(super) fn add_call(&mut self, dir: &str, rng: &mut Chance) {
+    pub(super) fn add_call(&mut self, dir: &str, rng: &mut Rng) {
         let others: Vec<String> = self
             .modules
             .keys()
@@ -331,20 +331,20 @@ impl Configuration {
         for decl in &self.modules[&called].decls {
             if let Symbol::Variable { name, ty, .. } = &decl.symbol
                 && name != "prefix"
-                && generator.rng.odds(70)
+                && generator.rng.percent(70)
             {
                 let value = generator.expr(*ty);
                 block.body.set(name, value);
             }
         }
-        if generator.rng.odds(10) {
+        if generator.rng.percent(10) {
             depends_on(&mut block.body, &scope, generator.rng);
         }
         self.push(dir, symbol, block);
     }
 
     /// Adds a managed resource or a data source, choosing its type by weight.
-    pub(super) fn add_resource(&mut self, dir: &str, rng: &mut Chance) {
+    pub(super) fn add_resource(&mut self, dir: &str, rng: &mut Rng) {
         let name = self.next_name();
         let total: usize = RESOURCE_TYPES.iter().map(|kind| kind.weight).sum();
         let mut remaining = rng.below(total);

@@ -2,14 +2,14 @@
 
 use super::{
     case::{Block, Body, Expr, Item},
-    estate::{Declaration, Repeat, Symbol, add_repetition_refs},
+    configuration::{Declaration, Repeat, Symbol, add_repetition_refs},
     exprs::{ExprGenerator, Ref},
     kinds::{ResourceType, Ty, Usage},
 };
-use crate::chance::Chance;
+use crate::rng::Rng;
 
 /// Chooses the `count` or `for_each` of a new block.
-pub(super) fn repeat(rng: &mut Chance) -> Repeat {
+pub(super) fn repeat(rng: &mut Rng) -> Repeat {
     match rng.below(20) {
         0..=11 => Repeat::One,
         12..=14 => Repeat::Count(1 + rng.below(3)),
@@ -20,10 +20,10 @@ pub(super) fn repeat(rng: &mut Chance) -> Repeat {
 }
 
 /// Chooses one or two `for_each` keys.
-pub(super) fn keys(rng: &mut Chance) -> Vec<String> {
+pub(super) fn keys(rng: &mut Rng) -> Vec<String> {
     let mut keys: Vec<String> = ["p", "q", "r s"].iter().map(|key| (*key).to_owned()).collect();
     keys.remove(rng.below(3));
-    if rng.odds(40) {
+    if rng.percent(40) {
         keys.pop();
     }
     keys
@@ -38,7 +38,7 @@ pub(super) fn set_repeat(body: &mut Body, repeat: &Repeat, generator: &mut ExprG
         Repeat::Count(count) => body.set("count", Expr::fixed(count.to_string())),
         Repeat::Each(keys) => {
             let mut uses = Vec::new();
-            let text = if generator.rng.odds(50) {
+            let text = if generator.rng.percent(50) {
                 let keys: Vec<String> = keys.iter().map(|key| format!("{key:?}")).collect();
                 format!("toset([{}])", keys.join(", "))
             } else {
@@ -84,13 +84,13 @@ pub(super) fn resource(
     name: &str,
     scope: &[Ref],
     aliases: &[String],
-    rng: &mut Chance,
+    rng: &mut Rng,
 ) -> Declaration {
     let block_type = if kind.data { "data" } else { "resource" };
     let mut block = Block::new(block_type, &[kind.name, name]);
     let repeat = repeat(rng);
     if kind.provider == "kiln"
-        && rng.odds(25)
+        && rng.percent(25)
         && let Some(alias) = aliases.get(rng.below(aliases.len()))
     {
         block.body.set("provider", Expr::fixed(alias.clone()));
@@ -127,7 +127,7 @@ pub(super) fn resource(
             Usage::Rare => 2,
             Usage::Computed => 0,
         };
-        if generator.rng.odds(percent) {
+        if generator.rng.percent(percent) {
             let value = if attribute.usage == Usage::Required {
                 generator.required_string()
             } else {
@@ -139,7 +139,7 @@ pub(super) fn resource(
     if kind.has_rack_blocks {
         add_rack_blocks(&mut block.body, kind, &mut generator);
     }
-    if generator.rng.odds(10) {
+    if generator.rng.percent(10) {
         depends_on(&mut block.body, scope, generator.rng);
     }
     lifecycle(&mut block.body, kind, &mut generator);
@@ -148,16 +148,16 @@ pub(super) fn resource(
 
 /// Adds random `frame`, `bar` and `peg` blocks.
 pub(super) fn add_rack_blocks(body: &mut Body, kind: &ResourceType, generator: &mut ExprGenerator<'_>) {
-    if generator.rng.odds(50) {
+    if generator.rng.percent(50) {
         let mut frame = Block::new("frame", &[]).with("material", generator.required_string());
-        if generator.rng.odds(40) {
+        if generator.rng.percent(40) {
             frame = frame.with("finish", generator.expr(Ty::Text));
         }
         body.0.push(Item::Block(frame));
     }
     for _ in 0..generator.rng.below(3) {
         let mut bar = Block::new("bar", &[]).with("key", generator.required_string());
-        if generator.rng.odds(50) {
+        if generator.rng.percent(50) {
             bar = bar.with("length", generator.optional(Ty::Number));
         }
         for _ in 0..generator.rng.below(3) {
@@ -165,7 +165,7 @@ pub(super) fn add_rack_blocks(body: &mut Body, kind: &ResourceType, generator: &
         }
         body.0.push(Item::Block(bar));
     }
-    if generator.rng.odds(40) && kind.provider == "kiln" {
+    if generator.rng.percent(40) && kind.provider == "kiln" {
         let list = generator.expr(Ty::List);
         let key = Expr::referring("peg.value", Vec::new());
         let content = Block::new("content", &[]).with("key", key);
@@ -181,7 +181,7 @@ pub(super) fn add_rack_blocks(body: &mut Body, kind: &ResourceType, generator: &
     } else {
         for _ in 0..generator.rng.below(3) {
             let mut peg = Block::new("peg", &[]).with("key", generator.required_string());
-            if generator.rng.odds(40) {
+            if generator.rng.percent(40) {
                 peg = peg.with("depth", generator.expr(Ty::Number));
             }
             body.0.push(Item::Block(peg));
@@ -192,11 +192,11 @@ pub(super) fn add_rack_blocks(body: &mut Body, kind: &ResourceType, generator: &
 /// Adds random `lifecycle` arguments and conditions.
 pub(super) fn lifecycle(body: &mut Body, kind: &ResourceType, generator: &mut ExprGenerator<'_>) {
     if !kind.data {
-        if generator.rng.odds(25) {
+        if generator.rng.percent(25) {
             body.get_or_insert_block("lifecycle")
                 .set("create_before_destroy", Expr::fixed("true"));
         }
-        if generator.rng.odds(10) {
+        if generator.rng.percent(10) {
             let settable: Vec<&str> = kind
                 .attributes
                 .iter()
@@ -209,11 +209,11 @@ pub(super) fn lifecycle(body: &mut Body, kind: &ResourceType, generator: &mut Ex
             };
             body.get_or_insert_block("lifecycle").set("ignore_changes", Expr::fixed(text));
         }
-        if generator.rng.odds(3) {
+        if generator.rng.percent(3) {
             body.get_or_insert_block("lifecycle")
                 .set("prevent_destroy", Expr::fixed("true"));
         }
-        if generator.rng.odds(10) {
+        if generator.rng.percent(10) {
             let managed = |reference: &&Ref| {
                 let is_resource =
                     reference.text.starts_with("kiln") || reference.text.starts_with("terraform_data");
@@ -226,12 +226,12 @@ pub(super) fn lifecycle(body: &mut Body, kind: &ResourceType, generator: &mut Ex
             }
         }
     }
-    if generator.rng.odds(8)
+    if generator.rng.percent(8)
         && let Some(block) = condition("precondition", generator)
     {
         body.get_or_insert_block("lifecycle").0.push(Item::Block(block));
     }
-    if generator.rng.odds(8) {
+    if generator.rng.percent(8) {
         let self_refs: Vec<Ref> = kind
             .attributes
             .iter()
@@ -266,7 +266,7 @@ pub(super) fn condition(kind: &str, generator: &mut ExprGenerator<'_>) -> Option
 }
 
 /// Sets `depends_on` to a random resource or module call in scope.
-pub(super) fn depends_on(body: &mut Body, scope: &[Ref], rng: &mut Chance) {
+pub(super) fn depends_on(body: &mut Body, scope: &[Ref], rng: &mut Rng) {
     let candidates: Vec<&Ref> = scope.iter().filter(|reference| reference.ty == Ty::Fixed).collect();
     if let Some(reference) = rng.pick(&candidates) {
         let value = Expr::referring(format!("[{}]", reference.text), vec![reference.text.clone()]);

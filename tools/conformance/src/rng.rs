@@ -1,9 +1,9 @@
 //! Seeded random numbers. A seed produces the same sequence on every machine, so failures can be reproduced.
 
 /// A SplitMix64 pseudorandom number generator.
-pub(crate) struct Chance(u64);
+pub(crate) struct Rng(u64);
 
-impl Chance {
+impl Rng {
     pub(crate) fn new(seed: u64) -> Self {
         Self(seed.wrapping_mul(0x2545_f491_4f6c_dd1d))
     }
@@ -27,7 +27,7 @@ impl Chance {
     }
 
     /// Returns true with a probability of `percent` in 100.
-    pub(crate) fn odds(&mut self, percent: usize) -> bool {
+    pub(crate) fn percent(&mut self, percent: usize) -> bool {
         self.below(100) < percent
     }
 }

@@ -7,7 +7,7 @@ use super::{
     exprs::{ExprGenerator, Ref},
     kinds::{Attribute, ResourceType, Ty, Usage},
 };
-use crate::chance::Chance;
+use crate::rng::Rng;
 
 /// The `count` or `for_each` of a block.
 #[derive(Clone, Debug, PartialEq)]
@@ -221,7 +221,7 @@ impl Configuration {
     }
 
     /// Regenerates or removes each expression that has a dangling reference.
-    pub(super) fn repair(&mut self, rng: &mut Chance) {
+    pub(super) fn repair(&mut self, rng: &mut Rng) {
         let dirs: Vec<String> = self.modules.keys().cloned().collect();
         for dir in dirs.iter().rev() {
             for index in 0..self.modules[dir].decls.len() {
@@ -361,7 +361,7 @@ pub(super) fn add_repetition_refs(symbol: &Symbol, refs: &mut Vec<Ref>) {
     }));
 }
 
-fn repair_body(body: &mut Body, known: &BTreeSet<&str>, refs: &[Ref], rng: &mut Chance) {
+fn repair_body(body: &mut Body, known: &BTreeSet<&str>, refs: &[Ref], rng: &mut Rng) {
     for item in &mut body.0 {
         match item {
             Item::Attribute(_, expr) => {
