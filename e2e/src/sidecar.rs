@@ -3,12 +3,11 @@
 use std::{
     path::{Path, PathBuf},
     process::{Child, Command, Stdio},
-    time::{Duration, Instant},
 };
 
-use anyhow::{Context, Result, bail};
+use anyhow::{Context, Result};
 
-use crate::Bench;
+use crate::{Bench, eventually};
 
 /// A provider that listens on a fixed address. It is killed when this is dropped.
 pub struct Sidecar(Child);
@@ -21,23 +20,18 @@ impl Sidecar {
             .args(["sidecar", "--listen", listen])
             .arg(find_executable(&bench.mirror.join(provider))?)
             .env("KILN_DIR", world)
-            .env("KILN_SLOW", "20000:create kiln_pot slow")
             .stdin(Stdio::null())
             .spawn()
             .context("failed to start the sidecar")?;
         let sidecar = Self(child);
-        let deadline = Instant::now() + Duration::from_secs(30);
         let is_listening = || match listen.split_once(':') {
             Some(("unix", path)) => std::os::unix::net::UnixStream::connect(path).is_ok(),
             Some(("tcp", address)) => std::net::TcpStream::connect(address).is_ok(),
             _ => false,
         };
-        while !is_listening() {
-            if Instant::now() > deadline {
-                bail!("timed out waiting until the sidecar for {provider} listens on {listen}");
-            }
-            std::thread::sleep(Duration::from_millis(50));
-        }
+        eventually(&format!("the sidecar for {provider} listens on {listen}"), || {
+            Ok(is_listening())
+        })?;
         Ok(sidecar)
     }
 

@@ -6,8 +6,10 @@ use std::{
 };
 
 use anyhow::{Context, Result};
-use serde_json::Value;
+use serde_json::{Value, json};
 use tempfile::TempDir;
+
+use crate::eventually;
 
 /// A remote system. Its directory is deleted when this is dropped.
 pub struct World {
@@ -27,15 +29,17 @@ impl World {
         self.directory.path()
     }
 
-    /// Counts the `start` or `finish` events of an operation on the named object. An empty name matches every object.
+    /// Counts the `start`, `finish` or `blocked` events of an operation on the named object. An empty name matches all.
     pub fn count(&self, event: &str, operation: &str, name: &str) -> Result<usize> {
         let log = self.path().join("ops.jsonl");
         if !log.exists() {
             return Ok(0);
         }
         let text = fs::read_to_string(&log)?;
+        // A provider may be writing the last line.
         let entries = text
-            .lines()
+            .split_inclusive('\n')
+            .filter(|line| line.ends_with('\n'))
             .map(serde_json::from_str::<Value>)
             .collect::<Result<Vec<_>, _>>()
             .context("failed to parse ops.jsonl")?;
@@ -82,7 +86,35 @@ impl World {
         // The rename is atomic, so the provider never reads a partial file.
         let temporary = self.path().join("faults.new");
         fs::write(&temporary, serde_json::to_vec(faults)?)?;
-        Ok(fs::rename(temporary, self.path().join("faults.json"))?)
+        Ok(fs::rename(temporary, self.faults_file())?)
+    }
+
+    /// Withholds the response to an operation on the named object until [`Self::release`]. An empty name matches all.
+    ///
+    /// The provider carries out the operation first, so the object of a blocked `create` exists.
+    pub fn block(&self, operation: &str, name: &str) -> Result<()> {
+        let mut faults: Vec<Value> = match self.faults_file().exists() {
+            true => serde_json::from_slice(&fs::read(self.faults_file())?)?,
+            false => Vec::new(),
+        };
+        faults.push(json!({"op": operation, "key": name, "block": true}));
+        self.faults(&Value::Array(faults))
+    }
+
+    /// Waits until such a call is blocked. A call that was blocked and released earlier also counts.
+    pub fn wait_blocked(&self, operation: &str, name: &str) -> Result<()> {
+        eventually(&format!("the {operation} call for {name:?} is blocked"), || {
+            Ok(self.count("blocked", operation, name)? > 0)
+        })
+    }
+
+    /// Removes all faults, so that the blocked calls return.
+    pub fn release(&self) -> Result<()> {
+        self.faults(&json!([]))
+    }
+
+    fn faults_file(&self) -> PathBuf {
+        self.path().join("faults.json")
     }
 
     fn pot_directory(&self) -> PathBuf {

@@ -133,7 +133,7 @@ fn only_the_full_digest_approves_a_plan() -> Result<()> {
 }
 
 #[test]
-fn an_approval_is_consumed_when_its_apply_starts() -> Result<()> {
+fn a_consumed_approval_covers_neither_an_equal_plan_nor_the_destroy_plan() -> Result<()> {
     let bench = Bench::open()?;
     let namespace = Namespace::new(&bench, "spent")?;
     let _operator = Operator::start(&namespace, &[])?;
@@ -142,7 +142,8 @@ resource "kiln_pot" "only" {
   name = "only"
 }
 "#;
-    namespace.apply(&kiln::workspace(&namespace, module, json!({})))?;
+    let spec = json!({"approval": {"policy": "Manual"}, "deletionPolicy": "Destroy"});
+    namespace.apply(&kiln::workspace(&namespace, module, spec))?;
     let first = namespace.pending(kiln::NAME, "")?;
     namespace.approve(kiln::NAME, &first)?;
     namespace.wait_for(kiln::NAME, "Ready", "True")?;
@@ -169,6 +170,21 @@ resource "kiln_pot" "only" {
         assert_eq!(namespace.world.pots()?, [format!("pot-only-{}", created + 1)]);
         consumed = next;
     }
+
+    // A deleted Workspace waits for the approval of its destroy plan.
+    namespace.kubectl(&["delete", "workspaces.ashlar.dev", kiln::NAME, "--wait=false"])?;
+    let destroy_digest = namespace.pending(kiln::NAME, &consumed)?;
+    let workspace = namespace.workspace(kiln::NAME)?;
+    assert_eq!(workspace["status"]["plan"]["kind"], "Destroy");
+    assert_eq!(workspace["status"]["plan"]["summary"]["text"], "+0 ~0 -1");
+    assert_eq!(reason(&workspace, "Ready").as_deref(), Some("AwaitingApproval"));
+    assert_eq!(namespace.world.pots()?, ["pot-only-3"]);
+    // The consumed approval neither approves this plan nor counts as a wrong digest.
+    assert_eq!(workspace["spec"]["approval"]["approvedPlan"], consumed.as_str());
+    assert_eq!(workspace["status"]["approval"]["state"], "Pending");
+    namespace.approve(kiln::NAME, &destroy_digest)?;
+    namespace.wait_gone(kiln::NAME)?;
+    assert_eq!(namespace.world.pots()?, Vec::<String>::new());
     Ok(())
 }
 

@@ -1,7 +1,6 @@
 //! An approval binds every provider input except the contents of Secrets, and no requirement can be sidestepped.
 
 use anyhow::Result;
-use ashlar_e2e::eventually;
 use serde_json::{Value, json};
 
 use crate::{
@@ -182,31 +181,24 @@ fn an_interrupted_apply_keeps_its_approval_after_a_rotation_but_not_under_anothe
         "continuing",
         &["identity.serviceAccounts=optional"],
         &pots("a"),
-        json!({"approval": {"policy": "Manual"}}),
+        // A run that times out before it reaches the blocked call is retried.
+        json!({"approval": {"policy": "Manual"}, "timeout": "10s"}),
     )?;
-    let (namespace, mut env) = (
-        app.namespace(),
-        app.namespace().workspace(NAME)?["spec"]["env"].take(),
-    );
-    let slow = json!({"name": "KILN_SLOW", "value": "12000:create kiln_pot b"});
-    env.as_array_mut()
-        .into_iter()
-        .for_each(|env| env.push(slow.clone()));
-    app.commit(&(pots("a b") + &pot("c", "glaze = kiln_pot.b.id")))?;
-    let digest = app.edit(json!({"env": env, "timeout": "10s"}))?["status"]["plan"]["digest"].take();
-    let digest = digest.as_str().unwrap_or_default();
+    let namespace = app.namespace();
+    namespace.world.block("create", "b")?;
+    app.push(&(pots("a b") + &pot("c", "glaze = kiln_pot.b.id")))?;
+    let digest = namespace.pending(NAME, "")?;
     app.team
         .user("bob")
         .plugin(&format!("approve {NAME} --digest {digest} --yes"))?;
-    eventually("the slow change has started", || {
-        Ok(namespace.world.count("start", "create", "b")? == 1)
-    })?;
+    namespace.world.wait_blocked("create", "b")?;
     app.team.set_policy(json!({"freeze": true}))?;
+    namespace.wait_reason(NAME, "Stopping")?;
+    namespace.world.release()?;
     namespace.wait_reason(NAME, "Frozen")?;
-    assert_eq!(
-        (ready(&app.rotate("")?), app.objects()?),
-        ("Frozen".to_owned(), "pot-a-1 pot-b-1".to_owned())
-    );
+    app.rotate("")?;
+    namespace.wait_reason(NAME, "Frozen")?;
+    assert_eq!(app.objects()?, "pot-a-1 pot-b-1");
     assert_eq!(
         namespace.workspace(NAME)?["status"]["approval"]["state"],
         "Approved"

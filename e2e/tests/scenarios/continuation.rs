@@ -1,7 +1,7 @@
 //! An interrupted apply continues under its approval, but only with changes that were approved.
 
 use anyhow::Result;
-use ashlar_e2e::{Bench, Namespace, Operator, eventually};
+use ashlar_e2e::{Bench, Namespace, Operator};
 use serde_json::json;
 
 use crate::{kiln, team::User};
@@ -25,11 +25,6 @@ fn write(namespace: &Namespace, name: &str, module: &str) -> Result<()> {
     let mut workspace: serde_json::Value =
         serde_json::from_str(&kiln::workspace(namespace, module, json!({})))?;
     workspace["metadata"]["name"] = json!(name);
-    let operation = if name == "deleting" { "delete" } else { "create" };
-    workspace["spec"]["env"] = json!([
-        {"name": "KILN_DIR", "value": namespace.world.path()},
-        {"name": "KILN_SLOW", "value": format!("30000:{operation} kiln_pot {name}")},
-    ]);
     namespace.apply(&workspace.to_string())
 }
 
@@ -57,6 +52,9 @@ fn the_remaining_changes_need_no_new_approval() -> Result<()> {
         .map(|name| ("create", name))
         .into_iter()
         .chain([("delete", "deleting")]);
+    for (operation, name) in slow.clone() {
+        world.block(operation, name)?;
+    }
     let digests = slow
         .clone()
         .map(|(_, name)| Ok((name, namespace.pending(name, &first)?)));
@@ -67,18 +65,14 @@ fn the_remaining_changes_need_no_new_approval() -> Result<()> {
         }
     }
     for (operation, name) in slow {
-        eventually("the slow change has started", || {
-            Ok(world.count("start", operation, name)? == 1)
-        })?;
+        world.wait_blocked(operation, name)?;
     }
     operator.kill()?;
-    let mut pot = world.pot("pot-created-first-1")?;
-    for (key, value) in [("id", "pot-created-0"), ("name", "created")] {
-        (pot[key], pot["attributes"][key]) = (json!(value), json!(value));
+    world.release()?;
+    // Of the five interrupted calls, only those of `created` and `deleting` have taken effect.
+    for name in ["absent", "drifted", "revoked"] {
+        world.break_pot(&format!("pot-{name}-1"))?;
     }
-    pot["attributes"]["glaze"] = json!("pot-created-first-1");
-    world.put_pot("pot-created-0", &pot)?;
-    world.break_pot("pot-deleting-1")?;
     world.break_pot("pot-drifted-first-1")?;
     namespace.patch("revoked", &json!({"spec": {"approval": {"approvedPlan": null}}}))?;
     let _operator = Operator::start(&namespace, &[])?;
@@ -104,7 +98,7 @@ fn the_remaining_changes_need_no_new_approval() -> Result<()> {
                 .then_some(())
         })?;
     }
-    for (name, finding) in [("absent", "--absent"), ("created", "--import=pot-created-0")] {
+    for (name, finding) in [("absent", "--absent"), ("created", "--import=pot-created-1")] {
         admin.plugin(&format!("resolve {name} kiln_pot.slow {finding}"))?;
         let digest = namespace.wait(name, "the Operation has a plan", |workspace| {
             let plan = &workspace["status"]["plan"];
@@ -118,7 +112,7 @@ fn the_remaining_changes_need_no_new_approval() -> Result<()> {
     }
     assert_eq!(
         world.pots()?.join(" "),
-        "pot-absent-1 pot-absent-first-1 pot-absent-last-1 pot-created-0 pot-created-first-1 pot-created-last-1 pot-revoked-first-1"
+        "pot-absent-2 pot-absent-first-1 pot-absent-last-1 pot-created-1 pot-created-first-1 pot-created-last-1 pot-revoked-first-1"
     );
     let continued = namespace.kubectl(&["get", "runs", "-o=jsonpath={.items[*].spec.approval.continues}"])?;
     assert_eq!(continued.split_whitespace().count(), 3);
@@ -129,14 +123,15 @@ fn the_remaining_changes_need_no_new_approval() -> Result<()> {
 fn an_apply_continues_after_its_timeout() -> Result<()> {
     let namespace = Namespace::new(&Bench::open()?, "timeout")?;
     let _operator = Operator::start(&namespace, &[])?;
-    let env = json!([{"name": "KILN_DIR", "value": namespace.world.path()}, {"name": "KILN_SLOW", "value": "11000:create kiln_pot a"}]);
-    namespace.apply(&kiln::workspace(
-        &namespace,
-        &module("a"),
-        json!({"timeout": "10s", "env": env}),
-    ))?;
+    namespace.world.block("create", "a")?;
+    // A run that times out before it reaches the blocked call is retried.
+    let spec = json!({"timeout": "10s"});
+    namespace.apply(&kiln::workspace(&namespace, &module("a"), spec))?;
     let digest = namespace.pending(kiln::NAME, "")?;
     namespace.approve(kiln::NAME, &digest)?;
+    namespace.world.wait_blocked("create", "a")?;
+    namespace.wait_reason(kiln::NAME, "Stopping")?;
+    namespace.world.release()?;
     let workspace = namespace.wait(kiln::NAME, "the rest is applied or needs approval", |workspace| {
         let plan = &workspace["status"]["plan"];
         let is_waiting = workspace["status"]["approval"]["state"] == "Pending";

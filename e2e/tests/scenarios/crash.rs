@@ -1,13 +1,13 @@
 //! Crashes and shutdowns during an apply. After a crash, the next operator takes over the lock and reports the uncertain
 //! changes. It never repeats them automatically.
 
-use std::time::{Duration, Instant};
+use std::{process::ExitStatus, time::Duration};
 
-use anyhow::{Result, bail};
-use ashlar_e2e::{Bench, Namespace, Operator, condition, reason};
+use anyhow::{Result, anyhow};
+use ashlar_e2e::{Bench, Namespace, Operator, condition, eventually, reason};
 use serde_json::json;
 
-use crate::kiln;
+use crate::{events::wait_event, kiln};
 
 const MODULE: &str = r#"
 resource "kiln_pot" "base" {
@@ -23,16 +23,14 @@ resource "kiln_pot" "after" {
 }
 "#;
 
+/// A delay for `KILN_SLOW` that outlasts the scenario. Unlike a blocked call, a delayed call creates no object.
+const FOREVER_MS: &str = "3600000";
+
 /// Waits until the provider has been asked to create the slow pot.
 fn wait_for_slow_create(namespace: &Namespace) -> Result<()> {
-    let deadline = Instant::now() + Duration::from_secs(120);
-    while namespace.world.count("start", "create", "slow")? == 0 {
-        if Instant::now() > deadline {
-            bail!("timed out waiting until the provider starts to create kiln_pot.slow");
-        }
-        std::thread::sleep(Duration::from_millis(50));
-    }
-    Ok(())
+    eventually("the provider starts to create kiln_pot.slow", || {
+        Ok(namespace.world.count("start", "create", "slow")? > 0)
+    })
 }
 
 #[test]
@@ -50,7 +48,7 @@ fn a_killed_operators_run_is_recovered_without_duplicates() -> Result<()> {
             ],
         })
     };
-    namespace.apply(&kiln::workspace(&namespace, MODULE, spec("30000")))?;
+    namespace.apply(&kiln::workspace(&namespace, MODULE, spec(FOREVER_MS)))?;
     wait_for_slow_create(&namespace)?;
     operator.kill()?;
     // The remote system created the object, but the operator never received the response.
@@ -70,17 +68,13 @@ fn a_killed_operators_run_is_recovered_without_duplicates() -> Result<()> {
     assert_eq!(workspace["status"]["run"]["uncertain"], uncertain);
     assert_eq!(condition(&workspace, "Ready").as_deref(), Some("False"));
     assert_eq!(workspace["status"]["failures"], 1);
-    ashlar_e2e::eventually("the metrics report the takeover and the uncertain change", || {
+    eventually("the metrics report the takeover and the uncertain change", || {
         let metrics = ashlar_e2e::scrape(&address)?;
         let is_uncertain =
             |line: &str| line.starts_with("ashlar_uncertain_resources{") && line.ends_with(" 1");
         Ok(metrics.contains("\nashlar_lock_takeovers_total 1\n") && metrics.lines().any(is_uncertain))
     })?;
-    assert!(
-        namespace
-            .kubectl(&["events", "--types=Warning"])?
-            .contains("The previous apply was lost")
-    );
+    wait_event(&namespace, "type=Warning", "The previous apply was lost")?;
     // The state contains the resource that the first operator created. The provider exited with that operator.
     assert_eq!(workspace["status"]["state"]["resourceCount"], 1);
     assert_eq!(world.count("finish", "create", "slow")?, 0);
@@ -122,7 +116,7 @@ fn deleting_a_workspace_after_a_crash_retains_its_state_and_uncertain_changes() 
             ],
         })
     };
-    namespace.apply(&kiln::workspace(&namespace, MODULE, spec("30000")))?;
+    namespace.apply(&kiln::workspace(&namespace, MODULE, spec(FOREVER_MS)))?;
     wait_for_slow_create(&namespace)?;
     operator.kill()?;
     // Foreground deletion removes the Workspace's dependents before the Workspace.
@@ -160,21 +154,53 @@ fn deleting_a_workspace_after_a_crash_retains_its_state_and_uncertain_changes() 
 }
 
 #[test]
-fn a_graceful_shutdown_finishes_running_provider_calls() -> Result<()> {
-    let bench = Bench::open()?;
-    let namespace = Namespace::new(&bench, "term")?;
+fn a_shutdown_finishes_running_calls_in_the_pods_grace_period_and_reports_each_result() -> Result<()> {
+    const SCRIPT: &str = r#"
+resource "terraform_data" "slow" {
+  provisioner "local-exec" { command = "cd $DIR; touch started; until test -e finish; do sleep 0.2; done" }
+}
+resource "terraform_data" "after" { input = terraform_data.slow.id }
+"#;
+    let namespace = Namespace::new(&Bench::open()?, "grace")?;
     let world = &namespace.world;
-    let operator = Operator::start(&namespace, &[])?;
-    let spec = json!({
+    // Outside a shutdown, this would kill providers after a second.
+    let operator = Operator::start(&namespace, &["--provider-grace=1", "--allow-local-exec"])?;
+    world.block("create", "slow")?;
+    let auto = json!({"approval": {"policy": "Auto"}});
+    namespace.apply(&kiln::workspace(&namespace, MODULE, auto))?;
+    let script = json!({
+        "source": {"inline": {"files": {"main.tf": SCRIPT}}},
         "approval": {"policy": "Auto"},
-        "env": [
-            {"name": "KILN_DIR", "value": world.path()},
-            {"name": "KILN_SLOW", "value": "4000:create kiln_pot slow"},
-        ],
+        "env": [{"name": "DIR", "value": world.path()}],
     });
-    namespace.apply(&kiln::workspace(&namespace, MODULE, spec))?;
-    wait_for_slow_create(&namespace)?;
-    assert!(operator.stop()?.success());
+    namespace.apply_workspace("script", &script)?;
+    world.wait_blocked("create", "slow")?;
+    eventually("the script runs", || Ok(world.path().join("started").exists()))?;
+
+    let wait_interrupted = |name: &str| -> Result<()> {
+        let status = namespace.wait_for(name, "Applied", "False")?["status"].take();
+        let message = status["lastFailure"]["message"].as_str().unwrap_or_default();
+        assert!(
+            message.starts_with("The operator shut down during the apply. Completed"),
+            "{status:#}"
+        );
+        Ok(())
+    };
+    let exit = std::thread::scope(|scope| -> Result<ExitStatus> {
+        let stopped = scope.spawn(|| operator.stop());
+        namespace.wait_reason(kiln::NAME, "Stopping")?;
+        // Outlasts `--provider-grace`.
+        std::thread::sleep(Duration::from_secs(2));
+        assert!(!stopped.is_finished());
+        std::fs::write(world.path().join("finish"), "")?;
+        // The first result is reported while the other apply still runs.
+        wait_interrupted("script")?;
+        assert!(!stopped.is_finished());
+        world.release()?;
+        wait_interrupted(kiln::NAME)?;
+        stopped.join().map_err(|_| anyhow!("the shutdown panicked"))?
+    })?;
+    assert!(exit.success());
     // The operator waited for the running call and saved its result. It started no further call.
     let workspace = namespace.workspace(kiln::NAME)?;
     assert_eq!(workspace["status"]["state"]["resourceCount"], 2);
@@ -183,43 +209,8 @@ fn a_graceful_shutdown_finishes_running_provider_calls() -> Result<()> {
     let holders = namespace.kubectl(&["get", "leases", "-o", "jsonpath={.items[*].spec.holderIdentity}"])?;
     assert_eq!(holders.trim(), "", "the operator must release all Leases");
 
-    let _second = Operator::start(&namespace, &[])?;
+    let _second = Operator::start(&namespace, &["--allow-local-exec"])?;
     namespace.wait_for(kiln::NAME, "Ready", "True")?;
     assert_eq!(world.pots()?, ["pot-after-1", "pot-base-1", "pot-slow-1"]);
     Ok(())
-}
-
-#[test]
-fn a_shutdown_uses_the_pods_grace_period_and_reports_each_result_immediately() -> Result<()> {
-    let namespace = Namespace::new(&Bench::open()?, "grace")?;
-    // Outside a shutdown, this would kill providers after a second.
-    let operator = Operator::start(&namespace, &["--provider-grace=1", "--allow-local-exec"])?;
-    let world = namespace.world.path();
-    for name in ["first", "second"] {
-        let module = format!(
-            r#"resource "terraform_data" "slow" {{
-                 provisioner "local-exec" {{ command = "cd $DIR; touch {name}; until test -e finish-{name}; do sleep 0.2; done" }}
-               }}
-               resource "terraform_data" "after" {{ input = terraform_data.slow.id }}"#
-        );
-        let source = json!({"inline": {"files": {"main.tf": module}}});
-        namespace.apply_workspace(name, &json!({"source": source, "approval": {"policy": "Auto"}, "env": [{"name": "DIR", "value": world}]}))?;
-        ashlar_e2e::eventually("the apply runs", || Ok(world.join(name).exists()))?;
-    }
-    std::thread::scope(|scope| {
-        let stopped = scope.spawn(|| operator.stop());
-        namespace.wait_reason("second", "Stopping")?;
-        std::thread::sleep(Duration::from_secs(2));
-        for name in ["first", "second"] {
-            assert!(!stopped.is_finished());
-            std::fs::write(world.join(format!("finish-{name}")), "")?;
-            let status = namespace.wait_for(name, "Applied", "False")?["status"].take();
-            let message = status["lastFailure"]["message"].as_str().unwrap_or_default();
-            assert!(
-                message.starts_with("The operator shut down during the apply. Completed"),
-                "{status:#}"
-            );
-        }
-        Ok(())
-    })
 }

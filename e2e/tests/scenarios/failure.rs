@@ -4,7 +4,7 @@ use anyhow::Result;
 use ashlar_e2e::{Bench, Namespace, Operator, condition, reason};
 use serde_json::json;
 
-use crate::kiln;
+use crate::{events::wait_event, kiln};
 
 const MODULE: &str = r#"
 resource "kiln_pot" "base" {
@@ -112,6 +112,7 @@ resource "terraform_data" "after" {
         "spec": {
             "source": {"inline": {"files": {"main.tf": module}}},
             "approval": {"policy": "Auto"},
+            // A run that times out before it reaches the hanging call is retried.
             "timeout": "10s",
             "retryInterval": "2s",
         },
@@ -127,13 +128,11 @@ resource "terraform_data" "after" {
     let uncertain = json!([{"address": "snoop_hang.ever", "action": "create"}]);
     assert_eq!(workspace["status"]["run"]["uncertain"], uncertain);
     assert_eq!(workspace["status"]["state"]["resourceCount"], 1);
-    ashlar_e2e::eventually("warnings name the timeout and the uncertain change", || {
-        let events = namespace.kubectl(&["get", "events", "--field-selector=type=Warning"])?;
-        Ok(events.contains("exceeded spec.timeout (10s)") && events.contains("UncertainChanges"))
-    })?;
+    wait_event(&namespace, "type=Warning", "exceeded spec.timeout (10s)")?;
+    wait_event(&namespace, "type=Warning", "UncertainChanges")?;
     // Uncertain changes are recorded and do not block the deletion.
-    namespace.kubectl(&["delete", "workspaces.ashlar.dev", "hangs", "--timeout=60s"])?;
-    Ok(())
+    namespace.kubectl(&["delete", "workspaces.ashlar.dev", "hangs", "--wait=false"])?;
+    namespace.wait_gone("hangs")
 }
 
 #[test]
@@ -155,10 +154,8 @@ fn a_provider_configuration_error_is_retried_and_shows_literal_values() -> Resul
     ]);
     manifest["spec"]["env"] = env.into();
     namespace.apply(&manifest.to_string())?;
-    ashlar_e2e::eventually("the plan fails", || {
-        let events = namespace.kubectl(&["get", "events", "--field-selector=reason=PlanFailed"])?;
-        Ok(events.contains("Region eu-west-1 rejected (sensitive value)"))
-    })?;
+    let expected = "Region eu-west-1 rejected (sensitive value)";
+    wait_event(&namespace, "reason=PlanFailed", expected)?;
     namespace.world.faults(&json!([]))?;
     namespace.pending(kiln::NAME, "").map(drop)
 }

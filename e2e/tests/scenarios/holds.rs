@@ -102,31 +102,22 @@ fn a_rejection_counts_after_its_plan_was_replaced() -> Result<()> {
     Ok(())
 }
 
-/// Three pots that are destroyed one at a time, `c` first and slowly.
+/// Three pots that are destroyed one at a time, `c` first. The deletion of `c` is blocked.
 fn chain(prefix: &str, patch: Value) -> Result<Unattended> {
     let module = pots("a") + &pot("b", "depends_on = [kiln_pot.a]") + &pot("c", "depends_on = [kiln_pot.b]");
     let app = Unattended::start(prefix, &module, patch)?;
-    let mut env = app.namespace().workspace(NAME)?["spec"]["env"].take();
-    env.as_array_mut()
-        .into_iter()
-        .for_each(|env| env.push(json!({"name": "KILN_SLOW", "value": "15000:delete kiln_pot c"})));
-    app.edit(json!({"env": env}))?;
+    app.namespace().world.block("delete", "c")?;
     app.commit("")?;
     app.namespace().request(NAME, "remove")?;
     Ok(app)
 }
 
-fn wait_until_deleting(app: &Unattended) -> Result<()> {
-    eventually("the first deletion runs", || {
-        Ok(app.namespace().world.count("start", "delete", "c")? == 1)
-    })
-}
-
 #[test]
 fn cancelled_deletions_wait_for_a_request() -> Result<()> {
     let app = chain("cancelled", json!({}))?;
-    wait_until_deleting(&app)?;
-    assert_eq!(ready(&app.operate("cancel", "")?), "Cancelled");
+    app.namespace().world.wait_blocked("delete", "c")?;
+    app.team.user("admin").cancel_blocked_apply(NAME)?;
+    assert_eq!(ready(&app.settled(|_| true)?), "Cancelled");
     let workspace = app.rotate("")?;
     assert_eq!(app.objects()?, "pot-a-1 pot-b-1");
     assert_held(&workspace, "Cancelled: delete kiln_pot.a, delete kiln_pot.b");
@@ -140,7 +131,7 @@ fn deleting_a_cancellation_does_not_revive_the_approval() -> Result<()> {
     let app = chain("undone", json!({"approval": {"policy": "Manual"}}))?;
     let namespace = app.namespace();
     namespace.approve(NAME, &namespace.pending(NAME, "")?)?;
-    wait_until_deleting(&app)?;
+    namespace.world.wait_blocked("delete", "c")?;
     let spec = json!({"workspace": NAME, "type": "Cancel", "requester": "admin"});
     let cancel = json!({"apiVersion": "ashlar.dev/v1alpha1", "kind": "Operation", "metadata": {"name": "stop"}, "spec": spec});
     app.team
@@ -150,6 +141,8 @@ fn deleting_a_cancellation_does_not_revive_the_approval() -> Result<()> {
         Ok(namespace.get("operation", "stop")?.unwrap_or_default()["status"]["phase"] == "Running")
     })?;
     app.team.user("author").kubectl("delete operation stop", "")?;
+    namespace.wait_reason(NAME, "Stopping")?;
+    namespace.world.release()?;
     assert_eq!(
         ready(&app.settled(
             |status| status["run"].is_null() && status["conditions"][0]["reason"] != "Interrupted"

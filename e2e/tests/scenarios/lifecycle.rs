@@ -131,35 +131,6 @@ fn a_destroy_needs_approval_to_remove_missing_resources_from_the_state() -> Resu
 }
 
 #[test]
-fn a_deleted_workspace_waits_for_approval_of_its_destroy_plan() -> Result<()> {
-    let bench = Bench::open()?;
-    let namespace = Namespace::new(&bench, "destroy")?;
-    let _operator = Operator::start(&namespace, &[])?;
-    let world = &namespace.world;
-    let spec = json!({"approval": {"policy": "Manual"}, "deletionPolicy": "Destroy"});
-    namespace.apply(&kiln_manifest(&namespace, 1, "red", &["a"], &spec))?;
-    let create_digest = namespace.pending(kiln::NAME, "")?;
-    namespace.approve(kiln::NAME, &create_digest)?;
-    namespace.wait_for(kiln::NAME, "Ready", "True")?;
-
-    namespace.kubectl(&["delete", "workspaces.ashlar.dev", kiln::NAME, "--wait=false"])?;
-    let destroy_digest = namespace.pending(kiln::NAME, &create_digest)?;
-    let workspace = namespace.workspace(kiln::NAME)?;
-    assert_eq!(workspace["status"]["plan"]["kind"], "Destroy");
-    assert_eq!(workspace["status"]["plan"]["summary"]["text"], "+0 ~0 -2");
-    assert_eq!(reason(&workspace, "Ready").as_deref(), Some("AwaitingApproval"));
-    assert_eq!(world.pots()?, ["pot-a-1", "pot-base-1"]);
-
-    // The approval of the first plan is consumed. It neither approves this plan nor counts as a wrong digest.
-    assert_eq!(workspace["spec"]["approval"]["approvedPlan"], create_digest.as_str());
-    assert_eq!(workspace["status"]["approval"]["state"], "Pending");
-    namespace.approve(kiln::NAME, &destroy_digest)?;
-    namespace.wait_gone(kiln::NAME)?;
-    assert_eq!(world.pots()?, Vec::<String>::new());
-    Ok(())
-}
-
-#[test]
 fn mode_destroy_keeps_the_workspace() -> Result<()> {
     let bench = Bench::open()?;
     let namespace = Namespace::new(&bench, "mode")?;

@@ -1,7 +1,7 @@
 //! `Observe` mode, partial plans and requested replacements.
 
-use anyhow::{Context, Result};
-use ashlar_e2e::{Bench, Namespace, Operator, condition, reason};
+use anyhow::Result;
+use ashlar_e2e::{Bench, Namespace, Operator, condition, message, reason};
 use serde_json::{Value, json};
 
 use crate::kiln;
@@ -24,12 +24,6 @@ fn wait_ready(namespace: &Namespace, what: &str) -> Result<Value> {
             && condition(workspace, "Ready").as_deref() == Some("True");
         is_ready.then(|| workspace.clone())
     })
-}
-
-fn message(workspace: &Value, kind: &str) -> Option<String> {
-    let conditions = workspace["status"]["conditions"].as_array()?;
-    let found = conditions.iter().find(|condition| condition["type"] == kind)?;
-    found["message"].as_str().map(str::to_owned)
 }
 
 #[test]
@@ -72,7 +66,7 @@ fn observe_mode_records_drift_and_partial_plans_are_reported() -> Result<()> {
             && condition(workspace, "Ready").as_deref() == Some("True");
         is_ready.then(|| workspace.clone())
     })?;
-    let text = message(&partial, "Ready").context("no message")?;
+    let text = message(&partial, "Ready");
     assert!(text.contains("partial plan"), "{text}");
     let sizes = |id: &str| Ok::<_, anyhow::Error>(world.pot(id)?["attributes"]["size"].clone());
     assert_eq!((sizes("pot-a-1")?, sizes("pot-b-1")?), (json!(1), json!(3)));
@@ -86,7 +80,7 @@ fn observe_mode_records_drift_and_partial_plans_are_reported() -> Result<()> {
         json!({"exclude": ["kiln_pot"]}),
     ))?;
     let stalled = namespace.wait_for(kiln::NAME, "Stalled", "True")?;
-    let text = message(&stalled, "Stalled").context("no message")?;
+    let text = message(&stalled, "Stalled");
     assert!(text.contains("spec.plan.exclude"), "{text}");
 
     // Deleting the Workspace destroys all resources, including excluded ones.

@@ -24,6 +24,7 @@ mod drift;
 mod encryption;
 mod error_locations;
 mod evaluation_limits;
+mod events;
 mod failure;
 mod fleet;
 mod freshness;

@@ -4,7 +4,7 @@ use std::{env, fs, os::unix::fs::symlink, process::Command};
 
 use anyhow::{Context, Result, ensure};
 use ashlar_e2e::{Bench, Flux, Hosts, Namespace, Operator, output};
-use ashlar_testkit::{layout, tools};
+use ashlar_testkit::{layout, release, tools};
 use serde_json::{Value, json};
 use tempfile::TempDir;
 
@@ -101,9 +101,7 @@ fn install_crd(namespace: &Namespace) -> Result<()> {
         },
     });
     namespace.apply(&crd.to_string())?;
-    namespace
-        .kubectl(&["wait", "--for=condition=Established", "crd", name])
-        .map(drop)
+    release::wait_for_crds(&namespace.bench.kubeconfig)
 }
 
 fn terraform_object(name: &str, mut spec: Value) -> Value {

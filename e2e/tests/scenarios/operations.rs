@@ -222,8 +222,7 @@ resource "kiln_pot" "after" { name = kiln_pot.slow.id }
         "metadata": {"name": "lock-tfstate-default-pots"}, "spec": {"holderIdentity": "left-behind"},
     });
     namespace.apply(&lease.to_string())?;
-    let env = json!([{"name": "KILN_DIR", "value": namespace.world.path()}, {"name": "KILN_SLOW", "value": "15000:create kiln_pot slow"}]);
-    namespace.patch(NAME, &json!({"spec": {"env": env}}))?;
+    namespace.world.block("create", "slow")?;
     author.plugin("resume pots")?;
     assert!(
         message(&namespace.wait_reason(NAME, "LockHeld")?, "Ready")
@@ -242,10 +241,8 @@ resource "kiln_pot" "after" { name = kiln_pot.slow.id }
     assert_fails(admin.plugin("force-unlock pots other"), "The lock has the ID");
     admin.plugin("force-unlock pots left-behind")?;
 
-    eventually("the apply runs", || {
-        Ok(namespace.world.count("start", "create", "slow")? == 1)
-    })?;
-    author.plugin("cancel pots")?;
+    namespace.world.wait_blocked("create", "slow")?;
+    author.cancel_blocked_apply(NAME)?;
     namespace.wait_reason(NAME, "Cancelled")?;
     assert_eq!(namespace.world.pots()?, ["pot-slow-1"]);
     author.plugin("reconcile pots")?;

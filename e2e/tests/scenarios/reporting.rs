@@ -9,6 +9,8 @@ use anyhow::Result;
 use ashlar_e2e::{Bench, Namespace, Operator, eventually};
 use serde_json::{Value, json};
 
+use crate::events::wait_event;
+
 fn auto(module: &str) -> Value {
     json!({"approval": {"policy": "Auto"}, "source": {"inline": {"files": {"main.tf": module}}}})
 }
@@ -29,11 +31,9 @@ fn each_plan_has_its_own_events() -> Result<()> {
         )?;
         let applied = namespace.wait_reason("w", "Applied")?;
         let digest = applied["status"]["lastAppliedPlan"].as_str().unwrap_or_default();
-        eventually("the plan has a Planned and an Applied event", || {
-            let events = namespace.kubectl(&["get", "events"])?;
-            Ok(events.contains(&format!("{digest}: {summary}"))
-                && events.contains(&format!("{digest} was applied: {counts}")))
-        })?;
+        wait_event(&namespace, "reason=Planned", &format!("{digest}: {summary}"))?;
+        let text = format!("{digest} was applied: {counts}");
+        wait_event(&namespace, "reason=Applied", &text)?;
     }
     Ok(())
 }
@@ -131,17 +131,19 @@ fn the_operator_is_ready_only_if_it_can_list_workspaces() -> Result<()> {
 fn a_long_operation_and_its_timeout_appear_in_the_status() -> Result<()> {
     let namespace = Namespace::new(&Bench::open()?, "progress")?;
     let operator = Operator::start(&namespace, &[])?;
+    // A run that times out before it reaches the hanging call is retried. `timestamp()` gives every attempt two changes.
     let module = r#"
         terraform {
           required_providers {
             snoop = { source = "forge.test/studio/snoop" }
           }
         }
-        resource "terraform_data" "quick" {}
+        resource "terraform_data" "quick" { input = timestamp() }
         resource "snoop_hang" "slow" { name = "slow" }
     "#;
     let mut spec = auto(module);
-    spec["timeout"] = json!("15s");
+    spec["timeout"] = json!("10s");
+    spec["retryInterval"] = json!("2s");
     namespace.apply_workspace("w", &spec)?;
     let progress = json!({"done": 1, "total": 2, "current": ["snoop_hang.slow"]});
     namespace.wait("w", "the progress names the resource", |workspace| {

@@ -99,18 +99,13 @@ fn a_plan_does_not_queue_behind_an_apply() -> Result<()> {
 fn a_plan_without_the_lock_that_ends_with_its_process_is_a_failure() -> Result<()> {
     let namespace = Namespace::new(&Bench::open()?, "marker")?;
     let operator = Operator::start(&namespace, &[])?;
-    let env = json!([
-        {"name": "KILN_DIR", "value": namespace.world.path()},
-        {"name": "KILN_SLOW", "value": "60000:read_data kiln_pot a"},
-    ]);
+    namespace.world.block("read_data", "a")?;
     namespace.apply(&kiln::workspace(
         &namespace,
         r#"data "kiln_pot" "a" { name = "a" }"#,
-        json!({"env": env, "retryInterval": "1h"}),
+        json!({"retryInterval": "1h"}),
     ))?;
-    eventually("the plan runs", || {
-        Ok(namespace.world.count("start", "read_data", "a")? > 0)
-    })?;
+    namespace.world.wait_blocked("read_data", "a")?;
     let _operator = operator.restart_container(&namespace, &[])?;
     assert_eq!(namespace.wait_reason(NAME, "RunLost")?["status"]["failures"], 1);
     Ok(())

@@ -1,6 +1,10 @@
 //! Periodic checks that share provider processes.
 
-use std::{net::TcpListener, thread::sleep, time::Duration};
+use std::{
+    net::TcpListener,
+    thread::sleep,
+    time::{Duration, Instant},
+};
 
 use anyhow::Result;
 use ashlar_e2e::{Bench, Namespace, Operator, condition, eventually, scrape};
@@ -108,7 +112,7 @@ fn only_equal_identities_share_a_process_and_drift_is_found() -> Result<()> {
     let upgrades = team.world.count("start", "upgrade", "")?;
     assert!(upgrades > 0);
 
-    team.world.faults(&json!([{"op": "read", "block": true}]))?;
+    team.world.block("read", "")?;
     for (namespace, name, _) in pots {
         make_due(namespace, name)?;
     }
@@ -117,7 +121,7 @@ fn only_equal_identities_share_a_process_and_drift_is_found() -> Result<()> {
     })?;
     // One process serves `a` and `b`. `c` has other credentials, and `d` another namespace.
     assert_eq!(metric("ashlar_provider_processes{state=\"in_use\"}")?, 3);
-    team.world.faults(&json!([]))?;
+    team.world.release()?;
     eventually("the checks have found no change", || {
         Ok(attempts("unchanged")? == 4)
     })?;
@@ -223,14 +227,17 @@ fn a_partial_check_is_private_and_a_hanging_attempt_leaves_the_whole_timeout() -
     })?;
     assert_eq!((attempts("unchanged")?, attempts("repeated")?), (1, 0));
 
-    team.world.faults(&json!([{"op": "read", "block": true}]))?;
+    team.world.block("read", "")?;
     make_due(&team, "whole")?;
+    team.world.wait_blocked("read", "")?;
+    // The check began before this read, so its original deadline is earlier than this time.
+    let overdue_at = Instant::now() + TIMEOUT + Duration::from_secs(1);
     eventually("a private process repeats the read", || {
         Ok(team.world.count("blocked", "read", "")? == 2)
     })?;
-    // The attempt took half of the timeout, so this wait passes the original deadline.
-    sleep(TIMEOUT / 2 + Duration::from_secs(2));
-    team.world.faults(&json!([]))?;
+    // The attempt took half of the timeout, and the deadline was extended by as much.
+    sleep(overdue_at.saturating_duration_since(Instant::now()));
+    team.world.release()?;
     let status = wait_checked(&team, "whole")?["status"].take();
     assert!(status["lastFailure"].is_null(), "{status:#}");
     eventually("the attempt is recorded", || Ok(attempts("repeated")? == 1))

@@ -1,11 +1,8 @@
 //! Providers that run as sidecars of the operator and listen on a Unix socket or on TCP.
 
-use std::{
-    net::TcpListener,
-    time::{Duration, Instant},
-};
+use std::net::TcpListener;
 
-use anyhow::{Context, Result, bail};
+use anyhow::{Context, Result};
 use ashlar_e2e::{Bench, Namespace, Operator, Sidecar, World, condition, reason};
 use serde_json::{Value, json};
 use tempfile::TempDir;
@@ -110,23 +107,15 @@ fn sidecars_plan_and_apply_and_a_crash_creates_no_duplicates() -> Result<()> {
     assert_eq!(world.pots()?, ["pot-base-1"]);
 
     // The sidecar is killed during a create call that succeeds in the remote system.
+    world.block("create", "slow")?;
     namespace.apply(&workspace(true))?;
-    let deadline = Instant::now() + Duration::from_secs(120);
-    while world.count("start", "create", "slow")? == 0 {
-        if Instant::now() > deadline {
-            bail!("timed out waiting until the provider starts to create kiln_pot.slow");
-        }
-        std::thread::sleep(Duration::from_millis(50));
-    }
+    world.wait_blocked("create", "slow")?;
     kiln.kill()?;
-    world.put_pot(
-        "pot-slow-0",
-        &json!({"id": "pot-slow-0", "type": "kiln_pot", "name": "slow", "attributes": {}}),
-    )?;
     let uncertain = json!([{"address": "kiln_pot.slow[0]", "action": "create"}]);
     namespace.wait("beside", "the uncertain change is reported", |workspace| {
         (workspace["status"]["run"]["uncertain"] == uncertain).then_some(())
     })?;
+    world.release()?;
 
     // After the sidecar restarts, the operator does not repeat the call.
     let _kiln = Sidecar::start(&bench, KILN, &addresses.kiln, world.path())?;
@@ -135,10 +124,10 @@ fn sidecars_plan_and_apply_and_a_crash_creates_no_duplicates() -> Result<()> {
         (reason(workspace, "Ready").as_deref() == Some("UncertainChanges")).then_some(())
     })?;
     assert_eq!(world.count("start", "create", "slow")?, 1);
-    assert_eq!(world.pots()?, ["pot-base-1", "pot-slow-0"]);
+    assert_eq!(world.pots()?, ["pot-base-1", "pot-slow-1"]);
 
     // The user deletes the untracked object and acknowledges the uncertain change.
-    world.break_pot("pot-slow-0")?;
+    world.break_pot("pot-slow-1")?;
     namespace.apply(&workspace(false))?;
     namespace.patch(
         "beside",

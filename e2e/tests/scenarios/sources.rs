@@ -1,7 +1,7 @@
 //! Remote sources: Git over SSH, Flux sources, OCI artifacts, and modules from a private registry.
 
 use anyhow::{Context, Result};
-use ashlar_e2e::{Bench, Flux, Hosts, Namespace, Operator, condition, reason};
+use ashlar_e2e::{Bench, Flux, Hosts, Namespace, Operator, condition, message, reason};
 use ashlar_testkit::layout;
 use serde_json::{Value, json};
 
@@ -42,18 +42,12 @@ fn validate_example(namespace: &Namespace, name: &str) -> Result<()> {
         .map(drop)
 }
 
-fn message(workspace: &Value, kind: &str) -> Option<String> {
-    let conditions = workspace["status"]["conditions"].as_array()?;
-    let found = conditions.iter().find(|condition| condition["type"] == kind)?;
-    found["message"].as_str().map(str::to_owned)
-}
-
 /// Waits until `SourceReady` has this reason and a message that contains `expected`. Returns the message.
 fn wait_source_error(namespace: &Namespace, expected_reason: &str, expected: &str) -> Result<String> {
     namespace.wait(kiln::NAME, &format!("SourceReady reports {expected_reason}: {expected}"), |workspace| {
-        let text = message(workspace, "SourceReady")?;
+        let text = message(workspace, "SourceReady");
         let is_expected = reason(workspace, "SourceReady").as_deref() == Some(expected_reason) && text.contains(expected);
-        is_expected.then_some(text)
+        is_expected.then(|| text.to_owned())
     })
 }
 
@@ -289,7 +283,7 @@ fn flux_sources_are_watched_and_their_artifacts_verified() -> Result<()> {
     let elsewhere = json!({"sourceRef": {"kind": "GitRepository", "name": "pots", "namespace": "default"}});
     namespace.apply(&workspace(&namespace, elsewhere, manual.clone()))?;
     let stalled = namespace.wait_for(kiln::NAME, "Stalled", "True")?;
-    let error = message(&stalled, "Ready").unwrap_or_default();
+    let error = message(&stalled, "Ready");
     assert!(error.contains("--allow-cross-namespace-refs"), "{error}");
     let (archive, digest) = archive(&hosts, &[("live/main.tf", MAIN), ("live/glaze.txt", "white")])?;
     namespace.apply(
@@ -579,7 +573,7 @@ fn submodules_are_fetched_on_request_and_unrelated_files_are_ignored() -> Result
     };
     apply(false)?;
     namespace.wait(kiln::NAME, "the submodule's file is missing", |workspace| {
-        message(workspace, "Ready").filter(|message| message.contains("glaze.txt"))
+        message(workspace, "Ready").contains("glaze.txt").then_some(())
     })?;
     apply(true)?;
     wait_glaze(&namespace, "blue")?;

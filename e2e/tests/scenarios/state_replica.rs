@@ -5,6 +5,7 @@ use ashlar_e2e::{eventually, message};
 use serde_json::{Value, json};
 
 use crate::{
+    events::wait_event,
     s3_stack::{LOCK, SECRET, STATE, Stack, credentials},
     team::{APP, assert_fails},
 };
@@ -145,11 +146,7 @@ fn a_destroy_without_inputs_leaves_the_former_location_and_warns() -> Result<()>
     stack.edit(json!({"source": missing}), "InputMissing")?;
     namespace.kubectl(&["delete", "workspace", APP, "--timeout=120s"])?;
     assert_eq!(stack.object()?, former);
-    eventually("the deletion warns", || {
-        Ok(namespace
-            .kubectl(&["get", "events"])?
-            .contains("its replica was not updated"))
-    })
+    wait_event(namespace, "", "its replica was not updated")
 }
 
 #[test]

@@ -7,6 +7,7 @@ use ashlar_e2e::{eventually, message};
 use serde_json::{Value, json};
 
 use crate::{
+    events::wait_event,
     fleet::{Fleet, module, uses},
     unattended::{holds, pots},
 };
@@ -26,7 +27,7 @@ fn deleting_the_owner_hands_the_state_to_a_workspace_that_names_it() -> Result<(
     fleet.remove("old")?;
     fleet.namespace.wait_reason("new", "NoChanges")?;
     assert_eq!(fleet.objects()?, "pot-a-1");
-    assert!(fleet.kubectl("get events")?.contains("StateHandedOver"));
+    wait_event(&fleet.namespace, "", "StateHandedOver")?;
     fleet.remove("new")?;
     assert_eq!(fleet.objects()?, "");
     Ok(())

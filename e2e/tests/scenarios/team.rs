@@ -3,11 +3,11 @@
 use std::{
     io::{Seek, Write},
     process::{Command, Output},
-    thread::sleep,
+    thread::{self, sleep},
     time::Duration,
 };
 
-use anyhow::{Result, ensure};
+use anyhow::{Result, anyhow, ensure};
 use ashlar_e2e::{Bench, Namespace, Operator, eventually, message};
 use ashlar_testkit::{cluster::quota, tools};
 use serde_json::{Value, json};
@@ -163,6 +163,17 @@ impl<'a> User<'a> {
 
     pub(crate) fn approve(&self, digest: &str) -> Result<String> {
         self.plugin(&format!("approve {APP} --digest {digest} --yes"))
+    }
+
+    /// Cancels an apply whose provider call is blocked. The command waits for that call, so this releases it meanwhile.
+    pub(crate) fn cancel_blocked_apply(&self, workspace: &str) -> Result<()> {
+        thread::scope(|scope| {
+            let command = scope.spawn(|| self.plugin(&format!("cancel {workspace}")));
+            let stopping = self.namespace.wait_reason(workspace, "Stopping");
+            self.namespace.world.release()?;
+            command.join().map_err(|_| anyhow!("the cancellation panicked"))??;
+            stopping.map(drop)
+        })
     }
 
     /// Applies the Workspace `app` with one resource, and names this user as its author.

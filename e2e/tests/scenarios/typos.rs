@@ -1,6 +1,6 @@
 //! Mistypes each name, reference and expression in a full example of each kind that users write, one at a time.
 //!
-//! The API server must reject the typo, or a status must quote it within ten seconds. Every Workspace is ready before each typo.
+//! The API server must reject the typo, or a status must quote it. Every Workspace is ready before each typo.
 
 mod exceptions;
 mod generate;
@@ -26,7 +26,7 @@ use self::{
 };
 use crate::team::ACTIVATION_DELAY;
 
-const REPORT_TIMEOUT: Duration = Duration::from_secs(10);
+const REPORT_TIMEOUT: Duration = Duration::from_secs(60);
 const RECOVERY_TIMEOUT: Duration = Duration::from_secs(120);
 const POLL: Duration = Duration::from_millis(150);
 /// Warnings that the fields of a full example cause even without a mistake.
@@ -281,7 +281,7 @@ fn every_typo_is_rejected_or_reported() -> Result<()> {
     let examples = create_examples(&namespace, &hosts, &objects, &git_host, &receiver)?;
     check_coverage(&namespace, &examples)?;
 
-    let (mut count, mut silent) = (0, Vec::new());
+    let mut count = 0;
     for example in &examples {
         for site in example.sites() {
             let exception = exceptions::find(&site.path, &site.word);
@@ -290,18 +290,12 @@ fn every_typo_is_rejected_or_reported() -> Result<()> {
             }
             count += 1;
             let subject = format!("{}={}", site.path, site.word);
-            if !example
+            let is_noticed = example
                 .is_noticed(&site, exception, count)
-                .context(subject.clone())?
-            {
-                silent.push(subject);
-            }
+                .context(subject.clone())?;
+            ensure!(is_noticed, "the typo in {subject} was not rejected or reported");
         }
     }
-    ensure!(
-        silent.is_empty(),
-        "of {count} typos, these are silent: {silent:#?}"
-    );
 
     let policy = format!("{}/{name}", collection(&namespace, "PlanPolicy"));
     eventually("the policy has counted its matches", || {

@@ -1,16 +1,10 @@
 //! Provider process reuse. A Workspace's next run starts no provider, and no process outlives its Workspace or the
 //! operator.
 
-use std::{
-    collections::BTreeMap,
-    io::{Read, Write},
-    net::{TcpListener, TcpStream},
-    thread::sleep,
-    time::{Duration, Instant},
-};
+use std::{collections::BTreeMap, net::TcpListener};
 
-use anyhow::{Context, Result, ensure};
-use ashlar_e2e::{Bench, Namespace, Operator};
+use anyhow::{Context, Result};
+use ashlar_e2e::{Bench, Namespace, Operator, eventually, scrape};
 use serde_json::json;
 
 fn workspace(name: &str) -> String {
@@ -30,10 +24,7 @@ fn workspace(name: &str) -> String {
 
 /// Returns the operator's provider metrics, keyed by name and labels.
 fn metrics(address: &str) -> Result<BTreeMap<String, u64>> {
-    let mut stream = TcpStream::connect(address)?;
-    stream.write_all(b"GET /metrics HTTP/1.1\r\nHost: operator\r\n\r\n")?;
-    let mut page = String::new();
-    stream.read_to_string(&mut page)?;
+    let page = scrape(address)?;
     let lines = page.lines().filter(|line| line.starts_with("ashlar_provider_"));
     lines
         .map(|line| {
@@ -64,12 +55,8 @@ fn the_next_plan_of_a_workspace_starts_no_provider() -> Result<()> {
 
     namespace.request("pets", "once-more")?;
     let wait_until = |what: &str, reached: &dyn Fn(&BTreeMap<String, u64>) -> bool| -> Result<()> {
-        let deadline = Instant::now() + Duration::from_secs(60);
-        while !reached(&metrics(&address)?) {
-            ensure!(Instant::now() < deadline, "timed out waiting until {what}: {:?}", metrics(&address)?);
-            sleep(Duration::from_millis(100));
-        }
-        Ok(())
+        eventually(what, || Ok(reached(&metrics(&address)?)))
+            .with_context(|| format!("the metrics are {:?}", metrics(&address)))
     };
     wait_until("the next plan has reused the idle providers", &|all| {
         value(all, REUSED) >= value(&before, REUSED) + 2 && value(all, IN_USE) == 0

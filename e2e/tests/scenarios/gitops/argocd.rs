@@ -1,7 +1,7 @@
 //! Sends the API requests with which Argo CD syncs a Workspace, runs actions on it and prunes it.
 
 use anyhow::{Context, Result};
-use ashlar_e2e::{Bench, Namespace, Operator, eventually};
+use ashlar_e2e::{Bench, Namespace, Operator};
 use serde_json::{Value, json};
 
 use super::{
@@ -9,6 +9,7 @@ use super::{
     watch::{Watch, plan_digest},
 };
 use crate::{
+    events::wait_event,
     kiln::{self, NAME},
     team::assert_fails,
 };
@@ -199,11 +200,7 @@ fn argo_cd_syncs_operates_and_prunes_a_workspace() -> Result<()> {
     assert_health(&deleting, "Terminating", "Progressing", "AwaitingApproval")?;
     let digest = plan_digest(&deleting)?;
     // Argo CD shows only "Pending deletion", so an event must explain the wait.
-    eventually("an event names the destroy plan", || {
-        Ok(namespace
-            .kubectl(&["events", "--types=Warning"])?
-            .contains(digest))
-    })?;
+    wait_event(namespace, "type=Warning", digest)?;
     assert_eq!(namespace.world.pots()?, ["pot-a-1"]);
     approve(namespace, digest)?;
     namespace.wait_gone(NAME)?;

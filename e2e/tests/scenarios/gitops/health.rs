@@ -13,14 +13,12 @@ use crate::{
     team::Team,
 };
 
-/// The status omits a run that ends within two seconds, so the first plan and the first apply are slow.
 const MODULE: &str = r#"
 variable "glaze" { default = "blue" }
 data "kiln_echo" "glaze" { input = var.glaze }
 resource "kiln_pot" "a" {
-  name     = "a"
-  glaze    = var.glaze
-  delay_ms = var.glaze == "blue" ? 4000 : 0
+  name  = "a"
+  glaze = var.glaze
 }
 "#;
 
@@ -31,13 +29,11 @@ fn kstatus_and_argo_cd_report_each_situation() -> Result<()> {
     let set_spec = |spec: Value| namespace.patch(NAME, &json!({"spec": spec}));
     let set_glaze = |glaze: &str| set_spec(json!({"variables": [{"name": "glaze", "value": glaze}]}));
 
-    let env = json!([
-        {"name": "KILN_DIR", "value": world.path()},
-        {"name": "KILN_SLOW", "value": "4000:read_data kiln_echo blue"},
-    ]);
+    // The status omits a run that ends within two seconds, so the first plan and the first apply are blocked.
+    world.block("read_data", "blue")?;
     let created: Value = serde_json::from_str(&namespace.bench.kubectl_with(
         &["--namespace", &namespace.name, "create", "-o", "json", "-f", "-"],
-        &kiln::workspace(namespace, MODULE, json!({"retryInterval": "1s", "env": env})),
+        &kiln::workspace(namespace, MODULE, json!({"retryInterval": "1s"})),
     )?)?;
     assert_health(&created, "InProgress", "Progressing", "Waiting for the operator")?;
     let watch = Watch::start(namespace, &created)?;
@@ -49,10 +45,13 @@ fn kstatus_and_argo_cd_report_each_situation() -> Result<()> {
     };
 
     expect("Planning", "InProgress", "Progressing")?;
+    world.release()?;
     let first = expect("AwaitingApproval", "InProgress", "Suspended")?;
     assert_health(&first, "InProgress", "Suspended", plan_digest(&first)?)?;
+    world.block("create", "a")?;
     namespace.approve(NAME, plan_digest(&first)?)?;
     expect("Applying", "InProgress", "Progressing")?;
+    world.release()?;
     expect("Applied", "Current", "Healthy")?;
 
     set_spec(json!({"driftDetection": {"mode": "Report"}}))?;

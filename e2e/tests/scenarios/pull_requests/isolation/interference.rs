@@ -47,11 +47,13 @@ fn a_slow_preview_delays_nothing(fixture: &Fixture<StandIn>, approver: &User<'_>
     wait_blocked(namespace, "first")?;
     push(&slow_read("second"))?;
     wait_blocked(namespace, "second")?;
+    let lease = format!(
+        "/apis/coordination.k8s.io/v1/namespaces/{}/leases/lock-tfstate-default-app",
+        namespace.name
+    );
     eventually("the state is not locked", || {
-        let holder = "--output=jsonpath={.spec.holderIdentity}";
-        Ok(namespace
-            .kubectl(&["get", "lease", "lock-tfstate-default-app", holder])?
-            .is_empty())
+        let holder = namespace.api().get(&lease)?["spec"]["holderIdentity"].take();
+        Ok(holder.as_str().unwrap_or_default().is_empty())
     })?;
 
     commit(host, DEFAULT_BRANCH, &[("app/b.tf", &pots("b"))])?;

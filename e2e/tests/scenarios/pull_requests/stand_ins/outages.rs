@@ -1,6 +1,6 @@
 //! Lost responses, rate limits and outages of the host's API, with two replicas and a restart.
 
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use anyhow::Result;
 use ashlar_e2e::{Operator, condition, eventually, message, reason};
@@ -67,23 +67,37 @@ fn lose_the_response_to_a_comment(fixture: &Fixture<StandIn>) -> Result<u64> {
     Ok(number)
 }
 
+/// The rate limit is repeated if it ends before the test has seen it in the status.
 fn no_request_is_sent_during_a_rate_limit(fixture: &Fixture<StandIn>) -> Result<()> {
-    fixture.host.force_rate_limit(RATE_LIMIT);
-    wait_unavailable(fixture, "rate limit")?;
-    fixture.wait_repository("the requests have resumed", |repository| {
-        condition(repository, "Ready").as_deref() == Some("True")
-    })?;
-    let mut rejected = fixture.host.api_requests()?;
-    rejected.retain(|request| request.status == Some(429));
-    assert_eq!(rejected.len(), 1, "{rejected:#?}");
-    Ok(())
+    eventually("the Repository reports a rate limit", || {
+        let earlier = fixture.host.api_requests()?.len();
+        fixture.host.force_rate_limit(RATE_LIMIT);
+        let end = Instant::now() + RATE_LIMIT;
+        let seen = fixture.wait_repository("the rate limit is reported or has ended", |repository| {
+            is_unavailable(repository, "rate limit") || Instant::now() > end
+        })?;
+        fixture.wait_repository("the requests have resumed", |repository| {
+            condition(repository, "Ready").as_deref() == Some("True")
+        })?;
+        if !is_unavailable(&seen, "rate limit") {
+            return Ok(false);
+        }
+        let mut rejected = fixture.host.api_requests()?.split_off(earlier);
+        rejected.retain(|request| request.status == Some(429));
+        assert_eq!(rejected.len(), 1, "{rejected:#?}");
+        Ok(true)
+    })
+}
+
+fn is_unavailable(repository: &Value, cause: &str) -> bool {
+    condition(repository, "Ready").as_deref() == Some("False")
+        && reason(repository, "Ready").as_deref() == Some("HostUnavailable")
+        && message(repository, "Ready").contains(cause)
 }
 
 fn wait_unavailable(fixture: &Fixture<StandIn>, cause: &str) -> Result<Value> {
     fixture.wait_repository(&format!("the Repository reports {cause:?}"), |repository| {
-        condition(repository, "Ready").as_deref() == Some("False")
-            && reason(repository, "Ready").as_deref() == Some("HostUnavailable")
-            && message(repository, "Ready").contains(cause)
+        is_unavailable(repository, cause)
     })
 }
 
