@@ -11,7 +11,7 @@ use ashlar_testkit::tools::{self, Group};
 use serde_json::Value as Json;
 
 use super::{
-    attribution, case::Case, configuration::Configuration, excused, next::next_step, peer::TerraformCli, record,
+    attribution, case::Case, configuration::Configuration, exceptions, next::next_step, peer::TerraformCli, record,
     shrink,
 };
 use crate::{
