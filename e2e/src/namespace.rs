@@ -26,12 +26,6 @@ fn pause(end: Instant) {
     sleep((waited / 5).clamp(Duration::from_millis(400), Duration::from_millis(1500)));
 }
 
-fn polled_resource(kind: &str) -> Option<&'static str> {
-    let mut resources = ["workspaces", "operations"].into_iter();
-    let kind = kind.trim_end_matches(".ashlar.dev").trim_end_matches('s');
-    resources.find(|resource| resource.strip_suffix('s') == Some(kind))
-}
-
 /// The namespace of one scenario. It remains until the control plane is removed.
 pub struct Namespace {
     /// The control plane and the programs.
@@ -156,8 +150,8 @@ impl Namespace {
 
     /// Reads an object, if it exists.
     pub fn get(&self, kind: &str, name: &str) -> Result<Option<Value>> {
-        if let Some(resource) = polled_resource(kind) {
-            return self.reader.get(&self.name, resource, name);
+        if let Some(collection) = Reader::collection(&self.name, kind) {
+            return self.reader.get(&collection, name);
         }
         let text = self.kubectl(&["get", kind, name, "--ignore-not-found", "-o", "json"])?;
         if text.trim().is_empty() {

@@ -94,8 +94,12 @@ impl Operator {
 
     /// Sends SIGTERM and waits for the operator to exit.
     pub fn stop(mut self) -> Result<ExitStatus> {
-        self.terminate()
-            .with_context(|| format!("failed to stop the operator; end of its log:\n{}", tail(&self.log(), 4000).unwrap_or_default()))
+        self.terminate().with_context(|| {
+            format!(
+                "failed to stop the operator; end of its log:\n{}",
+                tail(&self.log(), 4000).unwrap_or_default()
+            )
+        })
     }
 
     fn terminate(&mut self) -> Result<ExitStatus> {

@@ -28,18 +28,35 @@ impl Reader {
         })
     }
 
-    /// An object of the group `ashlar.dev`, as kubectl prints it.
-    pub(crate) fn get(&self, namespace: &str, resource: &str, name: &str) -> Result<Option<Value>> {
-        let path = format!("/apis/ashlar.dev/v1alpha1/namespaces/{namespace}/{resource}");
+    /// The path of a frequently read kind, which is named as for kubectl.
+    pub(crate) fn collection(namespace: &str, kind: &str) -> Option<String> {
+        let kind = kind.trim_end_matches(".ashlar.dev").trim_end_matches('s');
+        match kind {
+            "namespace" => Some("/api/v1/namespaces".to_owned()),
+            "secret" | "configmap" => Some(format!("/api/v1/namespaces/{namespace}/{kind}s")),
+            "workspace" | "operation" | "plan" | "run" => Some(format!(
+                "/apis/ashlar.dev/v1alpha1/namespaces/{namespace}/{kind}s"
+            )),
+            _ => None,
+        }
+    }
+
+    /// An object of a [`Self::collection`], as kubectl prints it.
+    pub(crate) fn get(&self, collection: &str, name: &str) -> Result<Option<Value>> {
         let mut list = self
             .api
-            .get(&format!("{path}?fieldSelector=metadata.name%3D{name}"))?;
+            .get(&format!("{collection}?fieldSelector=metadata.name%3D{name}"))?;
         let mut object = list["items"].get_mut(0).map(Value::take);
-        if let Some(metadata) = object
-            .as_mut()
-            .and_then(|object| object["metadata"].as_object_mut())
-        {
-            metadata.remove("managedFields");
+        if let Some(object) = &mut object {
+            // The items of a built-in kind's list have no type.
+            object["apiVersion"] = list["apiVersion"].take();
+            object["kind"] = list["kind"]
+                .as_str()
+                .map(|kind| kind.trim_end_matches("List"))
+                .into();
+            if let Some(metadata) = object["metadata"].as_object_mut() {
+                metadata.remove("managedFields");
+            }
         }
         Ok(object)
     }

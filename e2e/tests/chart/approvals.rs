@@ -1,8 +1,8 @@
 //! The cluster-scoped objects for approvals: user roles and admission policies.
 
-use std::{env, process::Command};
+use std::process::Command;
 
-use anyhow::{Context, Result};
+use anyhow::Result;
 use ashlar_testkit::{layout, process};
 use serde_json::{Value, json};
 

@@ -1,6 +1,6 @@
 //! Settings for autoscalers, resources, IPv6, admission and uninstalling.
 
-use std::{env, fs, process::Command};
+use std::{fs, process::Command};
 
 use anyhow::{Context, Result, ensure};
 use ashlar_testkit::{layout, process};

@@ -1,6 +1,6 @@
 //! The hosted console's Deployment, permissions and routes.
 
-use std::{env, process::Command};
+use std::process::Command;
 
 use anyhow::{Context, Result};
 use ashlar_testkit::{layout, process};

@@ -1,8 +1,8 @@
 //! Checks that the chart renders reproducibly, and generates the `argocd-cm` patch from its Lua scripts.
 
-use std::{env, fs, process::Command};
+use std::{fs, process::Command};
 
-use anyhow::{Context, Result};
+use anyhow::Result;
 use ashlar_testkit::{layout, process};
 use expect_test::expect_file;
 

@@ -11,9 +11,9 @@ mod network;
 mod provider_cache;
 mod reference;
 
+use std::fs;
 use std::path::Path;
 use std::process::Command;
-use std::{env, fs};
 
 use anyhow::{Context, Result};
 use ashlar_testkit::{layout, process};

@@ -1,6 +1,6 @@
 //! The chart's Service, ServiceMonitor, alerts, dashboard and NetworkPolicy.
 
-use std::{collections::BTreeMap, env, fs, process::Command};
+use std::{collections::BTreeMap, fs, process::Command};
 
 use anyhow::{Context, Result};
 use ashlar_e2e::promtool;

@@ -191,7 +191,8 @@ fn two_workspaces_cannot_own_the_same_state() -> Result<()> {
     namespace.request("first", "look")?;
     namespace.wait("first", "a new plan finds the resource unchanged", |workspace| {
         let status = &workspace["status"];
-        let is_replanned = status["lastHandledReconcileAt"] == "look" && status["plan"]["standing"] == "Empty";
+        let is_replanned =
+            status["lastHandledReconcileAt"] == "look" && status["plan"]["standing"] == "Empty";
         (is_replanned && status["state"]["resourceCount"] == 1).then_some(())
     })?;
 

@@ -143,9 +143,13 @@ fn deleting_a_workspace_after_a_crash_retains_its_state_and_uncertain_changes() 
     );
     // A Workspace that adopts the state reports them too.
     namespace.apply(&kiln::workspace(&namespace, MODULE, spec("0")))?;
-    let workspace = namespace.wait(kiln::NAME, "the uncertain change is reported again", |workspace| {
-        (reason(workspace, "Ready").as_deref() == Some("UncertainChanges")).then(|| workspace.clone())
-    })?;
+    let workspace = namespace.wait(
+        kiln::NAME,
+        "the uncertain change is reported again",
+        |workspace| {
+            (reason(workspace, "Ready").as_deref() == Some("UncertainChanges")).then(|| workspace.clone())
+        },
+    )?;
     let uncertain = json!([{"address": "kiln_pot.slow", "action": "create"}]);
     assert_eq!(workspace["status"]["run"]["uncertain"], uncertain);
     assert_eq!(workspace["status"]["state"]["resourceCount"], 1);

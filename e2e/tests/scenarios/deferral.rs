@@ -66,11 +66,15 @@ fn a_workspace_with_deferred_changes_is_not_ready_and_can_be_destroyed() -> Resu
     let spec =
         json!({"plan": {"allowDeferral": true}, "approval": {"policy": "Auto"}, "deletionPolicy": "Destroy"});
     namespace.apply(&kiln::workspace(&namespace, &module, spec))?;
-    let waiting = namespace.wait(kiln::NAME, "all resources except kiln_gate.g are created", |workspace| {
-        let is_idle = workspace["status"]["plan"]["standing"] == "Empty"
-            && reason(workspace, "Ready").as_deref() == Some("ChangesDeferred");
-        is_idle.then(|| workspace.clone())
-    })?;
+    let waiting = namespace.wait(
+        kiln::NAME,
+        "all resources except kiln_gate.g are created",
+        |workspace| {
+            let is_idle = workspace["status"]["plan"]["standing"] == "Empty"
+                && reason(workspace, "Ready").as_deref() == Some("ChangesDeferred");
+            is_idle.then(|| workspace.clone())
+        },
+    )?;
     assert_eq!(condition(&waiting, "Ready").as_deref(), Some("False"));
     assert_eq!(
         waiting["status"]["plan"]["deferred"],

@@ -78,16 +78,23 @@ fn terraform_uses_a_state_that_ashlar_wrote() -> Result<()> {
     let reported = reported
         .filter(|output| output["name"] == "rooms")
         .find_map(|output| output["value"].as_str());
-    assert_eq!(outputs["rooms"]["value"].to_string(), reported.unwrap_or_default());
+    assert_eq!(
+        outputs["rooms"]["value"].to_string(),
+        reported.unwrap_or_default()
+    );
     assert_eq!(outputs["doors"]["sensitive"], true);
     // Terraform modifies the state, and Ashlar continues from the new version.
     terraform.run(&["apply", "-auto-approve", "-replace=random_pet.room[\"hall\"]"])?;
     let _operator = Operator::start(&namespace, &[])?;
-    namespace.wait("ours", "a plan of the modified state has no changes", |workspace| {
-        let serial = workspace["status"]["state"]["serial"].as_i64();
-        let is_newer = serial > applied["status"]["state"]["serial"].as_i64();
-        (is_newer && reason(workspace, "Ready").as_deref() == Some("NoChanges")).then_some(())
-    })
+    namespace.wait(
+        "ours",
+        "a plan of the modified state has no changes",
+        |workspace| {
+            let serial = workspace["status"]["state"]["serial"].as_i64();
+            let is_newer = serial > applied["status"]["state"]["serial"].as_i64();
+            (is_newer && reason(workspace, "Ready").as_deref() == Some("NoChanges")).then_some(())
+        },
+    )
 }
 
 #[test]
@@ -109,7 +116,10 @@ fn ashlar_adopts_a_state_that_terraform_wrote() -> Result<()> {
     let reported = reported
         .filter(|output| output["name"] == "rooms")
         .find_map(|output| output["value"].as_str());
-    assert_eq!(outputs["rooms"]["value"].to_string(), reported.unwrap_or_default());
+    assert_eq!(
+        outputs["rooms"]["value"].to_string(),
+        reported.unwrap_or_default()
+    );
     // A plan does not write the state: it is byte-identical to the one that Terraform wrote.
     let data = |state: &Option<Value>| state.as_ref().map(|state| state["data"].clone());
     assert_eq!(

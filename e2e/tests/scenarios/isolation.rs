@@ -74,7 +74,10 @@ fn a_module_cannot_access_the_operators_files_or_environment() -> Result<()> {
     );
     namespace.apply(&workspace("writes", &write))?;
     let status = wait_for_failure(&namespace, "writes")?;
-    assert!(status.contains("permission denied") && !target.exists(), "{status}");
+    assert!(
+        status.contains("permission denied") && !target.exists(),
+        "{status}"
+    );
 
     // A malicious provider tries other sensitive paths.
     let places = json!({

@@ -136,7 +136,11 @@ fn mode_destroy_keeps_the_workspace() -> Result<()> {
     let namespace = Namespace::new(&bench, "mode")?;
     let _operator = Operator::start(&namespace, &[])?;
     let auto = json!({"approval": {"policy": "Auto"}});
-    apply_and_wait(&namespace, &kiln_manifest(&namespace, 1, "red", &["a"], &auto), "+2 ~0 -0")?;
+    apply_and_wait(
+        &namespace,
+        &kiln_manifest(&namespace, 1, "red", &["a"], &auto),
+        "+2 ~0 -0",
+    )?;
 
     // `PlanOnly` never applies a plan.
     let mut plan_only = auto.clone();
@@ -163,7 +167,11 @@ fn mode_destroy_keeps_the_workspace() -> Result<()> {
         (reason(workspace, "Ready").as_deref() == Some("Suspended")).then_some(())
     })?;
     assert_eq!(namespace.world.pots()?, Vec::<String>::new());
-    apply_and_wait(&namespace, &kiln_manifest(&namespace, 1, "red", &["a"], &auto), "+2 ~0 -0")?;
+    apply_and_wait(
+        &namespace,
+        &kiln_manifest(&namespace, 1, "red", &["a"], &auto),
+        "+2 ~0 -0",
+    )?;
     assert_eq!(namespace.world.pots()?, ["pot-a-2", "pot-base-2"]);
     Ok(())
 }

@@ -4,7 +4,7 @@
 //! chart values. All of them end in a strict server-side dry run.
 
 use std::{
-    env, fs,
+    fs,
     path::{Path, PathBuf},
     process::Command,
 };

@@ -84,7 +84,7 @@ fn the_kubernetes_backend_is_read_with_the_permissions_of_the_workspace() -> Res
     for arguments in [&["init"][..], &["apply", "-auto-approve"]] {
         process::output(
             bench
-                .terraform()
+                .terraform()?
                 .env("CHECKPOINT_DISABLE", "1")
                 .args(arguments)
                 .current_dir(&directory),

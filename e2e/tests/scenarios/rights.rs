@@ -43,7 +43,10 @@ fn the_operator_has_only_the_permissions_that_the_chart_grants() -> Result<()> {
         ("watch", "gitrepositories.source.toolkit.fluxcd.io"),
         ("get", "externalartifacts.source.toolkit.fluxcd.io"),
     ] {
-        assert!(is_allowed(verb, target, own)?, "the operator needs permission to {verb} {target}");
+        assert!(
+            is_allowed(verb, target, own)?,
+            "the operator needs permission to {verb} {target}"
+        );
         assert!(
             !is_allowed(verb, target, "kube-system")?,
             "the operator must not be allowed to {verb} {target} in another namespace"
@@ -61,7 +64,10 @@ fn the_operator_has_only_the_permissions_that_the_chart_grants() -> Result<()> {
         ("get", "helmrepositories.source.toolkit.fluxcd.io"),
         ("get", "nodes"),
     ] {
-        assert!(!is_allowed(verb, target, own)?, "the operator must not be allowed to {verb} {target}");
+        assert!(
+            !is_allowed(verb, target, own)?,
+            "the operator must not be allowed to {verb} {target}"
+        );
     }
     Ok(())
 }

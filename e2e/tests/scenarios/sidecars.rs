@@ -120,9 +120,11 @@ fn sidecars_plan_and_apply_and_a_crash_creates_no_duplicates() -> Result<()> {
     // After the sidecar restarts, the operator does not repeat the call.
     let _kiln = Sidecar::start(&bench, KILN, &addresses.kiln, world.path())?;
     namespace.request("beside", "again")?;
-    namespace.wait("beside", "the uncertain change blocks the Workspace", |workspace| {
-        (reason(workspace, "Ready").as_deref() == Some("UncertainChanges")).then_some(())
-    })?;
+    namespace.wait(
+        "beside",
+        "the uncertain change blocks the Workspace",
+        |workspace| (reason(workspace, "Ready").as_deref() == Some("UncertainChanges")).then_some(()),
+    )?;
     assert_eq!(world.count("start", "create", "slow")?, 1);
     assert_eq!(world.pots()?, ["pot-base-1", "pot-slow-1"]);
 

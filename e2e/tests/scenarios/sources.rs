@@ -44,18 +44,24 @@ fn validate_example(namespace: &Namespace, name: &str) -> Result<()> {
 
 /// Waits until `SourceReady` has this reason and a message that contains `expected`. Returns the message.
 fn wait_source_error(namespace: &Namespace, expected_reason: &str, expected: &str) -> Result<String> {
-    namespace.wait(kiln::NAME, &format!("SourceReady reports {expected_reason}: {expected}"), |workspace| {
-        let text = message(workspace, "SourceReady");
-        let is_expected = reason(workspace, "SourceReady").as_deref() == Some(expected_reason) && text.contains(expected);
-        is_expected.then(|| text.to_owned())
-    })
+    namespace.wait(
+        kiln::NAME,
+        &format!("SourceReady reports {expected_reason}: {expected}"),
+        |workspace| {
+            let text = message(workspace, "SourceReady");
+            let is_expected = reason(workspace, "SourceReady").as_deref() == Some(expected_reason)
+                && text.contains(expected);
+            is_expected.then(|| text.to_owned())
+        },
+    )
 }
 
 /// Waits until this revision is fetched and any resulting plan has finished.
 fn wait_fetched(namespace: &Namespace, revision: &str) -> Result<Value> {
     namespace.wait(kiln::NAME, &format!("{revision} is fetched"), |workspace| {
         let current = workspace["status"]["source"]["revision"].as_str()?;
-        (current.contains(revision) && condition(workspace, "Reconciling").is_none()).then(|| workspace.clone())
+        (current.contains(revision) && condition(workspace, "Reconciling").is_none())
+            .then(|| workspace.clone())
     })
 }
 

@@ -41,7 +41,10 @@ fn remote_state_is_limited_to_the_namespace_and_local_exec_is_disabled() -> Resu
     own.wait_for("gives", "Ready", "True")?;
     own.apply(&workspace("takes", &reader_module(&own.name)))?;
     let reader = own.wait_for("takes", "Ready", "True")?;
-    let outputs = reader["status"]["outputs"].as_array().cloned().unwrap_or_default();
+    let outputs = reader["status"]["outputs"]
+        .as_array()
+        .cloned()
+        .unwrap_or_default();
     let open = outputs.iter().find(|output| output["name"] == "open");
     assert_eq!(
         open.map(|output| &output["value"]),
@@ -57,7 +60,10 @@ fn remote_state_is_limited_to_the_namespace_and_local_exec_is_disabled() -> Resu
     let exposing_module = reader_module(&own.name).replace("  sensitive = true\n", "");
     own.apply(&workspace("shows", &exposing_module))?;
     let status = own.wait_for("shows", "Ready", "False")?["status"].to_string();
-    assert!(status.contains("sensitive") && !status.contains("hunter22"), "{status}");
+    assert!(
+        status.contains("sensitive") && !status.contains("hunter22"),
+        "{status}"
+    );
 
     let local_exec_module = "resource \"terraform_data\" \"it\" {\n  provisioner \"local-exec\" {\n    command = \"true\"\n  }\n}\n";
     own.apply(&workspace("runs", local_exec_module))?;

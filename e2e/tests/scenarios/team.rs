@@ -171,7 +171,9 @@ impl<'a> User<'a> {
             let command = scope.spawn(|| self.plugin(&format!("cancel {workspace}")));
             let stopping = self.namespace.wait_reason(workspace, "Stopping");
             self.namespace.world.release()?;
-            command.join().map_err(|_| anyhow!("the cancellation panicked"))??;
+            command
+                .join()
+                .map_err(|_| anyhow!("the cancellation panicked"))??;
             stopping.map(drop)
         })
     }

@@ -10,9 +10,9 @@ mod restore;
 mod support;
 mod upgrade;
 
-use std::{env, path::Path};
+use std::path::Path;
 
-use anyhow::{Context, Result};
+use anyhow::Result;
 use ashlar_testkit::layout;
 
 use support::Build;

@@ -1,7 +1,7 @@
 //! `cargo xtask bench`: measures Ashlar's time and memory, and compares them with those of its *peers*, Terraform and OpenTofu.
 //!
 //! Each benchmark is a module with an `Args` type and a `run` function. `measure` and `watch` measure commands, and `table`
-//! stores the results in `benches/README.md`.
+//! stores the results in `benches/README.md`. `screenshots` is here because it shows the workload of a benchmark.
 #![expect(clippy::print_stdout, clippy::print_stderr, reason = "a command line tool")]
 
 mod backend;
@@ -17,6 +17,7 @@ mod provider_configs;
 mod providers;
 mod pull_requests;
 mod schema;
+mod screenshots;
 mod shapes;
 mod state;
 mod table;
@@ -42,6 +43,7 @@ struct Cli {
 #[derive(clap::Subcommand)]
 enum Task {
     Bench(Args),
+    Screenshots(screenshots::Args),
 }
 
 /// Compare run time and memory use with Terraform, or measure the operator at scale.
@@ -67,8 +69,11 @@ enum Benchmark {
 }
 
 fn main() -> ExitCode {
-    let Task::Bench(args) = Cli::parse().task;
-    match run(&args.benchmark) {
+    let result = match Cli::parse().task {
+        Task::Bench(args) => run(&args.benchmark),
+        Task::Screenshots(args) => screenshots::run(&args),
+    };
+    match result {
         Ok(()) => ExitCode::SUCCESS,
         Err(error) => {
             eprintln!("error: {error:#}");

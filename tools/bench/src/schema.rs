@@ -135,7 +135,11 @@ fn measure_all(args: &Args, ashlar: &Path, tools: &Tools, scratch: &Path) -> Res
     // For each case: Ashlar's first runs, Ashlar's later runs, and Terraform's runs.
     let mut all: [[Vec<Measured>; 3]; 2] = Default::default();
     for (dir, _, config, _) in &cases {
-        measure::set_up(&mut terraform(dir, config, &["init", "-input=false", "-no-color"])?)?;
+        measure::set_up(&mut terraform(
+            dir,
+            config,
+            &["init", "-input=false", "-no-color"],
+        )?)?;
     }
     for _ in 0..args.runs {
         process::remove_directory(&cache)?;

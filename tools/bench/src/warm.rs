@@ -9,10 +9,9 @@ use std::process::{Command, Stdio};
 use std::time::Duration;
 
 use anyhow::{Context, Result, bail};
-use ashlar_testkit::cargo::{BUILD_TIMEOUT, Profile, WORKSPACE, ashlar_or_build, cargo};
+use ashlar_testkit::cargo::{Profile, ashlar_or_build, build_example};
+use ashlar_testkit::process;
 use ashlar_testkit::tools::{self, Group, Tools};
-use ashlar_testkit::{layout, process};
-use serde_json::Value;
 
 use super::{measure, table};
 
@@ -68,7 +67,7 @@ pub(super) fn run(args: &Args) -> Result<()> {
                 file.display()
             )
         })?,
-        None => build_example(args.dev)?,
+        None => build_example("warm", profile)?,
     };
     let tools = tools::build(&[Group::Terraform, Group::Providers])?;
     // The directory contains sockets, whose paths are limited in length.
@@ -82,25 +81,6 @@ pub(super) fn run(args: &Args) -> Result<()> {
         table::store("warm", &format!("{machine}\n\n{times}{growth}"))?;
     }
     Ok(())
-}
-
-/// Builds `operator/runner/examples/warm.rs` and returns its path. The options match those of the `ashlar` binary, so that
-/// the two builds share their dependencies.
-fn build_example(dev: bool) -> Result<PathBuf> {
-    let line = if dev {
-        format!("build {WORKSPACE} --test launcher --example warm")
-    } else {
-        "build --workspace --profile optimized --example warm".to_owned()
-    };
-    let label = "build the warm example";
-    process::logged(label, &mut cargo(&line), &layout::log(label)?, BUILD_TIMEOUT)?;
-    // Nothing is compiled now, and the messages contain the path.
-    process::output(cargo(&line).args(["--message-format", "json"]))?
-        .lines()
-        .filter_map(|line| serde_json::from_str::<Value>(line).ok())
-        .filter(|message| message["target"]["name"] == "warm")
-        .find_map(|message| Some(PathBuf::from(message.get("executable")?.as_str()?)))
-        .context("cargo did not report the path of the warm example")
 }
 
 /// The parts of the results, in Markdown.

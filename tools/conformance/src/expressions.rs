@@ -63,13 +63,15 @@ pub(crate) fn run(cases: &Path, dialect: Dialect, report: &mut Report) -> anyhow
         .collect();
     paths.sort();
     for path in paths {
-        let text = std::fs::read_to_string(&path).with_context(|| format!("failed to read {}", path.display()))?;
+        let text =
+            std::fs::read_to_string(&path).with_context(|| format!("failed to read {}", path.display()))?;
         for (index, line) in text.lines().enumerate() {
-            let case: Case =
-                serde_json::from_str(line).with_context(|| format!("invalid case at {}:{}", path.display(), index + 1))?;
+            let case: Case = serde_json::from_str(line)
+                .with_context(|| format!("invalid case at {}:{}", path.display(), index + 1))?;
             if report.is_selected(&case.id) {
                 let outcome = catch_unwind(AssertUnwindSafe(|| judge::check_case(&base, &case)));
-                let outcome = outcome.unwrap_or_else(|_| Err(Mismatch::new(case.result.to_string(), "a panic")));
+                let outcome =
+                    outcome.unwrap_or_else(|_| Err(Mismatch::new(case.result.to_string(), "a panic")));
                 report.case(&case.group, &case.id, outcome);
             }
         }

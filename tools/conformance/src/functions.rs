@@ -12,8 +12,8 @@ use std::time::Instant;
 
 use anyhow::{Context, Result, bail};
 use ashlar_funcs::{Builtin, Purity};
-use ashlar_value::Dialect;
 use ashlar_testkit::tools::{self, Group};
+use ashlar_value::Dialect;
 
 #[derive(clap::Args)]
 pub(crate) struct Args {
@@ -59,13 +59,20 @@ fn compare(dialect: Dialect, program: &Path) -> Result<Vec<String>> {
     let results = console::evaluate(program, &in_console)?
         .into_iter()
         .zip(&in_console)
-        .chain(console::evaluate_in_plan(program, &planned)?.into_iter().zip(&planned));
+        .chain(
+            console::evaluate_in_plan(program, &planned)?
+                .into_iter()
+                .zip(&planned),
+        );
     let mut passed = 0;
     for (result, (builtin, example)) in results {
         if result == "true" {
             passed += 1;
         } else {
-            differences.push(format!("{dialect}: {}: {example} returned {result}", builtin.name));
+            differences.push(format!(
+                "{dialect}: {}: {example} returned {result}",
+                builtin.name
+            ));
         }
     }
     let count = |purity: Purity| {

@@ -15,7 +15,6 @@
     reason = "a tool whose output is its text"
 )]
 
-mod rng;
 mod compare;
 mod corpus;
 mod exception;
@@ -26,6 +25,7 @@ mod modules;
 mod moto;
 mod reference;
 mod report;
+mod rng;
 mod scenarios;
 mod syntax;
 mod tree;
@@ -105,7 +105,10 @@ struct Run {
 
 fn main() -> ExitCode {
     // Scenarios start providers through this program, in the same way that the operator uses `ashlar launch`.
-    if std::env::args_os().nth(1).is_some_and(|argument| argument == "launch") {
+    if std::env::args_os()
+        .nth(1)
+        .is_some_and(|argument| argument == "launch")
+    {
         eprintln!("{}", ashlar_provider::launch::run(std::env::args_os().skip(2)));
         return ExitCode::from(126);
     }

@@ -84,8 +84,8 @@ impl Report {
     pub(crate) fn new(options: &Options) -> anyhow::Result<Self> {
         let mut pending = HashSet::new();
         if let Some(path) = &options.pending {
-            let text =
-                std::fs::read_to_string(path).with_context(|| format!("failed to read {}", path.display()))?;
+            let text = std::fs::read_to_string(path)
+                .with_context(|| format!("failed to read {}", path.display()))?;
             let ids = text
                 .lines()
                 .map(|line| line.split('#').next().unwrap_or("").trim());

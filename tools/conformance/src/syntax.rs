@@ -55,7 +55,8 @@ pub(crate) fn run(cases: &Path, report: &mut Report) -> anyhow::Result<()> {
 fn run_file(path: &Path, name: &str, report: &mut Report) -> anyhow::Result<()> {
     let text = std::fs::read_to_string(path).with_context(|| format!("failed to read {}", path.display()))?;
     for (index, line) in text.lines().enumerate() {
-        let case: Case = serde_json::from_str(line).with_context(|| format!("invalid case on line {}", index + 1))?;
+        let case: Case =
+            serde_json::from_str(line).with_context(|| format!("invalid case on line {}", index + 1))?;
         if report.is_selected(&case.id) {
             let group = case.id.rsplit_once('/').map_or("", |(group, _)| group);
             report.case(group, &case.id, check_case(name, &case));

@@ -80,14 +80,17 @@ pub(crate) fn format_diag(diag: &Diag, sources: &Sources) -> String {
         Severity::Error => "error",
         Severity::Warning => "warning",
     };
-    let location = diag.subject.and_then(|span| sources.resolve(span)).map(|location| {
-        // Terraform shows an empty range as one character wide.
-        let end = location.end.column + usize::from(location.start == location.end);
-        format!(
-            "{}:{}:{}-{}:{end}",
-            location.file, location.start.line, location.start.column, location.end.line
-        )
-    });
+    let location = diag
+        .subject
+        .and_then(|span| sources.resolve(span))
+        .map(|location| {
+            // Terraform shows an empty range as one character wide.
+            let end = location.end.column + usize::from(location.start == location.end);
+            format!(
+                "{}:{}:{}-{}:{end}",
+                location.file, location.start.line, location.start.column, location.end.line
+            )
+        });
     line(severity, &diag.summary, location)
 }
 
@@ -109,7 +112,11 @@ pub(crate) fn format_json_diag(diag: &Json) -> String {
 }
 
 fn line(severity: &str, summary: &str, location: Option<String>) -> String {
-    format!("{severity}: {} {}", normalise_cycle(summary), location.unwrap_or_default())
+    format!(
+        "{severity}: {} {}",
+        normalise_cycle(summary),
+        location.unwrap_or_default()
+    )
 }
 
 /// Sorts the members of a cycle and removes suffixes such as `(expand)`, because neither is significant.

@@ -30,7 +30,8 @@ const FILES: [(&str, Check); 5] = [
 pub(crate) fn run(cases: &Path, report: &mut Report) -> anyhow::Result<()> {
     for (file, run_case) in FILES {
         let path = cases.join(file).with_extension("jsonl");
-        let text = std::fs::read_to_string(&path).with_context(|| format!("failed to read {}", path.display()))?;
+        let text =
+            std::fs::read_to_string(&path).with_context(|| format!("failed to read {}", path.display()))?;
         for line in text.lines().filter(|line| !line.trim().is_empty()) {
             let case: Json =
                 serde_json::from_str(line).with_context(|| format!("invalid case in {}", path.display()))?;
@@ -61,7 +62,11 @@ fn type_of(case: &Json, field: &str) -> anyhow::Result<Type> {
 }
 
 fn value_of(case: &Json, ty: &Type) -> anyhow::Result<Value> {
-    input::value(case.get("value").ok_or_else(|| anyhow!("missing field `value`"))?, ty)
+    input::value(
+        case.get("value")
+            .ok_or_else(|| anyhow!("missing field `value`"))?,
+        ty,
+    )
 }
 
 fn encode(case: &Json) -> anyhow::Result<Verdict> {

@@ -54,10 +54,7 @@ fn unpack(kind: &str, bytes: &[u8]) -> std::io::Result<bool> {
     );
     let (mut entries, mut size) = (0, 0);
     measure(&directory, &mut entries, &mut size)?;
-    assert!(
-        entries <= LIMITS.files,
-        "{entries} entries exceed the limit"
-    );
+    assert!(entries <= LIMITS.files, "{entries} entries exceed the limit");
     // The chunk that crosses a limit is never written.
     assert!(size <= LIMITS.unpacked_bytes, "{size} bytes exceed the limit");
     if let Ok(digest) = &outcome {

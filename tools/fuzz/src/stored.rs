@@ -11,8 +11,15 @@ pub(crate) fn state(input: &[u8]) -> bool {
     let bytes = encode_state(&state);
     match ashlar_state::read(&bytes) {
         Ok(decoded) => {
-            assert!(ashlar_state::same_content(&state, &decoded), "{state:?}\n{decoded:?}");
-            assert_eq!(encode_state(&decoded), bytes, "the encoding changed after a round trip");
+            assert!(
+                ashlar_state::same_content(&state, &decoded),
+                "{state:?}\n{decoded:?}"
+            );
+            assert_eq!(
+                encode_state(&decoded),
+                bytes,
+                "the encoding changed after a round trip"
+            );
         }
         Err(diags) => panic!("failed to decode an encoded state: {diags}"),
     }
@@ -37,7 +44,10 @@ pub(crate) fn plan(input: &[u8]) -> bool {
     };
     let bytes = write(&plan);
     match ashlar_plan::wire::decode(&bytes) {
-        Ok(decoded) => assert!(write(&decoded) == bytes, "the encoding changed after a round trip"),
+        Ok(decoded) => assert!(
+            write(&decoded) == bytes,
+            "the encoding changed after a round trip"
+        ),
         Err(diags) => panic!("failed to decode an encoded plan: {diags}"),
     }
     true

@@ -44,7 +44,11 @@ fn check_codec(input: &[u8], decode: Decode, encode: Encode) -> bool {
         return false;
     };
     assert!(value.marks_deep().is_empty());
-    assert!(conforms(&value.ty(), &ty), "{} does not conform to {ty}", value.ty());
+    assert!(
+        conforms(&value.ty(), &ty),
+        "{} does not conform to {ty}",
+        value.ty()
+    );
     assert_round_trip(&value, &ty, decode, encode);
     true
 }
@@ -79,7 +83,10 @@ fn assert_round_trip(value: &Value, ty: &Type, decode: Decode, encode: Encode) {
     let is_lossy = |part: &Value| {
         let long = part.refinement().is_some_and(|refinement| {
             let bounds = [&refinement.min, &refinement.max].into_iter().flatten();
-            refinement.prefix.as_ref().is_some_and(|prefix| prefix.len() >= LONG_REFINEMENT)
+            refinement
+                .prefix
+                .as_ref()
+                .is_some_and(|prefix| prefix.len() >= LONG_REFINEMENT)
                 || bounds
                     .map(|bound| bound.value.to_string())
                     .any(|text| text.len() >= LONG_REFINEMENT)

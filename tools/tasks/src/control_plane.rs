@@ -57,7 +57,10 @@ pub(crate) fn run(args: &Args) -> Result<()> {
             let up = if strict { Cluster::up_strict } else { Cluster::up };
             let mut cluster = up(&directory, &tools::build(&[Group::Kube])?)?;
             cluster.detach()?;
-            println!("The API server is at {}. To use it with kubectl, run:", cluster.url());
+            println!(
+                "The API server is at {}. To use it with kubectl, run:",
+                cluster.url()
+            );
             println!("export KUBECONFIG={}", cluster.kubeconfig().display());
             Ok(())
         }

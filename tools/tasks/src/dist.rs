@@ -12,8 +12,8 @@ use std::process::Command;
 use anyhow::{Context, Result, ensure};
 use ashlar_testkit::{layout, process};
 
-use ashlar_testkit::cargo::{Profile, ashlar_or_build};
 use crate::notices;
+use ashlar_testkit::cargo::{Profile, ashlar_or_build};
 
 /// Build the release archive: binary, packaged chart, CRDs, quickstart example, licences and checksums.
 #[derive(clap::Args)]
@@ -33,7 +33,14 @@ pub(crate) const VERSION: &str = env!("CARGO_PKG_VERSION");
 /// File name of the packaged chart in the archive.
 pub(crate) const CHART: &str = concat!("ashlar-", env!("CARGO_PKG_VERSION"), ".tgz");
 /// Only tracked files below these paths are packaged, so a state file left in an example is never released.
-const SOURCES: [&str; 6] = ["LICENSE", "README.md", "crds", "docs", "examples/quickstart", "examples/tutorial"];
+const SOURCES: [&str; 6] = [
+    "LICENSE",
+    "README.md",
+    "crds",
+    "docs",
+    "examples/quickstart",
+    "examples/tutorial",
+];
 pub(crate) const SBOM_EXTENSION: &str = "cdx.json";
 pub(crate) const CHECKSUMS: &str = "SHA256SUMS";
 

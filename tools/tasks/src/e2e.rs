@@ -95,7 +95,10 @@ fn select(args: &Args) -> Result<Suite> {
             suite
         }
         _ => {
-            ensure!(filter.is_none(), "give one test name, or `node` or `long` followed by one");
+            ensure!(
+                filter.is_none(),
+                "give one test name, or `node` or `long` followed by one"
+            );
             suite("--test scenarios --test upgrade --test chart", containing(name))
         }
     };

@@ -38,7 +38,10 @@ const MAX_CORPUS_BYTES: usize = 100_000;
 pub(crate) fn run(args: &Args) -> Result<()> {
     let known = target_names()?;
     if let Some(unknown) = args.targets.iter().find(|name| !known.contains(name)) {
-        bail!("unknown fuzz target {unknown}; valid targets: {}", known.join(", "));
+        bail!(
+            "unknown fuzz target {unknown}; valid targets: {}",
+            known.join(", ")
+        );
     }
     let targets = if args.targets.is_empty() {
         &known

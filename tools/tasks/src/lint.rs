@@ -29,7 +29,9 @@ pub(crate) fn rust() -> Vec<Step> {
     let clippy = format!("clippy {WORKSPACE} --all-targets --keep-going -- -D warnings");
     vec![
         Step::command("clippy", cargo(&clippy)),
-        Step::new("dependencies", |run| run.command(&mut deny("licenses bans sources")?)),
+        Step::new("dependencies", |run| {
+            run.command(&mut deny("licenses bans sources")?)
+        }),
         Step::new("advisories", |_| advisories()),
     ]
 }
@@ -57,7 +59,10 @@ fn advisories() -> Result<()> {
     if text.contains("failed to fetch advisory database") {
         bail!(Skipped("the advisory database is unreachable".into()));
     }
-    ensure!(output.status.success(), "a dependency has a known vulnerability:\n{text}");
+    ensure!(
+        output.status.success(),
+        "a dependency has a known vulnerability:\n{text}"
+    );
     Ok(())
 }
 
@@ -65,7 +70,10 @@ fn go(run: &mut Run<'_>) -> Result<()> {
     let mut gofmt = tools::go("gofmt")?;
     gofmt.current_dir(layout::root()).arg("-l").args(files(GO)?);
     let unformatted = process::output(&mut gofmt)?;
-    ensure!(unformatted.is_empty(), "run `gofmt -w` on these files:\n{unformatted}");
+    ensure!(
+        unformatted.is_empty(),
+        "run `gofmt -w` on these files:\n{unformatted}"
+    );
     tools::go_vet()?.iter_mut().try_for_each(|vet| run.command(vet))
 }
 
@@ -87,11 +95,13 @@ fn web(run: &mut Run<'_>) -> Result<()> {
         node.arg(tools.path(variable)?).args(arguments.split(' '));
         Ok(node)
     };
-    check(run, 
+    check(
+        run,
         script("ASHLAR_BIOME", "ci --error-on-warnings --config-path=tools/web")?,
         &["operator/*.js", "operator/*.css"],
     )?;
-    check(run, 
+    check(
+        run,
         script(
             "ASHLAR_TSC",
             "--allowJs --checkJs --noEmit --strict --target es2023",

@@ -19,7 +19,6 @@ mod oracle;
 mod publish;
 mod quickstart;
 mod record_api;
-mod screenshots;
 mod step;
 mod suite;
 mod supervise;
@@ -33,11 +32,12 @@ use clap::{Parser, Subcommand};
 
 /// The launcher passes these subcommands to other programs.
 const OTHER_PROGRAMS: &str = "\
-Campaigns and benchmarks (run `cargo xtask NAME --help` for their options):
+Further commands (run `cargo xtask NAME --help` for their options):
   stories      Play sequences of ordinary events, and check the guarantees
   faults       Inject faults at the operator's API requests
   chaos        Kill replicas during applies
-  bench        Measure time and memory";
+  bench        Measure time and memory
+  screenshots  Save every page of the console as an image";
 
 /// Try, test and release Ashlar. Start with `quickstart` and `test`.
 #[derive(Parser)]
@@ -61,7 +61,6 @@ enum Task {
     Compare(compare::Args),
     Oracle(oracle::Args),
     Fuzz(fuzz::Args),
-    Screenshots(screenshots::Args),
     Dist(dist::Args),
     Notices(notices::Args),
     Publish(publish::Args),
@@ -84,7 +83,6 @@ fn main() -> ExitCode {
         Task::Compare(args) => compare::run(&args),
         Task::Oracle(args) => oracle::run(&args),
         Task::Fuzz(args) => fuzz::run(&args),
-        Task::Screenshots(args) => screenshots::run(&args),
         Task::Dist(args) => dist::run(&args),
         Task::Notices(args) => notices::run(&args),
         Task::Publish(args) => publish::run(&args),

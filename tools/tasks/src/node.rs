@@ -11,9 +11,9 @@ mod kubelet;
 mod lifecycle;
 
 use std::ffi::OsString;
+use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
-use std::fs;
 
 use anyhow::{Context, Result, ensure};
 use ashlar_testkit::tools::{self, Group, Tools};
@@ -84,8 +84,14 @@ pub(crate) fn suite(filter: &str) -> Suite {
 pub(crate) fn wrap(command: &Command, ashlar: &Path) -> Result<Command> {
     let mut wrapper = Command::new(cargo::this_program()?);
     cargo::remove_package_variables(&mut wrapper);
-    wrapper.current_dir(layout::root()).args(["node", "--ashlar"]).arg(ashlar);
-    wrapper.arg("--").arg(command.get_program()).args(command.get_args());
+    wrapper
+        .current_dir(layout::root())
+        .args(["node", "--ashlar"])
+        .arg(ashlar);
+    wrapper
+        .arg("--")
+        .arg(command.get_program())
+        .args(command.get_args());
     Ok(wrapper)
 }
 

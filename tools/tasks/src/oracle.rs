@@ -49,9 +49,9 @@ enum Suite {
 pub(crate) fn run(args: &Args) -> Result<()> {
     let mut command = conformance()?;
     match (&args.suite, &args.tofu) {
-        (Some(Suite::ShowJson { arguments }), _) => {
-            command.args(["show-json", "tests/oracle/scenarios"]).args(arguments)
-        }
+        (Some(Suite::ShowJson { arguments }), _) => command
+            .args(["show-json", "tests/oracle/scenarios"])
+            .args(arguments),
         (Some(Suite::Random { arguments }), _) => command.arg("random").args(arguments),
         (Some(Suite::Real { arguments }), _) => command.args(["real", "tests/real"]).args(arguments),
         (Some(Suite::Schemas { arguments }), _) => command.arg("schemas").args(arguments),

@@ -17,8 +17,8 @@ use ashlar_testkit::{layout, process};
 use self::assets::Repository;
 use self::images::Architecture;
 use self::registry::Registry;
-use ashlar_testkit::cargo::{Profile, ashlar_or_build};
 use crate::dist::{self, VERSION};
+use ashlar_testkit::cargo::{Profile, ashlar_or_build};
 
 /// Build and publish a release: images, chart, archives, SBOMs, krew manifest and checksums.
 #[derive(clap::Args)]

@@ -117,7 +117,10 @@ fn run_locally(
     let directory = scratch.path.join("example");
     local::run(installation, tools, &directory, terminal)?;
     if args.keep {
-        terminal.say(&format!("The configuration and its state are in {}.", directory.display()))?;
+        terminal.say(&format!(
+            "The configuration and its state are in {}.",
+            directory.display()
+        ))?;
         return scratch.keep();
     }
     terminal.say("The temporary directory is deleted. Use --keep to retain it.")

@@ -79,12 +79,20 @@ impl Step {
             Err(Err(error)) => {
                 let output = fs::read(&run.log)?;
                 let cause = report::cause(&format!("{error:#}"), &String::from_utf8_lossy(&output));
-                writeln!(OpenOptions::new().append(true).open(&run.log)?, "error: {error:#}")?;
+                writeln!(
+                    OpenOptions::new().append(true).open(&run.log)?,
+                    "error: {error:#}"
+                )?;
                 eprintln!("{}", process::tail(&run.log, SHOWN_BYTES)?);
                 Verdict::Failed { cause, log: run.log }
             }
         };
-        eprintln!("[{}, {} s] {}", self.name, start.elapsed().as_secs(), verdict.label());
+        eprintln!(
+            "[{}, {} s] {}",
+            self.name,
+            start.elapsed().as_secs(),
+            verdict.label()
+        );
         Ok(Outcome {
             name: self.name.clone(),
             is_required: self.is_required,
@@ -138,7 +146,12 @@ impl Run<'_> {
             *self.count.get_or_insert_default() += count;
         }
         match (status?, count) {
-            (_, Some(Count { failed: failed @ 1.., .. })) => bail!("{failed} failed"),
+            (
+                _,
+                Some(Count {
+                    failed: failed @ 1.., ..
+                }),
+            ) => bail!("{failed} failed"),
             (status, _) if !status.success() => bail!("the command failed ({status})"),
             (_, Some(count)) if count != Count::default() => Ok(count),
             _ => bail!("no test ran"),
@@ -181,7 +194,11 @@ fn run_stage(lanes: Stage) -> Result<Vec<Outcome>> {
     let mut threads = Vec::new();
     for lane in lanes {
         let run = || lane.into_iter().map(Step::run).collect::<Result<Vec<_>>>();
-        threads.push(thread::Builder::new().spawn(run).context("cannot create a thread")?);
+        threads.push(
+            thread::Builder::new()
+                .spawn(run)
+                .context("cannot create a thread")?,
+        );
     }
     let mut outcomes = Vec::new();
     for thread in threads {

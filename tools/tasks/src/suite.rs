@@ -66,7 +66,10 @@ impl Suite {
 
     pub(crate) fn run(&self, run: &mut Run<'_>) -> Result<()> {
         let ashlar = cargo::ashlar_or_build(self.ashlar.as_deref(), Profile::Dev)?;
-        run.command(&mut cargo::cargo(&format!("test --no-run {WORKSPACE} {}", self.targets)))?;
+        run.command(&mut cargo::cargo(&format!(
+            "test --no-run {WORKSPACE} {}",
+            self.targets
+        )))?;
         if !self.runs_ignored {
             let mut list = self.nextest("list")?;
             list.args(["--run-ignored=only", "--message-format=oneline"]);
@@ -76,7 +79,11 @@ impl Suite {
         let mut command = self.command(&ashlar)?;
         let scratch = Scratch::new()?;
         let cluster = self.start_cluster(&scratch, &ashlar)?;
-        command.envs(cluster.as_ref().map(|cluster| ("KUBECONFIG", cluster.kubeconfig())));
+        command.envs(
+            cluster
+                .as_ref()
+                .map(|cluster| ("KUBECONFIG", cluster.kubeconfig())),
+        );
         let count = run.tests(&command, step::TIMEOUT)?;
         let selected = usize::try_from(count.passed + count.skipped)?;
         ensure!(
@@ -117,7 +124,10 @@ impl Suite {
     fn nextest(&self, subcommand: &str) -> Result<Command> {
         let mut command = Command::new(tools::build(&[Group::Nextest])?.path("ASHLAR_NEXTEST")?);
         cargo::remove_package_variables(&mut command);
-        let line = format!("nextest {subcommand} --color=never --offline {WORKSPACE} {}", self.targets);
+        let line = format!(
+            "nextest {subcommand} --color=never --offline {WORKSPACE} {}",
+            self.targets
+        );
         command
             .current_dir(layout::root())
             .args(line.split_whitespace())
@@ -142,7 +152,11 @@ impl Suite {
             Environment::Local | Environment::Node => Ok(None),
             Environment::Kubernetes => Cluster::up(&scratch.cluster(), &tools()?).map(Some),
             Environment::Scenarios { is_strict, directory } => {
-                let up = if *is_strict { Cluster::up_strict } else { Cluster::up };
+                let up = if *is_strict {
+                    Cluster::up_strict
+                } else {
+                    Cluster::up
+                };
                 let mut cluster = up(directory.as_ref().unwrap_or(&scratch.cluster()), &tools()?)?;
                 if directory.is_some() {
                     cluster.detach()?;

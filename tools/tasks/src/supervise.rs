@@ -32,7 +32,12 @@ pub(crate) struct Args {
 /// The words that precede a supervised command.
 pub(crate) fn prefix(timeout: Duration) -> Result<[String; 4]> {
     let program = cargo::this_program()?.display().to_string();
-    Ok([program, "supervise".into(), timeout.as_secs().to_string(), "--".into()])
+    Ok([
+        program,
+        "supervise".into(),
+        timeout.as_secs().to_string(),
+        "--".into(),
+    ])
 }
 
 /// Returns a command that supervises `command`, with the same environment and directory.

@@ -46,7 +46,9 @@ fn program(step: &str, name: &'static str, arguments: &str) -> Step {
     let arguments = arguments.to_owned();
     Step::new(step, move |run| {
         let mut command = Command::new(cargo::this_program()?.with_file_name(name));
-        command.args(arguments.split_whitespace()).current_dir(layout::root());
+        command
+            .args(arguments.split_whitespace())
+            .current_dir(layout::root());
         tools::build(&[Group::Providers])?.set(&mut command);
         run.tests(&command, step::PROGRAM_TIMEOUT).map(drop)
     })

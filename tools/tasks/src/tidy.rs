@@ -113,7 +113,8 @@ fn members(manifest: &str) -> Result<Vec<Member>> {
     }
     let mut command = cargo("metadata --format-version 1 --no-deps --offline --manifest-path");
     let text = process::output(command.arg(layout::root().join(manifest)))?;
-    let metadata: Metadata = serde_json::from_str(&text).context("cannot parse the output of cargo metadata")?;
+    let metadata: Metadata =
+        serde_json::from_str(&text).context("cannot parse the output of cargo metadata")?;
     let root = format!("{}/", layout::root().display());
     let read = |package: Package| -> Result<Member> {
         let layer = package
@@ -299,10 +300,13 @@ fn machine_paths(files: &BTreeMap<String, String>) -> Found {
                     let before = content[..at].chars().next_back();
                     !before.is_some_and(|before| before.is_alphanumeric() || "_-./}*".contains(before))
                 };
-                if content.match_indices(directory.as_str()).any(|(at, _)| absolute(at)) {
-                    found
-                        .entry(path.clone())
-                        .or_insert_with(|| format!("line {} contains the machine-specific path {directory}", line + 1));
+                if content
+                    .match_indices(directory.as_str())
+                    .any(|(at, _)| absolute(at))
+                {
+                    found.entry(path.clone()).or_insert_with(|| {
+                        format!("line {} contains the machine-specific path {directory}", line + 1)
+                    });
                 }
             }
         }
@@ -332,7 +336,8 @@ fn apply_exceptions(rule: &str, found: Found, allowed: &BTreeSet<(String, String
         .filter(|(exception_rule, path)| exception_rule == rule && !found.contains_key(path));
     let stale = stale.map(|(_, path)| format!("{ALLOW}: {rule} {path} is not needed"));
     let remaining = found.iter().filter(|(path, _)| !is_allowed(path));
-    remaining.map(|(path, message)| format!("{path}: {message}"))
+    remaining
+        .map(|(path, message)| format!("{path}: {message}"))
         .chain(stale)
         .collect()
 }

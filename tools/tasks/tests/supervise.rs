@@ -39,7 +39,10 @@ fn a_timeout_names_and_kills_the_running_processes() -> Result<()> {
 fn a_process_that_outlives_the_command_fails_it() -> Result<()> {
     let (code, pid, errors) = supervise("600", "sleep 603 & echo $!")?;
     assert_eq!(code, Some(1));
-    assert!(errors.contains(&format!("were killed:\n{} sleep 603", pid.trim())), "{errors}");
+    assert!(
+        errors.contains(&format!("were killed:\n{} sleep 603", pid.trim())),
+        "{errors}"
+    );
     assert_eq!(Process::find(pid.trim().parse()?), None);
     Ok(())
 }

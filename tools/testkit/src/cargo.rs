@@ -13,7 +13,7 @@ use crate::{layout, process};
 /// instead, share one build of each dependency.
 pub const WORKSPACE: &str = "--workspace --all-features";
 /// A cold release build takes about half an hour on two cores.
-pub const BUILD_TIMEOUT: Duration = Duration::from_secs(2 * 3600);
+const BUILD_TIMEOUT: Duration = Duration::from_secs(2 * 3600);
 
 /// A Cargo command with the arguments in `line`, in the root of the repository.
 pub fn cargo(line: &str) -> Command {
@@ -72,6 +72,15 @@ pub fn ashlar_or_build(prebuilt: Option<&Path>, profile: Profile) -> Result<Path
 
 /// Builds the binary `name` and returns its path.
 pub fn build(name: &str, profile: Profile) -> Result<PathBuf> {
+    build_target("--bin", name, profile)
+}
+
+/// Builds the example `name` and returns its path.
+pub fn build_example(name: &str, profile: Profile) -> Result<PathBuf> {
+    build_target("--example", name, profile)
+}
+
+fn build_target(selector: &str, name: &str, profile: Profile) -> Result<PathBuf> {
     let options = match profile {
         // Selecting a test target enables the features of dev-dependencies, so the build is shared with the tests.
         Profile::Dev => &format!("{WORKSPACE} --test launcher"),
@@ -79,7 +88,10 @@ pub fn build(name: &str, profile: Profile) -> Result<PathBuf> {
         // The selection of `cargo install`: development tools must not add features to a release.
         Profile::Release => "--package ashlar-cli --locked --release",
     };
-    let (line, label) = (format!("build {options} --bin {name}"), format!("build {name}"));
+    let (line, label) = (
+        format!("build {options} {selector} {name}"),
+        format!("build {name}"),
+    );
     process::logged(&label, &mut cargo(&line), &layout::log(&label)?, BUILD_TIMEOUT)?;
     // Nothing is compiled now, and the messages contain the path.
     process::output(cargo(&line).args(["--message-format", "json"]))?

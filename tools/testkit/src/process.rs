@@ -126,7 +126,12 @@ pub fn append_to_log(
 ) -> Result<ExitStatus> {
     let file = OpenOptions::new().create(true).append(true).open(log);
     let file = file.with_context(|| format!("cannot write {}", log.display()))?;
-    let mut child = spawn(command.stdin(Stdio::null()).stdout(file.try_clone()?).stderr(file))?;
+    let mut child = spawn(
+        command
+            .stdin(Stdio::null())
+            .stdout(file.try_clone()?)
+            .stderr(file),
+    )?;
     let start = Instant::now();
     loop {
         if let Some(status) = child.try_wait()? {
@@ -266,11 +271,16 @@ mod tests {
         // `capture` returns only when the descendant has released the output pipes.
         let timeout = Duration::from_secs(2);
         let captured = capture(&mut command(), timeout).unwrap_err().to_string();
-        let logged = logged("test", &mut command(), &log, timeout).unwrap_err().to_string();
+        let logged = logged("test", &mut command(), &log, timeout)
+            .unwrap_err()
+            .to_string();
         for message in [&captured, &logged] {
             assert!(message.starts_with("timed out after 2 s"), "{message}");
             assert!(message.contains("sleep 601"), "{message}");
         }
-        assert!(logged.ends_with(&format!("The log is in {}", log.display())), "{logged}");
+        assert!(
+            logged.ends_with(&format!("The log is in {}", log.display())),
+            "{logged}"
+        );
     }
 }

@@ -21,7 +21,13 @@ const FREE_PORT: &str = "127.0.0.1:0";
 pub fn install_crds(ashlar: &Path, kubeconfig: &Path) -> Result<()> {
     let file = tempfile::NamedTempFile::new()?;
     fs::write(&file, process::output(Command::new(ashlar).arg("crd"))?)?;
-    let apply = ["apply", "--server-side", "--force-conflicts", "--validate=false", "-f"];
+    let apply = [
+        "apply",
+        "--server-side",
+        "--force-conflicts",
+        "--validate=false",
+        "-f",
+    ];
     process::output(kubectl(kubeconfig)?.args(apply).arg(file.path()))?;
     wait_for_crds(kubeconfig)
 }
@@ -128,7 +134,9 @@ impl Release {
         let mut arguments: Vec<String> = serde_json::from_value(pod["containers"][0]["args"].take())?;
         arguments.retain(|argument| !argument.starts_with("--secret-dir="));
         let mut command = Command::new(ashlar);
-        command.env_clear().env("KUBECONFIG", directory.join("kubeconfig"));
+        command
+            .env_clear()
+            .env("KUBECONFIG", directory.join("kubeconfig"));
         command
             .args(arguments)
             .arg(format!("--address=127.0.0.1:{port}"))
@@ -156,6 +164,10 @@ impl Release {
     }
 
     fn kubectl(&self, arguments: &[&str]) -> Result<String> {
-        process::output(kubectl(&self.kubeconfig)?.args(["--namespace", &self.namespace]).args(arguments))
+        process::output(
+            kubectl(&self.kubeconfig)?
+                .args(["--namespace", &self.namespace])
+                .args(arguments),
+        )
     }
 }

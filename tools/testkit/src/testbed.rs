@@ -164,12 +164,7 @@ impl Testbed {
     }
 
     /// Waits until `done` reaches `total`. `label` names the counted items. Fails after three minutes without progress.
-    pub fn wait(
-        &mut self,
-        label: &str,
-        total: usize,
-        done: impl Fn(&Self) -> Result<usize>,
-    ) -> Result<()> {
+    pub fn wait(&mut self, label: &str, total: usize, done: impl Fn(&Self) -> Result<usize>) -> Result<()> {
         let mut progress = Progress::new(label);
         let (mut highest, mut advanced) = (0, Instant::now());
         loop {

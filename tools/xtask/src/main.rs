@@ -24,7 +24,7 @@ fn launch() -> Result<Infallible, String> {
     prerequisites::check(&task)?;
     let program = match &*task {
         "chaos" | "faults" | "stories" => "ashlar-campaigns",
-        "bench" => "ashlar-bench",
+        "bench" | "screenshots" => "ashlar-bench",
         _ => "ashlar-tasks",
     };
     // The build may replace this executable, so its path is read first.

@@ -1,12 +1,11 @@
 //! Runs `tools/gitops` with the shipped `argocd-cm` patch.
 
 use std::{
-    env,
     io::{Seek, Write},
     process::Command,
 };
 
-use anyhow::{Context, Result};
+use anyhow::Result;
 use ashlar_testkit::{layout, process};
 use serde_json::Value;
 
@@ -20,7 +19,8 @@ fn run(workspace: &Value, arguments: &[&str]) -> Result<Value> {
             .args(["-config", "examples/argocd/argocd-cm.yaml"])
             .args(arguments)
             .current_dir(layout::root()),
- input, process::TIMEOUT,
+        input,
+        process::TIMEOUT,
     )?;
     Ok(serde_json::from_str(&output)?)
 }

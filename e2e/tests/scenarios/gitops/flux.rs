@@ -21,7 +21,7 @@ impl KustomizeController {
         let tools = tools::build(&[Group::Kustomize])?;
         let definitions = tools.path("ASHLAR_KUSTOMIZE_DEFINITIONS")?.display().to_string();
         namespace.kubectl(&["apply", "--server-side", "--filename", &definitions])?;
-        namespace.kubectl(&["wait", "--for=condition=Established", "--filename", &definitions])?;
+        ashlar_testkit::release::wait_for_crds(&namespace.bench.kubeconfig)?;
         let log = File::create(namespace.world.path().join("kustomize-controller.log"))?;
         let mut command = Command::new(tools.path("ASHLAR_KUSTOMIZE_CONTROLLER")?);
         command

@@ -342,7 +342,12 @@ fn check_outdated_approvals(fixture: &Fixture, bob: &User<'_>) -> Result<()> {
 
 fn start(prefix: &str, settings: Value) -> Result<Fixture> {
     let bench = Bench::open()?;
-    let fixture = Fixture::start(&bench, prefix, Gitea::start(&ashlar_e2e::tool("ASHLAR_GITEA")?)?, &[])?;
+    let fixture = Fixture::start(
+        &bench,
+        prefix,
+        Gitea::start(&ashlar_e2e::tool("ASHLAR_GITEA")?)?,
+        &[],
+    )?;
     fixture.create_repository(json!({"pullRequests": settings}))?;
     Ok(fixture)
 }

@@ -7,9 +7,7 @@ mod polling;
 mod reviews;
 mod webhooks;
 
-use std::sync::OnceLock;
-
-use anyhow::{Result, anyhow, ensure};
+use anyhow::{Result, ensure};
 use ashlar_e2e::{Bench, Namespace, message};
 use ashlar_testkit::git_hosts::{
     BOT, DEFAULT_BRANCH, Description, GitHost, MergeMethod, NewPullRequest, StandIn,

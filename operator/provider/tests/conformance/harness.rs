@@ -59,7 +59,9 @@ impl Filter {
                 name.contains(part.as_str())
             }
         };
-        !self.ignored && (self.included.is_empty() || self.included.iter().any(named)) && !self.skipped.iter().any(named)
+        !self.ignored
+            && (self.included.is_empty() || self.included.iter().any(named))
+            && !self.skipped.iter().any(named)
     }
 }
 

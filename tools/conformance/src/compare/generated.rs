@@ -20,9 +20,9 @@ use super::{
     is_replacement,
 };
 use crate::{
-    rng::Rng,
     exception::Exception,
     report::{Options, Report},
+    rng::Rng,
 };
 
 const BATCH_SIZE: usize = 100;

@@ -111,7 +111,11 @@ fn compare(text: &Input, response: Response, (tree, diagnostics): (Value, Value)
         Category::Tree | Category::PartialTree => (response.tree.to_string(), tree.to_string()),
         _ => (response.diagnostics.to_string(), diagnostics.to_string()),
     };
-    Outcome::Differ(Difference { category, expected, got })
+    Outcome::Differ(Difference {
+        category,
+        expected,
+        got,
+    })
 }
 
 /// Removes the positions that may differ in [`Category::Columns`].
@@ -141,11 +145,18 @@ fn points(diagnostics: &mut [Value]) -> impl Iterator<Item = &mut Value> {
 /// Describes the difference for the report.
 pub(crate) fn explain(name: &str, text: &Input, peer: &mut Peer) -> anyhow::Result<String> {
     Ok(match compare_parsers(text, peer)? {
-        Outcome::Differ(Difference { category, expected, got }) => format!(
+        Outcome::Differ(Difference {
+            category,
+            expected,
+            got,
+        }) => format!(
             "{category:?} of {name} as {:?}\n  text     {:?}\n  expected {expected}\n  got      {got}",
             text.kind, text.text
         ),
-        _ => format!("{name}: the difference is no longer reproducible with {:?}", text.text),
+        _ => format!(
+            "{name}: the difference is no longer reproducible with {:?}",
+            text.text
+        ),
     })
 }
 

@@ -127,7 +127,10 @@ pub(crate) fn run(args: &Args) -> anyhow::Result<ExitCode> {
     let mut by_directory: BTreeMap<usize, Count> = BTreeMap::new();
     for (index, outcome) in &originals {
         let file = &files[*index];
-        by_directory.entry(file.directory).or_default().add(&file.text, outcome);
+        by_directory
+            .entry(file.directory)
+            .or_default()
+            .add(&file.text, outcome);
         total.add(&file.text, outcome);
     }
     for (directory, count) in &by_directory {
@@ -225,7 +228,9 @@ fn compare_all(
 }
 
 fn collect_files(directory: &Path, found: &mut Vec<PathBuf>) -> anyhow::Result<()> {
-    for entry in std::fs::read_dir(directory).with_context(|| format!("failed to read {}", directory.display()))? {
+    for entry in
+        std::fs::read_dir(directory).with_context(|| format!("failed to read {}", directory.display()))?
+    {
         let entry = entry?;
         let kind = entry.file_type()?;
         if kind.is_dir() {

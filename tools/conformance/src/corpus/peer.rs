@@ -38,7 +38,10 @@ impl Peer {
             .spawn()
             .with_context(|| format!("failed to start {}", program.display()))?;
         let requests = child.stdin.take();
-        let responses = child.stdout.take().context("the reference parser has no stdout")?;
+        let responses = child
+            .stdout
+            .take()
+            .context("the reference parser has no stdout")?;
         Ok(Self {
             child,
             requests,
@@ -59,15 +62,26 @@ impl Peer {
         let mut request = vec![kind];
         request.extend(length.to_be_bytes());
         request.extend(text.text.as_bytes());
-        let requests = self.requests.as_mut().context("the reference parser has no stdin")?;
-        requests.write_all(&request).context("failed to write to the reference parser")?;
+        let requests = self
+            .requests
+            .as_mut()
+            .context("the reference parser has no stdin")?;
+        requests
+            .write_all(&request)
+            .context("failed to write to the reference parser")?;
         let mut header = [0; 4];
-        self.responses.read_exact(&mut header).context("failed to read from the reference parser")?;
+        self.responses
+            .read_exact(&mut header)
+            .context("failed to read from the reference parser")?;
         let mut response = vec![0; u32::from_be_bytes(header) as usize];
-        self.responses.read_exact(&mut response).context("failed to read from the reference parser")?;
+        self.responses
+            .read_exact(&mut response)
+            .context("failed to read from the reference parser")?;
         match serde_json::from_slice(&response) {
             Err(error) if error.to_string().starts_with("recursion limit") => Ok(None),
-            response => response.map(Some).context("invalid response from the reference parser"),
+            response => response
+                .map(Some)
+                .context("invalid response from the reference parser"),
         }
     }
 }

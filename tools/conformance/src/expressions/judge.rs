@@ -383,7 +383,11 @@ mod tests {
         let (counted, uncounted) = (case(json!({"errors": 2})), case(json!({})));
         let error = json!({"summary": "a", "span": [0, 1], "detail": "x"});
         assert!(is_same_error(&counted, &error, &edited(&error, "/detail", "y")));
-        assert!(!is_same_error(&uncounted, &error, &edited(&error, "/detail", "y")));
+        assert!(!is_same_error(
+            &uncounted,
+            &error,
+            &edited(&error, "/detail", "y")
+        ));
         assert!(!is_same_error(&counted, &error, &edited(&error, "/span/1", 2)));
     }
 }

@@ -41,7 +41,8 @@ impl Base {
         let root = cases
             .canonicalize()
             .with_context(|| format!("failed to resolve {}", cases.display()))?;
-        let text = std::fs::read_to_string(root.join("context.json")).context("failed to read context.json")?;
+        let text =
+            std::fs::read_to_string(root.join("context.json")).context("failed to read context.json")?;
         let context: BTreeMap<String, Json> = serde_json::from_str(&text)?;
         let mut base = Base {
             vars: BTreeMap::new(),
@@ -53,7 +54,9 @@ impl Base {
         };
         for (name, recorded) in &context {
             let value = shape::read(recorded).with_context(|| name.clone())?;
-            let (first, second) = name.split_once('.').context("a name in context.json has no period")?;
+            let (first, second) = name
+                .split_once('.')
+                .context("a name in context.json has no period")?;
             match first {
                 "var" => base.vars.insert(second.into(), value),
                 "local" => base.locals.insert(second.into(), value),
@@ -158,7 +161,10 @@ impl<'b> Module<'b> {
     }
 
     pub(crate) fn local_diags(&self) -> Diags {
-        self.local_diags.lock().unwrap_or_else(PoisonError::into_inner).clone()
+        self.local_diags
+            .lock()
+            .unwrap_or_else(PoisonError::into_inner)
+            .clone()
     }
 
     fn swap(&self, name: &str, new: impl FnOnce(&mut Local) -> Local) -> Option<Local> {

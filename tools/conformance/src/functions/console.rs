@@ -46,9 +46,17 @@ fn create_work_dir() -> Result<WorkDir> {
 }
 
 pub(super) fn version(program: &Path) -> Result<String> {
-    let output = create_work_dir()?.command(program).arg("version").arg("-json").output()?;
-    let version: Value = serde_json::from_slice(&output.stdout).context("failed to parse the output of `version -json`")?;
-    Ok(version["terraform_version"].as_str().unwrap_or_default().to_owned())
+    let output = create_work_dir()?
+        .command(program)
+        .arg("version")
+        .arg("-json")
+        .output()?;
+    let version: Value =
+        serde_json::from_slice(&output.stdout).context("failed to parse the output of `version -json`")?;
+    Ok(version["terraform_version"]
+        .as_str()
+        .unwrap_or_default()
+        .to_owned())
 }
 
 /// Returns the output of `metadata functions -json`.
@@ -132,7 +140,8 @@ pub(super) fn evaluate_in_plan(program: &Path, examples: &[Example]) -> Result<V
         .command(program)
         .args(["show", "-json", "planned"])
         .output()?;
-    let shown: Value = serde_json::from_slice(&shown.stdout).context("failed to parse the output of `show -json`")?;
+    let shown: Value =
+        serde_json::from_slice(&shown.stdout).context("failed to parse the output of `show -json`")?;
     let outputs = &shown["planned_values"]["outputs"];
     Ok((0..examples.len())
         .map(|index| outputs[format!("e{index}")]["value"].to_string())

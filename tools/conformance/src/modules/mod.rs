@@ -276,7 +276,9 @@ fn format_with_detail(diag: &Diag, sources: &Sources) -> String {
 
 /// Collects the directories that contain a configuration file.
 fn collect_directories(directory: &Path, found: &mut BTreeSet<PathBuf>) -> anyhow::Result<()> {
-    for entry in std::fs::read_dir(directory).with_context(|| format!("failed to read {}", directory.display()))? {
+    for entry in
+        std::fs::read_dir(directory).with_context(|| format!("failed to read {}", directory.display()))?
+    {
         let entry = entry?;
         let kind = entry.file_type()?;
         if kind.is_dir() && entry.file_name() != ".git" {

@@ -57,7 +57,10 @@ impl Stubs {
 
     /// The number of generated stubs.
     pub(crate) fn count(&self) -> usize {
-        self.found.values().filter(|stub| stub.directory.is_some()).count()
+        self.found
+            .values()
+            .filter(|stub| stub.directory.is_some())
+            .count()
     }
 
     pub(crate) fn iter(&self) -> impl Iterator<Item = (&ModuleAddr, &Stub)> {
@@ -80,7 +83,8 @@ impl Stubs {
             };
             let directory = self.data.join(format!("stub-{index}-{}", path.0.join("-")));
             std::fs::create_dir_all(&directory)?;
-            let caller_files = read_config_files(&self.local.root.join(&*caller.folder), "", Dialect::Terraform)?;
+            let caller_files =
+                read_config_files(&self.local.root.join(&*caller.folder), "", Dialect::Terraform)?;
             let name = path.0.last().map_or("", |name| &**name);
             let text = declarations(call, &caller.module) + &outputs(name, &caller_files)?;
             std::fs::write(directory.join(FILE), text)
@@ -128,7 +132,10 @@ fn matching_version(constraints: &Constraints) -> Option<String> {
         candidates.push(format!("{}.{}.{}", numbers[0], numbers[1], numbers[2]));
         candidates.push(format!("{}.{}.{}", numbers[0], numbers[1], numbers[2] + 1));
     }
-    let is_allowed = |text: &&String| text.parse::<Version>().is_ok_and(|version| constraints.allow(&version));
+    let is_allowed = |text: &&String| {
+        text.parse::<Version>()
+            .is_ok_and(|version| constraints.allow(&version))
+    };
     candidates
         .iter()
         .rev()

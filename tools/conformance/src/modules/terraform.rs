@@ -46,7 +46,10 @@ pub(crate) fn validate(
     }
     let manifest_dir = data.join("modules");
     std::fs::create_dir_all(&manifest_dir)?;
-    std::fs::write(manifest_dir.join("modules.json"), json!({"Modules": modules}).to_string())?;
+    std::fs::write(
+        manifest_dir.join("modules.json"),
+        json!({"Modules": modules}).to_string(),
+    )?;
     let terraform = |arguments: &[&str]| -> anyhow::Result<String> {
         let output = Command::new(program)
             .args(arguments)
@@ -60,7 +63,8 @@ pub(crate) fn validate(
         Ok(String::from_utf8_lossy(&output.stdout).into_owned())
     };
     let output = terraform(&["validate", "-json"])?;
-    let output: Json = serde_json::from_str(&output).with_context(|| format!("invalid output of `validate -json`: {output}"))?;
+    let output: Json = serde_json::from_str(&output)
+        .with_context(|| format!("invalid output of `validate -json`: {output}"))?;
     let mut diags = output["diagnostics"].as_array().cloned().unwrap_or_default();
     let summary = |diag: &Json| diag["summary"].as_str().unwrap_or_default().to_owned();
     if diags.iter().any(|diag| NO_MODULE.contains(&&*summary(diag))) {

@@ -143,7 +143,10 @@ mod tests {
                 assert!(text.contains(example), "{example}");
             }
         }
-        assert_eq!(text.matches("**OpenTofu only.**").count(), count_exclusive(Dialect::OpenTofu));
+        assert_eq!(
+            text.matches("**OpenTofu only.**").count(),
+            count_exclusive(Dialect::OpenTofu)
+        );
         assert_eq!(
             text.matches("**Terraform only.**").count(),
             count_exclusive(Dialect::Terraform)

@@ -10,8 +10,8 @@ use ashlar_config::{
     provisioner_schemas,
 };
 use ashlar_diag::{Diags, Sources};
-use ashlar_value::Dialect;
 use ashlar_testkit::layout;
+use ashlar_value::Dialect;
 use serde::Deserialize;
 
 use self::table::{Chapter, Row, chapters};
@@ -250,7 +250,8 @@ fn find_limitation(chapter: &Chapter) -> Result<Option<Limitation>> {
     // Find the innermost block that a diagnostic mentions.
     let about = |word: &str| {
         let named = format!("{word} block");
-        unsupported.iter()
+        unsupported
+            .iter()
             .find(|diag| diag.summary.contains(&named) || diag.detail.contains(&named))
     };
     let mut words = chapter.block.split(' ').next().unwrap_or_default().rsplit('.');
@@ -281,7 +282,13 @@ fn load(chapter: &Chapter) -> (ashlar_config::Tree, Diags, Sources) {
     let mut sources = Sources::new();
     let files = vec![(Arc::from("main.tf"), Arc::from(chapter.example))];
     let given = BTreeMap::new();
-    let (tree, diags) = ashlar_config::load(files, dialect_of(chapter), &given, &mut EmptyModules, &mut sources);
+    let (tree, diags) = ashlar_config::load(
+        files,
+        dialect_of(chapter),
+        &given,
+        &mut EmptyModules,
+        &mut sources,
+    );
     (tree, diags, sources)
 }
 

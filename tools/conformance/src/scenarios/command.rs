@@ -39,7 +39,10 @@ pub(super) async fn run(invocation: Invocation, argv: &[String]) -> anyhow::Resu
         .envs(invocation.env)
         .stdin(Stdio::null());
     let output = tokio::task::spawn_blocking(move || command.output()).await??;
-    let code = output.status.code().context("the Ashlar CLI was terminated by a signal")?;
+    let code = output
+        .status
+        .code()
+        .context("the Ashlar CLI was terminated by a signal")?;
     Ok(CommandOutput {
         exit: u8::try_from(code)?,
         stdout: String::from_utf8_lossy(&output.stdout).into_owned(),

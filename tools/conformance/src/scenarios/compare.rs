@@ -221,7 +221,12 @@ fn check_all_closed(phase: &str, ops: &Json) -> Result<(), Mismatch> {
 
 /// Compares diagnostics in any order. Severity, summary, address and range must be equal, and the detail must contain
 /// the recorded text.
-fn compare_diagnostics(phase: &str, wanted: &Json, got: &Json, used: &mut Exceptions) -> Result<(), Mismatch> {
+fn compare_diagnostics(
+    phase: &str,
+    wanted: &Json,
+    got: &Json,
+    used: &mut Exceptions,
+) -> Result<(), Mismatch> {
     let mismatch = || {
         Mismatch::new(
             format!("{phase}.diagnostics {wanted}"),
@@ -267,7 +272,11 @@ fn compare_diagnostics(phase: &str, wanted: &Json, got: &Json, used: &mut Except
             None => return Err(mismatch()),
         }
     }
-    if unmatched.is_empty() { Ok(()) } else { Err(mismatch()) }
+    if unmatched.is_empty() {
+        Ok(())
+    } else {
+        Err(mismatch())
+    }
 }
 
 /// Removes duplicate "Deprecated value used" warnings. Terraform reports each one during validation, and again for
@@ -373,7 +382,10 @@ fn check_equal(field: &str, wanted: &Json, got: &Json) -> Result<(), Mismatch> {
         return Ok(());
     }
     let (path, wanted, got) = first_difference(field.to_owned(), wanted, got);
-    Err(Mismatch::new(format!("{path} = {wanted}"), format!("{path} = {got}")))
+    Err(Mismatch::new(
+        format!("{path} = {wanted}"),
+        format!("{path} = {got}"),
+    ))
 }
 
 /// The path of the first difference between two values, and the value on each side.

@@ -19,8 +19,8 @@ use ashlar_provider::Launcher;
 use ashlar_runner::{Settings, schemas_of_plan, schemas_of_state};
 use ashlar_state::State;
 use ashlar_store::file::Workspaces;
-use ashlar_value::Dialect;
 use ashlar_testkit::tools::{self, Group};
+use ashlar_value::Dialect;
 use serde_json::{Value as Json, json};
 
 use self::comparable::comparable;
@@ -53,7 +53,10 @@ pub(crate) fn run(args: &Args) -> anyhow::Result<std::process::ExitCode> {
     let is_missing = |(id, dir): &(String, PathBuf)| {
         report.is_selected(id) && (args.record || recorded(dir, args.kept.as_deref()).is_none())
     };
-    let terraform = if super::find_cases(&args.cases, "scenario.yaml")?.iter().any(is_missing) {
+    let terraform = if super::find_cases(&args.cases, "scenario.yaml")?
+        .iter()
+        .any(is_missing)
+    {
         let tools = tools::build(&[Group::Providers, Group::Terraform])?;
         Some(TerraformCli {
             program: tools.path("ASHLAR_TERRAFORM")?.to_owned(),
@@ -218,7 +221,10 @@ fn with_environment(launcher: &Launcher, environment: Vec<(OsString, OsString)>)
     let program = [launcher.program.clone().into_os_string()];
     Launcher {
         program: "/usr/bin/env".into(),
-        arguments: assignments.chain(program).chain(launcher.arguments.clone()).collect(),
+        arguments: assignments
+            .chain(program)
+            .chain(launcher.arguments.clone())
+            .collect(),
     }
 }
 

@@ -203,7 +203,11 @@ pub(super) fn plan(plan_json: &Json) -> Vec<(&'static str, Json)> {
     let mut invocations = plan_json["action_invocations"].clone();
     if invocations.as_array().is_some_and(|all| !all.is_empty()) {
         sort_by_text(&mut invocations, |invocation| {
-            format!("{} {}", text(&invocation["address"]), invocation["lifecycle_action_trigger"])
+            format!(
+                "{} {}",
+                text(&invocation["address"]),
+                invocation["lifecycle_action_trigger"]
+            )
         });
         fields.push(("action_invocations", invocations));
     }

@@ -74,7 +74,11 @@ impl Normaliser {
                 format!("{}\u{0}{}", text(&change["address"]), text(&change["deposed"]))
             });
         }
-        for resource in normalised["state"]["resources"].as_array_mut().into_iter().flatten() {
+        for resource in normalised["state"]["resources"]
+            .as_array_mut()
+            .into_iter()
+            .flatten()
+        {
             sort(&mut resource["instances"], |instance| {
                 format!(
                     "{}\u{0}{}",
@@ -126,7 +130,10 @@ impl Normaliser {
         pattern
             .replace_all(&text, |found: &regex::Captures<'_>| {
                 let placeholder = format!("<uuid:{}>", uuids.len() + 1);
-                uuids.entry(found[0].to_lowercase()).or_insert(placeholder).clone()
+                uuids
+                    .entry(found[0].to_lowercase())
+                    .or_insert(placeholder)
+                    .clone()
             })
             .into_owned()
     }

@@ -49,7 +49,8 @@ pub(crate) fn run(cases: &Path, report: &mut Report) -> anyhow::Result<()> {
             [Ok(ours), Ok(theirs)] => harness.run_one(&group, &dir, &ours, &theirs),
             [Err(error), _] | [_, Err(error)] => Err(error),
         };
-        let outcome = outcome.unwrap_or_else(|error| Err(Mismatch::new("a completed run", format!("{error:#}"))));
+        let outcome =
+            outcome.unwrap_or_else(|error| Err(Mismatch::new("a completed run", format!("{error:#}"))));
         report.case(&group, &id, outcome);
     }
     servers.stop()
@@ -90,7 +91,9 @@ impl Side {
             let text = self
                 .placeholders
                 .iter()
-                .fold(text.to_owned(), |text, (placeholder, value)| text.replace(placeholder, value));
+                .fold(text.to_owned(), |text, (placeholder, value)| {
+                    text.replace(placeholder, value)
+                });
             step["files"] = json!({ "main.tf": text });
         }
         step
@@ -99,9 +102,15 @@ impl Side {
     /// Normalises a step's result, replacing this side's values with their placeholders.
     fn normalise_result(&self, settings: &Settings, result: Json) -> anyhow::Result<Json> {
         let mut placeholders = super::placeholders(&self.fixture, self.root.path(), settings).to_vec();
-        placeholders.extend(self.placeholders.iter().map(|(name, value)| (value.clone(), *name)));
+        placeholders.extend(
+            self.placeholders
+                .iter()
+                .map(|(name, value)| (value.clone(), *name)),
+        );
         let mut steps = normalise::normalise(vec![result], &placeholders);
-        steps.pop().context("normalisation returned no result for the step")
+        steps
+            .pop()
+            .context("normalisation returned no result for the step")
     }
 }
 
@@ -214,7 +223,10 @@ fn check_actions(step: &Json, actions: &[&str]) -> Result<(), Mismatch> {
     for change in managed {
         has_resources = true;
         if change["change"]["actions"] != json!(actions) {
-            return Err(Mismatch::new(format!("actions {actions:?} for every resource"), change.to_string()));
+            return Err(Mismatch::new(
+                format!("actions {actions:?} for every resource"),
+                change.to_string(),
+            ));
         }
     }
     if has_resources {
@@ -227,7 +239,10 @@ fn check_actions(step: &Json, actions: &[&str]) -> Result<(), Mismatch> {
 fn succeeded(step: &Json) -> Result<(), Mismatch> {
     for phase in ["init", "plan", "apply"] {
         if step[phase]["exit"].as_i64().is_some_and(|exit| exit != 0) {
-            return Err(Mismatch::new(format!("a successful {phase}"), step[phase].to_string()));
+            return Err(Mismatch::new(
+                format!("a successful {phase}"),
+                step[phase].to_string(),
+            ));
         }
     }
     Ok(())
@@ -320,7 +335,9 @@ fn collect_generated(value: &Json, generated: &mut BTreeSet<String>) {
             generated.insert(text.clone());
         }
         Json::Array(items) => items.iter().for_each(|item| collect_generated(item, generated)),
-        Json::Object(fields) => fields.values().for_each(|field| collect_generated(field, generated)),
+        Json::Object(fields) => fields
+            .values()
+            .for_each(|field| collect_generated(field, generated)),
         _ => {}
     }
 }

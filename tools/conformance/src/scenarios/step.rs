@@ -76,7 +76,13 @@ impl Fixture {
         let mut resolver = self.module_resolver();
         // Errors in variable values are ignored here, because they belong to the plan phase.
         let (variables, _) = self.inputs(step, &mut sources)?;
-        let (_, _, diags) = load_module(&files, Dialect::Terraform, &variables, &mut resolver, &mut sources);
+        let (_, _, diags) = load_module(
+            &files,
+            Dialect::Terraform,
+            &variables,
+            &mut resolver,
+            &mut sources,
+        );
         if diags.has_errors() {
             out["init"] = self.phase(1, &diags, &sources, &offsets)?;
             return self.finish(out);

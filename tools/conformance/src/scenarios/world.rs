@@ -26,7 +26,11 @@ pub(super) fn edit(world: &Path, edit: &Json) -> anyhow::Result<()> {
             let object = json!({
                 "id": args["id"], "type": args["type"], "name": args["name"], "attributes": attributes,
             });
-            std::fs::create_dir_all(path().parent().context("the object path has no parent directory")?)?;
+            std::fs::create_dir_all(
+                path()
+                    .parent()
+                    .context("the object path has no parent directory")?,
+            )?;
             std::fs::write(path(), object.to_string())?;
         }
         "set" => {

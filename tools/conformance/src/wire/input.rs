@@ -60,7 +60,11 @@ pub(super) fn value(json: &Json, ty: &Type) -> anyhow::Result<Value> {
         .iter()
         .find(|(tag, _)| *tag != "prec")
         .ok_or_else(|| anyhow!("{json} has no tag"))?;
-    let text = || content.as_str().ok_or_else(|| anyhow!("{content} is not a string"));
+    let text = || {
+        content
+            .as_str()
+            .ok_or_else(|| anyhow!("{content} is not a string"))
+    };
     let element = || ty.element().ok_or_else(|| anyhow!("{ty} has no elements"));
     Ok(match tag.as_str() {
         "null" => Value::null(ty.clone()),

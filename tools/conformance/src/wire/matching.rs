@@ -106,7 +106,10 @@ fn element_type_matches(ty: &Type, element: &Type, empty: bool) -> bool {
         .is_some_and(|want| want == element || (want.has_dynamic() && !empty))
 }
 
-fn all_match<'t>(want: impl ExactSizeIterator<Item = (&'t Json, &'t Type)>, got: &[Value]) -> anyhow::Result<bool> {
+fn all_match<'t>(
+    want: impl ExactSizeIterator<Item = (&'t Json, &'t Type)>,
+    got: &[Value],
+) -> anyhow::Result<bool> {
     if want.len() != got.len() {
         return Ok(false);
     }

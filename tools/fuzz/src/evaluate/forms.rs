@@ -397,7 +397,10 @@ pub(super) const FORMS: &[(Kind, &[&str])] = &[
     ),
 ];
 
-pub(super) fn entries(table: &'static [(Kind, &'static [&'static str])], kind: Kind) -> &'static [&'static str] {
+pub(super) fn entries(
+    table: &'static [(Kind, &'static [&'static str])],
+    kind: Kind,
+) -> &'static [&'static str] {
     table
         .iter()
         .find(|(other, _)| *other == kind)

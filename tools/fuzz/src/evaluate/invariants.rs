@@ -11,22 +11,27 @@ pub(crate) fn check_consistent(unknown: &Value, known: &Value) -> Result<(), Str
             if !may_become(ty, &known.ty()) {
                 return Err(format!("the type changed from {ty} to {}", known.ty()));
             }
-            refinement.as_deref().map_or(Ok(()), |refinement| check_refinement(refinement, known))
+            refinement
+                .as_deref()
+                .map_or(Ok(()), |refinement| check_refinement(refinement, known))
         }
         (Data::Null(a), Data::Null(b)) if may_become(a, b) => Ok(()),
-        (Data::List(_, a), Data::List(_, b)) | (Data::Tuple(a), Data::Tuple(b)) if a.len() == b.len() => {
-            a.iter().zip(b.iter()).try_for_each(|(a, b)| check_consistent(a, b))
-        }
+        (Data::List(_, a), Data::List(_, b)) | (Data::Tuple(a), Data::Tuple(b)) if a.len() == b.len() => a
+            .iter()
+            .zip(b.iter())
+            .try_for_each(|(a, b)| check_consistent(a, b)),
         (Data::Set(a_element, a), Data::Set(b_element, b)) => {
             if !may_become(a_element, b_element) {
-                return Err(format!("the element type changed from {a_element} to {b_element}"));
+                return Err(format!(
+                    "the element type changed from {a_element} to {b_element}"
+                ));
             }
             // Unknown elements may turn out to be equal to each other, or to known ones.
             let (certain, uncertain): (Vec<_>, Vec<_>) = a.iter().partition(|item| item.is_wholly_known());
-            match certain
-                .iter()
-                .find(|item| !b.iter().any(|candidate| check_consistent(item, candidate).is_ok()))
-            {
+            match certain.iter().find(|item| {
+                !b.iter()
+                    .any(|candidate| check_consistent(item, candidate).is_ok())
+            }) {
                 Some(item) => Err(format!("the set no longer contains {item:?}")),
                 None if b.len() > certain.len() + uncertain.len() => Err("the set became larger".to_owned()),
                 None => Ok(()),
@@ -36,7 +41,9 @@ pub(crate) fn check_consistent(unknown: &Value, known: &Value) -> Result<(), Str
             if !a.keys().eq(b.keys()) {
                 return Err(format!("{:?} became {:?}", a.keys(), b.keys()));
             }
-            a.values().zip(b.values()).try_for_each(|(a, b)| check_consistent(a, b))
+            a.values()
+                .zip(b.values())
+                .try_for_each(|(a, b)| check_consistent(a, b))
         }
         _ if unknown == known => Ok(()),
         _ => Err(format!("{unknown:?} became {known:?}")),
@@ -45,7 +52,9 @@ pub(crate) fn check_consistent(unknown: &Value, known: &Value) -> Result<(), Str
 
 fn check_refinement(refinement: &Refinement, known: &Value) -> Result<(), String> {
     let length = match known.data() {
-        Data::Null(_) if refinement.not_null => return Err("a value refined as not null became null".to_owned()),
+        Data::Null(_) if refinement.not_null => {
+            return Err("a value refined as not null became null".to_owned());
+        }
         // The other refinements apply only if the value is not null.
         Data::Null(_) => return Ok(()),
         Data::List(_, items) | Data::Set(_, items) => Some(items.len() as u64),
@@ -54,7 +63,9 @@ fn check_refinement(refinement: &Refinement, known: &Value) -> Result<(), String
     };
     let prefix = refinement.prefix.as_deref().unwrap_or("");
     let has_prefix = known.as_str().is_none_or(|text| text.starts_with(prefix));
-    let in_bounds = known.as_number().is_none_or(|number| is_within_bounds(refinement, number));
+    let in_bounds = known
+        .as_number()
+        .is_none_or(|number| is_within_bounds(refinement, number));
     let has_length = length.is_none_or(|length| {
         refinement.length_min.is_none_or(|min| min <= length)
             && refinement.length_max.is_none_or(|max| length <= max)
@@ -110,14 +121,18 @@ pub(crate) fn check_marked(one: &Value, other: &Value, marked: &Value) -> Result
             if a.len() == b.len() && a.len() == c.len() =>
         {
             let rest = b.iter().zip(c.iter());
-            a.iter().zip(rest).try_for_each(|(a, (b, c))| check_marked(a, b, c))
+            a.iter()
+                .zip(rest)
+                .try_for_each(|(a, (b, c))| check_marked(a, b, c))
         }
         (Data::Map(_, a), Data::Map(_, b), Data::Map(_, c))
         | (Data::Object(a), Data::Object(b), Data::Object(c))
             if a.keys().eq(b.keys()) && a.keys().eq(c.keys()) =>
         {
             let rest = b.values().zip(c.values());
-            a.values().zip(rest).try_for_each(|(a, (b, c))| check_marked(a, b, c))
+            a.values()
+                .zip(rest)
+                .try_for_each(|(a, (b, c))| check_marked(a, b, c))
         }
         _ => Err(format!("{one:?} differs from {other:?} but is not sensitive")),
     }

@@ -11,11 +11,11 @@
 //! are not checked. As in Terraform, a function call loses them if its arguments have dynamic types, and an unknown value
 //! reveals nothing.
 
-mod invariants;
 mod choices;
 mod forms;
-mod variables;
 mod generator;
+mod invariants;
+mod variables;
 
 use std::sync::atomic::{AtomicUsize, Ordering};
 

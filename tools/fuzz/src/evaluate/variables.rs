@@ -42,13 +42,19 @@ impl Variables {
 
     /// The final values.
     pub(crate) fn known(&self) -> Vec<(&'static str, Value)> {
-        self.0.iter().map(|variable| (variable.name, variable.value.clone())).collect()
+        self.0
+            .iter()
+            .map(|variable| (variable.name, variable.value.clone()))
+            .collect()
     }
 
     /// The planned values, some of which are wholly or partly unknown.
     pub(crate) fn unknown(&self) -> Vec<(&'static str, Value)> {
         let value = |variable: &Variable| variable.unknown.clone().unwrap_or_else(|| variable.value.clone());
-        self.0.iter().map(|variable| (variable.name, value(variable))).collect()
+        self.0
+            .iter()
+            .map(|variable| (variable.name, value(variable)))
+            .collect()
     }
 
     /// The final values, with the alternative value for `name`.
@@ -60,7 +66,10 @@ impl Variables {
                 variable.value.clone()
             }
         };
-        self.0.iter().map(|variable| (variable.name, value(variable))).collect()
+        self.0
+            .iter()
+            .map(|variable| (variable.name, value(variable)))
+            .collect()
     }
 
     /// Marks the values of the sensitive variables.
@@ -78,13 +87,18 @@ impl Variables {
 
     /// Whether any planned value has a dynamic type.
     pub(crate) fn has_dynamic_types(&self) -> bool {
-        self.0
-            .iter()
-            .any(|variable| variable.unknown.as_ref().is_some_and(|value| value.ty().has_dynamic()))
+        self.0.iter().any(|variable| {
+            variable
+                .unknown
+                .as_ref()
+                .is_some_and(|value| value.ty().has_dynamic())
+        })
     }
 
     pub(crate) fn is_sensitive(&self, name: &str) -> bool {
-        self.0.iter().any(|variable| variable.name == name && variable.sensitive)
+        self.0
+            .iter()
+            .any(|variable| variable.name == name && variable.sensitive)
     }
 }
 

@@ -66,7 +66,12 @@ fn build(image: &str, dockerfile: &Path, options: &[&str]) -> Result<()> {
         .arg(dockerfile)
         .arg(CONTEXT)
         .env("TMPDIR", TEMPORARY);
-    process::logged(image, &mut buildah, Path::new("/var/log/buildah.log"), process::TIMEOUT)?;
+    process::logged(
+        image,
+        &mut buildah,
+        Path::new("/var/log/buildah.log"),
+        process::TIMEOUT,
+    )?;
     process::output(super::kubelet::ctr().args(["images", "import", &archive]))?;
     Ok(fs::remove_file(archive)?)
 }

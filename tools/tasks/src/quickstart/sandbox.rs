@@ -42,7 +42,9 @@ impl<'a> Sandbox<'a> {
         ] {
             symlink(path, programs.join(name))?;
         }
-        terminal.say("Starting a temporary Kubernetes API server on this machine. Your own kubeconfig is not used.")?;
+        terminal.say(
+            "Starting a temporary Kubernetes API server on this machine. Your own kubeconfig is not used.",
+        )?;
         Ok(Self {
             cluster: Cluster::up(directory, tools)?,
             installation,
@@ -54,7 +56,11 @@ impl<'a> Sandbox<'a> {
     /// A shell that runs `line` against the control plane, so that the user sees exactly what runs.
     pub(super) fn shell(&self, line: &str) -> Result<Command> {
         let inherited = env::var_os("PATH").unwrap_or_default();
-        let path = env::join_paths([self.programs.clone()].into_iter().chain(env::split_paths(&inherited)))?;
+        let path = env::join_paths(
+            [self.programs.clone()]
+                .into_iter()
+                .chain(env::split_paths(&inherited)),
+        )?;
         let mut shell = Command::new("sh");
         shell
             .args(["-c", line])
@@ -94,7 +100,8 @@ impl<'a> Sandbox<'a> {
 
     /// Adds the Workspaces and the ends of all logs to the terminal's log.
     pub(super) fn save_logs(&self, terminal: &mut Terminal) -> Result<()> {
-        let workspaces = process::output(&mut self.shell("kubectl get workspaces -A -o yaml --request-timeout=10s")?);
+        let workspaces =
+            process::output(&mut self.shell("kubectl get workspaces -A -o yaml --request-timeout=10s")?);
         let workspaces = workspaces.unwrap_or_else(|error| format!("{error:#}"));
         terminal.record(&format!("\n--- Workspaces\n{workspaces}\n"))?;
         for program in Program::IN_ORDER.into_iter().chain([Program::Operator]) {
@@ -106,7 +113,9 @@ impl<'a> Sandbox<'a> {
 
     /// Leaves everything running, and returns the instructions for using and stopping it.
     pub(super) fn keep(mut self) -> Result<String> {
-        self.cluster.detach().context("cannot leave the control plane running")?;
+        self.cluster
+            .detach()
+            .context("cannot leave the control plane running")?;
         Ok(format!(
             "The API server and the operator are still running. To create the Workspace again, run:\n\n  \
              export KUBECONFIG={} PATH={}:\"$PATH\"\n  \

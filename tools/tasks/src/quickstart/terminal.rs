@@ -37,7 +37,10 @@ impl Terminal {
     pub(super) fn run(&mut self, line: &str, command: &mut Command) -> Result<String> {
         self.say(&format!("$ {line}"))?;
         let output = process::capture(command.stdin(Stdio::null()), process::TIMEOUT)?;
-        let (text, errors) = (String::from_utf8_lossy(&output.stdout), String::from_utf8_lossy(&output.stderr));
+        let (text, errors) = (
+            String::from_utf8_lossy(&output.stdout),
+            String::from_utf8_lossy(&output.stderr),
+        );
         for part in [&errors, &text].into_iter().filter(|part| !part.is_empty()) {
             self.print(&format!("{}\n", part.trim_end()))?;
         }
@@ -68,7 +71,10 @@ impl Terminal {
     pub(super) fn fail(&mut self, error: &anyhow::Error) -> anyhow::Error {
         match self.record(&format!("\nerror: {error:#}\n")) {
             Ok(()) => anyhow!("{error:#}\nThe log is in {}", self.path.display()),
-            Err(cause) => anyhow!("{error:#}\nThe log {} is incomplete: {cause}", self.path.display()),
+            Err(cause) => anyhow!(
+                "{error:#}\nThe log {} is incomplete: {cause}",
+                self.path.display()
+            ),
         }
     }
 

@@ -62,7 +62,8 @@ impl Tour<'_> {
     }
 
     fn plan(&mut self) -> Result<()> {
-        self.terminal.heading("2. Create a Workspace, and read its plan")?;
+        self.terminal
+            .heading("2. Create a Workspace, and read its plan")?;
         self.terminal.say(
             "A Workspace is a Kubernetes object that holds a Terraform configuration and its variables. Ashlar\n\
              manages the resources that the configuration declares, and records them in a state, which is a Secret.",
@@ -87,7 +88,8 @@ impl Tour<'_> {
         self.approve()?;
         self.wait("Ready")?;
         self.run("kubectl get workspace hello")?;
-        self.terminal.say("The ConfigMap now exists, and the Workspace has the configuration's output.")?;
+        self.terminal
+            .say("The ConfigMap now exists, and the Workspace has the configuration's output.")?;
         self.expect_message("Hello")?;
         self.run("kubectl ashlar output hello").map(drop)
     }
@@ -101,7 +103,8 @@ impl Tour<'_> {
         self.run("kubectl patch configmap greeting -p 'data: {message: Oops}'")?;
         self.run("kubectl ashlar reconcile hello")?;
         self.show_plan()?;
-        self.terminal.say("This plan restores the configured message. It needs its own approval.")?;
+        self.terminal
+            .say("This plan restores the configured message. It needs its own approval.")?;
         self.approve()?;
         self.wait("Ready")?;
         self.expect_message("Hello")
@@ -126,7 +129,10 @@ impl Tour<'_> {
 
     fn expect_message(&mut self, expected: &str) -> Result<()> {
         let message = self.run(MESSAGE)?;
-        ensure!(message == expected, "the ConfigMap has the message {message:?}, and not {expected:?}");
+        ensure!(
+            message == expected,
+            "the ConfigMap has the message {message:?}, and not {expected:?}"
+        );
         Ok(())
     }
 
@@ -141,9 +147,15 @@ impl Tour<'_> {
     fn offer_console(&mut self) -> Result<()> {
         let question = "Ashlar also has a web console for reviewing and approving plans. Start it? [y/N]";
         if self.terminal.is_interactive && matches!(&*self.terminal.ask(question)?, "y" | "yes") {
-            let (ashlar, kubeconfig) = (&self.sandbox.installation.ashlar, self.sandbox.cluster.kubeconfig());
+            let (ashlar, kubeconfig) = (
+                &self.sandbox.installation.ashlar,
+                self.sandbox.cluster.kubeconfig(),
+            );
             self.terminal.say("$ kubectl ashlar ui")?;
-            let link = self.console.insert(LocalConsole::start(ashlar, &kubeconfig, &[])?).new_link()?;
+            let link = self
+                .console
+                .insert(LocalConsole::start(ashlar, &kubeconfig, &[])?)
+                .new_link()?;
             // The link signs in, so it is not copied to the log.
             println!("Open this link in a browser. The console runs until the quickstart ends.\n\n  {link}");
         }
@@ -153,18 +165,31 @@ impl Tour<'_> {
     /// Approves the plan that was shown last.
     fn approve(&mut self) -> Result<()> {
         if self.terminal.is_interactive {
-            self.terminal.ask("Press Enter to approve this plan, or Ctrl+C to stop.")?;
+            self.terminal
+                .ask("Press Enter to approve this plan, or Ctrl+C to stop.")?;
         }
         if !is_pending(&self.workspace()?) {
             return self.terminal.say("The plan was already approved in the console.");
         }
-        self.run(&format!("kubectl ashlar approve hello --yes --digest {}", self.digest)).map(drop)
+        self.run(&format!(
+            "kubectl ashlar approve hello --yes --digest {}",
+            self.digest
+        ))
+        .map(drop)
     }
 
     /// The Workspace, or null if it does not exist.
     fn workspace(&self) -> Result<Value> {
-        let text = process::output(&mut self.sandbox.shell("kubectl get workspace hello --ignore-not-found -o json")?)?;
-        Ok(if text.is_empty() { Value::Null } else { serde_json::from_str(&text)? })
+        let text = process::output(
+            &mut self
+                .sandbox
+                .shell("kubectl get workspace hello --ignore-not-found -o json")?,
+        )?;
+        Ok(if text.is_empty() {
+            Value::Null
+        } else {
+            serde_json::from_str(&text)?
+        })
     }
 
     /// Returns the Workspace once it has this condition. Unlike `kubectl wait`, it fails as soon as the operator exits or a
@@ -179,10 +204,18 @@ impl Tour<'_> {
             }
             let cluster = &self.sandbox.cluster;
             if !cluster.is_running(Program::Operator) {
-                bail!("the operator exited: {}", process::tail(&cluster.log(Program::Operator), 1000)?.trim());
+                bail!(
+                    "the operator exited: {}",
+                    process::tail(&cluster.log(Program::Operator), 1000)?.trim()
+                );
             }
-            let message = condition(&workspace, "Ready")["message"].as_str().unwrap_or_default();
-            ensure!(workspace["status"]["lastFailure"].is_null(), "a run of the Workspace failed: {message}");
+            let message = condition(&workspace, "Ready")["message"]
+                .as_str()
+                .unwrap_or_default();
+            ensure!(
+                workspace["status"]["lastFailure"].is_null(),
+                "a run of the Workspace failed: {message}"
+            );
             ensure!(
                 start.elapsed() < process::TIMEOUT,
                 "the Workspace did not reach the condition {kind} within {:?}: {message}",
@@ -198,7 +231,10 @@ impl Tour<'_> {
 fn condition<'a>(workspace: &'a Value, kind: &str) -> &'a Value {
     let mut conditions = workspace["status"]["conditions"].as_array().into_iter().flatten();
     conditions
-        .find(|condition| condition["type"] == kind && condition["observedGeneration"] == workspace["metadata"]["generation"])
+        .find(|condition| {
+            condition["type"] == kind
+                && condition["observedGeneration"] == workspace["metadata"]["generation"]
+        })
         .unwrap_or(&Value::Null)
 }
 

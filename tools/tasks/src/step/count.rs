@@ -22,7 +22,11 @@ impl Count {
     /// Reads `Summary [ 1.2s] 9 tests run: 7 passed (1 slow), 2 failed, 40 skipped`. nextest also counts the tests that
     /// its filter excludes as skipped, so that number is not used.
     fn of_nextest(line: &str) -> Option<Self> {
-        let (tests, results) = line.strip_prefix("Summary [")?.split_once("] ")?.1.split_once(" run: ")?;
+        let (tests, results) = line
+            .strip_prefix("Summary [")?
+            .split_once("] ")?
+            .1
+            .split_once(" run: ")?;
         let first_number = |text: &str| text.split([' ', '/']).next()?.parse::<u64>().ok();
         let passed = first_number(results)?;
         Some(Self {
@@ -76,26 +80,43 @@ mod tests {
 
     #[test]
     fn the_summaries_of_nextest_are_read() {
-        check("     Summary [   0.1s] 1 test run: 1 passed, 40 skipped", Some([1, 0, 0]));
+        check(
+            "     Summary [   0.1s] 1 test run: 1 passed, 40 skipped",
+            Some([1, 0, 0]),
+        );
         check(
             "Summary [ 9.1s] 9 tests run: 6 passed (1 slow, 1 leaky), 2 failed, 1 timed out, 0 skipped\n5 passed, 0 failed",
             Some([6, 3, 0]),
         );
-        check("Summary [ 9.1s] 2/9 tests run: 1 passed, 1 failed, 0 skipped", Some([1, 1, 0]));
+        check(
+            "Summary [ 9.1s] 2/9 tests run: 1 passed, 1 failed, 0 skipped",
+            Some([1, 1, 0]),
+        );
     }
 
     #[test]
     fn the_summaries_of_suites_are_read() {
-        check("maps: 3 passed, 0 failed\n4711 passed, 3 failed\n", Some([4711, 3, 0]));
+        check(
+            "maps: 3 passed, 0 failed\n4711 passed, 3 failed\n",
+            Some([4711, 3, 0]),
+        );
         check("9 passed, 0 failed, 2 inconclusive, 1 pending", Some([9, 0, 3]));
-        for output in ["running 3 tests", "all passed, none failed", "x: 1 passed, 2 failed", "3 files", ""] {
+        for output in [
+            "running 3 tests",
+            "all passed, none failed",
+            "x: 1 passed, 2 failed",
+            "3 files",
+            "",
+        ] {
             check(output, None);
         }
     }
 
     #[test]
     fn a_test_that_reports_a_skip_does_not_pass() {
-        let count = Count::in_output("3 passed, 0 failed").unwrap().with_reported_skips(1);
+        let count = Count::in_output("3 passed, 0 failed")
+            .unwrap()
+            .with_reported_skips(1);
         assert_eq!((count.passed, count.skipped), (2, 1));
     }
 }

@@ -91,9 +91,20 @@ pub(super) fn failures(outcomes: &[Outcome]) -> Option<String> {
         let Verdict::Failed { cause, log } = &outcome.verdict else {
             return None;
         };
-        Some(format!("\n\n{}: {cause}\nThe log is in {}", outcome.name, log.display()))
+        Some(format!(
+            "\n\n{}: {cause}\nThe log is in {}",
+            outcome.name,
+            log.display()
+        ))
     }));
-    (!failures.is_empty()).then(|| format!("{} of {} steps failed{}", failures.len(), outcomes.len(), failures.concat()))
+    (!failures.is_empty()).then(|| {
+        format!(
+            "{} of {} steps failed{}",
+            failures.len(),
+            outcomes.len(),
+            failures.concat()
+        )
+    })
 }
 
 /// Summarizes a failure from its `error` and from the lines of the step's `output` that name what failed.
@@ -167,6 +178,9 @@ mod tests {
     fn the_cause_names_each_failed_test_once() {
         let output = "  PASS [1s] a\n  FAIL [2s] b\n  FAIL [2s] b\nerror: test run failed\n";
         assert_eq!(cause("1 failed", output), "1 failed\n  FAIL [2s] b");
-        assert_eq!(cause("failed", "Compiling a\nerror[E1]: x\n"), "failed\n  error[E1]: x");
+        assert_eq!(
+            cause("failed", "Compiling a\nerror[E1]: x\n"),
+            "failed\n  error[E1]: x"
+        );
     }
 }

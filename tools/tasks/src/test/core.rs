@@ -64,7 +64,10 @@ const RECORDED: [(&str, &str); 9] = [
     ("syntax", "tests/oracle/syntax"),
     ("wire", "tests/oracle/wire"),
     ("expressions", "tests/oracle/expressions"),
-    ("expressions --dialect opentofu", "tests/oracle/expressions-opentofu"),
+    (
+        "expressions --dialect opentofu",
+        "tests/oracle/expressions-opentofu",
+    ),
     ("scenarios", "tests/oracle/scenarios"),
     ("show-json", "tests/oracle/show-json"),
     ("lang", "tests/lang"),
@@ -118,13 +121,23 @@ pub(super) fn stages() -> Vec<Stage> {
 fn targets() -> String {
     let programs = PROGRAMS.map(|name| format!(" --bin {name}"));
     let tests = INTEGRATION_TESTS.map(|name| format!(" --test {name}"));
-    format!("--lib --test scenarios --test upgrade{}{}", programs.concat(), tests.concat())
+    format!(
+        "--lib --test scenarios --test upgrade{}{}",
+        programs.concat(),
+        tests.concat()
+    )
 }
 
 /// The filterset of the tests that need no cluster.
 pub(super) fn unit_tests() -> String {
-    let binaries = PROGRAMS.iter().chain(&INTEGRATION_TESTS).map(|name| format!("={name}"));
-    format!("((kind(lib) | {}) & !{OMITTED_UNIT_TESTS})", any("binary", binaries))
+    let binaries = PROGRAMS
+        .iter()
+        .chain(&INTEGRATION_TESTS)
+        .map(|name| format!("={name}"));
+    format!(
+        "((kind(lib) | {}) & !{OMITTED_UNIT_TESTS})",
+        any("binary", binaries)
+    )
 }
 
 /// The filterset of the scenarios.

@@ -18,19 +18,32 @@ const TARGETS: &str = "--bins --tests";
 /// The test targets that need a cluster.
 const CLUSTER_TESTS: [&str; 4] = ["=node", "=real_cluster", "=scenarios", "=upgrade"];
 /// The scenarios that are repeated with Jobs.
-const JOB_SAMPLE: [&str; 3] = ["approval::", "operations::the_state_is_edited", "provider_configs::"];
+const JOB_SAMPLE: [&str; 3] = [
+    "approval::",
+    "operations::the_state_is_edited",
+    "provider_configs::",
+];
 
 pub(super) fn stages() -> Vec<Stage> {
     let mut compilation = vec![
-        Step::command("build the other tests", cargo(&format!("build {WORKSPACE} {TARGETS}"))).required(),
+        Step::command(
+            "build the other tests",
+            cargo(&format!("build {WORKSPACE} {TARGETS}")),
+        )
+        .required(),
         // All other builds have the features of the development tools too.
         Step::command("release features", cargo("check --package ashlar-cli --locked")),
     ];
     compilation.extend(lint::rust());
-    compilation.extend(has_doctests().then(|| {
-        Step::command("documentation tests", cargo(&format!("test {WORKSPACE} --doc")))
-    }));
-    let groups = [&Group::DEFAULT[..], &[Group::Nextest, Group::Clouds, Group::Recorder, Group::Web]].concat();
+    compilation.extend(
+        has_doctests()
+            .then(|| Step::command("documentation tests", cargo(&format!("test {WORKSPACE} --doc")))),
+    );
+    let groups = [
+        &Group::DEFAULT[..],
+        &[Group::Nextest, Group::Clouds, Group::Recorder, Group::Web],
+    ]
+    .concat();
     let mut preparation = vec![install("other tools", groups)];
     preparation.extend(lint::other_languages());
 
@@ -49,11 +62,17 @@ pub(super) fn stages() -> Vec<Stage> {
         vec![compilation, preparation],
         vec![
             local_tests(),
-            vec![stores.step("stores on a cluster"), with_jobs.step("scenarios with Jobs")],
+            vec![
+                stores.step("stores on a cluster"),
+                with_jobs.step("scenarios with Jobs"),
+            ],
         ],
         vec![vec![scenarios.step("other scenarios")]],
         vec![
-            vec![Step::new("scenarios on a node", node_tests), Step::new("release archive", release)],
+            vec![
+                Step::new("scenarios on a node", node_tests),
+                Step::new("release archive", release),
+            ],
             campaigns(),
         ],
     ]
@@ -86,7 +105,10 @@ fn campaigns() -> Vec<Step> {
             "stories",
             "stories tests/stories --count=6 --events=20 --no-shrink --set warmProviders.shareForChecks=true",
         ),
-        campaign("review stories", "stories --family=review --seed=7 --count=2 --no-shrink"),
+        campaign(
+            "review stories",
+            "stories --family=review --seed=7 --count=2 --no-shrink",
+        ),
         campaign("fault injection", "faults --sample=1"),
     ]
 }
@@ -94,7 +116,9 @@ fn campaigns() -> Vec<Step> {
 /// The node tests are skipped on a machine that cannot run a node, except in CI.
 fn node_tests(run: &mut Run<'_>) -> Result<()> {
     match node::check_prerequisites() {
-        Err(error) if env::var_os("CI").is_none_or(|value| value != "true") => bail!(Skipped(error.to_string())),
+        Err(error) if env::var_os("CI").is_none_or(|value| value != "true") => {
+            bail!(Skipped(error.to_string()))
+        }
         result => result?,
     }
     node::suite("all()").run(run)

@@ -305,7 +305,9 @@ impl Cluster {
 
     /// The log of a program since its last start.
     pub fn log(&self, program: Program) -> PathBuf {
-        self.directory.join("logs").join(format!("{}.log", program.name()))
+        self.directory
+            .join("logs")
+            .join(format!("{}.log", program.name()))
     }
 
     /// Leaves the programs running after this value is dropped. [`Self::open`] can find them again.

@@ -77,7 +77,9 @@ fn subject(common_name: &str, alternative_names: &[&str]) -> Result<CertificateP
     let names = Vec::from_iter(alternative_names.iter().map(|name| (*name).to_owned()));
     let mut parameters = CertificateParams::new(names)?;
     parameters.distinguished_name = DistinguishedName::new();
-    parameters.distinguished_name.push(DnType::CommonName, common_name);
+    parameters
+        .distinguished_name
+        .push(DnType::CommonName, common_name);
     Ok(parameters)
 }
 

@@ -30,7 +30,12 @@ impl Program {
     /// The programs of Kubernetes, in the order in which they start.
     pub const IN_ORDER: [Program; 3] = [Program::Etcd, Program::ApiServer, Program::ControllerManager];
 
-    pub(super) const STOP_ORDER: [Program; 4] = [Program::Operator, Program::ControllerManager, Program::ApiServer, Program::Etcd];
+    pub(super) const STOP_ORDER: [Program; 4] = [
+        Program::Operator,
+        Program::ControllerManager,
+        Program::ApiServer,
+        Program::Etcd,
+    ];
 
     /// The name of the executable.
     pub fn name(self) -> &'static str {

@@ -34,7 +34,11 @@ impl<'a> Progress<'a> {
         let elapsed = self.start.elapsed();
         if elapsed >= self.next {
             let detail = Vec::from_iter(detail().split_whitespace().map(str::to_owned)).join(" ");
-            let line = format!("[{}, {} s] {detail:.DETAIL_WIDTH$}", self.label, elapsed.as_secs());
+            let line = format!(
+                "[{}, {} s] {detail:.DETAIL_WIDTH$}",
+                self.label,
+                elapsed.as_secs()
+            );
             eprintln!("{}", line.trim_end());
             self.next = elapsed + INTERVAL;
         }

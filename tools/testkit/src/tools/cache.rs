@@ -90,7 +90,12 @@ pub(super) fn entry(name: &str, key: &str, fill: impl FnOnce(&Path) -> Result<()
     entry_in(&directory()?, name, key, fill)
 }
 
-fn entry_in(directory: &Path, name: &str, key: &str, fill: impl FnOnce(&Path) -> Result<()>) -> Result<PathBuf> {
+fn entry_in(
+    directory: &Path,
+    name: &str,
+    key: &str,
+    fill: impl FnOnce(&Path) -> Result<()>,
+) -> Result<PathBuf> {
     let done = directory.join(format!("{name}-{key}"));
     if done.is_dir() {
         return Ok(done);
@@ -139,7 +144,10 @@ mod tests {
         assert!(broken.is_err() && !directory.path().join("tool-1").exists());
         let entry = entry_in(directory.path(), "tool", "1", fill("whole")).unwrap();
         assert_eq!(fs::read_to_string(entry.join("file")).unwrap(), "whole");
-        let again = entry_in(directory.path(), "tool", "1", |_| bail!("must not be filled again")).unwrap();
+        let again = entry_in(directory.path(), "tool", "1", |_| {
+            bail!("must not be filled again")
+        })
+        .unwrap();
         assert_eq!(again, entry);
         assert_ne!(
             entry_in(directory.path(), "tool", "2", fill("other")).unwrap(),

@@ -48,7 +48,8 @@ pub(super) const UTILITY_PROVIDERS: Packages = Packages::new(
         "terraform-provider-external==2.4.0",
     ],
 );
-pub(super) const KUBERNETES_PROVIDER: Packages = Packages::new("kubernetes-provider", &["terraform-provider-kubernetes==3.1.0"]);
+pub(super) const KUBERNETES_PROVIDER: Packages =
+    Packages::new("kubernetes-provider", &["terraform-provider-kubernetes==3.1.0"]);
 pub(super) const AWS_PROVIDER: Packages = Packages::new("aws-provider", &["terraform-provider-aws==6.46.0"]);
 pub(super) const COMPARISON_PROVIDERS: Packages = Packages::new(
     "comparison-providers",

@@ -256,7 +256,10 @@ pub fn vet_commands() -> Result<Vec<Command>> {
         go.arg("vet").args(module.flags).arg("./...");
         Ok(go)
     };
-    [GITOPS, HOSTS, RECORDER, TEST_PROVIDERS].iter().map(vet).collect()
+    [GITOPS, HOSTS, RECORDER, TEST_PROVIDERS]
+        .iter()
+        .map(vet)
+        .collect()
 }
 
 /// Builds a module if necessary, and returns its cache entry.
@@ -268,7 +271,12 @@ pub(super) fn build(module: &Module) -> Result<PathBuf> {
             recipe += &format!("\n{} {}", program.package, file.display());
         }
     }
-    for Copied { module, directory, name } in module.copies {
+    for Copied {
+        module,
+        directory,
+        name,
+    } in module.copies
+    {
         recipe += &format!("\n{module} {directory} {name}");
     }
     let mut key = Key::new(&recipe);
@@ -314,7 +322,9 @@ fn compile(module: &Module, program: &Program, directory: &Path, draft: &Path) -
     };
     let target = draft.join(first);
     let mut command = command("go")?;
-    command.current_dir(directory).args(["build", "-v", "-ldflags", LINK_FLAGS, "-o"]);
+    command
+        .current_dir(directory)
+        .args(["build", "-v", "-ldflags", LINK_FLAGS, "-o"]);
     command.arg(&target).args(module.flags).arg(program.package);
     cache::run_installer(module.name, &mut command)?;
     rest.iter()

@@ -231,7 +231,10 @@ fn offline_providers() -> Result<Vec<PathBuf>> {
 
 fn cloud_providers() -> Result<Vec<PathBuf>> {
     let mut providers = offline_providers()?;
-    providers.extend([conda::KUBERNETES_PROVIDER.plugins()?, conda::AWS_PROVIDER.plugins()?]);
+    providers.extend([
+        conda::KUBERNETES_PROVIDER.plugins()?,
+        conda::AWS_PROVIDER.plugins()?,
+    ]);
     Ok(providers)
 }
 

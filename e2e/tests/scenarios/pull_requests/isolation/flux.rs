@@ -32,7 +32,12 @@ output "files" {
 fn an_approval_survives_the_merge_although_flux_omits_files() -> Result<()> {
     let _exclusive = Flux::lock()?;
     let bench = Bench::open()?;
-    let fixture = Fixture::start(&bench, "preview-flux", Gitea::start(&ashlar_e2e::tool("ASHLAR_GITEA")?)?, &[])?;
+    let fixture = Fixture::start(
+        &bench,
+        "preview-flux",
+        Gitea::start(&ashlar_e2e::tool("ASHLAR_GITEA")?)?,
+        &[],
+    )?;
     let (namespace, host) = (&fixture.namespace, &fixture.host);
     let files = [
         ("app/main.tf", MODULE),

@@ -121,7 +121,8 @@ fn set_sensitive(module: &mut Json, sensitive: &BTreeMap<String, Json>) {
 }
 
 fn array<'a>(parent: &'a mut Json, name: &str) -> impl Iterator<Item = &'a mut Json> {
-    parent.get_mut(name)
+    parent
+        .get_mut(name)
         .and_then(Json::as_array_mut)
         .into_iter()
         .flatten()

@@ -114,7 +114,11 @@ impl Configuration {
                 }
             }
             Symbol::Local { name, ty } => {
-                let flags = decl.block.body.get(name).map_or(DEFAULT_FLAGS, |expr| expr_flags(expr, refs));
+                let flags = decl
+                    .block
+                    .body
+                    .get(name)
+                    .map_or(DEFAULT_FLAGS, |expr| expr_flags(expr, refs));
                 refs.push(new_ref(format!("local.{name}"), *ty, flags));
             }
             Symbol::Resource { kind, name, repeat } => {
@@ -124,7 +128,11 @@ impl Configuration {
                 // Skip rare attributes: they include deprecated ones, whose references have special diagnostics.
                 let is_readable = |attribute: &&Attribute| attribute.usage != Usage::Rare;
                 for attribute in kind.attributes.iter().filter(is_readable) {
-                    let set = decl.block.body.get(attribute.name).map(|expr| expr_flags(expr, refs));
+                    let set = decl
+                        .block
+                        .body
+                        .get(attribute.name)
+                        .map(|expr| expr_flags(expr, refs));
                     let mut flags = set.unwrap_or(ValueFlags {
                         known: false,
                         nullable: !matches!(attribute.usage, Usage::Computed | Usage::OptionalComputed),
@@ -258,7 +266,9 @@ impl Configuration {
                 let source = format!("{{ source = \"forge.test/studio/{name}\"{aliases} }}");
                 required = required.with(name, Expr::fixed(source));
             }
-            let mut body = Body(vec![Item::Block(Block::new("terraform", &[]).with_block(required))]);
+            let mut body = Body(vec![Item::Block(
+                Block::new("terraform", &[]).with_block(required),
+            )]);
             body.0
                 .extend(module.decls.iter().map(|decl| Item::Block(decl.block.clone())));
             let name = if dir.is_empty() {

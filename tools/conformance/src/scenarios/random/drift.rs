@@ -42,7 +42,9 @@ pub(super) fn drift(dir: &Path, rng: &mut Rng) -> anyhow::Result<Vec<Json>> {
             edits.push(json!({ "delete": { "type": stored_type, "id": id } }));
             continue;
         }
-        let Some(kind) = kind(stored_type, false) else { continue };
+        let Some(kind) = kind(stored_type, false) else {
+            continue;
+        };
         let mut attributes = Map::new();
         for attribute in kind.attributes.iter().filter(|attribute| attribute.name != "id") {
             if rng.percent(15)

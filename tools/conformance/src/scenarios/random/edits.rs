@@ -57,7 +57,10 @@ impl Configuration {
         predicate: impl Fn(&Declaration) -> bool,
     ) -> Option<usize> {
         let decls = self.modules[dir].decls.iter().enumerate();
-        let found: Vec<usize> = decls.filter(|(_, decl)| predicate(decl)).map(|(index, _)| index).collect();
+        let found: Vec<usize> = decls
+            .filter(|(_, decl)| predicate(decl))
+            .map(|(index, _)| index)
+            .collect();
         rng.pick(&found)
     }
 
@@ -95,7 +98,9 @@ impl Configuration {
             return;
         };
         let mut refs = self.scope(dir, index);
-        let Some(decl) = self.decl_mut(dir, index) else { return };
+        let Some(decl) = self.decl_mut(dir, index) else {
+            return;
+        };
         add_repetition_refs(&decl.symbol, &mut refs);
         let mut generator = ExprGenerator {
             rng,
@@ -155,7 +160,10 @@ impl Configuration {
             let destroy = if rng.percent(50) { "true" } else { "false" };
             let rule = Block::new("lifecycle", &[]).with("destroy", Expr::fixed(destroy));
             let from = Expr::fixed(format!("{}.{name}", kind.name));
-            self.add_other_in(dir, Block::new("removed", &[]).with("from", from).with_block(rule));
+            self.add_other_in(
+                dir,
+                Block::new("removed", &[]).with("from", from).with_block(rule),
+            );
         }
     }
 
@@ -174,7 +182,9 @@ impl Configuration {
             scope: &scope,
             plain: true,
         };
-        let Some(decl) = self.decl_mut(dir, index) else { return };
+        let Some(decl) = self.decl_mut(dir, index) else {
+            return;
+        };
         set_repeat(&mut decl.block.body, &new, &mut generator);
         if kind.in_world {
             let mut object = object_name(dir, &name, &new);
@@ -211,7 +221,9 @@ impl Configuration {
             return;
         };
         let mut refs = self.scope(dir, index);
-        let Some(decl) = self.decl_mut(dir, index) else { return };
+        let Some(decl) = self.decl_mut(dir, index) else {
+            return;
+        };
         add_repetition_refs(&decl.symbol, &mut refs);
         decl.block
             .body
@@ -236,7 +248,9 @@ impl Configuration {
             return;
         };
         let refs = self.scope(dir, index);
-        let Some(decl) = self.decl_mut(dir, index) else { return };
+        let Some(decl) = self.decl_mut(dir, index) else {
+            return;
+        };
         let (name, ty, scope) = match &decl.symbol {
             Symbol::Variable { ty, .. } => ("default".to_owned(), *ty, &[][..]),
             Symbol::Local { name, ty } => (name.clone(), *ty, &refs[..]),
@@ -267,7 +281,10 @@ impl Configuration {
             if let (Symbol::Call { name, .. }, true) = (&decl.symbol, rng.percent(30)) {
                 let rule = Block::new("lifecycle", &[]).with("destroy", Expr::fixed("false"));
                 let from = Expr::fixed(format!("module.{name}"));
-                self.add_other_in(dir, Block::new("removed", &[]).with("from", from).with_block(rule));
+                self.add_other_in(
+                    dir,
+                    Block::new("removed", &[]).with("from", from).with_block(rule),
+                );
             }
             return;
         }
@@ -282,7 +299,9 @@ impl Configuration {
                 }
             }
         }
-        let Some(decl) = self.decl_mut(dir, index) else { return };
+        let Some(decl) = self.decl_mut(dir, index) else {
+            return;
+        };
         if rng.percent(40)
             && let Symbol::Call {
                 name, repeat: old, ..
@@ -299,10 +318,7 @@ impl Configuration {
             set_repeat(&mut decl.block.body, &new, &mut generator);
             decl.block.body.set("prefix", object_name(dir, &name, &new));
             if let (Repeat::One, Repeat::Count(1..), true) = (&before, &new, rng.percent(60)) {
-                self.add_other_in(
-                    dir,
-                    moved(format!("module.{name}"), format!("module.{name}[0]")),
-                );
+                self.add_other_in(dir, moved(format!("module.{name}"), format!("module.{name}[0]")));
             }
         } else if !called.is_empty() {
             let (name, ty) = &called[rng.below(called.len())];
@@ -331,7 +347,9 @@ impl Configuration {
             return;
         };
         let alias = self.modules[dir].aliases.first().cloned();
-        let Some(decl) = self.decl_mut(dir, index) else { return };
+        let Some(decl) = self.decl_mut(dir, index) else {
+            return;
+        };
         if decl.block.body.get("provider").is_some() {
             decl.block.body.remove("provider");
         } else if let (Some(alias), "kiln") = (alias, kind.provider) {
@@ -344,7 +362,9 @@ impl Configuration {
             return;
         };
         let refs = self.scope("", index);
-        let Some(decl) = self.decl_mut("", index) else { return };
+        let Some(decl) = self.decl_mut("", index) else {
+            return;
+        };
         let mut generator = ExprGenerator {
             rng,
             scope: &refs,

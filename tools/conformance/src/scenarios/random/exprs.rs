@@ -80,7 +80,10 @@ impl ExprGenerator<'_> {
             .filter(|candidate| !self.plain || (candidate.known && !candidate.sensitive))
             .collect();
         // Prefer recent declarations, to produce longer dependency chains.
-        let index = self.rng.below(candidates.len()).max(self.rng.below(candidates.len()));
+        let index = self
+            .rng
+            .below(candidates.len())
+            .max(self.rng.below(candidates.len()));
         let found = candidates.get(index)?;
         uses.push(found.text.clone());
         Some(found.text.clone())

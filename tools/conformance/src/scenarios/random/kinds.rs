@@ -174,7 +174,11 @@ pub(super) const RESOURCE_TYPES: &[ResourceType] = &[
         provider: "kiln",
         data: false,
         in_world: true,
-        attributes: &[ID, attr("site", Text, OptionalComputed), attr("note", Text, Optional)],
+        attributes: &[
+            ID,
+            attr("site", Text, OptionalComputed),
+            attr("note", Text, Optional),
+        ],
         has_rack_blocks: false,
         weight: 6,
     },
@@ -286,5 +290,7 @@ pub(super) const RESOURCE_TYPES: &[ResourceType] = &[
 
 /// Looks up a data source if `data` is true, and a managed resource type otherwise.
 pub(super) fn kind(name: &str, data: bool) -> Option<&'static ResourceType> {
-    RESOURCE_TYPES.iter().find(|kind| kind.name == name && kind.data == data)
+    RESOURCE_TYPES
+        .iter()
+        .find(|kind| kind.name == name && kind.data == data)
 }

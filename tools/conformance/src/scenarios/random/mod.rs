@@ -6,10 +6,10 @@
 
 mod attribution;
 mod case;
+mod configuration;
 mod derived;
 mod drift;
 mod edits;
-mod configuration;
 mod exceptions;
 mod exprs;
 mod kinds;
@@ -100,7 +100,10 @@ pub(crate) fn run(args: &Args) -> anyhow::Result<ExitCode> {
             let dir = out.join(format!("{}-{number}", args.seed));
             let title = format!("Randomly generated: seed {}, configuration {number}.", args.seed);
             let miss = runtime.block_on(pair.record(&case, &dir, &title))?;
-            println!("  saved to {} after {attempts} minimization attempts", dir.display());
+            println!(
+                "  saved to {} after {attempts} minimization attempts",
+                dir.display()
+            );
             if let Some(miss) = miss {
                 println!(
                     "  terraform: {}\n  ashlar:    {}",
@@ -137,8 +140,10 @@ pub(crate) fn record(args: &RecordArgs) -> anyhow::Result<ExitCode> {
         for step in scenario["steps"].as_array().into_iter().flatten() {
             expected.push(pair.terraform.run(&fixture, step, expected.is_empty())?);
         }
-        let expected =
-            normalise::normalise(expected, &super::placeholders(&fixture, root.path(), &pair.settings));
+        let expected = normalise::normalise(
+            expected,
+            &super::placeholders(&fixture, root.path(), &pair.settings),
+        );
         record::write_expected(dir, scenario["title"].as_str().unwrap_or_default(), expected)?;
     }
     Ok(ExitCode::SUCCESS)

@@ -21,7 +21,9 @@ impl Configuration {
             return;
         };
         let new = self.next_name();
-        let Some(decl) = self.decl_mut(dir, index) else { return };
+        let Some(decl) = self.decl_mut(dir, index) else {
+            return;
+        };
         let (from, to) = match &mut decl.symbol {
             Symbol::Resource { kind, name, .. } => {
                 let from = format!("{}.{name}", kind.name);
@@ -39,7 +41,11 @@ impl Configuration {
             *label = new;
         }
         if let Some(module) = self.modules.get_mut(dir) {
-            for decl in module.decls.iter_mut().filter(|decl| !is_refactoring_block(&decl.block)) {
+            for decl in module
+                .decls
+                .iter_mut()
+                .filter(|decl| !is_refactoring_block(&decl.block))
+            {
                 rename_in(&mut decl.block.body.0, &from, &to);
             }
         }
@@ -57,7 +63,9 @@ impl Configuration {
         let (Some(index), Some(urn)) = (self.pick(dir, rng, is_jar), kind("kiln_urn", false)) else {
             return;
         };
-        let Some(decl) = self.decl_mut(dir, index) else { return };
+        let Some(decl) = self.decl_mut(dir, index) else {
+            return;
+        };
         let Symbol::Resource { kind, name, .. } = &mut decl.symbol else {
             return;
         };
@@ -65,7 +73,11 @@ impl Configuration {
         *kind = urn;
         decl.block.labels[0] = urn.name.to_owned();
         if let Some(module) = self.modules.get_mut(dir) {
-            for decl in module.decls.iter_mut().filter(|decl| !is_refactoring_block(&decl.block)) {
+            for decl in module
+                .decls
+                .iter_mut()
+                .filter(|decl| !is_refactoring_block(&decl.block))
+            {
                 rename_in(&mut decl.block.body.0, &from, &to);
             }
         }
@@ -73,15 +85,19 @@ impl Configuration {
     }
 
     pub(super) fn move_into_module(&mut self, rng: &mut Rng) {
-        let is_single_call =
-            |decl: &Declaration| matches!(decl.symbol, Symbol::Call { repeat: Repeat::One, .. });
+        let is_single_call = |decl: &Declaration| {
+            matches!(
+                decl.symbol,
+                Symbol::Call {
+                    repeat: Repeat::One,
+                    ..
+                }
+            )
+        };
         let Some(call) = self.pick("", rng, is_single_call) else {
             return;
         };
-        let Symbol::Call {
-            name: call, dir, ..
-        } = self.modules[""].decls[call].symbol.clone()
-        else {
+        let Symbol::Call { name: call, dir, .. } = self.modules[""].decls[call].symbol.clone() else {
             return;
         };
         let Some((index, kind, name, repeat)) = self.pick_resource("", rng) else {

@@ -4,7 +4,7 @@ use std::path::Path;
 
 use serde_json::{Map, Value as Json, json};
 
-use super::{case::Step, drift, configuration::Configuration};
+use super::{case::Step, configuration::Configuration, drift};
 use crate::rng::Rng;
 
 /// Generates the next step: configuration edits, drift, injected failures, the action and its options.

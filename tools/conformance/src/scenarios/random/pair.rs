@@ -11,13 +11,13 @@ use ashlar_testkit::tools::{self, Group};
 use serde_json::Value as Json;
 
 use super::{
-    attribution, case::Case, configuration::Configuration, exceptions, next::next_step, peer::TerraformCli, record,
-    shrink,
+    attribution, case::Case, configuration::Configuration, exceptions, next::next_step, peer::TerraformCli,
+    record, shrink,
 };
 use crate::{
-    rng::Rng,
     exception::Exceptions,
     report::{Mismatch, Verdict},
+    rng::Rng,
     scenarios::{self, normalise, step::Fixture},
 };
 
@@ -242,7 +242,8 @@ fn difference_kind(miss: &Mismatch) -> String {
         .expected
         .split_once("] ")
         .map_or(&*miss.expected, |(_, message)| message);
-    message.chars()
+    message
+        .chars()
         .take_while(|c| c.is_alphabetic() || *c == '.' || *c == '_')
         .collect()
 }

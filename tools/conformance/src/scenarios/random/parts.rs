@@ -6,8 +6,8 @@ use serde_json::Value as Json;
 
 use super::{
     case::{Block, Expr},
+    configuration::{Configuration, DEFAULT_FLAGS, Declaration, Module, Symbol, add_repetition_refs},
     drift::value,
-    configuration::{DEFAULT_FLAGS, Configuration, Module, Declaration, Symbol, add_repetition_refs},
     exprs::{ExprGenerator, Ref},
     kinds::{RESOURCE_TYPES, Ty},
     resources::{condition, depends_on, object_name, repeat, resource, set_repeat},

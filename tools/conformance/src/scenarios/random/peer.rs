@@ -100,7 +100,10 @@ impl TerraformCli {
             .lines()
             .filter_map(|line| serde_json::from_str(line).ok())
             .collect();
-        let exit = output.status.code().context("Terraform was terminated by a signal")?;
+        let exit = output
+            .status
+            .code()
+            .context("Terraform was terminated by a signal")?;
         let exit = u8::try_from(exit).context("Terraform's exit code is outside the range 0 to 255")?;
         if exit != 0 && !events.iter().any(|event| event["type"] == "diagnostic") {
             anyhow::bail!(

@@ -207,7 +207,8 @@ pub(super) fn lifecycle(body: &mut Body, kind: &ResourceType, generator: &mut Ex
                 Some(name) => format!("[{name}]"),
                 None => "all".to_owned(),
             };
-            body.get_or_insert_block("lifecycle").set("ignore_changes", Expr::fixed(text));
+            body.get_or_insert_block("lifecycle")
+                .set("ignore_changes", Expr::fixed(text));
         }
         if generator.rng.percent(3) {
             body.get_or_insert_block("lifecycle")
@@ -222,7 +223,8 @@ pub(super) fn lifecycle(body: &mut Body, kind: &ResourceType, generator: &mut Ex
             let candidates: Vec<&Ref> = generator.scope.iter().filter(managed).collect();
             if let Some(reference) = generator.rng.pick(&candidates) {
                 let value = Expr::referring(format!("[{}]", reference.text), vec![reference.text.clone()]);
-                body.get_or_insert_block("lifecycle").set("replace_triggered_by", value);
+                body.get_or_insert_block("lifecycle")
+                    .set("replace_triggered_by", value);
             }
         }
     }
@@ -267,7 +269,10 @@ pub(super) fn condition(kind: &str, generator: &mut ExprGenerator<'_>) -> Option
 
 /// Sets `depends_on` to a random resource or module call in scope.
 pub(super) fn depends_on(body: &mut Body, scope: &[Ref], rng: &mut Rng) {
-    let candidates: Vec<&Ref> = scope.iter().filter(|reference| reference.ty == Ty::Fixed).collect();
+    let candidates: Vec<&Ref> = scope
+        .iter()
+        .filter(|reference| reference.ty == Ty::Fixed)
+        .collect();
     if let Some(reference) = rng.pick(&candidates) {
         let value = Expr::referring(format!("[{}]", reference.text), vec![reference.text.clone()]);
         body.set("depends_on", value);
