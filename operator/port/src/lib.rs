@@ -12,7 +12,7 @@
 //! | [`Progress`] | Receive progress events |
 //!
 //! Modules in import order: `provisioner`, `provider`, `messages`, `store`, `progress`, `remote_state`,
-//! `object_backend`, `backends`, `host`, `stop`.
+//! `object_backend`, `backends`, `host`, `spawn`, `stop`.
 //!
 //! # Invariants
 //!
@@ -29,6 +29,7 @@ mod progress;
 mod provider;
 mod provisioner;
 mod remote_state;
+mod spawn;
 mod stop;
 mod store;
 
@@ -47,5 +48,6 @@ pub use progress::{ActionInvocation, Activity, DisplayId, Event, NoProgress, Pro
 pub use provider::{OutputSink, Provider, Providers};
 pub use provisioner::{ProvisionRequest, Provisioners};
 pub use remote_state::{BackendLocation, ClusterAccess, RemoteStateLocation, RemoteStateReader};
+pub use spawn::{PID_LIMIT_HINT, explain_spawn_error};
 pub use stop::StopFlag;
 pub use store::{DeposedKeyChange, Intent, Outcome, Record, RunStore, StateEncoder, Subject};

@@ -1,15 +1,12 @@
 //! Spawns a child process, and ensures that it is terminated.
 //!
 //! An unsupervised program is killed with its process group. A supervisor is asked to kill its descendants by closing
-//! its standard input, and is itself killed only after a timeout.
+//! its standard input, and is never killed itself, because its descendants would then keep running.
 
-use std::{
-    io,
-    process::Stdio,
-    sync::{OnceLock, mpsc},
-    time::Duration,
-};
+use std::{io, process::Stdio, sync::mpsc, time::Duration};
 
+use ashlar_port::explain_spawn_error;
+use parking_lot::Mutex;
 use rustix::process::{Pid, Signal};
 use tokio::{
     process::{Child, ChildStdin, Command},
@@ -18,7 +15,7 @@ use tokio::{
     time::timeout,
 };
 
-/// How long a supervisor may take to kill its descendants.
+/// How long to wait for a supervisor to kill its descendants.
 const SUPERVISOR_TIMEOUT: Duration = Duration::from_secs(15);
 
 /// A running program or its supervisor. Dropping it terminates the program and its children.
@@ -53,15 +50,25 @@ impl ChildProcess {
 
     /// Kills the program and its children, and waits for the exit.
     pub(crate) async fn terminate(&mut self) -> io::Result<std::process::ExitStatus> {
-        if self.is_supervised {
-            drop(self.input.take());
-            if let Ok(status) = timeout(SUPERVISOR_TIMEOUT, self.child.wait()).await {
-                return status;
-            }
-            self.group = ProcessGroup::of(&self.child);
+        if !self.is_supervised {
+            self.group.kill();
+            return self.child.wait().await;
         }
-        self.group.kill();
-        self.child.wait().await
+        drop(self.input.take());
+        let pid = self.child.id();
+        if let Some(supervisor) = pid.and_then(|pid| Pid::from_raw(pid.cast_signed())) {
+            // Without a signal scope, the program can suspend its supervisor.
+            let _ = rustix::process::kill_process(supervisor, Signal::CONT);
+        }
+        let exited = timeout(SUPERVISOR_TIMEOUT, self.child.wait()).await;
+        exited.unwrap_or_else(|_| {
+            let message = format!(
+                "some of its processes are still running {SUPERVISOR_TIMEOUT:?} after the request to stop; the \
+                 supervisor continues to kill them"
+            );
+            tracing::warn!(supervisor = pid, "failed to stop a program: {message}");
+            Err(io::Error::new(io::ErrorKind::TimedOut, message))
+        })
     }
 }
 
@@ -93,31 +100,40 @@ impl Drop for ProcessGroup {
     }
 }
 
-type SpawnReply = oneshot::Sender<io::Result<Child>>;
+type SpawnRequest = (Command, Handle, oneshot::Sender<io::Result<Child>>);
 
 /// Spawns a process from a thread that never exits. The parent-death signal is sent when the spawning *thread* exits,
 /// which a runtime thread can do at any time.
 pub(crate) async fn spawn(command: Command) -> io::Result<Child> {
-    static STARTER: OnceLock<mpsc::Sender<(Command, Handle, SpawnReply)>> = OnceLock::new();
-    let starter = STARTER.get_or_init(|| {
-        let (sender, jobs) = mpsc::channel::<(Command, Handle, SpawnReply)>();
-        let work = move || {
-            for (mut command, runtime, reply) in jobs {
-                let _guard = runtime.enter();
-                // If the caller was canceled, dropping the child here kills it.
-                let _ = reply.send(command.spawn());
-            }
-        };
-        // If the thread cannot be created, the channel closes and every start fails below.
-        let _ = std::thread::Builder::new()
-            .name("plugin-starter".to_owned())
-            .spawn(work);
-        sender
-    });
     let thread_exited = || io::Error::other("the process launcher thread has exited");
     let (reply, child) = oneshot::channel();
-    starter
+    starter()
+        .map_err(explain_spawn_error)?
         .send((command, Handle::current(), reply))
         .map_err(|_| thread_exited())?;
-    child.await.map_err(|_| thread_exited())?
+    child
+        .await
+        .map_err(|_| thread_exited())?
+        .map_err(explain_spawn_error)
+}
+
+/// Returns the queue of the spawning thread. If the thread cannot be created, the next call tries again.
+fn starter() -> io::Result<mpsc::Sender<SpawnRequest>> {
+    static STARTER: Mutex<Option<mpsc::Sender<SpawnRequest>>> = Mutex::new(None);
+    let mut starter = STARTER.lock();
+    if let Some(sender) = &*starter {
+        return Ok(sender.clone());
+    }
+    let (sender, requests) = mpsc::channel::<SpawnRequest>();
+    let work = move || {
+        for (mut command, runtime, reply) in requests {
+            let _guard = runtime.enter();
+            // If the caller was canceled, dropping the child here kills it.
+            let _ = reply.send(command.spawn());
+        }
+    };
+    std::thread::Builder::new()
+        .name("plugin-starter".to_owned())
+        .spawn(work)?;
+    Ok(starter.insert(sender).clone())
 }

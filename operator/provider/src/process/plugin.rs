@@ -12,6 +12,7 @@ use std::{
     time::Duration,
 };
 
+use ashlar_port::PID_LIMIT_HINT;
 use parking_lot::Mutex;
 use rustix::process::Signal;
 use tokio::{
@@ -24,7 +25,7 @@ use tokio::{
 
 use super::{
     Environment, LaunchOptions, PluginLog, child::ChildProcess, command::plugin_command,
-    private_directory::PrivateDirectory,
+    log::is_thread_failure, private_directory::PrivateDirectory,
 };
 use crate::{
     launch::executable,
@@ -287,6 +288,10 @@ fn describe_exit(
         |status| status.to_string(),
     );
     match panic {
+        // The stack trace would only hide the cause.
+        Some(panic) if is_thread_failure(&panic) => {
+            format!("{status}. The provider failed to create a thread. {PID_LIMIT_HINT}")
+        }
         Some(panic) => format!("{status}\n\n{panic}"),
         // The provider's own cgroup limit is not the cause here: the supervisor reports that as a panic message.
         None if was_killed_externally => format!("{status}. {OUT_OF_MEMORY_HINT}"),

@@ -2,13 +2,14 @@
 //! work as they do with Terraform.
 
 use std::{
-    io::{Read, Write},
+    io::{self, Read, Write},
     path::Path,
     process::{Child, Command, Stdio},
     thread::JoinHandle,
     time::{Duration, Instant},
 };
 
+use ashlar_port::explain_spawn_error;
 use gix_hash::ObjectId;
 use tempfile::NamedTempFile;
 
@@ -174,14 +175,23 @@ impl<'a> GitCommand<'a> {
 
     fn run(&self, mut git: Command) -> Result<Vec<u8>> {
         let (address, deadline) = (self.address, self.context.deadline);
-        let mut child = git.spawn().map_err(|error| {
+        let mut child = git.spawn().map_err(explain_spawn_error).map_err(|error| {
             FetchError::local(
                 &format!("Fetching {address} requires `git` on PATH, but it failed to start"),
                 &error,
             )
         })?;
-        let stderr = child.stderr.take().map(spawn_reader);
-        let output = child.stdout.take().map(spawn_reader);
+        let stderr = child.stderr.take().map(spawn_reader).transpose();
+        let output = child.stdout.take().map(spawn_reader).transpose();
+        let (stderr, output) = match (stderr, output) {
+            (Ok(stderr), Ok(output)) => (stderr, output),
+            (Err(error), _) | (_, Err(error)) => {
+                let _ = child.kill();
+                let _ = child.wait();
+                let context = "Failed to start a thread for the output of `git`";
+                return Err(FetchError::local(context, &explain_spawn_error(error)));
+            }
+        };
         let succeeded = wait(&mut child, deadline);
         if succeeded.is_none() {
             let _ = child.kill();
@@ -211,8 +221,8 @@ fn wait(child: &mut Child, deadline: Instant) -> Option<bool> {
     }
 }
 
-fn spawn_reader(reader: impl Read + Send + 'static) -> JoinHandle<Vec<u8>> {
-    std::thread::spawn(move || {
+fn spawn_reader(reader: impl Read + Send + 'static) -> io::Result<JoinHandle<Vec<u8>>> {
+    std::thread::Builder::new().spawn(move || {
         let mut bytes = Vec::new();
         // After a read error, use the partial output.
         let _ = reader.take(MAX_OUTPUT_BYTES).read_to_end(&mut bytes);

@@ -205,7 +205,12 @@ impl PluginLog {
 
 /// Whether the line starts a Go crash report.
 pub(crate) fn is_crash(line: &str) -> bool {
-    line.starts_with("panic:") || line.starts_with("fatal error:")
+    line.starts_with("panic:") || line.starts_with("fatal error:") || is_thread_failure(line)
+}
+
+/// Whether a Go crash report is about a thread that could not be created, without or with cgo.
+pub(crate) fn is_thread_failure(report: &str) -> bool {
+    report.starts_with("fatal error: newosproc") || report.starts_with("runtime/cgo: pthread_create failed")
 }
 
 /// A token bucket for log bytes.

@@ -103,6 +103,7 @@ fn merge_text(blobs: &Blobs, versions: &[FileEntry; 3]) -> Result<Option<Vec<u8>
     let worker = thread::Builder::new()
         .stack_size(DIFF_STACK_BYTES)
         .spawn(move || lines::merge(&ancestor, &target, &head))
+        .map_err(ashlar_port::explain_spawn_error)
         .map_err(|error| FetchError::local("Failed to start a thread for a merge", &error))?;
     worker.join().map_err(|_| {
         FetchError::new(
