@@ -7,6 +7,7 @@ use clap::{CommandFactory, FromArgMatches};
 use crate::{
     args::{Arguments, Cli, Command, normalize_flags},
     commands, log, plugin,
+    runtime::{self, Role},
     ui::{AlreadyReported, Printer},
 };
 
@@ -61,26 +62,11 @@ pub fn main(arguments: Vec<OsString>) -> ExitCode {
     if cli.command.is_json() {
         printer = Printer::start_json();
     }
-    let mut builder = tokio::runtime::Builder::new_multi_thread();
-    if !matches!(cli.command, Command::Run(_) | Command::Job(_)) {
-        // The command runs on this thread. Workers only do its I/O, and more of them would only wake each other.
-        builder.worker_threads(2);
-    }
-    let runtime = match builder
-        .thread_stack_size(ashlar_runner::THREAD_STACK)
-        .enable_all()
-        .build()
-    {
-        Ok(runtime) => runtime,
-        Err(error) => {
-            printer.error(&format!("Failed to start the async runtime: {error}."));
-            return ExitCode::FAILURE;
-        }
+    let role = match cli.command {
+        Command::Run(_) | Command::Job(_) => Role::Operator,
+        _ => Role::Command,
     };
-    let result = runtime.block_on(commands::run(cli.command, &printer));
-    // A stuck child process must not prevent the exit.
-    runtime.shutdown_timeout(std::time::Duration::from_secs(2));
-    match result {
+    match runtime::block_on(role, printer, commands::run(cli.command, &printer)).flatten() {
         Ok(code) => code,
         Err(error) if error.is::<AlreadyReported>() => ExitCode::FAILURE,
         Err(error) => {

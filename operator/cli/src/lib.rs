@@ -2,8 +2,9 @@
 //!
 //! [`main`] is the only public item. Each module imports only those below it:
 //!
-//! - `entry` parses the arguments and starts the runtime, and `log` configures logging.
+//! - `entry` parses the arguments, and `log` configures logging.
 //! - `plugin` is `kubectl ashlar`, which runs instead if the program is named `kubectl-ashlar`.
+//! - `runtime` runs a command on Tokio, and ends the process if it cannot create the threads that it needs.
 //! - `commands` implements the `ashlar` commands.
 //! - `state_store` reads, locks and edits a state in a file or a Secret.
 //! - `local` prepares a directory for `ashlar_runner`: variables, downloads, the backend and the state lock.
@@ -25,6 +26,7 @@ mod manifest;
 mod plugin;
 #[cfg(test)]
 mod reference;
+mod runtime;
 mod state_store;
 mod ui;
 

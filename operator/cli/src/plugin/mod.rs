@@ -43,7 +43,10 @@ use clap::Parser;
 use kube::Client;
 
 use self::args::{Cli, Command, PolicyCommand};
-use crate::ui::Printer;
+use crate::{
+    runtime::{self, Role},
+    ui::Printer,
+};
 
 const PLUGIN: &str = "kubectl-ashlar";
 /// kubectl runs a program of this name to complete the plugin's arguments.
@@ -58,31 +61,35 @@ fn is_named(program: &OsStr, name: &str) -> bool {
     Path::new(program).file_name().is_some_and(|file| file == name)
 }
 
-#[tokio::main(flavor = "current_thread")]
-pub(crate) async fn start(arguments: Vec<OsString>) -> ExitCode {
+pub(crate) fn start(arguments: Vec<OsString>) -> ExitCode {
     let printer = Printer::new(true);
+    let result = runtime::block_on(Role::Plugin, printer, parse_and_run(arguments, &printer));
+    result.flatten().unwrap_or_else(|error| {
+        printer.error(&escape_message(&format!("{error:#}")));
+        ExitCode::FAILURE
+    })
+}
+
+async fn parse_and_run(arguments: Vec<OsString>, printer: &Printer) -> anyhow::Result<ExitCode> {
     if let Some((program, words)) = arguments.split_first()
         && is_named(program, COMPLETER)
     {
-        complete::print_candidates(words, &printer).await;
-        return ExitCode::SUCCESS;
+        complete::print_candidates(words, printer).await;
+        return Ok(ExitCode::SUCCESS);
     }
     let cli = match Cli::try_parse_from(arguments) {
         Ok(cli) => cli,
         // Like kubectl, exit with 1. `policy test` gives 2 another meaning.
         Err(error) => {
             let is_help = error.print().is_ok() && !error.use_stderr();
-            return if is_help {
+            return Ok(if is_help {
                 ExitCode::SUCCESS
             } else {
                 ExitCode::FAILURE
-            };
+            });
         }
     };
-    run(cli, &printer).await.unwrap_or_else(|error| {
-        printer.error(&escape_message(&format!("{error:#}")));
-        ExitCode::FAILURE
-    })
+    run(cli, printer).await
 }
 
 async fn run(Cli { connection, command }: Cli, printer: &Printer) -> anyhow::Result<ExitCode> {

@@ -1,8 +1,14 @@
 //! `kubectl ashlar ui`: serves the console on loopback.
 
-use std::process::{Command, Stdio};
+use std::{
+    io,
+    process::{Command, Stdio},
+    thread,
+};
 
+use anyhow::Context as _;
 use ashlar_console::LocalConsole;
+use ashlar_port::explain_spawn_error;
 use kube::Client;
 use tokio::sync::mpsc;
 
@@ -25,14 +31,16 @@ pub(super) struct Args {
 }
 
 pub(super) async fn run(client: Client, args: &Args, printer: &Printer) -> anyhow::Result<()> {
+    let mut requests = watch_enter_presses()
+        .map_err(explain_spawn_error)
+        .context("Failed to create a thread")?;
     let (console, server) = LocalConsole::bind(client, args.port).await?;
     printer.note("The console is running. Press Enter for a new sign-in link, and Ctrl+C to stop.");
     let link = console.new_link();
     printer.result(&format!("{link}\n"));
     if !args.no_browser {
-        std::thread::spawn(move || open(&link));
+        drop(thread::Builder::new().spawn(move || open(&link)));
     }
-    let mut requests = watch_enter_presses();
     let print_links = async {
         while requests.recv().await.is_some() {
             printer.result(&format!("{}\n", console.new_link()));
@@ -59,11 +67,11 @@ fn open(link: &str) {
 }
 
 /// Yields for each line of standard input.
-fn watch_enter_presses() -> mpsc::Receiver<()> {
+fn watch_enter_presses() -> io::Result<mpsc::Receiver<()>> {
     let (sender, receiver) = mpsc::channel(1);
-    std::thread::spawn(move || {
-        let mut lines = std::io::stdin().lines().map_while(Result::ok);
+    thread::Builder::new().spawn(move || {
+        let mut lines = io::stdin().lines().map_while(Result::ok);
         lines.try_for_each(|_| sender.blocking_send(()))
-    });
-    receiver
+    })?;
+    Ok(receiver)
 }

@@ -24,6 +24,7 @@ mod large_plans;
 mod modules;
 mod options;
 mod orphan_cycles;
+mod pid_limit;
 mod plan_text;
 mod plans;
 mod policy_test;
