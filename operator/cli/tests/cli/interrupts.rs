@@ -122,7 +122,7 @@ fn a_second_interrupt_terminates_an_unresponsive_provider() {
     interrupt(&run);
     let status = wait_for_exit(&mut run);
     assert_eq!(status.code(), Some(1), "{}", project.output());
-    let deadline = Instant::now() + Duration::from_secs(20);
+    let deadline = Instant::now() + TIMEOUT;
     while project.has_processes() {
         assert!(Instant::now() < deadline, "the provider is still there");
         std::thread::sleep(Duration::from_millis(50));

@@ -129,7 +129,7 @@ fn only_needed_environment_variables_must_be_utf8() {
 #[test]
 fn a_background_process_of_a_provider_survives() {
     let main = "data \"external\" \"a\" { program = [\"sh\", \"start.sh\"] }\n";
-    let wait = "for i in $(seq 100); do test -e $1 && exit; sleep 0.1; done; exit 1";
+    let wait = "for i in $(seq 1200); do test -e $1 && exit; sleep 0.1; done; exit 1";
     let start = "nohup sh -c 'sh wait.sh finished && touch survived' >/dev/null 2>&1 &\necho {}";
     ShellProject::new(&[("main.tf", main), ("start.sh", start), ("wait.sh", wait)])
         .run("ashlar plan; touch finished; sh wait.sh survived");

@@ -506,9 +506,15 @@ async fn a_refused_connection_fails_without_retries() {
     let installer = world.direct();
     let (_reserved, closed) = crate::server::closed_port();
     let provider = format!("{closed}/studio/kiln").parse().unwrap();
-    let started = std::time::Instant::now();
     let error = installer.versions(&provider).await.unwrap_err();
-    assert!(started.elapsed().as_millis() < 900, "the request was retried");
+    // Retries would delay every attempt by 1.5 seconds, but a busy machine delays only some.
+    let mut was_retried = true;
+    for _ in 0..10 {
+        let started = std::time::Instant::now();
+        installer.versions(&provider).await.unwrap_err();
+        was_retried &= started.elapsed().as_millis() >= 1500;
+    }
+    assert!(!was_retried);
     assert!(
         matches!(error, InstallError::Host { .. }) && error.is_transient(),
         "{error}"

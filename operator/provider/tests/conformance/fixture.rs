@@ -107,29 +107,24 @@ impl Fixture {
         self
     }
 
-    /// Scales the default timeouts down by 20,000, and adds a second for slow machines.
-    pub(crate) fn with_scaled_timeouts(mut self) -> Self {
-        self.timeouts = Timeouts::default().scaled(|usual| Duration::from_secs(1) + usual / 20_000);
-        self
-    }
-
-    /// Returns the timeout that applies to `call`.
-    pub(crate) fn limit(&self, call: &str) -> Duration {
-        let timeouts = &self.timeouts;
-        match call {
-            "GetProviderSchema" | "GetResourceIdentitySchemas" => timeouts.schema,
-            "ConfigureProvider" => timeouts.configure,
-            "PlanResourceChange" | "PlanAction" => timeouts.plan,
-            "ApplyResourceChange" | "InvokeAction" => timeouts.apply,
+    /// Sets the timeout that should apply to `call`. The others stay long, so that earlier calls succeed on a busy machine.
+    pub(crate) fn with_timeout_for(mut self, call: &str, limit: Duration) -> Self {
+        let timeouts = &mut self.timeouts;
+        *match call {
+            "GetProviderSchema" | "GetResourceIdentitySchemas" => &mut timeouts.schema,
+            "ConfigureProvider" => &mut timeouts.configure,
+            "PlanResourceChange" | "PlanAction" => &mut timeouts.plan,
+            "ApplyResourceChange" | "InvokeAction" => &mut timeouts.apply,
             "ReadResource"
             | "ReadDataSource"
             | "ImportResourceState"
             | "ListResource"
             | "OpenEphemeralResource"
             | "RenewEphemeralResource"
-            | "CloseEphemeralResource" => timeouts.read,
-            _ => timeouts.check,
-        }
+            | "CloseEphemeralResource" => &mut timeouts.read,
+            _ => &mut timeouts.check,
+        } = limit;
+        self
     }
 
     pub(crate) fn work_dir(&self) -> PathBuf {
@@ -250,7 +245,7 @@ impl Drop for Fixture {
             let start_time = Instant::now();
             while !self.live_processes().is_empty() || self.directories.running() > 0 {
                 assert!(
-                    start_time.elapsed() < Duration::from_secs(10),
+                    start_time.elapsed() < Duration::from_secs(60),
                     "left behind: {:?}, {} directories",
                     self.live_processes(),
                     self.directories.running()

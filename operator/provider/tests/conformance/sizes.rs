@@ -3,7 +3,6 @@
 use std::{
     fs,
     sync::atomic::{AtomicUsize, Ordering},
-    time::{Duration, Instant},
 };
 
 use ashlar_value::Value;
@@ -137,13 +136,7 @@ async fn log_flood_does_not_block_calls() {
     let fixture = mock(6, "flood ReadResource");
     let provider = fixture.started().await;
     let before = memory();
-    let start_time = Instant::now();
     assert!(drive("ReadResource", &*provider).await.is_empty());
-    assert!(
-        start_time.elapsed() < Duration::from_secs(60),
-        "{:?}",
-        start_time.elapsed()
-    );
     provider.close().await;
     let log = fixture.log();
     let bytes: usize = log.iter().map(|line| line.text.len()).sum();

@@ -67,40 +67,41 @@ fn pid_in(path: &Path) -> Option<String> {
         .filter(|pid| !pid.is_empty())
 }
 
+/// Runs `script` until its handshake times out, and returns the process IDs that it wrote to `pids`. On a busy machine, the
+/// script may need a longer timeout to get that far.
+async fn pids_after_timeout(script: &str) -> String {
+    for seconds in [1, 5, 60] {
+        let mut workspace = Workspace::new();
+        workspace.handshake = Duration::from_secs(seconds);
+        workspace
+            .assert_start_fails(script, "it did not complete the handshake")
+            .await;
+        if let Some(pids) = pid_in(&workspace.work_dir().join("pids")) {
+            return pids;
+        }
+    }
+    panic!("the script wrote no process ID");
+}
+
 #[tokio::test(flavor = "multi_thread")]
 async fn process_group_is_killed() {
-    let mut workspace = Workspace::new();
-    workspace.handshake = Duration::from_secs(1);
-    workspace
-        .assert_start_fails(
-            "sleep 600 & echo $! > child; echo $$ > own; wait",
-            "it did not complete the handshake",
-        )
-        .await;
-    for file in ["child", "own"] {
-        let pid = pid_in(&workspace.work_dir().join(file)).unwrap();
-        until(|| !alive(&pid)).await;
-    }
+    let pids = pids_after_timeout("sleep 600 & echo $! $$ > pids; wait").await;
+    until(|| !pids.split(' ').any(alive)).await;
 }
 
 /// The descendant leaves both its process group and its session.
 #[tokio::test(flavor = "multi_thread")]
 async fn detached_descendant_is_killed() {
-    let mut workspace = Workspace::new();
-    workspace.handshake = Duration::from_secs(1);
-    let leave = "setsid --fork sh -c 'echo $$ > child; exec sleep 600'; while ! test -s child; do :; done";
-    for (then, expected) in [
-        ("sleep 600", "it did not complete the handshake"),
-        ("exit 3", "it exited before the handshake"),
-    ] {
-        workspace
-            .assert_start_fails(&format!("{leave}; {then}"), expected)
-            .await;
-        let child = workspace.work_dir().join("child");
-        let pid = pid_in(&child).unwrap();
-        until(|| !alive(&pid)).await;
-        fs::remove_file(child).unwrap();
-    }
+    let leave = "setsid --fork sh -c 'echo $$ > pids; exec sleep 600'; while ! test -s pids; do :; done";
+    let pid = pids_after_timeout(&format!("{leave}; sleep 600")).await;
+    until(|| !alive(&pid)).await;
+
+    let workspace = Workspace::new();
+    workspace
+        .assert_start_fails(&format!("{leave}; exit 3"), "it exited before the handshake")
+        .await;
+    let pid = pid_in(&workspace.work_dir().join("pids")).unwrap();
+    until(|| !alive(&pid)).await;
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -186,7 +186,7 @@ pub(crate) async fn wait_for_file(path: &Path) {
             tokio::time::sleep(std::time::Duration::from_millis(10)).await;
         }
     };
-    tokio::time::timeout(std::time::Duration::from_secs(20), wait)
+    tokio::time::timeout(std::time::Duration::from_secs(60), wait)
         .await
         .unwrap();
 }

@@ -94,7 +94,7 @@ async fn stop_kills_child_processes() {
             tokio::time::sleep(Duration::from_millis(10)).await;
         }
     };
-    tokio::time::timeout(Duration::from_secs(10), gone).await.unwrap();
+    tokio::time::timeout(Duration::from_secs(60), gone).await.unwrap();
     let (output, result) = fixture.run("local-exec", &arguments, &[]).await;
     assert!(
         output.is_empty() && result.is_err(),

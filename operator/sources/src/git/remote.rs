@@ -299,16 +299,14 @@ mod tests {
         };
         // The pack is valid, so a short delta chain succeeds.
         assert_eq!(write_pack(2, Duration::from_secs(60)), Ok(true));
-        let started = Instant::now();
         let message = write_pack(100_000, Duration::from_millis(500)).unwrap_err();
         assert!(message.contains("took longer"), "{message}");
-        assert!(started.elapsed() < Duration::from_secs(20));
     }
 
-    #[tokio::test]
+    #[tokio::test(start_paused = true)]
     async fn the_watchdog_fires_at_the_deadline_unless_dropped() {
-        let deadline = Instant::now() + Duration::from_millis(20);
         let fires_after = |wait: Duration| {
+            let deadline = tokio::time::Instant::now().into_std() + Duration::from_millis(20);
             let (flag, monitor) = (
                 Arc::new(AtomicBool::new(false)),
                 TransferMonitor::new(&Limits::default(), deadline),

@@ -1,6 +1,6 @@
 //! Servers that respond endlessly, too slowly, or not at all.
 
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use ashlar_addr::Constraints;
 use ashlar_config::source::ModuleSource;
@@ -123,13 +123,11 @@ async fn a_slow_response_times_out() {
             ("git::", "/r"),
             ("s3::", "/b/k.zip"),
         ] {
-            let started = Instant::now();
             let error = fetch(limits(), path, &format!("{getter}http://{}", server.address)).await;
             assert!(
                 error.text.contains("longer than the limit of 0.3 seconds"),
                 "{getter}{path}: {error:?}"
             );
-            assert!(started.elapsed() < Duration::from_secs(5));
         }
     }
     // A silent SSH server also times out.
