@@ -10,13 +10,13 @@ use std::thread::sleep;
 use std::time::{Duration, Instant};
 
 use anyhow::{Result, ensure};
+use ashlar_testkit::cargo::{Profile, ashlar_or_build};
 use ashlar_testkit::cluster::Cluster;
+use ashlar_testkit::testbed::kiln::{self, World};
+use ashlar_testkit::testbed::{Scratch, Testbed, Workspace};
 use ashlar_testkit::tools::{self, Group};
 use sha2::{Digest as _, Sha256};
 
-use ashlar_testkit::cargo::{Profile, ashlar_or_build};
-use ashlar_testkit::testbed::kiln::{self, World};
-use ashlar_testkit::testbed::{Scratch, Testbed, Workspace};
 use workload::Workload;
 
 const REPLICAS: usize = 3;

@@ -23,16 +23,15 @@ use std::path::PathBuf;
 use std::sync::OnceLock;
 use std::time::Instant;
 
-use anyhow::{Context, Result, anyhow, ensure};
-use ashlar_testkit::cluster::Cluster;
-use ashlar_testkit::tools::{self, Group};
-use clap::Parser;
-
+use anyhow::{Result, anyhow, bail, ensure};
 use ashlar_testkit::cargo::{Profile, ashlar_or_build};
-use crate::step::Count;
+use ashlar_testkit::cluster::Cluster;
 use ashlar_testkit::testbed::{Launcher, Scratch, Testbed, kiln, pool};
+use ashlar_testkit::tools::{self, Group};
+
 use baseline::Baseline;
 use point::{Fault, Point};
+use report::Totals;
 use request::RequestId;
 use trial::{Environment, Outcome, Trial};
 use workload::Workload;
@@ -43,7 +42,7 @@ const REFERENCE_RUNS: usize = 2;
 const STARTING_TRIALS: usize = 4;
 
 /// Inject faults at the API requests of applies, key rotations, Operations and Jobs, and compare the provider's objects with the state.
-#[derive(Parser)]
+#[derive(clap::Args)]
 pub(crate) struct Args {
     /// Run only these workloads, separated by commas.
     #[arg(long, value_delimiter = ',')]
@@ -105,15 +104,6 @@ impl Campaign<'_> {
 }
 
 pub(crate) fn run(args: &Args) -> Result<()> {
-    campaign(args).map(drop)
-}
-
-/// The sample that `cargo xtask test` runs.
-pub(crate) fn sample() -> Result<Count> {
-    campaign(&Args::try_parse_from(["faults", "--sample=1"])?)
-}
-
-fn campaign(args: &Args) -> Result<Count> {
     let ashlar = ashlar_or_build(args.ashlar.as_deref(), Profile::Dev)?;
     let tools = tools::build(&[Group::Kube, Group::Helm, Group::Providers])?;
     let scratch = Scratch::new()?;
@@ -136,7 +126,7 @@ fn campaign(args: &Args) -> Result<Count> {
     testbed.diagnose(test(&campaign, args), &[])
 }
 
-fn test(campaign: &Campaign<'_>, args: &Args) -> Result<Count> {
+fn test(campaign: &Campaign<'_>, args: &Args) -> Result<()> {
     let start = Instant::now();
     let points = select_points(&record_requests(campaign, args)?, args);
     let outcomes = pool::run(
@@ -146,40 +136,40 @@ fn test(campaign: &Campaign<'_>, args: &Args) -> Result<Count> {
         |index, permit| {
             let (name, point) = (format!("p{index}"), &points[index]);
             let outcome = campaign.run(&name, point.workload, Some(point), permit);
-            let verdict = match &outcome {
-                Ok(outcome) if outcome.is_injected => "ok".to_owned(),
-                Ok(_) => "not reached".to_owned(),
-                Err(error) => format!("FAILED: {error:#}"),
-            };
-            eprintln!(
-                "faults: {:>4} s  {name}  {point}: {verdict}",
-                start.elapsed().as_secs()
-            );
+            let seconds = start.elapsed().as_secs();
+            match &outcome {
+                Ok(outcome) => {
+                    let verdict = if outcome.is_injected { "ok" } else { "not reached" };
+                    eprintln!("faults: {seconds:>4} s  {name}  {point}: {verdict}");
+                }
+                Err(error) => println!("FAILED {name}  {point}: {error:#}"),
+            }
             outcome
         },
     );
     let results = Vec::from_iter(points.iter().zip(&outcomes));
     report::print(&results);
-    let count = report::count(&results, |_| true);
+    let totals = Totals::of(&results, |_| true);
+    println!("\n{totals}");
     ensure!(
-        count.failed == 0,
+        totals.failed == 0,
         "{} of {} fault points failed",
-        count.failed,
+        totals.failed,
         points.len()
     );
-    ensure!(count.passed > 0, "no fault was injected");
+    ensure!(totals.passed > 0, "no fault was injected");
     for workload in args.workloads() {
-        let passed = report::count(&results, |point| point.workload == workload).passed;
+        let passed = Totals::of(&results, |point| point.workload == workload).passed;
         let minimum = workload.min_points();
         ensure!(
-            args.has_filter() || passed >= minimum as u64,
+            args.has_filter() || passed >= minimum,
             "only {passed} faults were injected into the workload {workload}, and at least {minimum} are required"
         );
     }
-    Ok(count)
+    Ok(())
 }
 
-/// The requests of each workload that get faults.
+/// Runs each workload without a fault, and returns the requests at which faults can be injected.
 fn record_requests(campaign: &Campaign<'_>, args: &Args) -> Result<Vec<(Workload, Vec<RequestId>)>> {
     // A sample prefers the requests that do not depend on timing.
     let runs = if args.sample.is_some() { 1 } else { REFERENCE_RUNS };
@@ -187,10 +177,22 @@ fn record_requests(campaign: &Campaign<'_>, args: &Args) -> Result<Vec<(Workload
     let count = workloads.len() * runs;
     let outcomes = pool::run(count, count, count, |index, permit| {
         let workload = workloads[index / runs];
-        let outcome = campaign.run(&format!("reference{index}"), workload, None, permit);
-        outcome.with_context(|| format!("the workload {workload} failed without a fault"))
+        let name = format!("reference{index}");
+        let outcome = campaign.run(&name, workload, None, permit);
+        outcome.inspect_err(|error| println!("FAILED {name}  {workload} without a fault: {error:#}"))
     });
-    let outcomes = outcomes.into_iter().collect::<Result<Vec<Outcome>>>()?;
+    let outcomes = Vec::from_iter(outcomes.into_iter().flatten());
+    if outcomes.len() < count {
+        let failed = count - outcomes.len();
+        println!(
+            "\n{}",
+            Totals {
+                failed,
+                ..Totals::default()
+            }
+        );
+        bail!("{failed} of {count} runs failed without a fault, so no fault was injected");
+    }
     let mut recorded = Vec::new();
     for (workload, outcomes) in workloads.into_iter().zip(outcomes.chunks(runs)) {
         let mut requests = outcomes[0].requests.clone();
@@ -200,7 +202,7 @@ fn record_requests(campaign: &Campaign<'_>, args: &Args) -> Result<Vec<(Workload
         let required = workload.required_request();
         ensure!(
             requests.iter().any(|request| request.to_string() == required),
-            "the workload {workload} did not make the request {required}"
+            "the workload {workload} did not send the request {required}"
         );
         recorded.push((workload, requests));
     }

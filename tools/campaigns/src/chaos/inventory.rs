@@ -1,11 +1,11 @@
 //! Reads the provider's objects, the states and the reported uncertain changes.
 
 use anyhow::Result;
+use ashlar_testkit::testbed::Testbed;
+use ashlar_testkit::testbed::kiln::World;
 
 use super::check::Inventory;
 use super::workload::{NAMESPACE, pot_name};
-use ashlar_testkit::testbed::Testbed;
-use ashlar_testkit::testbed::kiln::World;
 
 pub(super) fn read(testbed: &Testbed, world: &World) -> Result<Inventory> {
     let mut inventory = Inventory {

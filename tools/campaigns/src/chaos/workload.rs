@@ -6,9 +6,8 @@
 use std::path::{Path, PathBuf};
 
 use anyhow::Result;
-use serde_json::{Value, json};
-
 use ashlar_testkit::testbed::{Testbed, Workspace, kiln};
+use serde_json::{Value, json};
 
 pub(super) const NAMESPACE: &str = "chaos";
 

@@ -1,12 +1,12 @@
 //! The result of the applies that precede a workload. Each trial starts from a copy of it.
 
 use anyhow::Result;
+use ashlar_testkit::testbed::kiln::World;
 use serde_json::{Value, json};
 
 use super::namespace::{CORE, Namespace};
 use super::secret::{Role, Secret};
 use super::workload::Workload;
-use ashlar_testkit::testbed::kiln::World;
 
 /// The annotations that describe the stored data. The others refer to the Workspace and the lock of the baseline.
 const FORMAT: [&str; 4] = [

@@ -6,11 +6,12 @@ pub(super) mod storage;
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
+use ashlar_testkit::testbed::kiln::{Entry, Pot};
+
 use super::point::{Fault, Point};
 use super::secret::Secret;
 use super::spec::FINAL;
 use super::write::{Object, Write};
-use ashlar_testkit::testbed::kiln::{Entry, Pot};
 
 #[derive(Default)]
 pub(super) struct Approval {

@@ -2,13 +2,13 @@
 
 use anyhow::{Context, Result};
 use ashlar_testkit::process;
+use ashlar_testkit::testbed::kiln::Pot;
+use ashlar_testkit::testbed::{Api, Testbed};
 use serde::Deserialize as _;
 use serde_json::Value;
 
 use super::secret::{Role, Secret};
 use super::spec::SUFFIX;
-use ashlar_testkit::testbed::kiln::Pot;
-use ashlar_testkit::testbed::{Api, Testbed};
 
 pub(super) const CORE: &str = "api/v1";
 pub(super) const ASHLAR: &str = "apis/ashlar.dev/v1alpha1";

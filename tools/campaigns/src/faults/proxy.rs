@@ -95,6 +95,11 @@ impl Proxy {
         state.requests.clone()
     }
 
+    /// The number of labelled requests so far. [`Self::arm`] resets it.
+    pub(super) fn request_count(&self) -> usize {
+        self.shared.state().requests.len()
+    }
+
     /// Call this before each approval. See [`Hit::follows_lock`].
     pub(super) fn forget_locks(&self) {
         self.shared.state().follows_lock = false;

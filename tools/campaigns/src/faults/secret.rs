@@ -66,7 +66,7 @@ impl Role {
     }
 }
 
-/// What the checks need to know about a Secret.
+/// The properties of a Secret that the checks use.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Secret {
     pub(super) name: String,

@@ -4,9 +4,8 @@
 
 use std::path::Path;
 
-use serde_json::{Value, json};
-
 use ashlar_testkit::testbed::kiln;
+use serde_json::{Value, json};
 
 /// The `glaze` and `clay` of every pot after the apply. Changing `glaze` updates a pot, and changing `clay` replaces it.
 pub(super) const FINAL: &str = "new";

@@ -10,6 +10,8 @@ use std::time::{Duration, Instant};
 
 use anyhow::{Result, ensure};
 use ashlar_testkit::job_runner::JobRunner;
+use ashlar_testkit::testbed::kiln::World;
+use ashlar_testkit::testbed::{Launcher, Replica, Testbed};
 
 use super::baseline::Baseline;
 use super::check::{self, Evidence};
@@ -21,18 +23,18 @@ use super::secret::Secret;
 use super::spec::{CANARY, Spec};
 use super::user::{Task, User};
 use super::workload::{Origin, Workload};
-use ashlar_testkit::testbed::kiln::World;
-use ashlar_testkit::testbed::{Launcher, Replica, Testbed};
 
 const POLL: Duration = Duration::from_millis(200);
 /// Exceeds a takeover and two applies on an overloaded machine.
 const TIMEOUT: Duration = Duration::from_secs(400);
-/// How long the Workspace must remain Ready.
+/// How long the Workspace must remain Ready, and how long the operator must send no request before a workload begins.
 const QUIET: Duration = Duration::from_secs(2);
 /// How long the lock may remain held after that.
 const RELEASE_TIMEOUT: Duration = Duration::from_secs(30);
+/// A workload begins after this time even if the operator is still sending requests.
+const SILENCE_TIMEOUT: Duration = Duration::from_secs(30);
 
-/// What all trials share.
+/// The control plane and the directories that all trials share.
 pub(super) struct Environment<'a> {
     pub(super) testbed: &'a Testbed,
     pub(super) launcher: Launcher<'a>,
@@ -129,7 +131,7 @@ impl<'a> Trial<'a> {
             Ok(match user.task()? {
                 Task::Approve { .. } => workload.is_apply() && trial.job_objects()?.is_empty(),
                 Task::Done => !workload.is_apply(),
-                Task::Wait(_) | Task::Settle(_) => false,
+                Task::Wait(_) | Task::Resolve(_) => false,
             })
         })?;
         if workload == Workload::Operation {
@@ -147,7 +149,7 @@ impl<'a> Trial<'a> {
         initial: Vec<Secret>,
     ) -> Result<Outcome> {
         // The requests that report the plan must not count as part of the workload.
-        sleep(QUIET);
+        self.wait_for_silence();
         let hits = self.proxy.arm(point);
         match workload {
             Workload::Rotation => user.edit(Spec::rotate_key)?,
@@ -179,7 +181,19 @@ impl<'a> Trial<'a> {
         Ok(outcome)
     }
 
-    /// Stops the operator, and reads what it has left.
+    /// Waits until the proxy has received no request for [`QUIET`].
+    fn wait_for_silence(&self) {
+        let deadline = Instant::now() + SILENCE_TIMEOUT;
+        let (mut count, mut last_request) = (self.proxy.request_count(), Instant::now());
+        while last_request.elapsed() < QUIET && Instant::now() < deadline {
+            sleep(POLL);
+            if self.proxy.request_count() != count {
+                (count, last_request) = (self.proxy.request_count(), Instant::now());
+            }
+        }
+    }
+
+    /// Stops the operator, and reads the state, the Secrets and the provider's objects.
     fn collect(&mut self, user: User<'_>, point: Option<&Point>, initial: Vec<Secret>) -> Result<Evidence> {
         let deadline = Instant::now() + RELEASE_TIMEOUT;
         while self.namespace.lock()?.is_some() && Instant::now() < deadline {
@@ -219,7 +233,7 @@ impl<'a> Trial<'a> {
                 Task::Done if last_busy.elapsed() >= QUIET => return Ok(is_injected),
                 Task::Wait(reason) => ensure!(start.elapsed() < TIMEOUT, "stuck: still waiting ({reason})"),
                 Task::Approve { .. } => self.proxy.forget_locks(),
-                Task::Done | Task::Settle(_) => {}
+                Task::Done | Task::Resolve(_) => {}
             }
             if !matches!(task, Task::Done) {
                 last_busy = Instant::now();
@@ -275,11 +289,11 @@ impl<'a> Trial<'a> {
         self.replica.iter_mut().try_for_each(Replica::check_running)
     }
 
-    fn wait(&mut self, what: &str, is_done: impl Fn(&Self) -> Result<bool>) -> Result<()> {
+    fn wait(&mut self, description: &str, is_done: impl Fn(&Self) -> Result<bool>) -> Result<()> {
         let start = Instant::now();
         while !is_done(self)? {
             self.check_replica()?;
-            ensure!(start.elapsed() < TIMEOUT, "timed out waiting for {what}");
+            ensure!(start.elapsed() < TIMEOUT, "timed out waiting for {description}");
             sleep(POLL);
         }
         Ok(())

@@ -3,13 +3,13 @@
 use std::collections::BTreeSet;
 
 use anyhow::{Context, Result};
+use ashlar_testkit::testbed::kiln::World;
 use serde_json::{Value, json};
 
 use super::check::{Approval, Report};
 use super::namespace::{ASHLAR, CORE, Namespace, pots_in};
 use super::spec::{KEY_SECRET, KEYS, MOVE, Spec, pot_name};
 use super::write::resource_version;
-use ashlar_testkit::testbed::kiln::World;
 
 /// The reasons of the `Ready` condition with which a Workspace waits for its user.
 const WAITING: [&str; 3] = ["AwaitingApproval", "DigestRefused", "UncertainChanges"];
@@ -17,15 +17,16 @@ const WAITING: [&str; 3] = ["AwaitingApproval", "DigestRefused", "UncertainChang
 const USERNAME: &str = "ashlar-admin";
 const OPERATION: &str = "move";
 
-/// What the status asks of the user.
+/// The user's next action, according to the status.
 pub(super) enum Task {
-    /// The operator is working. Holds what the user is waiting for, such as the reason of the `Ready` condition.
+    /// The operator is working. Holds a description of the wait, such as the reason of the `Ready` condition.
     Wait(String),
     Approve {
         digest: String,
         plan: String,
     },
-    Settle(Vec<String>),
+    /// Holds the addresses of the uncertain changes.
+    Resolve(Vec<String>),
     /// The Workspace is Ready or suspended, and every request of the user has its result.
     Done,
 }
@@ -37,7 +38,7 @@ pub(super) struct User<'a> {
     /// The generation of the user's last edit. An older status is ignored.
     generation: u64,
     approved: Option<String>,
-    settled: Vec<String>,
+    resolved: Vec<String>,
     has_operation: bool,
     pub(super) approvals: Vec<Approval>,
     pub(super) reports: Vec<Report>,
@@ -59,7 +60,7 @@ impl<'a> User<'a> {
             spec,
             generation: 1,
             approved: None,
-            settled: Vec::new(),
+            resolved: Vec::new(),
             has_operation: false,
             approvals: Vec::new(),
             reports: Vec::new(),
@@ -103,10 +104,10 @@ impl<'a> User<'a> {
         }
         let uncertain = Vec::from_iter(workspace.uncertain().map(str::to_owned));
         if !uncertain.is_empty() {
-            return if uncertain == self.settled {
+            return if uncertain == self.resolved {
                 wait
             } else {
-                Task::Settle(uncertain)
+                Task::Resolve(uncertain)
             };
         }
         match &workspace.status.plan {
@@ -124,7 +125,7 @@ impl<'a> User<'a> {
     pub(super) fn perform(&mut self, task: Task) -> Result<()> {
         match task {
             Task::Approve { digest, plan } => self.approve(digest, &plan),
-            Task::Settle(addresses) => self.settle(addresses),
+            Task::Resolve(addresses) => self.resolve(addresses),
             Task::Wait(_) | Task::Done => Ok(()),
         }
     }
@@ -209,7 +210,7 @@ impl<'a> User<'a> {
     }
 
     /// Deletes the objects at the reported addresses that are not in the state, and acknowledges the addresses.
-    fn settle(&mut self, addresses: Vec<String>) -> Result<()> {
+    fn resolve(&mut self, addresses: Vec<String>) -> Result<()> {
         let in_state = pots_in(&self.namespace.pull_state()?)?;
         let names = BTreeSet::from_iter(addresses.iter().map(|address| pot_name(address)));
         for pot in self.world.pots()? {
@@ -223,7 +224,7 @@ impl<'a> User<'a> {
             line,
         }));
         let patch = json!({"metadata": {"annotations": {"ashlar.dev/settled": addresses.join(",")}}});
-        self.settled = addresses;
+        self.resolved = addresses;
         let name = &self.namespace.name;
         self.namespace.api().patch_workspace(name, name, &patch)
     }

@@ -1,4 +1,4 @@
-//! What a trial does while its fault is injected, and which of its requests get a fault. Pure.
+//! The workloads that a trial can run, and the requests of each at which faults are injected. Pure.
 
 use std::fmt;
 

@@ -71,7 +71,7 @@ fn repeated_edit(initial: &[Secret], states: &[(u64, &Secret)], edit: u64) -> Op
     })
 }
 
-/// The edit and the record that it was made are one write.
+/// One write must both edit the state and record the Operation.
 fn wrong_record(states: &[(u64, &Secret)]) -> Option<String> {
     states.iter().find_map(|&(version, state)| {
         let records = state.json_annotation("operations").as_array().map_or(0, Vec::len);

@@ -97,7 +97,7 @@ impl Trial<'_> {
                 let is_unneeded = match user.task()? {
                     Task::Done => true,
                     Task::Wait(_) => false,
-                    Task::Approve { .. } | Task::Settle(_) => !point.workload.is_apply(),
+                    Task::Approve { .. } | Task::Resolve(_) => !point.workload.is_apply(),
                 };
                 Ok(is_unneeded || trial.is_claimed_after(fence))
             })?;
