@@ -1,28 +1,28 @@
 //! `cargo xtask stories`: plays sequences of ordinary events, and checks the promises in `docs/guarantees.md`.
 //!
-//! `generate` chooses an `event`, and `stage` carries it out and adds what followed to the `history`. The `judge` checks
-//! that history, and `shrink` shortens a story that fails. Those stories have one Workspace. Each other `family` has the
-//! same parts: `fleet` for several Workspaces, and `review` for pull requests and notifications.
+//! The `driver` plays a story of any `family`: `single` for one Workspace, `fleet` for several, and `review` for pull
+//! requests and notifications. It reads each `line` from a file or gets it from the `generator`. Each family has the same
+//! parts: its `event`s, their `weights`, a `stage` that performs them and records a `history`, and a `judge` that checks
+//! the history. `shrink` shortens a story that fails.
 
+mod api;
 mod audience;
 mod canary;
-mod commit;
-mod dice;
-mod event;
+mod driver;
+mod environment;
 mod family;
 mod fleet;
-mod generate;
-mod history;
-mod judge;
+mod generator;
+mod line;
+mod operator;
 mod outcome;
-mod play;
 mod report;
 mod review;
-mod setup;
 mod shrink;
-mod stage;
+mod single;
 mod team;
 mod traffic;
+mod verdict;
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -30,23 +30,20 @@ use std::path::{Path, PathBuf};
 use std::time::Instant;
 
 use anyhow::{Context, Result, ensure};
-use ashlar_testkit::cluster::{Cluster, Program};
-use ashlar_testkit::layout;
-use ashlar_testkit::tools::{self, Group, Tools};
-use clap::Parser;
-
 use ashlar_testkit::cargo::{Profile, ashlar_or_build};
-use crate::shard::Shard;
-use crate::step::Count;
-use ashlar_testkit::testbed::{GitServer, Launcher, Scratch, Testbed, kiln, pool};
-use family::{Family, Story};
+use ashlar_testkit::layout;
+use ashlar_testkit::testbed::pool;
+use ashlar_testkit::tools::{self, Group};
+
+use driver::Story;
+use environment::Environment;
+use family::Family;
 use outcome::Outcome;
-use stage::Environment;
 
 const COMMITTED: &str = "tests/stories";
 
 /// Play random or written sequences of events, and check the guarantees against the provider's log.
-#[derive(Parser)]
+#[derive(clap::Args)]
 pub(crate) struct Args {
     /// Story files or directories to replay [default: tests/stories, unless --count is set].
     paths: Vec<PathBuf>,
@@ -89,116 +86,65 @@ struct Selection<'a> {
 }
 
 pub(crate) fn run(args: &Args) -> Result<()> {
-    campaign(args, &select_all(args)?).map(drop)
-}
-
-/// The committed stories and the fixed sample that `cargo xtask test` runs.
-pub(crate) fn sample(shard: Shard) -> Result<Count> {
-    let mut args = Args::try_parse_from(["stories", "--count=6", "--events=20", "--no-shrink"])?;
-    args.paths.push(layout::root().join(COMMITTED));
-    // This also covers private checks, which follow every apply and every shared check that finds a change.
-    args.values.push("warmProviders.shareForChecks=true".to_owned());
-    let reviews = Args::try_parse_from(["stories", "--family=review", "--seed=7", "--count=2"])?;
-    let (mut families, mut skipped) = (select_all(&args)?, 0);
-    for selection in &mut families {
-        let mut stories = std::mem::take(&mut selection.stories);
-        stories.extend(select(selection.family, &reviews)?.stories);
-        for (index, story) in stories.into_iter().enumerate() {
-            match shard.contains(index) {
-                true => selection.stories.push(story),
-                false => skipped += 1,
-            }
-        }
-    }
-    campaign(&args, &families).map(|count| Count { skipped, ..count })
-}
-
-fn campaign(args: &Args, families: &[Selection<'_>]) -> Result<Count> {
-    let total: usize = families.iter().map(|selection| selection.stories.len()).sum();
-    ensure!(total > 0, "found no story files");
+    check_exclusions(&args.without)?;
+    let selections = Family::ALL.into_iter().map(|family| select(family, args));
+    let mut selections = selections.collect::<Result<Vec<_>>>()?;
+    selections.retain(|selection| !selection.stories.is_empty());
+    ensure!(!selections.is_empty(), "found no story files");
     let ashlar = ashlar_or_build(args.ashlar.as_deref(), Profile::Dev)?;
     let tools = tools::build(&[Group::Kube, Group::Helm, Group::Providers, Group::Hosts])?;
-    let (mut passed, mut errors) = (0, Vec::new());
-    for selection in families.iter().filter(|selection| !selection.stories.is_empty()) {
-        let result = with_environment(selection.family, &tools, &ashlar, &args.values, |environment| {
+    let (mut passed, mut failed, mut errors) = (0, 0, Vec::new());
+    for selection in &selections {
+        let (family, total) = (selection.family, selection.stories.len());
+        // Remains `None` if the environment does not start.
+        let mut failures = None;
+        let result = environment::run(family, &tools, &ashlar, &args.values, |environment| {
             let outcomes = play_all(environment, selection, args);
-            let count = outcomes
-                .iter()
-                .filter(|(_, outcome)| outcome.has_passed())
-                .count();
-            passed += count;
-            summarize(environment, selection.family, &outcomes, args)?;
-            let played = selection.stories.len();
-            ensure!(count == played, "{} of {played} stories failed", played - count);
+            let count = total
+                - outcomes
+                    .iter()
+                    .filter(|(_, outcome)| outcome.has_passed())
+                    .count();
+            failures = Some(count);
+            summarize(environment, family, &outcomes, args)?;
+            ensure!(count == 0, "{count} of {total} {} stories failed", family.name());
             Ok(())
         });
-        errors.extend(result.err().map(|error| format!("{error:#}")));
+        if let Err(error) = result {
+            if failures.is_none() {
+                println!(
+                    "FAILED all {} stories: cannot start the testbed: {error:#}",
+                    family.name()
+                );
+            }
+            errors.push(format!("{error:#}"));
+        }
+        let failures = failures.unwrap_or(total);
+        (passed, failed) = (passed + total - failures, failed + failures);
     }
-    println!("\n{passed} passed, {} failed", total - passed);
+    println!("\n{passed} passed, {failed} failed");
     ensure!(errors.is_empty(), "{}", errors.join("\n"));
-    Ok(Count {
-        passed: passed as u64,
-        ..Count::default()
-    })
+    Ok(())
 }
 
-/// Each family has its own control plane, because only fleets need Jobs, ServiceAccounts and the controller manager.
-fn with_environment(
-    family: Family,
-    tools: &Tools,
-    ashlar: &Path,
-    more_values: &[String],
-    work: impl FnOnce(&Environment<'_>) -> Result<()>,
-) -> Result<()> {
-    let scratch = Scratch::new()?;
-    let worlds = scratch.path.join("worlds");
-    let mut values = kiln::chart_values(tools, &worlds)?.to_vec();
-    values.push("sources.permittedNetworks={127.0.0.1/32}".to_owned());
-    if family == Family::Fleet {
-        values.push("jobs.mode=optional,identity.serviceAccounts=optional".to_owned());
-    }
-    values.extend_from_slice(more_values);
-    let cluster = Cluster::up(&scratch.cluster(), tools)?;
-    let testbed = Testbed::install(scratch, cluster, tools, ashlar, &values)?;
-    if family != Family::Fleet {
-        // Its garbage collector would process every write.
-        testbed.cluster.kill(Program::ControllerManager)?;
-    }
-    if family == Family::Review {
-        review::create_policy(&testbed.api)?;
-    }
-    let environment = Environment {
-        testbed: &testbed,
-        launcher: Launcher::new(&testbed)?,
-        git: GitServer::start(&testbed, tools)?,
-        users: stage::connect_users(&testbed)?,
-        worlds,
-        stages: 0.into(),
-    };
-    testbed.diagnose(work(&environment), &[])
-}
-
-fn select_all(args: &Args) -> Result<Vec<Selection<'_>>> {
-    Family::ALL
-        .into_iter()
-        .map(|family| select(family, args))
-        .collect()
-}
-
-fn select(family: Family, args: &Args) -> Result<Selection<'_>> {
-    let kinds = BTreeSet::from_iter(Family::ALL.into_iter().flat_map(Family::kinds));
-    for kind in &args.without {
+fn check_exclusions(excluded: &[String]) -> Result<()> {
+    let kinds = BTreeSet::from_iter(Family::ALL.map(|family| (family.definition().kinds)()).concat());
+    for kind in excluded {
         ensure!(
             kinds.contains(kind),
             "--without {kind}: the kinds of events are {}",
             Vec::from_iter(kinds.iter().cloned()).join(", ")
         );
     }
+    Ok(())
+}
+
+fn select(family: Family, args: &Args) -> Result<Selection<'_>> {
     let random = (0..args.count)
         .map(|index| args.seed.wrapping_add(index))
         .filter(|seed| args.family.unwrap_or(Family::of_seed(*seed)) == family)
         .map(|seed| {
-            let events = args.events.unwrap_or(family.default_events());
+            let events = args.events.unwrap_or(family.definition().events);
             let excluded = args.without.as_slice();
             (
                 format!("seed-{seed}"),
@@ -245,20 +191,20 @@ fn play_all<'a>(
     let results = pool::run(stories.len(), threads, threads, |index, _permit| {
         let (name, story) = &stories[index];
         let result = family.play(environment, story, true);
-        let verdict = match &result {
-            Err(error) => format!("ERROR {error:#}"),
-            Ok(outcome) if outcome.has_passed() => "ok".to_owned(),
+        match &result {
+            Ok(outcome) if outcome.has_passed() => {
+                eprintln!("stories: {:>4} s  {name}: ok", start.elapsed().as_secs());
+            }
             Ok(outcome) => {
                 let path = args.out.join(format!("{name}.story"));
-                report::save(&path, family, outcome)?;
-                let cause = match outcome.violations().first() {
-                    Some((promise, violation)) => format!("promise {promise}: {}", violation.summary),
-                    None => format!("because lines had no effect: {}", outcome.skipped.join("; ")),
+                let file = match report::save(&path, family, outcome) {
+                    Ok(_) => format!("saved as {}", path.display()),
+                    Err(error) => format!("cannot write {}: {error:#}", path.display()),
                 };
-                format!("FAILED {cause} ({})", path.display())
+                println!("FAILED {name}: {} ({file})", outcome.cause());
             }
-        };
-        eprintln!("stories: {:>4} s  {name}: {verdict}", start.elapsed().as_secs());
+            Err(error) => println!("FAILED {name}: {error:#}"),
+        }
         result
     });
     let named = stories.iter().zip(results);

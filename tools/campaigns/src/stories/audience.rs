@@ -7,12 +7,10 @@ use std::os::unix::net::UnixStream;
 use std::time::Duration;
 
 use anyhow::{Context, Result, ensure};
-
-use super::history::Publication;
 use ashlar_testkit::testbed::Api;
 
-pub(super) const ASHLAR: &str = "/apis/ashlar.dev/v1alpha1";
-pub(super) const CORE: &str = "/api/v1";
+use super::api::{ASHLAR, CORE};
+
 pub(super) const RESOURCES: [(&str, &str); 7] = [
     (ASHLAR, "workspaces"),
     (ASHLAR, "plans"),
@@ -24,6 +22,13 @@ pub(super) const RESOURCES: [(&str, &str); 7] = [
 ];
 /// Exceeds any response on an overloaded machine.
 const SCRAPE_TIMEOUT: Duration = Duration::from_secs(60);
+
+/// Text that is readable without access to Secrets.
+pub(super) struct Publication {
+    /// A Kubernetes resource such as `plans`, or `log` or `metrics`.
+    pub(super) place: &'static str,
+    pub(super) text: String,
+}
 
 /// Watches cost less than a list in each step, and also deliver the versions that exist only for a moment.
 pub(super) struct Audience {
@@ -40,12 +45,8 @@ struct Watch {
 }
 
 impl Audience {
-    pub(super) fn new(api: &Api, namespace: &str) -> Result<Self> {
-        Self::of(api, namespace, &RESOURCES)
-    }
-
-    /// Watches other resources than [`RESOURCES`]. Each has the path of its API group.
-    pub(super) fn of(api: &Api, namespace: &str, resources: &[(&str, &'static str)]) -> Result<Self> {
+    /// Watches `resources`, each of which has the path of its API group.
+    pub(super) fn new(api: &Api, namespace: &str, resources: &[(&str, &'static str)]) -> Result<Self> {
         let mut watches = Vec::new();
         for &(group, resource) in resources {
             let path = format!("{group}/namespaces/{namespace}/{resource}?watch=true&resourceVersion=0");
@@ -105,14 +106,7 @@ fn open(api: &Api, path: &str) -> Result<BufReader<UnixStream>> {
     Ok(stream)
 }
 
-/// The address of the metrics of the operator that uses `relay`. The relay holds this port on another loopback address,
-/// so no other story chooses it.
-pub(super) fn metrics_address(relay: SocketAddr) -> SocketAddr {
-    SocketAddr::from(([127, 0, 0, 2], relay.port()))
-}
-
-pub(super) fn scrape_metrics(relay: SocketAddr) -> Result<Publication> {
-    let address = metrics_address(relay);
+pub(super) fn scrape_metrics(address: SocketAddr) -> Result<Publication> {
     let mut stream = TcpStream::connect(address).context("cannot connect to the operator's metrics")?;
     stream.set_read_timeout(Some(SCRAPE_TIMEOUT))?;
     stream.write_all(b"GET /metrics HTTP/1.0\r\n\r\n")?;

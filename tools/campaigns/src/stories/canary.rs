@@ -1,9 +1,16 @@
 //! The canaries: credentials in a story's Secret that must appear nowhere else. Pure.
 
+use base64::Engine as _;
+use base64::engine::general_purpose::STANDARD;
 use serde_json::{Value, json};
+
+use super::audience::Publication;
+use super::verdict::Verdict;
 
 /// Every canary contains this text. JSON, YAML and URL escaping leave it as it is, so one search finds all of those forms.
 pub(super) const MARKER: &str = "Canary7Qx2Lm9Vt4";
+/// The number of bytes that a report shows before and after the start of a match.
+const CONTEXT: usize = 80;
 
 /// Each format escapes some of the first characters, so the password differs from its text in the Secret.
 fn password(format: &str) -> String {
@@ -35,6 +42,35 @@ pub(super) fn error_detail() -> String {
         "The server rejected the passwords {json} and {yaml} and {url} (sent as {}).",
         percent_encoded(&url)
     )
+}
+
+/// Adds a violation for each publication that contains a canary.
+pub(super) fn search(published: &[Publication], step: usize, verdict: &mut Verdict) {
+    let patterns = patterns();
+    for publication in published {
+        let text = publication.text.as_str();
+        // `contains` is faster than `find`.
+        let found = patterns.iter().find(|pattern| text.contains(pattern.as_str()));
+        if let Some(position) = found.and_then(|pattern| text.find(pattern.as_str())) {
+            let detail = format!("In the {}: {}", publication.place, excerpt(text, position));
+            verdict.require(false, step, "a secret was published", detail);
+        }
+    }
+}
+
+/// The marker, and its base64 form for each of the three positions that it can have in an encoded document.
+fn patterns() -> Vec<String> {
+    let encode = |skipped: usize| {
+        let bytes = &MARKER.as_bytes()[skipped..];
+        STANDARD.encode(&bytes[..bytes.len() / 3 * 3])
+    };
+    vec![MARKER.to_owned(), encode(0), encode(1), encode(2)]
+}
+
+/// The text around `position`, as one line.
+fn excerpt(text: &str, position: usize) -> String {
+    let range = position.saturating_sub(CONTEXT)..text.len().min(position + CONTEXT);
+    String::from_utf8_lossy(&text.as_bytes()[range]).replace(char::is_control, " ")
 }
 
 #[cfg(test)]

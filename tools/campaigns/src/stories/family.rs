@@ -3,11 +3,12 @@
 use anyhow::Result;
 use clap::ValueEnum;
 
+use super::driver::Story;
+use super::environment::Environment;
 use super::outcome::Outcome;
-use super::stage::Environment;
-use super::{event, fleet, judge, play, review};
+use super::{fleet, review, single};
 
-/// Each family has its own events, generator, stage and judge.
+/// Each family has its own events, weights, stage and judge.
 #[derive(Clone, Copy, Debug, PartialEq, ValueEnum)]
 pub(super) enum Family {
     /// One Workspace: approvals, drift, Operations and failures.
@@ -18,14 +19,24 @@ pub(super) enum Family {
     Review,
 }
 
-pub(super) enum Story<'a> {
-    /// `events` counts those that take effect.
-    Random {
-        seed: u64,
-        events: usize,
-        excluded: &'a [String],
-    },
-    Written(Vec<String>),
+/// The settings and entry points of a family, independent of its types.
+pub(super) struct Definition {
+    /// The first line of a story file.
+    pub(super) header: Option<&'static str>,
+    /// The default length of a random story.
+    pub(super) events: usize,
+    pub(super) chart_values: &'static [&'static str],
+    pub(super) needs_controller_manager: bool,
+    /// Runs once, before the first story.
+    pub(super) prepare: fn(&mut Environment<'_>) -> Result<()>,
+    /// The first words of all events.
+    pub(super) kinds: fn() -> Vec<String>,
+    /// Fails if a line is not an event of the family.
+    pub(super) validate: fn(&str) -> Result<()>,
+    /// The numbers and titles of the promises that the judge checks, in the order of its verdicts.
+    pub(super) promises: fn() -> Vec<(usize, &'static str)>,
+    /// Creates a stage, and passes it to the driver. See [`Family::play`].
+    pub(super) play: fn(&Environment<'_>, &Story<'_>, bool) -> Result<Outcome>,
 }
 
 impl Family {
@@ -40,53 +51,26 @@ impl Family {
         }
     }
 
-    /// The first line of a story file.
-    pub(super) fn header(self) -> Option<&'static str> {
+    pub(super) fn definition(self) -> Definition {
         match self {
-            Self::Single => None,
-            Self::Fleet => Some(fleet::HEADER),
-            Self::Review => Some(review::HEADER),
+            Self::Single => single::DEFINITION,
+            Self::Fleet => fleet::DEFINITION,
+            Self::Review => review::DEFINITION,
         }
     }
 
-    /// The length of a random story. In a review story, one event can cause several plans.
-    pub(super) fn default_events(self) -> usize {
-        match self {
-            Self::Single | Self::Fleet => 25,
-            Self::Review => 14,
-        }
+    pub(super) fn name(self) -> String {
+        format!("{self:?}").to_lowercase()
     }
 
-    /// The first words of all events.
-    pub(super) fn kinds(self) -> Vec<String> {
-        match self {
-            Self::Single => event::kinds(),
-            Self::Fleet => fleet::kinds(),
-            Self::Review => review::kinds(),
-        }
-    }
-
-    /// The numbers and titles of the promises that the family's judge checks, in the order of its verdicts.
-    pub(super) fn promises(self) -> Vec<(usize, &'static str)> {
-        match self {
-            Self::Single => judge::RULES.map(|(promise, title, _)| (promise, title)).to_vec(),
-            Self::Fleet => fleet::promises(),
-            Self::Review => review::promises(),
-        }
-    }
-
-    /// Without `is_ended`, the story stops after its last event, and convergence is not checked.
+    /// Without `with_repairs`, the story stops after its last event, and convergence is not checked.
     pub(super) fn play(
         self,
         environment: &Environment<'_>,
         story: &Story<'_>,
-        is_ended: bool,
+        with_repairs: bool,
     ) -> Result<Outcome> {
-        match self {
-            Self::Single => play::play(environment, story, is_ended),
-            Self::Fleet => fleet::play(environment, story, is_ended),
-            Self::Review => review::play(environment, story, is_ended),
-        }
+        (self.definition().play)(environment, story, with_repairs)
     }
 }
 
@@ -95,17 +79,15 @@ pub(super) fn parse(text: &str) -> Result<(Family, Vec<String>)> {
     let lines = text.lines().filter_map(|line| line.split('#').next());
     let mut lines = lines.map(str::trim).filter(|line| !line.is_empty()).peekable();
     let first = lines.peek().copied();
-    let named = Family::ALL.into_iter().find(|family| family.header() == first);
+    let named = Family::ALL
+        .into_iter()
+        .find(|family| family.definition().header == first);
     let family = named.unwrap_or(Family::Single);
-    let lines = lines.skip(usize::from(family.header().is_some()));
+    let lines = lines.skip(usize::from(family.definition().header.is_some()));
     let lines = Vec::from_iter(lines.map(str::to_owned));
-    for line in &lines {
-        match family {
-            Family::Single => event::Line::parse(line).map(drop)?,
-            Family::Fleet => fleet::validate(line)?,
-            Family::Review => review::validate(line)?,
-        }
-    }
+    lines
+        .iter()
+        .try_for_each(|line| (family.definition().validate)(line))?;
     Ok((family, lines))
 }
 
@@ -132,6 +114,13 @@ mod tests {
     }
 
     #[test]
+    fn only_single_stories_have_users() {
+        assert!(parse("approve --as bob").is_ok());
+        assert!(parse("fleet\napprove net --as bob").is_err());
+        assert!(parse("review\napprove net --as bob").is_err());
+    }
+
+    #[test]
     fn only_the_first_line_is_a_header() {
         let (family, lines) = parse("review\nopen update app\nreview 1\n").unwrap();
         assert_eq!(family, Family::Review);
@@ -145,7 +134,8 @@ mod tests {
             let (number, text) = line.split_once(". **")?;
             Some((number.parse::<usize>().ok()?, text.split_once(".**")?.0))
         });
-        let checked = BTreeSet::from_iter(Family::ALL.into_iter().flat_map(Family::promises));
+        let promises = Family::ALL.map(|family| (family.definition().promises)());
+        let checked = BTreeSet::from_iter(promises.concat());
         assert_eq!(Vec::from_iter(documented), Vec::from_iter(checked));
     }
 }

@@ -1,6 +1,7 @@
 //! The result of a story of any family, which is all that a report needs. Pure.
 
-use super::judge::{Verdict, Violation};
+use super::family::Family;
+use super::verdict::{Verdict, Violation};
 
 pub(super) struct Outcome {
     /// The namespace, which is also the prefix of the operator's logs.
@@ -11,14 +12,14 @@ pub(super) struct Outcome {
     pub(super) repairs: usize,
     /// The lines of a written story that had no effect.
     pub(super) skipped: Vec<String>,
-    /// One for each rule, with the number of its promise.
-    pub(super) verdicts: Vec<(usize, Verdict)>,
+    /// One for each rule.
+    pub(super) verdicts: Vec<Verdict>,
 }
 
 /// An event that took effect.
 pub(super) struct Played {
     pub(super) text: String,
-    /// What followed, for the reader of a report.
+    /// Short descriptions of the operator's reactions, for reports.
     pub(super) results: Vec<String>,
 }
 
@@ -28,27 +29,34 @@ impl Outcome {
         self.violations().is_empty() && self.skipped.is_empty()
     }
 
+    /// The first reason why the story failed.
+    pub(super) fn cause(&self) -> String {
+        match self.violations().first() {
+            Some((promise, violation)) => format!("promise {promise}: {}", violation.summary),
+            None => format!("these lines had no effect: {}", self.skipped.join("; ")),
+        }
+    }
+
     /// Each violation with the number of its promise, earliest first.
     pub(super) fn violations(&self) -> Vec<(usize, &Violation)> {
         let mut violations = Vec::new();
-        for (promise, verdict) in &self.verdicts {
-            violations.extend(verdict.violations.iter().map(|violation| (*promise, violation)));
+        for verdict in &self.verdicts {
+            violations.extend(
+                verdict
+                    .violations
+                    .iter()
+                    .map(|violation| (verdict.promise, violation)),
+            );
         }
         violations.sort_by_key(|(_, violation)| violation.step);
         violations
     }
 }
 
-impl Played {
-    /// The first word.
-    pub(super) fn kind(&self) -> &str {
-        self.text.split(' ').next().unwrap_or_default()
-    }
-}
-
-/// The events as lines of a story file, with what followed each one as a comment.
-pub(super) fn transcript(steps: &[Played]) -> String {
-    let mut text = String::new();
+/// The steps as a story file, with the results of each event in a comment.
+pub(super) fn transcript(family: Family, steps: &[Played]) -> String {
+    let header = family.definition().header;
+    let mut text = header.map(|header| format!("{header}\n")).unwrap_or_default();
     for step in steps.iter().skip(1) {
         let results = step.results.join(", ").replace('\n', " ");
         text += &format!("{:<32} # {results}\n", step.text);

@@ -6,15 +6,17 @@ use std::path::Path;
 
 use anyhow::Result;
 
-use super::family::{Family, Story};
-use super::judge::Violation;
+use super::driver::Story;
+use super::environment::Environment;
+use super::family::Family;
+use super::line::kind;
 use super::outcome::{Outcome, transcript};
 use super::shrink::shrink;
-use super::stage::Environment;
+use super::verdict::Violation;
 
 /// One way in which a promise was broken.
 pub(super) struct Failure<'a> {
-    /// The name of the story that shows it soonest.
+    /// The name of the story in which it occurs after the fewest steps.
     name: &'a str,
     outcome: &'a Outcome,
     promise: usize,
@@ -27,11 +29,11 @@ pub(super) fn print_summary(family: Family, outcomes: &[(&str, &Outcome)]) {
         .iter()
         .flat_map(|(_, outcome)| &outcome.steps[..outcome.repairs])
     {
-        *counts.entry(step.kind()).or_insert(0) += 1;
+        *counts.entry(kind(&step.text)).or_insert(0) += 1;
     }
-    let (count, name) = (outcomes.len(), format!("{family:?}").to_lowercase());
+    let (count, name) = (outcomes.len(), family.name());
     println!("\nEvents that took effect in {count} {name} stories, without the final repairs:");
-    for row in family.kinds().chunks(4) {
+    for row in (family.definition().kinds)().chunks(4) {
         let cell = |kind: &String| format!("{:>7} {kind:<18}", counts.get(kind.as_str()).unwrap_or(&0));
         println!("{}", String::from_iter(row.iter().map(cell)).trim_end());
     }
@@ -39,8 +41,8 @@ pub(super) fn print_summary(family: Family, outcomes: &[(&str, &Outcome)]) {
         "\n{:<50}{:>10}{:>10}",
         "Stories by promise", "exercised", "broken"
     );
-    for (index, (promise, title)) in family.promises().into_iter().enumerate() {
-        let verdicts = || outcomes.iter().map(|(_, outcome)| &outcome.verdicts[index].1);
+    for (index, (promise, title)) in (family.definition().promises)().into_iter().enumerate() {
+        let verdicts = || outcomes.iter().map(|(_, outcome)| &outcome.verdicts[index]);
         let exercised = verdicts().filter(|verdict| verdict.is_exercised).count();
         let broken = verdicts()
             .filter(|verdict| !verdict.violations.is_empty())
@@ -77,10 +79,7 @@ pub(super) fn save(path: &Path, family: Family, outcome: &Outcome) -> Result<Str
         text += format!("# Promise {promise}, event {step}: {summary}. {detail}").trim_end();
         text.push('\n');
     }
-    if let Some(header) = family.header() {
-        text += &format!("{header}\n");
-    }
-    text += &transcript(&outcome.steps);
+    text += &transcript(family, &outcome.steps);
     fs::create_dir_all(path.parent().unwrap_or(path))?;
     fs::write(path, &text)?;
     Ok(text)
@@ -96,8 +95,8 @@ impl Failure<'_> {
     ) -> Result<()> {
         let (steps, summary) = (&self.outcome.steps, self.violation.summary);
         // The repairs are not shrunk. A replay includes them only if the violation needs them.
-        let is_ended = self.violation.step >= self.outcome.repairs;
-        let end = if is_ended {
+        let with_repairs = self.violation.step >= self.outcome.repairs;
+        let end = if with_repairs {
             self.outcome.repairs
         } else {
             self.violation.step + 1
@@ -106,7 +105,7 @@ impl Failure<'_> {
         let lines = Vec::from_iter(steps[1..end].iter().map(|step| step.text.clone()));
         let mut fails = |lines: &[String]| {
             let outcome = family
-                .play(environment, &Story::Written(lines.to_vec()), is_ended)
+                .play(environment, &Story::Written(lines.to_vec()), with_repairs)
                 .ok();
             let outcome = outcome.filter(|outcome| {
                 outcome
@@ -120,7 +119,10 @@ impl Failure<'_> {
             shrink(lines, fails);
         }
         let Some(outcome) = shortest else {
-            println!("\n{}: this did not recur in a replay: {summary}", self.name);
+            println!(
+                "\n{}: a replay did not reproduce the violation: {summary}",
+                self.name
+            );
             return Ok(());
         };
         let path = directory.join(format!("{}.story", summary.to_lowercase().replace(' ', "-")));

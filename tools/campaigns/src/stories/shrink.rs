@@ -32,7 +32,7 @@ mod tests {
     }
 
     #[test]
-    fn an_item_goes_once_a_later_one_that_needs_it_has_gone() {
+    fn an_item_is_removed_after_a_later_item_that_needs_it() {
         let fails = |items: &[char]| items.contains(&'x') && (items.contains(&'a') || !items.contains(&'b'));
         assert_eq!(shrink(vec!['a', 'x', 'b'], fails), ['x']);
     }

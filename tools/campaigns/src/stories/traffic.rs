@@ -9,10 +9,8 @@ use std::time::{Duration, Instant};
 
 use anyhow::Result;
 
-/// The interval at which a stage checks whether its operator is idle.
-pub(super) const POLL: Duration = Duration::from_millis(100);
-/// Consecutive idle polls. Together they exceed the delay before the operator retries a conflicting write.
-pub(super) const QUIET_POLLS: usize = 7;
+/// The interval at which the count of transfers is checked.
+const POLL: Duration = Duration::from_millis(10);
 /// Exceeds the delay of a watch event on an overloaded machine.
 const WATCH_TIMEOUT: Duration = Duration::from_secs(15);
 /// The last message of a TLS handshake gets no response. It is shorter than this, and a request is longer.
@@ -57,7 +55,7 @@ impl Traffic {
     pub(super) fn wait_for_transfer(&self, transfers: usize) {
         let start = Instant::now();
         while self.transfers() == transfers && start.elapsed() < WATCH_TIMEOUT {
-            thread::sleep(POLL / 10);
+            thread::sleep(POLL);
         }
     }
 

@@ -1,7 +1,8 @@
 //! The events of a fleet story. Each is written like a command. Pure.
 
-use anyhow::{Context, Result};
 use clap::{Args, Parser, ValueEnum};
+
+use crate::stories::line;
 
 /// `stack` is a name of lowercase letters. `uses` are the stacks, at most two, whose outputs it receives.
 #[derive(Clone, Debug, Parser, PartialEq)]
@@ -160,25 +161,6 @@ pub(super) enum Rotation {
     Overwrite,
 }
 
-/// An event with its text.
-#[derive(Clone, Debug)]
-pub(super) struct Line {
-    pub(super) text: String,
-    pub(super) event: Event,
-}
+pub(super) type Line = line::Line<Event>;
 
-impl Line {
-    pub(super) fn parse(text: &str) -> Result<Self> {
-        let words = Vec::from_iter(text.split_whitespace());
-        let event = Event::try_parse_from(&words).with_context(|| format!("invalid event `{text}`"))?;
-        let text = words.join(" ");
-        Ok(Self { text, event })
-    }
-
-    pub(super) fn begin() -> Self {
-        Self {
-            text: "begin".to_owned(),
-            event: Event::Begin,
-        }
-    }
-}
+impl line::Event for Event {}

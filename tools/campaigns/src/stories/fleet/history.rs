@@ -6,7 +6,7 @@ use serde_json::Value;
 
 use super::event::{Event, Line};
 use super::situation::Situation;
-use crate::stories::history::Publication;
+use crate::stories::audience::Publication;
 use crate::stories::outcome::Played;
 
 #[derive(Default)]
@@ -19,7 +19,7 @@ pub(super) struct History {
     pub(super) ending: Option<Ending>,
 }
 
-/// One event, and what followed until the operator was idle or stopped.
+/// One event, and the operator's reactions until it was idle or stopped.
 pub(super) struct Step {
     pub(super) line: Line,
     /// Why the request failed. The setup is then unchanged.
@@ -62,7 +62,7 @@ pub(super) struct Ending {
 }
 
 impl History {
-    /// Whether the story cannot continue. A refused deletion of the namespace is the only expected error.
+    /// Whether the story cannot continue. A rejected deletion of the namespace is the only expected error.
     pub(super) fn is_stuck(&self) -> bool {
         let last = self.steps.last();
         last.is_some_and(|step| step.error.is_some() && step.line.event != Event::DeleteNamespace)

@@ -1,7 +1,7 @@
 //! Checks the history of a fleet against the promises in `docs/guarantees.md`. Pure.
 //!
-//! What exists and what it uses comes from the provider's log and objects. A status is evidence only against the operator:
-//! it shows that a Workspace is still waiting, or that the operator has had the opportunity to act.
+//! The provider's log and objects show which objects exist and use each other. A status is evidence only against the
+//! operator: it shows that a Workspace is still waiting, or that the operator has had the opportunity to act.
 
 mod convergence;
 mod deletion;
@@ -14,12 +14,12 @@ mod usage;
 use super::history::{Call, History, Objects};
 use super::setup::Setup;
 use super::situation::Overdue;
-use crate::stories::judge::{Verdict, search_canaries};
+use crate::stories::canary;
+use crate::stories::verdict::{self, Rule, Verdict};
 
 type Check = fn(&History, &mut Verdict);
 
-/// The rules, with the numbers and titles of their promises.
-pub(super) const RULES: [(usize, &str, Check); 8] = [
+pub(super) const RULES: [Rule<Check>; 8] = [
     (1, "Every change is intended", usage::check_intent),
     (12, "The Workspace converges", convergence::check),
     (16, "Secrets stay secret", check_secrets),
@@ -30,15 +30,9 @@ pub(super) const RULES: [(usize, &str, Check); 8] = [
     (21, "Every deletion ends", deletion::check),
 ];
 
-/// Returns a verdict for each of [`RULES`], with the number of its promise.
-pub(super) fn judge(history: &History) -> Vec<(usize, Verdict)> {
-    let mut verdicts = Vec::new();
-    for (promise, _, check) in RULES {
-        let mut verdict = Verdict::default();
-        check(history, &mut verdict);
-        verdicts.push((promise, verdict));
-    }
-    verdicts
+/// Returns a verdict for each of [`RULES`].
+pub(super) fn judge(history: &History) -> Vec<Verdict> {
+    verdict::check_all(&RULES, |check, verdict| check(history, verdict))
 }
 
 /// A call of the provider, and its circumstances.
@@ -84,7 +78,7 @@ fn check_secrets(history: &History, verdict: &mut Verdict) {
         let setup = &step.now.setup;
         verdict.is_exercised |=
             !setup.pruned.is_empty() || setup.stacks.values().any(|stack| stack.key.is_some());
-        search_canaries(&step.published, index, verdict);
+        canary::search(&step.published, index, verdict);
     }
 }
 

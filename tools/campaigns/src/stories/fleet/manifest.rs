@@ -3,12 +3,12 @@
 use std::collections::BTreeMap;
 use std::path::PathBuf;
 
+use ashlar_testkit::testbed::kiln::REQUIRED_PROVIDERS;
 use serde_json::{Value, json};
 
 use super::event::Input;
 use super::setup::{Life, Namespace, Setup, Stack};
 use crate::stories::canary::{self, MARKER};
-use ashlar_testkit::testbed::kiln::REQUIRED_PROVIDERS;
 
 const CORE: &str = "/api/v1";
 const RBAC: &str = "/apis/rbac.authorization.k8s.io/v1";
@@ -38,7 +38,7 @@ pub(super) fn files(setup: &Setup, repository: usize) -> Vec<(String, String)> {
         .collect()
 }
 
-/// The provider's log shows the stack of an object in `name`, its revision in `glaze`, and what it uses in `parts`.
+/// The provider's log shows the stack of an object in `name`, its revision in `glaze`, and the IDs that it uses in `parts`.
 fn module(name: &str, stack: &Stack) -> String {
     let revision = stack.revision;
     let mut text = format!("# Revision {revision}\n");

@@ -8,6 +8,7 @@ use anyhow::Result;
 use super::event::Line;
 use super::situation::Situation;
 use super::stage::Stage;
+use crate::stories::driver::Stage as _;
 
 /// Exceeds the decisions that five Workspaces can need in one round.
 const MAX_DECISIONS: usize = 40;
@@ -42,7 +43,7 @@ pub(super) fn finish(stage: &mut Stage<'_>) -> Result<()> {
 }
 
 fn play_and_decide(stage: &mut Stage<'_>, text: &str) -> Result<()> {
-    stage.play(&Line::parse(text)?)?;
+    stage.play_text(text)?;
     for _ in 0..MAX_DECISIONS {
         let Some(line) = next_decision(&stage.now)? else {
             break;

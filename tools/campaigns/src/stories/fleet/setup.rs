@@ -1,4 +1,4 @@
-//! What the user has declared, and what the user knows about the past of each stack. Pure.
+//! The user's declarations, and the history of each stack as far as the user knows it. Pure.
 
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -74,7 +74,7 @@ impl Workspace {
 }
 
 impl Situation {
-    /// Replaces the Workspaces and the objects, and records in the setup what they show.
+    /// Replaces the Workspaces and the objects, and updates the setup from their statuses.
     pub(super) fn observe(&mut self, workspaces: Vec<Workspace>, objects: BTreeSet<String>) {
         self.setup.has_backup &= objects == self.objects;
         (self.workspaces, self.objects) = (workspaces, objects);

@@ -1,4 +1,4 @@
-//! Plays events in a namespace with its own operator, repositories and provider directory, and records what follows.
+//! Plays events in a namespace with its own operator, repositories and provider directory, and records the results.
 //!
 //! The operator's own namespace is a second one, so that the first can be deleted.
 
@@ -8,11 +8,11 @@ mod request;
 mod settle;
 
 use std::collections::BTreeSet;
-use std::net::SocketAddr;
-use std::sync::atomic::Ordering;
 
 use anyhow::Result;
 use ashlar_testkit::job_runner::JobRunner;
+use ashlar_testkit::testbed::kiln::World;
+use ashlar_testkit::testbed::{Api, Repository};
 use serde_json::{Value, json};
 
 use super::event::{Event, Line};
@@ -20,11 +20,16 @@ use super::history::{Call, History, Objects, Step};
 use super::manifest::{self, Inputs, Site};
 use super::setup::{Namespace, Setup, stack_of};
 use super::situation::Situation;
-use crate::stories::audience::{self, Audience};
-use crate::stories::stage::Environment;
-use crate::stories::traffic::Traffic;
-use ashlar_testkit::testbed::kiln::World;
-use ashlar_testkit::testbed::{Api, Replica, Repository};
+use super::weights::Weights;
+use super::{judge, repair};
+use crate::stories::api::{ASHLAR, CORE};
+use crate::stories::audience::RESOURCES;
+use crate::stories::driver;
+use crate::stories::environment::Environment;
+use crate::stories::family::Family;
+use crate::stories::operator::Operator;
+use crate::stories::outcome::Played;
+use crate::stories::verdict::Verdict;
 use backup::Backup;
 
 pub(super) struct Stage<'a> {
@@ -35,12 +40,9 @@ pub(super) struct Stage<'a> {
     environment: &'a Environment<'a>,
     api: &'a Api,
     site: Site,
-    audience: Audience,
-    operator: Option<Replica>,
+    operator: Operator,
     /// Starts with the first stack that runs in Jobs.
     jobs: Option<JobRunner>,
-    traffic: Traffic,
-    api_relay: SocketAddr,
     repositories: Vec<Repository>,
     world: World,
     /// Number of lines of the provider's log that have been read.
@@ -56,17 +58,17 @@ pub(super) struct Stage<'a> {
 
 impl<'a> Stage<'a> {
     pub(super) fn new(environment: &'a Environment<'a>) -> Result<Self> {
-        let name = format!("f{}", environment.stages.fetch_add(1, Ordering::Relaxed));
-        let (testbed, mut traffic) = (environment.testbed, Traffic::default());
+        let name = environment.namespace_name("f");
+        let testbed = environment.testbed;
         testbed.create_namespace(&name)?;
-        let git = traffic.relay(environment.git.address)?;
+        let mut operator = Operator::new(testbed, &name, &RESOURCES)?;
+        let git = operator.traffic.relay(environment.git.address)?;
         let (mut urls, mut repositories) = (Vec::new(), Vec::new());
         for repository in [format!("{name}-main"), format!("{name}-other")] {
             urls.push(format!("http://{git}/git/{repository}.git"));
             repositories.push(environment.git.create_repository(&repository)?);
         }
         let world = World::create(environment.worlds.join(&name))?;
-        let api_server = testbed.cluster.url();
         let mut stage = Self {
             now: Situation::default(),
             history: History::default(),
@@ -77,11 +79,8 @@ impl<'a> Stage<'a> {
                 urls,
                 world: world.0.clone(),
             },
-            audience: Audience::new(&testbed.api, &name)?,
-            operator: None,
+            operator,
             jobs: None,
-            api_relay: traffic.relay(api_server.trim_start_matches("https://").parse()?)?,
-            traffic,
             repositories,
             world,
             log_lines: 0,
@@ -96,26 +95,8 @@ impl<'a> Stage<'a> {
             .create_namespace(&stage.operator_namespace())?;
         stage.change_inputs(&Inputs::new(), &manifest::inputs(&stage.now.setup, &stage.site))?;
         stage.start_operator()?;
-        stage.record(Line::begin(), None)?;
+        stage.record(Line::implicit("begin", Event::Begin), None)?;
         Ok(stage)
-    }
-
-    /// Returns whether the event applies. One that does not, such as `approve` without a plan, is skipped.
-    pub(super) fn play(&mut self, line: &Line) -> Result<bool> {
-        let next = self.now.after(&line.event);
-        let Some(next) = next.filter(|_| !self.history.is_stuck()) else {
-            return Ok(false);
-        };
-        let transfers = self.traffic.transfers();
-        let error = self.request(&line.event)?;
-        if error.is_none() {
-            self.change_setup(next, &line.event)?;
-            if self.operator.is_some() && !matches!(line.event, Event::Commit { .. } | Event::Backup) {
-                self.traffic.wait_for_transfer(transfers);
-            }
-        }
-        self.record(line.clone(), error)?;
-        Ok(true)
     }
 
     /// Applies the difference between two setups, as a GitOps tool does.
@@ -187,11 +168,7 @@ impl<'a> Stage<'a> {
     fn record(&mut self, line: Line, error: Option<String>) -> Result<()> {
         self.settle()?;
         let calls = std::mem::take(&mut self.calls);
-        let mut published = self.audience.take(self.api)?;
-        // Only a run can put the text of a Secret into a metric.
-        if self.operator.is_some() && !calls.is_empty() {
-            published.push(audience::scrape_metrics(self.api_relay)?);
-        }
+        let published = self.operator.take_published(self.api, !calls.is_empty())?;
         self.history.steps.push(Step {
             line,
             error,
@@ -204,20 +181,10 @@ impl<'a> Stage<'a> {
 
     fn start_operator(&mut self) -> Result<()> {
         let id = format!("{}-{}", self.name, self.history.steps.len());
-        let (relay, metrics) = (self.api_relay, audience::metrics_address(self.api_relay));
+        let (relay, metrics) = (self.operator.api_relay, self.operator.metrics_address());
         let launcher = &self.environment.launcher;
-        let operator = launcher.start_apart(id, &self.name, &self.operator_namespace(), relay, metrics)?;
-        self.audience.follow_log(operator.open_log()?);
-        self.operator = Some(operator);
-        Ok(())
-    }
-
-    fn stop_operator(&mut self) -> Result<()> {
-        let Some(operator) = self.operator.take() else {
-            return Ok(());
-        };
-        operator.terminate()?;
-        operator.wait_for_exit()
+        let replica = launcher.start_apart(id, &self.name, &self.operator_namespace(), relay, metrics)?;
+        self.operator.attach(replica)
     }
 
     fn operator_namespace(&self) -> String {
@@ -230,24 +197,66 @@ impl<'a> Stage<'a> {
 
     /// The path of a collection in Ashlar's API group.
     fn collection(&self, resource: &str) -> String {
-        format!("/apis/ashlar.dev/v1alpha1/namespaces/{}/{resource}", self.name)
+        format!("{ASHLAR}/namespaces/{}/{resource}", self.name)
     }
 
     fn workspace(&self, name: &str) -> String {
         format!("{}/{name}", self.collection("workspaces"))
     }
+}
 
-    fn list(&self, collection: &str) -> Result<Vec<Value>> {
-        Ok(serde_json::from_value(self.api.get(collection)?["items"].take())?)
+impl driver::Stage for Stage<'_> {
+    const FAMILY: Family = Family::Fleet;
+    type Event = Event;
+    type Weights = Weights;
+
+    fn namespace(&self) -> &str {
+        &self.name
+    }
+
+    fn situation(&self) -> (&Situation, &Event) {
+        (
+            &self.now,
+            &self.history.steps[self.history.steps.len() - 1].line.event,
+        )
+    }
+
+    fn play(&mut self, line: &Line) -> Result<bool> {
+        let next = self.now.after(&line.event);
+        let Some(next) = next.filter(|_| !self.history.is_stuck()) else {
+            return Ok(false);
+        };
+        let transfers = self.operator.traffic.transfers();
+        let error = self.request(&line.event)?;
+        if error.is_none() {
+            self.change_setup(next, &line.event)?;
+            if !matches!(line.event, Event::Commit { .. } | Event::Backup) {
+                self.operator.wait_for_transfer(transfers);
+            }
+        }
+        self.record(line.clone(), error)?;
+        Ok(true)
+    }
+
+    fn is_stuck(&self) -> bool {
+        self.history.is_stuck()
+    }
+
+    fn repair(&mut self) -> Result<()> {
+        repair::finish(self)
+    }
+
+    fn steps(&self) -> Vec<Played> {
+        self.history.steps.iter().map(Step::describe).collect()
+    }
+
+    fn judge(&self) -> Vec<Verdict> {
+        judge::judge(&self.history)
     }
 }
 
 fn secrets(namespace: &str) -> String {
-    format!("/api/v1/namespaces/{namespace}/secrets")
-}
-
-fn text(value: &Value) -> &str {
-    value.as_str().unwrap_or_default()
+    format!("{CORE}/namespaces/{namespace}/secrets")
 }
 
 /// Whether the API server rejected a request with this status code.

@@ -1,7 +1,8 @@
 //! The events of a review story. Each is written like a command. Pure.
 
-use anyhow::{Context, Result};
 use clap::{Parser, Subcommand, ValueEnum};
+
+use crate::stories::line;
 
 /// `number` identifies a pull request. They are numbered from 1, in the order in which they are opened.
 #[derive(Clone, Debug, Parser, PartialEq)]
@@ -173,12 +174,9 @@ pub(super) enum ReceiverOutage {
     Drop,
 }
 
-/// An event with its text.
-#[derive(Clone, Debug)]
-pub(super) struct Line {
-    pub(super) text: String,
-    pub(super) event: Event,
-}
+pub(super) type Line = line::Line<Event>;
+
+impl line::Event for Event {}
 
 impl Stack {
     pub(super) const ALL: [Self; 2] = [Self::App, Self::Net];
@@ -197,25 +195,8 @@ impl Stack {
 }
 
 impl Line {
-    pub(super) fn parse(text: &str) -> Result<Self> {
-        let words = Vec::from_iter(text.split_whitespace());
-        let event = Event::try_parse_from(&words).with_context(|| format!("invalid event `{text}`"))?;
-        let text = words.join(" ");
-        Ok(Self { text, event })
-    }
-
-    pub(super) fn begin() -> Self {
-        Self {
-            text: "begin".to_owned(),
-            event: Event::Begin,
-        }
-    }
-
     /// Its text is a comment, so that a saved story can be replayed.
     pub(super) fn end() -> Self {
-        Self {
-            text: "# end".to_owned(),
-            event: Event::End,
-        }
+        Self::implicit("# end", Event::End)
     }
 }

@@ -2,10 +2,10 @@
 
 use super::event::{Line, Stack};
 use super::situation::Situation;
-use crate::stories::history::Publication;
+use crate::stories::audience::Publication;
 use crate::stories::outcome::Played;
 
-/// One event that took effect, and what followed until the operator was idle.
+/// One event that took effect, and the operator's reactions until it was idle.
 pub(super) struct Step {
     pub(super) line: Line,
     /// The situation at the end of the step.
@@ -14,11 +14,11 @@ pub(super) struct Step {
     pub(super) changes: Vec<(Stack, Option<String>)>,
     /// The digests of the new Runs of the type `Apply`.
     pub(super) applies: Vec<(Stack, String)>,
-    /// The writes to what belongs to a Workspace, as `RESOURCE/NAME`.
+    /// The writes to a Workspace or its objects, as `RESOURCE/NAME`.
     pub(super) writes: Vec<String>,
     /// The notifications that first appeared in this step, oldest first.
     pub(super) messages: Vec<Message>,
-    /// The requests that the receiver got, oldest first.
+    /// The requests that the receiver has received, oldest first.
     pub(super) attempts: Vec<Attempt>,
     pub(super) published: Vec<Publication>,
 }

@@ -1,7 +1,7 @@
 //! Checks the history of a review story against the promises in `docs/guarantees.md`. Pure.
 //!
-//! Each rule checks one step, given the earlier ones. What a commit affects and what an object should be come from the
-//! events, and what changed comes from the provider's log.
+//! Each rule checks one step, given the earlier ones. The events determine the effect of a commit and the desired
+//! value of each object. The provider's log shows the actual changes.
 
 mod approvals;
 mod isolation;
@@ -14,12 +14,12 @@ mod script;
 use super::event::{Event, Stack};
 use super::history::Step;
 use super::situation::Situation;
-use crate::stories::judge::{Verdict, search_canaries};
+use crate::stories::canary;
+use crate::stories::verdict::{self, Rule, Verdict};
 
 type Check = fn(Moment<'_>, &mut Verdict);
 
-/// The rules, with the numbers and titles of their promises.
-pub(super) const RULES: [(usize, &str, Check); 8] = [
+pub(super) const RULES: [Rule<Check>; 8] = [
     (2, "The gate has no gaps", isolation::check_gate),
     (12, "The Workspace converges", progress::check),
     (16, "Secrets stay secret", check_secrets),
@@ -34,17 +34,11 @@ pub(super) const RULES: [(usize, &str, Check); 8] = [
     (29, "No notification is lost", notifications::check),
 ];
 
-/// Returns a verdict for each of [`RULES`], with the number of its promise.
-pub(super) fn judge(steps: &[Step]) -> Vec<(usize, Verdict)> {
-    let mut verdicts = Vec::new();
-    for (promise, _, check) in RULES {
-        let mut verdict = Verdict::default();
-        for index in 1..steps.len() {
-            check(Moment::at(steps, index), &mut verdict);
-        }
-        verdicts.push((promise, verdict));
-    }
-    verdicts
+/// Returns a verdict for each of [`RULES`].
+pub(super) fn judge(steps: &[Step]) -> Vec<Verdict> {
+    verdict::check_all(&RULES, |check, verdict| {
+        (1..steps.len()).for_each(|index| check(Moment::at(steps, index), verdict));
+    })
 }
 
 /// Whether the last step breaks a promise, or has not kept it yet. It must not be the first.
@@ -108,7 +102,7 @@ impl<'a> Moment<'a> {
 
 fn check_secrets(moment: Moment<'_>, verdict: &mut Verdict) {
     verdict.is_exercised |= moment.now.pages.values().any(|page| !page.comments.is_empty());
-    search_canaries(&moment.step.published, moment.index, verdict);
+    canary::search(&moment.step.published, moment.index, verdict);
 }
 
 #[cfg(test)]

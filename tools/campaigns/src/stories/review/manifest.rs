@@ -3,13 +3,13 @@
 use std::path::PathBuf;
 
 use ashlar_testkit::git_hosts::BOT;
+use ashlar_testkit::testbed::kiln::REQUIRED_PROVIDERS;
 use serde_json::{Value, json};
 
 use super::event::{Run, Stack};
 use super::tree::{FILES, File, Tree};
+use crate::stories::api::object;
 use crate::stories::canary::{self, MARKER};
-use crate::stories::stage::object;
-use ashlar_testkit::testbed::kiln::REQUIRED_PROVIDERS;
 
 /// The name of the Repository.
 pub(super) const REPOSITORY: &str = "infra";
@@ -47,7 +47,7 @@ module "pot" {
 output "call" { value = "cVERSION" }
 "#;
 
-/// What differs between stories.
+/// The settings that differ between stories.
 pub(super) struct Site {
     /// The Repository's `spec.provider`.
     pub(super) provider: &'static str,

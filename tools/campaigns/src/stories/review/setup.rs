@@ -1,4 +1,4 @@
-//! What the users have committed, configured and broken, and how an event changes that. Pure.
+//! The commits, settings and outages of a story, and the effect of each event on them. Pure.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -44,7 +44,7 @@ impl Setup {
         Some(self.requests.get(&number)?.state)
     }
 
-    /// What `main` would be after the merge of an open pull request.
+    /// The tree that `main` would have after the merge of an open pull request.
     pub(super) fn merged(&self, number: usize) -> Option<Tree> {
         let request = self.requests.get(&number)?;
         (request.state == State::Open).then(|| self.main.merged(&request.base, &request.head))

@@ -1,4 +1,4 @@
-//! What the users see in the cluster and on the host, and which events therefore apply. Pure.
+//! The statuses in the cluster and on the host, which determine the events that apply. Pure.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -32,7 +32,7 @@ pub(super) struct Situation {
     pub(super) failed: BTreeSet<String>,
 }
 
-/// What the host shows for a pull request.
+/// A pull request as the host displays it.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(super) struct Page {
     /// The ID of the head commit.

@@ -1,4 +1,4 @@
-//! Plays events in a namespace with its own operator, Git host, receiver and provider directory, and records what follows.
+//! Plays events in a namespace with its own operator, Git host, receiver and provider directory, and records the results.
 
 mod host;
 mod inspect;
@@ -6,26 +6,30 @@ mod mirror;
 mod operator;
 mod request;
 
-use std::net::SocketAddr;
-use std::sync::atomic::Ordering;
 use std::thread::sleep;
 
-use anyhow::{Result, ensure};
+use anyhow::{Context, Result, ensure};
 use ashlar_testkit::git_hosts::{GitHost as _, OWNER, REPOSITORY, StandIn};
 use ashlar_testkit::receiver::Receiver;
+use ashlar_testkit::testbed::Api;
+use ashlar_testkit::testbed::kiln::World;
 use serde_json::Value;
 
 use super::event::{Event, Host, Line};
 use super::history::Step;
 use super::manifest::Site;
 use super::situation::Situation;
-use crate::stories::audience::{self, ASHLAR, Audience, CORE, RESOURCES};
+use super::weights::Weights;
+use super::{judge, repair};
+use crate::stories::api::{ASHLAR, CORE, DECISION_INTERVAL};
+use crate::stories::audience::{Audience, Publication, RESOURCES};
 use crate::stories::canary::MARKER;
-use crate::stories::history::Publication;
-use crate::stories::stage::{DECISION_INTERVAL, Environment};
-use crate::stories::traffic::Traffic;
-use ashlar_testkit::testbed::kiln::World;
-use ashlar_testkit::testbed::{Api, Replica};
+use crate::stories::driver::{self, Stage as _, Story};
+use crate::stories::environment::Environment;
+use crate::stories::family::Family;
+use crate::stories::operator::Operator;
+use crate::stories::outcome::Played;
+use crate::stories::verdict::Verdict;
 use mirror::Mirror;
 
 const INTEGRATIONS: [(&str, &str); 3] = [
@@ -40,18 +44,15 @@ pub(super) struct Stage<'a> {
     pub(super) name: String,
     /// Never empty. The last step grows until the operator has settled.
     pub(super) steps: Vec<Step>,
-    /// Whether the last step breaks a promise. The story then ends, because each further step would wait in vain.
+    /// Whether the last step breaks a promise. The story then ends, because each further step would wait until its timeout.
     pub(super) has_violation: bool,
     environment: &'a Environment<'a>,
     api: &'a Api,
     /// Declared before the servers that it uses, so that it stops first.
-    operator: Option<Replica>,
+    operator: Operator,
     host: StandIn,
     receiver: Receiver,
     site: Site,
-    traffic: Traffic,
-    api_relay: SocketAddr,
-    audience: Audience,
     /// Watches the objects that may contain canaries.
     storage: Audience,
     mirror: Mirror,
@@ -66,37 +67,42 @@ pub(super) struct Stage<'a> {
 }
 
 impl<'a> Stage<'a> {
-    pub(super) fn new(environment: &'a Environment<'a>, host: Host) -> Result<Self> {
-        let name = format!("p{}", environment.stages.fetch_add(1, Ordering::Relaxed));
+    /// Creates the objects of the `create` event, and waits for the first applies.
+    pub(super) fn new(environment: &'a Environment<'a>, story: &Story<'_>) -> Result<Self> {
+        let name = environment.namespace_name("p");
         environment.launcher.create_namespace(&name)?;
-        let (api, mut traffic) = (&environment.testbed.api, Traffic::default());
-        let host = match host {
+        let api = &environment.testbed.api;
+        let readable = [RESOURCES.as_slice(), INTEGRATIONS.as_slice()].concat();
+        let mut operator = Operator::new(environment.testbed, &name, &readable)?;
+        let kind = host_of(story);
+        let host = match kind {
             Host::Github => StandIn::github()?,
             Host::Gitlab => StandIn::gitlab()?,
         };
         let (receiver, world) = (Receiver::start()?, World::create(environment.worlds.join(&name))?);
         let site = Site {
             provider: host.provider().name(),
-            url: format!("http://{}/{OWNER}/{REPOSITORY}", traffic.relay(host.address())?),
+            url: format!(
+                "http://{}/{OWNER}/{REPOSITORY}",
+                operator.traffic.relay(host.address())?
+            ),
             token: host.token(),
             receiver_url: receiver.url(&format!("/{MARKER}path")),
             world: world.0.clone(),
         };
-        let api_server = environment.testbed.cluster.url();
-        let readable = [RESOURCES.as_slice(), INTEGRATIONS.as_slice()].concat();
-        Ok(Self {
-            steps: vec![Step::new(Line::begin(), Situation::default())],
+        let mut stage = Self {
+            steps: vec![Step::new(
+                Line::implicit("begin", Event::Begin),
+                Situation::default(),
+            )],
             has_violation: false,
             environment,
             api,
-            operator: None,
+            operator,
             host,
             receiver,
             site,
-            api_relay: traffic.relay(api_server.trim_start_matches("https://").parse()?)?,
-            traffic,
-            audience: Audience::of(api, &name, &readable)?,
-            storage: Audience::of(api, &name, &STORAGE)?,
+            storage: Audience::new(api, &name, &STORAGE)?,
             mirror: Mirror::default(),
             pull_requests: Vec::new(),
             world,
@@ -104,45 +110,14 @@ impl<'a> Stage<'a> {
             attempts: 0,
             published: Vec::new(),
             name,
-        })
+        };
+        let created = stage.play_text(&format!("create {kind:?}").to_lowercase());
+        created.with_context(|| format!("cannot create the objects in namespace {}", stage.name))?;
+        Ok(stage)
     }
 
     pub(super) fn now(&self) -> &Situation {
         &self.steps[self.steps.len() - 1].now
-    }
-
-    /// Returns whether the event applies. One that does not, such as `approve` without a plan, is skipped.
-    pub(super) fn play(&mut self, line: &Line) -> Result<bool> {
-        let event = &line.event;
-        let Some(mut next) = self.now().after(event).filter(|_| !self.has_violation) else {
-            return Ok(false);
-        };
-        // A decision must be later than the previous one, and a review later than the comment.
-        if matches!(event, Event::Review { .. }) || !self.now().decided_plans(event).is_empty() {
-            sleep(DECISION_INTERVAL);
-        }
-        let transfers = self.traffic.transfers();
-        if !self.act_on_host(event, &mut next)? {
-            return Ok(false);
-        }
-        self.request(event, &next)?;
-        self.steps.push(Step::new(line.clone(), next));
-        if is_watched(event) {
-            self.traffic.wait_for_transfer(transfers);
-        }
-        self.settle()?;
-        if *event == Event::End {
-            self.published.push(audience::scrape_metrics(self.api_relay)?);
-        }
-        if let Some(step) = self.steps.last_mut() {
-            step.published.append(&mut self.published);
-        }
-        let violations = self.host.violations();
-        ensure!(
-            violations.is_empty(),
-            "the host got invalid requests: {violations:?}"
-        );
-        Ok(true)
     }
 
     /// The path of a collection in Ashlar's API group.
@@ -152,6 +127,92 @@ impl<'a> Stage<'a> {
 
     fn secrets(&self) -> String {
         format!("{CORE}/namespaces/{}/secrets", self.name)
+    }
+}
+
+impl driver::Stage for Stage<'_> {
+    const FAMILY: Family = Family::Review;
+    type Event = Event;
+    type Weights = Weights;
+
+    fn namespace(&self) -> &str {
+        &self.name
+    }
+
+    fn situation(&self) -> (&Situation, &Event) {
+        (self.now(), &self.steps[self.steps.len() - 1].line.event)
+    }
+
+    fn play(&mut self, line: &Line) -> Result<bool> {
+        let event = &line.event;
+        // `new` has already played the `create` line of a written story.
+        if self
+            .steps
+            .get(1)
+            .is_some_and(|create| create.line.event == *event)
+        {
+            return Ok(true);
+        }
+        let Some(mut next) = self.now().after(event).filter(|_| !self.has_violation) else {
+            return Ok(false);
+        };
+        // A decision must be later than the previous one, and a review later than the comment.
+        if matches!(event, Event::Review { .. }) || !self.now().decided_plans(event).is_empty() {
+            sleep(DECISION_INTERVAL);
+        }
+        let transfers = self.operator.traffic.transfers();
+        if !self.act_on_host(event, &mut next)? {
+            return Ok(false);
+        }
+        self.request(event, &next)?;
+        self.steps.push(Step::new(line.clone(), next));
+        if is_watched(event) {
+            self.operator.wait_for_transfer(transfers);
+        }
+        self.settle()?;
+        if *event == Event::End {
+            self.published.push(self.operator.scrape_metrics()?);
+        }
+        if let Some(step) = self.steps.last_mut() {
+            step.published.append(&mut self.published);
+        }
+        let violations = self.host.violations();
+        ensure!(
+            violations.is_empty(),
+            "the host received invalid requests: {violations:?}"
+        );
+        Ok(true)
+    }
+
+    fn is_stuck(&self) -> bool {
+        self.has_violation
+    }
+
+    fn repair(&mut self) -> Result<()> {
+        repair::finish(self)
+    }
+
+    fn steps(&self) -> Vec<Played> {
+        self.steps.iter().map(Step::describe).collect()
+    }
+
+    fn judge(&self) -> Vec<Verdict> {
+        judge::judge(&self.steps)
+    }
+}
+
+/// GitLab is the default, because the operator does not pause between its writes.
+fn host_of(story: &Story<'_>) -> Host {
+    match story {
+        Story::Random { seed, .. } if seed.is_multiple_of(2) => Host::Github,
+        Story::Written(lines) => match lines.first().and_then(|line| Line::parse(line).ok()) {
+            Some(Line {
+                event: Event::Create { host },
+                ..
+            }) => host,
+            _ => Host::Gitlab,
+        },
+        Story::Random { .. } => Host::Gitlab,
     }
 }
 
@@ -168,12 +229,4 @@ fn is_watched(event: &Event) -> bool {
             | Event::GitDown
             | Event::ReceiverDown { .. }
     )
-}
-
-fn text(value: &Value) -> &str {
-    value.as_str().unwrap_or_default()
-}
-
-fn items(value: &Value) -> &[Value] {
-    value.as_array().map(Vec::as_slice).unwrap_or_default()
 }

@@ -1,4 +1,4 @@
-//! Promise 21: a deletion ends and destroys what it should, or that of a namespace is refused before it starts.
+//! Promise 21: a deletion ends and destroys the right objects, or the deletion of a namespace is rejected before it starts.
 
 use super::{Verdict, check_waits};
 use crate::stories::fleet::event::Event;
@@ -12,7 +12,7 @@ pub(super) fn check(history: &History, verdict: &mut Verdict) {
         let now = &step.now;
         match (&step.line.event, &step.error) {
             (Event::DeleteNamespace, Some(error)) => {
-                let summary = "a refusal names no Workspace to destroy";
+                let summary = "a rejected deletion names no Workspace to destroy";
                 verdict.require(names_workspace(now, error), index, summary, error);
             }
             (Event::CreateNamespace, Some(error)) => {
@@ -50,7 +50,7 @@ pub(super) fn check(history: &History, verdict: &mut Verdict) {
     }
 }
 
-/// While the operator is stopped, a refusal may name a Workspace whose policy has changed.
+/// While the operator is stopped, the rejection may name a Workspace whose policy has changed.
 fn names_workspace(now: &Situation, error: &str) -> bool {
     let mut words = error.split(|character: char| !character.is_ascii_alphanumeric() && character != '-');
     words.any(|word| {
@@ -101,7 +101,7 @@ mod tests {
             "Workspace app needs Jobs",
             "Workspace network needs Jobs",
         ] {
-            let summary = "a refusal names no Workspace to destroy";
+            let summary = "a rejected deletion names no Workspace to destroy";
             breaks(21, summary, &format!("{added}: error {error}"));
         }
         breaks(21, STUCK, &format!("{added}: net is JobFailed, checkpoint"));

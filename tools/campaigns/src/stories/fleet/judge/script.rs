@@ -5,37 +5,34 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::{Verdict, judge};
-use crate::stories::fleet::event::Line;
+use super::judge;
+use crate::stories::audience::Publication;
+use crate::stories::fleet::event::{Event, Line};
 use crate::stories::fleet::history::{Call, Ending, History, Object, Objects, Step, stacks_of};
 use crate::stories::fleet::situation::{Situation, Workspace};
-use crate::stories::history::Publication;
+use crate::stories::verdict::{Verdict, assert};
 
-/// Asserts that the history exercises the promise, and does not break it.
 #[track_caller]
 pub(super) fn keeps(promise: usize, story: &str) {
-    let verdict = verdict(promise, story);
-    let summaries = Vec::from_iter(verdict.violations.iter().map(|violation| violation.summary));
-    assert!(summaries.is_empty(), "{story}: {summaries:?}");
-    assert!(verdict.is_exercised, "{story}: the rule was not exercised");
+    assert::kept(&verdicts(story), promise, story);
 }
 
 #[track_caller]
 pub(super) fn breaks(promise: usize, summary: &str, story: &str) {
-    let verdict = verdict(promise, story);
-    let summaries = Vec::from_iter(verdict.violations.iter().map(|violation| violation.summary));
-    assert!(summaries.contains(&summary), "{story}: {summaries:?}");
+    assert::broken(&verdicts(story), promise, summary, story);
 }
 
-fn verdict(promise: usize, story: &str) -> Verdict {
+fn verdicts(story: &str) -> Vec<Verdict> {
     let mut script = Script::default();
-    script.history.steps.push(step(Line::begin()));
+    script
+        .history
+        .steps
+        .push(step(Line::implicit("begin", Event::Begin)));
     for text in story.split(';') {
         let (event, results) = text.split_once(':').unwrap_or((text, ""));
         script.play(Line::parse(event).unwrap(), results);
     }
-    let mut verdicts = judge(&script.history).into_iter();
-    verdicts.find(|(number, _)| *number == promise).unwrap().1
+    judge(&script.history)
 }
 
 fn step(line: Line) -> Step {

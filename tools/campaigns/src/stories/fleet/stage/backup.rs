@@ -3,7 +3,8 @@
 use anyhow::Result;
 use serde_json::{Value, json};
 
-use super::{Stage, has_status, secrets, text};
+use super::{Stage, has_status, secrets};
+use crate::stories::api::{list, text};
 use crate::stories::fleet::manifest::{self, Inputs};
 use crate::stories::fleet::setup::Namespace;
 
@@ -17,7 +18,7 @@ pub(super) struct Backup {
 impl Stage<'_> {
     pub(super) fn back_up(&mut self) -> Result<()> {
         let save = |collection: String| -> Result<Vec<Value>> {
-            let mut objects = self.list(&collection)?;
+            let mut objects = list(self.api, &collection)?;
             objects.retain(|object| {
                 let name = text(&object["metadata"]["name"]);
                 !name.starts_with("ashlar-plan-") && !name.starts_with("ashlar-job-")
@@ -32,9 +33,9 @@ impl Stage<'_> {
         Ok(())
     }
 
-    /// Leaves only what a new cluster would have: the inputs, which do not come from the backup.
+    /// Simulates a new cluster, which has only the inputs. They do not come from the backup.
     pub(super) fn lose_cluster(&mut self) -> Result<()> {
-        self.stop_operator()?;
+        self.operator.stop()?;
         for workspace in &self.now.workspaces {
             self.patch_workspace(&workspace.name, &json!({"metadata": {"finalizers": null}}))?;
         }

@@ -5,25 +5,15 @@ use std::collections::BTreeSet;
 use anyhow::{Context, Result};
 use serde_json::Value;
 
-use super::{Stage, secrets, text};
+use super::{Stage, secrets};
+use crate::stories::api::{condition, has_open_request, is_working, list, text};
 use crate::stories::fleet::history::{Call, Ending, Object, stacks_of};
 use crate::stories::fleet::situation::Workspace;
-
-/// The reasons of a Workspace that is about to start a run, or is in one.
-const WORK: [&str; 7] = [
-    "",
-    "Progressing",
-    "Fetching",
-    "Planning",
-    "Applying",
-    "Stopping",
-    "LockHeld",
-];
 
 impl Stage<'_> {
     /// The log is read last, so that it has every call that the Workspaces show.
     pub(super) fn inspect(&mut self) -> Result<()> {
-        let workspaces = self.list(&self.collection("workspaces"))?;
+        let workspaces = list(self.api, &self.collection("workspaces"))?;
         let entries = self.world.log_from(self.log_lines)?;
         self.log_lines += entries.len();
         for entry in entries {
@@ -52,7 +42,10 @@ impl Stage<'_> {
         }
         let mut states = Vec::new();
         for namespace in [self.name.clone(), self.operator_namespace()] {
-            states.extend(self.list(&format!("{}?labelSelector=tfstate", secrets(&namespace)))?);
+            states.extend(list(
+                self.api,
+                &format!("{}?labelSelector=tfstate", secrets(&namespace)),
+            )?);
         }
         // A lock alone creates a Secret without a state.
         states.retain(|secret| !text(&secret["data"]["tfstate"]).is_empty());
@@ -88,15 +81,8 @@ fn object(attributes: &Value) -> Result<Object> {
 
 fn workspace(object: &Value) -> Workspace {
     let (metadata, status) = (&object["metadata"], &object["status"]);
-    let mut conditions = status["conditions"].as_array().into_iter().flatten();
-    let ready = conditions
-        .find(|condition| condition["type"] == "Ready")
-        .cloned()
-        .unwrap_or_default();
+    let ready = condition(status, "Ready");
     let reason = text(&ready["reason"]);
-    let is_current = status["observedGeneration"] == metadata["generation"];
-    let is_running = !["", "Ended"].contains(&text(&status["run"]["phase"]));
-    let request = text(&metadata["annotations"]["ashlar.dev/requestedAt"]);
     let digest = status["plan"]["digest"]
         .as_str()
         .filter(|_| reason == "AwaitingApproval");
@@ -108,8 +94,8 @@ fn workspace(object: &Value) -> Workspace {
         is_ready: ready["status"] == "True" && ready["observedGeneration"] == metadata["generation"],
         is_deleting: metadata["deletionTimestamp"].is_string(),
         has_finalizer: metadata["finalizers"][0].is_string(),
-        is_working: !is_current || is_running || WORK.contains(&reason),
-        has_open_request: !request.is_empty() && text(&status["lastHandledReconcileAt"]) != request,
+        is_working: is_working(object),
+        has_open_request: has_open_request(object),
         pending: digest.map(str::to_owned),
     }
 }

@@ -8,6 +8,7 @@ use ashlar_testkit::process;
 use serde_json::json;
 
 use super::{Stage, has_status};
+use crate::stories::api::object;
 use crate::stories::fleet::event::Event;
 use crate::stories::fleet::setup::{Life, Namespace};
 use crate::stories::fleet::situation::Workspace;
@@ -21,7 +22,7 @@ const NAMESPACE_UPDATE_INTERVAL: Duration = Duration::from_secs(6);
 const PRUNE_LEAD: Duration = Duration::from_secs(4);
 const NAMESPACE_POLL: Duration = Duration::from_secs(1);
 
-/// Has an error that the judge must see. The outer error is one of the testbed.
+/// `Some` holds an error of the request, which the judge must see. `Err` is a failure of the testbed.
 type Reply = Result<Option<String>>;
 
 impl Stage<'_> {
@@ -63,7 +64,7 @@ impl Stage<'_> {
             Event::RestoreSecrets => self.restore_secrets()?,
             Event::DeleteNamespace => return self.delete_namespace(),
             Event::CreateNamespace => return self.create_namespace(),
-            Event::Stop => self.stop_operator()?,
+            Event::Stop => self.operator.stop()?,
             Event::Start => self.start_operator()?,
             #[rustfmt::skip]
             Event::Begin | Event::Add { .. } | Event::Use { .. } | Event::Replace { .. } | Event::Commit { .. }
@@ -100,12 +101,8 @@ impl Stage<'_> {
         if self.now.setup.namespace == Namespace::Deleted {
             return self.patch_workspace(&name, &json!({"spec": {"approval": {"approvedPlan": digest}}}));
         }
-        let approval = json!({
-            "apiVersion": "ashlar.dev/v1alpha1",
-            "kind": "PlanApproval",
-            "metadata": {"name": self.unique_name()},
-            "spec": {"workspace": name, "digest": digest, "decision": "Approve", "approver": User::Admin.username()},
-        });
+        let spec = json!({"workspace": name, "digest": digest, "decision": "Approve", "approver": User::Admin.username()});
+        let approval = object("PlanApproval", &self.unique_name(), &spec);
         self.api.post(&self.collection("planapprovals"), &approval)
     }
 

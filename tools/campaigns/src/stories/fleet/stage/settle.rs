@@ -3,42 +3,38 @@
 //! Some waits of the operator end on a timer, such as that for dependents. So while the situation shows work that is due,
 //! a quiet operator is not enough: the work must happen, or the operator must be idle for longer than any such timer.
 
-use std::thread::sleep;
 use std::time::{Duration, Instant};
 
 use anyhow::{Result, ensure};
 
 use super::{Stage, secrets};
+use crate::stories::api::list;
 use crate::stories::fleet::setup::Namespace;
 use crate::stories::fleet::situation::Workspace;
-use crate::stories::traffic::{POLL, QUIET_POLLS};
+use crate::stories::operator::{QUIET_POLLS, STEP_TIMEOUT};
 
 /// Exceeds the retry of a failed reconcile. Only the time in which the operator is idle counts.
 const PATIENCE: Duration = Duration::from_secs(15);
 /// Exceeds the longest retry of the move of a state.
 const TERMINATING_PATIENCE: Duration = Duration::from_secs(45);
-/// Several waiting Workspaces can poll so often that the operator is never quiet.
-const POLLS_BETWEEN_READS: usize = 30;
-/// Exceeds any step on an overloaded machine.
-const TIMEOUT: Duration = Duration::from_secs(420);
 
 impl Stage<'_> {
     pub(super) fn settle(&mut self) -> Result<()> {
         let (start, mut idle) = (Instant::now(), Duration::ZERO);
         loop {
-            let (quiet_version, waited) = self.wait_until_quiet();
+            let observation = self.operator.wait_until_quiet(QUIET_POLLS);
             let before = self.now.workspaces.clone();
             self.inspect()?;
-            let Some(operator) = &mut self.operator else {
+            if !self.operator.is_running() {
                 return Ok(());
-            };
-            operator.check_running()?;
+            }
+            self.operator.check_running()?;
             idle = if self.now.workspaces == before {
-                idle + waited
+                idle + observation.idle
             } else {
                 Duration::ZERO
             };
-            let is_quiet = quiet_version.is_some() && quiet_version == self.traffic.version();
+            let is_quiet = self.operator.is_quiet_since(&observation);
             let is_due = self.now.workspaces.iter().any(|workspace| self.is_due(workspace));
             let patience = if self.is_terminating() {
                 TERMINATING_PATIENCE
@@ -49,39 +45,18 @@ impl Stage<'_> {
                 return Ok(());
             }
             ensure!(
-                start.elapsed() < TIMEOUT,
-                "the operator is still busy after {TIMEOUT:?}: {}",
+                start.elapsed() < STEP_TIMEOUT,
+                "the operator is still busy after {STEP_TIMEOUT:?}: {}",
                 Vec::from_iter(self.now.workspaces.iter().map(Workspace::describe)).join("; ")
             );
         }
-    }
-
-    /// Returns the version of the traffic if there was a quiet period, and the total time in which the operator was idle.
-    fn wait_until_quiet(&self) -> (Option<usize>, Duration) {
-        let (mut last, mut quiet, mut idle) = (self.traffic.version(), 0, Duration::ZERO);
-        let Some(operator) = &self.operator else {
-            return (last, idle);
-        };
-        for _ in 0..POLLS_BETWEEN_READS {
-            sleep(POLL);
-            let version = self.traffic.version();
-            if version.is_some() && version == last && !operator.is_computing() {
-                (quiet, idle) = (quiet + 1, idle + POLL);
-            } else {
-                (quiet, last) = (0, version);
-            }
-            if quiet == QUIET_POLLS {
-                return (last, idle);
-            }
-        }
-        (None, idle)
     }
 
     fn is_terminating(&self) -> bool {
         self.now.setup.namespace == Namespace::Deleted
     }
 
-    /// Whether the Workspace should proceed. The judge decides what it means if it does not.
+    /// Whether the Workspace should proceed. The judge decides whether a failure to proceed is a violation.
     fn is_due(&self, workspace: &Workspace) -> bool {
         self.now.overdue(workspace).is_some()
             || workspace.pending.as_ref().is_some_and(|digest| self.approved.contains(digest))
@@ -98,6 +73,6 @@ impl Stage<'_> {
             return Ok(true);
         }
         let jobs = format!("{}?fieldSelector=type%3Dashlar.dev/job", secrets(&self.name));
-        Ok(self.jobs.is_some() && !self.list(&jobs)?.is_empty())
+        Ok(self.jobs.is_some() && !list(self.api, &jobs)?.is_empty())
     }
 }

@@ -5,30 +5,28 @@
 
 use ashlar_testkit::git_hosts::{Status, StatusState};
 
-use super::{Verdict, judge};
-use crate::stories::history::Publication;
+use super::judge;
+use crate::stories::audience::Publication;
 use crate::stories::review::event::{Event, Line, Stack};
 use crate::stories::review::history::{Attempt, Message, Step};
 use crate::stories::review::situation::{Page, Preview, Situation, Workspace};
+use crate::stories::verdict::{Verdict, assert};
 
-/// Asserts that the history exercises the promise, and does not break it.
 #[track_caller]
 pub(super) fn keeps(promise: usize, story: &str) {
-    let verdict = verdict(promise, story);
-    let summaries = Vec::from_iter(verdict.violations.iter().map(|violation| violation.summary));
-    assert!(summaries.is_empty(), "{story}: {summaries:?}");
-    assert!(verdict.is_exercised, "{story}: the rule was not exercised");
+    assert::kept(&verdicts(story), promise, story);
 }
 
 #[track_caller]
 pub(super) fn breaks(promise: usize, summary: &str, story: &str) {
-    let verdict = verdict(promise, story);
-    let summaries = Vec::from_iter(verdict.violations.iter().map(|violation| violation.summary));
-    assert!(summaries.contains(&summary), "{story}: {summaries:?}");
+    assert::broken(&verdicts(story), promise, summary, story);
 }
 
-fn verdict(promise: usize, story: &str) -> Verdict {
-    let mut steps = vec![Step::new(Line::begin(), Situation::default())];
+fn verdicts(story: &str) -> Vec<Verdict> {
+    let mut steps = vec![Step::new(
+        Line::implicit("begin", Event::Begin),
+        Situation::default(),
+    )];
     let created =
         "create gitlab: change app m0-c0, change net m0-c0, app is NoChanges d0, net is NoChanges d0";
     for text in format!("{created}; {story}").split(';') {
@@ -39,8 +37,7 @@ fn verdict(promise: usize, story: &str) -> Verdict {
         }
         steps.push(step);
     }
-    let mut verdicts = judge(&steps).into_iter();
-    verdicts.find(|(number, _)| *number == promise).unwrap().1
+    judge(&steps)
 }
 
 fn play(steps: &[Step], text: &str) -> Step {

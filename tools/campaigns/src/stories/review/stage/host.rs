@@ -19,7 +19,7 @@ pub(super) const REVIEWER: &str = "bob";
 const RATE_LIMIT: Duration = Duration::from_secs(3000);
 
 impl Stage<'_> {
-    /// Adds the IDs of new commits to `next`. Returns false if the host refuses a merge, because Git mistakes a removed
+    /// Adds the IDs of new commits to `next`. Returns false if the host rejects a merge, because Git mistakes a removed
     /// file and an added one for a rename.
     pub(super) fn act_on_host(&self, event: &Event, next: &mut Situation) -> Result<bool> {
         let (host, setup) = (&self.host, &self.now().setup);

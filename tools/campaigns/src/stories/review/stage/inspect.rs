@@ -1,26 +1,17 @@
-//! Adds to the current step what the cluster, the host, the receiver and the provider's log show.
+//! Reads the cluster, the host, the receiver and the provider's log, and updates the current step.
 
 use anyhow::{Context, Result};
 use ashlar_testkit::git_hosts::GitHost as _;
 use serde_json::Value;
 
-use super::{Stage, items, text};
-use crate::stories::history::Publication;
+use super::Stage;
+use crate::stories::api::{condition, has_open_request, is_working, items, list, reason, text};
+use crate::stories::audience::Publication;
 use crate::stories::review::event::Stack;
 use crate::stories::review::history::{Attempt, Step};
 use crate::stories::review::manifest::REPOSITORY;
 use crate::stories::review::situation::{Preview, PullRequest, Workspace};
 
-/// The reasons of a Workspace that is about to start a run, or is in one.
-const WORK: [&str; 7] = [
-    "",
-    "Progressing",
-    "Fetching",
-    "Planning",
-    "Applying",
-    "Stopping",
-    "LockHeld",
-];
 /// Only this part of a message shows that a Workspace will repeat an apply on a timer.
 const UNCONFIRMED_REVIEWS: &str = "did not confirm";
 
@@ -41,14 +32,13 @@ impl Stage<'_> {
         for publication in self.storage.take(self.api)? {
             self.mirror.update(&publication, step);
         }
-        for publication in self.audience.take(self.api)? {
+        for publication in self.operator.audience.take(self.api)? {
             if publication.text.is_empty() {
                 continue;
             }
             // A watch that has ended can miss a deletion.
             if publication.place == "pullrequests" {
-                let list = self.api.get(&self.collection("pullrequests"))?;
-                self.pull_requests = items(&list["items"]).to_vec();
+                self.pull_requests = list(self.api, &self.collection("pullrequests"))?;
             }
             self.mirror.update(&publication, step);
             self.published.push(publication);
@@ -111,37 +101,26 @@ impl Stage<'_> {
     }
 }
 
-fn condition<'a>(status: &'a Value, name: &str) -> &'a Value {
-    let mut conditions = items(&status["conditions"]).iter();
-    conditions
-        .find(|condition| condition["type"] == name)
-        .unwrap_or(&Value::Null)
-}
-
 fn workspace(object: &Value) -> Workspace {
-    let (metadata, status) = (&object["metadata"], &object["status"]);
+    let status = &object["status"];
     let (ready, plan) = (condition(status, "Ready"), &status["plan"]);
-    let reason = text(&ready["reason"]);
-    let is_current = status["observedGeneration"] == metadata["generation"];
-    let is_running = !["", "Ended"].contains(&text(&status["run"]["phase"]));
-    let request = text(&metadata["annotations"]["ashlar.dev/requestedAt"]);
     // The revision can start with the branch and the hash algorithm.
     let commit = text(&status["source"]["revision"]).rsplit([':', '/']).next();
     Workspace {
-        reason: reason.to_owned(),
+        reason: reason(status).to_owned(),
         revision: commit.unwrap_or_default().to_owned(),
         digest: text(&plan["digest"]).to_owned(),
         last_applied: text(&status["lastAppliedPlan"]).to_owned(),
         reports_drift: plan["standing"] == "Pending" && condition(status, "Drifted")["status"] == "True",
-        is_working: !is_current || is_running || WORK.contains(&reason),
-        has_open_request: !request.is_empty() && text(&status["lastHandledReconcileAt"]) != request,
+        is_working: is_working(object),
+        has_open_request: has_open_request(object),
         awaits_host: text(&ready["message"]).contains(UNCONFIRMED_REVIEWS),
     }
 }
 
 fn pull_request(object: &Value) -> Option<(usize, PullRequest)> {
     let (number, status) = (object["spec"]["number"].as_u64()?, &object["status"]);
-    let previews = items(&status["workspaces"]).iter().filter_map(|entry| {
+    let previews = items(&status["workspaces"]).filter_map(|entry| {
         let preview = Preview {
             phase: text(&entry["phase"]).to_owned(),
             digest: text(&entry["plan"]["digest"]).to_owned(),

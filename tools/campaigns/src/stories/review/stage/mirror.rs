@@ -4,8 +4,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use serde_json::Value;
 
-use super::{items, text};
-use crate::stories::history::Publication;
+use crate::stories::api::{items, text};
+use crate::stories::audience::Publication;
 use crate::stories::review::event::Stack;
 use crate::stories::review::history::{Message, Step};
 
@@ -101,7 +101,7 @@ impl Mirror {
         for entry in items(&status["outbox"]) {
             self.record_message(&id(entry), entry, step);
         }
-        step.now.outbox = items(&status["outbox"]).iter().map(id).collect();
-        step.now.failed.extend(items(&status["failures"]).iter().map(id));
+        step.now.outbox = items(&status["outbox"]).map(id).collect();
+        step.now.failed.extend(items(&status["failures"]).map(id));
     }
 }

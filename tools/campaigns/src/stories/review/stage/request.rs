@@ -5,13 +5,12 @@ use ashlar_testkit::git_hosts::GitHost as _;
 use ashlar_testkit::receiver::Answer;
 use serde_json::{Value, json};
 
+use super::Stage;
 use super::host::REVIEWER;
-use super::{Stage, items};
-use crate::stories::audience::CORE;
+use crate::stories::api::{CORE, items, object};
 use crate::stories::review::event::{Event, HostOutage, ReceiverOutage, Stack};
 use crate::stories::review::manifest::{self, DENY_LABEL, HOST_SECRET, RECEIVER_SECRET, REPOSITORY};
 use crate::stories::review::situation::Situation;
-use crate::stories::stage::object;
 use crate::stories::team::User;
 
 impl Stage<'_> {
@@ -58,8 +57,14 @@ impl Stage<'_> {
                 self.receiver.answer_always(Answer::Status(200));
                 self.touch_secret(RECEIVER_SECRET)
             }
-            Event::Restart => self.restart_operator(),
-            Event::Kill => self.kill_operator(),
+            Event::Restart => {
+                self.operator.stop()?;
+                self.start_operator()
+            }
+            Event::Kill => {
+                self.operator.kill(self.environment.testbed, &self.name)?;
+                self.start_operator()
+            }
             // These happen only on the host.
             #[rustfmt::skip]
             Event::Begin | Event::End | Event::Open { .. } | Event::Push { .. } | Event::Rebase { .. } | Event::Close { .. }
@@ -86,7 +91,7 @@ impl Stage<'_> {
         self.start_operator()?;
         let url = format!(
             "http://{}/hooks/{}/{REPOSITORY}",
-            self.webhook_address(),
+            self.operator.webhook_address(),
             self.name
         );
         self.host.add_webhook(&url, &manifest::webhook_secret())

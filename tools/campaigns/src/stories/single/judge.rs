@@ -1,0 +1,63 @@
+//! Checks a history against the promises in `docs/guarantees.md`. Pure.
+//!
+//! `timeline` reconstructs the plans and applies from the events and the provider's calls. Each rule then checks one
+//! promise. Where the history allows two readings, a rule accepts both.
+
+mod accounts;
+mod approvals;
+mod authors;
+mod convergence;
+mod drift;
+mod expected;
+mod gate;
+mod holds;
+mod intent;
+mod inventory;
+mod liveness;
+mod operations;
+mod replica;
+mod reviews;
+mod rotation;
+#[cfg(test)]
+mod script;
+mod secrets;
+mod source;
+mod timeline;
+
+use super::history::History;
+use crate::stories::verdict::{self, Rule, Verdict};
+use timeline::Timeline;
+
+type Check = fn(&Timeline<'_>, &mut Verdict);
+
+pub(super) const RULES: [Rule<Check>; 19] = [
+    (1, "Every change is intended", intent::check),
+    (2, "The gate has no gaps", gate::check),
+    (3, "A rejection lasts", holds::check_rejections),
+    (4, "A cancellation lasts", holds::check_cancellations),
+    (
+        5,
+        "A state edit is not undone by itself",
+        holds::check_state_edits,
+    ),
+    (6, "Wrong credentials lose nothing", holds::check_credentials),
+    (7, "Reported drift stays", drift::check_reported),
+    (8, "Ignored drift stays", drift::check_ignored),
+    (9, "Edits meet the current source", source::check_freshness),
+    (10, "Files are read as they are", source::check_files),
+    (11, "Ordinary work needs no approval", liveness::check),
+    (12, "The Workspace converges", convergence::check),
+    (13, "A valid Operation succeeds", operations::check),
+    (14, "What runs is what was reviewed", reviews::check),
+    (15, "An approval survives a rotation", rotation::check),
+    (16, "Secrets stay secret", secrets::check),
+    (22, "The replica follows the state", replica::check_currency),
+    (23, "No other writer is overwritten", replica::check_other_writers),
+    (24, "A recovery is reviewed", replica::check_recovery),
+];
+
+/// Returns a verdict for each of [`RULES`].
+pub(super) fn judge(history: &History) -> Vec<Verdict> {
+    let timeline = Timeline::new(history);
+    verdict::check_all(&RULES, |check, verdict| check(&timeline, verdict))
+}

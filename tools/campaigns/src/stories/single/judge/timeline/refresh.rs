@@ -1,0 +1,67 @@
+//! Infers the content of the state from the reads of a plan, and tracks the values that the plan may save.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use super::Plan;
+use crate::stories::single::commit::Values;
+use crate::stories::single::event::Mode;
+use crate::stories::single::judge::expected;
+use crate::stories::single::judge::inventory::Inventory;
+use crate::stories::single::setup::Spec;
+
+/// Fills in the results of a complete plan, which reads exactly the instances in the state. `reads` has them by ID.
+pub(super) fn complete(
+    inventory: &mut Inventory,
+    plan: &mut Plan,
+    reads: &BTreeMap<String, Option<Values>>,
+    spec: &Spec,
+) {
+    for (address, mut managed) in inventory.managed.clone() {
+        if let Some(found) = reads.get(&managed.id) {
+            managed.found.clone_from(found);
+            inventory.managed.insert(address, managed);
+            continue;
+        }
+        inventory.drop_instance(&address);
+        if managed.found.is_none() {
+            plan.lost.extend(
+                inventory
+                    .objects
+                    .contains_key(&managed.id)
+                    .then(|| address.clone()),
+            );
+            inventory.vanished.insert(address, managed);
+        }
+    }
+    if spec.mode != Mode::Observe {
+        inventory.doubt_vanished(|address| spec.mode == Mode::Destroy || !plan.desired.contains_key(address));
+    }
+
+    let mut planned = inventory.clone();
+    plan.moved.take_if(|moved| !inventory.can_move(moved));
+    if let Some(moved) = &plan.moved {
+        planned.relocate(&moved.from, &moved.to);
+    }
+    for (address, managed) in &planned.managed {
+        let object = planned.objects.get(&managed.id);
+        let is_elsewhere = object.is_some_and(|(account, _)| *account != plan.account);
+        plan.misplaced.extend(is_elsewhere.then(|| address.clone()));
+    }
+    plan.expected = expected::changes(&planned, &plan.desired, spec);
+    plan.managed = planned.managed;
+    // Such a plan may be saved or applied without a call.
+    if plan.certain().next().is_none() {
+        allow(inventory, plan, spec);
+    }
+}
+
+/// Notes that the reads of a plan may have been saved.
+pub(super) fn allow(inventory: &mut Inventory, plan: &Plan, spec: &Spec) {
+    for (address, managed) in &mut inventory.managed {
+        let ignored = match plan.only_corrects_drift() {
+            true => spec.ignored(address),
+            false => BTreeSet::new(),
+        };
+        managed.allow_refresh(ignored, spec.mode == Mode::Observe);
+    }
+}

@@ -1,0 +1,255 @@
+//! Reads the provider's log, the Workspace's status, its plans and its state.
+
+use anyhow::{Context, Result};
+use ashlar_testkit::testbed::kiln::Entry;
+use base64::Engine as _;
+use serde_json::Value;
+
+use super::Stage;
+use crate::stories::api::{condition, items, list, reason, text};
+use crate::stories::single::commit::{COPY, OUTPUT, short_address};
+use crate::stories::single::event::Account;
+use crate::stories::single::history::{
+    Action, Call, Change, Ending, Instance, ReplicaView, Review, SecretCopy, State, addresses_of, values_of,
+};
+
+impl Stage<'_> {
+    /// The operation of a call that was paused in this step.
+    pub(super) fn paused_call(&self) -> Result<Option<String>> {
+        if self.now.setup.injection.pause.is_none() {
+            return Ok(None);
+        }
+        let mut entries = self.main.log_from(self.log_lines)?.into_iter();
+        Ok(entries
+            .find(|entry| entry.event == "blocked")
+            .map(|entry| entry.op))
+    }
+
+    /// The calls since the previous step.
+    pub(super) fn take_calls(&mut self) -> Result<Vec<Call>> {
+        let entries = self.main.log_from(self.log_lines)?;
+        self.log_lines += entries.len();
+        let finished = Vec::from_iter(entries.iter().filter(|entry| entry.event == "finish"));
+        let runs = finished.chunk_by(|_, next| next.op != "read_data");
+        let calls = runs.flat_map(|run| &run[usize::from(is_comparison(run))..]);
+        calls.filter_map(|entry| call(entry).transpose()).collect()
+    }
+
+    /// Updates the situation from the status that `settle` has read.
+    pub(super) fn inspect(&mut self, calls: &[Call]) -> Result<()> {
+        self.now.view.edit_succeeded = None;
+        self.now.view.has_open_request = false;
+        if calls
+            .iter()
+            .any(|call| matches!(call, Call::Change { .. } | Call::ChangeFailed))
+        {
+            let runs = list(self.api, &self.collection("runs"))?;
+            let applies = runs.iter().filter(|run| run["spec"]["type"] == "Apply");
+            self.now.view.applied = applies
+                .map(|run| text(&run["spec"]["digest"]).to_owned())
+                .collect();
+        }
+        if self.now.has_operation {
+            let open = self.open_operations()?;
+            self.now.has_operation = !open.is_empty();
+            self.now.view.has_open_request = open.iter().any(|name| self.edit.as_ref() != Some(name));
+            if let Some(name) = self.edit.take_if(|name| !open.contains(name)) {
+                let operation = self
+                    .api
+                    .get(&format!("{}/{name}", self.collection("operations")))?;
+                self.now.view.edit_succeeded = Some(operation["status"]["phase"] == "Succeeded");
+            }
+        }
+        let plan = &self.status["plan"];
+        let digest = plan["digest"].as_str().filter(|_| plan["standing"] == "Pending");
+        self.now.view.pending = digest.map(str::to_owned);
+        self.plans.retain(|earlier| {
+            earlier["basis"]["begunPlan"] == plan["basis"]["begunPlan"] && earlier["digest"] != plan["digest"]
+        });
+        self.plans.extend(digest.map(|_| plan.clone()));
+        self.now.view.reason = reason(&self.status).to_owned();
+        self.now.view.is_delayed = matches!(reason(&self.status), "AwaitingWindow" | "Frozen");
+        self.now.view.is_ready = condition(&self.status, "Ready")["status"] == "True";
+        self.now.has_uncertain_change = self.uncertain_creation().is_some();
+        let secret = self
+            .api
+            .get(&format!("{}/tfstate-default-{}", self.secrets(), self.name))?;
+        let state = decode(&secret["data"]["tfstate"])?;
+        self.now.state = instances(&state);
+        self.now.view.addresses = addresses_of(&self.now.state);
+        self.now.view.output = state["outputs"][OUTPUT]["value"].as_u64().unwrap_or_default();
+        self.now.view.copy = secret_copy(&state);
+        let replicated = condition(&self.status, "Replicated");
+        self.now.view.replica = ReplicaView {
+            content: self.bucket.content(&state)?,
+            is_written: self.bucket.take_writes(),
+            is_reported_current: replicated["status"] == "True",
+            reason: text(&replicated["reason"]).to_owned(),
+        };
+        Ok(())
+    }
+
+    /// Records the final state and objects.
+    pub(in crate::stories::single) fn end(&mut self) -> Result<()> {
+        let mut ending = Ending {
+            state: self.now.state.clone(),
+            ..Ending::default()
+        };
+        for account in [Account::Main, Account::Other] {
+            let world = self.world(account);
+            for pot in world.pots()? {
+                let values = world.attributes(&pot.id).as_ref().and_then(values_of);
+                ending
+                    .objects
+                    .extend(values.map(|values| (pot.id, (account, values))));
+            }
+        }
+        self.history.ending = Some(ending);
+        Ok(())
+    }
+
+    /// The names of the Operations that have not ended.
+    pub(super) fn open_operations(&self) -> Result<Vec<String>> {
+        let operations = list(self.api, &self.collection("operations"))?.into_iter();
+        let open = operations.filter(|operation| operation["status"]["finishedAt"].is_null());
+        Ok(open
+            .map(|operation| text(&operation["metadata"]["name"]).to_owned())
+            .collect())
+    }
+
+    pub(super) fn uncertain_creation(&self) -> Option<String> {
+        let change = items(&self.status["run"]["uncertain"]).find(|change| change["action"] == "create")?;
+        Some(short_address(change["address"].as_str()?))
+    }
+
+    /// The JSON of a plan's diff, if it is still published.
+    pub(super) fn diff(&self, plan: &Value) -> Result<Option<String>> {
+        let plans = list(self.api, &self.collection("plans"))?;
+        let published = plans
+            .iter()
+            .find(|published| published["spec"]["digest"] == plan["digest"]);
+        Ok(published.and_then(|published| Some(published["spec"]["json"].as_str()?.to_owned())))
+    }
+
+    /// Reads the diff of a plan in the status.
+    pub(super) fn review(&self, plan: &Value) -> Result<Review> {
+        let mut review = Review {
+            digest: text(&plan["digest"]).to_owned(),
+            is_operation: plan["kind"] == "Operation",
+            ..Review::default()
+        };
+        let diff: Value = serde_json::from_str(&self.diff(plan)?.context("the pending plan has no diff")?)?;
+        for resource in pots(&diff["resource_changes"]) {
+            if resource["change"]["actions"][0] != "no-op" || resource["previous_address"].is_string() {
+                let addresses = ["address", "previous_address"].map(|field| resource[field].as_str());
+                review
+                    .addresses
+                    .extend(addresses.into_iter().flatten().map(short_address));
+            }
+            let actions =
+                items(&resource["change"]["actions"]).filter_map(|action| Action::parse(action.as_str()?));
+            review.changes.extend(actions.map(|action| Change {
+                address: short_address(text(&resource["address"])),
+                action,
+                after: values_of(&resource["change"]["after"]).filter(|_| action != Action::Delete),
+            }));
+        }
+        if items(&diff["output_changes"][OUTPUT]["actions"]).any(|action| action != "no-op") {
+            review.addresses.insert(OUTPUT.to_owned());
+        }
+        Ok(review)
+    }
+
+    /// An entry of the state history.
+    pub(super) fn archived_state(&self, serial: &Value) -> Result<Option<State>> {
+        for secret in list(
+            self.api,
+            &format!("{}?labelSelector=ashlar.dev/history-of", self.secrets()),
+        )? {
+            let state = decode(&secret["data"]["state"])?;
+            if state["serial"] == *serial {
+                return Ok(Some(instances(&state)));
+            }
+        }
+        Ok(None)
+    }
+}
+
+/// Whether the calls start with a plan that does not refresh. The operator creates one to find the causes of changes, and
+/// never applies it.
+fn is_comparison(run: &[&Entry]) -> bool {
+    let operations = run.iter().map(|entry| entry.op.as_str());
+    let plan = Vec::from_iter(
+        operations.take_while(|operation| Action::parse(operation).is_none() && *operation != "import"),
+    );
+    plan.first() == Some(&"read_data") && plan.contains(&"upgrade") && !plan.contains(&"read")
+}
+
+fn call(entry: &Entry) -> Result<Option<Call>> {
+    let (id, object) = (text(&entry.detail["id"]).to_owned(), &entry.detail["object"]);
+    Ok(Some(
+        match (entry.op.as_str(), Action::parse(&entry.op), entry.result == "ok") {
+            ("read_data", ..) => Call::Plan {
+                account: if entry.detail["world"] == "main" {
+                    Account::Main
+                } else {
+                    Account::Other
+                },
+                configuration: serde_json::from_str(&entry.key)
+                    .with_context(|| format!("unexpected input {}", entry.key))?,
+            },
+            ("read", _, true) => Call::Read {
+                id,
+                found: values_of(object),
+            },
+            ("read", _, false) => Call::ReadFailed,
+            (_, Some(action), true) => Call::Change {
+                action,
+                id,
+                address: (action == Action::Create).then(|| text(&object["color"]).to_owned()),
+                after: values_of(object),
+            },
+            (_, Some(_), false) => Call::ChangeFailed,
+            ("import", ..) => Call::Import,
+            _ => return Ok(None),
+        },
+    ))
+}
+
+/// Decodes a state file in a Secret.
+fn decode(data: &Value) -> Result<Value> {
+    let compressed = base64::engine::general_purpose::STANDARD.decode(text(data))?;
+    let json = std::io::read_to_string(flate2::read::GzDecoder::new(compressed.as_slice()))?;
+    Ok(serde_json::from_str(&json)?)
+}
+
+pub(super) fn instances(state: &Value) -> State {
+    let mut instances = State::new();
+    for resource in pots(&state["resources"]) {
+        for instance in items(&resource["instances"]) {
+            let address = text(instance.get("index_key").unwrap_or(&resource["name"]));
+            let instance = Instance {
+                id: text(&instance["attributes"]["id"]).to_owned(),
+                values: values_of(&instance["attributes"]).unwrap_or_default(),
+                is_tainted: instance["status"] == "tainted",
+            };
+            instances.insert(address.to_owned(), instance);
+        }
+    }
+    instances
+}
+
+fn secret_copy(state: &Value) -> SecretCopy {
+    let has_resource = items(&state["resources"])
+        .any(|resource| resource["type"] == "terraform_data" && resource["instances"][0].is_object());
+    match (has_resource, state["outputs"][COPY].is_object()) {
+        (false, false) => SecretCopy::Absent,
+        (true, true) => SecretCopy::Complete,
+        _ => SecretCopy::Partial,
+    }
+}
+
+/// The pots among the resources of a state or a diff.
+fn pots(resources: &Value) -> impl Iterator<Item = &Value> {
+    items(resources).filter(|resource| resource["type"] == "kiln_pot")
+}
