@@ -24,5 +24,6 @@ pub use hosts::Hosts;
 pub use namespace::{Namespace, condition, eventually, message, output, reason};
 pub use operator::Operator;
 pub use prometheus::{Prometheus, promtool, scrape};
+pub use reader::Reader;
 pub use sidecar::Sidecar;
 pub use world::World;

@@ -52,7 +52,7 @@ impl Namespace {
     fn create(bench: &Bench, prefix: &str) -> Result<Self> {
         let since = SystemTime::now().duration_since(SystemTime::UNIX_EPOCH)?;
         let name = format!("{prefix}-{}-{}", std::process::id(), since.subsec_nanos());
-        let reader = Reader::start(bench)?;
+        let reader = Reader::start(&bench.kubeconfig)?;
         let manifest =
             serde_json::json!({"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": name}});
         reader.api.post("/api/v1/namespaces", &manifest)?;

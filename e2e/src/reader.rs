@@ -1,25 +1,26 @@
 //! Reads the objects that scenarios poll. Starting kubectl for each poll would take a third of the suite's CPU time.
 
+use std::path::Path;
 use std::process::{Child, Command};
 
 use anyhow::Result;
-use ashlar_testkit::cluster::Api;
+use ashlar_testkit::{cluster::Api, tools};
 use serde_json::Value;
 use tempfile::TempDir;
 
-use crate::Bench;
-
-pub(crate) struct Reader {
+/// An administrator's client. Its `kubectl proxy` is killed when this is dropped.
+pub struct Reader {
     pub(crate) api: Api,
     proxy: Child,
     _directory: TempDir,
 }
 
 impl Reader {
-    pub(crate) fn start(bench: &Bench) -> Result<Self> {
+    /// Starts the proxy.
+    pub fn start(kubeconfig: &Path) -> Result<Self> {
         let directory = tempfile::tempdir()?;
-        let mut kubectl = Command::new(&bench.kubectl);
-        kubectl.env("KUBECONFIG", &bench.kubeconfig);
+        let mut kubectl = Command::new(tools::kubectl()?);
+        kubectl.env("KUBECONFIG", kubeconfig);
         let (api, proxy) = Api::start(kubectl, directory.path())?;
         Ok(Self {
             api,
@@ -29,12 +30,12 @@ impl Reader {
     }
 
     /// The path of a frequently read kind, which is named as for kubectl.
-    pub(crate) fn collection(namespace: &str, kind: &str) -> Option<String> {
+    pub fn collection(namespace: &str, kind: &str) -> Option<String> {
         let kind = kind.trim_end_matches(".ashlar.dev").trim_end_matches('s');
         match kind {
             "namespace" => Some("/api/v1/namespaces".to_owned()),
             "secret" | "configmap" => Some(format!("/api/v1/namespaces/{namespace}/{kind}s")),
-            "workspace" | "operation" | "plan" | "run" => Some(format!(
+            "workspace" | "operation" | "plan" | "run" | "notifier" | "pullrequest" => Some(format!(
                 "/apis/ashlar.dev/v1alpha1/namespaces/{namespace}/{kind}s"
             )),
             _ => None,
@@ -42,7 +43,7 @@ impl Reader {
     }
 
     /// An object of a [`Self::collection`], as kubectl prints it.
-    pub(crate) fn get(&self, collection: &str, name: &str) -> Result<Option<Value>> {
+    pub fn get(&self, collection: &str, name: &str) -> Result<Option<Value>> {
         let mut list = self
             .api
             .get(&format!("{collection}?fieldSelector=metadata.name%3D{name}"))?;

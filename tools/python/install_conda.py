@@ -4,6 +4,7 @@ Usage: install_conda.py PREFIX NAME==VERSION...
 """
 
 import asyncio
+import os
 import sys
 
 import rattler
@@ -21,3 +22,5 @@ async def install(prefix: str, specs: list[str]) -> None:
 
 if __name__ == "__main__":
     asyncio.run(install(sys.argv[1], sys.argv[2:]))
+    # rattler's threads can crash the interpreter while it shuts down, so exit without doing that.
+    os._exit(0)

@@ -5,7 +5,7 @@
 use std::{fs::File, path::Path};
 
 use anyhow::{Context, Result};
-use ashlar_e2e::{JobRunner, condition};
+use ashlar_e2e::{JobRunner, Reader, condition};
 use ashlar_testkit::{
     cluster::Cluster,
     process,
@@ -21,6 +21,7 @@ pub(crate) const NAMESPACE: &str = "upgrade";
 
 pub(crate) struct Installation<'a> {
     pub(crate) build: &'a Build,
+    reader: Reader,
     pub(crate) cluster: Cluster,
     release: Release,
     directory: TempDir,
@@ -46,6 +47,7 @@ impl<'a> Installation<'a> {
         };
         let installation = Self {
             build,
+            reader: Reader::start(&cluster.kubeconfig())?,
             cluster,
             release,
             directory,
@@ -121,6 +123,9 @@ impl<'a> Installation<'a> {
 
     /// Returns an object, or null if it does not exist.
     pub(crate) fn get(&self, kind: &str, name: &str) -> Result<Value> {
+        if let Some(collection) = Reader::collection(NAMESPACE, kind) {
+            return Ok(self.reader.get(&collection, name)?.unwrap_or_default());
+        }
         match self
             .kubectl(&["get", kind, name, "--ignore-not-found", "-o", "json"])?
             .trim()

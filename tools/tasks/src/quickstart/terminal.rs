@@ -25,7 +25,7 @@ impl Terminal {
     }
 
     pub(super) fn heading(&mut self, title: &str) -> Result<()> {
-        self.say(&format!("\n{title}\n{}", "=".repeat(title.len())))
+        self.say(&format!("{title}\n{}", "=".repeat(title.len())))
     }
 
     /// Prints a paragraph.

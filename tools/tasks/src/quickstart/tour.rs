@@ -48,7 +48,8 @@ impl Tour<'_> {
         self.sandbox.install(self.terminal)?;
         self.terminal.say(
             "The example needs no cloud account, because it manages a ConfigMap in this cluster. It gets its own\n\
-             namespace, and a ServiceAccount that may edit ConfigMaps.",
+             namespace, and a ServiceAccount that may edit ConfigMaps. You are the administrator, so the notes of `onboard`\n\
+             about other users and credentials do not apply.",
         )?;
         for line in [
             "kubectl ashlar onboard tutorial --create-namespace | kubectl apply -f -",
