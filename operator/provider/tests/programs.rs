@@ -1,11 +1,11 @@
 //! `local-exec` commands with the real launcher and sandbox.
-//!
-//! This is a separate executable because some tests fork up to the process limit, which would break concurrent tests.
 
 #![expect(clippy::unwrap_used, reason = "test helpers may panic")]
 
 #[path = "programs/cgroups.rs"]
 mod cgroups;
+#[path = "programs/descendants.rs"]
+mod descendants;
 #[expect(dead_code, reason = "other test executables use the rest")]
 #[path = "setup/directories.rs"]
 mod directories;
@@ -27,6 +27,11 @@ use std::{
 use ashlar_provider::{LaunchOptions, Launcher, ProcessLimits, Program, ProgramOutcome};
 
 use directories::TestDirectories;
+
+/// Ends a test that is stuck. It is not a measure of speed.
+const DEADLINE: Duration = Duration::from_secs(120);
+/// Creates at most 30 processes, and fails if it cannot create them all.
+const FORK_30: &str = "for (1 .. 30) { next if fork() // die $!; sleep 600; exit }";
 
 /// A substitute for `ashlar launch`.
 fn launcher() -> Launcher {
@@ -91,10 +96,7 @@ impl Fixture {
             }
         };
         let run = program.run(&options, |bytes| output.extend_from_slice(bytes), stop);
-        let outcome = tokio::time::timeout(Duration::from_secs(30), run)
-            .await
-            .unwrap()
-            .unwrap();
+        let outcome = tokio::time::timeout(DEADLINE, run).await.unwrap().unwrap();
         (String::from_utf8(output).unwrap(), outcome)
     }
 
@@ -159,7 +161,7 @@ async fn wait_for_exit(pid: &str) {
             tokio::time::sleep(Duration::from_millis(10)).await;
         }
     };
-    tokio::time::timeout(Duration::from_secs(10), gone).await.unwrap();
+    tokio::time::timeout(DEADLINE, gone).await.unwrap();
 }
 
 #[tokio::test]
@@ -172,42 +174,12 @@ async fn background_processes_are_killed() {
     let escape = "setsid --fork sh -c 'echo $$ > \"$0\"; exec sleep 600' ../shared/pid; \
                   while ! test -s ../shared/pid; do :; done; \
                   setsid --fork sh -c 'while :; do echo x; done'; exit 3";
-    let start_time = std::time::Instant::now();
     let (_, outcome) = fixture.shell(escape).await;
     assert!(
         matches!(outcome, ProgramOutcome::Exited(status) if status.code() == Some(3)),
         "{outcome:?}"
     );
-    assert!(start_time.elapsed() < Duration::from_secs(20));
     wait_for_exit(&std::fs::read_to_string(fixture.path("shared/pid")).unwrap()).await;
-}
-
-/// Chains of processes in which each starts a new session, forks and exits. The last of each chain sleeps.
-///
-/// The script creates at most 16 × 128 = 2,048 processes, even if nothing kills or reaps them.
-const FORK_CHAINS: &str = "use POSIX; for (1 .. 16) { next if fork() // die $!; \
-                           for (2 .. 128) { POSIX::setsid(); POSIX::_exit(0) if fork() // last } \
-                           sleep 600; POSIX::_exit(0) }";
-
-#[tokio::test]
-async fn constantly_forking_processes_are_killed() {
-    let mut fixture = Fixture::new();
-    fixture.variables = vec![("ASHLAR_FORK_CHAIN".into(), "1".into())];
-    let (_, outcome) = fixture
-        .run(Path::new("/usr/bin/perl"), &["-e", FORK_CHAINS])
-        .await;
-    assert!(succeeded(outcome), "{outcome:?}");
-    let is_in_chain = |entry: std::io::Result<std::fs::DirEntry>| {
-        let environment = std::fs::read(entry.ok()?.path().join("environ")).ok()?;
-        Some(String::from_utf8_lossy(&environment).contains("ASHLAR_FORK_CHAIN=1\0"))
-    };
-    for _ in 0..20 {
-        let has_survivor = std::fs::read_dir("/proc")
-            .unwrap()
-            .filter_map(is_in_chain)
-            .any(|is| is);
-        assert!(!has_survivor, "a process survived");
-    }
 }
 
 #[tokio::test]
@@ -297,6 +269,8 @@ async fn program_can_modify_itself() {
         "chrt --batch 0 true",
         "sleep 600 & kill $!; ! wait $!",
         "setsid --wait true",
+        "timeout 0.1 sleep 600; test $? = 124",
+        "bash -c 'set -m; sleep 600 & kill -- -$!; ! wait $!'",
     ] {
         let (output, outcome) = fixture.shell(command).await;
         assert!(succeeded(outcome), "{command}: {output}");
@@ -387,7 +361,7 @@ async fn separate_user_cannot_modify_the_files_of_others() {
     }
     // Descendants are also killed if they belong to another user.
     let (output, outcome) = fixture
-        .shell("setsid --fork sh -c 'echo $$; exec sleep 600'; sleep 0.1")
+        .shell("setsid --fork sh -c 'echo $$; exec sleep 600' | head -n 1")
         .await;
     assert!(succeeded(outcome));
     wait_for_exit(&output).await;
@@ -438,8 +412,7 @@ async fn process_limit_is_enforced() {
     }
     let mut fixture = Fixture::with_user(61_002);
     fixture.bounds.processes = Some(10);
-    let fork = "for (1 .. 30) { my $child = fork(); defined $child or die $!; $child or sleep 600 }";
-    let (output, outcome) = fixture.run(Path::new("/usr/bin/perl"), &["-e", fork]).await;
+    let (output, outcome) = fixture.run(Path::new("/usr/bin/perl"), &["-e", FORK_30]).await;
     assert!(
         !succeeded(outcome) && output.contains("temporarily unavailable"),
         "{output}"

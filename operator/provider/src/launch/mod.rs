@@ -5,6 +5,7 @@
 //! token and the directories of other Workspaces are inaccessible. Unix and TCP connections are not restricted, because
 //! a provider must reach its API.
 
+mod descendants;
 pub(crate) mod executable;
 mod supervisor;
 
@@ -14,6 +15,7 @@ use std::{
     process::Command,
 };
 
+use ashlar_port::explain_spawn_error;
 use rustix::process::Pid;
 
 use crate::sandbox::{
@@ -52,7 +54,7 @@ pub fn run(arguments: impl IntoIterator<Item = OsString>) -> LaunchError {
     let search_path =
         std::env::var_os(program_variable("PATH".as_ref())).or_else(|| std::env::var_os("PATH"));
     let error = executable::explain(&request.binary, search_path.as_deref(), command.exec());
-    LaunchError::Exec(request.binary, error)
+    LaunchError::Exec(request.binary, explain_spawn_error(error))
 }
 
 fn prepare(request: &LaunchRequest) -> Result<(), LaunchError> {

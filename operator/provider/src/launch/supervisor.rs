@@ -2,29 +2,37 @@
 //!
 //! It is a separate process outside the sandbox, so the program cannot kill it. As a subreaper, it also adopts orphans
 //! that left their process group or session. It kills all descendants when the program exits, or when its own standard
-//! input closes, which includes the death of its parent.
+//! input closes, which includes the death of its parent. It has one thread, so it still works when no process ID is free.
 
 use std::{
     ffi::OsString,
     fs::{File, OpenOptions},
-    io::{self, Read, Write},
+    io::{self, Write},
     os::{
         fd::AsFd,
         unix::process::{CommandExt, ExitStatusExt},
     },
     process::{Command, ExitStatus, Stdio},
-    sync::Arc,
-    time::{Duration, Instant},
 };
 
+use ashlar_port::explain_spawn_error;
 use rustix::process::{Signal, WaitOptions};
-
-use crate::sandbox::{
-    LaunchError, LaunchRequest, cgroup::Cgroup, disable_core_dumps, os, process_tree::children,
+use tokio::{
+    io::AsyncReadExt,
+    net::unix::pipe::Receiver,
+    signal::unix::{self, SignalKind},
 };
 
-/// Limits the time spent on killing descendants that keep forking.
-const KILL_TIMEOUT: Duration = Duration::from_secs(10);
+use super::descendants;
+use crate::sandbox::{
+    LaunchError, LaunchRequest,
+    cgroup::Cgroup,
+    disable_core_dumps,
+    os::{self, SignalScope},
+};
+
+const SURVIVORS: &str = "some processes of the program are still running after SIGKILL; the supervisor continues to kill \
+                         them. Check the node for processes that fork constantly or wait for a device";
 /// As in a shell, the exit code for a signal is this base plus the signal number.
 const SIGNAL_EXIT_BASE: i32 = 128;
 
@@ -50,12 +58,11 @@ fn start(request: LaunchRequest, launcher_arguments: Vec<OsString>) -> Result<Ex
     disable_core_dumps().map_err(LaunchError::Limit)?;
     os::adopt_orphans().map_err(LaunchError::Limit)?;
     let executable = std::env::current_exe().map_err(|error| LaunchError::Exec("ashlar".into(), error))?;
-    let cgroup = Arc::new(Cgroup::create(&request.limits.cgroup).map_err(LaunchError::Cgroup)?);
-    // A program cannot report its own OOM kill, so keep a copy of standard error for that message.
-    let oom_report = request.limits.cgroup.memory.and_then(|bytes| {
-        let stderr = io::stderr().as_fd().try_clone_to_owned().ok()?;
-        Some((File::from(stderr), bytes >> 20))
-    });
+    let cgroup = Cgroup::create(&request.limits.cgroup).map_err(LaunchError::Cgroup)?;
+    let events = Events::new().map_err(LaunchError::Limit)?;
+    let scope = SignalScope::enter()?;
+    // A program cannot report its own OOM kill or its survivors, so keep a copy of standard error for those messages.
+    let stderr = io::stderr().as_fd().try_clone_to_owned().ok().map(File::from);
     let inner = LaunchRequest {
         join: cgroup.directories.clone(),
         is_supervised: false,
@@ -68,34 +75,45 @@ fn start(request: LaunchRequest, launcher_arguments: Vec<OsString>) -> Result<Ex
         .stdin(Stdio::null())
         .process_group(0)
         .spawn();
-    let child = started.map_err(|error| LaunchError::Exec(inner.binary, error))?;
+    let child = started.map_err(|error| LaunchError::Exec(inner.binary, explain_spawn_error(error)))?;
     // Release the output pipes, so that the parent notices when the program closes them.
     if let Ok(discard) = OpenOptions::new().write(true).open("/dev/null") {
         // If this fails, the pipes close when the supervisor exits.
         let _ = rustix::stdio::dup2_stdout(&discard);
         let _ = rustix::stdio::dup2_stderr(&discard);
     }
-    let watched_cgroup = cgroup.clone();
-    std::thread::spawn(move || {
-        let mut stdin = io::stdin().lock();
-        let mut discard = [0; 64];
-        // The parent never writes, so this blocks until the pipe closes.
-        while stdin.read(&mut discard).is_ok_and(|count| count > 0) {}
-        kill_descendants();
-        watched_cgroup.remove();
-        std::process::exit(SIGNAL_EXIT_BASE + Signal::KILL.as_raw());
+    let status = events.wait_for(child.id());
+    descendants::kill_all(scope.as_ref(), &cgroup, || {
+        if let Some(stderr) = &stderr {
+            report_survivors(stderr, inner.is_user_command);
+        }
     });
-    let status = wait_for(child.id());
-    kill_descendants();
-    if let Some((mut stderr, mib)) = oom_report.filter(|_| cgroup.ran_out_of_memory()) {
+    if let (Some(mut stderr), Some(bytes)) = (stderr, inner.limits.cgroup.memory)
+        && cgroup.ran_out_of_memory()
+    {
         let _ = writeln!(
             stderr,
-            "fatal error: out of memory; the provider exceeded its cgroup limit of {mib} MiB \
-             (providers.cgroup.memoryMiB)"
+            "fatal error: out of memory; the provider exceeded its cgroup limit of {} MiB \
+             (providers.cgroup.memoryMiB)",
+            bytes >> 20
         );
     }
-    cgroup.remove();
     Ok(status)
+}
+
+/// Writes a line for a command's output, or an entry for a provider's log.
+fn report_survivors(mut stderr: &File, is_user_command: bool) {
+    // A full pipe must not stop the killing.
+    let _ = rustix::io::ioctl_fionbio(stderr, true);
+    let line = if is_user_command {
+        format!("{SURVIVORS}\n")
+    } else {
+        format!(
+            "{}\n",
+            serde_json::json!({ "@level": "warn", "@message": SURVIVORS })
+        )
+    };
+    let _ = stderr.write_all(line.as_bytes());
 }
 
 /// Raises the signal that killed the program, so that the parent sees the same exit status.
@@ -106,41 +124,50 @@ fn exit_by_signal(signal: Signal) {
     }
 }
 
-/// Waits for `child`. Also reaps adopted orphans, whose zombies would otherwise exhaust the process IDs.
-fn wait_for(child: u32) -> ExitStatus {
-    loop {
-        match rustix::process::wait(WaitOptions::empty()) {
-            Ok(Some((pid, status))) if u32::try_from(pid.as_raw_nonzero().get()) == Ok(child) => {
-                return ExitStatus::from_raw(status.as_raw());
+/// The exits of children, and the end of standard input. The runtime creates no thread.
+struct Events {
+    exits: unix::Signal,
+    input: Receiver,
+    runtime: tokio::runtime::Runtime,
+}
+
+impl Events {
+    fn new() -> io::Result<Self> {
+        let runtime = tokio::runtime::Builder::new_current_thread()
+            .enable_io()
+            .build()?;
+        let _context = runtime.enter();
+        Ok(Self {
+            exits: unix::signal(SignalKind::child())?,
+            input: Receiver::from_owned_fd(io::stdin().as_fd().try_clone_to_owned()?)?,
+            runtime,
+        })
+    }
+
+    /// Waits until `child` exits or standard input closes, and returns the supervisor's exit status.
+    fn wait_for(mut self, child: u32) -> ExitStatus {
+        let killed = ExitStatus::from_raw((SIGNAL_EXIT_BASE + Signal::KILL.as_raw()) << 8);
+        self.runtime.block_on(async {
+            tokio::select! {
+                biased;
+                // The parent never writes.
+                _ = self.input.read_u8() => killed,
+                status = reap_until(child, &mut self.exits) => status.unwrap_or(killed),
             }
-            Ok(_) | Err(rustix::io::Errno::INTR) => {}
-            // The other thread has reaped the child.
-            Err(_) => return ExitStatus::from_raw(Signal::KILL.as_raw()),
-        }
+        })
     }
 }
 
-/// Kills children until none remain. The children of a killed process are adopted, and killed in the next round. Each
-/// is killed immediately after it is listed, to catch processes that repeatedly fork and exit.
-fn kill_descendants() {
-    let started = Instant::now();
-    while started.elapsed() < KILL_TIMEOUT {
-        let pids = children(std::process::id());
-        for child in &pids {
-            // The child may have exited already.
-            let _ = rustix::process::kill_process(*child, Signal::KILL);
-        }
-        // Limit the reaping in each round, so that a constant supply of zombies cannot delay the killing.
-        let mut reaped = 0;
-        while reaped <= pids.len() {
-            match rustix::process::wait(WaitOptions::NOHANG) {
-                Ok(Some(_)) => reaped += 1,
-                Ok(None) => break,
-                Err(_) => return,
+/// Waits for `child`. Also reaps adopted orphans, whose zombies would otherwise exhaust the process IDs.
+async fn reap_until(child: u32, exits: &mut unix::Signal) -> Option<ExitStatus> {
+    loop {
+        match rustix::process::wait(WaitOptions::NOHANG).ok()? {
+            Some((pid, status)) if u32::try_from(pid.as_raw_nonzero().get()) == Ok(child) => {
+                return Some(ExitStatus::from_raw(status.as_raw()));
             }
-        }
-        if reaped == 0 {
-            std::thread::sleep(Duration::from_millis(1));
+            // A constant supply of zombies must not hide the end of standard input.
+            Some(_) => tokio::task::coop::consume_budget().await,
+            None => exits.recv().await?,
         }
     }
 }

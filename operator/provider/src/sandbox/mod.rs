@@ -12,6 +12,8 @@ pub(crate) mod process_tree;
 mod request;
 #[cfg(target_os = "linux")]
 mod seccomp;
+#[cfg(target_os = "linux")]
+mod signal_scope;
 
 use std::fmt;
 
@@ -79,7 +81,10 @@ impl Sandbox {
             Ok(thread) => thread
                 .join()
                 .unwrap_or_else(|_| Self::unavailable("the probe panicked")),
-            Err(error) => Self::unavailable(&format!("failed to start the probe: {error}")),
+            Err(error) => {
+                let error = ashlar_port::explain_spawn_error(error);
+                Self::unavailable(&format!("failed to start the probe: {error}"))
+            }
         }
     }
 

@@ -7,6 +7,7 @@ use rustix::{
     thread::{set_thread_groups, set_thread_res_gid, set_thread_res_uid},
 };
 
+pub(crate) use super::signal_scope::SignalScope;
 use super::{
     LaunchError, LaunchRequest, Sandbox, SandboxError, SandboxMode,
     landlock::{self, Failure},

@@ -6,6 +6,19 @@ use super::{LaunchError, LaunchRequest, Sandbox, SandboxMode};
 
 const REASON: &str = "supported only on Linux";
 
+/// Signals cannot be confined, so no value of this type exists.
+pub(crate) enum SignalScope {}
+
+impl SignalScope {
+    pub(crate) fn enter() -> Result<Option<Self>, LaunchError> {
+        Ok(None)
+    }
+
+    pub(crate) fn kill_all(&self) {
+        match *self {}
+    }
+}
+
 pub(super) fn probe() -> Sandbox {
     Sandbox::unavailable(REASON)
 }

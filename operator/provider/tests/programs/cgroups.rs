@@ -4,7 +4,7 @@ use std::{path::Path, time::Instant};
 
 use ashlar_provider::CgroupLimits;
 
-use super::{Fixture, succeeded};
+use super::{FORK_30, Fixture, succeeded};
 
 /// Returns `None` if this process cannot create cgroups.
 async fn with_limits(limits: CgroupLimits) -> Option<Fixture> {
@@ -83,8 +83,7 @@ async fn cgroup_limits_tasks_prevents_escape_and_is_removed() {
     else {
         return;
     };
-    let fork = "for (1 .. 30) { my $child = fork(); defined $child or die $!; $child or sleep 600 }";
-    let (output, outcome) = fixture.run(Path::new("/usr/bin/perl"), &["-e", fork]).await;
+    let (output, outcome) = fixture.run(Path::new("/usr/bin/perl"), &["-e", FORK_30]).await;
     assert!(
         !succeeded(outcome) && output.contains("temporarily unavailable"),
         "{output}"

@@ -14,7 +14,7 @@ use seccompiler::{
 use super::{Fixture, launcher, succeeded};
 
 /// Runs `test` on a thread where the system call fails. Child processes inherit the failure.
-fn with_failing(call: (i64, Vec<SeccompRule>), errno: i32, test: fn()) {
+pub(crate) fn with_failing(call: (i64, Vec<SeccompRule>), errno: i32, test: fn()) {
     let action = SeccompAction::Errno(errno.cast_unsigned());
     let arch = std::env::consts::ARCH.try_into().unwrap();
     let filter = SeccompFilter::new([call].into(), SeccompAction::Allow, action, arch).unwrap();

@@ -147,17 +147,23 @@ impl Cgroup {
         })
     }
 
-    /// Removes the cgroup. If it still has processes, it remains and continues to limit them.
-    pub(crate) fn remove(&self) {
+    /// Ends all forks in the cgroup, by killing its processes (version 2, Linux 5.14 or newer) or by lowering its task
+    /// limit. The caller must still kill the processes, because neither file may exist.
+    pub(crate) fn kill(&self) {
         for directory in &self.directories {
-            let _ = fs::remove_dir(directory);
+            for (file, value) in [("cgroup.kill", "1"), ("pids.max", "0")] {
+                let _ = write(&directory.join(file), value);
+            }
         }
     }
 }
 
 impl Drop for Cgroup {
+    /// Removes the cgroup. If it still has processes, it remains and continues to limit them.
     fn drop(&mut self) {
-        self.remove();
+        for directory in &self.directories {
+            let _ = fs::remove_dir(directory);
+        }
     }
 }
 

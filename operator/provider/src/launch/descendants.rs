@@ -1,0 +1,66 @@
+//! Kills the descendants of the supervisor, and waits until the kernel reports that none remains.
+//!
+//! Killing processes from a list is a race, because each can fork before its turn. A signal scope or a cgroup ends all
+//! forks in one step. Without either, rounds of listing and killing repeat for as long as a descendant exists.
+
+use std::time::{Duration, Instant};
+
+use rustix::{
+    io::Errno,
+    process::{Pid, Signal, WaitOptions, kill_process, kill_process_group, wait},
+};
+
+use crate::sandbox::{cgroup::Cgroup, os::SignalScope, process_tree::children};
+
+/// The time after which the remaining descendants are reported.
+const REPORT_AFTER: Duration = Duration::from_secs(10);
+/// The pause after a round in which no process exited, before and after that report.
+const SHORT_PAUSE: Duration = Duration::from_millis(1);
+const LONG_PAUSE: Duration = Duration::from_millis(100);
+
+/// Returns only when this process, which must be a subreaper with one thread, has no children. If that takes long,
+/// calls `report` once and continues.
+pub(super) fn kill_all(scope: Option<&SignalScope>, cgroup: &Cgroup, report: impl FnOnce()) {
+    if let Some(scope) = scope {
+        scope.kill_all();
+    }
+    cgroup.kill();
+    let (started, mut report) = (Instant::now(), Some(report));
+    loop {
+        let listed = kill_children();
+        // Limit the reaping in each round, so that a constant supply of zombies cannot delay the killing.
+        let Some(reaped) = reap(listed + 1) else { return };
+        if let Some(report) = report.take_if(|_| started.elapsed() > REPORT_AFTER) {
+            report();
+        }
+        if reaped == 0 {
+            std::thread::sleep(if report.is_some() { SHORT_PAUSE } else { LONG_PAUSE });
+        }
+    }
+}
+
+/// Kills the children and the process groups that they lead, and returns the number of children. The kernel cannot reuse
+/// their IDs, because only this thread reaps them. Their own children are adopted, and killed in the next round.
+fn kill_children() -> usize {
+    let children = children(std::process::id());
+    // The newest come first: the others are mostly zombies, and a chain of forks moves on while they are signaled.
+    // As a group, the ID of init would mean all processes.
+    for child in children.iter().rev().filter(|child| **child != Pid::INIT) {
+        // The child may lead no group, or may have exited.
+        let _ = kill_process_group(*child, Signal::KILL);
+        let _ = kill_process(*child, Signal::KILL);
+    }
+    children.len()
+}
+
+/// Reaps up to `limit` children and returns their number, or `None` if no child remains.
+fn reap(limit: usize) -> Option<usize> {
+    for reaped in 0..limit {
+        match wait(WaitOptions::NOHANG) {
+            Ok(Some(_)) => {}
+            Err(Errno::CHILD) => return None,
+            Ok(None) | Err(_) => return Some(reaped),
+        }
+    }
+    Some(limit)
+}

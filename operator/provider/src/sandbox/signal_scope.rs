@@ -1,0 +1,57 @@
+//! Lets the supervisor kill all of its descendants with one system call (Linux 6.12 or newer).
+//!
+//! A thread in a Landlock domain with a signal scope can signal only the processes in that domain and in nested ones,
+//! which are exactly the processes that it started afterwards. `kill(-1)` then reaches all of those and no other. The
+//! kernel excludes forks for the duration of that call, and a process with a pending `SIGKILL` cannot complete a fork.
+
+use std::marker::PhantomData;
+
+use landlock::{
+    AccessFs, CompatLevel, Compatible, PathBeneath, PathFd, Ruleset, RulesetAttr, RulesetCreatedAttr, Scope,
+};
+use rustix::{
+    io::Errno,
+    process::{Pid, Signal, getppid, test_kill_process},
+};
+
+use super::{LaunchError, landlock::Failure};
+
+/// Proof that the kernel confines the signals of this thread. It is not `Send`, because other threads are unconfined.
+pub(crate) struct SignalScope(PhantomData<*const ()>);
+
+impl SignalScope {
+    /// Confines the signals of the calling thread permanently. Returns `None` if the kernel does not enforce that.
+    pub(crate) fn enter() -> Result<Option<Self>, LaunchError> {
+        // The parent is outside the new domain, so a signal to it must be permitted before and denied afterwards.
+        let Some(parent) = getppid().filter(|parent| test_kill_process(*parent).is_ok()) else {
+            return Ok(None);
+        };
+        match restrict() {
+            Ok(()) if test_kill_process(parent) == Err(Errno::PERM) => Ok(Some(Self(PhantomData))),
+            Err(Failure::Exhausted(error)) => Err(LaunchError::Fence(error)),
+            _ => Ok(None),
+        }
+    }
+
+    /// Kills every process that this thread has started since it entered the scope, and their descendants.
+    pub(crate) fn kill_all(&self) {
+        // This is `kill(-1)`. Without the scope, it would kill every process of the user.
+        let _ = rustix::process::kill_process_group(Pid::INIT, Signal::KILL);
+    }
+}
+
+fn restrict() -> Result<(), Failure> {
+    let root = PathFd::new("/").map_err(|_| Failure::Unsupported)?;
+    Ruleset::default()
+        .set_compatibility(CompatLevel::HardRequirement)
+        .scope(Scope::Signal)?
+        // Once a nested domain restricts files, renaming across directories needs a rule in every enclosing domain.
+        .handle_access(AccessFs::Refer)?
+        .create()?
+        .add_rule(PathBeneath::new(root, AccessFs::Refer))?
+        // Linux 6.15 and newer would otherwise write an audit record for each process that `kill(-1)` skips.
+        .set_compatibility(CompatLevel::BestEffort)
+        .log_same_exec(false)?
+        .restrict_self()?;
+    Ok(())
+}
