@@ -81,40 +81,18 @@ pub(crate) fn run(cases: &Path, dialect: Dialect, report: &mut Report) -> anyhow
 
 #[cfg(test)]
 mod tests {
-    use super::*;
-
+    /// `cargo xtask test` runs these cases as a suite, which would not notice missing files.
     #[test]
-    fn recorded_cases_pass_unless_pending() {
+    fn the_recorded_cases_are_complete() {
         let oracle = ashlar_testkit::layout::root().join("tests/oracle");
-        let pending = std::fs::read_to_string(oracle.join("pending.txt")).unwrap();
-        for (directory, dialect, minimum) in [
-            ("expressions", Dialect::Terraform, 9000),
-            ("expressions-opentofu", Dialect::OpenTofu, 80),
-        ] {
-            let ran = assert_all_pass(&oracle.join(directory), dialect, &pending);
-            assert!(ran > minimum, "only {ran} cases found in {directory}");
+        for (directory, minimum) in [("expressions", 9000), ("expressions-opentofu", 80)] {
+            let cases: usize = std::fs::read_dir(oracle.join(directory))
+                .unwrap()
+                .map(|entry| entry.unwrap().path())
+                .filter(|path| path.extension().is_some_and(|extension| extension == "jsonl"))
+                .map(|path| std::fs::read_to_string(path).unwrap().lines().count())
+                .sum();
+            assert!(cases > minimum, "only {cases} cases found in {directory}");
         }
-    }
-
-    fn assert_all_pass(cases: &Path, dialect: Dialect, pending: &str) -> usize {
-        let base = module::Base::read(cases, dialect).unwrap();
-        let mut ran = 0;
-        for entry in std::fs::read_dir(cases).unwrap() {
-            let path = entry.unwrap().path();
-            if path.extension().is_none_or(|extension| extension != "jsonl") {
-                continue;
-            }
-            for line in std::fs::read_to_string(&path).unwrap().lines() {
-                let case: Case = serde_json::from_str(line).unwrap();
-                ran += 1;
-                let listed = pending.lines().any(|id| id == case.id);
-                match judge::check_case(&base, &case) {
-                    Ok(_) => assert!(!listed, "{} passes, but is listed as pending", case.id),
-                    Err(_) if listed => {}
-                    Err(miss) => panic!("{}: expected {}, got {}", case.id, miss.expected, miss.got),
-                }
-            }
-        }
-        ran
     }
 }

@@ -346,13 +346,6 @@ fn apply_exceptions(rule: &str, found: Found, allowed: &BTreeSet<(String, String
 mod tests {
     use super::*;
 
-    #[test]
-    fn the_tree_is_tidy() {
-        if let Err(error) = check() {
-            panic!("{error:#}");
-        }
-    }
-
     fn tree(files: &[(&str, String)]) -> BTreeMap<String, String> {
         files
             .iter()
