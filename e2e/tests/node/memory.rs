@@ -52,7 +52,7 @@ fn long_oversized_workspaces_do_not_disturb_an_apply() -> Result<()> {
         ),
     )?;
     kubectl("wait workspace/neighbor --for=jsonpath={.status.run.phase}=Applying --timeout=1m")?;
-    // First one at a time, then all at once.
+    // First one at a time, then all concurrently.
     for batch in OVERSIZED.chunks(1).chain([&OVERSIZED[..]]) {
         let start = Instant::now();
         let workspaces: Result<Vec<_>> = batch

@@ -77,8 +77,8 @@ fn without_alignment(text: &str) -> String {
 
 #[test]
 fn the_tutorial_runs_from_installation_to_deletion() -> Result<()> {
-    let tools = tools::build(&[Group::Clouds])?;
-    let mirror = tools.path("ASHLAR_CLOUD_MIRROR")?;
+    let tools = tools::build(&[Group::KubernetesProvider])?;
+    let mirror = tools.path("ASHLAR_KUBERNETES_MIRROR")?;
     let bench = Bench::private("tutorial")?;
     // Provider sockets need a short path.
     let directory = tempfile::Builder::new().prefix("t").tempdir_in("/tmp")?;

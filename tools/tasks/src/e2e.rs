@@ -51,12 +51,15 @@ const IN_PROCESS_ONLY: &[&str] = &[
     "upgrade_",
 ];
 
+/// The tools of all scenarios. Inside a test, their installation would show no progress.
+pub(crate) const TOOLS: [&[Group]; 2] = [&Group::DEFAULT, &[Group::KubernetesProvider, Group::Web]];
+
 /// The tests that match `filter`, on a strict control plane and with all tools that scenarios use.
 pub(crate) fn suite(targets: &str, filter: String) -> Suite {
     Suite {
         targets: targets.to_owned(),
         filter,
-        tools: Group::DEFAULT.to_vec(),
+        tools: TOOLS.concat(),
         environment: Environment::Scenarios {
             is_strict: true,
             directory: None,
@@ -87,7 +90,6 @@ fn select(args: &Args) -> Result<Suite> {
         }
         Some("long") => {
             let mut suite = suite("--test scenarios --test cli", containing(filter));
-            // Inside a test, these installations would show no progress.
             suite
                 .tools
                 .extend([Group::Kustomize, Group::Azurite, Group::FakeGcs]);

@@ -35,7 +35,7 @@ const PROVIDERS: [&str; 7] = [
     "time",
     "tls",
 ];
-pub(crate) const GROUPS: [Group; 6] = [
+const GROUPS: [Group; 6] = [
     Group::Kube,
     Group::Node,
     Group::Helm,
@@ -83,7 +83,6 @@ pub(crate) fn suite(filter: &str) -> Suite {
 /// Returns a command that runs `command` against a node, whose images contain `ashlar`.
 pub(crate) fn wrap(command: &Command, ashlar: &Path) -> Result<Command> {
     let mut wrapper = Command::new(cargo::this_program()?);
-    cargo::remove_package_variables(&mut wrapper);
     wrapper
         .current_dir(layout::root())
         .args(["node", "--ashlar"])
@@ -156,6 +155,7 @@ fn run_isolated(args: &Args, tools: &Tools) -> Result<()> {
 
     let (program, arguments) = args.command.split_first().context("no command was given")?;
     let mut command = Command::new(program);
+    cargo::remove_package_variables(&mut command);
     let child = tools
         .set(&mut command)
         .args(arguments)

@@ -1,4 +1,4 @@
-//! Finds and runs other programs. Every command has a deadline, and a failure quotes the command's own output.
+//! Finds and runs other programs. A command that the user cannot watch has a deadline, and its failure quotes its output.
 
 mod exit_hook;
 mod progress;
@@ -78,7 +78,9 @@ pub fn output_from(command: &mut Command, input: impl Into<Stdio>, timeout: Dura
 
 /// Runs `command` and returns its status and output. After `timeout`, kills it and its descendants, and fails.
 pub fn capture(command: &mut Command, timeout: Duration) -> Result<Output> {
-    let child = spawn(command.stdout(Stdio::piped()).stderr(Stdio::piped()))?;
+    // Unlike pipes, files need no reader, and an orphan that holds them cannot delay the result.
+    let (stdout, stderr) = (tempfile::tempfile()?, tempfile::tempfile()?);
+    let mut child = spawn(command.stdout(stdout.try_clone()?).stderr(stderr.try_clone()?))?;
     let process = Process::find(i32::try_from(child.id())?);
     let (finished, receiver) = mpsc::channel::<()>();
     let watchdog = thread::Builder::new().spawn(move || match (receiver.recv_timeout(timeout), process) {
@@ -88,12 +90,23 @@ pub fn capture(command: &mut Command, timeout: Duration) -> Result<Output> {
     if watchdog.is_err() {
         process.iter().try_for_each(Process::kill)?;
     }
-    let output = child.wait_with_output();
+    let status = child.wait();
     drop(finished);
     match watchdog.context("cannot create a thread")?.join() {
         Ok(Some(error)) => Err(error),
-        _ => Ok(output?),
+        _ => Ok(Output {
+            status: status?,
+            stdout: read_from_start(stdout)?,
+            stderr: read_from_start(stderr)?,
+        }),
     }
+}
+
+fn read_from_start(mut file: File) -> Result<Vec<u8>> {
+    let mut bytes = Vec::new();
+    file.rewind()?;
+    file.read_to_end(&mut bytes)?;
+    Ok(bytes)
 }
 
 /// Runs `command` with its output in the file `log`, and reports the last line of that file as progress. The error
@@ -268,7 +281,6 @@ mod tests {
             command.args(["-c", "sleep 601 & wait"]);
             command
         };
-        // `capture` returns only when the descendant has released the output pipes.
         let timeout = Duration::from_secs(2);
         let captured = capture(&mut command(), timeout).unwrap_err().to_string();
         let logged = logged("test", &mut command(), &log, timeout)

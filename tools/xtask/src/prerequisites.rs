@@ -9,6 +9,10 @@ struct Prerequisite {
     remedy: &'static str,
 }
 
+/// Exits with status 3 unless `landlock_create_ruleset` reports a version. The number of that call is the same on all processors.
+const LANDLOCK_PROBE: &str =
+    "import ctypes, sys; sys.exit(3 if ctypes.CDLL(None).syscall(444, 0, 0, 1) < 1 else 0)";
+
 const COMPILER: Prerequisite = Prerequisite {
     program: "cc",
     minimum: (0, 0),
@@ -31,9 +35,16 @@ pub(crate) fn check(task: &str) -> Result<(), String> {
     let required: &[Prerequisite] = match task {
         "quickstart" => &[COMPILER, PYTHON],
         "test" => &[COMPILER, PYTHON, GIT],
-        _ => &[],
+        _ => return Ok(()),
     };
-    let problems = Vec::from_iter(required.iter().filter_map(Prerequisite::problem));
+    let mut problems = Vec::from_iter(required.iter().filter_map(Prerequisite::problem));
+    if !std::env::args_os().any(|argument| argument == "--local") && lacks_landlock() {
+        problems.push(
+            "  Landlock, which the operator needs, is unavailable: use Linux 5.13 or newer with Landlock enabled, \
+             or try `cargo xtask quickstart --local`"
+                .to_owned(),
+        );
+    }
     if problems.is_empty() {
         return Ok(());
     }
@@ -41,6 +52,14 @@ pub(crate) fn check(task: &str) -> Result<(), String> {
         "`cargo xtask {task}` cannot run on this machine:\n{}",
         problems.join("\n")
     ))
+}
+
+fn lacks_landlock() -> bool {
+    if !cfg!(target_os = "linux") {
+        return true;
+    }
+    let probe = Command::new(PYTHON.program).args(["-c", LANDLOCK_PROBE]).output();
+    probe.is_ok_and(|probe| probe.status.code() == Some(3))
 }
 
 impl Prerequisite {

@@ -92,11 +92,15 @@ async fn error_text(fixture: &Fixture, call: &str) -> String {
         .collect()
 }
 
-async fn check_each_call(fault: &str, calls: &[&str], limit: Duration, expected: &[&str]) {
+/// Returns the time of the quickest case.
+async fn check_each_call(fault: &str, calls: &[&str], limit: Duration, expected: &[&str]) -> Duration {
+    let mut quickest = Duration::MAX;
     for protocol in [5, 6] {
         for call in calls {
             let fixture = faulty(protocol, fault, call).with_timeout(limit);
+            let start_time = Instant::now();
             let error = error_text(&fixture, call).await;
+            quickest = quickest.min(start_time.elapsed());
             for part in expected.iter().chain([call, &fixture.name().as_str()]) {
                 assert!(
                     error.contains(part),
@@ -106,6 +110,7 @@ async fn check_each_call(fault: &str, calls: &[&str], limit: Duration, expected:
             assert!(!error.contains("token-1"), "{error}");
         }
     }
+    quickest
 }
 
 fn all() -> Vec<&'static str> {
@@ -272,13 +277,15 @@ async fn non_grpc_response_fails_each_call() {
 
 /// Unknown (2), permission denied (7), internal (13), unavailable (14).
 async fn error_status_fails_each_call() {
-    check_each_call(
+    let quickest = check_each_call(
         "status-2",
         &all(),
         LONG,
         &["with an unexpected error (Unknown", "injected error"],
     )
     .await;
+    // The process is still running. Waiting for its exit would add a second to every case, but load delays only some.
+    assert!(quickest < Duration::from_secs(1), "{quickest:?}");
     for (code, expected) in [
         (7, "PermissionDenied"),
         (13, "Internal"),
@@ -369,7 +376,7 @@ async fn plugin_that_ignores_shutdown_is_killed() {
     let start_time = Instant::now();
     provider.close().await;
     let elapsed = start_time.elapsed();
-    assert!(elapsed >= Duration::from_secs(2), "{elapsed:?}");
+    assert!((Duration::from_secs(2)..LONG).contains(&elapsed), "{elapsed:?}");
     // Dropping a provider also kills it.
     drop(fixture.started().await);
 }

@@ -10,8 +10,7 @@ use flate2::{Compression, bufread::GzDecoder, write::GzEncoder};
 pub(super) fn compress(bytes: &[u8]) -> Vec<u8> {
     let mut compressed = GzEncoder::new(Vec::with_capacity(bytes.len() / 8), Compression::default());
     // Writing to memory does not fail.
-    let written = compressed.write_all(bytes);
-    debug_assert!(written.is_ok());
+    let _ = compressed.write_all(bytes);
     compressed.finish().unwrap_or_default()
 }
 

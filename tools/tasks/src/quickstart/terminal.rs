@@ -54,12 +54,12 @@ impl Terminal {
         process::foreground(command).with_context(|| format!("`{line}` did not succeed"))
     }
 
-    /// Prints `prompt`, and returns the user's answer.
-    pub(super) fn ask(&mut self, prompt: &str) -> Result<String> {
-        self.print(&format!("\n{prompt} "))?;
+    /// Asks a question, and returns whether the user answered `y` or `yes`.
+    pub(super) fn confirm(&mut self, question: &str) -> Result<bool> {
+        self.print(&format!("\n{question} [y/N] "))?;
         let mut answer = String::new();
         io::stdin().read_line(&mut answer)?;
-        Ok(answer.trim().to_lowercase())
+        Ok(matches!(&*answer.trim().to_lowercase(), "y" | "yes"))
     }
 
     /// Adds text to the log without showing it.

@@ -146,8 +146,8 @@ impl Tour<'_> {
     }
 
     fn offer_console(&mut self) -> Result<()> {
-        let question = "Ashlar also has a web console for reviewing and approving plans. Start it? [y/N]";
-        if self.terminal.is_interactive && matches!(&*self.terminal.ask(question)?, "y" | "yes") {
+        let question = "Ashlar also has a web console for reviewing and approving plans. Start it?";
+        if self.terminal.is_interactive && self.terminal.confirm(question)? {
             let (ashlar, kubeconfig) = (
                 &self.sandbox.installation.ashlar,
                 self.sandbox.cluster.kubeconfig(),
@@ -165,13 +165,14 @@ impl Tour<'_> {
 
     /// Approves the plan that was shown last.
     fn approve(&mut self) -> Result<()> {
-        if self.terminal.is_interactive {
-            self.terminal
-                .ask("Press Enter to approve this plan, or Ctrl+C to stop.")?;
-        }
-        if !is_pending(&self.workspace()?) {
+        let is_confirmed = !self.terminal.is_interactive || self.terminal.confirm("Approve this plan?")?;
+        if self.console.is_some() && !is_pending(&self.workspace()?) {
             return self.terminal.say("The plan was already approved in the console.");
         }
+        ensure!(
+            is_confirmed,
+            "the plan was not approved, so Ashlar did not apply it"
+        );
         self.run(&format!(
             "kubectl ashlar approve hello --yes --digest {}",
             self.digest

@@ -35,6 +35,8 @@ const INTEGRATION_TESTS: [&str; 13] = [
     "second_parser",
     "snapshots",
 ];
+/// The tests that compare the generated files of the chart.
+const GENERATED_CHART_FILES: &str = "(binary(=chart) & test(is_current))";
 /// Unit tests that need `ssh-keygen`.
 const OMITTED_UNIT_TESTS: &str = "test(auth::rsa_key::)";
 
@@ -91,7 +93,7 @@ pub(super) fn stages() -> Vec<Stage> {
         Suite {
             targets: targets(),
             filter: unit_tests(),
-            tools: vec![Group::Providers],
+            tools: vec![Group::Providers, Group::Helm],
             ..Suite::default()
         }
         .step("unit tests"),
@@ -103,18 +105,19 @@ pub(super) fn stages() -> Vec<Stage> {
             &format!("{suite} {cases} --pending tests/oracle/pending.txt"),
         )
     }));
-    let on_a_cluster = |targets, filter| Suite {
+    // Each of these tests starts its own control plane.
+    let upgrades = Suite {
+        targets: "--test upgrade".to_owned(),
+        filter: "all()".to_owned(),
         tools: TOOLS.to_vec(),
-        ..e2e::suite(targets, filter)
+        ..Suite::default()
     };
-    let cluster = vec![
-        on_a_cluster("--test upgrade", "all()".to_owned()).step("upgrades"),
-        Suite {
-            expected: Some(SCENARIOS.len()),
-            ..on_a_cluster("--test scenarios", scenarios())
-        }
-        .step("core scenarios"),
-    ];
+    let scenarios = Suite {
+        tools: TOOLS.to_vec(),
+        expected: Some(SCENARIOS.len()),
+        ..e2e::suite("--test scenarios", scenarios())
+    };
+    let cluster = vec![upgrades.step("upgrades"), scenarios.step("core scenarios")];
     vec![vec![vec![build.required()], checks], vec![local, cluster]]
 }
 
@@ -122,7 +125,7 @@ fn targets() -> String {
     let programs = PROGRAMS.map(|name| format!(" --bin {name}"));
     let tests = INTEGRATION_TESTS.map(|name| format!(" --test {name}"));
     format!(
-        "--lib --test scenarios --test upgrade{}{}",
+        "--lib --test chart --test scenarios --test upgrade{}{}",
         programs.concat(),
         tests.concat()
     )
@@ -135,7 +138,7 @@ pub(super) fn unit_tests() -> String {
         .chain(&INTEGRATION_TESTS)
         .map(|name| format!("={name}"));
     format!(
-        "((kind(lib) | {}) & !{OMITTED_UNIT_TESTS})",
+        "((kind(lib) | {GENERATED_CHART_FILES} | {}) & !{OMITTED_UNIT_TESTS})",
         any("binary", binaries)
     )
 }

@@ -39,11 +39,8 @@ pub(super) fn stages() -> Vec<Stage> {
         has_doctests()
             .then(|| Step::command("documentation tests", cargo(&format!("test {WORKSPACE} --doc")))),
     );
-    let groups = [
-        &Group::DEFAULT[..],
-        &[Group::Nextest, Group::Clouds, Group::Recorder, Group::Web],
-    ]
-    .concat();
+    let mut groups = e2e::TOOLS.concat();
+    groups.extend([Group::Nextest, Group::Clouds, Group::Recorder]);
     let mut preparation = vec![install("other tools", groups)];
     preparation.extend(lint::other_languages());
 

@@ -16,7 +16,7 @@ pub(super) fn check(
     paths: &[String],
     roots: impl IntoIterator<Item = String>,
 ) -> Result<Vec<String>> {
-    let mut queue: Vec<_> = roots.into_iter().map(Location::beside).collect();
+    let mut queue: Vec<_> = roots.into_iter().map(Location::with_sibling_modules).collect();
     let mut visited = BTreeSet::new();
     while let Some(location) = queue.pop() {
         let Some(text) = files.get(&location.file) else {
@@ -49,7 +49,7 @@ struct Location {
 
 impl Location {
     /// A file whose child modules are in its own directory: a crate root, a `mod.rs`, or an explicitly named file.
-    fn beside(file: String) -> Self {
+    fn with_sibling_modules(file: String) -> Self {
         let directory = file[..file.rfind('/').map_or(0, |slash| slash + 1)].to_owned();
         Self {
             file,
@@ -60,13 +60,13 @@ impl Location {
 
     /// The files that `mod NAME;` can refer to.
     fn file_modules(&self, name: &str, attributes: &PathAttributes) -> Vec<Self> {
-        let mut locations: Vec<_> = attributes.resolve(self).map(Self::beside).collect();
+        let mut locations: Vec<_> = attributes.resolve(self).map(Self::with_sibling_modules).collect();
         if !attributes.unconditional {
             let stem = format!("{}{name}", self.children);
-            locations.push(Self::beside(format!("{stem}/mod.rs")));
+            locations.push(Self::with_sibling_modules(format!("{stem}/mod.rs")));
             locations.push(Self {
                 children: format!("{stem}/"),
-                ..Self::beside(format!("{stem}.rs"))
+                ..Self::with_sibling_modules(format!("{stem}.rs"))
             });
         }
         locations
@@ -146,7 +146,7 @@ fn find_references(tokens: TokenStream, location: &Location, found: &mut Vec<Loc
             }
             [Ident(name), Punct(bang), Group(argument), ..] if name == "include" && bang.as_char() == '!' => {
                 let file = string(argument.stream()).and_then(|path| resolve(&location.file, &path));
-                found.extend(file.map(Location::beside));
+                found.extend(file.map(Location::with_sibling_modules));
             }
             // Parentheses can be the visibility between an attribute and its module.
             [Group(group), ..] if group.delimiter() == Delimiter::Parenthesis => {

@@ -53,7 +53,7 @@ pub fn install(api: &Api, namespace: &str) -> Result<()> {
     create(api, namespace, NAME, &HARD)
 }
 
-/// Creates a ResourceQuota that admission can use at once. `limits` are pairs of a resource and a quantity.
+/// Creates a ResourceQuota that admission can use immediately. `limits` are pairs of a resource and a quantity.
 pub fn create(api: &Api, namespace: &str, name: &str, limits: &[(&str, &str)]) -> Result<()> {
     let path = format!("/api/v1/namespaces/{namespace}/resourcequotas");
     let hard = Map::from_iter(

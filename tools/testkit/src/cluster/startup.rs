@@ -59,9 +59,11 @@ impl Cluster {
                 );
             }
             if Instant::now() > deadline {
+                let program = required.last().copied().unwrap_or(Program::Etcd);
                 bail!(
-                    "the control plane in {} is not ready after {READY_WITHIN:?}",
-                    self.directory.display()
+                    "{} is not ready after {READY_WITHIN:?}. Its log ends with:\n{}",
+                    program.name(),
+                    process::tail(&self.log(program), 3000)?
                 );
             }
             progress.tick();
