@@ -65,7 +65,11 @@ pub(crate) fn run(args: &Args) -> Result<()> {
             Ok(())
         }
         Action::Down { delete: false } => existing()?.down(),
-        Action::Down { delete: true } => Cluster::open(&directory)?.map_or(Ok(()), Cluster::destroy),
+        Action::Down { delete: true } => {
+            Cluster::open(&directory)?.map_or(Ok(()), Cluster::destroy)?;
+            eprintln!("No control plane remains in {}.", directory.display());
+            Ok(())
+        }
         Action::Env => {
             println!("export KUBECONFIG={}", existing()?.kubeconfig().display());
             Ok(())

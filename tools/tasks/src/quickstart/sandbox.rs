@@ -121,7 +121,8 @@ impl<'a> Sandbox<'a> {
              export KUBECONFIG={} PATH={}:\"$PATH\"\n  \
              kubectl apply -f {}\n  \
              kubectl ashlar ui\n\n\
-             The operator has the kubernetes provider and the built-in terraform_data resource. Its log is {}.\n\
+             Your own Workspaces need `serviceAccountName: terraform`, and can use the kubernetes provider and the\n\
+             built-in terraform_data resource. The operator's log is {}.\n\
              To stop and delete everything, run:\n\n  \
              cargo xtask cluster down --delete --dir {}",
             self.cluster.kubeconfig().display(),

@@ -54,12 +54,12 @@ impl Terminal {
         process::foreground(command).with_context(|| format!("`{line}` did not succeed"))
     }
 
-    /// Asks a question, and returns whether the user answered `y` or `yes`.
-    pub(super) fn confirm(&mut self, question: &str) -> Result<bool> {
-        self.print(&format!("\n{question} [y/N] "))?;
+    /// Asks a question, and returns whether the user answered `y` or `yes`. Returns `None` for an empty line.
+    pub(super) fn confirm(&mut self, question: &str) -> Result<Option<bool>> {
+        self.print(&format!("\n{question} [y/n] "))?;
         let mut answer = String::new();
         io::stdin().read_line(&mut answer)?;
-        Ok(matches!(&*answer.trim().to_lowercase(), "y" | "yes"))
+        Ok((answer != "\n").then(|| matches!(&*answer.trim().to_lowercase(), "y" | "yes")))
     }
 
     /// Adds text to the log without showing it.

@@ -43,7 +43,8 @@ impl Tour<'_> {
         self.terminal.heading("1. Install Ashlar")?;
         self.terminal.say(
             "Ashlar is a Kubernetes operator that runs Terraform configurations. This cluster has no node, so the\n\
-             chart creates no Pod. The operator runs as a local process with the Pod's flags and permissions.",
+             chart creates no Pod. The operator runs as a local process with the Pod's flags and permissions.\n\
+             $PROVIDERS is a directory with the provider that the example uses.",
         )?;
         self.sandbox.install(self.terminal)?;
         self.terminal.say(
@@ -74,7 +75,7 @@ impl Tour<'_> {
         self.terminal.say(
             "Ashlar first computes a plan: the list of changes that would make the real resources match the\n\
              configuration. Planning changes nothing. In the column PLAN, +1 ~0 -0 means one resource to add, none to\n\
-             change and none to destroy.",
+             change and none to destroy. The digest is a hash that identifies the plan.",
         )?;
         self.show_plan()?;
         self.offer_console()
@@ -83,8 +84,8 @@ impl Tour<'_> {
     fn apply(&mut self) -> Result<()> {
         self.terminal.heading("3. Approve the plan")?;
         self.terminal.say(
-            "An approval is your permission to apply one plan. It names the plan's digest, a hash of its contents, so\n\
-             a different plan needs a new approval. Once the plan is approved, Ashlar applies it.",
+            "An approval is your permission to apply one plan. It names the plan's digest, so a different plan needs a new\n\
+             approval. The command records your approval in a PlanApproval object, and Ashlar then applies the plan.",
         )?;
         self.approve()?;
         self.wait("Ready")?;
@@ -147,31 +148,45 @@ impl Tour<'_> {
 
     fn offer_console(&mut self) -> Result<()> {
         let question = "Ashlar also has a web console for reviewing and approving plans. Start it?";
-        if self.terminal.is_interactive && self.terminal.confirm(question)? {
+        if self.terminal.is_interactive && self.terminal.confirm(question)? == Some(true) {
             let (ashlar, kubeconfig) = (
                 &self.sandbox.installation.ashlar,
                 self.sandbox.cluster.kubeconfig(),
             );
             self.terminal.say("$ kubectl ashlar ui")?;
-            let link = self
-                .console
-                .insert(LocalConsole::start(ashlar, &kubeconfig, &[])?)
-                .new_link()?;
-            // The link signs in, so it is not copied to the log.
-            println!("Open this link in a browser. The console runs until the quickstart ends.\n\n  {link}");
+            self.console = Some(LocalConsole::start(ashlar, &kubeconfig, &[])?);
+            self.show_console_link()?;
         }
         Ok(())
     }
 
+    fn show_console_link(&mut self) -> Result<()> {
+        if let Some(console) = &mut self.console {
+            // The link signs in, so it is not copied to the log.
+            println!("Open this link in a browser:\n\n  {}", console.new_link()?);
+        }
+        Ok(())
+    }
+
+    /// Asks until the user answers. As in the console's own terminal, Enter prints a new sign-in link.
+    fn ask_for_approval(&mut self) -> Result<bool> {
+        loop {
+            match self.terminal.confirm("Approve this plan?")? {
+                Some(answer) => return Ok(answer),
+                None => self.show_console_link()?,
+            }
+        }
+    }
+
     /// Approves the plan that was shown last.
     fn approve(&mut self) -> Result<()> {
-        let is_confirmed = !self.terminal.is_interactive || self.terminal.confirm("Approve this plan?")?;
+        let is_confirmed = !self.terminal.is_interactive || self.ask_for_approval()?;
         if self.console.is_some() && !is_pending(&self.workspace()?) {
             return self.terminal.say("The plan was already approved in the console.");
         }
         ensure!(
             is_confirmed,
-            "the plan was not approved, so Ashlar did not apply it"
+            "you did not approve the plan, so Ashlar did not apply it. The temporary cluster is deleted; run the quickstart again to start over"
         );
         self.run(&format!(
             "kubectl ashlar approve hello --yes --digest {}",
