@@ -1,9 +1,6 @@
 //! Holds, as the gate and the status see them.
 
 use super::*;
-use crate::cluster::operations::ORIGINAL_UID;
-
-const OTHER: &str = "sha256:bb";
 
 fn reject(fixture: &Fixture, digest: &str) {
     fixture.review("bob", json!({"spec": {"decision": "Reject", "digest": digest}}));
@@ -121,32 +118,31 @@ async fn a_pending_plan_of_an_earlier_release_is_held_after_its_rejection() {
 }
 
 #[tokio::test]
-async fn a_cancellation_succeeds_as_soon_as_its_hold_is_stored() {
-    const CANCEL: &str = "operations/stop";
-    let fixture = Fixture::approved().await;
-    assert!(fixture.lock().await);
-    let metadata =
-        json!({"name": "stop", "namespace": "team", "uid": "stop", "annotations": {ORIGINAL_UID: "stop"}});
-    let spec = json!({"workspace": "app", "type": "Cancel", "requester": "bob"});
-    let status = json!({"phase": "Pending", "message": ""});
-    fixture.api.put(
-        CANCEL,
-        json!({"metadata": metadata, "spec": spec, "status": status}),
-    );
-    fixture.reconcile().await;
-    assert!(fixture.run().cancelled);
-
-    let reconcile_once = async || {
-        Box::pin(reconcile(&fixture.context, "team", "app"))
-            .await
-            .unwrap()
-    };
+async fn a_rejection_overrides_an_earlier_approval_of_another_plan() {
+    let fixture = Fixture::new().await;
     fixture
-        .executor
-        .finish(Err(RunError::Cancelled("Stopped.".to_owned())));
-    reconcile_once().await;
-    assert_eq!(fixture.run_kind(), Some(RunKind::StoreHolds));
-    fixture.store_holds();
-    reconcile_once().await;
-    assert_eq!(fixture.api.get(CANCEL).unwrap()["status"]["phase"], "Succeeded");
+        .finish_plan_with(DIGEST, Standing::Pending, "delete a.b")
+        .await;
+    let closed = json!([{"name": "never", "kind": "Deny", "schedule": "* * * * *", "duration": "1h"}]);
+    fixture.edit(json!({"applyWindows": closed, "source": {"inline": {"files": {"c.tf": ""}}}}));
+    fixture.reconcile().await;
+    fixture
+        .finish_plan_with(OTHER, Standing::Pending, "delete a.b, create a.c")
+        .await;
+    let earlier = json!({"creationTimestamp": "2021-01-01T00:00:00Z"});
+    fixture.review("bob", json!({"metadata": earlier, "spec": {"digest": OTHER}}));
+    assert_contains(fixture.held().await, "False/AwaitingWindow");
+
+    fixture.review("carol", json!({"spec": {"decision": "Reject"}}));
+    fixture.reconcile().await;
+    assert_eq!(fixture.status().holds[0].changes, parse("delete a.b"));
+    fixture.edit(json!({"applyWindows": []}));
+    assert_contains(fixture.held().await, "False/AwaitingApproval");
+    assert_contains(fixture.held().await, "a change was rejected after it was given");
+
+    fixture.review("bob", json!({"spec": {"digest": OTHER}}));
+    assert!(fixture.starts_apply().await);
+    assert!(matches!(&fixture.run().request.action, RunAction::Apply(params) if params.digest == OTHER));
+    fixture.finish_apply(2).await;
+    assert_eq!(fixture.ready(), "True/Applied");
 }

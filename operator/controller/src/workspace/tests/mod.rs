@@ -2,17 +2,19 @@
 
 mod api_server;
 mod approval;
+mod cancellation;
 mod deletion;
 mod history;
 mod holds;
 mod operations;
+mod ordering;
 mod ownership;
 mod policy;
 mod reporting;
 mod reviews;
 mod warnings;
 
-use std::sync::Arc;
+use std::{cell::RefCell, sync::Arc};
 
 use ashlar_api::{Basis, PlanKind, PlanStatus, PlanSummary, Reason, Standing, WorkspaceStatus};
 use ashlar_store::kube::OperatorKey;
@@ -39,6 +41,7 @@ const WORKSPACE: &str = "workspaces/app";
 const SECRET: &str = "secrets/db";
 const STATE: &str = "secrets/tfstate-default-app";
 const DIGEST: &str = "sha256:aa";
+const OTHER: &str = "sha256:bb";
 
 pub(super) fn plan(digest: &str, standing: Standing) -> PlanStatus {
     PlanStatus {
@@ -74,6 +77,8 @@ struct Fixture {
     api: ApiServer,
     executor: Arc<FakeExecutor>,
     context: Context,
+    /// The state that an interrupted apply has left, which no plan in the status describes.
+    interrupted: RefCell<Option<Basis>>,
 }
 
 impl Fixture {
@@ -116,6 +121,7 @@ impl Fixture {
             api,
             executor,
             context,
+            interrupted: RefCell::default(),
         }
     }
 
@@ -310,10 +316,27 @@ impl Fixture {
         .await;
     }
 
+    /// Stores the state that the running apply has changed in part, and reports that the run was stopped.
+    async fn interrupt_apply(&self) {
+        let basis = Basis {
+            lineage: "l".to_owned(),
+            serial: self.basis().serial + 1,
+            begun_plan: Some(self.status().plan.unwrap().digest),
+            ..self.basis()
+        };
+        self.api.put_state(STATE, &basis, 1);
+        self.interrupted.replace(Some(basis));
+        self.finish(Err(RunError::Cancelled("Stopped.".to_owned()))).await;
+    }
+
     fn basis(&self) -> Basis {
+        let planned = self.status().plan.map(|plan| plan.basis).unwrap_or_default();
+        let interrupted = self.interrupted.borrow().clone();
         Basis {
             inputs: self.run().request.info.inputs_digest.clone().unwrap(),
-            ..self.status().plan.map(|plan| plan.basis).unwrap_or_default()
+            ..interrupted
+                .filter(|basis| basis.serial > planned.serial)
+                .unwrap_or(planned)
         }
     }
 

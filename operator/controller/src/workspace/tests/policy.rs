@@ -195,3 +195,25 @@ async fn a_crd_that_drops_rule_results_is_a_failure() {
         "False/PlanFailed: The Workspace CRD lacks status.plan.rules",
     );
 }
+
+#[tokio::test]
+async fn a_policy_that_changes_after_the_approval_is_enforced() {
+    let fixture = Fixture::pending().await;
+    fixture.set_policy(json!({"freeze": true}));
+    fixture.review("bob", json!({}));
+    assert_contains(fixture.held().await, "has frozen applies");
+    let two = json!({"rules": [{"name": "two", "effect": "RequireApproval", "require": {"count": 2}}]});
+    for (policy, expected) in [
+        (rule("Deny", "change.after.port == 22"), "The plan is denied"),
+        (two, "has 1 of 2 approvals"),
+    ] {
+        fixture.set_policy(policy);
+        fixture.recheck().await;
+        assert_contains(fixture.held().await, expected);
+    }
+
+    // The approval is still valid.
+    fixture.set_policy(rule("Warn", "true"));
+    fixture.recheck().await;
+    assert!(matches!(&fixture.run().request.action, RunAction::Apply(params) if params.digest == DIGEST));
+}

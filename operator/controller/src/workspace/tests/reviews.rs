@@ -185,3 +185,29 @@ async fn a_rule_with_its_own_requirement_does_not_replace_that_of_the_spec() {
     fixture.review("bob", json!({}));
     assert_contains(fixture.held().await, "1 of 2 approvals for spec.approval.require");
 }
+
+#[tokio::test]
+async fn an_approval_does_not_survive_an_edit_during_a_suspension() {
+    for edit in [
+        json!({"source": {"inline": {"files": {"main.tf": "# An edit."}}}}),
+        json!({"env": [{"name": "REGION", "value": "other"}]}),
+    ] {
+        let fixture = Fixture::pending().await;
+        fixture.edit(json!({"suspend": true}));
+        fixture.review("bob", json!({}));
+        fixture.edit(edit);
+        fixture.held().await;
+        fixture.edit(json!({"suspend": false}));
+        fixture.reconcile().await;
+        assert_eq!(
+            fixture.run_kind(),
+            Some(RunKind::Plan(PlanKind::Apply, Cause::InputsChanged))
+        );
+        fixture.finish_plan(OTHER, Standing::Pending).await;
+        let waiting = fixture.held().await;
+        assert!(
+            waiting.starts_with("False/AwaitingApproval") && waiting.contains(OTHER),
+            "{waiting}"
+        );
+    }
+}

@@ -98,3 +98,14 @@ async fn a_plan_counts_once_for_each_rule_that_it_matches() {
         json!({"p": {"yes": 1, "later": 1}})
     );
 }
+
+#[tokio::test]
+async fn a_requirement_that_editors_can_remove_is_reported() {
+    let fixture = Fixture::applied().await;
+    fixture.edit(json!({"approval": {"require": {"count": 2}}}));
+    fixture.reconcile().await;
+    assert_contains(fixture.status().warnings.concat(), "require is not enforced");
+    fixture.set_policy(json!({"rules": [{"name": "all", "effect": "RequireApproval"}]}));
+    fixture.reconcile().await;
+    assert!(fixture.status().warnings.is_empty());
+}
