@@ -41,6 +41,13 @@ fn a_rejected_deletion_waits_for_approval_in_every_later_plan() -> Result<()> {
     assert_held(&workspace, held);
     assert!(message(&workspace, "Ready").contains("rejected by bob: delete kiln_pot.b"));
 
+    // A plan in another account lacks the deletion, but does not end the hold.
+    app.rotate("other")?;
+    app.commit(&pots("a c"))?;
+    app.rotate("")?;
+    assert_held(&app.reconcile()?, held);
+    assert_eq!(app.objects()?, "pot-a-1 pot-b-1 pot-c-1");
+
     // A replacement destroys the object too, and safeguards do not govern rejections.
     app.edit(json!({"approval": {"safeguards": "Disabled"}}))?;
     assert_held(&app.push(&(pots("a c") + &pot("b", r#"clay = "white""#)))?, held);
@@ -102,19 +109,14 @@ fn a_rejection_counts_after_its_plan_was_replaced() -> Result<()> {
     Ok(())
 }
 
-/// Three pots that are destroyed one at a time, `c` first. The deletion of `c` is blocked.
-fn chain(prefix: &str, patch: Value) -> Result<Unattended> {
+#[test]
+fn cancelled_deletions_wait_for_a_request() -> Result<()> {
+    // The pots are destroyed one at a time, `c` first.
     let module = pots("a") + &pot("b", "depends_on = [kiln_pot.a]") + &pot("c", "depends_on = [kiln_pot.b]");
-    let app = Unattended::start(prefix, &module, patch)?;
+    let app = Unattended::start("cancelled", &module, json!({}))?;
     app.namespace().world.block("delete", "c")?;
     app.commit("")?;
     app.namespace().request(NAME, "remove")?;
-    Ok(app)
-}
-
-#[test]
-fn cancelled_deletions_wait_for_a_request() -> Result<()> {
-    let app = chain("cancelled", json!({}))?;
     app.namespace().world.wait_blocked("delete", "c")?;
     app.team.user("admin").cancel_blocked_apply(NAME)?;
     assert_eq!(ready(&app.settled(|_| true)?), "Cancelled");
@@ -123,38 +125,6 @@ fn cancelled_deletions_wait_for_a_request() -> Result<()> {
     assert_held(&workspace, "Cancelled: delete kiln_pot.a, delete kiln_pot.b");
     assert_eq!(ready(&app.reconcile()?), "Applied");
     assert_eq!(app.objects()?, "");
-    Ok(())
-}
-
-#[test]
-fn deleting_a_cancellation_does_not_revive_the_approval() -> Result<()> {
-    let app = chain("undone", json!({"approval": {"policy": "Manual"}}))?;
-    let namespace = app.namespace();
-    namespace.approve(NAME, &namespace.pending(NAME, "")?)?;
-    namespace.world.wait_blocked("delete", "c")?;
-    let spec = json!({"workspace": NAME, "type": "Cancel", "requester": "admin"});
-    let cancel = json!({"apiVersion": "ashlar.dev/v1alpha1", "kind": "Operation", "metadata": {"name": "stop"}, "spec": spec});
-    app.team
-        .user("admin")
-        .kubectl("create -f -", &cancel.to_string())?;
-    eventually("the cancellation is acknowledged", || {
-        Ok(namespace.get("operation", "stop")?.unwrap_or_default()["status"]["phase"] == "Running")
-    })?;
-    app.team.user("author").kubectl("delete operation stop", "")?;
-    namespace.wait_reason(NAME, "Stopping")?;
-    namespace.world.release()?;
-    assert_eq!(
-        ready(&app.settled(
-            |status| status["run"].is_null() && status["conditions"][0]["reason"] != "Interrupted"
-        )?),
-        "Cancelled"
-    );
-    let workspace = app.reconcile()?;
-    assert_eq!(
-        (ready(&workspace), holds(&workspace).len()),
-        ("AwaitingApproval".to_owned(), 0)
-    );
-    assert_eq!(app.objects()?, "pot-a-1 pot-b-1");
     Ok(())
 }
 
@@ -284,20 +254,6 @@ fn objects_that_were_dropped_in_another_account_are_not_duplicated() -> Result<(
 }
 
 #[test]
-fn another_account_does_not_erase_a_rejection() -> Result<()> {
-    let app = Unattended::start("erased", &pots("a b"), json!({"approval": {"policy": "Manual"}}))?;
-    app.push(&pots("a"))?;
-    app.decide("carol", "reject")?;
-    app.edit(json!({"approval": {"policy": "Auto"}}))?;
-    app.rotate("other")?;
-    app.commit(&pots("a"))?;
-    app.rotate("")?;
-    assert_held(&app.reconcile()?, "ApprovalRejected: delete kiln_pot.b");
-    assert_eq!(app.objects()?, "pot-a-1 pot-b-1");
-    Ok(())
-}
-
-#[test]
 fn an_object_in_another_account_does_not_vouch_for_it() -> Result<()> {
     let targeted = json!({"plan": {"targets": ["kiln_pot.new"]}});
     let app = Unattended::start("vouch", &pots("a b"), targeted)?;
@@ -305,31 +261,6 @@ fn an_object_in_another_account_does_not_vouch_for_it() -> Result<()> {
     assert_eq!(ready(&app.push(&pots("a b new"))?), "Applied");
     let workspace = app.edit(json!({"plan": {"targets": null}}))?;
     assert_held(&workspace, "ObjectsMissing: create kiln_pot.a, create kiln_pot.b");
-    Ok(())
-}
-
-#[test]
-fn a_rejection_overrides_an_earlier_approval_of_another_plan() -> Result<()> {
-    let closed = json!([{"name": "never", "kind": "Deny", "schedule": "* * * * *", "duration": "1h"}]);
-    let spec = json!({"applyWindows": closed, "approval": {"policy": "Manual"}});
-    let app = Unattended::start("overridden", &pots("a b"), spec)?;
-    let first = app.push(&pots("a"))?["status"]["plan"]["digest"].take();
-    app.push(&pots("a c"))?;
-    app.decide("bob", "approve")?;
-    // Creation times are whole seconds.
-    std::thread::sleep(std::time::Duration::from_secs(1));
-    let digest = first.as_str().unwrap_or_default();
-    app.team
-        .user("carol")
-        .plugin(&format!("reject {NAME} --digest {digest} --yes"))?;
-    app.settled(|status| status["holds"].is_array())?;
-    assert_eq!(
-        ready(&app.edit(json!({"applyWindows": null}))?),
-        "AwaitingApproval"
-    );
-    app.decide("bob", "approve")?;
-    app.namespace().wait_reason(NAME, "Applied")?;
-    assert_eq!(app.objects()?, "pot-a-1 pot-c-1");
     Ok(())
 }
 

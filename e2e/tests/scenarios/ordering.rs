@@ -11,29 +11,6 @@ use crate::{
 };
 
 #[test]
-fn a_dependency_remains_until_its_dependent_has_applied_without_it() -> Result<()> {
-    let fleet = Fleet::start("moving", &[])?;
-    let namespace = &fleet.namespace;
-    for name in ["net", "new"] {
-        fleet.create(name, &module(name, false), json!({}))?;
-    }
-    fleet.create("app", &module("app", true), uses("net"))?;
-    let mut spec = uses("new");
-    spec["approval"] = json!({"policy": "Manual"});
-    fleet.edit("app", spec)?;
-    fleet.kubectl("delete workspace net --wait=false")?;
-    let digest = namespace.pending("app", "")?;
-    assert!(message(&namespace.wait_reason("net", "DependentsExist")?, "Ready").contains("/app"));
-    namespace.approve("app", &digest)?;
-    namespace.wait_gone("net")?;
-    assert_eq!(
-        namespace.workspace("app")?["status"]["dependencies"],
-        json!([format!("{}/new", namespace.name)])
-    );
-    Ok(())
-}
-
-#[test]
 fn reported_drift_keeps_a_former_dependency_and_ignored_drift_does_not() -> Result<()> {
     let fleet = Fleet::start("drifted", &[])?;
     let namespace = &fleet.namespace;

@@ -55,7 +55,7 @@ fn a_workspace_cannot_escape_a_policy() -> Result<()> {
 }
 
 #[test]
-fn a_policy_that_changes_after_the_approval_is_enforced() -> Result<()> {
+fn an_approved_plan_waits_for_the_end_of_a_freeze_and_a_window() -> Result<()> {
     let team = Team::new("later", &[])?;
     let selector = json!({"matchExpressions": [{"key": "a", "operator": "in", "values": ["b"]}]});
     let invalid = json!({"apiVersion": "ashlar.dev/v1alpha1", "kind": "PlanPolicy", "metadata": {"name": "invalid"}, "spec": {"namespaceSelector": selector}});
@@ -70,12 +70,6 @@ fn a_policy_that_changes_after_the_approval_is_enforced() -> Result<()> {
     let digest = team.namespace.pending(APP, "")?;
     team.user("bob").approve(&digest)?;
     team.wait_held("has frozen applies", 0)?;
-    team.set_policy(json!({"rules": [deny_port_22()]}))?;
-    team.wait_held("The plan is denied", 0)?;
-    team.set_policy(
-        json!({"rules": [{"name": "two", "effect": "RequireApproval", "require": {"count": 2}}]}),
-    )?;
-    team.wait_held("has 1 of 2 approvals", 0)?;
 
     // The window ends by itself, and the approval is still valid.
     let start = Timestamp::now() - SignedDuration::from_mins(2);

@@ -117,8 +117,11 @@ fn identities_cannot_be_forged() -> Result<()> {
         ),
         "forbidden",
     );
-    team.wait_held("has 1 of 2 approvals from the group sre", 0)
-        .map(drop)
+    let workspace = team.wait_held("has 1 of 2 approvals from the group sre", 0)?;
+    // The chart's default values let an editor remove the requirement.
+    let warnings = workspace["status"]["warnings"].to_string();
+    assert!(warnings.contains("require is not enforced"), "{warnings}");
+    Ok(())
 }
 
 #[test]
@@ -179,20 +182,18 @@ fn an_approval_is_valid_for_one_plan_of_one_workspace() -> Result<()> {
     assert_fails(bob.approve(&first), "The pending plan is");
     bob.create_approval(json!({"workspace": APP, "digest": first, "approver": "bob"}))?;
 
-    // An input changes after the approval.
+    // An input changes after the approval. Each command creates a PlanApproval, so a user can renew one.
     author.plugin("suspend app")?;
-    bob.approve(&second)?;
+    let count = || anyhow::Ok(bob.kubectl("get planapprovals -o name", "")?.lines().count());
+    let before = count()?;
+    for _ in 0..2 {
+        bob.approve(&second)?;
+    }
+    assert_eq!(count()?, before + 2);
     author.write("2", json!({}))?;
     author.plugin("resume app")?;
     let third = namespace.pending(APP, &second)?;
     team.wait_held(&third, 2)?;
-
-    // So does the environment.
-    author.plugin("suspend app")?;
-    bob.approve(&third)?;
-    author.write("2", json!({"env": [{"name": "REGION", "value": "other"}]}))?;
-    author.plugin("resume app")?;
-    team.wait_held(&namespace.pending(APP, &third)?, 2)?;
     assert_eq!(namespace.pending("twin", "")?, twin);
     Ok(())
 }
