@@ -141,6 +141,9 @@ fn a_consumed_approval_covers_neither_an_equal_plan_nor_the_destroy_plan() -> Re
 resource "kiln_pot" "only" {
   name = "only"
 }
+data "kiln_echo" "e" {
+  input = "x"
+}
 "#;
     let spec = json!({"approval": {"policy": "Manual"}, "deletionPolicy": "Destroy"});
     namespace.apply(&kiln::workspace(&namespace, module, spec))?;
@@ -176,7 +179,9 @@ resource "kiln_pot" "only" {
     let destroy_digest = namespace.pending(kiln::NAME, &consumed)?;
     let workspace = namespace.workspace(kiln::NAME)?;
     assert_eq!(workspace["status"]["plan"]["kind"], "Destroy");
+    // The data source does not count as destroyed.
     assert_eq!(workspace["status"]["plan"]["summary"]["text"], "+0 ~0 -1");
+    assert_eq!(workspace["status"]["plan"]["summary"]["deletes"], 1);
     assert_eq!(reason(&workspace, "Ready").as_deref(), Some("AwaitingApproval"));
     assert_eq!(namespace.world.pots()?, ["pot-only-3"]);
     // The consumed approval neither approves this plan nor counts as a wrong digest.

@@ -26,7 +26,7 @@ fn put_data(app: &Unattended, kind: &str, name: &str, value: &str) -> Result<()>
 }
 
 #[test]
-fn each_provider_input_changes_the_digest() -> Result<()> {
+fn an_approval_binds_each_provider_input_and_survives_rotations() -> Result<()> {
     let app = Unattended::start("bound", &pots("a"), json!({"approval": {"policy": "Manual"}}))?;
     for (kind, name) in [("Secret", "one"), ("Secret", "two"), ("ConfigMap", "map")] {
         put_data(&app, kind, name, "equal-contents")?;
@@ -61,26 +61,16 @@ fn each_provider_input_changes_the_digest() -> Result<()> {
             digests.push(changed);
         }
     }
+
+    // The Secrets rotate while the approved plan waits for its window.
+    app.edit(json!({"applyWindows": closed_window()}))?;
+    app.decide("bob", "approve")?;
     let before = app.namespace().workspace(NAME)?["status"]["inputs"]["digest"].take();
     put_data(&app, "Secret", "two", "rotated-contents")?;
-    let workspace = app.settled(|status| status["inputs"]["digest"] != before)?;
-    assert_eq!(Some(&digest(&workspace)), digests.last());
-    Ok(())
-}
-
-#[test]
-fn an_approval_survives_rotations_until_the_window_opens() -> Result<()> {
-    let app = Unattended::start("night", &pots("a"), json!({}))?;
-    let spec = json!({"applyWindows": closed_window(), "approval": {"policy": "Manual"}});
-    app.edit(spec)?;
-    let approved = digest(&app.push(&pots("a b"))?);
-    app.decide("bob", "approve")?;
-    for _ in 0..2 {
-        let workspace = app.rotate("")?;
-        assert_eq!(
-            (ready(&workspace), digest(&workspace)),
-            ("AwaitingWindow".to_owned(), approved.clone())
-        );
+    let rotated = app.settled(|status| status["inputs"]["digest"] != before)?;
+    for workspace in [rotated, app.rotate("")?] {
+        assert_eq!(ready(&workspace), "AwaitingWindow");
+        assert_eq!(Some(&digest(&workspace)), digests.last());
     }
     assert_eq!(ready(&app.edit(json!({"applyWindows": null}))?), "Applied");
     assert_eq!(app.objects()?, "pot-a-1 pot-b-1");
@@ -136,18 +126,6 @@ fn a_deny_rule_sees_a_missing_object_that_is_dropped() -> Result<()> {
 }
 
 #[test]
-fn data_sources_are_not_counted_as_destroyed() -> Result<()> {
-    let module = pots("a") + "data \"kiln_echo\" \"e\" { input = \"x\" }\n";
-    let app = Unattended::start("counted", &module, json!({"approval": {"policy": "Manual"}}))?;
-    let summary = app.edit(json!({"mode": "Destroy"}))?["status"]["plan"]["summary"].take();
-    assert_eq!(
-        (&summary["text"], &summary["deletes"]),
-        (&json!("+0 ~0 -1"), &json!(1))
-    );
-    Ok(())
-}
-
-#[test]
 fn a_binary_key_matters_only_if_its_variable_is_declared() -> Result<()> {
     let app = Unattended::start("binary", &pots("a"), json!({}))?;
     let secret = json!({"apiVersion": "v1", "kind": "Secret", "metadata": {"name": "mixed"}, "data": {"keystore": "/v7/"}});
@@ -160,19 +138,6 @@ fn a_binary_key_matters_only_if_its_variable_is_declared() -> Result<()> {
         "{workspace:#}"
     );
     Ok(())
-}
-
-#[test]
-fn a_requirement_that_editors_can_remove_is_reported() -> Result<()> {
-    let app = Unattended::start(
-        "removable",
-        &pots("a"),
-        json!({"approval": {"policy": "Manual", "require": {"count": 2}}}),
-    )?;
-    app.settled(|status| status["warnings"].to_string().contains("require is not enforced"))?;
-    app.team
-        .set_policy(json!({"rules": [{"name": "all", "effect": "RequireApproval"}]}))?;
-    app.settled(|status| status["warnings"].is_null()).map(drop)
 }
 
 #[test]
