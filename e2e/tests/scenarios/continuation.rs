@@ -1,7 +1,7 @@
 //! An interrupted apply continues under its approval, but only with changes that were approved.
 
 use anyhow::Result;
-use ashlar_e2e::{Bench, Namespace, Operator};
+use ashlar_e2e::{Bench, Namespace, Operator, message};
 use serde_json::json;
 
 use crate::{kiln, team::User};
@@ -120,7 +120,7 @@ fn the_remaining_changes_need_no_new_approval() -> Result<()> {
 }
 
 #[test]
-fn an_apply_continues_after_its_timeout() -> Result<()> {
+fn an_apply_reports_its_progress_and_timeout_and_then_continues() -> Result<()> {
     let namespace = Namespace::new(&Bench::open()?, "timeout")?;
     let _operator = Operator::start(&namespace, &[])?;
     namespace.world.block("create", "a")?;
@@ -130,7 +130,22 @@ fn an_apply_continues_after_its_timeout() -> Result<()> {
     let digest = namespace.pending(kiln::NAME, "")?;
     namespace.approve(kiln::NAME, &digest)?;
     namespace.world.wait_blocked("create", "a")?;
-    namespace.wait_reason(kiln::NAME, "Stopping")?;
+    namespace.wait(kiln::NAME, "the progress names the resource", |workspace| {
+        // The plan of a retried run can lack the first resource.
+        let total = workspace["status"]["plan"]["summary"]["creates"].as_i64()?;
+        let progress = json!({"done": total - 2, "total": total, "current": ["kiln_pot.slow"]});
+        (workspace["status"]["run"]["progress"] == progress).then_some(())
+    })?;
+    let stopping = namespace.wait_reason(kiln::NAME, "Stopping")?;
+    assert_eq!(stopping["status"]["run"]["phase"], "Stopping");
+    assert!(message(&stopping, "Ready").contains("spec.timeout"));
+    let query = "-o=jsonpath={.metadata.managedFields[*].manager}";
+    let managers = namespace.kubectl(&["get", "asw", kiln::NAME, query])?;
+    assert!(
+        managers.contains("ashlar") && !managers.contains("unknown"),
+        "{managers}"
+    );
+
     namespace.world.release()?;
     let workspace = namespace.wait(kiln::NAME, "the rest is applied or needs approval", |workspace| {
         let plan = &workspace["status"]["plan"];

@@ -126,37 +126,3 @@ fn the_operator_is_ready_only_if_it_can_list_workspaces() -> Result<()> {
     assert!(std::fs::read_to_string(operator.log())?.contains("Landlock available"));
     Ok(())
 }
-
-#[test]
-fn a_long_operation_and_its_timeout_appear_in_the_status() -> Result<()> {
-    let namespace = Namespace::new(&Bench::open()?, "progress")?;
-    let operator = Operator::start(&namespace, &[])?;
-    // A run that times out before it reaches the hanging call is retried. `timestamp()` gives every attempt two changes.
-    let module = r#"
-        terraform {
-          required_providers {
-            snoop = { source = "forge.test/studio/snoop" }
-          }
-        }
-        resource "terraform_data" "quick" { input = timestamp() }
-        resource "snoop_hang" "slow" { name = "slow" }
-    "#;
-    let mut spec = auto(module);
-    spec["timeout"] = json!("10s");
-    spec["retryInterval"] = json!("2s");
-    namespace.apply_workspace("w", &spec)?;
-    let progress = json!({"done": 1, "total": 2, "current": ["snoop_hang.slow"]});
-    namespace.wait("w", "the progress names the resource", |workspace| {
-        (workspace["status"]["run"]["progress"] == progress).then_some(())
-    })?;
-    let stopping = namespace.wait_reason("w", "Stopping")?;
-    assert_eq!(stopping["status"]["run"]["phase"], "Stopping");
-    assert!(ashlar_e2e::message(&stopping, "Ready").contains("spec.timeout"));
-    let managers =
-        namespace.kubectl(&["get", "asw/w", "-o=jsonpath={.metadata.managedFields[*].manager}"])?;
-    assert!(
-        managers.contains("ashlar") && !managers.contains("unknown"),
-        "{managers}"
-    );
-    operator.kill()
-}
