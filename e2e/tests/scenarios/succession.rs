@@ -19,17 +19,29 @@ fn state(fleet: &Fleet) -> Result<Value> {
 }
 
 #[test]
-fn deleting_the_owner_hands_the_state_to_a_workspace_that_names_it() -> Result<()> {
+fn a_successor_receives_the_state_and_falls_back_only_on_a_plan_that_finds_every_object() -> Result<()> {
     let fleet = Fleet::start("renamed", &[])?;
-    fleet.create("old", &module("a", false), json!({}))?;
-    let spec = json!({"state": {"secretSuffix": "old"}, "retryInterval": "1h"});
-    fleet.write("new", &module("a", false), spec)?;
+    let namespace = &fleet.namespace;
+    fleet.create("old", &pots("a b"), json!({}))?;
+    let mut spec = json!({"state": {"secretSuffix": "old"}, "retryInterval": "1h"});
+    fleet.write("new", &pots("a b"), spec.clone())?;
     fleet.remove("old")?;
-    fleet.namespace.wait_reason("new", "NoChanges")?;
-    assert_eq!(fleet.objects()?, "pot-a-1");
-    wait_event(&fleet.namespace, "", "StateHandedOver")?;
-    fleet.remove("new")?;
-    assert_eq!(fleet.objects()?, "");
+    namespace.wait_reason("new", "NoChanges")?;
+    assert_eq!(fleet.objects()?, "pot-a-1 pot-b-1");
+    wait_event(namespace, "", "StateHandedOver")?;
+
+    let fallback = || anyhow::Ok(namespace.workspace("new")?["status"]["fallbackPlan"].take());
+    spec["approval"] = json!({"policy": "Manual"});
+    fleet.write("new", &pots("a c"), spec.clone())?;
+    let complete = namespace.pending("new", "")?;
+    assert_eq!(fallback()?, complete);
+    // A state that was handed over is not another tool's, so its deletions are not held.
+    assert!(holds(&namespace.workspace("new")?).is_empty());
+
+    namespace.world.break_pot("pot-b-1")?;
+    fleet.write("new", &pots("a b c"), spec)?;
+    namespace.pending("new", &complete)?;
+    assert_eq!(fallback()?, complete);
     Ok(())
 }
 
@@ -60,6 +72,7 @@ fn a_renamed_dependency_keeps_its_dependents() -> Result<()> {
     fleet.remove("app")?;
     namespace.wait_gone("new")?;
     assert_eq!(fleet.calls("delete", "key")?, "app net");
+    assert_eq!(fleet.objects()?, "");
     Ok(())
 }
 
@@ -87,49 +100,40 @@ fn a_successor_keeps_the_dependents_of_an_owner_that_was_removed_without_a_hando
 }
 
 #[test]
-fn a_renamed_workspace_is_destroyed_after_its_producer_is_gone() -> Result<()> {
+fn renamed_workspaces_are_destroyed_after_their_producer_is_gone() -> Result<()> {
     let fleet = Fleet::start("unapplied", &[])?;
     let namespace = &fleet.namespace;
     fleet.create("net", &module("net", false), json!({"deletionPolicy": "Retain"}))?;
-    fleet.create("old", &module("app", true), uses("net"))?;
-    let mut spec = uses("net");
-    spec["state"] = json!({"secretSuffix": "old"});
-    fleet.write("new", &module("app", true), spec)?;
-    fleet.remove("old")?;
-    let status = namespace.wait_reason("new", "NoChanges")?["status"].take();
+    let rename = |old: &str, new: &str, text: &str, policy: &str| {
+        fleet.create(old, text, uses("net"))?;
+        let mut spec = uses("net");
+        spec["state"] = json!({"secretSuffix": old});
+        spec["approval"] = json!({"policy": policy});
+        fleet.write(new, text, spec)?;
+        fleet.remove(old)?;
+        anyhow::Ok(namespace.wait_reason(new, "NoChanges")?["status"].take())
+    };
+    let app = rename("former", "app", &module("app", true), "Auto")?;
     assert!(
-        status["lastAppliedPlan"].is_null() && status["fallbackPlan"].is_string(),
-        "{status:#}"
+        app["lastAppliedPlan"].is_null() && app["fallbackPlan"].is_string(),
+        "{app:#}"
     );
+    let only_outputs = "variable \"id\" {}\noutput \"id\" { value = var.id }\n";
+    let facts = rename("old", "facts", only_outputs, "Manual")?;
     fleet.remove("net")?;
-    namespace.wait_reason("new", "DependencyNotReady")?;
-    fleet.remove("new")?;
-    assert_eq!(fleet.objects()?, "pot-net-1");
-    Ok(())
-}
 
-#[test]
-fn a_renamed_workspace_with_only_outputs_is_deleted_after_its_producer_is_gone() -> Result<()> {
-    let fleet = Fleet::start("outputs", &[])?;
-    let text = "variable \"id\" {}\noutput \"id\" { value = var.id }\n";
-    fleet.create("net", &module("net", false), json!({"deletionPolicy": "Retain"}))?;
-    fleet.create("old", text, uses("net"))?;
-    let mut spec = uses("net");
-    spec["state"] = json!({"secretSuffix": "old"});
-    spec["approval"] = json!({"policy": "Manual"});
-    fleet.write("new", text, spec)?;
-    fleet.remove("old")?;
-    let namespace = &fleet.namespace;
-    let planned = namespace.wait_reason("new", "NoChanges")?;
-    fleet.remove("net")?;
-    fleet.kubectl("delete workspace new --wait=false")?;
-    let destroy = namespace.pending("new", "")?;
+    namespace.wait_reason("app", "DependencyNotReady")?;
+    fleet.remove("app")?;
+    assert_eq!(fleet.objects()?, "pot-net-1");
+
+    fleet.kubectl("delete workspace facts --wait=false")?;
+    let destroy = namespace.pending("facts", "")?;
     assert_eq!(
-        namespace.workspace("new")?["status"]["fallbackPlan"],
-        planned["status"]["plan"]["digest"]
+        namespace.workspace("facts")?["status"]["fallbackPlan"],
+        facts["plan"]["digest"]
     );
-    namespace.approve("new", &destroy)?;
-    namespace.wait_gone("new")?;
+    namespace.approve("facts", &destroy)?;
+    namespace.wait_gone("facts")?;
     assert!(state(&fleet)?.is_null());
     Ok(())
 }
@@ -268,30 +272,6 @@ fn a_successor_with_a_pending_plan_is_destroyed_after_its_inputs_are_gone() -> R
     namespace.approve("new", &namespace.pending("new", &first)?)?;
     namespace.wait_gone("new")?;
     assert_eq!(fleet.objects()?, "pot-net-1");
-    Ok(())
-}
-
-#[test]
-fn a_pending_plan_replaces_the_fallback_only_if_it_finds_every_object() -> Result<()> {
-    let fleet = Fleet::start("fallback", &[])?;
-    let namespace = &fleet.namespace;
-    let fallback = || anyhow::Ok(namespace.workspace("new")?["status"]["fallbackPlan"].take());
-    fleet.create("old", &pots("a b"), json!({}))?;
-    let spec = json!({"state": {"secretSuffix": "old"}, "approval": {"policy": "Manual"}});
-    fleet.write("new", &pots("a b"), spec.clone())?;
-    fleet.remove("old")?;
-    namespace.wait_reason("new", "NoChanges")?;
-
-    fleet.write("new", &pots("a c"), spec.clone())?;
-    let complete = namespace.pending("new", "")?;
-    assert_eq!(fallback()?, complete);
-    // A state that was handed over is not another tool's, so its deletions are not held.
-    assert!(holds(&namespace.workspace("new")?).is_empty());
-
-    namespace.world.break_pot("pot-b-1")?;
-    fleet.write("new", &pots("a b c"), spec)?;
-    namespace.pending("new", &complete)?;
-    assert_eq!(fallback()?, complete);
     Ok(())
 }
 
