@@ -276,9 +276,12 @@ mod tests {
     fn a_timeout_names_and_kills_the_descendants_of_a_command() {
         let directory = tempfile::tempdir().unwrap();
         let log = directory.path().join("log");
+        let ids = directory.path().join("ids");
         let command = || {
             let mut command = Command::new("sh");
-            command.args(["-c", "sleep 601 & wait"]);
+            command
+                .args(["-c", r#"sleep 601 & echo $! >> "$0"; wait"#])
+                .arg(&ids);
             command
         };
         let timeout = Duration::from_secs(2);
@@ -294,5 +297,8 @@ mod tests {
             logged.ends_with(&format!("The log is in {}", log.display())),
             "{logged}"
         );
+        let ids = fs::read_to_string(ids).unwrap();
+        let survivors = ids.lines().map(|id| Process::find(id.parse().unwrap()));
+        assert_eq!(Vec::from_iter(survivors), [None, None]);
     }
 }
