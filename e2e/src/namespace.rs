@@ -148,6 +148,15 @@ impl Namespace {
         self.bench.kubectl_with(&arguments, manifest).map(drop)
     }
 
+    /// Applies several objects with one command.
+    ///
+    /// For a `List`, kubectl would download the OpenAPI v2 document, which a busy API server cannot build within kubectl's timeout.
+    pub fn apply_all(&self, objects: impl IntoIterator<Item = Value>) -> Result<()> {
+        self.apply(&String::from_iter(
+            objects.into_iter().map(|object| format!("{object}\n")),
+        ))
+    }
+
     /// Reads an object, if it exists.
     pub fn get(&self, kind: &str, name: &str) -> Result<Option<Value>> {
         if let Some(collection) = Reader::collection(&self.name, kind) {

@@ -66,12 +66,12 @@ fn create(namespace: &Namespace, remote: &Namespace, name: &str, mut spec: Value
     spec["outputs"] = json!({"secretRef": {"name": format!("{name}-outputs")}});
     spec["approval"] = json!({"policy": "Auto"});
     let metadata = json!({"name": name});
-    let items = json!([
-        {"apiVersion": "v1", "kind": "ConfigMap", "metadata": metadata, "data": {"main.tf": MODULE}},
-        {"apiVersion": "v1", "kind": "Secret", "metadata": metadata, "stringData": {"directory": remote.world.path(), "key": name.repeat(8)}},
-        {"apiVersion": "ashlar.dev/v1alpha1", "kind": "Workspace", "metadata": metadata, "spec": spec},
-    ]);
-    namespace.apply(&json!({"apiVersion": "v1", "kind": "List", "items": items}).to_string())
+    let items = [
+        json!({"apiVersion": "v1", "kind": "ConfigMap", "metadata": metadata, "data": {"main.tf": MODULE}}),
+        json!({"apiVersion": "v1", "kind": "Secret", "metadata": metadata, "stringData": {"directory": remote.world.path(), "key": name.repeat(8)}}),
+        json!({"apiVersion": "ashlar.dev/v1alpha1", "kind": "Workspace", "metadata": metadata, "spec": spec}),
+    ];
+    namespace.apply_all(items)
 }
 
 #[test]

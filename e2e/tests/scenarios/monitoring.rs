@@ -222,8 +222,7 @@ fn gauges_move_to_the_replica_that_takes_a_workspace() -> Result<()> {
             "spec": {"suspend": true, "source": {"inline": {"files": {"main.tf": ""}}}},
         })
     });
-    namespace
-        .apply(&json!({"apiVersion": "v1", "kind": "List", "items": Vec::from_iter(items)}).to_string())?;
+    namespace.apply_all(items)?;
     let first = free_address()?;
     let _first = start("first", &first)?;
     eventually("one replica reports all Workspaces", || {

@@ -24,7 +24,7 @@ fn notify(namespace: &Namespace, name: &str, receiver: &Receiver, mut spec: Valu
         json!({"apiVersion": "v1", "kind": "Secret", "metadata": {"name": name}, "stringData": data}),
         json!({"apiVersion": "ashlar.dev/v1alpha1", "kind": "Notifier", "metadata": {"name": name}, "spec": spec}),
     ];
-    namespace.apply(&json!({"apiVersion": "v1", "kind": "List", "items": items}).to_string())
+    namespace.apply_all(items)
 }
 
 fn inline(module: &str) -> Value {

@@ -109,9 +109,7 @@ fn replicas_divide_workspaces_and_take_over_after_a_crash() -> Result<()> {
         let spec = json!({"source": {"inline": {"files": {"main.tf": "output \"a\" { value = 1 }"}}}});
         json!({"apiVersion": "ashlar.dev/v1alpha1", "kind": "Workspace", "metadata": {"name": format!("w{index}x")}, "spec": spec})
     });
-    namespace.apply(
-        &json!({"apiVersion": "v1", "kind": "List", "items": Vec::from_iter(manifests)}).to_string(),
-    )?;
+    namespace.apply_all(manifests)?;
     namespace.kubectl(&[
         "wait",
         "workspaces",
