@@ -134,16 +134,23 @@ impl<'a> Api<'a> {
         };
         for member in parent.children(&module.items) {
             let (name, target) = match &member.item.inner {
-                ItemEnum::Use(import) => {
-                    let target = import.id.and_then(|id| self.definition(member.owner, id));
-                    match target {
-                        Some(target) if !import.is_glob => (import.name.as_str(), target),
-                        _ => bail!(
-                            "cannot record `pub use {}` in {prefix}: globs and items of dependencies are not supported",
-                            import.source
-                        ),
+                ItemEnum::Use(import) if import.is_glob => match member.children(&import.id)[..] {
+                    [module] if matches!(module.item.inner, ItemEnum::Module(_)) => {
+                        self.export_members(prefix, module)?;
+                        continue;
                     }
-                }
+                    _ => bail!(
+                        "cannot record `pub use {}::*` in {prefix}: a glob must name a module of the same crate",
+                        import.source
+                    ),
+                },
+                ItemEnum::Use(import) => match import.id.and_then(|id| self.definition(member.owner, id)) {
+                    Some(target) => (import.name.as_str(), target),
+                    None => bail!(
+                        "cannot record `pub use {}` in {prefix}: items of dependencies are not supported",
+                        import.source
+                    ),
+                },
                 _ => (member.name(), member),
             };
             let path = format!("{prefix}::{name}");

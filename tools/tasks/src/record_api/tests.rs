@@ -27,6 +27,8 @@ mod private {
 }
 pub use private::{Opaque, Point};
 #[doc(hidden)] pub use private::Point as OldPoint;
+mod compat { #[doc(hidden)] pub use crate::Open as FormerOpen; }
+pub use compat::*;
 pub enum Shape<T> { Empty, Dot(T), Line { length: u8, /* variant field */ }, /* variant */ }
 #[non_exhaustive] pub enum Open { First, /* open variant */ }
 pub trait Draw: Send { fn draw(&self, at: &Point); fn clear(&mut self) {} /* method */ }
@@ -121,6 +123,7 @@ const REMOVED_NAMES: &[(&str, &str)] = &[
     ("fn clear", "fn reset"),
     ("LIMIT", "MAXIMUM"),
     ("OldPoint", "OtherPoint"),
+    ("pub use compat::*;", ""),
     ("pub mod io", "mod io"),
     ("#[macro_export]", ""),
     ("pub mode", "mode"),

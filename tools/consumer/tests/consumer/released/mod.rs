@@ -10,5 +10,6 @@
     reason = "the code is never run, and must not change when lints do"
 )]
 
+mod commit_33df18c0;
 mod commit_84cdd862;
 mod commit_fcf949b;

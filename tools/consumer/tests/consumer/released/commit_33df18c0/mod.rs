@@ -1,0 +1,29 @@
+//! Recorded by `cargo xtask record-api` from commit 33df18c0. Do not edit.
+
+mod addr;
+mod api;
+mod apply;
+mod cli;
+mod client;
+mod config;
+mod console;
+mod controller;
+mod diag;
+mod eval;
+mod funcs;
+mod githost;
+mod graph;
+mod heap;
+mod install;
+mod notify;
+mod plan;
+mod policy;
+mod port;
+mod provider;
+mod provisioner;
+mod runner;
+mod sources;
+mod state;
+mod store;
+mod syntax;
+mod value;
