@@ -152,3 +152,78 @@ fn upgrade_v10_flags_and_variables_still_exist() -> Result<()> {
 fn upgrade_v10_chart_values_keep_their_effect() -> Result<()> {
     run("v10/interface", interface::check_chart)
 }
+
+#[test]
+fn upgrade_33df18c0_operator_objects_and_manifests_keep_working() -> Result<()> {
+    run("33df18c0", operator::check)
+}
+
+#[test]
+fn upgrade_33df18c0_plan_files_exist_at_apply() -> Result<()> {
+    run("33df18c0/plan-files", cluster::check_plan_files)
+}
+
+#[test]
+fn upgrade_33df18c0_holds_and_known_drift_keep_their_effect() -> Result<()> {
+    run("33df18c0/holds", operator::holds::check)
+}
+
+#[test]
+fn upgrade_33df18c0_bound_plans_and_recorded_inputs_keep_their_effect() -> Result<()> {
+    run("33df18c0/reviews", operator::reviews::check)
+}
+
+#[test]
+fn upgrade_33df18c0_dependencies_markers_and_key_copies_keep_their_effect() -> Result<()> {
+    run("33df18c0/fleet", operator::fleet::check)
+}
+
+#[test]
+fn upgrade_33df18c0_replicas_recoveries_and_kept_files_keep_their_effect() -> Result<()> {
+    run("33df18c0/replica", operator::replica::check)
+}
+
+#[test]
+fn upgrade_33df18c0_approved_pull_request_is_applied_after_its_merge() -> Result<()> {
+    run("33df18c0", operator::pull_request::check)
+}
+
+#[test]
+fn upgrade_33df18c0_notifier_delivers_its_outbox_and_repeats_nothing() -> Result<()> {
+    run("33df18c0/notifier", operator::notifier::check)
+}
+
+#[test]
+fn upgrade_33df18c0_local_states_plan_no_changes() -> Result<()> {
+    run("33df18c0/local", local::check_states)
+}
+
+#[test]
+fn upgrade_33df18c0_local_plan_and_approval_apply() -> Result<()> {
+    run("33df18c0/local", local::check_plan)
+}
+
+#[test]
+fn upgrade_33df18c0_local_module_stays_pinned() -> Result<()> {
+    run("33df18c0/local", local::check_module_pin)
+}
+
+#[test]
+fn upgrade_33df18c0_local_uncertain_change_is_reported() -> Result<()> {
+    run("33df18c0/local", local::check_journal)
+}
+
+#[test]
+fn upgrade_33df18c0_crd_fields_still_exist() -> Result<()> {
+    run("33df18c0/interface", interface::check_crd)
+}
+
+#[test]
+fn upgrade_33df18c0_flags_and_variables_still_exist() -> Result<()> {
+    run("33df18c0/interface", interface::check_command_line)
+}
+
+#[test]
+fn upgrade_33df18c0_chart_values_keep_their_effect() -> Result<()> {
+    run("33df18c0/interface", interface::check_chart)
+}

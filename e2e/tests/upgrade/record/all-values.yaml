@@ -21,7 +21,7 @@ proxy:
   existingSecret: ""
   noProxy: [.example.test]
 caBundle: {configMap: authorities, secret: "", key: bundle.pem}
-concurrency: {plan: 3, apply: 2, fetch: 1, preview: 5}
+concurrency: {plan: 3, apply: 2, fetch: 1, preview: 5, check: 7}
 sources:
   permittedNetworks: [127.0.0.0/8]
   allowCrossNamespaceRefs: true
@@ -54,7 +54,7 @@ providers:
   cgroup: {memoryMiB: 3001, millicores: 302, tasks: 303}
   uid: 65533
 writableFolders: [/shared]
-warmProviders: {idleSeconds: 401, ageSeconds: 402, memoryMiB: 803, providerMiB: 404, perWorkspace: 5, count: 46}
+warmProviders: {idleSeconds: 401, ageSeconds: 402, memoryMiB: 803, providerMiB: 404, perWorkspace: 5, count: 46, shareForChecks: true}
 metrics:
   port: 9090
   service: {enabled: true, annotations: {example.test/scrape: "true"}}
@@ -67,6 +67,7 @@ metrics:
     lockMinutes: 62
     approvalMinutes: 1443
     driftMinutes: 34
+    checkDelayMinutes: 16
   dashboard: {enabled: true, labels: {example.test/dashboard: selected}, annotations: {example.test/folder: platform}}
 otel: {endpoint: "http://collector.example.test:4318"}
 notifications: {address: "http://notifications.example.test/"}
@@ -97,10 +98,30 @@ log: {filter: debug}
 serviceAccount: {create: true, name: account, annotations: {example.test/role: operator}}
 rbac: {create: true, aggregate: true}
 identity: {serviceAccounts: optional, allowedNames: [terraform]}
+console:
+  enabled: true
+  url: https://ashlar.example.test
+  readOnly: true
+  oidc:
+    issuer: https://issuer.example.test
+    clientID: console
+    secretName: console-oidc
+    scopes: [email, groups]
+    usernameClaim: name
+    usernamePrefix: "user:"
+    groupsClaim: teams
+    groupsPrefix: "team:"
+  replicaCount: 2
+  resources: {requests: {cpu: 60m, memory: 192Mi}, limits: {memory: 2Gi}}
+  podAnnotations: {example.test/note: console}
+  podLabels: {example.test/team: console}
+  ingress: {enabled: true, className: public, annotations: {example.test/note: ingress}, tlsSecretName: console-tls}
+  httpRoute: {enabled: true, parentRefs: [{name: gateway}]}
 jobs:
   mode: optional
   allowedImages: [registry.example.test/ashlar/*]
   shareProviderSecret: true
+  providerCache: {enabled: true, port: 9394}
   resources: {requests: {cpu: 300m, memory: 384Mi}}
   imagePullSecrets: [{name: job-pull}]
   podAnnotations: {example.test/note: job}
