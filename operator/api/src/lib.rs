@@ -35,6 +35,7 @@ mod execution;
 mod hold;
 mod interval;
 mod notifier;
+mod obstacle;
 mod operation;
 mod plan;
 mod plan_comparison;
@@ -75,6 +76,7 @@ pub use notifier::{
     FailedNotification, Notification, NotifiedChanges, Notifier, NotifierEvent, NotifierSpec, NotifierStatus,
     NotifierType,
 };
+pub use obstacle::{ApprovalProgress, Obstacle, ObstacleEffect, Remover, plugin_command, shell_word};
 pub use operation::{Operation, OperationPhase, OperationRef, OperationSpec, OperationStatus, OperationType};
 pub use plan::{HistoryLimits, Plan, PlanRef, PlanSpec};
 pub use plan_comparison::{DifferenceKind, PlanDifference, compare_plans};

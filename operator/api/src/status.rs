@@ -10,6 +10,7 @@ use crate::{
     backend::{BackendStatus, ReplicaStatus},
     drift::DriftStatus,
     hold::{ChangeCause, Hold, UnappliedPlan},
+    obstacle::Obstacle,
     operation::OperationRef,
     plan::PlanRef,
     policy::RulesStatus,
@@ -47,6 +48,11 @@ pub struct WorkspaceStatus {
     /// Value of `plan.summary.text`, unless that plan has been applied.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub pending_changes: Option<String>,
+    /// Everything that keeps the Workspace from planning, applying or being deleted, with the remedies. The first entry is
+    /// the one that `Ready` reports. Absent during a plan or apply, other than a periodic check.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schemars(length(max = 24))]
+    pub obstacles: Vec<Obstacle>,
     /// What delays the apply of the pending plan even after an approval, such as a freeze or a closed window.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(length(max = 8))]
@@ -183,6 +189,7 @@ impl Default for WorkspaceStatus {
             inputs: None,
             plan: None,
             pending_changes: None,
+            obstacles: Vec::new(),
             delays: Vec::new(),
             approval: None,
             holds: Vec::new(),

@@ -4,28 +4,25 @@ use std::{collections::BTreeMap, ffi::OsString, path::Path, sync::Arc};
 
 use ashlar_api::Workspace;
 use ashlar_config::{Input, source::clean};
+use ashlar_controller_model::{
+    bundle::{Bundle, engine_dialect},
+    inputs::RunInputs,
+    request::{PlanScope, plan_kind},
+};
+use ashlar_controller_reconciler::resolve::{
+    self, inline,
+    objects::{ReferencedObjects, input_references},
+    variables::OnError,
+};
+use ashlar_controller_runs::run::{
+    fetch::{collect::read_auto_tfvars, variable_files},
+    plan::options::plan_options,
+    variables,
+};
 use ashlar_diag::{Diag, Diags};
 use ashlar_plan::Options;
 use ashlar_runner::read_config_files;
 use k8s_openapi::api::core::v1::{ConfigMap, Secret};
-
-use crate::{
-    model::{
-        bundle::{Bundle, engine_dialect},
-        inputs::RunInputs,
-        request::{PlanScope, plan_kind},
-    },
-    resolve::{
-        self, inline,
-        objects::{ReferencedObjects, input_references},
-        variables::OnError,
-    },
-    run::{
-        fetch::{collect::read_auto_tfvars, variable_files},
-        plan::options::plan_options,
-        variables,
-    },
-};
 
 /// The inputs with which the controller would plan a Workspace.
 pub struct Preview {

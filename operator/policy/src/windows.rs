@@ -17,13 +17,17 @@ const MAX_STEPS: usize = 64;
 pub struct Closure {
     /// The active `Deny` window. `None` if the cause is that no `Allow` window is active.
     deny_window: Option<String>,
-    /// When applies can start again, if that was found.
     opens_at: Option<Timestamp>,
     /// The earliest time at which the result can change.
     pub recheck_at: Timestamp,
 }
 
 impl Closure {
+    /// When applies can start again, if that was found.
+    pub fn opens_at(&self) -> Option<Timestamp> {
+        self.opens_at
+    }
+
     /// Explains the closure. `origin` names the list of windows.
     pub fn describe(&self, origin: &str) -> String {
         let cause = match &self.deny_window {

@@ -50,12 +50,15 @@ pub(crate) fn check() -> Result<()> {
     violations.extend(links::check(&files, &paths));
     violations.extend(uncompiled::check(&files, &paths, crate_roots(&members, &paths)?)?);
     files.retain(|path, _| !path.starts_with(RECORDED));
-    violations.extend(controller::check(&files)?);
     for member in members
         .iter()
         .filter(|member| member.directory.starts_with(PRODUCT))
     {
-        violations.extend(cycles::check(&files, &format!("{}/src/", member.directory))?);
+        let sources = format!("{}/src/", member.directory);
+        violations.extend(cycles::check(&files, &sources)?);
+        if sources.starts_with(controller::PREFIX) {
+            violations.extend(controller::check(&files, &sources)?);
+        }
     }
     violations.extend(missing_headers(&files));
     let allowed = parse_exceptions(&fs::read_to_string(layout::root().join(ALLOW))?)?;

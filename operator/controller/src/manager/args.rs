@@ -3,10 +3,11 @@
 use std::{collections::BTreeMap, net::SocketAddr, num::NonZeroU32, path::PathBuf, time::Duration};
 
 use ashlar_addr::Provider;
+use ashlar_controller_reconciler::{
+    cluster::service_accounts::ServiceAccountMode, resolve::execution::JobMode,
+};
 use ashlar_provider::{CgroupLimits, ProcessLimits, Sidecar, WarmLimits};
 use ashlar_sources::Limits;
-
-use crate::{cluster::service_accounts::ServiceAccountMode, resolve::execution::JobMode};
 
 use super::evaluation::EvaluationArgs;
 

@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use anyhow::{Context as _, ensure};
+use ashlar_controller_telemetry::otlp::{TraceSpan, export_request};
 use reqwest::{Client, Url, header::CONTENT_TYPE, redirect::Policy};
 use serde_json::Value;
 use tokio::{
@@ -10,8 +11,6 @@ use tokio::{
     task::JoinHandle,
     time::{sleep, timeout},
 };
-
-use crate::telemetry::otlp::{TraceSpan, export_request};
 
 const MAX_QUEUED_ITEMS: usize = 8192;
 /// How long items accumulate after a batch that was not full.

@@ -7,14 +7,13 @@ use std::{
 };
 
 use anyhow::Context as _;
+use ashlar_controller_telemetry::metrics::{CONTENT_TYPE, Metrics};
 use axum::{
     Router,
     http::{StatusCode, header},
     routing::get,
 };
 use tokio::{net::TcpListener, task::JoinSet};
-
-use crate::telemetry::metrics::{CONTENT_TYPE, Metrics};
 
 /// The namespaces whose Workspaces have not been listed yet; `None` stands for the whole cluster.
 ///

@@ -21,6 +21,45 @@ use std::{
 };
 
 use anyhow::Context as _;
+use ashlar_controller_integrations::{
+    repository::{HostReviews, webhook},
+    task::Services,
+};
+use ashlar_controller_model::{kubeconfig::cluster_entry, workspace_ref::WorkspaceRef};
+use ashlar_controller_reconciler::{
+    cluster::{
+        cache::ApiCache,
+        membership::Membership,
+        protection::{NamespaceProtection, ProtectionSettings},
+        service_accounts::{ServiceAccountMode, ServiceAccounts},
+        trigger::{ReconcileTrigger, Scope},
+    },
+    resolve::{
+        Capabilities,
+        execution::{JobMode, JobPolicy},
+        preview::PreviewPolicy,
+    },
+    workspace::{
+        context::{Context, Options},
+        reconcile,
+    },
+};
+use ashlar_controller_runs::{
+    executor::{
+        Executor,
+        dispatch::Dispatcher,
+        in_process::{ConcurrencyLimits, InProcessExecutor},
+        job::JobExecutor,
+        preview::PreviewExecutor,
+    },
+    run::{
+        credentials::CredentialStore,
+        env::SharedResources,
+        queue::{CheckPolicy, FairQueue},
+        sharing::Sharing,
+    },
+};
+use ashlar_controller_telemetry::{metrics::Metrics, otlp::TraceSpan};
 use ashlar_provider::{WarmPool, container_memory_limit};
 use ashlar_sources::{ApiClient, EgressPolicy};
 use ashlar_store::kube::{OperatorKey, Presence};
@@ -34,43 +73,6 @@ use self::{
     process::{clients, shutdown_signal, store_error},
     settings::{LocalSettings, WorkRoot},
     watches::Watches,
-};
-use crate::{
-    cluster::{
-        cache::ApiCache,
-        membership::Membership,
-        protection::{NamespaceProtection, ProtectionSettings},
-        service_accounts::{ServiceAccountMode, ServiceAccounts},
-        trigger::{ReconcileTrigger, Scope},
-    },
-    executor::{
-        Executor,
-        dispatch::Dispatcher,
-        in_process::{ConcurrencyLimits, InProcessExecutor},
-        job::JobExecutor,
-        preview::PreviewExecutor,
-    },
-    integrations::{
-        repository::{HostReviews, webhook},
-        task::Services,
-    },
-    model::{kubeconfig::cluster_entry, workspace_ref::WorkspaceRef},
-    resolve::{
-        Capabilities,
-        execution::{JobMode, JobPolicy},
-        preview::PreviewPolicy,
-    },
-    run::{
-        credentials::CredentialStore,
-        env::SharedResources,
-        queue::{CheckPolicy, FairQueue},
-        sharing::Sharing,
-    },
-    telemetry::{metrics::Metrics, otlp::TraceSpan},
-    workspace::{
-        context::{Context, Options},
-        reconcile,
-    },
 };
 
 /// Runs the operator until SIGTERM or SIGINT.
@@ -195,7 +197,7 @@ pub async fn run(args: OperatorArgs) -> anyhow::Result<()> {
         .context("failed to determine the operator's username")?,
         allow_cross_namespace_refs: args.sources.allow_cross_namespace_refs,
         admission_policy: args.approvals.admission_policy.clone(),
-        admission: crate::policy::Admission {
+        admission: ashlar_controller_reconciler::policy::Admission {
             restricts_spec: args.approvals.restricted_spec,
             automation_users: args.approvals.automation_users.clone(),
         },

@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use anyhow::anyhow;
+use ashlar_controller_model::message::format_errors;
 use ashlar_diag::Diags;
 use ashlar_store::kube::{request_client, watch_client};
 use kube::{Client, Config};
@@ -10,8 +11,6 @@ use tokio::{
     signal::unix::{SignalKind, signal},
     sync::watch,
 };
-
-use crate::model::message::format_errors;
 
 const TRIM_INTERVAL: Duration = Duration::from_secs(10);
 

@@ -10,6 +10,14 @@ use std::{
 };
 
 use ashlar_api::Workspace;
+use ashlar_controller_model::{
+    message::{api_error, format_errors},
+    workspace_ref::{Relocation, WorkspaceRef},
+};
+use ashlar_controller_reconciler::{
+    cluster::{custom, namespaces::terminating_uid, trigger::Scope},
+    resolve::encryption::KeySet,
+};
 use ashlar_diag::Diags;
 use ashlar_store::kube::{
     KeyCopy, OperatorKey, Presence, Slot, SpareKeys, StateCopy, delete_leftovers, delete_unused_leases,
@@ -17,15 +25,6 @@ use ashlar_store::kube::{
 };
 use k8s_openapi::api::rbac::v1::RoleBinding;
 use kube::{Api, Client, api::ObjectMeta};
-
-use crate::{
-    cluster::{custom, namespaces::terminating_uid, trigger::Scope},
-    model::{
-        message::{api_error, format_errors},
-        workspace_ref::{Relocation, WorkspaceRef},
-    },
-    resolve::encryption::KeySet,
-};
 
 const INTERVAL: Duration = Duration::from_secs(2);
 const MAX_INTERVAL: Duration = Duration::from_secs(30);

@@ -10,14 +10,13 @@ use std::{
 };
 
 use ashlar_api::Workspace;
-use ashlar_store::kube::StateEntry;
-use kube::{Api, Client, ResourceExt, api::ListParams};
-
-use crate::{
+use ashlar_controller_model::message::api_error;
+use ashlar_controller_reconciler::{
     cluster::{identity::Identity, state_users::StateUsers, trigger::Scope},
-    model::message::api_error,
     workspace::context::Context,
 };
+use ashlar_store::kube::StateEntry;
+use kube::{Api, Client, ResourceExt, api::ListParams};
 
 const INTERVAL: Duration = Duration::from_secs(300);
 

@@ -7,6 +7,11 @@ use std::{
 };
 
 use anyhow::{Context as _, anyhow, ensure};
+use ashlar_controller_runs::run::{
+    credentials::CredentialStore,
+    env::SharedResources,
+    workdir::{self, Workdirs},
+};
 use ashlar_provider::{Launcher, ProcessLimits, Sandbox, SandboxMode, SchemaCache};
 use ashlar_provisioner::{LocalExecPolicy, ProvisionerPolicy};
 use ashlar_runner::{AllowedProviders, GracePeriods, Settings};
@@ -17,11 +22,6 @@ use kube::Client;
 use super::{
     args::{OperatorArgs, ProcessArgs},
     installer::installer,
-};
-use crate::run::{
-    credentials::CredentialStore,
-    env::SharedResources,
-    workdir::{self, Workdirs},
 };
 
 const LOCAL_EXEC_DISABLED: &str = "local-exec provisioners are disabled, because they run commands in the operator's \

@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use anyhow::{Context as _, ensure};
+use ashlar_controller_model::{field_manager::patch_params, message::api_error};
 use jiff::Timestamp;
 use k8s_openapi::api::{apps::v1::Deployment, core::v1::Pod};
 use kube::{
@@ -12,7 +13,6 @@ use kube::{
 use serde_json::json;
 
 use super::process::clients;
-use crate::model::{field_manager::patch_params, message::api_error};
 
 const POLL_INTERVAL: Duration = Duration::from_secs(1);
 /// The hook's RoleBinding and NetworkPolicies can need a moment to take effect.

@@ -6,6 +6,23 @@ use ashlar_api::{
     ClusterProviderConfig, Notifier, PlanPolicy, ProviderConfig, Repository, SourceKind, WORKSPACE_LABEL,
     Workspace,
 };
+use ashlar_controller_integrations::{supervisor::supervise, task::Services};
+use ashlar_controller_reconciler::{
+    cluster::{
+        approvals::{self, StoredApproval},
+        cache::ApiCache,
+        dependencies,
+        flux::DISCOVERY_INTERVAL,
+        identity::Identity,
+        index::ObjectKey,
+        operations::{self, StoredOperation},
+        policies,
+        pull_requests::WatchedPullRequest,
+        trigger::{ReconcileTrigger, Requests, Scope},
+        validation_queue::Task,
+    },
+    workspace::{context::Context, error_policy, reconcile_if_owned},
+};
 use futures::{
     FutureExt, StreamExt, TryStreamExt,
     future::{BoxFuture, join_all},
@@ -21,23 +38,6 @@ use serde::de::DeserializeOwned;
 use tokio::{sync::watch, task::JoinSet};
 
 use super::{http::Readiness, job::orphans::sweep, rescue::StateRescue, validation::Validator};
-use crate::{
-    cluster::{
-        approvals::{self, StoredApproval},
-        cache::ApiCache,
-        dependencies,
-        flux::DISCOVERY_INTERVAL,
-        identity::Identity,
-        index::ObjectKey,
-        operations::{self, StoredOperation},
-        policies,
-        pull_requests::WatchedPullRequest,
-        trigger::{ReconcileTrigger, Requests, Scope},
-        validation_queue::Task,
-    },
-    integrations::{self, supervisor::supervise, task::Services},
-    workspace::{context::Context, error_policy, reconcile_if_owned},
-};
 
 /// Reconciles are short, but each waits for the API server several times.
 const MAX_CONCURRENT_RECONCILES: u16 = 32;
@@ -177,13 +177,13 @@ impl Watches {
                 services,
                 scope,
                 stop,
-                integrations::repository::serve,
+                ashlar_controller_integrations::repository::serve,
             ));
             supervisors.spawn(self.supervise::<Notifier>(
                 services,
                 scope,
                 stop,
-                integrations::notifier::serve,
+                ashlar_controller_integrations::notifier::serve,
             ));
         }
         supervisors
@@ -194,7 +194,7 @@ impl Watches {
         services: &Arc<Services>,
         scope: &Scope,
         stop: &watch::Receiver<bool>,
-        serve: fn(integrations::task::Task) -> BoxFuture<'static, ()>,
+        serve: fn(ashlar_controller_integrations::task::Task) -> BoxFuture<'static, ()>,
     ) -> BoxFuture<'static, ()>
     where
         K: Watched<DynamicType = (), Scope = NamespaceResourceScope>,

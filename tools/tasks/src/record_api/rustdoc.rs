@@ -83,7 +83,7 @@ fn document(commit: &str, cache: &Path, output: &Path) -> Result<()> {
     Ok(fs::rename(staged, output)?)
 }
 
-/// The names of the library crates outside the `tools` layer.
+/// The names of the library crates outside the `tools` layer, other than internal ones.
 fn product_crates(tree: &Path) -> Result<Vec<String>> {
     let text = process::output(cargo("metadata --format-version 1 --no-deps --offline").current_dir(tree))?;
     let metadata: Value = serde_json::from_str(&text).context("cannot parse the output of cargo metadata")?;
@@ -95,6 +95,7 @@ fn product_crates(tree: &Path) -> Result<Vec<String>> {
                 .iter()
                 .all(|key| package["metadata"][key] != "tools")
         })
+        .filter(|package| package["metadata"]["internal"] != true)
         .flat_map(|package| package["targets"].as_array().into_iter().flatten())
         .filter(|target| target["kind"][0] == "lib")
         .filter_map(|target| Some(target["name"].as_str()?.to_owned()))

@@ -1,120 +1,64 @@
-//! The controller's structure: imports point one way, and run code cannot name the operator's master key.
+//! The structure of the controller's crates: no files import each other, and run code cannot name the operator's master key.
 
 use std::collections::BTreeMap;
 
 use anyhow::Result;
 
-use super::cycles;
-use super::imports::{self, top_level};
+use super::{cycles, imports};
 
-const DIRECTORY: &str = "operator/controller/src/";
-
-/// Each top-level module, with the modules that it may import.
-const LAYERS: &[(&str, &[&str])] = &[
-    (
-        "manager",
-        &[
-            "integrations",
-            "workspace",
-            "preview",
-            "resolve",
-            "policy",
-            "executor",
-            "run",
-            "cluster",
-            "telemetry",
-            "model",
-        ],
-    ),
-    (
-        "integrations",
-        &[
-            "workspace",
-            "resolve",
-            "policy",
-            "executor",
-            "run",
-            "cluster",
-            "model",
-            "telemetry",
-        ],
-    ),
-    (
-        "workspace",
-        &["resolve", "policy", "executor", "cluster", "model", "telemetry"],
-    ),
-    ("preview", &["resolve", "run", "model"]),
-    ("resolve", &["cluster", "model", "telemetry"]),
-    ("policy", &["model"]),
-    ("executor", &["run", "model", "telemetry"]),
-    ("run", &["model", "telemetry"]),
-    ("cluster", &["model", "telemetry"]),
-    ("telemetry", &["model"]),
-    ("model", &[]),
-];
-
+/// The directories of the controller's crates start with this.
+pub(super) const PREFIX: &str = "operator/controller";
 const MASTER_KEY: &str = "OperatorKey";
-const WITHOUT_MASTER_KEY: [&str; 3] = ["run", "executor", "model"];
+const WITHOUT_MASTER_KEY: [&str; 2] = ["operator/controller-runs/src/", "operator/controller-model/src/"];
 
-/// Returns one message for each violation.
-pub(super) fn check(files: &BTreeMap<String, String>) -> Result<Vec<String>> {
-    let graph = imports::scan(files, DIRECTORY)?;
-    let mut errors = Vec::new();
+/// Returns one message for each violation in the crate whose `lib.rs` is in `directory`.
+pub(super) fn check(files: &BTreeMap<String, String>, directory: &str) -> Result<Vec<String>> {
+    let graph = imports::scan(files, directory)?;
     let targets = |file: &str| graph[file].imports.keys().map(String::as_str).collect();
-    for cycle in cycles::find(graph.keys().map(String::as_str), &targets) {
-        errors.push(format!(
-            "{}: import cycle {}; move the shared items to their own file",
+    let cycles = cycles::find(graph.keys().map(String::as_str), &targets);
+    let cycles = cycles.into_iter().map(|cycle| {
+        format!(
+            "{directory}{}: import cycle {}; move the shared items to their own file",
             cycle[0],
             cycle.join(" -> ")
-        ));
-    }
-    for (file, source) in graph.iter().filter(|(file, _)| *file != "lib.rs") {
-        let own = top_level(file);
-        let Some((_, allowed)) = LAYERS.iter().find(|(name, _)| *name == own) else {
-            errors.push(format!(
-                "{file}: unknown top-level module `{own}`; move it, or add it to {}",
-                file!()
-            ));
-            continue;
-        };
-        for (target, path) in &source.imports {
-            if top_level(target) != own && !allowed.contains(&top_level(target)) {
-                errors.push(format!(
-                    "{file}: `{own}` must not import `{path}`; it may import {allowed:?}"
-                ));
-            }
-        }
-        if WITHOUT_MASTER_KEY.contains(&own) && source.identifiers.contains(MASTER_KEY) {
-            errors.push(format!(
-                "{file}: `{own}` must not use `{MASTER_KEY}`; pass it `WorkspaceKeys`"
-            ));
-        }
-    }
-    Ok(errors.iter().map(|error| format!("{DIRECTORY}{error}")).collect())
+        )
+    });
+    let keys = graph
+        .iter()
+        .filter(|(_, source)| {
+            WITHOUT_MASTER_KEY.contains(&directory) && source.identifiers.contains(MASTER_KEY)
+        })
+        .map(|(file, _)| format!("{directory}{file}: must not use `{MASTER_KEY}`; pass it `WorkspaceKeys`"));
+    Ok(cycles.chain(keys).collect())
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
 
-    /// Appends text to the files of an empty, valid controller. Each expected error is a substring.
     #[track_caller]
     fn expect(additions: &[(&str, &str)], expected: &[&str]) {
+        expect_in(WITHOUT_MASTER_KEY[0], additions, expected);
+    }
+
+    /// Appends text to the files of an empty, valid crate. Each expected error is a substring.
+    #[track_caller]
+    fn expect_in(directory: &str, additions: &[(&str, &str)], expected: &[&str]) {
         let mut files: BTreeMap<String, String> = BTreeMap::new();
         let mut append = |file: &str, text: &str| {
             files
-                .entry(format!("{DIRECTORY}{file}"))
+                .entry(format!("{directory}{file}"))
                 .or_default()
                 .push_str(text)
         };
-        for (name, _) in LAYERS {
+        for name in ["executor", "run", "telemetry"] {
             append("lib.rs", &format!("mod {name};"));
             append(&format!("{name}/mod.rs"), "mod a; mod b;");
             append(&format!("{name}/a.rs"), "");
             append(&format!("{name}/b.rs"), "");
         }
         additions.iter().for_each(|(file, text)| append(file, text));
-        let errors = check(&files).unwrap();
+        let errors = check(&files, directory).unwrap();
         assert_eq!(errors.len(), expected.len(), "{additions:?}: {errors:?}");
         assert!(
             errors
@@ -138,29 +82,14 @@ mod tests {
             "#[serde(with = \"crate::TARGET::x\")] struct S;",
             "#[cfg(not(test))] use crate::TARGET;",
         ] {
-            expect(&[("run/a.rs", &source.replace("TARGET", "model"))], &[]);
+            let import = ("run/a.rs", &*source.replace("TARGET", "executor"));
+            expect(&[import], &[]);
+            let back = "use crate::run::a::Y;";
             expect(
-                &[("run/a.rs", &source.replace("TARGET", "workspace"))],
-                &["run/a.rs: `run` must not import `crate::workspace"],
+                &[import, ("executor/mod.rs", back), ("executor/a.rs", back)],
+                &["import cycle"],
             );
         }
-    }
-
-    #[test]
-    fn layers_cannot_be_skipped_or_reached_through_the_crate_root() {
-        expect(&[("workspace/a.rs", "use crate::run::X;")], &["must not import"]);
-        expect(
-            &[("lib.rs", "pub use manager::X;"), ("model/a.rs", "use crate::X;")],
-            &["must not import `crate::manager::X`"],
-        );
-    }
-
-    #[test]
-    fn unknown_modules_are_rejected() {
-        expect(
-            &[("lib.rs", "mod util;"), ("util.rs", "")],
-            &["unknown top-level module `util`"],
-        );
     }
 
     #[test]
@@ -192,9 +121,13 @@ mod tests {
             "use store::OperatorKey as Key;",
             "fn f() { m!(OperatorKey::new()) }",
         ] {
-            expect(&[("workspace/a.rs", source)], &[]);
-            for file in ["run/a.rs", "executor/mod.rs", "model/b.rs"] {
-                expect(&[(file, source)], &["must not use `OperatorKey`"]);
+            expect_in("operator/controller/src/", &[("run/a.rs", source)], &[]);
+            for directory in WITHOUT_MASTER_KEY {
+                expect_in(
+                    directory,
+                    &[("run/a.rs", source)],
+                    &["must not use `OperatorKey`"],
+                );
             }
         }
     }

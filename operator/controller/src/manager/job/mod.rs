@@ -8,6 +8,21 @@ use std::{path::PathBuf, pin::pin, sync::Arc, time::Duration};
 
 use anyhow::{Context as _, ensure};
 use ashlar_api::ServiceAccountToken;
+use ashlar_controller_model::{
+    field_manager::patch_params,
+    job::{self, JobReport, key, token_file, variable},
+    kubeconfig::{cluster_entry, kubeconfig},
+    message::api_error,
+    request::{RunInfo, RunRequest},
+    run_state::RunState,
+};
+use ashlar_controller_runs::{
+    executor::{
+        Executor,
+        in_process::{ConcurrencyLimits, InProcessExecutor},
+    },
+    run::{credentials::CredentialStore, env::SharedResources, queue::FairQueue},
+};
 use ashlar_provisioner::LocalExecPolicy;
 use ashlar_store::kube::{Payload, Presence, WorkspaceKeys};
 use futures::StreamExt;
@@ -26,21 +41,6 @@ use super::{
     export::Exporter,
     process::{clients, shutdown_signal, store_error},
     settings::{LocalSettings, WorkRoot},
-};
-use crate::{
-    executor::{
-        Executor,
-        in_process::{ConcurrencyLimits, InProcessExecutor},
-    },
-    model::{
-        field_manager::patch_params,
-        job::{self, JobReport, key, token_file, variable},
-        kubeconfig::{cluster_entry, kubeconfig},
-        message::api_error,
-        request::{RunInfo, RunRequest},
-        run_state::RunState,
-    },
-    run::{credentials::CredentialStore, env::SharedResources, queue::FairQueue},
 };
 
 const RETRY_INTERVAL: Duration = Duration::from_secs(2);

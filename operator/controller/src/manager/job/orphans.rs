@@ -2,16 +2,13 @@
 
 use std::{sync::Arc, time::Duration};
 
+use ashlar_controller_model::{
+    job::{SECRET_TYPE, WORKSPACE_NAME},
+    message::api_error,
+};
+use ashlar_controller_reconciler::workspace::context::Context;
 use k8s_openapi::api::core::v1::Secret;
 use kube::{Api, ResourceExt, api::ListParams};
-
-use crate::{
-    model::{
-        job::{SECRET_TYPE, WORKSPACE_NAME},
-        message::api_error,
-    },
-    workspace::context::Context,
-};
 
 const INTERVAL: Duration = Duration::from_secs(300);
 

@@ -2,13 +2,11 @@
 
 use std::{fs, sync::Arc};
 
+use ashlar_controller_model::job::{self, key};
 use ashlar_runner::Settings;
 use k8s_openapi::api::core::v1::Secret;
 
-use crate::{
-    manager::{args::ProviderArgs, installer::credential_files, provider_cache::CacheClient},
-    model::job::{self, key},
-};
+use crate::manager::{args::ProviderArgs, installer::credential_files, provider_cache::CacheClient};
 
 /// Does nothing if the Job's Secret has no ticket.
 pub(super) fn connect(settings: &mut Settings, args: &ProviderArgs, secret: &Secret) {

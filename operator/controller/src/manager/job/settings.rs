@@ -3,15 +3,13 @@
 use std::{collections::BTreeMap, fs, path::Path, sync::Arc};
 
 use anyhow::{Context as _, ensure};
+use ashlar_controller_runs::executor::job::{JobSettings, Setting};
 use k8s_openapi::api::core::v1::PodTemplateSpec;
 use serde_json::Value;
 
-use crate::{
-    executor::job::{JobSettings, Setting},
-    manager::{
-        args::OperatorArgs,
-        installer::{credential_files, read_cli_config},
-    },
+use crate::manager::{
+    args::OperatorArgs,
+    installer::{credential_files, read_cli_config},
 };
 
 const CA_DIRECTORY: &str = "/etc/ssl/ashlar";

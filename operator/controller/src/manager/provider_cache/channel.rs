@@ -5,14 +5,13 @@
 
 use std::{io, time::Duration};
 
-use ashlar_install::{CacheMiss, PackageQuery, ProviderQuery};
-use serde::{Deserialize, Serialize, de::DeserializeOwned};
-use tokio::io::{AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt};
-
-use crate::model::{
+use ashlar_controller_model::{
     job,
     provider_cache::{Claims, Key, Ticket, TicketIssuer},
 };
+use ashlar_install::{CacheMiss, PackageQuery, ProviderQuery};
+use serde::{Deserialize, Serialize, de::DeserializeOwned};
+use tokio::io::{AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt};
 
 /// How long either side may be silent.
 pub(super) const IDLE_TIMEOUT: Duration = Duration::from_secs(30);

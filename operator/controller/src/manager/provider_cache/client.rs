@@ -5,6 +5,7 @@ use std::{
     time::Duration,
 };
 
+use ashlar_controller_model::provider_cache::Ticket;
 use ashlar_install::{CacheMiss, PackageManifest, PackageQuery, ProviderQuery, UpstreamCache};
 use ashlar_provider::UpstreamSchemas;
 use async_trait::async_trait;
@@ -13,7 +14,6 @@ use serde_bytes::{ByteBuf, Bytes};
 use tokio::net::TcpStream;
 
 use super::channel::{Channel, IDLE_TIMEOUT, MAX_MESSAGE_BYTES, Reply, Request, within};
-use crate::model::provider_cache::Ticket;
 
 /// Allows for one lost DNS query.
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(8);

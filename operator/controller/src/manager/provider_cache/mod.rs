@@ -14,6 +14,8 @@ mod transfer;
 use std::sync::Arc;
 
 use anyhow::{Context as _, ensure};
+use ashlar_controller_model::provider_cache::TicketIssuer;
+use ashlar_controller_reconciler::resolve::execution::JobMode;
 use ashlar_runner::Settings;
 use ashlar_store::kube::OperatorKey;
 use kube::Client;
@@ -22,7 +24,6 @@ use tokio::task::JoinSet;
 pub(super) use self::client::CacheClient;
 use self::server::CacheServer;
 use super::{args::JobArgs, http::listen};
-use crate::{model::provider_cache::TicketIssuer, resolve::execution::JobMode};
 
 /// Starts the endpoint if it is enabled. It runs until the returned task is dropped.
 pub(super) async fn start(

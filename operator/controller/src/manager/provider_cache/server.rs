@@ -9,6 +9,10 @@ use std::{
 };
 
 use ashlar_addr::Provider;
+use ashlar_controller_model::{
+    message::api_error,
+    provider_cache::{Claims, TicketIssuer},
+};
 use ashlar_install::{CacheMiss, ExportedPackage, Installer};
 use ashlar_provider::SchemaCache;
 use ashlar_runner::AllowedProviders;
@@ -27,10 +31,6 @@ use tokio::{
 use super::{
     channel::{Channel, MAX_MESSAGE_BYTES, Reply, Request, within},
     transfer::send_files,
-};
-use crate::model::{
-    message::api_error,
-    provider_cache::{Claims, TicketIssuer},
 };
 
 /// Connections that are not authenticated yet. A further one displaces the oldest, so that idle ones cannot block Jobs.

@@ -3,14 +3,11 @@
 use std::collections::BTreeMap;
 
 use ashlar_api::{Approval, PlanPolicy, PlanPolicyStatus, Reason, ValidationStatus, escape_line};
+use ashlar_controller_model::{message::truncate, time::status_time, warnings};
+use ashlar_controller_reconciler::cluster::events::Notice;
 use ashlar_policy::{NameKind, Rules, covers, selector_warnings, validate};
 use jiff::Timestamp;
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::{Condition, LabelSelector};
-
-use crate::{
-    cluster::events::Notice,
-    model::{message::truncate, time::status_time, warnings},
-};
 
 const READY: &str = "Ready";
 const VALID_POLICY: &str = "The expressions, windows and namespace selector passed their checks. Each plan checks resource types and \

@@ -19,14 +19,8 @@ use ashlar_api::{
     ClusterProviderConfig, Operation, PlanApproval, PlanPolicy, ProviderConfig, ProviderConfigSpec, Reason,
     ValidationStatus, WORKSPACE_LABEL, Workspace,
 };
-use ashlar_policy::selects;
-use jiff::Timestamp;
-use k8s_openapi::api::core::v1::Namespace;
-use kube::{Api, Resource, ResourceExt, api::ListParams};
-use serde::Serialize;
-
-use self::findings::{Findings, Labels, NAME_LABEL, notice, policy_status};
-use crate::{
+use ashlar_controller_model::message::api_error;
+use ashlar_controller_reconciler::{
     cluster::{
         approvals, custom,
         identity::Identity,
@@ -34,10 +28,16 @@ use crate::{
         trigger::Scope,
         validation_queue::{Matches, Task},
     },
-    model::message::api_error,
     resolve::provider_configs,
     workspace::{context::Context, report_orphaned_operation},
 };
+use ashlar_policy::selects;
+use jiff::Timestamp;
+use k8s_openapi::api::core::v1::Namespace;
+use kube::{Api, Resource, ResourceExt, api::ListParams};
+use serde::Serialize;
+
+use self::findings::{Findings, Labels, NAME_LABEL, notice, policy_status};
 
 /// Events within this time are handled together.
 const TICK: Duration = Duration::from_millis(500);

@@ -1,0 +1,116 @@
+//! Obstacles: the reasons for which a plan is not applied, each with its remedy.
+
+use k8s_openapi::apimachinery::pkg::apis::meta::v1::Time;
+use kube::KubeSchema;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+/// One reason for which a plan is not applied.
+#[derive(KubeSchema, Clone, Debug, Deserialize, Serialize, PartialEq)]
+#[serde(rename_all = "camelCase")]
+pub struct Obstacle {
+    /// The schema takes this field's description from its type.
+    pub effect: ObstacleEffect,
+    /// Condition reason, such as `PolicyDenied` or `AwaitingWindow`.
+    pub reason: String,
+    /// What is in the way.
+    pub message: String,
+    /// The schema takes this field's description from its type.
+    pub removed_by: Remover,
+    /// What to do or to edit.
+    pub remedy: String,
+    /// Shell commands for the remedy. None of them skips a review or a check.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schemars(length(max = 16))]
+    pub commands: Vec<String>,
+    /// Time at which the obstacle ends, or at which the operator tries again. Absent if unknown.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub until: Option<Time>,
+    /// The approvals that would remove the obstacle.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub approvals: Option<ApprovalProgress>,
+}
+
+/// `Deny` (no approval helps, so something must change), `NeedsApproval`, or `Delay` (the work continues when the
+/// obstacle ends).
+#[derive(Clone, Copy, Debug, Deserialize, Serialize, PartialEq, Eq, JsonSchema)]
+pub enum ObstacleEffect {
+    /// Something must change.
+    Deny,
+    /// The plan can be approved.
+    NeedsApproval,
+    /// The work continues when the obstacle ends.
+    Delay,
+}
+
+/// Who can remove the obstacle: an `Editor` of the Workspace or its source, an `Approver`, a `StateAdmin`, a cluster
+/// `Administrator`, or the `Operator` if it ends without a person.
+#[derive(Clone, Copy, Debug, Deserialize, Serialize, PartialEq, Eq, JsonSchema)]
+#[non_exhaustive]
+pub enum Remover {
+    /// A user who can edit the Workspace, its source or its inputs.
+    Editor,
+    /// A user who can approve plans.
+    Approver,
+    /// A user who can repair the state.
+    StateAdmin,
+    /// A user who can edit PlanPolicies and permissions.
+    Administrator,
+    /// The operator continues by itself.
+    Operator,
+}
+
+/// How far a requirement for approvals is met.
+#[derive(KubeSchema, Clone, Debug, Default, Deserialize, Serialize, PartialEq)]
+#[serde(rename_all = "camelCase")]
+pub struct ApprovalProgress {
+    /// Number of approvals that count.
+    pub present: i32,
+    /// Number of approvals that are required.
+    pub required: i32,
+    /// Groups whose members may approve. If empty, every approver may.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schemars(length(max = 32))]
+    pub groups: Vec<String>,
+    /// Authors of the change, if their approvals do not count.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub excluded_users: Vec<String>,
+}
+
+/// Formats `kubectl ashlar VERB NAME ARGUMENTS -n NAMESPACE` for a POSIX shell.
+pub fn plugin_command(verb: &str, workspace: &crate::dependency::WorkspaceKey, arguments: &[&str]) -> String {
+    let words = [&[&*workspace.name], arguments, &["-n", &workspace.namespace]].concat();
+    let words = Vec::from_iter(words.into_iter().map(shell_word));
+    format!("kubectl ashlar {verb} {}", words.join(" "))
+}
+
+/// Quotes `text` as one word for a POSIX shell, unless it needs no quotes.
+pub fn shell_word(text: &str) -> String {
+    let is_plain = |byte: u8| byte.is_ascii_alphanumeric() || b"-_.:/@".contains(&byte);
+    match !text.is_empty() && text.bytes().all(is_plain) {
+        true => text.to_owned(),
+        false => format!("'{}'", text.replace('\'', r"'\''")),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::dependency::WorkspaceKey;
+
+    #[test]
+    fn a_command_names_its_workspace_and_quotes_its_arguments() {
+        let workspace = WorkspaceKey::new("app", None, "team");
+        for (argument, expected) in [
+            ("a.b", "a.b"),
+            ("a.b[0]", "'a.b[0]'"),
+            (r#"a.b["it's $(id)"]"#, r#"'a.b["it'\''s $(id)"]'"#),
+            ("", "''"),
+        ] {
+            assert_eq!(
+                plugin_command("taint", &workspace, &[argument]),
+                format!("kubectl ashlar taint app {expected} -n team")
+            );
+        }
+    }
+}

@@ -1,0 +1,49 @@
+//! The `Ready` condition of a Repository or Notifier. Pure.
+
+use ashlar_api::{Reason, escape_line};
+use ashlar_controller_model::{message::truncate, time::status_time};
+use jiff::Timestamp;
+use k8s_openapi::apimachinery::pkg::apis::meta::v1::Condition;
+
+const READY: &str = "Ready";
+
+/// Why an object is not ready.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Problem {
+    pub reason: Reason,
+    pub message: String,
+}
+
+impl Problem {
+    pub fn new(reason: Reason, message: impl Into<String>) -> Self {
+        Self {
+            reason,
+            message: message.into(),
+        }
+    }
+}
+
+/// The conditions that replace `before`. `health` is the message of a ready object, or its problem.
+pub(crate) fn conditions(
+    before: &[Condition],
+    health: Result<&str, &Problem>,
+    generation: Option<i64>,
+    now: Timestamp,
+) -> Vec<Condition> {
+    let (status, reason, message) = match health {
+        Ok(message) => ("True", Reason::Valid, message),
+        Err(problem) => ("False", problem.reason, &*problem.message),
+    };
+    let unchanged = before
+        .iter()
+        .find(|condition| condition.type_ == READY && condition.status == status);
+    vec![Condition {
+        type_: READY.to_owned(),
+        status: status.to_owned(),
+        reason: reason.as_str().to_owned(),
+        message: truncate(&escape_line(message)),
+        observed_generation: generation,
+        last_transition_time: unchanged
+            .map_or_else(|| status_time(now), |before| before.last_transition_time.clone()),
+    }]
+}

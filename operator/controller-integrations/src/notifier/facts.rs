@@ -1,0 +1,236 @@
+//! What a Workspace's status shows, as far as messages depend on it. Pure.
+//!
+//! A status says little while a run is in progress. Each kind of fact can therefore be unknown, which is not a transition.
+
+use ashlar_api::{
+    ApprovalState, NotifiedChanges, NotifierEvent, PlanKind, PlanStatus, Reason, RunPhase, Standing,
+    WorkspaceStatus,
+};
+use ashlar_controller_model::message::truncate_to;
+use jiff::Timestamp;
+use kube::api::ObjectMeta;
+use serde_json::{Value, json};
+use sha2::{Digest, Sha256};
+
+use super::health::{Health, reason};
+
+const MAX_REVISION_BYTES: usize = 160;
+
+#[derive(Clone, Debug)]
+pub(super) struct Facts {
+    pub(super) uid: String,
+    version: Option<u64>,
+    pub(super) created_at: Timestamp,
+    pub(super) health: Health,
+    pub(super) gate: Gate,
+    pub(super) drift: Finding,
+    pub(super) uncertain: Finding,
+    pub(super) last_apply: Option<Apply>,
+    /// Describes the latest plan.
+    pub(super) plan: Details,
+    /// The latest revision that is known, even if it could not be fetched or planned.
+    pub(super) revision: Option<String>,
+}
+
+/// The parts of a message that describe a plan.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Details {
+    pub(super) digest: Option<String>,
+    pub(super) changes: Option<NotifiedChanges>,
+    pub(super) revision: Option<String>,
+}
+
+/// Whether the latest plan needs a user's attention.
+#[derive(Clone, Copy, Debug)]
+pub(super) enum Gate {
+    /// The event is `AwaitingApproval` or `Denied`.
+    Closed {
+        event: NotifierEvent,
+        reason: Reason,
+        hash: u32,
+    },
+    Open,
+    Unknown,
+}
+
+/// Whether there are drifted resources, or uncertain changes.
+#[derive(Clone, Copy, Debug)]
+pub(super) enum Finding {
+    Present(Resources),
+    Absent,
+    Unknown,
+}
+
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Resources {
+    pub(super) count: u32,
+    pub(super) hash: u32,
+}
+
+/// The last successful apply.
+#[derive(Clone, Debug)]
+pub(super) struct Apply {
+    pub(super) hash: u32,
+    pub(super) reason: Reason,
+    pub(super) details: Details,
+    /// The drift that it corrected, if the status still has its plan.
+    pub(super) drift: Option<Resources>,
+}
+
+impl Facts {
+    pub(super) fn of(metadata: &ObjectMeta, status: &WorkspaceStatus) -> Self {
+        let source = status.source.as_ref();
+        let unfetched = source.and_then(|source| source.failure.as_ref()?.revision.as_deref());
+        let revision = unfetched.or_else(|| source?.revision.as_deref());
+        Self {
+            uid: metadata.uid.clone().unwrap_or_default(),
+            version: metadata
+                .resource_version
+                .as_ref()
+                .and_then(|text| text.parse().ok()),
+            created_at: metadata
+                .creation_timestamp
+                .as_ref()
+                .map_or(Timestamp::UNIX_EPOCH, |time| time.0),
+            health: Health::of(status, metadata.deletion_timestamp.is_some()),
+            gate: gate(status, metadata.generation),
+            drift: drift(status),
+            uncertain: uncertain(status),
+            last_apply: last_apply(status),
+            plan: status
+                .plan
+                .as_ref()
+                .map(|plan| details(status, plan))
+                .unwrap_or_default(),
+            revision: revision.map(|text| truncate_to(text, MAX_REVISION_BYTES)),
+        }
+    }
+
+    /// Whether these facts may be more recent than `known`, which are about a Workspace with the same name.
+    pub(super) fn supersedes(&self, known: &Self) -> bool {
+        self.uid != known.uid || self.version.zip(known.version).is_none_or(|(new, old)| new > old)
+    }
+}
+
+fn details(status: &WorkspaceStatus, plan: &PlanStatus) -> Details {
+    // The status has only the latest revision, which may be newer than the plan.
+    let is_current = status
+        .inputs
+        .as_ref()
+        .is_some_and(|inputs| inputs.digest == plan.basis.inputs);
+    let revision = status
+        .source
+        .as_ref()
+        .and_then(|source| source.revision.as_deref());
+    let summary = &plan.summary;
+    Details {
+        digest: Some(plan.digest.clone()),
+        changes: Some(NotifiedChanges {
+            creates: summary.creates,
+            updates: summary.updates,
+            replaces: summary.replaces,
+            deletes: summary.deletes,
+            text: summary.text.clone(),
+        }),
+        revision: revision
+            .filter(|_| is_current)
+            .map(|text| truncate_to(text, MAX_REVISION_BYTES)),
+    }
+}
+
+fn gate(status: &WorkspaceStatus, generation: Option<i64>) -> Gate {
+    use Reason::{ApprovalRejected, PolicyDenied, PolicyInconclusive};
+    let Some(plan) = &status.plan else {
+        return Gate::Unknown;
+    };
+    let denied = |reason: Reason| Gate::Closed {
+        event: NotifierEvent::Denied,
+        reason,
+        hash: hash(&json!([plan.digest, reason == ApprovalRejected])),
+    };
+    let ready = reason(status, "Ready", "False").or_else(|| reason(status, "Ready", "True"));
+    match (ready, status.approval.as_ref().map(|approval| approval.state)) {
+        _ if plan.standing != Standing::Pending => Gate::Open,
+        // The edit may be an approval.
+        _ if generation != Some(status.observed_generation) => Gate::Unknown,
+        (Some(Reason::AwaitingApproval), _) => Gate::Closed {
+            event: NotifierEvent::AwaitingApproval,
+            reason: reason(status, "AwaitingApproval", "True").unwrap_or(Reason::AwaitingApproval),
+            hash: hash(&json!([plan.digest])),
+        },
+        (Some(veto @ (PolicyDenied | PolicyInconclusive | ApprovalRejected)), _) => denied(veto),
+        // A Workspace that only reports drift stays ready.
+        (Some(Reason::DriftDetected), Some(ApprovalState::Denied)) => denied(PolicyDenied),
+        (Some(Reason::DriftDetected), Some(ApprovalState::Rejected)) => denied(ApprovalRejected),
+        (Some(Reason::AwaitingWindow | Reason::Frozen | Reason::PlanOnly), _) => Gate::Open,
+        _ => Gate::Unknown,
+    }
+}
+
+fn drift(status: &WorkspaceStatus) -> Finding {
+    match status
+        .plan
+        .as_ref()
+        .filter(|plan| plan.kind != PlanKind::Operation)
+    {
+        None => Finding::Unknown,
+        Some(plan) if plan.standing != Standing::Pending => Finding::Absent,
+        Some(plan) => drifted_resources(status, plan).map_or(Finding::Absent, Finding::Present),
+    }
+}
+
+fn drifted_resources(status: &WorkspaceStatus, plan: &PlanStatus) -> Option<Resources> {
+    let is_detected = status
+        .conditions
+        .iter()
+        .any(|condition| condition.type_ == "Drifted");
+    let drift = plan
+        .drift
+        .as_ref()
+        .filter(|drift| is_detected && drift.count > 0)?;
+    Some(Resources {
+        count: u32::try_from(drift.count).unwrap_or(u32::MAX),
+        hash: hash(&json!([drift.count, drift.resources])),
+    })
+}
+
+fn uncertain(status: &WorkspaceStatus) -> Finding {
+    match status.run.as_ref().filter(|run| !run.uncertain.is_empty()) {
+        None => Finding::Absent,
+        // The plan in progress may resolve them.
+        Some(run)
+            if run.phase != RunPhase::Ended
+                || reason(status, "Reconciling", "True") == Some(Reason::Progressing) =>
+        {
+            Finding::Unknown
+        }
+        Some(run) => Finding::Present(Resources {
+            count: u32::try_from(run.uncertain.len()).unwrap_or(u32::MAX),
+            hash: hash(&json!(run.uncertain)),
+        }),
+    }
+}
+
+fn last_apply(status: &WorkspaceStatus) -> Option<Apply> {
+    let digest = status.last_applied_plan.as_ref()?;
+    let plan = status.plan.as_ref().filter(|plan| plan.digest == *digest);
+    Some(Apply {
+        hash: hash(&json!([digest])),
+        reason: match plan.map(|plan| plan.kind) {
+            Some(PlanKind::Destroy) => Reason::Destroyed,
+            Some(PlanKind::Refresh) => Reason::Observed,
+            Some(PlanKind::Apply | PlanKind::Operation) | None => Reason::Applied,
+        },
+        details: Details {
+            digest: Some(digest.clone()),
+            ..plan.map(|plan| details(status, plan)).unwrap_or_default()
+        },
+        drift: plan.and_then(|plan| drifted_resources(status, plan)),
+    })
+}
+
+/// A short hash for a stored record. It is never zero, which means that nothing was reported.
+fn hash(value: &Value) -> u32 {
+    let digest = Sha256::digest(value.to_string());
+    u32::from_be_bytes([digest[0], digest[1], digest[2], digest[3]]).max(1)
+}

@@ -1,0 +1,128 @@
+//! The queue in a Notifier's status. Pure.
+//!
+//! Only the first message is sent, which preserves the order. A message leaves the queue only as delivered or as failed.
+
+use std::time::Duration;
+
+use ashlar_api::{FailedNotification, Notification, NotifierStatus, escape_line};
+use ashlar_controller_model::{
+    message::truncate_to,
+    time::{status_time, status_time_after},
+};
+use jiff::Timestamp;
+use serde_json::json;
+use sha2::{Digest, Sha256};
+
+/// The size limit of `status.outbox`.
+pub(super) const MAX_QUEUED: usize = 500;
+/// The size limit of `status.failures`.
+const MAX_FAILURES: usize = 20;
+/// The delays between this many attempts add up to about 14 minutes.
+pub(super) const MAX_ATTEMPTS: i32 = 10;
+const MAX_BACKOFF: Duration = Duration::from_secs(300);
+const MAX_RETRY_AFTER: Duration = Duration::from_secs(600);
+const MAX_ERROR_BYTES: usize = 400;
+
+/// Gives the message its ID, and queues it.
+pub(super) fn push(status: &mut NotifierStatus, notifier_uid: &str, mut message: Notification) {
+    // Reminders would otherwise fill the queue during an outage.
+    let is_same = |queued: &Notification| {
+        queued.workspace == message.workspace
+            && queued.event == message.event
+            && queued.digest == message.digest
+    };
+    if message.reminder && status.outbox.iter().any(is_same) {
+        return;
+    }
+    // The counts make the ID unique, and the time keeps it so if the status is reset.
+    let seed = json!([
+        notifier_uid,
+        status.delivered,
+        status.failed,
+        status.outbox.len(),
+        message.time
+    ]);
+    message.id = format!("msg_{:.32}", hex::encode(Sha256::digest(seed.to_string())));
+    if status.outbox.len() < MAX_QUEUED {
+        status.outbox.push(message);
+    } else {
+        let (error, now) = (
+            format!("The outbox already has {MAX_QUEUED} messages."),
+            message.time.0,
+        );
+        report_failure(status, message, error, now);
+    }
+}
+
+/// Removes the first message as delivered.
+pub(super) fn deliver(status: &mut NotifierStatus) {
+    if pop(status).is_some() {
+        status.delivered = status.delivered.saturating_add(1);
+        status.last_error = None;
+    }
+}
+
+/// Removes the first message as failed.
+pub(super) fn fail(status: &mut NotifierStatus, error: &str, now: Timestamp) {
+    if let Some(message) = pop(status) {
+        status.last_error = Some(shorten(error));
+        report_failure(status, message, shorten(error), now);
+    }
+}
+
+/// Schedules another attempt for the first message, or removes it as failed if it has had all its attempts.
+pub(super) fn retry(status: &mut NotifierStatus, error: &str, retry_after: Option<Duration>, now: Timestamp) {
+    let attempts = status.outbox.first().map_or(0, |message| message.attempts);
+    let mut delay = retry_after.unwrap_or_default().min(MAX_RETRY_AFTER);
+    if attempts < MAX_ATTEMPTS {
+        let backoff = Duration::from_secs(2_u64.saturating_pow(attempts.unsigned_abs()));
+        delay = delay.max(backoff.min(MAX_BACKOFF));
+        status.last_error = Some(shorten(&format!(
+            "Attempt {attempts} of {MAX_ATTEMPTS} failed. {error}"
+        )));
+    } else {
+        fail(
+            status,
+            &format!("All {MAX_ATTEMPTS} attempts failed. {error}"),
+            now,
+        );
+    }
+    // A `Retry-After` also applies to the next message.
+    if let Some(message) = status.outbox.first_mut() {
+        message.sender = None;
+        message.next_attempt_at = (!delay.is_zero()).then(|| status_time_after(now, delay));
+    }
+}
+
+/// Ends the backoff, because a change to the configuration may have fixed its cause.
+pub(super) fn retry_now(status: &mut NotifierStatus) {
+    status.last_error = None;
+    if let Some(message) = status
+        .outbox
+        .first_mut()
+        .filter(|message| message.sender.is_none())
+    {
+        message.next_attempt_at = None;
+    }
+}
+
+fn pop(status: &mut NotifierStatus) -> Option<Notification> {
+    (!status.outbox.is_empty()).then(|| status.outbox.remove(0))
+}
+
+fn report_failure(status: &mut NotifierStatus, message: Notification, error: String, now: Timestamp) {
+    let failure = FailedNotification {
+        id: message.id,
+        workspace: message.workspace,
+        event: message.event,
+        error,
+        time: status_time(now),
+    };
+    status.failed = status.failed.saturating_add(1);
+    status.failures.insert(0, failure);
+    status.failures.truncate(MAX_FAILURES);
+}
+
+fn shorten(error: &str) -> String {
+    truncate_to(&escape_line(error), MAX_ERROR_BYTES)
+}

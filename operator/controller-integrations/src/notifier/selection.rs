@@ -1,0 +1,75 @@
+//! The facts about the selected Workspaces. They never go back in time, which would look like a new transition.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use ashlar_api::Workspace;
+use ashlar_controller_reconciler::cluster::index::ObjectKey;
+use k8s_openapi::apimachinery::pkg::apis::meta::v1::LabelSelector;
+use kube::ResourceExt;
+
+use super::facts::Facts;
+use crate::{task::Task, workspaces::WorkspaceView};
+
+pub(super) struct Selection {
+    selector: LabelSelector,
+    view: WorkspaceView<Facts>,
+    changed: BTreeSet<ObjectKey>,
+    newest: BTreeMap<String, Facts>,
+    /// The value of `status.workspaces` that this task last read or wrote.
+    records: Vec<String>,
+}
+
+impl Selection {
+    pub(super) fn new(selector: LabelSelector) -> Self {
+        Self {
+            view: view(selector.clone()),
+            selector,
+            changed: BTreeSet::new(),
+            newest: BTreeMap::new(),
+            records: Vec::new(),
+        }
+    }
+
+    /// The facts by name, as of the last successful refresh.
+    pub(super) fn workspaces(&self) -> &BTreeMap<String, Facts> {
+        &self.newest
+    }
+
+    pub(super) fn note_changes(&mut self, changed: BTreeSet<ObjectKey>) {
+        self.changed.extend(changed);
+    }
+
+    pub(super) fn note_written(&mut self, records: &[String]) {
+        if self.records != records {
+            self.records = records.to_vec();
+        }
+    }
+
+    /// Makes the facts at least as recent as `records`, which were just read.
+    pub(super) async fn refresh(&mut self, task: &Task, records: &[String]) -> kube::Result<()> {
+        // Another replica wrote these records, and its watch may be ahead of this one's.
+        if self.records != records {
+            *self = Self::new(self.selector.clone());
+            self.records = records.to_vec();
+        }
+        let changed = std::mem::take(&mut self.changed);
+        self.view.refresh(task, &changed).await?;
+        let read = &self.view.by_name;
+        self.newest.retain(|name, _| read.contains_key(name));
+        for (name, facts) in read {
+            // The cache can be older than the last list.
+            if self.newest.get(name).is_none_or(|known| facts.supersedes(known)) {
+                self.newest.insert(name.clone(), facts.clone());
+            }
+        }
+        Ok(())
+    }
+}
+
+fn view(selector: LabelSelector) -> WorkspaceView<Facts> {
+    WorkspaceView::new(move |workspace: Workspace| {
+        // The schema rejects an invalid selector.
+        let is_selected = ashlar_policy::selects(&selector, workspace.labels()).unwrap_or(false);
+        is_selected.then(|| Facts::of(&workspace.metadata, &workspace.status.unwrap_or_default()))
+    })
+}

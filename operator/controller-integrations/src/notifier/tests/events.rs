@@ -1,0 +1,230 @@
+//! The messages that sequences of statuses cause.
+
+use std::collections::BTreeMap;
+
+use ashlar_api::{NotifierStatus, PlanKind, Standing};
+use serde_json::{Value, json};
+
+use super::{App, START, at, parse, tracker};
+use crate::notifier::{
+    outbox::{self, MAX_QUEUED},
+    record::Record,
+    tracker::MAX_WORKSPACES,
+};
+
+/// Observes each status for its number of seconds, and compares the messages that it causes.
+#[track_caller]
+fn check_with(settings: &Value, steps: &[(App, u64, &str)]) {
+    let (mut tracker, mut status, mut now) = (tracker(settings), NotifierStatus::default(), START);
+    for (index, (app, seconds, expected)) in steps.iter().enumerate() {
+        let mut messages = Vec::<String>::new();
+        let mut due = Some(at(now));
+        now += seconds;
+        while let Some(time) = due.filter(|time| *time < at(now)) {
+            due = tracker.observe(&mut status, &app.selected(), time);
+            messages.extend(status.outbox.drain(..).map(|message| match message.reminder {
+                true => "Reminder".to_owned(),
+                false => format!("{:?}/{}", message.event, message.reason),
+            }));
+        }
+        assert_eq!(messages.join(" "), *expected, "step {index}");
+    }
+}
+
+#[track_caller]
+fn check(steps: &[(App, u64, &str)]) {
+    check_with(&json!({}), steps);
+}
+
+const AWAITING: &str = "AwaitingApproval/AwaitingApproval";
+const DRIFTED: &str = "Drifted/DriftDetected";
+
+fn awaiting(digest: &str) -> App {
+    App::new().pending(digest, "AwaitingApproval")
+}
+
+#[test]
+fn a_new_notifier_reports_standing_conditions_but_no_past_apply() {
+    check(&[(
+        App::new().applied("a").pending("b", "AwaitingApproval"),
+        9,
+        AWAITING,
+    )]);
+    let mut created_later = App::new().applied("a");
+    created_later.metadata.creation_timestamp = Some(parse(json!(at(START))));
+    check(&[(created_later, 9, "Applied/Applied")]);
+}
+
+#[test]
+fn a_plan_is_announced_once_unless_it_is_approved_immediately() {
+    check(&[
+        (awaiting("a"), 4, ""),
+        (App::new().applied("a"), 9, "Applied/Applied"),
+        (awaiting("b"), 9, AWAITING),
+        (awaiting("b").planning(), 9, ""),
+        (awaiting("b"), 9, ""),
+        (awaiting("c"), 9, AWAITING),
+        (App::new().pending("c", "PolicyDenied"), 9, "Denied/PolicyDenied"),
+        (App::new().pending("c", "PolicyDenied").planning(), 9, ""),
+        (App::new().pending("c", "PolicyDenied"), 9, ""),
+        (awaiting("c"), 9, AWAITING),
+        (
+            App::new().pending("c", "ApprovalRejected"),
+            9,
+            "Denied/ApprovalRejected",
+        ),
+    ]);
+}
+
+#[test]
+fn reminders_repeat_only_while_the_plan_awaits_approval() {
+    let steps = [
+        (awaiting("a"), 60, AWAITING),
+        (awaiting("a"), 70, "Reminder Reminder"),
+        (awaiting("a").ready("Unknown", "Suspended"), 600, ""),
+        (App::new().pending("a", "AwaitingWindow"), 600, ""),
+    ];
+    check_with(&json!({"remindAfter": "1m"}), &steps);
+}
+
+#[test]
+fn a_failed_apply_is_reported_once_and_a_plan_does_not_end_it() {
+    let failed = App::new().pending("a", "Applying").failed("ApplyFailed");
+    check(&[
+        (failed.clone(), 9, "Failed/ApplyFailed"),
+        (failed.clone().planning(), 9, ""),
+        (failed.clone().failed("PlanFailed"), 9, "Failed/PlanFailed"),
+        (failed.clone().pending("b", "AwaitingApproval"), 9, AWAITING),
+        (failed.clone(), 9, ""),
+        (
+            failed.clone().applied("c"),
+            9,
+            "Applied/Applied Recovered/Applied",
+        ),
+        (failed, 9, "Failed/ApplyFailed"),
+    ]);
+}
+
+#[test]
+fn a_lost_apply_is_not_ended_by_a_plan_either() {
+    let mut lost = App::new().pending("a", "Applying").failed("RunLost");
+    lost.status.spent_plans = vec!["a".to_owned()];
+    check(&[
+        (lost.clone(), 100, "Failed/RunLost"),
+        (lost.clone().pending("b", "AwaitingWindow"), 9, ""),
+        (lost.in_sync(), 9, "Recovered/NoChanges"),
+    ]);
+}
+
+#[test]
+fn a_successful_plan_ends_a_failure_to_plan() {
+    check(&[
+        (App::new().failed("PlanFailed"), 9, "Failed/PlanFailed"),
+        (App::new().planning(), 9, ""),
+        (App::new().ready("False", "DependencyNotReady"), 999, ""),
+        (awaiting("a"), 1, "Recovered/AwaitingApproval"),
+    ]);
+}
+
+#[test]
+fn a_problem_that_fixes_itself_is_not_reported() {
+    let missing = App::new().ready("False", "InputMissing");
+    let failed_poll = App::new()
+        .in_sync()
+        .condition("SourceReady", "False", "SourceFailed");
+    check(&[
+        (missing.clone(), 80, ""),
+        (App::new().in_sync(), 9, ""),
+        (App::new().failed("Interrupted").planning(), 999, ""),
+        (failed_poll.clone().planning(), 999, ""),
+        (missing.clone(), 80, ""),
+        (missing.clone().planning(), 20, ""),
+        (missing, 1, "Failed/InputMissing"),
+        (failed_poll, 100, "Failed/SourceFailed"),
+        (App::new().in_sync(), 9, "Recovered/NoChanges"),
+    ]);
+}
+
+#[test]
+fn drift_is_reported_once_for_each_occurrence() {
+    let drifted = |digest: &str, address: &str| {
+        let app = App::new().planned(digest, Standing::Pending);
+        app.with_drift(address).ready("True", "DriftDetected")
+    };
+    let corrected = |digest: &str| App::new().applied(digest).with_drift("a.b");
+    check(&[
+        (drifted("a", "a.a"), 9, DRIFTED),
+        (drifted("b", "a.a"), 9, ""),
+        (drifted("c", "a.b"), 9, DRIFTED),
+        (corrected("c"), 9, "Applied/Applied"),
+        (corrected("c"), 9, ""),
+        (corrected("d"), 9, "Drifted/DriftDetected Applied/Applied"),
+        (drifted("e", "a.b"), 9, DRIFTED),
+    ]);
+}
+
+#[test]
+fn resolving_an_uncertain_change_repeats_nothing() {
+    let reported = "UncertainChanges/UncertainChanges";
+    check(&[
+        (App::new().uncertain(&["a", "b", "c"]).planning(), 9, ""),
+        (App::new().uncertain(&["a", "b"]), 9, reported),
+        (App::new().uncertain(&["b"]), 9, ""),
+        (App::new().in_sync(), 9, ""),
+        (App::new().uncertain(&["b"]), 9, reported),
+    ]);
+}
+
+#[test]
+fn the_destroy_of_a_deleted_workspace_is_reported() {
+    let mut destroyed = App::new().applied("b").ready("Unknown", "Progressing");
+    destroyed.metadata.deletion_timestamp = Some(parse(json!(at(START))));
+    destroyed.status.plan.as_mut().unwrap().kind = PlanKind::Destroy;
+    check(&[
+        (
+            App::new().applied("a").failed("ApplyFailed"),
+            9,
+            "Failed/ApplyFailed",
+        ),
+        (destroyed, 9, "Applied/Destroyed Recovered/Destroyed"),
+    ]);
+}
+
+#[test]
+fn only_the_selected_events_are_queued() {
+    let steps = [
+        (awaiting("a"), 9, ""),
+        (App::new().failed("PlanFailed"), 9, ""),
+        (App::new().applied("a"), 9, "Recovered/Applied"),
+    ];
+    check_with(&json!({"events": ["Recovered"]}), &steps);
+}
+
+#[test]
+fn the_largest_status_fits_in_one_object() {
+    let mut app = App::new().pending(&"d".repeat(71), "PolicyDenied");
+    app.status.source = Some(parse(json!({"revision": "r".repeat(999)})));
+    app.status.inputs = Some(parse(json!({"digest": ""})));
+    let workspaces: BTreeMap<_, _> = (0..=MAX_WORKSPACES)
+        .map(|index| {
+            app.metadata.uid = Some(format!("{index:036}"));
+            (format!("{index:0253}"), app.facts())
+        })
+        .collect();
+    let mut status = NotifierStatus::default();
+    tracker(&json!({})).observe(&mut status, &workspaces, at(START));
+    assert_eq!(
+        (status.workspaces.len(), status.outbox.len()),
+        (MAX_WORKSPACES, MAX_QUEUED)
+    );
+    assert_eq!(status.failed, 4500);
+    assert!(status.failures[0].error.contains("outbox"));
+
+    outbox::fail(&mut status, &"e".repeat(9999), at(START));
+    let (_, full) =
+        Record::decode("a u a=ffffffff g=ffffffff t=ffffffff d=ffffffff u=ffffffff n=32 f=ffffffff").unwrap();
+    status
+        .workspaces
+        .fill(full.encode(&"n".repeat(253), &"u".repeat(36)));
+    assert!(serde_json::to_vec(&status).unwrap().len() < 1_300_000);
+}

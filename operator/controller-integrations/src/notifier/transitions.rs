@@ -1,0 +1,268 @@
+//! Compares the facts about one Workspace with its record, and decides which messages are due. Pure.
+
+use std::{collections::BTreeMap, time::Duration};
+
+use ashlar_api::{Notification, NotifierEvent, NotifierSpec, Reason};
+use ashlar_controller_model::time::{spec_duration, status_time, status_time_after};
+use jiff::Timestamp;
+
+use super::{
+    facts::{Details, Facts, Finding, Gate, Resources},
+    health::{Failure, Health},
+    record::{APPLY_FAILED, Record},
+};
+
+/// The approval from a merged pull request can arrive just after the plan.
+const APPROVAL_GRACE: Duration = Duration::from_secs(5);
+/// An older Workspace without a record was selected by a new label, so its last apply is in the past.
+const NEW_WORKSPACE_AGE: Duration = Duration::from_secs(3600);
+
+/// The settings of a Notifier that decide on messages.
+pub(super) struct Rules {
+    events: Vec<NotifierEvent>,
+    remind_after: Option<Duration>,
+    created_at: Timestamp,
+}
+
+impl Rules {
+    pub(super) fn new(spec: &NotifierSpec, created_at: Timestamp) -> Self {
+        Self {
+            events: spec.events.clone(),
+            remind_after: spec
+                .remind_after
+                .as_deref()
+                .map(|text| spec_duration(text, 24 * 3600, 1)),
+            created_at,
+        }
+    }
+
+    fn wants(&self, event: NotifierEvent) -> bool {
+        self.events.contains(&event)
+    }
+}
+
+/// When the conditions with a grace period were first seen. They are not stored, so a restart only delays their messages.
+#[derive(Default)]
+pub(super) struct Timers {
+    /// The hash of the plan that awaits approval.
+    approval: Option<(u32, Timestamp)>,
+    /// By the bit of the reason.
+    failures: BTreeMap<u32, Timestamp>,
+}
+
+/// The result of observing one Workspace.
+#[derive(Default)]
+pub(super) struct Transition {
+    pub(super) record: Record,
+    pub(super) timers: Timers,
+    /// They have no IDs yet.
+    pub(super) messages: Vec<Notification>,
+    /// When a message becomes due if the Workspace does not change.
+    pub(super) due: Option<Timestamp>,
+}
+
+pub(super) struct Observation<'a> {
+    pub(super) name: &'a str,
+    pub(super) facts: &'a Facts,
+    pub(super) rules: &'a Rules,
+    pub(super) now: Timestamp,
+}
+
+impl Observation<'_> {
+    /// `record` is `None` if the Workspace is seen for the first time.
+    pub(super) fn compare(&self, record: Option<Record>, timers: Timers) -> Transition {
+        let mut next = Transition {
+            record: record.unwrap_or_else(|| self.first_record()),
+            timers,
+            ..Transition::default()
+        };
+        // The order is that in which the events of one status have happened.
+        self.apply(&mut next);
+        self.recovery(&mut next);
+        self.drift(&mut next);
+        if let Health::Failing(failure) = self.facts.health {
+            self.failure(&mut next, failure);
+        }
+        self.uncertain(&mut next);
+        self.gate(&mut next);
+        next.messages.retain(|message| self.rules.wants(message.event));
+        next
+    }
+
+    fn first_record(&self) -> Record {
+        let created_at = self.facts.created_at;
+        let is_new = created_at >= self.rules.created_at && self.now < created_at + NEW_WORKSPACE_AGE;
+        let past_apply = self.facts.last_apply.as_ref().filter(|_| !is_new);
+        Record {
+            applied: past_apply.map_or(0, |apply| apply.hash),
+            ..Record::default()
+        }
+    }
+
+    fn apply(&self, next: &mut Transition) {
+        let last_apply = self.facts.last_apply.as_ref();
+        let Some(apply) = last_apply.filter(|apply| apply.hash != next.record.applied) else {
+            return;
+        };
+        // An automatic correction can end before the drift is observed.
+        if let Some(drift) = apply.drift.filter(|drift| drift.hash != next.record.drift) {
+            next.messages.push(self.drift_message(drift));
+        }
+        next.messages
+            .push(self.message(NotifierEvent::Applied, apply.reason, &apply.details));
+        next.record.applied = apply.hash;
+        // If the same drift is found after this apply, it has happened again.
+        next.record.drift = 0;
+        next.record.failures &= !APPLY_FAILED;
+    }
+
+    fn recovery(&self, next: &mut Transition) {
+        let (reason, is_recovery) = match self.facts.health {
+            Health::UpToDate(reason) => (reason, true),
+            Health::Planned(reason) => (reason, next.record.failures & APPLY_FAILED == 0),
+            Health::Failing(_) | Health::Unknown => return,
+        };
+        next.timers.failures.clear();
+        if is_recovery && next.record.failures != 0 {
+            next.messages
+                .push(self.message(NotifierEvent::Recovered, reason, &self.facts.plan));
+            next.record.failures = 0;
+        }
+    }
+
+    fn failure(&self, next: &mut Transition, failure: Failure) {
+        if !self.rules.wants(NotifierEvent::Failed) && !self.rules.wants(NotifierEvent::Recovered) {
+            return;
+        }
+        let since = *next.timers.failures.entry(failure.bit).or_insert(self.now);
+        if next.record.failures & failure.bit == 0 && self.is_due(next, since + failure.grace) {
+            // Otherwise the latest plan is older than the failure, and unrelated to it.
+            let details = match failure.is_of_apply {
+                true => self.facts.plan.clone(),
+                false => Details {
+                    revision: self.facts.revision.clone(),
+                    ..Details::default()
+                },
+            };
+            next.messages
+                .push(self.message(NotifierEvent::Failed, failure.reason, &details));
+            next.record.failures |= failure.bit;
+        }
+        if failure.is_of_apply && next.record.failures != 0 {
+            next.record.failures |= APPLY_FAILED;
+        }
+    }
+
+    fn drift(&self, next: &mut Transition) {
+        match self.facts.drift {
+            Finding::Present(drift) if self.rules.wants(NotifierEvent::Drifted) => {
+                if drift.hash != next.record.drift {
+                    next.messages.push(self.drift_message(drift));
+                }
+                next.record.drift = drift.hash;
+            }
+            Finding::Present(_) | Finding::Absent => next.record.drift = 0,
+            Finding::Unknown => {}
+        }
+    }
+
+    fn uncertain(&self, next: &mut Transition) {
+        let event = NotifierEvent::UncertainChanges;
+        let record = &mut next.record;
+        match self.facts.uncertain {
+            Finding::Present(Resources { count, hash }) if self.rules.wants(event) => {
+                // The list shrinks while a user resolves the changes.
+                if hash != record.uncertain && count >= record.uncertain_count {
+                    next.messages.push(Notification {
+                        resources: Some(count.into()),
+                        ..self.message(event, Reason::UncertainChanges, &Details::default())
+                    });
+                }
+                (record.uncertain, record.uncertain_count) = (hash, count);
+            }
+            Finding::Present(_) | Finding::Absent => (record.uncertain, record.uncertain_count) = (0, 0),
+            Finding::Unknown => {}
+        }
+    }
+
+    fn gate(&self, next: &mut Transition) {
+        let timer = next.timers.approval.take();
+        let (event, reason, hash) = match self.facts.gate {
+            Gate::Closed { event, reason, hash } if self.rules.wants(event) => (event, reason, hash),
+            Gate::Closed { .. } | Gate::Open => {
+                (next.record.gate, next.record.gate_reported_at) = (0, 0);
+                return;
+            }
+            Gate::Unknown => return,
+        };
+        let is_reported = next.record.gate == hash;
+        let remind_after = self
+            .rules
+            .remind_after
+            .filter(|_| event == NotifierEvent::AwaitingApproval);
+        let due = if is_reported {
+            let Some(delay) = remind_after else { return };
+            Timestamp::UNIX_EPOCH + Duration::from_secs(next.record.gate_reported_at.into()) + delay
+        } else if event == NotifierEvent::AwaitingApproval {
+            let since = timer
+                .filter(|timer| timer.0 == hash)
+                .map_or(self.now, |timer| timer.1);
+            next.timers.approval = Some((hash, since));
+            since + APPROVAL_GRACE
+        } else {
+            self.now
+        };
+        if !self.is_due(next, due) {
+            return;
+        }
+        next.messages.push(Notification {
+            reminder: is_reported,
+            ..self.message(event, reason, &self.facts.plan)
+        });
+        let reported_at = status_time_after(self.now, Duration::ZERO).0;
+        next.record.gate = hash;
+        next.record.gate_reported_at = u32::try_from(reported_at.as_second()).unwrap_or(u32::MAX);
+        if let Some(delay) = remind_after {
+            next.schedule(reported_at + delay);
+        }
+    }
+
+    /// Whether `due` has passed. If not, the next observation is scheduled for it.
+    fn is_due(&self, next: &mut Transition, due: Timestamp) -> bool {
+        if due > self.now {
+            next.schedule(due);
+        }
+        due <= self.now
+    }
+
+    fn drift_message(&self, drift: Resources) -> Notification {
+        Notification {
+            resources: Some(drift.count.into()),
+            ..self.message(NotifierEvent::Drifted, Reason::DriftDetected, &self.facts.plan)
+        }
+    }
+
+    fn message(&self, event: NotifierEvent, reason: Reason, details: &Details) -> Notification {
+        Notification {
+            id: String::new(),
+            workspace: self.name.to_owned(),
+            event,
+            reason: reason.as_str().to_owned(),
+            time: status_time(self.now),
+            reminder: false,
+            digest: details.digest.clone(),
+            changes: details.changes.clone(),
+            resources: None,
+            revision: details.revision.clone(),
+            attempts: 0,
+            sender: None,
+            next_attempt_at: None,
+        }
+    }
+}
+
+impl Transition {
+    fn schedule(&mut self, due: Timestamp) {
+        self.due = Some(self.due.map_or(due, |other| other.min(due)));
+    }
+}

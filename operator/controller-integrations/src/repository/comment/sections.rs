@@ -1,0 +1,141 @@
+//! The sections of a comment that summarize the previews. Only [`errors`] shows diagnostics.
+
+use ashlar_api::{PreviewPhase, RuleEffect, WorkspacePreview, escape_controls};
+use ashlar_controller_model::message::truncate_to;
+
+use super::{
+    budget::Section,
+    commands::Commands,
+    markdown::{code, count, fenced_line, name, prose, row, short_hash},
+    tally::destroys,
+};
+
+const MAX_ADDRESSES: usize = 10;
+const MAX_DEPENDENTS: usize = 20;
+const MAX_ERROR_BYTES: usize = 2000;
+
+pub(super) fn destructions(entries: &[&WorkspacePreview]) -> Section {
+    let items = entries.iter().filter(|entry| destroys(entry) > 0).map(|entry| {
+        let total = destroys(entry);
+        let mut text = format!(
+            "- {} destroys or replaces **{}**\n",
+            name(&entry.name),
+            count(total, "resource")
+        );
+        let addresses = entry.destructions.iter().map(|address| code(address));
+        let shown = Vec::from_iter(addresses.filter(|span| !span.is_empty()).take(MAX_ADDRESSES));
+        text.extend(shown.iter().map(|address| format!("  - {address}\n")));
+        if !shown.is_empty() && total > shown.len() {
+            text += &format!("  - and {} more\n", total - shown.len());
+        }
+        text
+    });
+    Section::new("#### Destructions\n\n", items)
+}
+
+pub(super) fn rules(entries: &[&WorkspacePreview]) -> Section {
+    let mut items = Vec::new();
+    for (effect, label) in [
+        (RuleEffect::Deny, "**is denied**"),
+        (RuleEffect::RequireApproval, "needs approval"),
+        (RuleEffect::Warn, "has a warning"),
+    ] {
+        for entry in entries {
+            let results = entry.rules.iter().filter(|result| result.effect == effect);
+            items.extend(
+                results
+                    .map(|result| format!("- {} {label}: {}\n", name(&entry.name), prose(&result.message))),
+            );
+        }
+    }
+    Section::new("#### Policy rules\n\n", items)
+}
+
+pub(super) fn workspaces(entries: &[&WorkspacePreview]) -> Section {
+    let rows = entries.iter().map(|entry| {
+        let phase = match entry.phase {
+            PreviewPhase::Pending => "Pending",
+            PreviewPhase::Waiting => "Waiting",
+            PreviewPhase::Unaffected => "Unaffected",
+            PreviewPhase::Skipped => "Skipped",
+            PreviewPhase::NoChanges => "No changes",
+            PreviewPhase::Planned => "Planned",
+            PreviewPhase::Denied => "**Denied**",
+            PreviewPhase::Failed => "**Failed**",
+        };
+        let plan = entry.plan.as_ref();
+        let changes = plan.map(|plan| match plan.outputs {
+            0 => code(&plan.summary),
+            outputs => format!("{}, {}", code(&plan.summary), count(outputs, "output")),
+        });
+        row(&[
+            name(&entry.name),
+            phase.to_owned(),
+            changes.unwrap_or_default(),
+            plan.map(|plan| short_hash(&plan.digest)).unwrap_or_default(),
+        ])
+    });
+    Section::new(
+        "#### Workspaces\n\n| Workspace | Result | Changes | Digest |\n|---|---|---|---|\n",
+        rows,
+    )
+}
+
+/// The failures with their diagnostics.
+pub(super) fn errors(entries: &[&WorkspacePreview]) -> Section {
+    let items = entries.iter().filter(|entry| is_failed(entry)).map(|entry| {
+        let mut text = format!("\n{}\n", failure(entry));
+        if let Some(message) = &entry.message {
+            let message = escape_controls(&truncate_to(message, MAX_ERROR_BYTES));
+            text += "\n```text\n";
+            text.extend(truncate_to(&message, MAX_ERROR_BYTES).lines().map(fenced_line));
+            text += "```\n";
+        }
+        text
+    });
+    Section::new("#### Errors\n", items)
+}
+
+/// The failures without their diagnostics, which can quote values.
+pub(super) fn failures(entries: &[&WorkspacePreview], commands: &Commands) -> Section {
+    let items = entries.iter().filter(|entry| is_failed(entry)).map(|entry| {
+        format!(
+            "- {} To see the error, run {}.\n",
+            failure(entry),
+            commands.plan(entry)
+        )
+    });
+    Section::new("#### Errors\n\n", items)
+}
+
+fn is_failed(entry: &WorkspacePreview) -> bool {
+    entry.phase == PreviewPhase::Failed
+}
+
+fn failure(entry: &WorkspacePreview) -> String {
+    match &entry.reason {
+        Some(reason) => format!("{} failed with {}.", name(&entry.name), code(reason)),
+        None => format!("{} failed.", name(&entry.name)),
+    }
+}
+
+pub(super) fn notes(entries: &[&WorkspacePreview]) -> Section {
+    let mut items = Vec::new();
+    for entry in entries {
+        let message = entry.message.as_ref().filter(|_| !is_failed(entry));
+        let notes = message.into_iter().chain(&entry.notes);
+        items.extend(notes.map(|note| format!("- {}: {}\n", name(&entry.name), prose(note))));
+    }
+    Section::new("#### Notes\n\n", items)
+}
+
+pub(super) fn dependents(dependents: &[String]) -> Section {
+    let shown = dependents.iter().take(MAX_DEPENDENTS);
+    let mut names = Vec::from_iter(shown.map(|dependent| name(dependent))).join(", ");
+    if dependents.len() > MAX_DEPENDENTS {
+        names += &format!(" and {} more", dependents.len() - MAX_DEPENDENTS);
+    }
+    let text =
+        format!("Workspaces that are possibly affected, because they depend on changed outputs: {names}.\n");
+    Section::new("", (!dependents.is_empty()).then_some(text))
+}

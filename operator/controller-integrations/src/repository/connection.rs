@@ -1,0 +1,197 @@
+//! A task's client of the Git host, and the schedule of its polls.
+
+use std::time::Duration;
+
+use ashlar_api::{HostReview, InputKind, PullRequest, Reason, Repository, RepositorySpec};
+use ashlar_controller_model::{
+    inputs::ObjectData, message::api_error, pull_request::owner_uid, time::spec_duration,
+};
+use ashlar_controller_reconciler::{
+    cluster::{custom, objects},
+    workspace::context::ReviewReader,
+};
+use ashlar_githost::{Host, HostError, HostErrorKind};
+use ashlar_sources::ApiClient;
+use async_trait::async_trait;
+use jiff::Timestamp;
+use kube::{Client, ResourceExt};
+use tokio::time::Instant;
+
+use crate::{condition::Problem, task::Task};
+
+/// Merges a burst of webhooks into few polls.
+const MIN_POLL_SPACING: Duration = Duration::from_millis(500);
+const MAX_BACKOFF: Duration = Duration::from_secs(300);
+
+pub(super) struct Connection {
+    /// The data of the Secret, and the client that uses it.
+    client: Option<(ObjectData, Host)>,
+    pub(super) interval: Duration,
+    last_poll: Option<Instant>,
+    next_poll: Instant,
+    /// The end of a `Retry-After` period, which no event shortens.
+    not_before: Instant,
+    last_event: Option<Timestamp>,
+    failures: u32,
+    /// Why the Secret is unusable, or the last request failed. Only a poll is attempted meanwhile.
+    pub(super) problem: Option<Problem>,
+    /// Whether an event caused the current poll.
+    pub(super) is_prompted: bool,
+    pub(super) default_branch: Option<String>,
+    /// How many open pull requests exceed `maxOpen`.
+    pub(super) excess: usize,
+}
+
+impl From<&HostError> for Problem {
+    fn from(error: &HostError) -> Self {
+        let reason = match error.kind {
+            HostErrorKind::Invalid => Reason::InvalidConfiguration,
+            HostErrorKind::Rejected => Reason::HostRejected,
+            _ => Reason::HostUnavailable,
+        };
+        Self::new(reason, &*error.message)
+    }
+}
+
+fn connect(http: &ApiClient, spec: &RepositorySpec, secret: &ObjectData) -> Result<Host, HostError> {
+    Host::new(
+        http.clone(),
+        spec.provider,
+        &spec.url,
+        spec.api_url.as_deref(),
+        secret,
+    )
+}
+
+impl Connection {
+    pub(super) fn new(repository: &Repository) -> Self {
+        Self {
+            client: None,
+            interval: spec_duration(&repository.spec.pull_requests.interval, 60, 1),
+            last_poll: None,
+            next_poll: Instant::now(),
+            not_before: Instant::now(),
+            last_event: None,
+            failures: 0,
+            problem: None,
+            is_prompted: false,
+            default_branch: None,
+            excess: 0,
+        }
+    }
+
+    /// Follows changes of the Secret, and the webhooks that any replica has recorded. Returns whether the client was replaced.
+    pub(super) async fn update(&mut self, task: &Task, repository: &Repository) -> bool {
+        let spec = &repository.spec;
+        let Some(reference) = spec.secret_ref.as_ref().filter(|_| !spec.suspend) else {
+            return false;
+        };
+        let secret = task
+            .services
+            .secret(&task.namespace, &reference.name, "spec.secretRef")
+            .await;
+        let is_new =
+            secret.as_ref().ok() != self.client.as_ref().map(|(secret, _)| secret) || secret.is_err();
+        if is_new {
+            let client = secret.and_then(|secret| {
+                let host =
+                    connect(&task.services.http, spec, &secret).map_err(|error| Problem::from(&error))?;
+                Ok((secret, host))
+            });
+            *self = Self {
+                problem: client.as_ref().err().cloned(),
+                client: client.ok(),
+                ..Self::new(repository)
+            };
+        }
+        let event = repository
+            .status
+            .as_ref()
+            .and_then(|status| status.last_event_at.as_ref());
+        let event = event.map(|time| time.0);
+        if std::mem::replace(&mut self.last_event, event) != event {
+            self.poll_soon();
+            self.is_prompted = true;
+        }
+        is_new
+    }
+
+    pub(super) fn host(&self) -> Option<&Host> {
+        self.client.as_ref().map(|(_, host)| host)
+    }
+
+    /// The client, if a poll has succeeded and no request has failed since.
+    pub(super) fn healthy_host(&self) -> Option<&Host> {
+        self.host()
+            .filter(|_| self.problem.is_none() && self.last_poll.is_some())
+    }
+
+    pub(super) fn poll_soon(&mut self) {
+        let earliest = self
+            .last_poll
+            .map_or_else(Instant::now, |last| last + MIN_POLL_SPACING);
+        self.next_poll = self.next_poll.min(earliest);
+    }
+
+    pub(super) fn poll_at(&self) -> Instant {
+        self.next_poll.max(self.not_before)
+    }
+
+    pub(super) fn is_poll_due(&self) -> bool {
+        self.poll_at() <= Instant::now()
+    }
+
+    pub(super) fn record_poll(&mut self) {
+        let now = Instant::now();
+        (self.last_poll, self.next_poll, self.problem) = (Some(now), now + self.interval, None);
+    }
+
+    /// Ends the backoff once everything that was due has succeeded.
+    pub(super) fn record_success(&mut self) {
+        self.failures = 0;
+    }
+
+    pub(super) fn record_failure(&mut self, error: &HostError) {
+        let now = Instant::now();
+        self.failures = self.failures.saturating_add(1);
+        let backoff = Duration::from_secs(1 << self.failures.min(9));
+        self.last_poll = Some(now);
+        self.next_poll = now + backoff.min(MAX_BACKOFF).min(4 * self.interval);
+        self.not_before = now + error.retry_after.unwrap_or_default();
+        if self.problem.replace(error.into()).is_none() {
+            tracing::warn!(%error, "a request to the Git host failed");
+        }
+    }
+}
+
+/// Reads reviews for the confirmation of an apply, which can happen on any replica.
+pub struct HostReviews {
+    pub client: Client,
+    pub http: ApiClient,
+}
+
+#[async_trait]
+impl ReviewReader for HostReviews {
+    async fn read(&self, request: &PullRequest) -> Result<Vec<HostReview>, String> {
+        let (client, namespace) = (&self.client, request.namespace().unwrap_or_default());
+        let repository = custom::get::<Repository>(client, &namespace, &request.spec.repository).await;
+        let spec = (repository.map_err(|error| api_error(&error))?)
+            .filter(|repository| {
+                repository.metadata.uid.as_deref() == owner_uid(request) && !repository.spec.suspend
+            })
+            .ok_or("The Repository is deleted or suspended.")?
+            .spec;
+        let name = &spec
+            .secret_ref
+            .as_ref()
+            .ok_or("The Repository has no Secret.")?
+            .name;
+        let secret = objects::read(client, InputKind::Secret, &namespace, name).await;
+        let secret =
+            (secret.map_err(|error| api_error(&error))?).ok_or("The Repository's Secret does not exist.")?;
+        let host = connect(&self.http, &spec, &secret).map_err(|error| error.message)?;
+        host.reviews(request.spec.number)
+            .await
+            .map_err(|error| error.message)
+    }
+}

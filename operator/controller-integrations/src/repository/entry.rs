@@ -1,0 +1,372 @@
+//! Updates one Workspace's entry in the status of a PullRequest. Pure.
+
+use std::time::Duration;
+
+use ashlar_api::{
+    ApprovalDecision, ChangeSet, PlanStatus, PreviewPhase, PreviewPlan, PullRequestStatus, Reason,
+    RuleEffect, Standing, Workspace, WorkspacePreview, escape_line,
+};
+use ashlar_controller_model::{
+    change_set::{self, DELETE},
+    message::truncate_to,
+    pull_request::{MAX_ADDRESSES, drift},
+    result::is_permanent,
+    time::{status_time, status_time_after},
+};
+use ashlar_controller_reconciler::policy::Problem;
+use jiff::Timestamp;
+use serde_json::{Value, json};
+use sha2::{Digest, Sha256};
+
+use super::target::Target;
+
+const MAX_RULES: usize = 5;
+const MAX_DECIDED_PLANS: usize = 4;
+const MAX_CHANGES_BYTES: usize = 2 << 10;
+const SHORT_RETRY: Duration = Duration::from_secs(2);
+const LONG_RETRY: Duration = Duration::from_secs(60);
+const MAX_RETRY: Duration = Duration::from_secs(3600);
+
+/// How a preview ended.
+pub(super) enum Evaluation {
+    Unaffected,
+    Suspended,
+    /// The head is a fork's commit that no user has allowed.
+    NotAllowed,
+    Locked,
+    /// It gave way to another run, or the state changed meanwhile.
+    Interrupted,
+    /// Holds the name of the Run, if there is one.
+    Failed(Problem, Option<String>),
+    Planned(Box<Planned>),
+}
+
+pub(super) struct Planned {
+    pub(super) plan: PlanStatus,
+    pub(super) changes: ChangeSet,
+    pub(super) head_commit: String,
+    pub(super) base_commit: String,
+    pub(super) config_digest: String,
+    pub(super) uses_other_files: bool,
+    pub(super) notes: Vec<String>,
+    pub(super) run: Option<String>,
+}
+
+/// Hashes of what a Workspace contributes to its previews.
+pub(super) struct WorkspaceBasis {
+    /// Determines which files it uses.
+    files: String,
+    /// Determines their plan.
+    plan: String,
+    commit: String,
+}
+
+pub(super) fn hash(value: &Value) -> String {
+    hex::encode(&Sha256::digest(value.to_string())[..8])
+}
+
+impl WorkspaceBasis {
+    /// `policies` identifies the rules of the PlanPolicies. A drift check that finds nothing changes neither hash.
+    pub(super) fn of(target: &Target, policies: &str) -> Self {
+        let Workspace { metadata, status, .. } = &*target.workspace;
+        let status = status.as_ref();
+        let inputs = status.and_then(|status| Some(&status.inputs.as_ref()?.digest));
+        let source = status.and_then(|status| {
+            Some((
+                &status.source.as_ref()?.config_digest,
+                &status.last_handled_reconcile_at,
+            ))
+        });
+        let plan = status.map(|status| {
+            let pending = status
+                .plan
+                .as_ref()
+                .filter(|plan| plan.standing == Standing::Pending);
+            json!([
+                pending.map(|plan| &plan.digest),
+                status.spent_plans.first(),
+                status
+                    .state
+                    .as_ref()
+                    .map(|state| (&state.lineage, state.resource_count)),
+                status.backend,
+                status.providers,
+            ])
+        });
+        Self {
+            files: hash(&json!([
+                metadata.uid,
+                metadata.generation,
+                inputs,
+                source,
+                target.flux
+            ])),
+            plan: hash(&json!([plan, policies])),
+            commit: format!("{:.12}", target.commit().unwrap_or_default()),
+        }
+    }
+
+    /// The value of `basis` for a pull request with the hash `request`.
+    pub(super) fn with(&self, request: &str, is_allowed: bool) -> String {
+        format!(
+            "{request}{}{}.{}.{}",
+            self.files,
+            u8::from(is_allowed),
+            self.plan,
+            self.commit
+        )
+    }
+}
+
+/// Whether the entry describes `basis`. Only the parts that can change its result are compared.
+pub(super) fn is_current(entry: &WorkspacePreview, basis: &str) -> bool {
+    let parts = match entry.phase {
+        PreviewPhase::Unaffected | PreviewPhase::Skipped => 1,
+        phase if phase == PreviewPhase::Failed || entry.uses_other_files => 3,
+        _ => 2,
+    };
+    entry
+        .basis
+        .split('.')
+        .take(parts)
+        .eq(basis.split('.').take(parts))
+}
+
+/// Discards an outdated result. Its plan remains for comparison, as do earlier plans with one of the `decisions`.
+pub(super) fn reset(entry: &mut WorkspacePreview, basis: String, decisions: &[(&str, ApprovalDecision)]) {
+    let has = |plan: &PreviewPlan, decision| decisions.contains(&(&*plan.digest, decision));
+    let mut decided = Vec::from_iter(entry.plans().skip(1));
+    decided.retain(|plan| has(plan, ApprovalDecision::Reject) || has(plan, ApprovalDecision::Approve));
+    decided.sort_by_key(|plan| !has(plan, ApprovalDecision::Reject));
+    decided.truncate(MAX_DECIDED_PLANS);
+    let plans = Vec::from_iter(entry.plans().take(1).chain(decided).cloned());
+    *entry = WorkspacePreview {
+        name: std::mem::take(&mut entry.name),
+        basis,
+        earlier_plans: plans,
+        allowed_by: entry.allowed_by.take(),
+        ..WorkspacePreview::default()
+    };
+}
+
+pub(super) fn wait(entry: &mut WorkspacePreview, message: String) {
+    (entry.phase, entry.message) = (PreviewPhase::Waiting, Some(message));
+}
+
+/// Records how a preview ended. `allow` is the command that allows a fork's commit.
+pub(super) fn record(entry: &mut WorkspacePreview, evaluation: Evaluation, allow: &str, now: Timestamp) {
+    let retry_after = |delay| Some(status_time_after(now, delay));
+    let failures = entry.failures.take().unwrap_or(0).saturating_add(1);
+    if matches!(evaluation, Evaluation::Interrupted) {
+        entry.retry_at = retry_after(backoff(SHORT_RETRY, failures).min(LONG_RETRY));
+        entry.failures = Some(failures);
+        return;
+    }
+    (entry.reason, entry.message, entry.retry_at, entry.run) = (None, None, None, None);
+    match evaluation {
+        Evaluation::Interrupted => {}
+        Evaluation::Unaffected => entry.phase = PreviewPhase::Unaffected,
+        Evaluation::Suspended => {
+            entry.phase = PreviewPhase::Skipped;
+            entry.message = Some("The Workspace is suspended.".to_owned());
+        }
+        Evaluation::NotAllowed => wait(
+            entry,
+            format!("This commit is from a fork. Read it, and then run: {allow}"),
+        ),
+        Evaluation::Locked => {
+            wait(entry, "The state is locked, usually by an apply.".to_owned());
+            entry.retry_at = retry_after(2 * SHORT_RETRY);
+        }
+        Evaluation::Failed(Problem { reason, message }, run) => {
+            entry.retry_at = retry_after(retry_delay(reason, failures));
+            (entry.phase, entry.failures, entry.run) = (PreviewPhase::Failed, Some(failures), run);
+            (entry.reason, entry.message) = (
+                Some(reason.as_str().to_owned()),
+                Some(truncate_to(&message, 1000)),
+            );
+        }
+        Evaluation::Planned(planned) => record_plan(entry, *planned),
+    }
+    // A failure is often temporary, and the same plan follows it.
+    if !matches!(entry.phase, PreviewPhase::Waiting | PreviewPhase::Failed) {
+        for plan in &mut entry.earlier_plans {
+            plan.superseded_at.get_or_insert(status_time(now));
+        }
+    }
+}
+
+/// A failure without a run is cheap to repeat. The host can also report a commit before it serves it.
+fn retry_delay(reason: Reason, failures: i32) -> Duration {
+    let first = match reason {
+        _ if is_permanent(reason) => MAX_RETRY,
+        Reason::SourceFailed | Reason::SourceNotReady | Reason::InputMissing | Reason::Unreadable => {
+            SHORT_RETRY
+        }
+        _ => LONG_RETRY,
+    };
+    backoff(first, failures)
+}
+
+fn backoff(first: Duration, failures: i32) -> Duration {
+    MAX_RETRY.min(first * (1 << (failures.clamp(1, 12) - 1)))
+}
+
+fn record_plan(entry: &mut WorkspacePreview, planned: Planned) {
+    let plan = planned.plan;
+    entry.uses_other_files = planned.uses_other_files;
+    entry.notes = Vec::from_iter(planned.notes.iter().map(|note| escape_line(note)));
+    if plan.standing != Standing::Pending {
+        entry.phase = PreviewPhase::NoChanges;
+        return;
+    }
+    let mut rules = plan.rules.clone().map(|rules| rules.results).unwrap_or_default();
+    rules.sort_by_key(|result| {
+        (
+            result.effect != RuleEffect::Deny,
+            result.effect == RuleEffect::Warn,
+        )
+    });
+    rules.truncate(MAX_RULES);
+    for result in &mut rules {
+        result.message = truncate_to(&result.message, 400);
+    }
+    let is_denied = rules.iter().any(|result| result.effect == RuleEffect::Deny);
+    entry.phase = if is_denied {
+        PreviewPhase::Denied
+    } else {
+        PreviewPhase::Planned
+    };
+    let destroyed = planned
+        .changes
+        .get(DELETE)
+        .into_iter()
+        .flatten()
+        .take(MAX_ADDRESSES);
+    entry.destructions = Vec::from_iter(destroyed.map(|address| format!("{address:.200}")));
+    (entry.rules, entry.run) = (rules, planned.run);
+    // Reviews remain valid if the same commit has had no other result in between.
+    let same = entry
+        .earlier_plans
+        .iter()
+        .find(|earlier| earlier.digest == plan.digest);
+    let published_at = (same
+        .filter(|same| same.head_commit == planned.head_commit && same.superseded_at.is_none()))
+    .and_then(|same| same.published_at.clone());
+    entry
+        .earlier_plans
+        .retain(|earlier| earlier.digest != plan.digest);
+    entry.plan = Some(PreviewPlan {
+        drift: drift(&plan),
+        digest: plan.digest,
+        destroys: plan.summary.deletes + plan.summary.replaces,
+        outputs: plan.summary.outputs,
+        summary: plan.summary.text,
+        head_commit: planned.head_commit,
+        base_commit: planned.base_commit,
+        config_digest: planned.config_digest,
+        basis: plan.basis,
+        diff: plan.diff,
+        published_at,
+        superseded_at: None,
+        changes: change_set::bounded(&planned.changes, MAX_CHANGES_BYTES),
+    });
+}
+
+/// Corrects the entries of a pull request that has just been merged. `has_moved` is set if its last commit was not previewed.
+///
+/// A preview that runs after the merge finds no difference, so `Unaffected` proves nothing once there has been a plan.
+pub(super) fn restore_after_merge(status: &mut PullRequestStatus, has_moved: bool) {
+    use PreviewPhase::{Pending, Planned, Unaffected, Waiting};
+    for entry in &mut status.workspaces {
+        if has_moved {
+            *entry = WorkspacePreview {
+                earlier_plans: entry.plans().cloned().collect(),
+                name: std::mem::take(&mut entry.name),
+                ..WorkspacePreview::default()
+            };
+        }
+        if let (Unaffected | Pending | Waiting, Some(last)) = (entry.phase, entry.earlier_plans.first()) {
+            (entry.phase, entry.message) = (Pending, None);
+            if last.head_commit == status.head_commit {
+                (entry.phase, entry.plan) = (Planned, Some(entry.earlier_plans.remove(0)));
+            }
+        }
+        entry.retry_at = None;
+    }
+}
+
+/// Whether the Workspace may still act on the merge.
+pub(super) fn is_followed(entry: &WorkspacePreview) -> bool {
+    entry.phase != PreviewPhase::Unaffected
+        && entry
+            .outcome
+            .as_ref()
+            .is_none_or(|outcome| !outcome.phase.is_final())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn plan(digest: char) -> PreviewPlan {
+        PreviewPlan {
+            digest: digest.to_string(),
+            head_commit: "head".to_owned(),
+            ..PreviewPlan::default()
+        }
+    }
+
+    #[test]
+    fn the_previous_plan_and_approved_ones_are_retained() {
+        use ApprovalDecision::{Approve, Reject};
+        let many = [
+            ("b", Approve),
+            ("c", Approve),
+            ("d", Approve),
+            ("e", Approve),
+            ("f", Reject),
+        ];
+        for (plans, approved, expected) in [
+            ("abc", &[][..], "a"),
+            ("abc", &[("a", Approve), ("c", Approve)], "ac"),
+            ("abcdef", &many, "afbcd"),
+        ] {
+            let mut entry = WorkspacePreview {
+                earlier_plans: plans.chars().map(plan).collect(),
+                ..WorkspacePreview::default()
+            };
+            entry.plan = Some(entry.earlier_plans.remove(0));
+            reset(&mut entry, "basis".to_owned(), approved);
+            assert_eq!(
+                String::from_iter(entry.plans().map(|plan| &*plan.digest)),
+                expected
+            );
+            assert_eq!((entry.phase, entry.plan), (PreviewPhase::Pending, None));
+        }
+    }
+
+    #[test]
+    fn a_merge_restores_only_a_plan_of_the_merged_commit() {
+        for (head, expected) in [("head", PreviewPhase::Planned), ("later", PreviewPhase::Pending)] {
+            let mut status = PullRequestStatus {
+                head_commit: head.to_owned(),
+                workspaces: vec![WorkspacePreview {
+                    phase: PreviewPhase::Unaffected,
+                    earlier_plans: vec![plan('a')],
+                    ..WorkspacePreview::default()
+                }],
+                ..PullRequestStatus::default()
+            };
+            restore_after_merge(&mut status, false);
+            assert_eq!(status.workspaces[0].phase, expected);
+        }
+    }
+
+    #[test]
+    fn retries_slow_down_to_an_hour() {
+        let delays = [1, 2, 40].map(|failures| retry_delay(Reason::SourceFailed, failures).as_secs());
+        assert_eq!(delays, [2, 4, 3600]);
+        assert_eq!(retry_delay(Reason::InvalidConfiguration, 40), MAX_RETRY);
+    }
+}

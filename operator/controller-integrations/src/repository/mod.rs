@@ -1,0 +1,199 @@
+//! The task of a Repository: follows its pull requests, previews them, and reports on the Git host.
+//!
+//! | Step | Result |
+//! |---|---|
+//! | `poll` | One PullRequest for each open pull request, and its state after a merge or close |
+//! | `previews` | For each Workspace, a task (`evaluate`) that compares its files and plans them |
+//! | `outcome` | What the Workspaces did after a merge |
+//! | `publish`, `report` | The comment and the commit status |
+//!
+//! `store` reads and writes the PullRequests. `webhook` serves any replica's port, and only wakes this task.
+
+mod comment;
+mod connection;
+mod entry;
+mod evaluate;
+mod outcome;
+mod poll;
+mod previews;
+mod publish;
+mod report;
+mod status;
+mod store;
+mod target;
+mod trees;
+pub mod webhook;
+
+use std::{collections::BTreeSet, time::Duration};
+
+use ashlar_api::{Reason, Repository};
+use ashlar_controller_model::message::api_error;
+use ashlar_controller_reconciler::cluster::index::ObjectKey;
+use futures::{FutureExt, future::BoxFuture};
+use tokio::time::{Instant, sleep_until};
+
+pub use self::connection::HostReviews;
+use self::{
+    connection::Connection, previews::Previews, publish::Publisher, status::Health, store::Store,
+    target::Targets,
+};
+use crate::{condition::Problem, task::Task};
+
+const API_RETRY: Duration = Duration::from_secs(2);
+/// Covers changes that no watch reports.
+const MAX_SLEEP: Duration = Duration::from_secs(60);
+
+struct Worker<'a> {
+    task: &'a Task,
+    repository: Repository,
+    connection: Connection,
+    targets: Targets,
+    store: Store,
+    previews: Previews,
+    publisher: Publisher,
+}
+
+pub fn serve(task: Task) -> BoxFuture<'static, ()> {
+    async move {
+        match task.object::<Repository>().await {
+            Ok(Some(repository)) => run(&task, repository).await,
+            Ok(None) => {}
+            Err(error) => tracing::warn!(error = api_error(&error), "failed to read the Repository"),
+        }
+    }
+    .boxed()
+}
+
+async fn run(task: &Task, repository: Repository) {
+    let changes = task.context().changes.subscribe(filter(task, &repository));
+    let mut worker = Worker {
+        task,
+        connection: Connection::new(&repository),
+        targets: Targets::new(&repository),
+        store: Store::default(),
+        previews: Previews::default(),
+        publisher: Publisher::default(),
+        repository,
+    };
+    let mut changed = BTreeSet::new();
+    let work = async {
+        loop {
+            changed.extend(changes.take());
+            let wake_at = match worker.step(&changed).await {
+                Ok(wake_at) => wake_at,
+                Err(error) => {
+                    tracing::warn!(
+                        error = api_error(&error),
+                        "failed to update the pull requests; retrying"
+                    );
+                    tokio::time::sleep(API_RETRY).await;
+                    continue;
+                }
+            };
+            changed.clear();
+            tokio::select! {
+                () = changes.changed() => {}
+                () = worker.previews.finished() => {}
+                () = sleep_until(wake_at) => {}
+            }
+        }
+    };
+    tokio::select! {
+        () = task.stopped() => {}
+        () = work => {}
+    }
+    worker.previews.shut_down().await;
+}
+
+/// Selects the objects whose changes wake the task.
+fn filter(task: &Task, repository: &Repository) -> impl Fn(&ObjectKey) -> bool + use<> {
+    let (namespace, name, spec) = (task.namespace.clone(), task.name.clone(), &repository.spec);
+    let secrets = (spec.secret_ref.iter()).chain(spec.webhook.iter().map(|webhook| &webhook.secret_ref));
+    let secrets = Vec::from_iter(secrets.map(|secret| secret.name.clone()));
+    move |key| match &*key.kind {
+        "PlanPolicy" => true,
+        "Namespace" => key.name == namespace,
+        _ if key.namespace != namespace => false,
+        "Repository" => key.name == name,
+        "Secret" => secrets.contains(&key.name),
+        kind => matches!(kind, "Workspace" | "PullRequest" | "Operation" | "GitRepository"),
+    }
+}
+
+impl Worker<'_> {
+    /// Does whatever is due, and returns when to continue. After an error, it is repeated with the same changes.
+    async fn step(&mut self, changed: &BTreeSet<ObjectKey>) -> kube::Result<Instant> {
+        let task = self.task;
+        if let Some(current) = task.object::<Repository>().await? {
+            // The spec is that of this task's generation.
+            self.repository.status = current.status;
+        }
+        if self.connection.update(task, &self.repository).await {
+            // The new token may be allowed to write the reports that were rejected.
+            for tracked in self.store.requests.values_mut() {
+                (tracked.progress.retry_at, tracked.progress.problem) = (None, None);
+            }
+        }
+        let latest = Instant::now() + MAX_SLEEP;
+        let result = if self.connection.host().is_some() {
+            self.follow_requests(changed).await
+        } else {
+            // These changes are not seen, so everything is read again later.
+            (self.targets, self.store) = (Targets::new(&self.repository), Store::default());
+            self.previews.cancel_all();
+            Ok(latest)
+        };
+        let is_conflict =
+            |error: &&kube::Error| matches!(error, kube::Error::Api(status) if status.code == 409);
+        let error = result.as_ref().err().filter(|error| !is_conflict(error));
+        let health = Health {
+            connection: &self.connection,
+            targets: &self.targets,
+            store: &self.store,
+            api_problem: error.map(|error| {
+                let message = format!("Failed to update the PullRequests: {}.", api_error(error));
+                Problem::new(Reason::Unreadable, message)
+            }),
+        };
+        status::update(task, &self.repository, &health).await?;
+        Ok(result?.min(latest))
+    }
+
+    async fn follow_requests(&mut self, changed: &BTreeSet<ObjectKey>) -> kube::Result<Instant> {
+        let Self {
+            task,
+            repository,
+            connection,
+            targets,
+            store,
+            previews,
+            publisher,
+        } = self;
+        // A new revision is often a merge, which must be known before its pull request is previewed again.
+        if targets.refresh(task, changed).await? {
+            connection.poll_soon();
+            for tracked in store.requests.values_mut() {
+                tracked.is_state_current = false;
+            }
+        }
+        store.refresh(task, changed).await?;
+        if connection.is_poll_due() {
+            poll::run(task, repository, connection, targets, store).await?;
+            publisher.audit(task, repository, connection, store).await;
+        }
+        targets.resolve_branches(connection.default_branch.as_deref());
+        let retry_at = previews
+            .update(task, repository, connection, targets, store)
+            .await?;
+        outcome::follow(connection, targets, store).await;
+        store.save(task).await?;
+        let publish_at = publisher
+            .publish(task, repository, connection, targets, store)
+            .await?;
+        store.prune(task, repository, &previews.active_requests()).await?;
+        Ok(retry_at
+            .into_iter()
+            .chain(publish_at)
+            .fold(connection.poll_at(), Instant::min))
+    }
+}

@@ -1,0 +1,149 @@
+//! Follows the Workspaces of a merged pull request until they have applied it.
+
+use ashlar_api::{
+    ApprovalState, MergeOutcome, MergePhase, Mode, PlanKind, PullRequestState, Reason, Standing, Workspace,
+    WorkspacePreview, escape_line,
+};
+use ashlar_controller_model::pull_request::difference;
+use ashlar_githost::{Host, HostError, HostErrorKind};
+
+use super::{
+    connection::Connection,
+    entry::is_followed,
+    store::{Store, Tracked},
+    target::{Branch, Targets},
+};
+
+pub(super) async fn follow(connection: &mut Connection, targets: &Targets, store: &mut Store) {
+    for tracked in store.requests.values_mut() {
+        if tracked.status.state == PullRequestState::Merged
+            && let Err(error) = follow_request(connection.healthy_host(), targets, tracked).await
+        {
+            connection.record_failure(&error);
+        }
+    }
+}
+
+async fn follow_request(
+    host: Option<&Host>,
+    targets: &Targets,
+    tracked: &mut Tracked,
+) -> Result<(), HostError> {
+    let status = &mut tracked.status;
+    let merge = status.merge_commit.as_ref().unwrap_or(&status.head_commit);
+    for entry in status.workspaces.iter_mut().filter(|entry| is_followed(entry)) {
+        let target = targets.by_name.get(&entry.name);
+        if target.is_some_and(|target| target.branch == Branch::Default) {
+            continue;
+        }
+        let Some(target) = target.filter(|target| target.follows(&status.target_branch)) else {
+            let message = "The Workspace is deleted, or no longer previews this branch.";
+            entry.outcome = Some(outcome(MergePhase::NotApplied, message));
+            continue;
+        };
+        let Some(commit) = target.commit() else { continue };
+        if entry.outcome.is_none() && commit != merge {
+            if let (Some(host), false) = (host, tracked.contains_merge.contains_key(commit)) {
+                let contains = match host.contains(commit, merge).await {
+                    Err(error) if error.kind == HostErrorKind::Rejected => false,
+                    contains => contains?,
+                };
+                tracked.contains_merge.insert(commit.to_owned(), contains);
+            }
+            if tracked.contains_merge.get(commit) != Some(&true) {
+                continue;
+            }
+        }
+        entry.outcome = Some(of_workspace(&target.workspace, entry, &status.head_commit));
+    }
+    Ok(())
+}
+
+fn outcome(phase: MergePhase, message: &str) -> MergeOutcome {
+    MergeOutcome {
+        phase,
+        message: escape_line(message),
+    }
+}
+
+/// Describes a Workspace that has fetched the merge of `head`. The message names reasons, but quotes no error.
+fn of_workspace(workspace: &Workspace, entry: &WorkspacePreview, head: &str) -> MergeOutcome {
+    let status = workspace.status.clone().unwrap_or_default();
+    let ready = status
+        .conditions
+        .iter()
+        .find(|condition| condition.type_ == "Ready");
+    let reason = ready.map_or("Progressing", |ready| &ready.reason);
+    let is_failing = ready.is_some_and(|ready| ready.status == "False")
+        && (status.last_failure.is_some() || is_input_problem(reason));
+    let inputs = status.inputs.as_ref().map(|inputs| &inputs.digest);
+    let plan = (status.plan.as_ref()).filter(|plan| {
+        Some(&plan.basis.inputs) == inputs && plan.kind != PlanKind::Operation && !is_input_problem(reason)
+    });
+    let applied = entry.plans().find(|preview| {
+        preview.head_commit == head && status.last_applied_plan.as_ref() == Some(&preview.digest)
+    });
+    let approval = status.approval.as_ref().map(|approval| approval.state);
+    // These phases are final and settle a rejection. A Workspace that is not ready may still have the plan from before the merge.
+    let is_ready = ready.is_some_and(|ready| ready.status == "True") && reason != Reason::Suspended.as_str();
+    match (plan, applied) {
+        (_, Some(preview)) => outcome(
+            MergePhase::Applied,
+            &format!("The previewed plan ({}) was applied.", preview.summary),
+        ),
+        (Some(plan), _)
+            if is_ready
+                && plan.standing != Standing::Pending
+                && (plan.partial || plan.kind == PlanKind::Refresh) =>
+        {
+            outcome(
+                MergePhase::NotApplied,
+                "The Workspace's plans are partial or refresh-only, so changes may remain.",
+            )
+        }
+        (Some(plan), _) if is_ready && plan.standing == Standing::Applied => outcome(
+            MergePhase::Applied,
+            &format!("A new plan ({}) was applied.", plan.summary.text),
+        ),
+        (Some(plan), _) if is_ready && plan.standing == Standing::Empty => {
+            outcome(MergePhase::UpToDate, "There is nothing to apply.")
+        }
+        (Some(plan), _) if plan.standing == Standing::Pending && workspace.spec.mode == Mode::PlanOnly => {
+            outcome(MergePhase::NotApplied, "The Workspace is in PlanOnly mode.")
+        }
+        (Some(_), _) if matches!(approval, Some(ApprovalState::Denied | ApprovalState::Rejected)) => {
+            outcome(MergePhase::Blocked, &format!("The plan is blocked ({reason})."))
+        }
+        (Some(plan), _) if reason == Reason::AwaitingApproval.as_str() => {
+            let same = entry.plans().any(|preview| preview.digest == plan.digest);
+            let mut ignored = status.approval.iter().flat_map(|approval| &approval.ignored);
+            let message = match (entry.plans().next().filter(|_| !same), ignored.next()) {
+                (_, Some(ignored)) => format!("An approval does not count: {}.", ignored.message),
+                (Some(preview), _) => format!(
+                    "The plan differs from the preview: {}.",
+                    difference(preview, head, &status, plan)
+                ),
+                _ => format!("The plan ({}) needs approval.", plan.summary.text),
+            };
+            outcome(MergePhase::AwaitingApproval, &message)
+        }
+        _ if is_failing => outcome(MergePhase::Failed, &format!("The Workspace reports {reason}.")),
+        // Each new message edits the comment, so the steps of a run share one.
+        _ if ready.is_none_or(|ready| ready.status != "False") && !workspace.spec.suspend => {
+            outcome(MergePhase::InProgress, "Planning or applying.")
+        }
+        _ => outcome(
+            MergePhase::InProgress,
+            &format!("The Workspace is waiting ({reason})."),
+        ),
+    }
+}
+
+/// Whether the Workspace cannot compute its inputs, so that its status has those of an earlier revision.
+fn is_input_problem(reason: &str) -> bool {
+    use Reason::{InputMissing, InvalidConfiguration, SourceFailed, SourceNotReady, Unreadable};
+    matches!(
+        Reason::parse(reason),
+        Some(InputMissing | InvalidConfiguration | SourceFailed | SourceNotReady | Unreadable)
+    )
+}

@@ -1,0 +1,302 @@
+//! Starts the previews that are due, cancels those that are outdated, and records their results.
+
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    panic::AssertUnwindSafe,
+    sync::Arc,
+};
+
+use ashlar_api::{
+    Approval, Operation, OperationPhase, OperationType, PreviewPhase, PreviewResult, Reason, Repository,
+    WorkspacePreview,
+};
+use ashlar_controller_model::{preview::PreviewInfo, workspace_ref::WorkspaceRef};
+use ashlar_controller_reconciler::{
+    cluster::operations::{ACCEPTED_BY, ORIGINAL_UID},
+    policy::{self, Problem},
+};
+use futures::FutureExt;
+use jiff::Timestamp;
+use kube::ResourceExt;
+use serde_json::json;
+use tokio::{sync::watch, task::JoinSet, time::Instant};
+use tracing::Instrument;
+
+use super::{
+    comment::summarize,
+    connection::Connection,
+    entry::{self, Evaluation, WorkspaceBasis},
+    evaluate::{self, Subject},
+    store::{Store, Tracked},
+    target::{Target, Targets},
+    trees::Downloads,
+};
+use crate::task::Task;
+
+const DRAFT: &str = "Drafts are not previewed.";
+
+/// The number of a pull request, and the name of a Workspace.
+type Key = (i64, String);
+
+struct Active {
+    basis: String,
+    /// Dropped to cancel the preview. Its successor starts only after it has ended.
+    cancel: Option<watch::Sender<()>>,
+}
+
+#[derive(Default)]
+pub(super) struct Previews {
+    active: BTreeMap<Key, Active>,
+    tasks: JoinSet<(Key, Evaluation)>,
+    results: Vec<(Key, Evaluation)>,
+    downloads: Arc<Downloads>,
+}
+
+impl Previews {
+    /// Waits until a preview has ended. It is safe to cancel.
+    pub(super) async fn finished(&mut self) {
+        match self.tasks.join_next().await {
+            Some(result) => self.results.extend(result.ok()),
+            None => std::future::pending().await,
+        }
+    }
+
+    pub(super) fn cancel_all(&mut self) {
+        self.active.values_mut().for_each(|active| active.cancel = None);
+    }
+
+    pub(super) async fn shut_down(&mut self) {
+        self.cancel_all();
+        while self.tasks.join_next().await.is_some() {}
+    }
+
+    pub(super) fn active_requests(&self) -> BTreeSet<i64> {
+        self.active.keys().map(|(number, _)| *number).collect()
+    }
+
+    /// Returns when the next retry is due.
+    pub(super) async fn update(
+        &mut self,
+        task: &Task,
+        repository: &Repository,
+        connection: &Connection,
+        targets: &Targets,
+        store: &mut Store,
+    ) -> kube::Result<Option<Instant>> {
+        self.collect(task, store);
+        // Without the host, a pull request may have been merged or changed unnoticed.
+        let host = connection.healthy_host();
+        if host.is_some() {
+            let context = task.context();
+            let policies = context
+                .policies
+                .read(&context.cached_client, &task.namespace)
+                .await;
+            let rules = policies
+                .ok()
+                .and_then(|policies| policy::rules(&policies, &Approval::default()).ok());
+            let policies = rules.map(|rules| rules.fingerprint()).unwrap_or_default();
+            let bases = targets
+                .by_name
+                .values()
+                .map(|target| (target, WorkspaceBasis::of(target, &policies)));
+            let bases = Vec::from_iter(bases);
+            for tracked in store.requests.values_mut().filter(|tracked| tracked.is_open()) {
+                list_entries(task, repository, &bases, tracked).await?;
+            }
+        }
+        self.cancel_outdated(store);
+        let (now, mut next_retry) = (Timestamp::now(), None::<Timestamp>);
+        for tracked in store.requests.values_mut().filter(|tracked| tracked.is_open()) {
+            (tracked.status.result, tracked.status.message) = summarize(&tracked.status.workspaces);
+            if tracked.status.draft && !repository.spec.pull_requests.drafts {
+                (tracked.status.result, tracked.status.message) = (PreviewResult::Pending, DRAFT.to_owned());
+            }
+            let Some(host) = host else { continue };
+            for entry in &tracked.status.workspaces {
+                let key = (tracked.object.spec.number, entry.name.clone());
+                let Some(target) = targets
+                    .by_name
+                    .get(&entry.name)
+                    .filter(|_| !self.active.contains_key(&key))
+                else {
+                    continue;
+                };
+                let is_locked = target
+                    .workspace
+                    .status
+                    .as_ref()
+                    .is_some_and(|status| status.lock.is_some());
+                match entry.retry_at.as_ref().map(|time| time.0) {
+                    Some(time) if time > now => {
+                        next_retry = Some(next_retry.map_or(time, |next| next.min(time)))
+                    }
+                    None if entry.phase != PreviewPhase::Pending => {}
+                    Some(_) if entry.phase == PreviewPhase::Waiting && is_locked => {}
+                    _ => {
+                        let source = (repository.spec.url.clone(), host.git_secret());
+                        self.start(
+                            key,
+                            &entry.basis,
+                            self.subject(task, tracked, entry, target, source),
+                        );
+                    }
+                }
+            }
+        }
+        Ok(next_retry.map(|time| Instant::now() + time.duration_since(now).unsigned_abs()))
+    }
+
+    fn collect(&mut self, task: &Task, store: &mut Store) {
+        while let Some(result) = self.tasks.try_join_next() {
+            self.results.extend(result.ok());
+        }
+        for (key, evaluation) in self.results.drain(..) {
+            let (active, (number, name)) = (self.active.remove(&key), key);
+            let Some(tracked) = store.requests.get_mut(&number) else {
+                continue;
+            };
+            tracked.needs_pruning |= matches!(evaluation, Evaluation::Planned(_) | Evaluation::Failed(..));
+            let allow = format!(
+                "kubectl ashlar preview {name} -n {} --pull-request {number} --commit {}",
+                task.namespace, tracked.status.head_commit
+            );
+            if tracked.is_open()
+                && let Some(entry) = tracked
+                    .status
+                    .workspaces
+                    .iter_mut()
+                    .find(|entry| entry.name == name)
+                && active.is_some_and(|active| active.cancel.is_some() && active.basis == entry.basis)
+            {
+                entry::record(entry, evaluation, &allow, Timestamp::now());
+                task.context().metrics().integrations.record_preview(entry.phase);
+            }
+        }
+    }
+
+    fn cancel_outdated(&mut self, store: &Store) {
+        for ((number, name), active) in &mut self.active {
+            let open = store.requests.get(number).filter(|tracked| tracked.is_open());
+            let mut entries = open.iter().flat_map(|tracked| &tracked.status.workspaces);
+            if !entries.any(|entry| entry.name == *name && entry.basis == active.basis) {
+                active.cancel = None;
+            }
+        }
+    }
+
+    fn subject(
+        &self,
+        task: &Task,
+        tracked: &Tracked,
+        entry: &WorkspacePreview,
+        target: &Target,
+        repository: (String, BTreeMap<String, Vec<u8>>),
+    ) -> Subject {
+        let status = &tracked.status;
+        Subject {
+            services: task.services.clone(),
+            downloads: self.downloads.clone(),
+            target: target.clone(),
+            preview: PreviewInfo {
+                name: tracked.object.name_any(),
+                uid: tracked.object.uid().unwrap_or_default(),
+                number: tracked.object.spec.number,
+                workspace_account: target.workspace.spec.service_account_name.clone(),
+                is_untrusted: status.fork || task.context().options.capabilities.previews.requires_identity,
+            },
+            target_branch: status.target_branch.clone(),
+            head: status.head_commit.clone(),
+            merge_base: status.merge_base.clone(),
+            is_fork: status.fork,
+            is_allowed: !status.fork || entry.allowed_by.is_some(),
+            repository,
+        }
+    }
+
+    fn start(&mut self, key: Key, basis: &str, subject: Subject) {
+        let (cancel, cancelled) = watch::channel(());
+        let active = Active {
+            basis: basis.to_owned(),
+            cancel: Some(cancel),
+        };
+        self.active.insert(key.clone(), active);
+        let work = AssertUnwindSafe(evaluate::run(subject, cancelled)).catch_unwind();
+        let crashed = Problem {
+            reason: Reason::Interrupted,
+            message: "The preview failed because of an internal error. See the operator's log.".to_owned(),
+        };
+        let work = async move { (key, work.await.unwrap_or_else(|_| crashed.into())) };
+        self.tasks.spawn(work.in_current_span());
+    }
+}
+
+/// Gives a pull request one entry for each Workspace on its target branch, and resets those that are outdated.
+async fn list_entries(
+    task: &Task,
+    repository: &Repository,
+    bases: &[(&Target, WorkspaceBasis)],
+    tracked: &mut Tracked,
+) -> kube::Result<()> {
+    let status = &tracked.status;
+    let is_ignored_draft = status.draft && !repository.spec.pull_requests.drafts;
+    let request = entry::hash(&json!([
+        status.head_commit,
+        status.merge_base,
+        status.target_branch,
+        is_ignored_draft
+    ]));
+    let earlier = BTreeMap::from_iter(status.workspaces.iter().map(|entry| (&*entry.name, entry)));
+    let (mut entries, mut approvals) = (Vec::new(), None);
+    for (target, basis) in bases
+        .iter()
+        .filter(|(target, _)| target.follows(&status.target_branch))
+    {
+        let name = target.workspace.name_any();
+        let mut entry = earlier.get(&*name).copied().cloned().unwrap_or_default();
+        entry.name = name;
+        if status.fork && entry.allowed_by.is_none() {
+            entry.allowed_by = permission(task, tracked, target).await;
+        }
+        let basis = basis.with(&request, entry.allowed_by.is_some());
+        if !entry::is_current(&entry, &basis) {
+            if approvals.is_none() && entry.plans().count() > 1 {
+                approvals = Some(tracked.approvals(task).await?);
+            }
+            let specs = approvals.iter().flatten().map(|approval| &approval.spec);
+            let decisions = Vec::from_iter(specs.map(|spec| (&*spec.digest, spec.decision)));
+            entry::reset(&mut entry, basis, &decisions);
+            if is_ignored_draft {
+                entry::wait(&mut entry, DRAFT.to_owned());
+            }
+        }
+        entries.push(entry);
+    }
+    let has_records = |entry: &WorkspacePreview| entry.run.is_some() || entry.plans().next().is_some();
+    tracked.needs_pruning |= entries != status.workspaces && status.workspaces.iter().any(has_records);
+    tracked.status.workspaces = entries;
+    Ok(())
+}
+
+/// The user who allowed the head commit. The Workspace's reconciler completes only Operations that it has verified.
+async fn permission(task: &Task, tracked: &Tracked, target: &Target) -> Option<String> {
+    let (context, workspace) = (task.context(), WorkspaceRef::of(&target.workspace));
+    let allows = |operation: &Operation| {
+        let (spec, annotations) = (&operation.spec, operation.annotations());
+        spec.ty == OperationType::Preview
+            && spec.pull_request == tracked.object.metadata.name
+            && spec.commit.as_ref() == Some(&tracked.status.head_commit)
+            && (operation.status.as_ref()).is_some_and(|status| status.phase == OperationPhase::Succeeded)
+            && annotations.get(ORIGINAL_UID) == operation.metadata.uid.as_ref()
+            && annotations.get(ACCEPTED_BY) == Some(&workspace.uid)
+    };
+    let operations = context
+        .operations
+        .list(&context.cached_client, &workspace)
+        .await
+        .ok()?;
+    operations
+        .into_iter()
+        .find(allows)
+        .map(|operation| operation.spec.requester)
+}

@@ -1,0 +1,348 @@
+//! The PullRequest objects of a Repository, and the Plans, Runs and PlanApprovals that belong to them.
+
+use std::{
+    cmp::Reverse,
+    collections::{BTreeMap, BTreeSet},
+    fmt::Debug,
+};
+
+use ashlar_api::{
+    ApprovalDecision, PULL_REQUEST_LABEL, Plan, PullRequest, PullRequestSpec, PullRequestState,
+    PullRequestStatus, Repository, Run,
+};
+use ashlar_controller_model::{
+    field_manager::post_params,
+    pull_request::{mac, owner_uid, verified},
+};
+use ashlar_controller_reconciler::cluster::{
+    approvals::StoredApproval, custom, identity::Identity, index::ObjectKey,
+};
+use jiff::{SignedDuration, Timestamp};
+use kube::{
+    Api, Resource, ResourceExt,
+    api::{DeleteParams, ListParams},
+    core::NamespaceResourceScope,
+};
+use serde::de::DeserializeOwned;
+use tokio::time::Instant;
+
+use super::entry::is_followed;
+use crate::{condition::Problem, task::Task};
+
+/// How long a pull request remains after everything about it has been reported, or has failed to be.
+const RETENTION: SignedDuration = SignedDuration::from_hours(24);
+/// How long a merge and its approvals wait for a Workspace, for example during a freeze.
+const MAX_WAIT: SignedDuration = SignedDuration::from_hours(90 * 24);
+/// Leaves room for the metadata within etcd's limit of 1.5 MiB.
+const MAX_STATUS_BYTES: usize = 1 << 20;
+
+pub(super) struct Tracked {
+    /// The object as it was last read or written. A status that the operator did not write is removed.
+    pub(super) object: PullRequest,
+    /// The status to store. Its head commit is empty until the host has reported the pull request.
+    pub(super) status: PullRequestStatus,
+    pub(super) progress: Progress,
+    /// Whether each revision of a Workspace contains the merge.
+    pub(super) contains_merge: BTreeMap<String, bool>,
+    /// Whether Plans or Runs may have become obsolete.
+    pub(super) needs_pruning: bool,
+    /// When the reviews were last read.
+    pub(super) reviews_read_at: Option<Timestamp>,
+    /// Whether the host has reported the pull request since a Workspace last fetched a new commit.
+    pub(super) is_state_current: bool,
+}
+
+/// How far the report on one pull request is. Only the hashes in its status survive a restart.
+#[derive(Default)]
+pub(super) struct Progress {
+    /// Whether the host shows the stored status.
+    pub(super) is_current: bool,
+    /// When to report work that is still in progress.
+    pub(super) report_at: Option<Instant>,
+    pub(super) retry_at: Option<Instant>,
+    pub(super) problem: Option<Problem>,
+}
+
+#[derive(Default)]
+pub(super) struct Store {
+    pub(super) requests: BTreeMap<i64, Tracked>,
+    is_loaded: bool,
+}
+
+impl Tracked {
+    fn new(task: &Task, mut object: PullRequest) -> Self {
+        object.status = verified(&object, &task.context().pull_request_keys()).cloned();
+        object.metadata.managed_fields = None;
+        Self {
+            status: object.status.clone().unwrap_or_default(),
+            object,
+            progress: Progress::default(),
+            contains_merge: BTreeMap::new(),
+            needs_pruning: true,
+            reviews_read_at: None,
+            is_state_current: false,
+        }
+    }
+
+    pub(super) fn is_known(&self) -> bool {
+        !self.status.head_commit.is_empty()
+    }
+
+    pub(super) fn is_open(&self) -> bool {
+        self.is_known() && self.status.state == PullRequestState::Open
+    }
+
+    /// Whether a Workspace has yet to act on the merge.
+    pub(super) fn awaits_outcome(&self) -> bool {
+        self.status.state == PullRequestState::Merged && self.status.workspaces.iter().any(is_followed)
+    }
+
+    /// Writes the status if it has changed. A conflict is an error, and the watch then reports the other writer's version.
+    pub(super) async fn save(&mut self, task: &Task) -> kube::Result<()> {
+        if !self.is_known() || self.object.status.as_ref() == Some(&self.status) {
+            return Ok(());
+        }
+        fit(&mut self.status);
+        self.status.mac = Some(mac(
+            &self.object,
+            &self.status,
+            &task.context().pull_request_keys(),
+        ));
+        let mut updated = self.object.clone();
+        updated.status = Some(self.status.clone());
+        let stored = api::<PullRequest>(task)
+            .replace_status(&updated.name_any(), &post_params(), &updated)
+            .await?;
+        updated.metadata.resource_version = stored.metadata.resource_version;
+        self.object = updated;
+        self.progress.is_current = false;
+        Ok(())
+    }
+
+    /// The decisions on the pull request's previews.
+    pub(super) async fn approvals(&self, task: &Task) -> kube::Result<Vec<StoredApproval>> {
+        let all = custom::list::<StoredApproval>(&task.context().client, Some(&task.namespace)).await?;
+        let is_own = |approval: &StoredApproval| approval.spec.pull_request == self.object.metadata.name;
+        Ok(all.into_iter().filter(is_own).collect())
+    }
+
+    /// Deletes the approvals. Rejections remain in force.
+    pub(super) async fn withdraw_approvals(&self, task: &Task) -> kube::Result<()> {
+        for approval in self.approvals(task).await? {
+            if approval.spec.decision == ApprovalDecision::Approve {
+                delete::<StoredApproval>(task, &approval.name_any()).await?;
+            }
+        }
+        Ok(())
+    }
+
+    /// Deletes the Plans and Runs that `status` does not name.
+    async fn prune_records(&self, task: &Task, status: &PullRequestStatus) -> kube::Result<()> {
+        let entries = status.workspaces.iter();
+        let diffs = entries
+            .clone()
+            .flat_map(|entry| entry.plans())
+            .flat_map(|plan| &plan.diff);
+        let uid = self.object.uid().unwrap_or_default();
+        delete_others::<Identity<Plan>>(task, &uid, diffs.flat_map(|diff| diff.names()).collect()).await?;
+        delete_others::<Identity<Run>>(
+            task,
+            &uid,
+            entries.filter_map(|entry| entry.run.clone()).collect(),
+        )
+        .await
+    }
+}
+
+impl Store {
+    /// Loads the objects, and afterwards follows changes by other writers.
+    pub(super) async fn refresh(&mut self, task: &Task, changed: &BTreeSet<ObjectKey>) -> kube::Result<()> {
+        let context = task.context();
+        if !self.is_loaded {
+            let own = |object: PullRequest| (owner_uid(&object) == Some(&task.uid)).then_some(object);
+            let objects = custom::scan(&context.client, &task.namespace, None, own)
+                .await?
+                .into_iter();
+            self.requests = objects
+                .map(|object| (object.spec.number, Tracked::new(task, object)))
+                .collect();
+            self.is_loaded = true;
+        }
+        let mut gone = Vec::new();
+        for (number, tracked) in &mut self.requests {
+            let name = tracked.object.name_any();
+            if !changed.contains(&ObjectKey::new("PullRequest", &task.namespace, &name)) {
+                continue;
+            }
+            let current = custom::get::<PullRequest>(&context.cached_client, &task.namespace, &name).await?;
+            let is_same = |current: &PullRequest| {
+                current.uid() == tracked.object.uid() && owner_uid(current) == Some(&task.uid)
+            };
+            match current.filter(is_same) {
+                None => gone.push(*number),
+                Some(current) if current.resource_version() == tracked.object.resource_version() => {}
+                Some(current) => {
+                    let current = Tracked::new(task, current);
+                    match &current.object.status {
+                        // Another replica has written the status.
+                        Some(status) if Some(status) != tracked.object.status.as_ref() => *tracked = current,
+                        _ => tracked.object = current.object,
+                    }
+                }
+            }
+        }
+        self.requests.retain(|number, _| !gone.contains(number));
+        Ok(())
+    }
+
+    /// Creates the object for a pull request. It replaces one of an earlier Repository, whose approvals must not count.
+    pub(super) async fn create(
+        &mut self,
+        task: &Task,
+        repository: &Repository,
+        number: i64,
+    ) -> kube::Result<()> {
+        let spec = PullRequestSpec {
+            repository: task.name.clone(),
+            number,
+        };
+        let (api, name) = (api::<PullRequest>(task), spec.object_name());
+        let mut object = PullRequest::new(&name, spec);
+        object.owner_references_mut().extend(repository.owner_ref(&()));
+        let object = match custom::get::<PullRequest>(&task.context().client, &task.namespace, &name).await? {
+            Some(existing) if owner_uid(&existing) == Some(&task.uid) && existing.spec == object.spec => {
+                existing
+            }
+            _ => {
+                delete::<Identity<PullRequest>>(task, &name).await?;
+                api.create(&post_params(), &object).await?
+            }
+        };
+        self.requests.insert(number, Tracked::new(task, object));
+        Ok(())
+    }
+
+    pub(super) async fn save(&mut self, task: &Task) -> kube::Result<()> {
+        for tracked in self.requests.values_mut() {
+            let saved = tracked.save(task).await;
+            // A watch that has to list again reports no deletion.
+            self.is_loaded &= !matches!(&saved, Err(kube::Error::Api(status)) if status.code == 404);
+            saved?;
+        }
+        Ok(())
+    }
+
+    pub(super) async fn remove(&mut self, task: &Task, number: i64) -> kube::Result<()> {
+        if let Some(tracked) = self.requests.get(&number) {
+            for decision in tracked.approvals(task).await? {
+                delete::<StoredApproval>(task, &decision.name_any()).await?;
+            }
+            tracked.prune_records(task, &PullRequestStatus::default()).await?;
+            delete::<Identity<PullRequest>>(task, &tracked.object.name_any()).await?;
+        }
+        self.requests.remove(&number);
+        Ok(())
+    }
+
+    /// Deletes what is no longer needed. An `active` pull request can have a Plan that its status does not name yet.
+    pub(super) async fn prune(
+        &mut self,
+        task: &Task,
+        repository: &Repository,
+        active: &BTreeSet<i64>,
+    ) -> kube::Result<()> {
+        let limit = usize::try_from(repository.spec.pull_requests.max_open).unwrap_or(0);
+        for number in self.expired(limit, Timestamp::now()) {
+            self.remove(task, number).await?;
+        }
+        for (number, tracked) in &mut self.requests {
+            if tracked.needs_pruning && !active.contains(number) {
+                tracked.prune_records(task, &tracked.status).await?;
+                tracked.needs_pruning = false;
+            }
+        }
+        Ok(())
+    }
+
+    /// The pull requests to delete. The latest `limit` of them remain visible for a while.
+    fn expired(&self, limit: usize, now: Timestamp) -> Vec<i64> {
+        let closed_at = |tracked: &Tracked| Some(tracked.status.closed_at.as_ref()?.0);
+        let mut closed = Vec::from_iter(
+            self.requests
+                .values()
+                .filter_map(|tracked| Some((closed_at(tracked)?, tracked))),
+        );
+        closed.sort_by_key(|(time, _)| Reverse(*time));
+        let mut retained = 0;
+        closed.retain(|(time, tracked)| {
+            let age = now.duration_since(*time);
+            if tracked.awaits_outcome() {
+                return age > MAX_WAIT;
+            }
+            if !tracked.progress.is_current {
+                return age > RETENTION && tracked.progress.problem.is_some();
+            }
+            // A reopened pull request reuses its comment.
+            let has_record = tracked.status.report.comment_id.is_some()
+                || tracked
+                    .status
+                    .workspaces
+                    .iter()
+                    .any(|entry| entry.outcome.is_some());
+            retained += usize::from(has_record);
+            !has_record || age > RETENTION || retained > limit
+        });
+        Vec::from_iter(closed.into_iter().map(|(_, tracked)| tracked.object.spec.number))
+    }
+}
+
+/// Drops the details of the last entries until the status can be stored.
+fn fit(status: &mut PullRequestStatus) {
+    let size = |value: serde_json::Value| value.to_string().len();
+    let mut excess = size(serde_json::json!(status)).saturating_sub(MAX_STATUS_BYTES);
+    for entry in status.workspaces.iter_mut().rev() {
+        if excess == 0 {
+            return;
+        }
+        let before = size(serde_json::json!(entry));
+        (
+            entry.destructions,
+            entry.rules,
+            entry.notes,
+            entry.earlier_plans,
+            entry.message,
+        ) = Default::default();
+        excess = excess.saturating_sub(before - size(serde_json::json!(entry)));
+    }
+}
+
+fn api<K: Resource<DynamicType = (), Scope = NamespaceResourceScope>>(task: &Task) -> Api<K> {
+    Api::namespaced(task.context().client.clone(), &task.namespace)
+}
+
+trait Stored:
+    Resource<DynamicType = (), Scope = NamespaceResourceScope> + Clone + Debug + DeserializeOwned
+{
+}
+
+impl<K: Resource<DynamicType = (), Scope = NamespaceResourceScope> + Clone + Debug + DeserializeOwned> Stored
+    for K
+{
+}
+
+async fn delete<K: Stored>(task: &Task, name: &str) -> kube::Result<()> {
+    match api::<K>(task).delete(name, &DeleteParams::default()).await {
+        Err(kube::Error::Api(status)) if status.code == 404 => Ok(()),
+        result => result.map(drop),
+    }
+}
+
+async fn delete_others<K: Stored>(task: &Task, uid: &str, retained: BTreeSet<String>) -> kube::Result<()> {
+    let params = ListParams::default().labels(&format!("{PULL_REQUEST_LABEL}={uid}"));
+    for object in api::<K>(task).list(&params).await? {
+        if !retained.contains(&object.name_any()) {
+            delete::<K>(task, &object.name_any()).await?;
+        }
+    }
+    Ok(())
+}

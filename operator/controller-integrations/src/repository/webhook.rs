@@ -1,0 +1,324 @@
+//! Receives the webhooks of Git hosts. An event is only a hint: it causes a poll or a fetch, and nothing in it is trusted.
+
+use std::{
+    collections::{BTreeMap, BTreeSet, btree_map::Entry},
+    sync::{Arc, Mutex, MutexGuard, PoisonError},
+    time::Duration,
+};
+
+use ashlar_api::{CHECK_SOURCE, GitRef, Reason, Repository, RepositoryWebhook, Workspace};
+use ashlar_controller_model::{field_manager::patch_params, message::api_error};
+use ashlar_controller_reconciler::{
+    cluster::{custom, dependencies::key_of, trigger::Scope},
+    workspace::annotate,
+};
+use ashlar_githost::{same_repository, webhook::Event};
+use axum::{
+    Router,
+    body::{Body, to_bytes},
+    extract::{Path, State},
+    http::{HeaderMap, StatusCode},
+    routing::post,
+};
+use jiff::Timestamp;
+use k8s_openapi::apimachinery::pkg::apis::meta::v1::MicroTime;
+use kube::{Api, ResourceExt, api::Patch};
+use serde_json::json;
+use sha2::{Digest, Sha256};
+use tokio::{sync::Semaphore, time::timeout};
+
+use crate::{condition::Problem, task::Services};
+
+/// These limits bound the memory of unauthenticated requests. If an event is too large, the next poll detects the change.
+const MAX_BODY_BYTES: usize = 2 << 20;
+const MAX_REQUESTS: usize = 32;
+const READ_TIMEOUT: Duration = Duration::from_secs(10);
+/// The events of a burst are merged into one update per interval.
+const UPDATE_INTERVAL: Duration = Duration::from_millis(500);
+const MAX_PUSHES: usize = 1000;
+const SECRET_KEY: &str = "token";
+
+struct Receiver {
+    services: Arc<Services>,
+    scopes: Vec<Scope>,
+    requests: Semaphore,
+    /// By the UID of the Repository. An entry exists while a task delivers its hints.
+    hints: Mutex<BTreeMap<String, Hint>>,
+}
+
+/// The events that have not been acted on.
+#[derive(Default)]
+struct Hint {
+    needs_poll: bool,
+    pushes: BTreeSet<Push>,
+    /// Identifies the last push, so that its replay causes no fetch.
+    token: String,
+}
+
+#[derive(Debug, PartialEq, Eq, PartialOrd, Ord)]
+struct Push {
+    /// The full name of the reference. `None` stands for any.
+    reference: Option<String>,
+    default_branch: Option<String>,
+}
+
+pub(super) fn path(namespace: &str, name: &str) -> String {
+    format!("/hooks/{namespace}/{name}")
+}
+
+pub fn router(services: Arc<Services>, scopes: Vec<Scope>) -> Router {
+    let receiver = Receiver {
+        services,
+        scopes,
+        requests: Semaphore::new(MAX_REQUESTS),
+        hints: Mutex::default(),
+    };
+    Router::new()
+        .route(&path("{namespace}", "{name}"), post(receive))
+        .with_state(Arc::new(receiver))
+}
+
+pub(super) async fn secret(
+    services: &Services,
+    namespace: &str,
+    settings: &RepositoryWebhook,
+) -> Result<Vec<u8>, Problem> {
+    let name = &settings.secret_ref.name;
+    let data = services.secret(namespace, name, "spec.webhook.secretRef").await?;
+    let secret = data.get(SECRET_KEY).map(|value| value.trim_ascii().to_vec());
+    secret.filter(|secret| !secret.is_empty()).ok_or_else(|| {
+        let message =
+            format!("Secret {name:?} has no key {SECRET_KEY:?}. Store the webhook's secret in that key.");
+        Problem::new(Reason::InputMissing, message)
+    })
+}
+
+async fn receive(
+    State(receiver): State<Arc<Receiver>>,
+    Path((namespace, name)): Path<(String, String)>,
+    headers: HeaderMap,
+    body: Body,
+) -> (StatusCode, &'static str) {
+    let Ok(_permit) = receiver.requests.try_acquire() else {
+        return (StatusCode::SERVICE_UNAVAILABLE, "too many requests\n");
+    };
+    let body = match timeout(READ_TIMEOUT, to_bytes(body, MAX_BODY_BYTES)).await {
+        Ok(Ok(body)) => body,
+        Ok(Err(_)) => {
+            return (
+                StatusCode::PAYLOAD_TOO_LARGE,
+                "the body is incomplete or exceeds 2 MiB\n",
+            );
+        }
+        Err(_) => return (StatusCode::REQUEST_TIMEOUT, "the body was not received in time\n"),
+    };
+    let repository = receiver.authenticate(&namespace, &name, &headers, &body).await;
+    receiver
+        .services
+        .context
+        .metrics()
+        .integrations
+        .record_webhook(repository.is_some());
+    // The answer does not reveal which Repositories exist.
+    let Some(repository) = repository else {
+        return (
+            StatusCode::UNAUTHORIZED,
+            "unknown Repository or wrong signature\n",
+        );
+    };
+    if !repository.spec.suspend {
+        let event = ashlar_githost::webhook::parse(repository.spec.provider, &headers, &body);
+        receiver.add(repository, &event, hex::encode(&Sha256::digest(&body)[..8]));
+    }
+    (StatusCode::ACCEPTED, "accepted\n")
+}
+
+impl Receiver {
+    async fn authenticate(
+        &self,
+        namespace: &str,
+        name: &str,
+        headers: &HeaderMap,
+        body: &[u8],
+    ) -> Option<Repository> {
+        let is_watched = self
+            .scopes
+            .iter()
+            .any(|scope| scope.as_deref().is_none_or(|scope| scope == namespace));
+        if !is_watched || !is_name(namespace) || !is_name(name) {
+            return None;
+        }
+        let repository =
+            custom::get::<Repository>(&self.services.context.cached_client, namespace, name).await;
+        let repository = repository.ok()??;
+        let secret = secret(&self.services, namespace, repository.spec.webhook.as_ref()?)
+            .await
+            .ok()?;
+        ashlar_githost::webhook::verify(repository.spec.provider, headers, body, &secret)
+            .then_some(repository)
+    }
+
+    fn add(self: &Arc<Self>, repository: Repository, event: &Event, token: String) {
+        let mut hints = self.hints();
+        let entry = hints.entry(repository.uid().unwrap_or_default());
+        let is_idle = matches!(entry, Entry::Vacant(_));
+        let hint = entry.or_default();
+        // The first event is recorded whatever its type, which shows that the webhook works.
+        hint.needs_poll |= event.needs_poll
+            || repository
+                .status
+                .as_ref()
+                .is_none_or(|status| status.last_event_at.is_none());
+        if event.is_push {
+            let is_unknown = event.pushed_refs.is_empty() || hint.pushes.len() > MAX_PUSHES;
+            let references = event
+                .pushed_refs
+                .iter()
+                .filter(|_| !is_unknown)
+                .cloned()
+                .map(Some);
+            hint.pushes.extend(
+                references
+                    .chain(is_unknown.then_some(None))
+                    .map(|reference| Push {
+                        reference,
+                        default_branch: event.default_branch.clone().filter(|_| !is_unknown),
+                    }),
+            );
+            hint.token = token;
+        }
+        if is_idle {
+            tokio::spawn(self.clone().deliver(repository));
+        }
+    }
+
+    async fn deliver(self: Arc<Self>, repository: Repository) {
+        while let Some(hint) = self.take(&repository.uid().unwrap_or_default()) {
+            if let Err(error) = self.act(&repository, &hint).await {
+                tracing::warn!(
+                    error,
+                    namespace = repository.namespace(),
+                    name = repository.name_any(),
+                    "failed to act on a webhook"
+                );
+            }
+            tokio::time::sleep(UPDATE_INTERVAL).await;
+        }
+    }
+
+    fn take(&self, uid: &str) -> Option<Hint> {
+        let mut hints = self.hints();
+        let hint = std::mem::take(hints.get_mut(uid)?);
+        if !hint.needs_poll && hint.pushes.is_empty() {
+            return hints.remove(uid).and(None);
+        }
+        Some(hint)
+    }
+
+    /// Wakes the Repository's task through its status, and asks Workspaces of its own namespace to fetch.
+    async fn act(&self, repository: &Repository, hint: &Hint) -> Result<(), String> {
+        let (context, namespace) = (&self.services.context, repository.namespace().unwrap_or_default());
+        let patch = Patch::Merge(json!({"status": {"lastEventAt": MicroTime(Timestamp::now())}}));
+        let api = Api::<Repository>::namespaced(context.client.clone(), &namespace);
+        let patched = api
+            .patch_status(&repository.name_any(), &patch_params(), &patch)
+            .await;
+        patched.map_err(|error| api_error(&error))?;
+        if hint.pushes.is_empty() {
+            return Ok(());
+        }
+        let select = |workspace: Workspace| {
+            is_pushed(&workspace, repository, &hint.pushes).then(|| key_of(&workspace))
+        };
+        let pushed = custom::scan(&context.client, &namespace, None, select).await;
+        for key in pushed.map_err(|error| api_error(&error))? {
+            annotate(context, &key, CHECK_SOURCE, Some(&hint.token))
+                .await
+                .map_err(|error| error.to_string())?;
+        }
+        Ok(())
+    }
+
+    fn hints(&self) -> MutexGuard<'_, BTreeMap<String, Hint>> {
+        self.hints.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}
+
+/// Other characters would change the path of the API request.
+fn is_name(text: &str) -> bool {
+    let is_valid =
+        |byte: u8| byte.is_ascii_lowercase() || byte.is_ascii_digit() || matches!(byte, b'-' | b'.');
+    text.len() <= 253 && !text.starts_with('.') && text.bytes().all(is_valid)
+}
+
+/// Whether a push can have changed a Workspace's source. Flux's own Receiver serves Flux sources.
+fn is_pushed(workspace: &Workspace, repository: &Repository, pushes: &BTreeSet<Push>) -> bool {
+    let Some(git) = &workspace.spec.source.git else {
+        return false;
+    };
+    let named = workspace
+        .spec
+        .pull_requests
+        .as_ref()
+        .map(|settings| &settings.repository_ref.name);
+    let reference = git.reference.clone().unwrap_or_default();
+    (same_repository(&git.url, &repository.spec.url) || named == repository.metadata.name.as_ref())
+        && pushes.iter().any(|push| push.moves(&reference))
+}
+
+impl Push {
+    fn moves(&self, followed: &GitRef) -> bool {
+        let Some(reference) = &self.reference else {
+            return followed.commit.is_none();
+        };
+        let (branch, tag) = (
+            reference.strip_prefix("refs/heads/"),
+            reference.strip_prefix("refs/tags/"),
+        );
+        match followed {
+            GitRef { commit: Some(_), .. } => false,
+            GitRef { semver: Some(_), .. } => tag.is_some(),
+            GitRef { tag: Some(name), .. } => tag == Some(name),
+            GitRef { branch: name, .. } => {
+                let name = name.as_deref().or(self.default_branch.as_deref());
+                branch.is_some() && name.is_none_or(|name| branch == Some(name))
+            }
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_push_moves_only_the_sources_that_follow_its_reference() {
+        for (followed, pushed, default_branch, expected) in [
+            (json!({"branch": "main"}), Some("refs/heads/main"), None, true),
+            (
+                json!({"branch": "main"}),
+                Some("refs/heads/fix"),
+                Some("fix"),
+                false,
+            ),
+            (json!({"branch": "main"}), Some("refs/tags/main"), None, false),
+            (json!({}), Some("refs/heads/fix"), Some("main"), false),
+            (json!({}), Some("refs/heads/fix"), None, true),
+            (json!({"tag": "v1"}), Some("refs/tags/v1"), None, true),
+            (json!({"semver": "1.x"}), Some("refs/tags/v1.2.0"), None, true),
+            (json!({"semver": "1.x"}), Some("refs/heads/main"), None, false),
+            (json!({"tag": "v1"}), None, None, true),
+            (json!({"commit": "abc", "branch": "main"}), None, None, false),
+        ] {
+            let push = Push {
+                reference: pushed.map(str::to_owned),
+                default_branch: default_branch.map(str::to_owned),
+            };
+            assert_eq!(
+                push.moves(&serde_json::from_value(followed.clone()).unwrap()),
+                expected,
+                "{followed} {push:?}"
+            );
+        }
+    }
+}

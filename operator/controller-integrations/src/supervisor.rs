@@ -1,0 +1,125 @@
+//! Runs one task for each object of a kind that this replica owns.
+
+use std::{collections::BTreeMap, pin::pin, sync::Arc, time::Duration};
+
+use ashlar_controller_reconciler::cluster::index::ObjectKey;
+use futures::{Stream, StreamExt, future::BoxFuture, stream::FuturesUnordered};
+use kube::{Resource, ResourceExt, runtime::watcher};
+use tokio::sync::watch;
+use tracing::Instrument;
+
+use crate::task::{Services, Task};
+
+const RESTART_DELAY: Duration = Duration::from_secs(5);
+
+/// The UID and the generation of an object.
+type Version = (String, Option<i64>);
+
+struct Running {
+    version: Version,
+    stop: watch::Sender<bool>,
+}
+
+/// Returns after `shutdown`, once all tasks have ended. A task starts only after its predecessor has ended.
+pub async fn supervise<K: Resource<DynamicType = ()>>(
+    services: Arc<Services>,
+    events: impl Stream<Item = watcher::Result<watcher::Event<K>>>,
+    shutdown: impl Future<Output = ()>,
+    serve: fn(Task) -> BoxFuture<'static, ()>,
+) {
+    let (context, kind) = (&services.context, K::kind(&()));
+    let (mut events, mut shutdown) = (pin!(events), pin!(shutdown));
+    let mut members = pin!(context.ownership.changes());
+    let (mut objects, mut running) = (Objects::default(), BTreeMap::<ObjectKey, Running>::new());
+    let mut tasks = FuturesUnordered::new();
+    loop {
+        tokio::select! {
+            () = &mut shutdown => break,
+            Some(event) = events.next() => objects.observe(event),
+            Some(()) = members.next() => {}
+            Some(key) = tasks.next() => drop(running.remove(&key)),
+        }
+        let wanted = |key: &ObjectKey| {
+            let is_owned = context
+                .ownership
+                .owns(&key.namespace, &format!("{kind}/{}", key.name));
+            objects.current.get(key).filter(|_| is_owned)
+        };
+        for (key, task) in &running {
+            if wanted(key) != Some(&task.version) {
+                task.stop.send_replace(true);
+            }
+        }
+        for key in objects.current.keys() {
+            if !running.contains_key(key)
+                && let Some(version) = wanted(key).cloned()
+            {
+                let (stop, stopped) = watch::channel(false);
+                let task = Task {
+                    services: services.clone(),
+                    namespace: key.namespace.clone(),
+                    name: key.name.clone(),
+                    uid: version.0.clone(),
+                    stop: stopped,
+                };
+                tasks.push(run(key.clone(), task, serve));
+                running.insert(key.clone(), Running { version, stop });
+            }
+        }
+    }
+    drop(running);
+    while tasks.next().await.is_some() {}
+}
+
+async fn run(key: ObjectKey, task: Task, serve: fn(Task) -> BoxFuture<'static, ()>) -> ObjectKey {
+    let mut stop = task.stop.clone();
+    let span = tracing::info_span!(
+        "task",
+        kind = key.kind,
+        namespace = key.namespace,
+        name = key.name
+    );
+    if let Err(error) = tokio::spawn(serve(task).instrument(span)).await {
+        tracing::error!(%error, object = %key, "a task ended unexpectedly");
+    }
+    drop(tokio::time::timeout(RESTART_DELAY, stop.wait_for(|is_stopped| *is_stopped)).await);
+    key
+}
+
+/// The objects that a watch has reported.
+#[derive(Default)]
+struct Objects {
+    current: BTreeMap<ObjectKey, Version>,
+    /// The objects of a list in progress.
+    listed: BTreeMap<ObjectKey, Version>,
+}
+
+impl Objects {
+    fn observe<K: Resource<DynamicType = ()>>(&mut self, event: watcher::Result<watcher::Event<K>>) {
+        let identify = |object: &K| {
+            let namespace = object.namespace().unwrap_or_default();
+            let key = ObjectKey::new(&K::kind(&()), &namespace, &object.name_any());
+            (key, (object.uid().unwrap_or_default(), object.meta().generation))
+        };
+        match event {
+            Ok(watcher::Event::Init) => self.listed.clear(),
+            Ok(watcher::Event::InitDone) => self.current = std::mem::take(&mut self.listed),
+            Ok(watcher::Event::InitApply(object)) => {
+                let (key, version) = identify(&object);
+                self.listed.insert(key, version);
+            }
+            Ok(watcher::Event::Apply(object)) => {
+                let (key, version) = identify(&object);
+                self.current.insert(key, version);
+            }
+            Ok(watcher::Event::Delete(object)) => {
+                let (key, _) = identify(&object);
+                self.current.remove(&key);
+            }
+            // An older installation lacks the CRD or the permission.
+            Err(watcher::Error::InitialListFailed(kube::Error::Api(status)))
+                if matches!(status.code, 403 | 404) => {}
+            Err(error) => tracing::warn!(%error, kind = &*K::kind(&()), "a watch failed; retrying"),
+        }
+    }
+}

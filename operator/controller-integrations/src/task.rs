@@ -1,0 +1,76 @@
+//! What the task of one Repository or Notifier receives.
+
+use std::sync::Arc;
+
+use ashlar_api::{InputKind, Reason};
+use ashlar_controller_model::{inputs::ObjectData, message::api_error};
+use ashlar_controller_reconciler::{
+    cluster::{custom, objects},
+    workspace::context::Context,
+};
+use ashlar_controller_runs::executor::preview::PreviewExecutor;
+use ashlar_sources::ApiClient;
+use kube::Resource;
+use serde::de::DeserializeOwned;
+use tokio::sync::watch;
+
+use crate::condition::Problem;
+
+/// What all tasks of this process share.
+pub struct Services {
+    pub context: Arc<Context>,
+    /// Applies the address checks of downloads.
+    pub http: ApiClient,
+    pub previews: PreviewExecutor,
+    pub console: Option<ashlar_api::ConsoleUrl>,
+    pub serves_webhooks: bool,
+    /// Selects the objects of this shard.
+    pub label_selector: Option<String>,
+}
+
+/// A task serves one generation of one object. If it returns without being stopped, it is started again after a delay.
+pub struct Task {
+    pub services: Arc<Services>,
+    pub namespace: String,
+    pub name: String,
+    pub uid: String,
+    pub stop: watch::Receiver<bool>,
+}
+
+impl Task {
+    pub fn context(&self) -> &Context {
+        &self.services.context
+    }
+
+    /// Waits until the object is edited or deleted, another replica owns it, or the operator shuts down.
+    pub async fn stopped(&self) {
+        // A dropped sender also stops the task.
+        drop(self.stop.clone().wait_for(|is_stopped| *is_stopped).await);
+    }
+
+    /// Reads the task's object through the cache. Returns `None` if it was deleted or replaced.
+    pub async fn object<K>(&self) -> kube::Result<Option<K>>
+    where
+        K: Resource<DynamicType = ()> + DeserializeOwned,
+    {
+        let object = custom::get::<K>(&self.context().cached_client, &self.namespace, &self.name).await?;
+        Ok(object.filter(|object| object.meta().uid.as_ref() == Some(&self.uid)))
+    }
+}
+
+impl Services {
+    /// Reads a Secret with the operator's permissions. `field` is the reference in the spec.
+    pub async fn secret(&self, namespace: &str, name: &str, field: &str) -> Result<ObjectData, Problem> {
+        match objects::read(&self.context.cached_client, InputKind::Secret, namespace, name).await {
+            Ok(Some(data)) => Ok(data),
+            Ok(None) => Err(Problem::new(
+                Reason::InputMissing,
+                format!("Secret {name:?}, which {field} names, does not exist."),
+            )),
+            Err(error) => Err(Problem::new(
+                Reason::Unreadable,
+                format!("Failed to read Secret {name:?}: {}.", api_error(&error)),
+            )),
+        }
+    }
+}

@@ -1,0 +1,23 @@
+//! Splits a comma-separated list of resource addresses.
+
+/// Commas inside a quoted instance key do not separate addresses.
+pub fn split_addresses(list: &str) -> impl Iterator<Item = &str> {
+    let (mut is_quoted, mut is_escaped) = (false, false);
+    let is_separator = move |character| {
+        is_quoted ^= character == '"' && !is_escaped;
+        is_escaped = character == '\\' && !is_escaped;
+        character == ',' && !is_quoted
+    };
+    list.split(is_separator).map(str::trim)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn keys_can_contain_commas_and_quotes() {
+        let addresses = [r#"a.b["x,y"]"#, r#"module.m["\",\\"].a.b[0]"#, "a.c"];
+        assert_eq!(Vec::from_iter(split_addresses(&addresses.join(", "))), addresses);
+    }
+}

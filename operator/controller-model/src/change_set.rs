@@ -1,0 +1,210 @@
+//! Set operations on changes, which are pairs of an action and an address.
+//!
+//! A set is stored in the status, so its size is bounded. A set that is too large becomes less exact, never smaller: its
+//! addresses are replaced with patterns that end in `*`.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use ashlar_api::{ChangeSet, PlanStatus};
+
+pub const CREATE: &str = "create";
+pub const UPDATE: &str = "update";
+pub const DELETE: &str = "delete";
+pub const FORGET: &str = "forget";
+pub const IMPORT: &str = "import";
+pub const MOVE: &str = "move";
+pub const INVOKE: &str = "invoke";
+/// A refresh-only plan records an outside change.
+pub const REFRESH: &str = "refresh";
+/// The address is the name of an output that changes.
+pub const OUTPUT: &str = "output";
+/// An Operation changes the state entry in any way.
+pub const EDIT: &str = "edit";
+
+pub const ACTIONS: [&str; 10] = [
+    CREATE, UPDATE, DELETE, FORGET, IMPORT, MOVE, INVOKE, REFRESH, OUTPUT, EDIT,
+];
+
+/// The size limit of one plan's changes.
+pub const MAX_BYTES: usize = 16 << 10;
+
+/// Ends a pattern, and matches any text.
+pub(crate) const ANY: &str = "*";
+
+pub fn insert(changes: &mut ChangeSet, action: &str, address: impl ToString) {
+    changes
+        .entry(action.to_owned())
+        .or_default()
+        .insert(address.to_string());
+}
+
+/// Each of these actions on each of these addresses.
+pub fn product(actions: &[&str], addresses: &BTreeSet<String>) -> ChangeSet {
+    let actions = actions.iter().filter(|_| !addresses.is_empty());
+    actions
+        .map(|action| ((*action).to_owned(), addresses.clone()))
+        .collect()
+}
+
+/// These actions on every address.
+pub fn all(actions: &[&str]) -> ChangeSet {
+    product(actions, &BTreeSet::from([ANY.to_owned()]))
+}
+
+pub fn pairs(changes: &ChangeSet) -> impl Iterator<Item = (&str, &str)> {
+    changes
+        .iter()
+        .flat_map(|(action, addresses)| addresses.iter().map(move |address| (&**action, &**address)))
+}
+
+pub fn extend(changes: &mut ChangeSet, other: &ChangeSet) {
+    pairs(other).for_each(|(action, address)| insert(changes, action, address));
+}
+
+pub fn filter(changes: &ChangeSet, is_kept: impl Fn(&str, &str) -> bool) -> ChangeSet {
+    let mut selected = ChangeSet::new();
+    for (action, address) in pairs(changes).filter(|(action, address)| is_kept(action, address)) {
+        insert(&mut selected, action, address);
+    }
+    selected
+}
+
+/// Returns a function that checks whether `changes` includes everything that an action and an address stand for.
+pub fn includes(changes: &ChangeSet) -> impl Fn(&str, &str) -> bool {
+    let prefixes = pairs(changes).filter_map(|(action, address)| Some((action, address.strip_suffix(ANY)?)));
+    let prefixes = Vec::from_iter(prefixes);
+    move |action, address| {
+        changes
+            .get(action)
+            .is_some_and(|addresses| addresses.contains(address))
+            || prefixes
+                .iter()
+                .any(|(own, prefix)| *own == action && address.starts_with(prefix))
+    }
+}
+
+/// The changes that are in both sets. The intersection of a pattern and a matching address is the address.
+pub fn intersection(one: &ChangeSet, other: &ChangeSet) -> ChangeSet {
+    let mut common = filter(one, includes(other));
+    extend(&mut common, &filter(other, includes(one)));
+    common
+}
+
+/// Adds an update for each creation, because a new object gets the values that the update would set.
+pub fn with_implied(changes: &ChangeSet) -> ChangeSet {
+    let mut all = changes.clone();
+    for address in changes.get(CREATE).into_iter().flatten() {
+        insert(&mut all, UPDATE, address);
+    }
+    all
+}
+
+/// The changes that remain once `applied` has been carried out.
+///
+/// A pattern does not show which changes it stands for. It is removed only if `is_whole_plan`, which means that the
+/// configuration has no further change.
+pub fn remainder(changes: &ChangeSet, applied: &ChangeSet, is_whole_plan: bool) -> ChangeSet {
+    if !is_whole_plan {
+        let exact = filter(applied, |_, address| !address.ends_with(ANY));
+        let is_applied = includes(&exact);
+        return filter(changes, |action, address| !is_applied(action, address));
+    }
+    let is_applied = includes(applied);
+    filter(changes, |action, address| {
+        let matches = |prefix| {
+            applied
+                .get(action)
+                .into_iter()
+                .flatten()
+                .any(|other| other.starts_with(prefix))
+        };
+        !is_applied(action, address) && !address.strip_suffix(ANY).is_some_and(matches)
+    })
+}
+
+/// Leaves out the outputs, unless nothing else changes. Unrelated plans often change the same outputs.
+pub fn essential(changes: &ChangeSet) -> ChangeSet {
+    filter(changes, |action, _| action != OUTPUT || changes.len() == 1)
+}
+
+pub fn size(changes: &ChangeSet) -> usize {
+    changes.values().map(addresses_size).sum()
+}
+
+fn addresses_size(addresses: &BTreeSet<String>) -> usize {
+    addresses.iter().map(|address| address.len() + 4).sum()
+}
+
+/// A superset of `changes` that fits in about `max_bytes`.
+pub fn bounded(changes: &ChangeSet, max_bytes: usize) -> ChangeSet {
+    let mut changes = filter(changes, |action, _| ACTIONS.contains(&action));
+    while size(&changes) > max_bytes.max(ACTIONS.len() * 8)
+        && let Some(largest) = changes
+            .values_mut()
+            .max_by_key(|addresses| addresses_size(addresses))
+    {
+        *largest = generalize(largest);
+    }
+    changes
+}
+
+/// Replaces each group of addresses that share a parent with one pattern: `a.b[0]` and `a.b[1]` become `a.b[*`. If no
+/// two addresses share a parent, replaces each address with the pattern for its parent.
+fn generalize(addresses: &BTreeSet<String>) -> BTreeSet<String> {
+    let mut by_parent = BTreeMap::<_, Vec<_>>::new();
+    for address in addresses {
+        let name = address.trim_end_matches(['*', '.', '[']);
+        let parent = name.rfind(['.', '[']).map_or("", |end| &name[..=end]);
+        by_parent.entry(parent).or_default().push(address);
+    }
+    let has_siblings = by_parent.len() < addresses.len();
+    let generalized = by_parent
+        .into_iter()
+        .map(|(parent, children)| match children[..] {
+            [only] if has_siblings => only.clone(),
+            _ => format!("{parent}{ANY}"),
+        });
+    generalized.collect()
+}
+
+/// The changes of a plan that an earlier release created, as far as its status lists them.
+pub fn of_status(plan: &PlanStatus) -> ChangeSet {
+    if plan.truncated || plan.changes.is_empty() {
+        return all(&ACTIONS);
+    }
+    let mut changes = ChangeSet::new();
+    for change in &plan.changes {
+        let actions: &[&str] = match (&*change.action, plan.kind) {
+            ("delete", ashlar_api::PlanKind::Refresh) => &[FORGET],
+            (_, ashlar_api::PlanKind::Refresh) => &[REFRESH],
+            ("replace", _) => &[CREATE, DELETE],
+            (action, _) => &[action],
+        };
+        let edit = plan.operation.iter().map(|_| &EDIT);
+        for action in actions
+            .iter()
+            .chain(edit)
+            .filter(|action| ACTIONS.contains(action))
+        {
+            for address in [&change.address].into_iter().chain(&change.moved_from) {
+                // The status shortens long addresses, and appends the key of a deposed object.
+                let address = address.split(" (deposed ").next().unwrap_or(address);
+                insert(&mut changes, action, address.replace('…', ANY));
+            }
+        }
+    }
+    changes
+}
+
+/// Parses `ACTION ADDRESS, ...`.
+#[cfg(any(test, feature = "testing"))]
+pub fn parse(text: &str) -> ChangeSet {
+    let mut changes = ChangeSet::new();
+    for (action, address) in text.split(", ").filter_map(|pair| pair.split_once(' ')) {
+        insert(&mut changes, action, address);
+    }
+    changes
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,27 @@
+//! The files that a run gives to its providers.
+
+use ashlar_api::ServiceAccountToken;
+use serde::{Deserialize, Serialize};
+
+/// Contains secrets, and therefore does not implement `Debug`.
+#[derive(Clone, Serialize, Deserialize)]
+pub struct FileRequest {
+    pub name: String,
+    /// The environment variable that receives the path.
+    pub env: Option<String>,
+    pub content: FileContent,
+}
+
+#[derive(Clone, Serialize, Deserialize)]
+pub enum FileContent {
+    Secret(String),
+    Public(String),
+    Token {
+        account: String,
+        settings: ServiceAccountToken,
+    },
+    /// A kubeconfig for this cluster, which refers to the token file of this name.
+    Kubeconfig {
+        token_file: String,
+    },
+}

@@ -1,0 +1,8 @@
+//! Names for the objects that belong to a Workspace.
+
+/// Leaves room for a suffix within the limit of 253 characters.
+const MAX_PREFIX_CHARS: usize = 230;
+
+pub fn name_prefix(workspace: &str) -> &str {
+    workspace[..workspace.floor_char_boundary(MAX_PREFIX_CHARS)].trim_end_matches(['.', '-'])
+}

@@ -1,0 +1,162 @@
+//! Authenticates the status of a PullRequest, and compares a preview with the plan after the merge.
+
+use ashlar_api::{
+    PlanStatus, PreviewPlan, PullRequest, PullRequestStatus, WorkspacePreview, WorkspaceStatus,
+};
+use ashlar_store::kube::WorkspaceKeys;
+use serde_json::json;
+
+/// How many addresses a preview records, of its destructions and of its drift.
+pub const MAX_ADDRESSES: usize = 10;
+const MAX_NAMED: usize = 3;
+
+/// Binds a status to one object. The gate relies on it to learn of a merge, so no Job has these `keys`.
+pub fn mac(object: &PullRequest, status: &PullRequestStatus, keys: &WorkspaceKeys) -> String {
+    let unsigned = PullRequestStatus {
+        mac: None,
+        ..status.clone()
+    };
+    let covered = json!([object.metadata.uid, owner_uid(object), object.spec, unsigned]);
+    keys.keyed_hash(covered.to_string().as_bytes())
+}
+
+/// The status, if the operator wrote it for this object.
+pub fn verified<'a>(object: &'a PullRequest, keys: &WorkspaceKeys) -> Option<&'a PullRequestStatus> {
+    let status = object.status.as_ref()?;
+    (status.mac == Some(mac(object, status, keys))).then_some(status)
+}
+
+/// The UID of the Repository.
+pub fn owner_uid(object: &PullRequest) -> Option<&str> {
+    Some(&object.metadata.owner_references.as_ref()?.first()?.uid)
+}
+
+pub fn entry<'a>(status: &'a PullRequestStatus, workspace: &str) -> Option<&'a WorkspacePreview> {
+    status.workspaces.iter().find(|entry| entry.name == workspace)
+}
+
+/// The first addresses with drift that a plan acts on.
+pub fn drift(plan: &PlanStatus) -> Vec<String> {
+    let resources = plan.drift.iter().flat_map(|drift| &drift.resources);
+    let addresses = resources.map(|resource| format!("{:.120}", resource.address));
+    addresses.take(MAX_ADDRESSES).collect()
+}
+
+/// Why a Workspace's `plan` has another digest than `preview`, as a clause. `head` is the commit that was merged.
+pub fn difference(preview: &PreviewPlan, head: &str, status: &WorkspaceStatus, plan: &PlanStatus) -> String {
+    let files = status
+        .source
+        .as_ref()
+        .and_then(|source| source.config_digest.as_ref());
+    let (before, after) = (&preview.basis, &plan.basis);
+    let mut causes = Vec::new();
+    if files != Some(&preview.config_digest) {
+        causes.push(match preview.head_commit == head {
+            true => "another commit or merge changed the files".to_owned(),
+            false => "a later commit in the pull request changed the files".to_owned(),
+        });
+    } else if (&before.inputs, &before.references) != (&after.inputs, &after.references) {
+        causes.push("a variable, a dependency's output, a Secret or a setting changed".to_owned());
+    }
+    if (&before.lineage, &before.begun_plan) != (&after.lineage, &after.begun_plan) {
+        causes.push("another plan was applied".to_owned());
+    }
+    let mut drifted = drift(plan);
+    if drifted.is_empty() && !preview.drift.is_empty() && causes.is_empty() {
+        causes.push("the drift in the preview is gone".to_owned());
+    }
+    // Drift at the same addresses can still have other values.
+    if !drifted.is_empty() && (causes.is_empty() || drifted != preview.drift) {
+        drifted.sort_by_key(|address| preview.drift.contains(address));
+        drifted.truncate(MAX_NAMED);
+        causes.push(format!("there is drift at {}", drifted.join(", ")));
+    }
+    if causes.is_empty() {
+        causes.push(
+            "a planned value differs, for example because of a data source, plantimestamp(), a provider version or the \
+             preview's credentials"
+                .to_owned(),
+        );
+    }
+    format!(
+        "{} (previewed: {}; now: {})",
+        causes.join(", and "),
+        preview.summary,
+        plan.summary.text
+    )
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_difference_names_each_cause() {
+        let preview: PreviewPlan = serde_json::from_value(json!({
+            "digest": "a", "summary": "+1", "destroys": 0, "outputs": 0, "headCommit": "head", "baseCommit": "base",
+            "configDigest": "files", "basis": {"inputs": "i", "lineage": "l", "serial": 1},
+        }))
+        .unwrap();
+        let drift = json!({"count": 1, "resources": [{"address": "a.b", "type": "a"}]});
+        for (head, files, inputs, begun, drift, expected) in [
+            (
+                "head",
+                "other",
+                "j",
+                None,
+                None,
+                "another commit or merge changed the files (",
+            ),
+            (
+                "later",
+                "other",
+                "j",
+                None,
+                None,
+                "a later commit in the pull request",
+            ),
+            (
+                "head",
+                "other",
+                "j",
+                Some("x"),
+                None,
+                "the files, and another plan was applied (",
+            ),
+            (
+                "head",
+                "files",
+                "j",
+                None,
+                None,
+                "a variable, a dependency's output, a Secret or a setting changed (",
+            ),
+            (
+                "head",
+                "files",
+                "i",
+                None,
+                Some(&drift),
+                "there is drift at a.b (previewed: +1; now: +2)",
+            ),
+            ("head", "files", "i", None, None, "a planned value differs"),
+        ] {
+            let counts = [
+                "creates", "updates", "deletes", "replaces", "moves", "outputs", "drift",
+            ];
+            let mut summary = serde_json::Value::from_iter(counts.map(|name| (name, 0)));
+            summary["text"] = json!("+2");
+            let status: WorkspaceStatus = serde_json::from_value(json!({
+                "source": {"configDigest": files},
+                "plan": {
+                    "digest": "b", "kind": "Apply", "standing": "Pending", "createdAt": "2026-01-01T00:00:00Z",
+                    "summary": summary, "drift": drift,
+                    "basis": {"inputs": inputs, "lineage": "l", "serial": 2, "begunPlan": begun},
+                },
+            }))
+            .unwrap();
+            let text = difference(&preview, head, &status, status.plan.as_ref().unwrap());
+            assert!(text.contains(expected), "{text}");
+        }
+    }
+}

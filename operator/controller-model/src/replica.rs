@@ -1,0 +1,27 @@
+//! What a run reports about the state's replica.
+
+use ashlar_api::ReplicaPhase;
+use serde::{Deserialize, Serialize};
+
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+pub struct ReplicaReport {
+    /// `Pending` means that the run was stopped before it had a result.
+    pub phase: ReplicaPhase,
+    /// Empty if the run could not determine it.
+    pub location: String,
+    pub message: String,
+    /// The lineage and serial of the Workspace's state, if the replica now has that state.
+    pub version: Option<(String, i64)>,
+    /// Whether the run found no conflict before an invalid setting prevented the write.
+    pub is_checked: bool,
+}
+
+impl ReplicaReport {
+    pub fn problem(phase: ReplicaPhase, message: impl Into<String>) -> Self {
+        Self {
+            phase,
+            message: message.into(),
+            ..Self::default()
+        }
+    }
+}

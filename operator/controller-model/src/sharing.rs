@@ -1,0 +1,135 @@
+//! The rules of `spec.outputs.shareWith`, and the part of a state that `terraform_remote_state` receives.
+
+use std::{collections::BTreeMap, sync::Arc};
+
+use ashlar_api::{OutputStatus, Workspace};
+use ashlar_store::{
+    Recovered,
+    kube::{Payload, Slot},
+};
+use ashlar_value::{Marks, Type, Value, json};
+use serde::{Deserialize, Serialize};
+use serde_bytes::ByteBuf;
+
+use crate::{
+    state::state_identity,
+    state_record::StateRecord,
+    withheld::{self, NamedSecret},
+};
+
+pub fn shares_with(workspace: &Workspace, namespace: &str) -> bool {
+    let mut namespaces = workspace
+        .spec
+        .outputs
+        .iter()
+        .flat_map(|outputs| &outputs.share_with);
+    namespaces.any(|shared| shared == namespace)
+}
+
+/// Whether the state is the one in the Workspace's status, or a later version of it.
+pub fn is_current(producer: &Workspace, stored: &Recovered) -> bool {
+    let expected = producer.status.as_ref().and_then(|status| status.state.as_ref());
+    let found = state_identity(stored);
+    expected.is_none_or(|expected| expected.lineage == found.lineage && expected.serial <= found.serial)
+}
+
+/// A state of the `kubernetes` backend, as a module names it.
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub struct StateName {
+    pub namespace: String,
+    /// The Terraform workspace.
+    pub workspace: String,
+    pub suffix: String,
+}
+
+impl StateName {
+    /// Returns `None` if no Secret can have this name.
+    pub fn slot(&self) -> Option<Slot> {
+        let is_label = (1..=63).contains(&self.namespace.len())
+            && self
+                .namespace
+                .bytes()
+                .all(|byte| matches!(byte, b'a'..=b'z' | b'0'..=b'9' | b'-'));
+        Slot::new(&self.namespace, &self.workspace, &self.suffix, BTreeMap::new())
+            .ok()
+            .filter(|_| is_label)
+    }
+}
+
+/// The outputs of a state, without its resources.
+#[derive(Serialize, Deserialize)]
+pub struct StateOutputs {
+    /// Each value as JSON with its type, and whether it is sensitive.
+    outputs: BTreeMap<String, (ByteBuf, bool)>,
+    /// The secrets in the outputs that are not sensitive.
+    pub withheld: Vec<NamedSecret>,
+}
+
+impl StateOutputs {
+    /// `reported` is `status.outputs` of the state's Workspace.
+    pub fn of(stored: &Recovered, reported: &[OutputStatus]) -> Result<Self, String> {
+        let positions = withheld::with_reported(StateRecord::read(stored).baseline.withheld, reported);
+        let mut result = Self {
+            outputs: BTreeMap::new(),
+            withheld: Vec::new(),
+        };
+        for (name, output) in &stored.state.outputs {
+            let encoded = json::encode(&output.value, &Type::Dynamic)
+                .map_err(|_| format!("Failed to encode the output {name:?}."))?;
+            result
+                .outputs
+                .insert(name.to_string(), (encoded.into(), output.sensitive));
+            if let Some(positions) = positions.get(&**name) {
+                result
+                    .withheld
+                    .extend(withheld::secrets(&output.value, positions));
+            }
+        }
+        Ok(result)
+    }
+
+    /// The values, with their sensitive marks.
+    pub fn values(&self) -> Result<BTreeMap<Arc<str>, Value>, String> {
+        let values = self.outputs.iter().map(|(name, (encoded, sensitive))| {
+            let value = json::decode(encoded, &Type::Dynamic)
+                .map_err(|_| format!("Failed to decode the output {name:?}."))?;
+            Ok((
+                name.as_str().into(),
+                value.with_marks(if *sensitive { Marks::SENSITIVE } else { Marks::NONE }),
+            ))
+        });
+        values.collect()
+    }
+}
+
+/// A Job's request for shared outputs. A Job cannot read other namespaces or Workspaces itself.
+#[derive(Serialize, Deserialize)]
+pub struct OutputsQuery {
+    pub id: String,
+    pub state: StateName,
+}
+
+/// The operator's response to the [`OutputsQuery`] with the same ID.
+#[derive(Serialize, Deserialize)]
+pub struct OutputsResponse {
+    pub id: String,
+    /// The location of the [`StateOutputs`], or `None` if the state is missing or not shared.
+    pub outputs: Result<Option<Payload>, String>,
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_namespace_cannot_change_the_path_of_a_request() {
+        for (namespace, is_valid) in [("team-1", true), ("", false), ("a/../b", false), ("a?b", false)] {
+            let name = StateName {
+                namespace: namespace.to_owned(),
+                workspace: "default".to_owned(),
+                suffix: "app".to_owned(),
+            };
+            assert_eq!(name.slot().is_some(), is_valid, "{namespace}");
+        }
+    }
+}

@@ -1,0 +1,150 @@
+//! A source that must be fetched: where it is, how to authenticate, and what is already pinned.
+
+use std::sync::Arc;
+
+use ashlar_api::{Dialect, GitRef, ModulePin, OciRef};
+use ashlar_sources::{Credentials, Keyring};
+use serde::{Deserialize, Serialize};
+
+use crate::{
+    bundle::Bundle,
+    inputs::{InputError, ObjectData},
+    listed_files::ListedFiles,
+    source_mac::{FetchedRevision, SourceKey},
+    variables::RawValues,
+};
+
+/// The `status.artifact` of a Flux source.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Artifact {
+    pub url: String,
+    pub revision: String,
+    pub digest: String,
+    /// Why the source is not ready, in which case the artifact can be outdated.
+    #[serde(skip)]
+    pub source_error: Option<String>,
+}
+
+#[derive(Clone, Serialize, Deserialize)]
+pub enum SourceLocation {
+    /// Files from the spec or a ConfigMap. Only their child modules are fetched.
+    Inline(Arc<Bundle>),
+    Artifact(Artifact),
+    Git {
+        url: String,
+        reference: GitRef,
+        #[serde(default)]
+        submodules: bool,
+    },
+    Oci {
+        url: String,
+        reference: OciRef,
+    },
+}
+
+impl SourceLocation {
+    /// The same location, pinned to a commit or manifest digest.
+    pub fn at(&self, revision: &str) -> Self {
+        let mut pinned = self.clone();
+        match &mut pinned {
+            Self::Inline(_) | Self::Artifact(_) => {}
+            Self::Git { reference, .. } => reference.commit = Some(revision.to_owned()),
+            Self::Oci { reference, .. } => reference.digest = Some(revision.to_owned()),
+        }
+        pinned
+    }
+}
+
+/// The files of a run, with their modules already loaded.
+pub struct LoadedFiles {
+    pub bundle: Bundle,
+    /// Comparable with `status.source.configDigest`.
+    pub config_digest: String,
+}
+
+/// A Secret with credentials for a source or module host.
+#[derive(Clone, Serialize, Deserialize)]
+pub struct CredentialSecret {
+    pub name: String,
+    pub data: ObjectData,
+}
+
+impl CredentialSecret {
+    pub fn parse(&self) -> Result<Credentials, InputError> {
+        Credentials::from_secret(&self.data).map_err(|error| {
+            InputError::Invalid(format!(
+                "Secret {:?} does not contain valid source credentials. {error}",
+                self.name
+            ))
+        })
+    }
+}
+
+/// Everything that is needed to fetch a source and its modules.
+#[derive(Clone, Serialize, Deserialize)]
+pub struct FetchRequest {
+    pub location: SourceLocation,
+    /// The directory of the root module.
+    pub path: String,
+    pub dialect: Dialect,
+    pub credentials: Option<CredentialSecret>,
+    /// Credentials for child modules, with their host.
+    pub module_credentials: Vec<(String, CredentialSecret)>,
+    /// The variable values. An error here matters only if a module's source or version depends on variables.
+    pub variables: Result<RawValues, InputError>,
+    pub pins: Vec<ModulePin>,
+    /// Whether the pins come from the state instead of the authenticated status.
+    #[serde(default)]
+    pub has_untrusted_pins: bool,
+    /// The last fetch, if it is valid for `key`.
+    pub fetched: Option<FetchedRevision>,
+    pub key: SourceKey,
+    /// `status.source.seal` at the time of the request. The result is discarded if another replica has changed it.
+    pub previous_mac: Option<String>,
+    /// A keyed hash of the request, including its credentials. Backoff applies only to identical attempts.
+    pub attempt: String,
+    /// The value of the `ashlar.dev/upgradeModules` annotation.
+    pub upgrade: Option<String>,
+    #[serde(default)]
+    pub listed: ListedFiles,
+    /// Whether a module without a pin is an error, so that an anonymous author cannot cause downloads.
+    #[serde(default)]
+    pub allows_only_pins: bool,
+}
+
+impl FetchRequest {
+    pub fn source_credentials(&self) -> Result<Credentials, InputError> {
+        self.credentials
+            .as_ref()
+            .map_or_else(|| Ok(Credentials::default()), CredentialSecret::parse)
+    }
+
+    pub fn module_keyring(&self) -> Result<Keyring, InputError> {
+        let mut keyring = Keyring::default();
+        for (host, secret) in &self.module_credentials {
+            keyring.add(host, secret.parse()?);
+        }
+        Ok(keyring)
+    }
+
+    #[cfg(any(test, feature = "testing"))]
+    pub fn inline(bundle: Arc<Bundle>) -> Self {
+        Self {
+            location: SourceLocation::Inline(bundle),
+            path: ".".to_owned(),
+            dialect: Dialect::Terraform,
+            credentials: None,
+            module_credentials: Vec::new(),
+            variables: Ok(RawValues::new()),
+            pins: Vec::new(),
+            has_untrusted_pins: false,
+            fetched: None,
+            key: SourceKey::default(),
+            previous_mac: None,
+            attempt: String::new(),
+            upgrade: None,
+            listed: ListedFiles::default(),
+            allows_only_pins: false,
+        }
+    }
+}

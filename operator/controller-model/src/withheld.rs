@@ -1,0 +1,62 @@
+//! The outputs that are not sensitive but contain a secret. Runs find them (`run/output_guard`), and store their names.
+
+use std::collections::BTreeMap;
+
+use ashlar_api::OutputStatus;
+use ashlar_value::{Data, Value};
+use serde::{Deserialize, Serialize};
+
+/// For each output, the indexes of its [`strings`] that contain a secret. An empty list means all strings.
+pub type Withheld = BTreeMap<String, Vec<usize>>;
+
+/// A secret string that has no sensitive mark.
+#[derive(Clone, Serialize, Deserialize)]
+pub struct NamedSecret {
+    /// The name of the attribute or variable, which helps to distinguish ordinary settings from credentials.
+    pub name: String,
+    pub text: String,
+}
+
+impl NamedSecret {
+    pub fn new(name: &str, text: &str) -> Self {
+        Self {
+            name: name.to_owned(),
+            text: text.to_owned(),
+        }
+    }
+}
+
+/// Adds the withheld outputs from the status, because a run in a read-only mode does not store them in the state.
+pub fn with_reported(mut withheld: Withheld, reported: &[OutputStatus]) -> Withheld {
+    for output in reported.iter().filter(|output| output.withheld) {
+        withheld.entry(output.name.clone()).or_default();
+    }
+    withheld
+}
+
+/// The strings at these positions of a withheld output.
+pub fn secrets(value: &Value, positions: &[usize]) -> Vec<NamedSecret> {
+    let all = strings("", value);
+    if positions.is_empty() {
+        return all;
+    }
+    let selected = positions.iter().filter_map(|position| all.get(*position));
+    selected
+        .map(|secret| NamedSecret::new("", &secret.text))
+        .collect()
+}
+
+/// The strings in a value, each with the innermost attribute name or key.
+pub fn strings(name: &str, value: &Value) -> Vec<NamedSecret> {
+    match value.data() {
+        Data::String(text) => vec![NamedSecret::new(name, text)],
+        Data::List(_, items) | Data::Set(_, items) | Data::Tuple(items) => {
+            items.iter().flat_map(|item| strings(name, item)).collect()
+        }
+        Data::Map(_, entries) | Data::Object(entries) => entries
+            .iter()
+            .flat_map(|(name, entry)| strings(name, entry))
+            .collect(),
+        _ => Vec::new(),
+    }
+}

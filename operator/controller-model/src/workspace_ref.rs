@@ -1,0 +1,135 @@
+//! Identifies a Workspace and the location of its state.
+
+use ashlar_api::Workspace;
+use ashlar_diag::Diags;
+use ashlar_store::kube::{Keyring, Slot};
+use k8s_openapi::apimachinery::pkg::apis::meta::v1::OwnerReference;
+use kube::{Resource, ResourceExt};
+use serde::{Deserialize, Serialize};
+use sha2::{Digest, Sha256};
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct WorkspaceRef {
+    pub namespace: String,
+    pub name: String,
+    pub uid: String,
+    pub terraform_workspace: String,
+    /// `spec.state.secretSuffix`.
+    pub secret_suffix: Option<String>,
+    /// Set once the state has been moved out of a terminating namespace.
+    #[serde(default)]
+    pub relocation: Option<Relocation>,
+}
+
+/// The name under which the plan store holds a copy of the referenced objects. No digest has this form.
+pub const RETAINED_INPUTS: &str = "inputs";
+
+/// Where a state is stored after its namespace has been deleted.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Relocation {
+    pub namespace: String,
+    suffix: String,
+}
+
+impl Relocation {
+    /// The UID ensures that a later namespace with the same name neither inherits nor overwrites the state.
+    pub fn of(operator_namespace: &str, namespace_uid: &str, original: &Slot) -> Self {
+        let hash = Sha256::digest(format!("{namespace_uid}/{}", original.secret()));
+        Self {
+            namespace: operator_namespace.to_owned(),
+            suffix: format!("retained-h{}", hex::encode(&hash[..10])),
+        }
+    }
+
+    pub fn slot(&self, terraform_workspace: &str) -> Result<Slot, Diags> {
+        Slot::new(
+            &self.namespace,
+            terraform_workspace,
+            &self.suffix,
+            Default::default(),
+        )
+    }
+}
+
+impl WorkspaceRef {
+    pub fn of(workspace: &Workspace) -> Self {
+        Self {
+            namespace: workspace.namespace().unwrap_or_default(),
+            name: workspace.name_any(),
+            uid: workspace.uid().unwrap_or_default(),
+            terraform_workspace: workspace.spec.terraform_workspace.clone(),
+            secret_suffix: workspace
+                .spec
+                .state
+                .as_ref()
+                .and_then(|state| state.secret_suffix.clone()),
+            relocation: None,
+        }
+    }
+
+    /// The names of the state Secret and its Lease. Fails if they would be invalid.
+    pub fn slot(&self) -> Result<Slot, Diags> {
+        if let Some(relocation) = &self.relocation {
+            return relocation.slot(&self.terraform_workspace);
+        }
+        let suffix = self
+            .secret_suffix
+            .clone()
+            .unwrap_or_else(|| default_suffix(&self.name));
+        Slot::new(
+            &self.namespace,
+            &self.terraform_workspace,
+            &suffix,
+            Default::default(),
+        )
+    }
+
+    /// The slot with which the state itself is read or written.
+    pub fn keyed_slot(&self, keyring: &Keyring) -> Result<Slot, Diags> {
+        let slot = self.slot()?;
+        let keyring = match self.relocation {
+            Some(_) if *keyring != Keyring::default() => keyring.clone().stored_in(slot.moved_keys()),
+            _ => keyring.clone(),
+        };
+        Ok(slot.with_keyring(keyring))
+    }
+
+    pub fn owner_reference(&self) -> OwnerReference {
+        OwnerReference {
+            api_version: Workspace::api_version(&()).into_owned(),
+            kind: Workspace::kind(&()).into_owned(),
+            name: self.name.clone(),
+            uid: self.uid.clone(),
+            ..OwnerReference::default()
+        }
+    }
+}
+
+/// Terraform's backend cannot use a suffix that is too long or ends in a number, so such names end in a hash instead.
+fn default_suffix(name: &str) -> String {
+    let last = name.rsplit('-').next().unwrap_or_default();
+    if name.len() <= 63 && !last.bytes().all(|byte| byte.is_ascii_digit()) {
+        return name.to_owned();
+    }
+    let hash = hex::encode(&Sha256::digest(name)[..4]);
+    let head: String = name.chars().take(50).collect();
+    format!("{}-h{hash}", head.trim_end_matches(['-', '.']))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_default_suffix_is_valid_and_stable() {
+        assert_eq!(default_suffix("orders"), "orders");
+        assert_eq!(default_suffix("orders-1x"), "orders-1x");
+        assert_eq!(default_suffix("region-1"), "region-1-h29d9ba76");
+        for name in ["orders-1", "7", &"a".repeat(200)] {
+            assert!(
+                Slot::new("ns", "default", &default_suffix(name), Default::default()).is_ok(),
+                "{name}"
+            );
+        }
+    }
+}

@@ -1,0 +1,180 @@
+//! Reads, annotates and prunes the PlanApprovals of a Workspace.
+
+use ashlar_api::{PlanApproval, PlanApprovalSpec, WORKSPACE_LABEL};
+use ashlar_controller_model::{field_manager::patch_params, message::api_error, workspace_ref::WorkspaceRef};
+use ashlar_policy::Review;
+use jiff::Timestamp;
+use kube::{
+    Api, Client, Resource, ResourceExt,
+    api::{DeleteParams, ListParams, ObjectMeta, Patch},
+};
+use serde::Deserialize;
+use serde_json::json;
+
+use super::{
+    admission, identity::annotated_metadata, index::ObjectKey, operations::ORIGINAL_UID,
+    optional_kind::OptionalKind,
+};
+
+/// Velero adds this label to everything that it restores, including PlanApprovals that never had the annotation.
+const VELERO_RESTORE: &str = "velero.io/restore-name";
+
+/// A PlanApproval without the metadata that could make a whole list undecodable.
+#[derive(Clone, Debug, Deserialize, Resource)]
+#[resource(inherit = PlanApproval)]
+pub struct StoredApproval {
+    #[serde(deserialize_with = "annotated_metadata")]
+    metadata: ObjectMeta,
+    pub spec: PlanApprovalSpec,
+}
+
+impl StoredApproval {
+    pub fn lacks_original_uid(&self) -> bool {
+        !self.annotations().contains_key(ORIGINAL_UID)
+    }
+
+    /// Whether this is a restored copy. The admission policy uses the same test, and does not verify copies.
+    fn is_copy(&self) -> bool {
+        let original = self.annotations().get(ORIGINAL_UID);
+        self.labels().contains_key(VELERO_RESTORE)
+            || original.is_some_and(|uid| Some(uid) != self.metadata.uid.as_ref())
+    }
+}
+
+pub struct Approvals {
+    admission_policy: String,
+    kind: OptionalKind,
+}
+
+impl Approvals {
+    pub fn new(admission_policy: &str, required: bool) -> Self {
+        Self {
+            admission_policy: admission_policy.to_owned(),
+            kind: OptionalKind::new(required),
+        }
+    }
+
+    /// The decisions on the plans with these digests, and those on pull requests.
+    pub async fn read(
+        &self,
+        client: &Client,
+        workspace: &WorkspaceRef,
+        digests: &[&str],
+    ) -> Result<Vec<Review>, String> {
+        let mut stored = self.list(client, workspace).await?;
+        stored.retain(|approval| {
+            digests.contains(&&*approval.spec.digest) || approval.spec.pull_request.is_some()
+        });
+        if stored.is_empty() {
+            return Ok(Vec::new());
+        }
+        let enforcement = admission::check(
+            client,
+            &self.admission_policy,
+            &workspace.namespace,
+            &forged_approval(),
+        )
+        .await
+        .map_err(|error| {
+            format!(
+                "Failed to check the admission policy for approvals: {}.",
+                api_error(&error)
+            )
+        })?;
+        let review = |approval: StoredApproval| {
+            let created = approval
+                .creation_timestamp()
+                .map_or(Timestamp::MIN, |time| time.0);
+            let unverified = match approval.is_copy() {
+                true => Some("it is a restored copy; approve again".to_owned()),
+                false => enforcement.problem(created).map(|problem| {
+                    format!(
+                        "the approver is not verified, because ValidatingAdmissionPolicy {} {problem}",
+                        self.admission_policy
+                    )
+                }),
+            };
+            Review {
+                name: approval.name_any(),
+                created,
+                spec: approval.spec,
+                unverified,
+            }
+        };
+        Ok(stored.into_iter().map(review).collect())
+    }
+
+    pub async fn exist(&self, client: &Client, workspace: &WorkspaceRef) -> bool {
+        self.list(client, workspace)
+            .await
+            .is_ok_and(|stored| !stored.is_empty())
+    }
+
+    /// Deletes the PlanApprovals with the Workspace's label, except for these digests. Others may belong to a tool.
+    /// Those of a pull request are deleted with its PullRequest.
+    pub async fn prune(
+        &self,
+        client: &Client,
+        workspace: &WorkspaceRef,
+        retained: &[&str],
+    ) -> Result<(), String> {
+        for approval in self.list(client, workspace).await? {
+            let is_owned = approval.labels().get(WORKSPACE_LABEL) == Some(&workspace.uid);
+            if is_owned && approval.spec.pull_request.is_none() && !retained.contains(&&*approval.spec.digest)
+            {
+                let deleted = api(client, workspace)
+                    .delete(&approval.name_any(), &DeleteParams::default())
+                    .await;
+                match deleted {
+                    // The garbage collector has already deleted the object.
+                    Err(kube::Error::Api(status)) if status.code == 404 => {}
+                    deleted => drop(deleted.map_err(|error| api_error(&error))?),
+                }
+            }
+        }
+        Ok(())
+    }
+
+    async fn list(&self, client: &Client, workspace: &WorkspaceRef) -> Result<Vec<StoredApproval>, String> {
+        let mut stored = self.kind.list(&api(client, workspace)).await?;
+        stored.retain(|approval| approval.spec.workspace == workspace.name);
+        Ok(stored)
+    }
+}
+
+/// Annotates the PlanApprovals of a Workspace with their UIDs, so that a restored copy can be recognized.
+pub async fn record_uids(client: &Client, namespace: &str, workspace: &str) -> kube::Result<()> {
+    let api = Api::<StoredApproval>::namespaced(client.clone(), namespace);
+    for approval in api.list(&ListParams::default()).await? {
+        if approval.spec.workspace != workspace || !approval.lacks_original_uid() {
+            continue;
+        }
+        let metadata = json!({"resourceVersion": approval.resource_version(), "annotations": {ORIGINAL_UID: approval.uid()}});
+        let patch = Patch::Merge(json!({"metadata": metadata}));
+        match api.patch(&approval.name_any(), &patch_params(), &patch).await {
+            Err(kube::Error::Api(status)) if status.code == 404 => {}
+            patched => drop(patched?),
+        }
+    }
+    Ok(())
+}
+
+/// A test object that the admission policy must deny, because its approver is not the requesting user.
+fn forged_approval() -> PlanApproval {
+    let spec = PlanApprovalSpec {
+        workspace: "identity-check".to_owned(),
+        digest: format!("sha256:{:064}", 0),
+        approver: "ashlar:identity-check".to_owned(),
+        ..PlanApprovalSpec::default()
+    };
+    PlanApproval::new("identity-check", spec)
+}
+
+fn api(client: &Client, workspace: &WorkspaceRef) -> Api<StoredApproval> {
+    Api::namespaced(client.clone(), &workspace.namespace)
+}
+
+/// The index key that represents all PlanApprovals of a Workspace.
+pub fn watch_key(namespace: &str, workspace: &str) -> ObjectKey {
+    ObjectKey::new("PlanApproval", namespace, workspace)
+}

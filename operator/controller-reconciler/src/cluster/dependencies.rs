@@ -1,0 +1,240 @@
+//! Reads the Workspaces that a Workspace depends on.
+//!
+//! A Workspace in another namespace is treated as missing unless it lists the reader's namespace in `shareWith`.
+
+pub(crate) mod dependents;
+
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
+
+use ashlar_api::{Workspace, WorkspaceKey};
+use ashlar_controller_model::{message::api_error, origin::repository, sharing::shares_with};
+use kube::{Api, Client, ResourceExt};
+use serde_json::json;
+
+use super::index::ObjectKey;
+
+/// The search of indirect dependencies reads at most this many Workspaces.
+const MAX_SEARCHED: usize = 500;
+
+/// Why the dependencies of a Workspace do not let it proceed.
+#[derive(Clone, Debug, PartialEq)]
+pub(crate) enum Blocker {
+    NotReady(String),
+    /// The path from the Workspace back to itself.
+    Cycle(Vec<WorkspaceKey>),
+}
+
+#[derive(Default)]
+pub(crate) struct Dependencies {
+    /// The direct dependencies that exist and are visible.
+    pub(crate) workspaces: BTreeMap<WorkspaceKey, Workspace>,
+    /// The direct dependencies that are missing or not visible.
+    pub(crate) missing: Vec<WorkspaceKey>,
+    pub(crate) blocker: Option<Blocker>,
+    /// The direct and indirect dependencies, in the format of `status.dependencies`.
+    pub(crate) used: BTreeSet<String>,
+    pub(crate) peers: Vec<Peer>,
+}
+
+/// A direct or indirect dependency with the same source.
+pub(crate) struct Peer {
+    pub(crate) key: WorkspaceKey,
+    pub(crate) generation: Option<i64>,
+    pub(crate) revision: Option<String>,
+    pub(crate) is_suspended: bool,
+    /// Why the peer is not ready, as a phrase such as "is not ready".
+    pub(crate) not_ready_reason: Option<String>,
+}
+
+pub fn key_of(workspace: &Workspace) -> WorkspaceKey {
+    WorkspaceKey::new(
+        &workspace.name_any(),
+        None,
+        &workspace.namespace().unwrap_or_default(),
+    )
+}
+
+pub(crate) fn watch_key(key: &WorkspaceKey) -> ObjectKey {
+    ObjectKey::new("Workspace", &key.namespace, &key.name)
+}
+
+/// The index key for any new Workspace in the namespace, which could take over a deleted Workspace's state.
+pub fn new_workspace_key(namespace: &str) -> ObjectKey {
+    ObjectKey::new("Workspace", namespace, "")
+}
+
+/// Returns `None` also if the Workspace cannot be decoded, or is in a namespace that the operator does not watch.
+async fn visible(
+    client: &Client,
+    key: &WorkspaceKey,
+    reader_namespace: &str,
+) -> Result<Option<Workspace>, String> {
+    match Api::<Workspace>::namespaced(client.clone(), &key.namespace)
+        .get_opt(&key.name)
+        .await
+    {
+        Ok(found) => Ok(found.filter(|workspace| {
+            key.namespace == reader_namespace || shares_with(workspace, reader_namespace)
+        })),
+        Err(kube::Error::SerdeError(_)) => Ok(None),
+        Err(kube::Error::Api(status)) if status.code == 403 => Ok(None),
+        Err(error) => Err(format!("Failed to read Workspace {key}: {}.", api_error(&error))),
+    }
+}
+
+pub(crate) async fn read(client: &Client, workspace: &Workspace) -> Result<Dependencies, String> {
+    let own = key_of(workspace);
+    let mut dependencies = Dependencies::default();
+    for key in workspace.spec.dependencies(&own.namespace) {
+        let found = visible(client, &key, &own.namespace).await?;
+        let problem = match &found {
+            None if key.namespace == own.namespace => Some("does not exist".to_owned()),
+            None => Some(format!(
+                "does not exist, or does not list namespace {} in spec.outputs.shareWith",
+                own.namespace
+            )),
+            Some(dependency) => not_ready_reason(dependency),
+        };
+        if let Some(problem) = problem {
+            dependencies.blocker.get_or_insert(Blocker::NotReady(format!(
+                "Waiting for Workspace {key}, which {problem}."
+            )));
+        }
+        match found {
+            Some(dependency) => drop(dependencies.workspaces.insert(key, dependency)),
+            None => dependencies.missing.push(key),
+        }
+    }
+    let (mut reached, mut peers) = (BTreeSet::new(), BTreeMap::new());
+    let visit = |key: &WorkspaceKey, other: &Workspace| {
+        reached.insert(key.to_string());
+        if has_same_source(workspace, other) {
+            let peer = Peer {
+                key: key.clone(),
+                generation: other.metadata.generation,
+                revision: other
+                    .status
+                    .as_ref()
+                    .and_then(|status| status.source.as_ref()?.revision.clone()),
+                is_suspended: other.spec.suspend,
+                not_ready_reason: not_ready_reason(other)
+                    .or_else(|| (!is_planned(other)).then(|| "has not planned its revision yet".to_owned())),
+            };
+            peers.insert(key.clone(), peer);
+        }
+    };
+    if let Some(cycle) = search(client, &own, &dependencies.workspaces, visit).await? {
+        dependencies.blocker = Some(Blocker::Cycle(cycle));
+    }
+    let prefix = format!("{}/", own.namespace);
+    // Include the recorded dependencies: resources may still use a Workspace that was removed from a spec.
+    reached.extend(
+        workspace
+            .status
+            .iter()
+            .flat_map(|status| status.dependencies.clone()),
+    );
+    for (key, dependency) in &dependencies.workspaces {
+        let indirect = dependency.status.iter().flat_map(|status| &status.dependencies);
+        let indirect = indirect.filter(|name| name.starts_with(&prefix) || reached.contains(*name));
+        dependencies
+            .used
+            .extend(indirect.cloned().chain([key.to_string()]));
+    }
+    dependencies.used.remove(&own.to_string());
+    dependencies.peers = peers.into_values().collect();
+    Ok(dependencies)
+}
+
+/// Describes a Workspace that is not ready. The text omits the condition's reason, so that it rarely changes.
+fn not_ready_reason(workspace: &Workspace) -> Option<String> {
+    let mut conditions = workspace.status.iter().flat_map(|status| &status.conditions);
+    let ready = conditions.find(|condition| condition.type_ == "Ready");
+    let is_ready = ready.is_some_and(|ready| {
+        ready.status == "True" && ready.observed_generation == workspace.metadata.generation
+    });
+    let is_destroyed = ready.is_some_and(|ready| ready.reason == ashlar_api::Reason::Destroyed.as_str());
+    let problem = match () {
+        () if workspace.metadata.deletion_timestamp.is_some() => "is being deleted",
+        () if is_destroyed => "has been destroyed",
+        () if !is_ready => {
+            let reason = ready
+                .filter(|ready| ready.status != "True")
+                .map(|ready| format!(" ({:.64})", ready.reason));
+            return Some(format!("is not ready{}", reason.unwrap_or_default()));
+        }
+        () => return None,
+    };
+    Some(problem.to_owned())
+}
+
+/// Visits the dependencies that are visible to `own`, and returns a shortest cycle. It omits the names that other tenants have not shared.
+async fn search(
+    client: &Client,
+    own: &WorkspaceKey,
+    direct: &BTreeMap<WorkspaceKey, Workspace>,
+    mut visit: impl FnMut(&WorkspaceKey, &Workspace),
+) -> Result<Option<Vec<WorkspaceKey>>, String> {
+    direct.iter().for_each(|(key, workspace)| visit(key, workspace));
+    // Whether a Workspace is visible depends on the namespace that asks.
+    let mut seen = BTreeSet::from_iter(direct.keys().map(|key| (key.clone(), own.namespace.clone())));
+    let mut hidden = BTreeSet::new();
+    let mut queue = VecDeque::from_iter(direct.iter().map(|(key, workspace)| {
+        (
+            vec![own.clone(), key.clone()],
+            workspace.spec.dependencies(&key.namespace),
+        )
+    }));
+    while let Some((path, next)) = queue.pop_front() {
+        let Some(last) = path.last() else { continue };
+        if last == own {
+            let masked = |key| {
+                if hidden.contains(&key) {
+                    WorkspaceKey::new("(not shared)", None, "(another namespace)")
+                } else {
+                    key
+                }
+            };
+            return Ok(Some(path.into_iter().map(masked).collect()));
+        }
+        for key in next {
+            if seen.len() < MAX_SEARCHED
+                && seen.insert((key.clone(), last.namespace.clone()))
+                && let Some(workspace) = visible(client, &key, &last.namespace).await?
+            {
+                if key.namespace == own.namespace || shares_with(&workspace, &own.namespace) {
+                    visit(&key, &workspace);
+                } else if !workspace.spec.dependencies(&key.namespace).contains(own) {
+                    hidden.insert(key.clone());
+                }
+                let dependencies = workspace.spec.dependencies(&key.namespace);
+                queue.push_back(([&path[..], &[key]].concat(), dependencies));
+            }
+        }
+    }
+    Ok(None)
+}
+
+/// Whether the latest plan has the current inputs. `Ready` does not show this: it stays true during a source check.
+fn is_planned(workspace: &Workspace) -> bool {
+    let status = workspace.status.as_ref();
+    let both = status.and_then(|status| status.plan.as_ref().zip(status.inputs.as_ref()));
+    both.is_some_and(|(plan, inputs)| plan.basis.inputs == inputs.digest)
+}
+
+/// Whether both follow one branch, tag or Flux source, so that one commit can change both.
+fn has_same_source(one: &Workspace, other: &Workspace) -> bool {
+    let identity = |workspace: &Workspace| {
+        let source = &workspace.spec.source;
+        let git = source
+            .git
+            .as_ref()
+            .map(|git| json!([repository(&git.url), git.reference]));
+        let oci = source.oci.as_ref().map(|oci| json!([oci.url, oci.reference]));
+        git.or(oci).or(source.source_ref.as_ref().map(|flux| {
+            let namespace = flux.namespace.clone().or(workspace.namespace());
+            json!([flux.kind.as_str(), namespace, flux.name])
+        }))
+    };
+    identity(one).is_some_and(|own| identity(other) == Some(own))
+}

@@ -1,0 +1,221 @@
+//! Reads the artifacts of Flux sources. Flux is optional and can be installed after the operator has started.
+
+use std::{
+    collections::BTreeMap,
+    sync::{Mutex, MutexGuard, PoisonError},
+    time::{Duration, Instant},
+};
+
+use ashlar_api::{SourceKind, SourceRef};
+use ashlar_controller_model::{inputs::InputError, source::Artifact};
+use kube::{
+    Api, Client,
+    core::{ApiResource, DynamicObject},
+    discovery,
+    error::DiscoveryError,
+};
+
+const GROUP: &str = "source.toolkit.fluxcd.io";
+/// How often discovery is repeated while a kind is not installed.
+pub const DISCOVERY_INTERVAL: Duration = Duration::from_secs(30);
+
+/// Caches which Flux source kinds the cluster serves.
+#[derive(Default)]
+pub struct FluxSources(Mutex<Discovery>);
+
+#[derive(Default)]
+struct Discovery {
+    kinds: BTreeMap<SourceKind, ApiResource>,
+    refreshed: Option<Instant>,
+}
+
+impl FluxSources {
+    /// The most stable version of a kind, or `None` if it is not installed.
+    pub async fn discover(&self, client: &Client, kind: SourceKind) -> kube::Result<Option<ApiResource>> {
+        {
+            let cache = self.cache();
+            if cache.kinds.contains_key(&kind)
+                || cache
+                    .refreshed
+                    .is_some_and(|time| time.elapsed() < DISCOVERY_INTERVAL)
+            {
+                return Ok(cache.kinds.get(&kind).cloned());
+            }
+        }
+        let group = match discovery::group(client, GROUP).await {
+            Ok(group) => Some(group),
+            Err(kube::Error::Discovery(DiscoveryError::MissingApiGroup(_))) => None,
+            Err(error) => return Err(error),
+        };
+        let mut cache = self.cache();
+        cache.refreshed = Some(Instant::now());
+        // The kinds reached v1 in different Flux releases, so the group's preferred version can lack some.
+        let resources = group.iter().flat_map(|group| group.resources_by_stability());
+        cache.kinds = resources
+            .filter_map(|(resource, _)| {
+                let kind = SourceKind::ALL
+                    .into_iter()
+                    .find(|kind| kind.as_str() == resource.kind)?;
+                Some((kind, resource))
+            })
+            .collect();
+        Ok(cache.kinds.get(&kind).cloned())
+    }
+
+    /// Removes a kind that the API server no longer serves.
+    pub fn invalidate(&self, kind: SourceKind) {
+        self.cache().kinds.remove(&kind);
+    }
+
+    /// Reads the latest artifact of a source. The inner error explains why it has none.
+    pub(crate) async fn artifact(
+        &self,
+        client: &Client,
+        source: &SourceRef,
+        namespace: &str,
+    ) -> kube::Result<Result<Artifact, InputError>> {
+        let kind = source.kind.as_str();
+        let not_installed = || {
+            InputError::SourceNotReady(format!(
+                "The {kind} kind ({GROUP}) is not installed. Install Flux's source-controller, or use \
+     spec.source.git or spec.source.oci."
+            ))
+        };
+        let Some(resource) = self.discover(client, source.kind).await? else {
+            return Ok(Err(not_installed()));
+        };
+        let api: Api<DynamicObject> = Api::namespaced_with(client.clone(), namespace, &resource);
+        let artifact = match api.get_opt(&source.name).await {
+            Ok(Some(object)) => parse_artifact(&object.data),
+            Ok(None) => Err("does not exist. Reconciliation resumes when it is created".to_owned()),
+            Err(kube::Error::Api(status)) if status.code == 404 => {
+                self.invalidate(source.kind);
+                return Ok(Err(not_installed()));
+            }
+            Err(error) => return Err(error),
+        };
+        let describe = |problem: String| format!("{kind} \"{namespace}/{}\" {problem}.", source.name);
+        Ok(match artifact {
+            Ok(artifact) => Ok(Artifact {
+                source_error: artifact.source_error.map(describe),
+                ..artifact
+            }),
+            Err(problem) => Err(InputError::SourceNotReady(describe(problem))),
+        })
+    }
+
+    fn cache(&self) -> MutexGuard<'_, Discovery> {
+        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}
+
+/// The error completes a sentence that starts with the object's name.
+fn parse_artifact(object: &serde_json::Value) -> Result<Artifact, String> {
+    let status = &object["status"];
+    let artifact = &status["artifact"];
+    let mut conditions = status["conditions"].as_array().into_iter().flatten();
+    let ready = conditions.find(|condition| condition["type"] == "Ready");
+    let message = ready.and_then(|ready| ready["message"].as_str());
+    let cause = message.map(|message| format!(": {message}")).unwrap_or_default();
+    if !artifact.is_object() {
+        return Err(format!("has no artifact yet{cause}"));
+    }
+    let field = |name: &str| {
+        let text = artifact[name].as_str().filter(|text| !text.is_empty());
+        text.map(str::to_owned)
+            .ok_or_else(|| format!("has no status.artifact.{name}"))
+    };
+    Ok(Artifact {
+        url: field("url")?,
+        revision: field("revision")?,
+        digest: field("digest")?,
+        source_error: ready
+            .filter(|ready| ready["status"] == "False")
+            .map(|_| format!("is not ready, so its last artifact is used{cause}")),
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+
+    #[tokio::test]
+    async fn a_kind_is_found_in_any_served_version() {
+        let version = |name: &str| json!({"groupVersion": format!("{GROUP}/{name}"), "version": name});
+        let resources = |name: &str, kinds: &[&str]| {
+            let resources = Vec::from_iter(kinds.iter().map(|kind| {
+                json!({"name": kind.to_lowercase(), "singularName": "", "namespaced": true, "kind": kind, "verbs": ["get"]})
+            }));
+            json!({"groupVersion": format!("{GROUP}/{name}"), "resources": resources})
+        };
+        let group = json!({"name": GROUP, "versions": [version("v1"), version("v1beta2")], "preferredVersion": version("v1")});
+        let responses = [
+            ("/apis".to_owned(), json!({"groups": [group]})),
+            (format!("/apis/{GROUP}/v1"), resources("v1", &["GitRepository"])),
+            (
+                format!("/apis/{GROUP}/v1beta2"),
+                resources("v1beta2", &["GitRepository", "OCIRepository"]),
+            ),
+        ];
+        let router = responses
+            .into_iter()
+            .fold(axum::Router::new(), |router, (path, body)| {
+                router.route(
+                    &path,
+                    axum::routing::get(move || std::future::ready(body.to_string())),
+                )
+            });
+        let (client, sources) = (Client::new(router, "team"), FluxSources::default());
+        for (kind, expected) in [
+            (SourceKind::GitRepository, Some("v1")),
+            (SourceKind::OCIRepository, Some("v1beta2")),
+            (SourceKind::Bucket, None),
+        ] {
+            let found = sources.discover(&client, kind).await.unwrap();
+            assert_eq!(found.map(|resource| resource.version).as_deref(), expected);
+        }
+    }
+
+    #[test]
+    fn a_failing_source_is_reported_with_its_last_artifact() {
+        for (status, expected) in [
+            ("True", None),
+            ("Unknown", None),
+            (
+                "False",
+                Some("is not ready, so its last artifact is used: cannot clone"),
+            ),
+        ] {
+            let object = json!({"status": {
+                "artifact": {"url": "u", "revision": "r", "digest": "d"},
+                "conditions": [{"type": "Ready", "status": status, "message": "cannot clone"}],
+            }});
+            assert_eq!(parse_artifact(&object).unwrap().source_error.as_deref(), expected);
+        }
+    }
+
+    #[test]
+    fn a_missing_artifact_is_explained() {
+        let ready = json!({"status": {"artifact": {"url": "http://s/a.tar.gz", "revision": "main@sha1:1", "digest": "sha256:2"}}});
+        let artifact = parse_artifact(&ready).unwrap();
+        assert_eq!(
+            (&*artifact.url, &*artifact.revision),
+            ("http://s/a.tar.gz", "main@sha1:1")
+        );
+        for (object, want) in [
+            (json!({}), "has no artifact yet"),
+            (
+                json!({"status": {"conditions": [{"type": "Ready", "message": "cannot clone"}]}}),
+                "has no artifact yet: cannot clone",
+            ),
+            (
+                json!({"status": {"artifact": {"url": "u", "revision": "r", "digest": ""}}}),
+                "has no status.artifact.digest",
+            ),
+        ] {
+            assert_eq!(parse_artifact(&object), Err(want.to_owned()), "{object}");
+        }
+    }
+}

@@ -1,0 +1,129 @@
+//! Maps each referenced object to the Workspaces that must be reconciled when it changes.
+//!
+//! Missing objects are indexed too, so that creating one resumes the Workspaces that wait for it.
+
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    fmt,
+    sync::{Mutex, PoisonError},
+};
+
+/// Identifies an object. A cluster-scoped one has an empty namespace.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub struct ObjectKey {
+    pub kind: String,
+    pub namespace: String,
+    pub name: String,
+}
+
+impl ObjectKey {
+    pub fn new(kind: &str, namespace: &str, name: &str) -> Self {
+        Self {
+            kind: kind.to_owned(),
+            namespace: namespace.to_owned(),
+            name: name.to_owned(),
+        }
+    }
+}
+
+impl fmt::Display for ObjectKey {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match &*self.namespace {
+            "" => write!(f, "{} {:?}", self.kind, self.name),
+            namespace => write!(f, "{} {:?}", self.kind, format!("{namespace}/{}", self.name)),
+        }
+    }
+}
+
+/// The namespace and name of a Workspace.
+type Reader = (String, String);
+
+#[derive(Default)]
+struct Tables {
+    readers: BTreeMap<ObjectKey, BTreeSet<Reader>>,
+    reads: BTreeMap<Reader, BTreeSet<ObjectKey>>,
+}
+
+/// Written by reconciles and read by watches.
+#[derive(Default)]
+pub struct ReferenceIndex(Mutex<Tables>);
+
+impl ReferenceIndex {
+    /// Replaces the references of a Workspace. An empty set removes the Workspace.
+    pub fn set(&self, namespace: &str, workspace: &str, objects: BTreeSet<ObjectKey>) {
+        let mut tables = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let reader = (namespace.to_owned(), workspace.to_owned());
+        if tables.reads.get(&reader) == Some(&objects) {
+            return;
+        }
+        for object in tables.reads.remove(&reader).unwrap_or_default() {
+            if let Some(readers) = tables.readers.get_mut(&object) {
+                readers.remove(&reader);
+                if readers.is_empty() {
+                    tables.readers.remove(&object);
+                }
+            }
+        }
+        for object in &objects {
+            tables
+                .readers
+                .entry(object.clone())
+                .or_default()
+                .insert(reader.clone());
+        }
+        if !objects.is_empty() {
+            tables.reads.insert(reader, objects);
+        }
+    }
+
+    /// Adds a reference that was found in an object other than the Workspace. The next [`Self::set`] removes it.
+    pub fn add(&self, namespace: &str, workspace: &str, object: ObjectKey) {
+        let mut tables = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let reader = (namespace.to_owned(), workspace.to_owned());
+        tables
+            .readers
+            .entry(object.clone())
+            .or_default()
+            .insert(reader.clone());
+        tables.reads.entry(reader).or_default().insert(object);
+    }
+
+    /// The Workspaces that reference the object.
+    pub fn readers(&self, object: &ObjectKey) -> Vec<Reader> {
+        let tables = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let found = tables.readers.get(object);
+        found
+            .map(|readers| readers.iter().cloned().collect())
+            .unwrap_or_default()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_the_workspaces_that_reference_an_object_are_found() {
+        let object = ObjectKey::new;
+        let secret = |name: &str| object("Secret", "one", name);
+        let index = ReferenceIndex::default();
+        let check = |object: &ObjectKey, want: &[(&str, &str)]| {
+            let found = index.readers(object);
+            let found: Vec<(&str, &str)> = found.iter().map(|(space, name)| (&**space, &**name)).collect();
+            assert_eq!(found, want, "{object:?}");
+        };
+        index.set("one", "a", [secret("x"), secret("y")].into());
+        index.set("one", "b", [secret("x")].into());
+        index.set("two", "c", [object("Secret", "two", "x")].into());
+        check(&secret("x"), &[("one", "a"), ("one", "b")]);
+        index.set("one", "a", [secret("y")].into());
+        check(&secret("x"), &[("one", "b")]);
+        check(&secret("y"), &[("one", "a")]);
+        check(&object("ConfigMap", "one", "x"), &[]);
+        index.set("one", "b", BTreeSet::new());
+        check(&secret("x"), &[]);
+        // A Flux source can be in another namespace.
+        index.set("one", "b", [object("Bucket", "two", "x")].into());
+        check(&object("Bucket", "two", "x"), &[("one", "b")]);
+    }
+}

@@ -1,0 +1,68 @@
+//! Reads PlanPolicies and the namespace labels that they select.
+
+use ashlar_api::{PlanPolicy, PlanPolicySpec};
+use ashlar_controller_model::{message::api_error, policies::Policies};
+use k8s_openapi::api::core::v1::Namespace;
+use kube::{Api, Client, Resource, ResourceExt, api::ObjectMeta};
+use serde::Deserialize;
+
+use super::{identity::validated_metadata, index::ObjectKey, optional_kind::OptionalKind};
+
+#[derive(Clone, Debug, Deserialize, Resource)]
+#[resource(inherit = PlanPolicy)]
+struct StoredPolicy {
+    #[serde(deserialize_with = "validated_metadata")]
+    metadata: ObjectMeta,
+    spec: PlanPolicySpec,
+}
+
+pub struct PolicyReader {
+    kind: OptionalKind,
+}
+
+impl PolicyReader {
+    pub fn new(required: bool) -> Self {
+        Self {
+            kind: OptionalKind::new(required),
+        }
+    }
+
+    pub async fn read(&self, client: &Client, namespace: &str) -> Result<Policies, String> {
+        let stored: Vec<StoredPolicy> = self.kind.list(&Api::all(client.clone())).await?;
+        let mut policies = Policies::default();
+        if stored
+            .iter()
+            .any(|policy| policy.spec.namespace_selector.is_some())
+        {
+            let object = Api::<Namespace>::all(client.clone())
+                .get_metadata(namespace)
+                .await
+                .map_err(|error| {
+                    format!(
+                        "Failed to read the labels of the namespace: {}.",
+                        api_error(&error)
+                    )
+                })?;
+            policies.namespace_labels = object.metadata.labels.unwrap_or_default();
+        }
+        policies.by_name = stored
+            .into_iter()
+            .map(|policy| (policy.name_any(), policy.spec))
+            .collect();
+        Ok(policies)
+    }
+}
+
+/// The objects that determine the policies of a namespace.
+pub(crate) fn watch_keys(namespace: &str) -> [ObjectKey; 2] {
+    [policy_key(), namespace_key(namespace)]
+}
+
+/// The index key that represents all PlanPolicies.
+pub fn policy_key() -> ObjectKey {
+    ObjectKey::new("PlanPolicy", "", "")
+}
+
+pub(crate) fn namespace_key(namespace: &str) -> ObjectKey {
+    ObjectKey::new("Namespace", "", namespace)
+}

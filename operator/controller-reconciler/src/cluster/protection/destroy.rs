@@ -1,0 +1,210 @@
+//! Decides whether the destroy of a Workspace can finish in a terminating namespace. Pure.
+//!
+//! It cannot if it needs something to be created there: a Job, a PlanApproval or a token. Nor can it if a rule denies it, a resource
+//! has `prevent_destroy`, or it waits for a Workspace that outlives the namespace. A wait that an edit of the spec ends, such as
+//! `approvedPlan`, `suspend` or `deletionProtection`, is no obstacle. Without a plan, a rule counts if it might match.
+
+use std::collections::BTreeSet;
+
+use ashlar_api::{
+    ChangeAction, CredentialFile, DeletionPolicy, ExecutionMode, PolicyRule, ProviderConfigRef, RuleEffect,
+    RunPhase, StateStatus, Workspace, WorkspaceSpec, WorkspaceStatus,
+};
+use ashlar_controller_model::workspace_ref::WorkspaceRef;
+
+/// The types of the providers that read `KUBE_CONFIG_PATH`.
+const KUBERNETES_PROVIDERS: [&str; 3] = ["kubernetes", "helm", "kubectl"];
+/// How many Workspaces a message names. It omits the total, so that it rarely changes in a large namespace.
+const MAX_NAMED: usize = 5;
+
+/// The facts about a Workspace whose deletion would destroy something.
+#[derive(Clone, Debug, PartialEq)]
+pub(super) struct Destroy {
+    pub(super) workspace: WorkspaceRef,
+    pub(super) state: Option<StateStatus>,
+    pub(super) configs: Vec<ProviderConfigRef>,
+    /// `spec.outputs.shareWith`. Only dependents in these namespaces can delay the destroy from outside.
+    pub(super) shared_with: BTreeSet<String>,
+    execution: Option<ExecutionMode>,
+    requires_approvals: bool,
+    /// What the spec needs a token for.
+    token_use: Option<&'static str>,
+}
+
+/// The facts outside the Workspace object that affect its destroy.
+pub(super) struct DestroyContext<'a> {
+    pub(super) jobs_by_default: bool,
+    /// The rules that cover the namespace and pass [`may_hold_destroys`], with the names of their policies.
+    pub(super) rules: &'a [(&'a str, &'a PolicyRule)],
+    /// The resource types in the state, if they are known.
+    pub(super) types: Option<&'a BTreeSet<String>>,
+    /// One of [`Destroy::configs`] that has a token.
+    pub(super) token_config: Option<&'a ProviderConfigRef>,
+    /// The address of a resource with `prevent_destroy`.
+    pub(super) protected: Option<&'a str>,
+    /// A dependent in another namespace.
+    pub(super) dependent: Option<String>,
+}
+
+impl Destroy {
+    pub(super) fn of(workspace: &Workspace) -> Option<Self> {
+        let (spec, status) = (&workspace.spec, workspace.status.as_ref()?);
+        let destroys = spec.deletion_policy == DeletionPolicy::Destroy && spec.mode.changes_infrastructure();
+        // A state that has only outputs also needs a destroy plan.
+        let has_entries = may_have_resources(status) || !status.outputs.is_empty();
+        (destroys && has_entries).then(|| Self {
+            workspace: WorkspaceRef::of(workspace),
+            state: status.state.clone(),
+            configs: spec
+                .providers
+                .as_ref()
+                .map(|providers| providers.config_refs.clone())
+                .unwrap_or_default(),
+            shared_with: spec
+                .outputs
+                .iter()
+                .flat_map(|outputs| &outputs.share_with)
+                .cloned()
+                .collect(),
+            execution: spec.execution.as_ref().and_then(|execution| execution.mode),
+            requires_approvals: spec.approval.require.is_some(),
+            token_use: token_use(spec, status),
+        })
+    }
+
+    /// What the destroy needs, and would not get in a terminating namespace.
+    pub(super) fn obstacle(&self, context: &DestroyContext<'_>) -> Option<String> {
+        if let Some(address) = context.protected {
+            return Some(format!("prevent_destroy to be removed from {address:.200}"));
+        }
+        if let Some(dependent) = &context.dependent {
+            return Some(format!("its dependent {dependent} to be deleted first"));
+        }
+        let uses_jobs = self
+            .execution
+            .map_or(context.jobs_by_default, |mode| mode == ExecutionMode::Job);
+        if uses_jobs {
+            return Some("Jobs".to_owned());
+        }
+        if self.requires_approvals {
+            return Some("PlanApprovals for spec.approval.require".to_owned());
+        }
+        let mut rules = context.rules.iter();
+        if let Some((policy, rule)) = rules.find(|(_, rule)| may_select(rule, context.types)) {
+            let need = if rule.effect == RuleEffect::Deny {
+                "a change of policy"
+            } else {
+                "PlanApprovals"
+            };
+            return Some(format!("{need} if rule {policy}/{} matches", rule.name));
+        }
+        let config = context
+            .token_config
+            .map(|config| format!("{} {}", config.kind.as_str(), config.name));
+        let purpose = self.token_use.map(str::to_owned).or(config)?;
+        Some(format!("a ServiceAccount token for {purpose}"))
+    }
+}
+
+/// The dependencies in other namespaces whose destroys would wait until a user deletes or changes this Workspace.
+pub(super) fn foreign_dependencies(workspace: &Workspace) -> BTreeSet<String> {
+    let stays = workspace.metadata.deletion_timestamp.is_none();
+    let Some(status) = workspace
+        .status
+        .as_ref()
+        .filter(|status| stays && may_have_resources(status))
+    else {
+        return BTreeSet::new();
+    };
+    let namespace = workspace.metadata.namespace.as_deref().unwrap_or_default();
+    let declared = workspace.spec.dependencies(namespace);
+    let all = declared
+        .iter()
+        .map(ToString::to_string)
+        .chain(status.dependencies.iter().cloned());
+    all.filter(|key| key.split('/').next() != Some(namespace))
+        .collect()
+}
+
+fn may_have_resources(status: &WorkspaceStatus) -> bool {
+    let (run, state) = (status.run.as_ref(), status.state.as_ref());
+    run.is_some_and(|run| !matches!(run.phase, RunPhase::Fetching | RunPhase::Planning))
+        || state.is_some_and(|state| state.resource_count > 0)
+}
+
+pub(super) fn has_token(files: &[CredentialFile]) -> bool {
+    files.iter().any(|file| file.service_account_token.is_some())
+}
+
+/// What the Workspace needs a token for. The default kubeconfig counts only if a provider reads it.
+fn token_use(spec: &WorkspaceSpec, status: &WorkspaceStatus) -> Option<&'static str> {
+    if has_token(&spec.credential_files) {
+        return Some("spec.credentialFiles");
+    }
+    let files = spec.credential_files.iter().filter_map(|file| file.env.as_ref());
+    let mut variables = spec.env.iter().map(|variable| &variable.name).chain(files);
+    let mut types = status
+        .providers
+        .iter()
+        .filter_map(|provider| provider.source.rsplit('/').next());
+    let by_default = spec.service_account_name.is_some()
+        && !variables.any(|name| name.starts_with("KUBE_"))
+        && types.any(|name| KUBERNETES_PROVIDERS.contains(&name));
+    let explicit = spec.providers.as_ref().and_then(|providers| providers.kubeconfig);
+    explicit
+        .unwrap_or(by_default)
+        .then_some("spec.providers.kubeconfig")
+}
+
+/// Whether the rule can deny some destroy plan, or require PlanApprovals for it.
+pub(super) fn may_hold_destroys(rule: &PolicyRule) -> bool {
+    let removes = |action: &ChangeAction| matches!(action, ChangeAction::Delete | ChangeAction::Forget);
+    match (rule.effect, &rule.changes) {
+        (RuleEffect::Warn, _) => false,
+        (_, Some(changes)) => changes.actions.is_empty() || changes.actions.iter().any(removes),
+        (RuleEffect::RequireApproval, None) => true,
+        // Most such rules restrict what may be created, often in every namespace.
+        (RuleEffect::Deny, None) => rule
+            .expression
+            .as_ref()
+            .is_none_or(|text| text.contains("delete")),
+    }
+}
+
+/// The patterns of the resource types that the rule is limited to.
+pub(super) fn type_patterns(rule: &PolicyRule) -> &[String] {
+    match &rule.changes {
+        Some(changes) => &changes.types,
+        None => &[],
+    }
+}
+
+fn may_select(rule: &PolicyRule, types: Option<&BTreeSet<String>>) -> bool {
+    let patterns = type_patterns(rule);
+    let is_selected = |name: &String| {
+        patterns.iter().any(|pattern| match pattern.strip_suffix('*') {
+            Some(prefix) => name.starts_with(prefix),
+            None => name == pattern,
+        })
+    };
+    patterns.is_empty() || types.is_none_or(|types| types.iter().any(is_selected))
+}
+
+/// The reason for rejecting the deletion of a namespace, given the name and obstacle of each affected Workspace.
+pub(super) fn rejection<'a>(mut obstacles: impl Iterator<Item = (&'a str, String)>) -> Option<String> {
+    let named = obstacles.by_ref().take(MAX_NAMED);
+    let mut list = Vec::from_iter(named.map(|(name, need)| format!("Workspace {name} needs {need}")));
+    if list.len() == MAX_NAMED && obstacles.next().is_some() {
+        list.push("and there are more".to_owned());
+    }
+    (!list.is_empty()).then(|| {
+        format!(
+            "Ashlar could not finish destroying resources in a terminating namespace: {}. Delete these Workspaces \
+             and wait until they are gone, or set their spec.deletionPolicy to Retain.",
+            list.join("; ")
+        )
+    })
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,208 @@
+//! Maintains the namespace annotations that the chart's admission policies read.
+//!
+//! | Annotation | Meaning | Effect |
+//! |---|---|---|
+//! | `has-workspaces` | A Workspace is not finalized yet | A terminating namespace keeps its inputs |
+//! | `deletion-blocked` | A destroy could not finish there, and why | The namespace cannot be deleted |
+//!
+//! Every replica computes them from its own watches, and writes a difference conditionally. Each release has its own prefix, so
+//! shards do not interfere, and the annotations of an uninstalled release have no effect. An idle cluster costs no requests.
+
+mod destroy;
+mod mirror;
+mod object;
+#[cfg(test)]
+mod tests;
+mod view;
+mod watches;
+
+use std::{
+    collections::BTreeSet,
+    sync::{
+        Arc, Mutex,
+        atomic::{AtomicBool, Ordering},
+    },
+    time::{Duration, Instant},
+};
+
+use ashlar_api::Workspace;
+use ashlar_controller_model::{field_manager::patch_params, message::api_error, workspace_ref::WorkspaceRef};
+use ashlar_store::kube::peek;
+use futures::future::join_all;
+use k8s_openapi::api::core::v1::Namespace;
+use kube::{
+    Api, Client,
+    api::{ListParams, Patch},
+};
+use serde_json::json;
+use tokio::task::JoinSet;
+
+pub use self::view::ProtectionSettings;
+use self::{
+    object::Lenient,
+    view::{HAS_WORKSPACES, RELEASE_TIME, View, lock},
+    watches::DELAY,
+};
+use super::identity::Identity;
+
+const TICK: Duration = Duration::from_millis(200);
+const RETRY: Duration = Duration::from_secs(2);
+/// The retry delay if the operator lacks the permission.
+const SLOW_RETRY: Duration = Duration::from_secs(60);
+const FLUSH_TIMEOUT: Duration = Duration::from_secs(5);
+const MAX_CONCURRENT_UPDATES: usize = 16;
+
+pub struct NamespaceProtection {
+    client: Client,
+    settings: ProtectionSettings,
+    view: Arc<Mutex<View>>,
+    has_warned: AtomicBool,
+}
+
+impl NamespaceProtection {
+    pub fn new(client: Client, settings: ProtectionSettings) -> Self {
+        Self {
+            client,
+            settings,
+            view: Arc::default(),
+            has_warned: AtomicBool::new(false),
+        }
+    }
+
+    /// Starts the watches, which run until the result is dropped. `client` must have no read timeout.
+    pub fn watch(&self, client: &Client) -> JoinSet<()> {
+        watches::start(&self.view, client, &self.settings)
+    }
+
+    /// Updates the annotations after each change, until it is dropped.
+    pub async fn maintain(self: Arc<Self>) {
+        let updates = async {
+            loop {
+                tokio::time::sleep(TICK).await;
+                self.update_due().await;
+            }
+        };
+        let reads = async {
+            loop {
+                let next = lock(&self.view).take_unread(Instant::now());
+                let Some(destroy) = next else {
+                    tokio::time::sleep(TICK).await;
+                    continue;
+                };
+                let types = self.resource_types(&destroy.workspace).await;
+                lock(&self.view).set_types(destroy, types, Instant::now());
+            }
+        };
+        tokio::select! {
+            () = updates => {}
+            () = reads => {}
+        }
+    }
+
+    /// Updates the annotations as if the Workspace were gone. Call it just before removing the finalizer, so that the namespace
+    /// can be deleted immediately afterwards, even if the operator stops. A failure is retried in the background.
+    pub async fn release(&self, workspace: &WorkspaceRef) {
+        lock(&self.view).release(&workspace.uid, Instant::now());
+        self.update(&workspace.namespace).await;
+    }
+
+    /// Writes what is still pending, before the process exits.
+    pub async fn flush(&self) {
+        lock(&self.view).schedule_all(Instant::now());
+        if tokio::time::timeout(FLUSH_TIMEOUT, self.update_due())
+            .await
+            .is_err()
+        {
+            tracing::warn!("timed out updating the annotations of namespaces");
+        }
+    }
+
+    async fn update_due(&self) {
+        let due = lock(&self.view).take_due(Instant::now());
+        for batch in due.chunks(MAX_CONCURRENT_UPDATES) {
+            let mut updates = Vec::new();
+            for namespace in batch {
+                updates.push(self.update(namespace));
+            }
+            join_all(updates).await;
+        }
+    }
+
+    async fn update(&self, namespace: &str) {
+        let delay = match self.try_update(namespace).await {
+            Ok(None) => return,
+            Ok(Some(delay)) => delay,
+            Err(kube::Error::Api(status)) if status.code == 409 => DELAY,
+            Err(kube::Error::Api(status)) if matches!(status.code, 403 | 404) => {
+                if status.code == 403 && !self.has_warned.swap(true, Ordering::Relaxed) {
+                    tracing::warn!(
+                        namespace,
+                        error = status.message.as_str(),
+                        "cannot annotate a namespace, so its Workspaces are not protected; update the operator's RBAC rules"
+                    );
+                }
+                SLOW_RETRY
+            }
+            Err(error) => {
+                tracing::warn!(
+                    namespace,
+                    error = api_error(&error),
+                    "failed to annotate a namespace; retrying"
+                );
+                RETRY
+            }
+        };
+        lock(&self.view).schedule(namespace, Instant::now() + delay);
+    }
+
+    /// Returns the delay after which the namespace must be checked again, even if no watch reports a change.
+    async fn try_update(&self, namespace: &str) -> kube::Result<Option<Duration>> {
+        let update = lock(&self.view).update(&self.settings, namespace, Instant::now());
+        let Some(mut update) = update else {
+            return Ok(None);
+        };
+        let mut recheck = (!update.released.is_empty()).then_some(RELEASE_TIME);
+        // The watch may lag, so ask the API server before removing the protection.
+        let key = self.settings.key(HAS_WORKSPACES);
+        if update.changes.get(&key) == Some(&None) && self.has_workspaces(namespace, &update.released).await?
+        {
+            update.changes.remove(&key);
+            recheck = Some(RETRY);
+        }
+        if !update.changes.is_empty() {
+            let metadata = json!({"resourceVersion": update.resource_version, "annotations": update.changes});
+            let patch = Patch::Merge(json!({"metadata": metadata}));
+            let api = Api::<Identity<Namespace>>::all(self.client.clone());
+            api.patch(namespace, &patch_params(), &patch).await?;
+        }
+        Ok(recheck)
+    }
+
+    async fn has_workspaces(&self, namespace: &str, released: &[String]) -> kube::Result<bool> {
+        let api = Api::<Lenient<Identity<Workspace>>>::namespaced(self.client.clone(), namespace);
+        let params = ListParams {
+            label_selector: self.settings.label_selector.clone(),
+            ..ListParams::default()
+        };
+        let workspaces = match api.list(&params).await {
+            // The CRD has been deleted.
+            Err(kube::Error::Api(status)) if status.code == 404 => return Ok(false),
+            list => list?.items,
+        };
+        Ok(workspaces.iter().any(|workspace| {
+            let uid = workspace.metadata.uid.as_ref();
+            !workspace.is_finalized() && !uid.is_some_and(|uid| released.contains(uid))
+        }))
+    }
+
+    async fn resource_types(&self, workspace: &WorkspaceRef) -> Option<BTreeSet<String>> {
+        let slot = workspace.slot().ok()?;
+        let stored = peek(&self.client, &slot).await.ok()?;
+        let resources = stored.state.resources.keys();
+        Some(
+            resources
+                .map(|address| address.resource.kind.to_string())
+                .collect(),
+        )
+    }
+}

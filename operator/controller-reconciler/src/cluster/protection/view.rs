@@ -1,0 +1,311 @@
+//! What the watches have reported, the annotations that follow from it, and the pending work. It performs no I/O.
+
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    sync::{Mutex, MutexGuard, PoisonError},
+    time::{Duration, Instant},
+};
+
+use ashlar_api::{PlanPolicySpec, PolicyRule, ProviderConfigKind, ProviderConfigRef, StateStatus};
+use ashlar_policy::covers;
+use kube::api::ObjectMeta;
+
+use super::{
+    destroy::{Destroy, DestroyContext, may_hold_destroys, rejection, type_patterns},
+    mirror::{Key, Mirror},
+};
+use crate::cluster::trigger::Scope;
+
+pub(super) const HAS_WORKSPACES: &str = "has-workspaces";
+const DELETION_BLOCKED: &str = "deletion-blocked";
+
+/// How long a Workspace counts as gone after the reconciler has announced the removal of its finalizer.
+pub(super) const RELEASE_TIME: Duration = Duration::from_secs(10);
+const READ_RETRY: Duration = Duration::from_secs(60);
+
+#[derive(Clone)]
+pub struct ProtectionSettings {
+    /// The part of the annotation keys before the slash. Each release has its own.
+    pub prefix: String,
+    pub operator_namespace: String,
+    pub scopes: Vec<Scope>,
+    /// Selects the Workspaces of this shard.
+    pub label_selector: Option<String>,
+    pub jobs_by_default: bool,
+}
+
+/// A Workspace that is not finalized yet.
+#[derive(PartialEq)]
+pub(super) struct Member {
+    pub(super) uid: String,
+    pub(super) destroy: Option<Destroy>,
+    /// The Workspaces of other namespaces whose destroys would wait for it, as `NAMESPACE/NAME`.
+    pub(super) uses: BTreeSet<String>,
+}
+
+/// The objects in one scope.
+#[derive(Default)]
+pub(super) struct Contents {
+    pub(super) workspaces: Mirror<Member>,
+    /// The ProviderConfigs that have a token.
+    pub(super) token_configs: Mirror<()>,
+    /// The facts from each state Secret's record. Secrets without any are omitted.
+    pub(super) states: Mirror<StateFacts>,
+}
+
+#[derive(PartialEq)]
+pub(super) struct StateFacts {
+    /// The address of a resource with `prevent_destroy`.
+    pub(super) protected: Option<String>,
+    pub(super) former_owners: Vec<String>,
+}
+
+#[derive(Default)]
+pub(super) struct View {
+    pub(super) namespaces: Mirror<ObjectMeta>,
+    pub(super) policies: Mirror<PlanPolicySpec>,
+    /// The ClusterProviderConfigs that have a token.
+    pub(super) token_configs: Mirror<()>,
+    pub(super) scopes: BTreeMap<Scope, Contents>,
+    /// The resource types in each Workspace's state. They are read only if a rule selects by type.
+    types: BTreeMap<Key, Types>,
+    /// When the types of each Workspace are to be read.
+    unread: BTreeMap<Key, Instant>,
+    /// When each Workspace, by UID, stops counting as gone.
+    released: BTreeMap<String, Instant>,
+    /// When each namespace is to be updated.
+    due: BTreeMap<String, Instant>,
+}
+
+/// The resource types in one version of a state.
+struct Types {
+    state: Option<StateStatus>,
+    names: BTreeSet<String>,
+}
+
+/// The difference between the annotations of a namespace and those that it should have.
+pub(super) struct Update {
+    pub(super) resource_version: Option<String>,
+    /// By key. `None` removes the annotation.
+    pub(super) changes: BTreeMap<String, Option<String>>,
+    /// The UIDs of the Workspaces that still exist, but were counted as gone.
+    pub(super) released: Vec<String>,
+}
+
+pub(super) fn lock(view: &Mutex<View>) -> MutexGuard<'_, View> {
+    view.lock().unwrap_or_else(PoisonError::into_inner)
+}
+
+impl ProtectionSettings {
+    pub(super) fn key(&self, name: &str) -> String {
+        format!("{}/{name}", self.prefix)
+    }
+}
+
+impl View {
+    /// A namespace that is already scheduled is updated once, at the earlier time.
+    pub(super) fn schedule(&mut self, namespace: &str, time: Instant) {
+        let scheduled = self.due.entry(namespace.to_owned()).or_insert(time);
+        *scheduled = time.min(*scheduled);
+    }
+
+    /// Schedules a namespace and the namespaces that share outputs with it, whose dependents may have changed.
+    pub(super) fn schedule_with_dependencies(&mut self, namespace: &str, time: Instant) {
+        let members = self
+            .scopes
+            .values()
+            .flat_map(|contents| contents.workspaces.values());
+        let sharing = members
+            .filter_map(|member| member.destroy.as_ref())
+            .filter(|destroy| destroy.shared_with.contains(namespace));
+        let mut names = BTreeSet::from_iter(sharing.map(|destroy| destroy.workspace.namespace.clone()));
+        names.insert(namespace.to_owned());
+        for name in names {
+            self.schedule(&name, time);
+        }
+    }
+
+    pub(super) fn schedule_all(&mut self, time: Instant) {
+        for name in Vec::from_iter(self.namespaces.within("").map(|(name, _)| name.to_owned())) {
+            self.schedule(&name, time);
+        }
+    }
+
+    pub(super) fn take_due(&mut self, now: Instant) -> Vec<String> {
+        let due = self.due.extract_if(.., |_, time| *time <= now);
+        due.map(|(namespace, _)| namespace).collect()
+    }
+
+    pub(super) fn release(&mut self, uid: &str, now: Instant) {
+        self.released.insert(uid.to_owned(), now + RELEASE_TIME);
+    }
+
+    /// The next Workspace whose resource types are to be read.
+    pub(super) fn take_unread(&mut self, now: Instant) -> Option<Destroy> {
+        loop {
+            let (key, _) = self.unread.extract_if(.., |_, time| *time <= now).next()?;
+            if let Some(destroy) = self.destroy(&key) {
+                return Some(destroy.clone());
+            }
+        }
+    }
+
+    /// `names` is `None` if the state could not be read. Every rule then counts until a retry succeeds.
+    pub(super) fn set_types(&mut self, destroy: Destroy, names: Option<BTreeSet<String>>, now: Instant) {
+        let key = (destroy.workspace.namespace, destroy.workspace.name);
+        self.schedule(&key.0, now);
+        if let Some(names) = names {
+            self.unread.remove(&key);
+            let state = destroy.state;
+            self.types.insert(key, Types { state, names });
+        } else {
+            self.types.remove(&key);
+            self.unread.insert(key, now + READ_RETRY);
+        }
+    }
+
+    /// Returns `None` if the namespace is not protected, or if a watch has not listed its objects yet.
+    pub(super) fn update(
+        &mut self,
+        settings: &ProtectionSettings,
+        namespace: &str,
+        now: Instant,
+    ) -> Option<Update> {
+        self.released.retain(|_, end| *end > now);
+        self.request_types(namespace, now);
+        let (metadata, contents) = (self.namespaces.get("", namespace)?, self.contents(namespace)?);
+        let is_listed = self.policies.is_listed
+            && self.token_configs.is_listed
+            && contents.workspaces.is_listed
+            && contents.token_configs.is_listed
+            && contents.states.is_listed;
+        if !is_listed || namespace == settings.operator_namespace {
+            return None;
+        }
+        // In a terminating namespace, the annotation also protects the Role that lets the operator remove the finalizer.
+        let is_active = metadata.deletion_timestamp.is_none();
+        let (released, members): (Vec<&Member>, Vec<&Member>) = contents
+            .workspaces
+            .within(namespace)
+            .map(|(_, member)| member)
+            .partition(|member| is_active && self.released.contains_key(&member.uid));
+        let blocked = is_active.then(|| self.blocked(settings, namespace, contents, &members));
+        let wanted = [
+            (HAS_WORKSPACES, (!members.is_empty()).then(|| "true".to_owned())),
+            (DELETION_BLOCKED, blocked.flatten()),
+        ];
+        let current = metadata.annotations.as_ref();
+        let changes = wanted
+            .into_iter()
+            .map(|(name, value)| (settings.key(name), value))
+            .filter(|(key, value)| current.and_then(|current| current.get(key)) != value.as_ref());
+        Some(Update {
+            resource_version: metadata.resource_version.clone(),
+            changes: changes.collect(),
+            released: released.iter().map(|member| member.uid.clone()).collect(),
+        })
+    }
+
+    fn blocked(
+        &self,
+        settings: &ProtectionSettings,
+        namespace: &str,
+        contents: &Contents,
+        members: &[&Member],
+    ) -> Option<String> {
+        let rules = self.rules(namespace);
+        let has_token = |config: &&ProviderConfigRef| match config.kind {
+            ProviderConfigKind::ProviderConfig => {
+                contents.token_configs.get(namespace, &config.name).is_some()
+            }
+            ProviderConfigKind::ClusterProviderConfig => self.token_configs.get("", &config.name).is_some(),
+        };
+        let destroys = members.iter().filter_map(|member| member.destroy.as_ref());
+        rejection(destroys.filter_map(|destroy| {
+            let name = destroy.workspace.name.as_str();
+            let types = self.types.get(&(namespace.to_owned(), name.to_owned()));
+            let secret = destroy.state.as_ref().map(|state| state.secret.as_str());
+            let facts = secret.and_then(|secret| contents.states.get(namespace, secret));
+            let context = DestroyContext {
+                jobs_by_default: settings.jobs_by_default,
+                rules: &rules,
+                types: types.map(|types| &types.names),
+                token_config: destroy.configs.iter().find(has_token),
+                protected: facts.and_then(|facts| facts.protected.as_deref()),
+                dependent: self.foreign_dependent(destroy, facts.map_or(&[], |facts| &facts.former_owners)),
+            };
+            Some((name, destroy.obstacle(&context)?))
+        }))
+    }
+
+    /// A Workspace that the destroy would wait for, and that is not deleted with the namespace.
+    fn foreign_dependent(&self, destroy: &Destroy, former_names: &[String]) -> Option<String> {
+        let own = &destroy.workspace;
+        let workspaces = &self.contents(&own.namespace)?.workspaces;
+        // Skip a former owner's name if an existing Workspace has that name.
+        let names = former_names
+            .iter()
+            .filter(|name| workspaces.get(&own.namespace, name).is_none());
+        let keys = BTreeSet::from_iter(
+            names
+                .chain([&own.name])
+                .map(|name| format!("{}/{name}", own.namespace)),
+        );
+        destroy.shared_with.iter().find_map(|namespace| {
+            let mut members = self.contents(namespace)?.workspaces.within(namespace);
+            let (name, _) = members.find(|(_, member)| !member.uses.is_disjoint(&keys))?;
+            Some(format!("{namespace}/{name}"))
+        })
+    }
+
+    /// Drops unneeded resource types, and schedules a read of outdated types, which stay in use until then.
+    fn request_types(&mut self, namespace: &str, now: Instant) {
+        let rules = self.rules(namespace);
+        let is_needed = rules.iter().any(|(_, rule)| !type_patterns(rule).is_empty());
+        let mut needed = BTreeMap::new();
+        if let Some(contents) = self.contents(namespace).filter(|_| is_needed) {
+            for (name, member) in contents.workspaces.within(namespace) {
+                if let Some(destroy) = &member.destroy {
+                    let key = (namespace.to_owned(), name.to_owned());
+                    let is_current = self
+                        .types
+                        .get(&key)
+                        .is_some_and(|types| types.state == destroy.state);
+                    needed.insert(key, is_current);
+                }
+            }
+        }
+        let is_kept = |key: &Key| key.0 != namespace || needed.contains_key(key);
+        self.types.retain(|key, _| is_kept(key));
+        self.unread.retain(|key, _| is_kept(key));
+        for (key, _) in needed.into_iter().filter(|(_, is_current)| !is_current) {
+            self.unread.entry(key).or_insert(now);
+        }
+    }
+
+    /// The rules that might deny, or require PlanApprovals for, a destroy in the namespace.
+    fn rules(&self, namespace: &str) -> Vec<(&str, &PolicyRule)> {
+        let metadata = self.namespaces.get("", namespace);
+        let labels = metadata
+            .and_then(|metadata| metadata.labels.clone())
+            .unwrap_or_default();
+        let mut rules = Vec::new();
+        for (name, policy) in self.policies.within("") {
+            if covers(policy, &labels) == Ok(true) {
+                let holding = policy.rules.iter().filter(|rule| may_hold_destroys(rule));
+                rules.extend(holding.map(|rule| (name, rule)));
+            }
+        }
+        rules
+    }
+
+    fn contents(&self, namespace: &str) -> Option<&Contents> {
+        let own = self.scopes.get(&Some(namespace.to_owned()));
+        own.or_else(|| self.scopes.get(&None))
+    }
+
+    fn destroy(&self, (namespace, name): &Key) -> Option<&Destroy> {
+        let member = self.contents(namespace)?.workspaces.get(namespace, name)?;
+        member.destroy.as_ref()
+    }
+}

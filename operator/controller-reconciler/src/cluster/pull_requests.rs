@@ -1,0 +1,63 @@
+//! Reads the PullRequests of a Workspace. The gate learns about pull requests only from these objects.
+
+use ashlar_api::{PullRequest, PullRequestState};
+use ashlar_controller_model::{
+    message::api_error,
+    pull_request::{entry, verified},
+    workspace_ref::WorkspaceRef,
+};
+use ashlar_store::kube::WorkspaceKeys;
+use kube::{Client, Resource, ResourceExt, api::ObjectMeta};
+use serde::Deserialize;
+
+use super::{custom, identity::validated_metadata, index::ObjectKey};
+
+/// What a watch decodes.
+#[derive(Clone, Debug, Deserialize, Resource)]
+#[resource(inherit = PullRequest)]
+pub struct WatchedPullRequest {
+    #[serde(deserialize_with = "validated_metadata")]
+    metadata: ObjectMeta,
+    status: Option<WatchedStatus>,
+}
+
+#[derive(Clone, Debug, Deserialize)]
+struct WatchedStatus {
+    state: Option<String>,
+}
+
+impl WatchedPullRequest {
+    /// The key of the Workspaces to reconcile. Previews change often, and matter to none of them before the merge.
+    pub fn readers(&self) -> Option<ObjectKey> {
+        let is_merged = self.status.as_ref()?.state.as_deref() == Some("Merged");
+        is_merged.then(|| watch_key(&self.namespace().unwrap_or_default()))
+    }
+}
+
+/// The authentic PullRequests that have previewed the Workspace, and are merged or have one of the `names`.
+pub(crate) async fn read(
+    client: &Client,
+    workspace: &WorkspaceRef,
+    names: &[&String],
+    keys: &WorkspaceKeys,
+) -> Result<Vec<PullRequest>, String> {
+    let mut all = match custom::list::<PullRequest>(client, Some(&workspace.namespace)).await {
+        Ok(all) => all,
+        // An older installation lacks the CRD or the permission.
+        Err(kube::Error::Api(status)) if matches!(status.code, 403 | 404) => Vec::new(),
+        Err(error) => return Err(format!("Failed to list PullRequests: {}.", api_error(&error))),
+    };
+    all.retain(|object| {
+        let is_relevant = object.status.as_ref().is_some_and(|status| {
+            (status.state == PullRequestState::Merged || names.contains(&&object.name_any()))
+                && entry(status, &workspace.name).is_some()
+        });
+        is_relevant && verified(object, keys).is_some()
+    });
+    Ok(all)
+}
+
+/// The index key that represents all merged PullRequests of a namespace.
+pub(crate) fn watch_key(namespace: &str) -> ObjectKey {
+    ObjectKey::new("PullRequest", namespace, "")
+}

@@ -1,0 +1,116 @@
+//! Decides which identity reads the objects that a Workspace references.
+
+use ashlar_api::ALLOW_WORKSPACES;
+use ashlar_controller_model::{
+    impersonation::{impersonate, username},
+    inputs::InputError,
+    job::STORAGE_ACCOUNT,
+};
+use k8s_openapi::api::{authentication::v1::SelfSubjectReview, core::v1::ServiceAccount};
+use kube::{Api, Client, ResourceExt, api::PostParams};
+
+use super::index::ObjectKey;
+
+/// Whether Workspaces may or must name a ServiceAccount.
+#[derive(clap::ValueEnum, Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum ServiceAccountMode {
+    /// A Workspace that names one is invalid.
+    #[default]
+    Disabled,
+    /// A Workspace may name one.
+    Optional,
+    /// A Workspace that names none is invalid.
+    Required,
+}
+
+#[derive(Default)]
+pub struct ServiceAccounts {
+    mode: ServiceAccountMode,
+    /// The operator's own username.
+    operator: String,
+    /// If empty, all names are allowed.
+    allowed_names: Vec<String>,
+}
+
+impl ServiceAccounts {
+    pub async fn new(
+        client: &Client,
+        mode: ServiceAccountMode,
+        allowed_names: Vec<String>,
+    ) -> kube::Result<Self> {
+        if mode == ServiceAccountMode::Disabled {
+            return Ok(Self::default());
+        }
+        let review = Api::all(client.clone())
+            .create(&PostParams::default(), &SelfSubjectReview::default())
+            .await?;
+        let operator = review
+            .status
+            .and_then(|status| status.user_info?.username)
+            .unwrap_or_default();
+        Ok(Self {
+            mode,
+            operator,
+            allowed_names,
+        })
+    }
+
+    /// The client for a Workspace's references, or why it may not have one. The outer error is a failed request.
+    pub async fn client(
+        &self,
+        client: &Client,
+        namespace: &str,
+        account: Option<&str>,
+    ) -> kube::Result<Result<Client, InputError>> {
+        let invalid = |message: &str| Ok(Err(InputError::Invalid(message.to_owned())));
+        let account = match (self.mode, account) {
+            (ServiceAccountMode::Required, None) => {
+                return invalid(
+                    "This installation requires spec.serviceAccountName. Set it to a ServiceAccount in this namespace.",
+                );
+            }
+            (_, None) => return Ok(Ok(client.clone())),
+            (ServiceAccountMode::Disabled, Some(_)) => {
+                return invalid(
+                    "spec.serviceAccountName is disabled. Remove it, or ask an administrator to set the chart value identity.serviceAccounts.",
+                );
+            }
+            (_, Some(account)) if username(namespace, account) == self.operator => {
+                return invalid(
+                    "spec.serviceAccountName names the operator's own ServiceAccount. Choose another.",
+                );
+            }
+            (_, Some(STORAGE_ACCOUNT)) => {
+                return invalid(
+                    "spec.serviceAccountName names the account with which Jobs store states. Choose another.",
+                );
+            }
+            (_, Some(account))
+                if !self.allowed_names.is_empty()
+                    && self.allowed_names.iter().all(|name| name != account) =>
+            {
+                return invalid(&format!(
+                    "spec.serviceAccountName must be one of: {}.",
+                    self.allowed_names.join(", ")
+                ));
+            }
+            (_, Some(account)) => account,
+        };
+        let key = ObjectKey::new("ServiceAccount", namespace, account);
+        let object = Api::<ServiceAccount>::namespaced(client.clone(), namespace)
+            .get_metadata_opt(account)
+            .await?;
+        Ok(
+            match object
+                .as_ref()
+                .map(|object| object.annotations().get(ALLOW_WORKSPACES))
+            {
+                Some(Some(value)) if value == "true" => Ok(impersonate(client, namespace, account)),
+                Some(_) => Err(InputError::Missing(format!(
+                    "{key} lacks the annotation {ALLOW_WORKSPACES}: \"true\"."
+                ))),
+                None => Err(InputError::Missing(format!("{key} does not exist."))),
+            },
+        )
+    }
+}

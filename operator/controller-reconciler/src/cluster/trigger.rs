@@ -1,0 +1,35 @@
+//! Requests a reconcile without a change to the Workspace.
+
+use std::collections::BTreeMap;
+
+use ashlar_api::Workspace;
+use futures::channel::mpsc::{self, UnboundedReceiver, UnboundedSender};
+use kube::runtime::reflector::ObjectRef;
+
+/// A watched namespace, or `None` for the whole cluster.
+pub type Scope = Option<String>;
+pub type Requests = UnboundedReceiver<ObjectRef<Workspace>>;
+
+/// The queues are unbounded because the controller drains them continuously and removes duplicates.
+#[derive(Clone)]
+pub struct ReconcileTrigger(BTreeMap<Scope, UnboundedSender<ObjectRef<Workspace>>>);
+
+impl ReconcileTrigger {
+    /// Returns the trigger and the stream of requests for each scope.
+    pub fn new(scopes: &[Scope]) -> (Self, Vec<(Scope, Requests)>) {
+        let channels = scopes.iter().map(|scope| {
+            let (sender, receiver) = mpsc::unbounded();
+            ((scope.clone(), sender), (scope.clone(), receiver))
+        });
+        let (senders, receivers) = channels.unzip();
+        (Self(senders), receivers)
+    }
+
+    pub fn send(&self, namespace: &str, name: &str) {
+        let target = ObjectRef::new(name).within(namespace);
+        if let Some(queue) = self.0.get(&target.namespace).or_else(|| self.0.get(&None)) {
+            // The receiver is closed during shutdown.
+            let _ = queue.unbounded_send(target);
+        }
+    }
+}

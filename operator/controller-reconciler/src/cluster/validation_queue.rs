@@ -1,0 +1,104 @@
+//! The pending work of `manager/validation`, which watches and reconciles add to.
+
+use std::{
+    collections::BTreeMap,
+    sync::{Mutex, MutexGuard, PoisonError},
+    time::{Duration, Instant},
+};
+
+use ashlar_api::{PlanStatus, WorkspaceStatus};
+
+use super::index::{ObjectKey, ReferenceIndex};
+
+/// Matches are collected for this long, so that a busy cluster writes each policy rarely.
+const MATCH_DELAY: Duration = Duration::from_secs(10);
+
+/// The objects to validate.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Task {
+    Policies,
+    ClusterConfigs,
+    Configs { namespace: String },
+    Operations { namespace: String, workspace: String },
+    Approvals { namespace: String, workspace: String },
+}
+
+/// Numbers of plans, by policy and rule.
+pub type Matches = BTreeMap<String, BTreeMap<String, i64>>;
+
+#[derive(Default)]
+pub struct ValidationQueue {
+    due: Mutex<BTreeMap<Task, Instant>>,
+    /// The matches that are not in the status of their policies yet.
+    matches: Mutex<Matches>,
+    /// The objects that provider configurations refer to. A reader is a namespace, or empty for the cluster.
+    pub references: ReferenceIndex,
+}
+
+impl ValidationQueue {
+    /// A task that is already scheduled runs once, at the earlier time.
+    pub fn schedule(&self, task: Task, delay: Duration) {
+        let time = Instant::now() + delay;
+        let mut due = lock(&self.due);
+        let scheduled = due.entry(task).or_insert(time);
+        *scheduled = time.min(*scheduled);
+    }
+
+    /// Schedules the provider configurations that refer to a changed object.
+    pub fn schedule_readers(&self, object: &ObjectKey) {
+        for (namespace, _) in self.references.readers(object) {
+            let task = match namespace.is_empty() {
+                true => Task::ClusterConfigs,
+                false => Task::Configs { namespace },
+            };
+            self.schedule(task, Duration::ZERO);
+        }
+    }
+
+    pub fn take_due(&self, now: Instant) -> Vec<Task> {
+        let mut due = lock(&self.due);
+        due.extract_if(.., |_, time| *time <= now)
+            .map(|(task, _)| task)
+            .collect()
+    }
+
+    /// Counts the rules that match the plan in the `new` status, unless the `old` one already showed that.
+    pub(crate) fn count_matches(&self, old: &WorkspaceStatus, new: &WorkspaceStatus) {
+        let Some(plan) = &new.plan else { return };
+        let counted = old.plan.as_ref().filter(|old| old.digest == plan.digest);
+        let counted = counted.map(matching_rules).unwrap_or_default();
+        for (policy, rule) in matching_rules(plan) {
+            if !counted.contains(&(policy, rule)) {
+                self.add_matches([(policy.to_owned(), [(rule.to_owned(), 1)].into())].into());
+                self.schedule(Task::Policies, MATCH_DELAY);
+            }
+        }
+    }
+
+    pub fn add_matches(&self, more: Matches) {
+        let mut matches = lock(&self.matches);
+        for (policy, rules) in more {
+            let counts = matches.entry(policy).or_default();
+            for (rule, count) in rules {
+                *counts.entry(rule).or_default() += count;
+            }
+        }
+    }
+
+    pub fn take_matches(&self) -> Matches {
+        std::mem::take(&mut *lock(&self.matches))
+    }
+}
+
+/// The names of the policy and of the rule.
+fn matching_rules(plan: &PlanStatus) -> Vec<(&str, &str)> {
+    let results = plan.rules.iter().flat_map(|rules| &rules.results);
+    results
+        .filter(|result| !result.inconclusive)
+        .filter_map(|result| Some((result.policy.as_deref()?, &*result.rule)))
+        .collect()
+}
+
+fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
+    mutex.lock().unwrap_or_else(PoisonError::into_inner)
+}

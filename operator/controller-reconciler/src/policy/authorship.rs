@@ -1,0 +1,190 @@
+//! Tracks who wrote the changes that are not applied yet.
+//!
+//! The admission policy proves only who changed the spec last. Earlier authors are remembered here, so that another user's edit
+//! does not let them approve their own change.
+
+use ashlar_api::{
+    AUTHOR, AUTHOR_TYPE, Approval, AuthorshipStatus, Mode, PlanKind, Standing, Workspace, WorkspaceSpec,
+    WorkspaceStatus,
+};
+use ashlar_controller_model::{
+    inputs::InputError,
+    request::plan_kind,
+    state_record::{MAX_REQUESTERS, StateRecord, add_requester},
+};
+use ashlar_policy::Authors;
+use ashlar_store::kube::WorkspaceKeys;
+use kube::ResourceExt;
+use serde_json::json;
+
+/// The size limit of `status.authorship.authors`.
+const MAX_AUTHORS: usize = 32;
+const MAX_USERNAME_CHARS: usize = 512;
+
+/// The next value of `status.authorship`. `inputs` is the current input digest, or `None` if the inputs were not read.
+pub(crate) fn track(
+    workspace: &Workspace,
+    status: &WorkspaceStatus,
+    inputs: Option<&Result<String, InputError>>,
+    keys: &WorkspaceKeys,
+) -> Option<AuthorshipStatus> {
+    let author: String = author(workspace)?.chars().take(MAX_USERNAME_CHARS).collect();
+    // Anyone may create a missing input, so its author is unknown.
+    let awaits_input = matches!(inputs, Some(Err(InputError::Missing(_))));
+    let inputs = inputs.and_then(|inputs| inputs.as_deref().ok());
+    let is_applied = inputs.is_some_and(|inputs| is_applied(workspace.spec.mode, status, inputs));
+    let mut next = AuthorshipStatus::default();
+    if !is_applied {
+        next = status.authorship.clone().unwrap_or_default();
+        next.incomplete |= awaits_input
+            || is_automation(workspace)
+            || has_changed_object(workspace, status)
+            || (status.authorship.is_none() && has_earlier_changes(workspace));
+    }
+    let spec_hash = spec_hash(&workspace.spec, keys);
+    if next.spec_hash != spec_hash {
+        (next.spec_hash, next.inputs) = (spec_hash, None);
+    }
+    if let Some(inputs) = inputs {
+        next.incomplete |= next.inputs.get_or_insert_with(|| inputs.to_owned()) != inputs;
+    }
+    if !is_applied && !next.authors.contains(&author) {
+        if next.authors.len() < MAX_AUTHORS {
+            next.authors.push(author);
+        } else {
+            (next.incomplete, next.attributed_plan) = (true, None);
+        }
+    }
+    let pending = status.plan.as_ref().filter(|plan| {
+        plan.standing == Standing::Pending && Some(&*plan.basis.inputs) == inputs && !next.incomplete
+    });
+    if let Some(plan) = pending {
+        next.attributed_plan = Some(plan.digest.clone());
+    }
+    Some(next)
+}
+
+/// Updates `status.requesters`. An Operation such as `Taint` causes changes in the plans that follow it.
+pub(crate) fn track_requesters(
+    status: &mut WorkspaceStatus,
+    record: &StateRecord,
+    mode: Mode,
+    inputs: Option<&Result<String, InputError>>,
+) {
+    for requester in &record.requesters {
+        add_requester(&mut status.requesters, requester);
+    }
+    let inputs = inputs.and_then(|inputs| inputs.as_deref().ok());
+    if inputs.is_some_and(|inputs| is_applied(mode, status, inputs)) {
+        status.requesters.clear();
+    }
+}
+
+/// An entry of `automation_users` can end in `*`.
+pub(super) fn authors(
+    workspace: &Workspace,
+    status: &WorkspaceStatus,
+    automation_users: &[String],
+) -> Authors {
+    let is_automated = |user: &String| {
+        automation_users
+            .iter()
+            .any(|pattern| match pattern.strip_suffix('*') {
+                Some(prefix) => user.starts_with(prefix),
+                None => user == pattern,
+            })
+    };
+    if let Some(operation) = status.plan.as_ref().and_then(|plan| plan.operation.as_ref()) {
+        return Authors {
+            known: [operation.requester.clone()].into_iter().collect(),
+            complete: !is_automated(&operation.requester),
+        };
+    }
+    let tracked = status.authorship.as_ref();
+    let earlier = tracked.iter().flat_map(|tracked| &tracked.authors);
+    let digest = status.plan.as_ref().map(|plan| &plan.digest);
+    // A rotated Secret adds no author to a plan that it leaves unchanged.
+    let is_attributed = |tracked: &AuthorshipStatus| {
+        !tracked.incomplete || (digest.is_some() && tracked.attributed_plan.as_ref() == digest)
+    };
+    Authors {
+        known: earlier
+            .chain(&status.requesters)
+            .chain(author(workspace))
+            .cloned()
+            .collect(),
+        // The API server does not record who deletes an object.
+        complete: tracked.is_some_and(is_attributed)
+            && status.requesters.len() < MAX_REQUESTERS
+            && !status.requesters.iter().any(is_automated)
+            && workspace.metadata.deletion_timestamp.is_none(),
+    }
+}
+
+fn author(workspace: &Workspace) -> Option<&String> {
+    workspace
+        .annotations()
+        .get(AUTHOR)
+        .filter(|name| !name.is_empty())
+}
+
+/// Whether the recorded author only applied the change, so that the person who wrote it is unknown.
+fn is_automation(workspace: &Workspace) -> bool {
+    let author_type = workspace.annotations().get(AUTHOR_TYPE);
+    author_type.is_some_and(|author_type| author_type == "Automation")
+}
+
+/// Whether a Secret or ConfigMap differs from the one in the stored status.
+fn has_changed_object(workspace: &Workspace, status: &WorkspaceStatus) -> bool {
+    let before = workspace
+        .status
+        .iter()
+        .flat_map(|status| &status.inputs)
+        .flat_map(|inputs| &inputs.observed);
+    let now = status.inputs.iter().flat_map(|inputs| &inputs.observed);
+    now.flat_map(|new| before.clone().map(move |old| (old, new)))
+        .any(|(old, new)| (&old.kind, &old.name) == (&new.kind, &new.name) && old.hash != new.hash)
+}
+
+/// Whether there may be unapplied changes from before the author annotation was added.
+fn has_earlier_changes(workspace: &Workspace) -> bool {
+    let generation = workspace.metadata.generation.unwrap_or_default();
+    match workspace
+        .status
+        .as_ref()
+        .filter(|status| status.observed_generation > 0)
+    {
+        None => generation > 1,
+        Some(stored) => {
+            let was_applied = stored
+                .inputs
+                .as_ref()
+                .is_some_and(|inputs| is_applied(workspace.spec.mode, stored, &inputs.digest));
+            !was_applied || generation > stored.observed_generation + 1
+        }
+    }
+}
+
+/// Whether the whole configuration is applied. A partial or refresh-only plan can hide changes.
+pub(crate) fn is_applied(mode: Mode, status: &WorkspaceStatus, inputs: &str) -> bool {
+    status.plan.as_ref().is_some_and(|plan| {
+        let is_whole = !plan.partial
+            && plan.deferred.is_empty()
+            && plan.invokes.is_empty()
+            && plan.kind != PlanKind::Refresh;
+        is_whole
+            && plan.standing != Standing::Pending
+            && plan.kind == plan_kind(mode)
+            && plan.basis.inputs == inputs
+    })
+}
+
+/// Hashes the spec, except for the fields that anyone may change without becoming the author.
+fn spec_hash(spec: &WorkspaceSpec, keys: &WorkspaceKeys) -> String {
+    let authored = WorkspaceSpec {
+        approval: Approval::default(),
+        suspend: false,
+        ..spec.clone()
+    };
+    keys.keyed_hash(json!({"authored": authored}).to_string().as_bytes())
+}

@@ -1,0 +1,239 @@
+//! Finds the PlanPolicies, rule results, approvals and windows that apply to a Workspace and its pending plan. Pure.
+//!
+//! The plan run evaluates the rules, because it has the plan's values. `workspace::obstacles` decides what the findings mean.
+
+pub(crate) mod authorship;
+pub(crate) mod pull_requests;
+
+use ashlar_api::{
+    ApplyWindow, Approval, ApprovalDecision, ApprovalRequirement, PlanKind, PlanPolicySpec, PlanStatus,
+    Reason, RuleResult, Standing, Workspace, WorkspaceStatus,
+};
+use ashlar_controller_model::{policies::Policies, rules_mac};
+use ashlar_policy::{Authors, Closure, Review, Rules, closure, covers};
+use ashlar_store::kube::WorkspaceKeys;
+use jiff::{SignedDuration, Timestamp};
+
+use self::pull_requests::{HostApproval, MergedRequests};
+
+const READ_RETRY: SignedDuration = SignedDuration::from_secs(10);
+
+#[derive(Clone, Debug, Default, PartialEq)]
+pub(crate) struct Findings {
+    /// The policies, windows and approvals that are unreadable or invalid.
+    pub(crate) problems: Vec<Problem>,
+    /// The PlanPolicies that have frozen applies.
+    pub(crate) freezes: Vec<String>,
+    /// The lists of windows that are closed, each with its origin.
+    pub(crate) closures: Vec<(String, Closure)>,
+    /// Whether the pending plan was not checked against the current rules. If so, the fields below are empty.
+    pub(crate) is_outdated: bool,
+    pub(crate) rules: Vec<MatchedRule>,
+    pub(crate) reviews: Vec<Review>,
+    pub(crate) authors: Authors,
+    /// Whether the Workspace records its authors.
+    pub(crate) has_authorship: bool,
+    pub(crate) host: HostApproval,
+    /// When the findings for the pending plan can change with time alone.
+    pub(crate) recheck_at: Option<Timestamp>,
+}
+
+/// A rule that matches the pending plan, or is inconclusive.
+#[derive(Clone, Debug, PartialEq)]
+pub(crate) struct MatchedRule {
+    pub(crate) result: RuleResult,
+    pub(crate) requirement: Option<ApprovalRequirement>,
+    /// Whether it matches every plan, and has no message of its own.
+    pub(crate) is_unconditional: bool,
+}
+
+/// A condition reason and its message.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Problem {
+    pub reason: Reason,
+    pub message: String,
+}
+
+/// What the cluster's admission policies do.
+#[derive(Default)]
+pub struct Admission {
+    /// Whether only approvers can change `spec.approval`.
+    pub restricts_spec: bool,
+    /// The users that apply other people's changes, such as GitOps controllers.
+    pub automation_users: Vec<String>,
+}
+
+#[derive(Clone, Copy)]
+pub(crate) struct Subject<'a> {
+    pub(crate) admission: &'a Admission,
+    pub(crate) workspace: &'a Workspace,
+    /// Includes the result of a run that has just finished.
+    pub(crate) status: &'a WorkspaceStatus,
+    pub(crate) keys: &'a WorkspaceKeys,
+    /// When a user last rejected one of the plan's changes, in this plan or in an earlier one.
+    pub(crate) rejected_at: Option<Timestamp>,
+    pub(crate) merged: &'a MergedRequests,
+    /// The digests of the interrupted plans whose approvals cover the pending one.
+    pub(crate) continues: &'a [String],
+    pub(crate) now: Timestamp,
+}
+
+type CoveringPolicies<'a> = Vec<(&'a str, &'a PlanPolicySpec)>;
+
+/// Also returns the rules for the Workspace's next plan.
+pub(crate) fn find(
+    subject: Subject<'_>,
+    policies: &Result<Policies, String>,
+    reviews: Result<Vec<Review>, String>,
+) -> (Rules, Findings) {
+    let covering = policies
+        .as_ref()
+        .map_err(|error| unreadable(error))
+        .and_then(covering);
+    let rules = Rules::new(
+        covering.iter().flatten().copied(),
+        &subject.workspace.spec.approval,
+    );
+    let mut findings = pauses(subject, covering.as_deref().unwrap_or_default());
+    let plan = subject.status.plan.as_ref();
+    let Some(plan) = plan.filter(|plan| plan.standing == Standing::Pending) else {
+        return (rules, findings);
+    };
+    let mut recheck_at = Vec::from_iter(findings.closures.iter().map(|(_, closure)| closure.recheck_at));
+    match covering.and(reviews.map_err(|error| unreadable(&error))) {
+        Ok(reviews) => add_plan(&mut findings, subject, plan, &rules, reviews),
+        Err(problem) => {
+            let retry_at = subject.now.checked_add(READ_RETRY).ok();
+            recheck_at.extend(retry_at.filter(|_| problem.reason == Reason::Unreadable));
+            findings.problems.insert(0, problem);
+        }
+    }
+    findings.recheck_at = recheck_at
+        .into_iter()
+        .chain(subject.merged.unconfirmed_until)
+        .min();
+    (rules, findings)
+}
+
+/// The rules that a plan is checked against.
+pub fn rules(policies: &Policies, approval: &Approval) -> Result<Rules, Problem> {
+    Ok(Rules::new(covering(policies)?, approval))
+}
+
+fn covering(policies: &Policies) -> Result<CoveringPolicies<'_>, Problem> {
+    let mut covering = Vec::new();
+    for (name, policy) in &policies.by_name {
+        if covers(policy, &policies.namespace_labels)
+            .map_err(|error| invalid(&format!("PlanPolicy {name}"), &error))?
+        {
+            covering.push((&**name, policy));
+        }
+    }
+    Ok(covering)
+}
+
+fn add_plan(
+    findings: &mut Findings,
+    subject: Subject<'_>,
+    plan: &PlanStatus,
+    rules: &Rules,
+    reviews: Vec<Review>,
+) {
+    let Subject {
+        workspace, status, ..
+    } = subject;
+    let Some(results) = rules_mac::verify(plan.rules.as_ref(), &plan.digest, rules, subject.keys) else {
+        findings.is_outdated = true;
+        return;
+    };
+    findings.rules = Vec::from_iter(results.iter().map(|result| MatchedRule {
+        result: result.clone(),
+        requirement: rules.requirement(result),
+        is_unconditional: rules.is_unconditional(result),
+    }));
+    findings.reviews = reviews_of(subject, plan, reviews);
+    findings.authors = authorship::authors(workspace, status, &subject.admission.automation_users);
+    findings.has_authorship = status.authorship.is_some();
+    if let Some(requirement) = &workspace.spec.approval.pull_request_reviews {
+        let digests = Vec::from_iter([&plan.digest].into_iter().chain(subject.continues));
+        findings.host = subject.merged.host_approval(requirement, &digests, status);
+    }
+}
+
+/// Selects the reviews of `plan`, and marks those that no longer count.
+fn reviews_of(subject: Subject<'_>, plan: &PlanStatus, mut reviews: Vec<Review>) -> Vec<Review> {
+    reviews.retain_mut(|review| {
+        if review.spec.digest == plan.digest || subject.continues.contains(&review.spec.digest) {
+            return true;
+        }
+        // An approval of another digest remains only to explain why it does not count.
+        review.unverified = subject.merged.explain_outdated(review, subject.status);
+        review.unverified.is_some()
+    });
+    // The digests of earlier releases do not cover the environment, which can select another account or region.
+    let is_unbound = plan.basis.references.is_none() && plan.kind != PlanKind::Operation;
+    for review in reviews.iter_mut().filter(|_| is_unbound) {
+        if review
+            .spec
+            .inputs
+            .as_ref()
+            .is_some_and(|inputs| *inputs != plan.basis.inputs)
+        {
+            review
+                .unverified
+                .get_or_insert_with(|| "an input changed after it was given; approve again".to_owned());
+        }
+    }
+    let approves =
+        |review: &&Review| review.spec.decision == ApprovalDecision::Approve && review.unverified.is_none();
+    if let Some(time) = subject.rejected_at
+        && reviews
+            .iter()
+            .filter(approves)
+            .all(|review| review.created < time)
+    {
+        for review in &mut reviews {
+            review
+                .unverified
+                .get_or_insert_with(|| "a change was rejected after it was given; approve again".to_owned());
+        }
+    }
+    reviews
+}
+
+/// The freezes, and the windows that are closed or invalid.
+fn pauses(subject: Subject<'_>, covering: &[(&str, &PlanPolicySpec)]) -> Findings {
+    let frozen = covering.iter().filter(|(_, policy)| policy.freeze);
+    let mut findings = Findings {
+        freezes: Vec::from_iter(frozen.map(|(name, _)| (*name).to_owned())),
+        ..Findings::default()
+    };
+    let own: (_, &[ApplyWindow]) = (
+        "spec.applyWindows".to_owned(),
+        &subject.workspace.spec.apply_windows,
+    );
+    let lists = covering
+        .iter()
+        .map(|(name, policy)| (format!("PlanPolicy {name}"), &*policy.apply_windows));
+    for (origin, windows) in lists.chain([own]) {
+        match closure(windows, subject.now) {
+            Ok(closure) => findings.closures.extend(closure.map(|closure| (origin, closure))),
+            Err(error) => findings.problems.push(invalid(&origin, &error)),
+        }
+    }
+    findings
+}
+
+fn unreadable(error: &str) -> Problem {
+    Problem {
+        reason: Reason::Unreadable,
+        message: error.to_owned(),
+    }
+}
+
+fn invalid(origin: &str, error: &str) -> Problem {
+    Problem {
+        reason: Reason::PolicyInconclusive,
+        message: format!("{origin} is invalid: {error}."),
+    }
+}

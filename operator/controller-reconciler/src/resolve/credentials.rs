@@ -1,0 +1,169 @@
+//! Resolves `spec.credentialFiles`, and the kubeconfig of `spec.serviceAccountName`.
+
+use ashlar_api::{CredentialFile, EnvVariable, InputKind, ServiceAccountToken, WorkspaceSpec};
+use ashlar_controller_model::{
+    credentials::{FileContent, FileRequest},
+    inputs::{CREDENTIALS_VERSION, EnvVar, InputError, RunInputs},
+};
+use ashlar_store::kube::WorkspaceKeys;
+use serde_json::json;
+
+use super::objects::{ReferencedObjects, key_reference};
+
+/// No user's file has a name that starts with a dot.
+const KUBERNETES_TOKEN: &str = ".kubernetes-token";
+const KUBECONFIG: &str = ".kubeconfig";
+/// The size limit of secret files. Redaction searches every message for each of their lines.
+const MAX_SECRET_BYTES: usize = 64 * 1024;
+
+pub(super) fn add(
+    inputs: &mut RunInputs,
+    spec: &WorkspaceSpec,
+    objects: &ReferencedObjects,
+    keys: &WorkspaceKeys,
+) -> Result<(), InputError> {
+    let account = spec.service_account_name.as_ref();
+    inputs.files = files(&spec.credential_files, &spec.env, account, objects)?;
+    if wants_kubeconfig(
+        spec,
+        objects.is_namespace_terminating || objects.missing_account.is_some(),
+    ) {
+        let token_file = KUBERNETES_TOKEN.to_owned();
+        let files = [
+            (
+                KUBERNETES_TOKEN,
+                None,
+                token(
+                    "spec.providers.kubeconfig",
+                    account,
+                    ServiceAccountToken::default(),
+                )?,
+            ),
+            (
+                KUBECONFIG,
+                Some("KUBE_CONFIG_PATH".to_owned()),
+                FileContent::Kubeconfig { token_file },
+            ),
+        ];
+        inputs.files.extend(files.map(|(name, env, content)| FileRequest {
+            name: name.to_owned(),
+            env,
+            content,
+        }));
+    }
+    // As part of the environment, this causes a new plan and new provider processes when the identity or a file changes.
+    let mut covered = vec![json!(account), json!(inputs.files)];
+    covered.extend(inputs.providers.iter().map(|provider| json!(provider)));
+    if account.is_some() || !inputs.files.is_empty() || !inputs.providers.is_empty() {
+        inputs.env.push(EnvVar {
+            name: CREDENTIALS_VERSION.to_owned(),
+            value: keys.keyed_hash(json!(covered).to_string().as_bytes()),
+            sensitive: false,
+        });
+    }
+    Ok(())
+}
+
+pub(super) fn files(
+    specs: &[CredentialFile],
+    env: &[EnvVariable],
+    account: Option<&String>,
+    objects: &ReferencedObjects,
+) -> Result<Vec<FileRequest>, InputError> {
+    let mut files = Vec::new();
+    for file in specs {
+        let field = format!("spec.credentialFiles[{}]", file.name);
+        if let Some(variable) = env
+            .iter()
+            .find(|variable| Some(&variable.name) == file.env.as_ref())
+        {
+            return Err(InputError::Invalid(format!(
+                "{field} and spec.env both set {}. Remove one of them.",
+                variable.name
+            )));
+        }
+        let content = match (
+            &file.service_account_token,
+            file.value_from.as_ref().and_then(key_reference),
+        ) {
+            (Some(settings), _) => Some(token(&field, account, settings.clone())?),
+            (None, Some((kind @ InputKind::Secret, key))) => {
+                objects.text(kind, key)?.map(FileContent::Secret)
+            }
+            (None, Some((kind, key))) => objects.text(kind, key)?.map(FileContent::Public),
+            (None, None) => None,
+        };
+        files.extend(content.map(|content| FileRequest {
+            name: file.name.clone(),
+            env: file.env.clone(),
+            content,
+        }));
+    }
+    check_secret_size(&files)?;
+    Ok(files)
+}
+
+fn token(
+    field: &str,
+    account: Option<&String>,
+    settings: ServiceAccountToken,
+) -> Result<FileContent, InputError> {
+    match account.cloned() {
+        Some(account) => Ok(FileContent::Token { account, settings }),
+        None => Err(InputError::Invalid(format!(
+            "{field} needs spec.serviceAccountName in the Workspace."
+        ))),
+    }
+}
+
+fn check_secret_size(files: &[FileRequest]) -> Result<(), InputError> {
+    let sizes = files.iter().map(|file| match &file.content {
+        FileContent::Secret(text) => text.len(),
+        _ => 0,
+    });
+    match sizes.sum::<usize>() {
+        total if total > MAX_SECRET_BYTES => Err(InputError::Invalid(format!(
+            "spec.credentialFiles: the files from Secrets total {total} bytes, but the limit is {MAX_SECRET_BYTES}. \
+             Move public content, such as CA certificates, to a ConfigMap."
+        ))),
+        _ => Ok(()),
+    }
+}
+
+/// Whether providers get a kubeconfig. If `lacks_tokens`, the default is no, so that a destroy can still succeed.
+fn wants_kubeconfig(spec: &WorkspaceSpec, lacks_tokens: bool) -> bool {
+    let explicit = spec.providers.as_ref().and_then(|providers| providers.kubeconfig);
+    let files = spec.credential_files.iter().filter_map(|file| file.env.as_ref());
+    let mut variables = spec.env.iter().map(|variable| &variable.name).chain(files);
+    explicit.unwrap_or(
+        spec.service_account_name.is_some()
+            && !lacks_tokens
+            && !variables.any(|name| name.starts_with("KUBE_")),
+    )
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_secret_files_count_against_the_size_limit() {
+        let file = |content| FileRequest {
+            name: "file".to_owned(),
+            env: None,
+            content,
+        };
+        let mut files = vec![
+            file(FileContent::Secret("x".repeat(MAX_SECRET_BYTES))),
+            file(FileContent::Public("x".to_owned())),
+        ];
+        assert!(check_secret_size(&files).is_ok());
+        files.push(file(FileContent::Secret("x".to_owned())));
+        assert!(
+            check_secret_size(&files)
+                .unwrap_err()
+                .to_string()
+                .contains("total 65537 bytes")
+        );
+    }
+}

@@ -1,0 +1,134 @@
+//! The input digest, which covers everything in a spec that can change a plan.
+//!
+//! The encoding is a stored format: changing it invalidates pending plans. Optional settings contribute nothing at their
+//! defaults, so that adding one leaves existing digests unchanged.
+
+use ashlar_api::{Dialect, PlanSettings, WorkspaceSpec};
+use ashlar_controller_model::{
+    hash::canonical, inputs::RunInputs, request::SourceFiles, variables::value_parts,
+};
+use ashlar_store::kube::WorkspaceKeys;
+use serde_json::json;
+
+use super::sidecars::requested;
+
+pub(super) fn inputs_digest(
+    spec: &WorkspaceSpec,
+    files: &SourceFiles,
+    inputs: &RunInputs,
+    keys: &WorkspaceKeys,
+) -> String {
+    let backend = spec.state.as_ref().and_then(|state| state.backend.as_ref());
+    let backend = backend.map(|backend| json!([backend.config_files, backend.config]).to_string());
+    let mut values = Vec::from_iter(value_parts(&inputs.variables));
+    values.push((b"env", b""));
+    values.extend(inputs.env_parts());
+    values.extend(backend.iter().map(|text| (&b"\0backend"[..], text.as_bytes())));
+    digest(spec, files, values, keys)
+}
+
+/// Covers only what users edit to change resources: neither credentials nor the outputs of other Workspaces.
+pub(super) fn edits_digest(
+    spec: &WorkspaceSpec,
+    files: &SourceFiles,
+    inputs: &RunInputs,
+    keys: &WorkspaceKeys,
+) -> String {
+    let mut variables = inputs.variables.clone();
+    for variable in &spec.variables {
+        if variable
+            .value_from
+            .as_ref()
+            .is_some_and(|source| source.output_ref.is_some())
+        {
+            variables.remove(&variable.name);
+        }
+    }
+    let references = json!(Vec::from_iter(spec.output_refs())).to_string();
+    let mut values = Vec::from_iter(value_parts(&variables));
+    values.push((b"outputs", references.as_bytes()));
+    values.extend(
+        inputs
+            .env_parts()
+            .filter(|(name, _)| name.starts_with(b"TF_VAR_")),
+    );
+    format!("{:.16}", digest(spec, files, values, keys))
+}
+
+fn digest(
+    spec: &WorkspaceSpec,
+    files: &SourceFiles,
+    values: Vec<(&[u8], &[u8])>,
+    keys: &WorkspaceKeys,
+) -> String {
+    let settings = plan_settings(&spec.plan);
+    let mut parts: Vec<(&[u8], &[u8])> = vec![
+        (b"workspace", spec.terraform_workspace.as_bytes()),
+        (b"dialect", dialect_tag(spec.dialect)),
+        (b"plan", settings.as_bytes()),
+    ];
+    // The sidecars that the operator offers are not an input: a plan pins the providers that created it.
+    let sidecars = requested(spec).ok().flatten();
+    let sidecars: Option<Vec<String>> =
+        sidecars.map(|providers| providers.iter().map(ToString::to_string).collect());
+    if let Some(sidecars) = &sidecars {
+        parts.push((b"sidecars", b""));
+        parts.extend(sidecars.iter().map(|provider| (provider.as_bytes(), &b""[..])));
+    }
+    if let Some(image) = spec
+        .execution
+        .as_ref()
+        .and_then(|execution| execution.image.as_ref())
+    {
+        parts.push((b"image", image.as_bytes()));
+    }
+    let ignored = spec
+        .drift_detection
+        .iter()
+        .flat_map(|detection| &detection.ignore);
+    let preserved = Vec::from_iter(
+        ignored
+            .filter(|rule| rule.preserve)
+            .map(|rule| json!(rule).to_string()),
+    );
+    parts.extend(preserved.iter().map(|rule| (&b"preserve"[..], rule.as_bytes())));
+    parts.extend(
+        spec.variable_files
+            .iter()
+            .map(|name| (&b"variable file"[..], name.as_bytes())),
+    );
+    parts.push((b"files", b""));
+    match files {
+        SourceFiles::Inline(bundle) => parts.extend(
+            bundle
+                .files
+                .iter()
+                .map(|(name, bytes)| (name.as_bytes(), &**bytes)),
+        ),
+        SourceFiles::Fetched(_, fetched) => parts.push((b"\0fetched", fetched.config_digest.as_bytes())),
+    }
+    parts.push((b"values", b""));
+    parts.extend(values);
+    keys.keyed_hash(&canonical(parts))
+}
+
+pub(super) fn dialect_tag(dialect: Dialect) -> &'static [u8] {
+    match dialect {
+        Dialect::Terraform => b"Terraform",
+        Dialect::OpenTofu => b"OpenTofu",
+    }
+}
+
+fn plan_settings(plan: &PlanSettings) -> String {
+    let mut settings = format!("{} {:?}", plan.refresh, plan.replace);
+    if !(plan.targets.is_empty() && plan.exclude.is_empty()) {
+        settings = format!("{settings} {:?} {:?}", plan.targets, plan.exclude);
+    }
+    if !plan.invoke.is_empty() {
+        settings = format!("{settings} invoke {:?}", plan.invoke);
+    }
+    if plan.allow_deferral {
+        settings.push_str(" deferral");
+    }
+    settings
+}

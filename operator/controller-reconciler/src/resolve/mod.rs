@@ -1,0 +1,215 @@
+//! Turns a Workspace and the objects that it references into the inputs of a run.
+//!
+//! `objects` reads from the cluster; everything else is pure. Inputs are resolved in every reconcile, so a changed Secret
+//! takes effect immediately. The status records only keyed hashes of them.
+
+mod credentials;
+mod digest;
+pub mod encryption;
+pub mod execution;
+pub mod inline;
+pub mod objects;
+pub(crate) mod outputs;
+pub mod preview;
+pub mod provider_configs;
+pub(crate) mod retained;
+mod settings;
+pub(crate) mod sidecars;
+pub(crate) mod source;
+pub mod variables;
+
+use std::sync::Arc;
+
+use ashlar_api::{InputsStatus, Mode, Workspace, WorkspaceSpec};
+use ashlar_controller_model::{
+    inputs::{InputError, RunInputs},
+    request::SourceFiles,
+    source::{FetchRequest, LoadedFiles},
+    source_mac::FetchedRevision,
+};
+use ashlar_store::kube::WorkspaceKeys;
+
+use self::{
+    execution::JobPolicy, objects::ReferencedObjects, provider_configs::SharedConfigs, sidecars::Sidecars,
+    source::ResolvedSource, variables::OnError,
+};
+
+/// Everything that a plan of the current spec needs.
+pub(crate) struct ResolvedInputs {
+    pub(crate) files: SourceFiles,
+    pub(crate) inputs: RunInputs,
+    pub(crate) status: InputsStatus,
+    /// A digest of the inputs that users edit.
+    pub(crate) edits: String,
+}
+
+pub(crate) struct Resolution {
+    pub(crate) current: Result<ResolvedInputs, InputError>,
+    /// `None` if neither the source nor any module needs to be fetched.
+    pub(crate) source: Option<Result<ResolvedSource, InputError>>,
+    /// For a Workspace that is deleted or in `Destroy` mode, the inputs that are still available.
+    pub(crate) remaining: Option<Result<RunInputs, InputError>>,
+}
+
+impl Resolution {
+    /// The inputs that a run would receive.
+    pub(crate) fn run_inputs(&self) -> Option<&RunInputs> {
+        match &self.current {
+            Ok(current) => Some(&current.inputs),
+            Err(_) => self.remaining.as_ref()?.as_ref().ok(),
+        }
+    }
+}
+
+/// What the administrator makes available to Workspaces.
+#[derive(Default)]
+pub struct Capabilities {
+    pub sidecars: Sidecars,
+    pub jobs: JobPolicy,
+    pub previews: preview::PreviewPolicy,
+    pub shared_checks: bool,
+}
+
+impl Capabilities {
+    /// Whether the periodic checks of this Workspace can share provider processes with others.
+    pub fn shares_providers(&self, spec: &ashlar_api::WorkspaceSpec) -> bool {
+        self.shared_checks && self.jobs.select(spec, false) == Ok(None)
+    }
+}
+
+pub(crate) fn resolve(
+    workspace: &Workspace,
+    history: source::History<'_>,
+    objects: &ReferencedObjects,
+    configs: &SharedConfigs,
+    capabilities: &Capabilities,
+    keys: &WorkspaceKeys,
+) -> Resolution {
+    let spec = &workspace.spec;
+    let destroys = workspace.metadata.deletion_timestamp.is_some() || spec.mode == Mode::Destroy;
+    if let Some(error) = &objects.identity_error {
+        return Resolution {
+            current: Err(error.clone()),
+            source: None,
+            remaining: destroys.then(|| Err(error.clone())),
+        };
+    }
+    let complete = |inputs| complete(inputs, spec, objects, configs, capabilities, keys);
+    let inputs = variables::resolve(spec, objects, OnError::Fail);
+    let fetch = |bundle| {
+        let variables = inputs.clone().map(|inputs| inputs.variables);
+        let source = source::resolve(workspace, history, objects, bundle, variables, keys);
+        (
+            source
+                .as_ref()
+                .map_err(Clone::clone)
+                .and_then(ResolvedSource::files),
+            Some(source),
+        )
+    };
+    let (files, source) = match (!spec.source.is_fetched()).then(|| inline::bundle(spec, objects)) {
+        None => fetch(None),
+        Some(Ok(bundle)) if inline::needs_fetch(spec, &bundle) => fetch(Some(Arc::new(bundle))),
+        Some(bundle) => (bundle.map(SourceFiles::Inline), None),
+    };
+    let current = files.and_then(|files| {
+        let inputs = complete(inputs)?;
+        let status = InputsStatus {
+            digest: digest::inputs_digest(spec, &files, &inputs, keys),
+            observed: objects.hashes(keys),
+        };
+        Ok(ResolvedInputs {
+            edits: digest::edits_digest(spec, &files, &inputs, keys),
+            files,
+            inputs,
+            status,
+        })
+    });
+    let remaining = destroys.then(|| complete(variables::resolve(spec, objects, OnError::SkipVariable)));
+    Resolution {
+        current,
+        source,
+        remaining,
+    }
+}
+
+/// Adds the execution settings and the credentials to the variables and the environment in `inputs`.
+fn complete(
+    inputs: Result<RunInputs, InputError>,
+    spec: &WorkspaceSpec,
+    objects: &ReferencedObjects,
+    configs: &SharedConfigs,
+    capabilities: &Capabilities,
+    keys: &WorkspaceKeys,
+) -> Result<RunInputs, InputError> {
+    let job = capabilities.jobs.select(spec, objects.is_namespace_terminating)?;
+    let sidecars = match job {
+        Some(_) => Default::default(),
+        None => sidecars::select(&capabilities.sidecars, &objects.namespace, spec)?,
+    };
+    let mut inputs = RunInputs {
+        sidecars,
+        job,
+        ..inputs?
+    };
+    provider_configs::add(&mut inputs, spec, configs)?;
+    credentials::add(&mut inputs, spec, objects, keys)?;
+    if let Some(error) = objects
+        .missing_account
+        .as_ref()
+        .filter(|_| inputs.needs_account())
+    {
+        return Err(error.clone());
+    }
+    inputs.settings = settings::list(spec, objects, configs);
+    Ok(inputs)
+}
+
+/// The inputs of a run, whether or not the source is fetched.
+pub(crate) fn run_inputs(
+    spec: &WorkspaceSpec,
+    objects: &ReferencedObjects,
+    configs: &SharedConfigs,
+    capabilities: &Capabilities,
+    keys: &WorkspaceKeys,
+) -> Result<RunInputs, InputError> {
+    objects.identity_error.clone().map_or(Ok(()), Err)?;
+    let inputs = variables::resolve(spec, objects, OnError::Fail);
+    complete(inputs, spec, objects, configs, capabilities, keys)
+}
+
+/// The request with which a Workspace would fetch its remote source.
+pub(crate) fn fetch_request(
+    workspace: &Workspace,
+    history: source::History<'_>,
+    objects: &ReferencedObjects,
+    keys: &WorkspaceKeys,
+) -> Result<FetchRequest, InputError> {
+    objects.identity_error.clone().map_or(Ok(()), Err)?;
+    let variables =
+        variables::resolve(&workspace.spec, objects, OnError::Fail).map(|inputs| inputs.variables);
+    source::resolve(workspace, history, objects, None, variables, keys).map(|source| source.request)
+}
+
+/// The input digest that a Workspace has once `request` has fetched these files.
+pub(crate) fn digest_with(
+    spec: &WorkspaceSpec,
+    request: &FetchRequest,
+    files: &LoadedFiles,
+    inputs: &RunInputs,
+    keys: &WorkspaceKeys,
+) -> String {
+    let fetched = FetchedRevision {
+        config_digest: files.config_digest.clone(),
+        ..FetchedRevision::default()
+    };
+    digest::inputs_digest(
+        spec,
+        &SourceFiles::Fetched(Box::new(request.clone()), fetched),
+        inputs,
+        keys,
+    )
+}
+
+#[cfg(test)]
+mod tests;

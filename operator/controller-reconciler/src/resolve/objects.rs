@@ -1,0 +1,336 @@
+//! Lists and reads the objects that a Workspace references.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use ashlar_api::{InputKind, KeyRef, ObservedInput, StateEncryption, ValueSource, WorkspaceSpec};
+use ashlar_controller_model::{
+    inputs::{InputError, ObjectData, object_bytes},
+    message::api_error,
+    source::Artifact,
+};
+use ashlar_store::kube::WorkspaceKeys;
+use k8s_openapi::api::core::v1::{ConfigMap, Secret};
+use kube::{Client, ResourceExt};
+
+use super::outputs::DependencyOutputs;
+use crate::cluster::{flux::FluxSources, index::ObjectKey, objects, service_accounts::ServiceAccounts};
+
+/// The size limit of `status.inputs.observed`.
+const MAX_OBSERVED: usize = 100;
+
+/// A reference to a Secret or ConfigMap in the Workspace's namespace.
+pub struct Reference<'a> {
+    /// The path of the field that holds the reference.
+    pub field: String,
+    pub kind: InputKind,
+    pub name: &'a str,
+    /// `None` refers to the whole object.
+    pub key: Option<&'a str>,
+    pub optional: bool,
+}
+
+/// The references for files, variables and the environment.
+pub fn input_references(spec: &WorkspaceSpec) -> Vec<Reference<'_>> {
+    let source = spec.source.config_map_ref.iter().map(|map| Reference {
+        field: "spec.source.configMapRef".to_owned(),
+        kind: InputKind::ConfigMap,
+        name: &map.name,
+        key: None,
+        optional: false,
+    });
+    let bulk = spec
+        .variables_from
+        .iter()
+        .enumerate()
+        .map(|(index, from)| Reference {
+            field: format!("spec.variablesFrom[{index}]"),
+            kind: from.kind,
+            name: &from.name,
+            key: from.key.as_deref(),
+            optional: from.optional,
+        });
+    let variables = spec
+        .variables
+        .iter()
+        .map(|variable| ("variables", &variable.name, &variable.value_from));
+    let env = spec
+        .env
+        .iter()
+        .map(|variable| ("env", &variable.name, &variable.value_from));
+    let single = variables.chain(env).filter_map(|(list, name, from)| {
+        let (kind, key) = key_reference(from.as_ref()?)?;
+        Some(Reference {
+            field: format!("spec.{list}[{name}].valueFrom"),
+            kind,
+            name: &key.name,
+            key: Some(&key.key),
+            optional: key.optional,
+        })
+    });
+    source.chain(bulk).chain(single).collect()
+}
+
+pub(super) fn key_reference(source: &ValueSource) -> Option<(InputKind, &KeyRef)> {
+    let secret = source.secret_key_ref.as_ref().map(|key| (InputKind::Secret, key));
+    secret.or(source
+        .config_map_key_ref
+        .as_ref()
+        .map(|key| (InputKind::ConfigMap, key)))
+}
+
+/// The name of the Secret with the credentials for a Git or OCI source.
+pub(super) fn source_secret(spec: &WorkspaceSpec) -> Option<&str> {
+    let git = spec.source.git.as_ref().and_then(|git| git.secret_ref.as_ref());
+    let oci = spec.source.oci.as_ref().and_then(|oci| oci.secret_ref.as_ref());
+    git.or(oci).map(|secret| &*secret.name)
+}
+
+pub(crate) fn state_encryption(spec: &WorkspaceSpec) -> Option<&StateEncryption> {
+    spec.state.as_ref()?.encryption.as_ref()
+}
+
+fn secrets_and_config_maps(spec: &WorkspaceSpec) -> BTreeSet<(InputKind, &str)> {
+    let credentials = spec
+        .module_credentials
+        .iter()
+        .map(|entry| &*entry.secret_ref.name)
+        .chain(source_secret(spec))
+        .chain(state_encryption(spec).map(|encryption| &*encryption.secret_ref.name));
+    let inputs = input_references(spec)
+        .into_iter()
+        .map(|reference| (reference.kind, reference.name));
+    let files = spec
+        .credential_files
+        .iter()
+        .filter_map(|file| key_reference(file.value_from.as_ref()?));
+    inputs
+        .chain(files.map(|(kind, key)| (kind, &*key.name)))
+        .chain(credentials.map(|name| (InputKind::Secret, name)))
+        .collect()
+}
+
+/// Every referenced object, whether it exists or not.
+pub(crate) fn referenced_keys(namespace: &str, spec: &WorkspaceSpec) -> BTreeSet<ObjectKey> {
+    let source = spec.source.source_ref.as_ref().map(|source| {
+        ObjectKey::new(
+            source.kind.as_str(),
+            source.namespace.as_deref().unwrap_or(namespace),
+            &source.name,
+        )
+    });
+    secrets_and_config_maps(spec)
+        .into_iter()
+        .map(|(kind, name)| ObjectKey::new(kind.as_str(), namespace, name))
+        .chain(source)
+        .chain(
+            spec.service_account_name
+                .iter()
+                .map(|name| ObjectKey::new("ServiceAccount", namespace, name)),
+        )
+        .collect()
+}
+
+/// An API request failed, so it is unknown whether the object exists.
+#[derive(Debug, thiserror::Error)]
+#[error("Failed to read {object}: {}.", api_error(.cause))]
+pub struct ReadError {
+    object: ObjectKey,
+    cause: Box<kube::Error>,
+}
+
+impl ReadError {
+    pub(super) fn of(object: &ObjectKey) -> impl FnOnce(kube::Error) -> Self + use<> {
+        let object = object.clone();
+        move |error| Self {
+            object,
+            cause: Box::new(error),
+        }
+    }
+
+    pub fn into_cause(self) -> kube::Error {
+        *self.cause
+    }
+
+    pub fn is_forbidden(&self) -> bool {
+        matches!(&*self.cause, kube::Error::Api(status) if status.code == 403)
+    }
+}
+
+/// The referenced objects that exist.
+pub struct ReferencedObjects {
+    pub namespace: String,
+    pub data: BTreeMap<(InputKind, String), ObjectData>,
+    /// Earlier copies of existing objects. A destroy reads a required key from here if the key was removed.
+    pub earlier: BTreeMap<(InputKind, String), ObjectData>,
+    /// Whether a destroy continues without permission to read the objects, so that absent ones may still exist.
+    pub is_forbidden: bool,
+    /// The artifact of `spec.source.sourceRef`, if that field is set.
+    pub(crate) artifact: Option<Result<Artifact, InputError>>,
+    /// Set if nothing was read, because the Workspace lacks a usable ServiceAccount.
+    pub(crate) identity_error: Option<InputError>,
+    /// Set if a destroy continues without its ServiceAccount. It is the error for anything that needs the account.
+    pub(crate) missing_account: Option<InputError>,
+    pub outputs: DependencyOutputs,
+    /// The secret strings in the withheld outputs of dependencies.
+    pub(crate) withheld: Vec<ashlar_controller_model::withheld::NamedSecret>,
+    /// Whether the namespace is terminating, so that neither Jobs nor tokens can be created.
+    pub(crate) is_namespace_terminating: bool,
+}
+
+impl ReferencedObjects {
+    pub async fn read(
+        client: &Client,
+        accounts: &ServiceAccounts,
+        flux: &FluxSources,
+        allow_cross_namespace: bool,
+        namespace: &str,
+        spec: &WorkspaceSpec,
+    ) -> Result<Self, ReadError> {
+        let failed = |kind, namespace, name| ReadError::of(&ObjectKey::new(kind, namespace, name));
+        let account = spec.service_account_name.as_deref();
+        let client = accounts.client(client, namespace, account).await;
+        let client =
+            &match client.map_err(failed("ServiceAccount", namespace, account.unwrap_or_default()))? {
+                Ok(client) => client,
+                Err(error) => {
+                    return Ok(Self {
+                        identity_error: Some(error),
+                        ..Self::of_manifests(namespace, &[], &[])
+                    });
+                }
+            };
+        let objects = Self::read_data(client, namespace, secrets_and_config_maps(spec)).await?;
+        let mut artifact = None;
+        if let Some(source) = &spec.source.source_ref {
+            let target = source.namespace.as_deref().unwrap_or(namespace);
+            artifact = Some(if target == namespace || allow_cross_namespace {
+                flux.artifact(client, source, target).await.map_err(failed(
+                    source.kind.as_str(),
+                    target,
+                    &source.name,
+                ))?
+            } else {
+                Err(InputError::Invalid(format!(
+                    "spec.source.sourceRef.namespace is {target:?}, but cross-namespace references are disabled. Use a \
+     source in namespace {namespace:?}, or ask an administrator to set --allow-cross-namespace-refs."
+                )))
+            });
+        }
+        Ok(Self { artifact, ..objects })
+    }
+
+    pub(super) async fn read_data(
+        client: &Client,
+        namespace: &str,
+        names: BTreeSet<(InputKind, &str)>,
+    ) -> Result<Self, ReadError> {
+        let mut read = Self::of_manifests(namespace, &[], &[]);
+        for (kind, name) in names {
+            let object = objects::read(client, kind, namespace, name)
+                .await
+                .map_err(ReadError::of(&read.describe(kind, name)))?;
+            read.data
+                .extend(object.map(|object| ((kind, name.to_owned()), object)));
+        }
+        Ok(read)
+    }
+
+    pub fn of_manifests(namespace: &str, config_maps: &[ConfigMap], secrets: &[Secret]) -> Self {
+        let config_maps = config_maps.iter().map(|map| {
+            (
+                (InputKind::ConfigMap, map.name_any()),
+                objects::config_map_data(map.clone()),
+            )
+        });
+        let secrets = secrets.iter().map(|secret| {
+            (
+                (InputKind::Secret, secret.name_any()),
+                objects::secret_data(secret.clone()),
+            )
+        });
+        Self {
+            namespace: namespace.to_owned(),
+            data: config_maps.chain(secrets).collect(),
+            artifact: None,
+            identity_error: None,
+            missing_account: None,
+            is_namespace_terminating: false,
+            earlier: Default::default(),
+            is_forbidden: false,
+            outputs: DependencyOutputs::new(),
+            withheld: Vec::new(),
+        }
+    }
+
+    /// Names an object in a message.
+    pub fn describe(&self, kind: InputKind, name: &str) -> ObjectKey {
+        ObjectKey::new(kind.as_str(), &self.namespace, name)
+    }
+
+    pub fn get(&self, kind: InputKind, name: &str) -> Result<&ObjectData, InputError> {
+        self.data
+            .get(&(kind, name.to_owned()))
+            .ok_or_else(|| InputError::Missing(format!("{} does not exist.", self.describe(kind, name))))
+    }
+
+    /// The entry `key` of an object, or all its entries. An optional reference to something missing selects nothing.
+    pub fn select(
+        &self,
+        kind: InputKind,
+        name: &str,
+        key: Option<&str>,
+        optional: bool,
+    ) -> Result<Vec<(&String, &Vec<u8>)>, InputError> {
+        let earlier = || self.earlier.get(&(kind, name.to_owned())).filter(|_| !optional);
+        let entries = self.get(kind, name).and_then(|data| match key {
+            None => Ok(data.iter().collect()),
+            Some(key) => data
+                .get_key_value(key)
+                .or_else(|| earlier()?.get_key_value(key))
+                .map(|entry| vec![entry])
+                .ok_or_else(|| {
+                    InputError::Missing(format!("{} has no key {key:?}.", self.describe(kind, name)))
+                }),
+        });
+        if optional {
+            Ok(entries.unwrap_or_default())
+        } else {
+            entries
+        }
+    }
+
+    pub(super) fn text(&self, kind: InputKind, key: &KeyRef) -> Result<Option<String>, InputError> {
+        let entry = self.select(kind, &key.name, Some(&key.key), key.optional)?.pop();
+        entry
+            .map(|(_, bytes)| self.utf8(kind, &key.name, &key.key, bytes))
+            .transpose()
+    }
+
+    pub(super) fn utf8(
+        &self,
+        kind: InputKind,
+        name: &str,
+        key: &str,
+        bytes: &[u8],
+    ) -> Result<String, InputError> {
+        String::from_utf8(bytes.to_vec()).map_err(|_| {
+            InputError::Invalid(format!(
+                "Key {key:?} of {} is not valid UTF-8.",
+                self.describe(kind, name)
+            ))
+        })
+    }
+
+    /// The value of `status.inputs.observed`.
+    pub(super) fn hashes(&self, keys: &WorkspaceKeys) -> Vec<ObservedInput> {
+        self.data
+            .iter()
+            .take(MAX_OBSERVED)
+            .map(|((kind, name), data)| ObservedInput {
+                kind: kind.as_str().to_owned(),
+                name: name.clone(),
+                hash: keys.keyed_hash(&object_bytes(data)),
+            })
+            .collect()
+    }
+}

@@ -1,0 +1,90 @@
+//! Reads the outputs that `valueFrom.outputRef` selects from the states of other Workspaces.
+
+use std::collections::BTreeMap;
+
+use ashlar_api::{OutputRef, Workspace, WorkspaceKey, WorkspaceSpec};
+use ashlar_controller_model::{
+    message::format_errors,
+    sharing::{is_current, shares_with},
+    state_record::StateRecord,
+    withheld::{self, NamedSecret},
+    workspace_ref::WorkspaceRef,
+};
+use ashlar_state::OutputState;
+use ashlar_store::kube::peek;
+use kube::Client;
+
+/// The outputs of each dependency whose state is readable, or else why it is not.
+pub(crate) type DependencyOutputs =
+    BTreeMap<WorkspaceKey, Result<BTreeMap<std::sync::Arc<str>, OutputState>, String>>;
+
+/// A state is read with the Workspace's own permissions, `tenant`, unless its owner shares it with the namespace.
+///
+/// Also returns the strings in the referenced outputs that their Workspaces withhold.
+pub(crate) async fn read(
+    operator: &Client,
+    tenant: &Client,
+    namespace: &str,
+    spec: &WorkspaceSpec,
+    dependencies: &BTreeMap<WorkspaceKey, Workspace>,
+) -> (DependencyOutputs, Vec<NamedSecret>) {
+    let (mut outputs, mut secrets) = (DependencyOutputs::new(), Vec::new());
+    let key_of =
+        |reference: &OutputRef| WorkspaceKey::new(&reference.name, reference.namespace.as_deref(), namespace);
+    for reference in spec.output_refs() {
+        let key = key_of(reference);
+        let Some(producer) = dependencies.get(&key).filter(|_| !outputs.contains_key(&key)) else {
+            continue;
+        };
+        let is_shared = shares_with(producer, namespace);
+        let read = async {
+            let slot = WorkspaceRef::of(producer).slot()?;
+            peek(if is_shared { operator } else { tenant }, &slot).await
+        };
+        let read = match read.await {
+            // Report an error, or an optional reference would silently fall back to the variable's default.
+            Ok(_)
+                if producer
+                    .status
+                    .as_ref()
+                    .is_some_and(|status| status.backend.is_some()) =>
+            {
+                Err(
+                    "Its state is still in its backend. Run `kubectl ashlar cutover` for it first."
+                        .to_owned(),
+                )
+            }
+            Ok(stored) if !is_current(producer, &stored) => {
+                Err("Its state is missing, or is not the one in its status.".to_owned())
+            }
+            // A Workspace can name any state in its namespace, but can share only its own.
+            Ok(stored) if is_shared && stored.owner.as_ref().is_none_or(|owner| owner.name != key.name) => {
+                Err("It does not own a state yet.".to_owned())
+            }
+            Ok(stored) => {
+                let reported = producer.status.as_ref().map_or(&[][..], |status| &status.outputs);
+                let withheld =
+                    withheld::with_reported(StateRecord::read(&stored).baseline.withheld, reported);
+                for other in spec.output_refs().filter(|other| key_of(other) == key) {
+                    if let Some((output, positions)) = stored
+                        .state
+                        .outputs
+                        .get(&*other.output)
+                        .zip(withheld.get(&other.output))
+                    {
+                        secrets.extend(withheld::secrets(&output.value, positions));
+                    }
+                }
+                Ok(stored.state.outputs)
+            }
+            Err(_) if key.namespace != namespace => Err("Its state cannot be read.".to_owned()),
+            Err(diags) if !is_shared && spec.service_account_name.is_some() => Err(format!(
+                "If the ServiceAccount may not read its state, add {namespace:?} to its spec.outputs.shareWith. {}",
+                format_errors(&diags)
+            )),
+            Err(diags) => Err(format_errors(&diags)),
+        };
+        outputs.insert(key, read);
+    }
+    (outputs, secrets)
+}

@@ -1,0 +1,254 @@
+//! Compares the source in the spec with the last fetch, and builds the request for the next one.
+
+use std::{sync::Arc, time::Duration};
+
+use ashlar_api::{InputKind, SourceFailure, SourceStatus, UPGRADE_MODULES, Workspace, WorkspaceSpec};
+use ashlar_controller_model::{
+    bundle::Bundle,
+    hash::canonical,
+    inputs::{InputError, object_bytes},
+    listed_files::ListedFiles,
+    request::SourceFiles,
+    source::{CredentialSecret, FetchRequest, SourceLocation},
+    source_mac::{SourceKey, verified_pins},
+    state_record::StateRecord,
+    time::spec_duration,
+    variables::{RawValues, value_parts},
+};
+use ashlar_store::kube::WorkspaceKeys;
+use kube::ResourceExt;
+use serde_json::json;
+
+use super::{
+    digest::dialect_tag,
+    objects::{ReferencedObjects, source_secret},
+};
+
+pub(crate) struct ResolvedSource {
+    pub(crate) request: FetchRequest,
+    /// Whether the wanted revision has not been fetched. Nothing is planned or applied until it is.
+    pub(crate) outdated: bool,
+    /// How often to check for a new revision. `None` for an immutable or watched source.
+    pub(crate) poll_interval: Option<Duration>,
+    /// The last failure of an identical request.
+    pub(crate) failure: Option<SourceFailure>,
+}
+
+impl ResolvedSource {
+    pub(super) fn files(&self) -> Result<SourceFiles, InputError> {
+        let fetched = self
+            .request
+            .fetched
+            .clone()
+            .filter(|_| !self.outdated)
+            .ok_or_else(|| self.unfetched())?;
+        Ok(SourceFiles::Fetched(Box::new(self.request.clone()), fetched))
+    }
+
+    /// Whether another controller looks for new revisions.
+    pub(crate) fn is_watched(&self) -> bool {
+        matches!(self.request.location, SourceLocation::Artifact(_))
+    }
+
+    /// The error for the `SourceReady` condition.
+    pub(crate) fn error(&self) -> Option<InputError> {
+        match &self.request.location {
+            _ if self.outdated || self.failure.is_some() => Some(self.unfetched()),
+            SourceLocation::Artifact(artifact) => {
+                artifact.source_error.clone().map(InputError::SourceNotReady)
+            }
+            _ => None,
+        }
+    }
+
+    fn unfetched(&self) -> InputError {
+        let message = self
+            .failure
+            .as_ref()
+            .map_or("The source has not been fetched yet.", |failure| &failure.message);
+        InputError::SourceFailed(message.to_owned())
+    }
+}
+
+/// What is known about earlier fetches.
+#[derive(Clone, Copy)]
+pub(crate) struct History<'a> {
+    /// Includes the result of a fetch that has just finished.
+    pub(crate) status: Option<&'a SourceStatus>,
+    /// The fallback if the status is missing or was signed with another key.
+    pub(crate) record: &'a StateRecord,
+}
+
+/// `inline` holds the files of an inline or ConfigMap source.
+pub(super) fn resolve(
+    workspace: &Workspace,
+    History { status, record }: History<'_>,
+    objects: &ReferencedObjects,
+    inline: Option<Arc<Bundle>>,
+    variables: Result<RawValues, InputError>,
+    keys: &WorkspaceKeys,
+) -> Result<ResolvedSource, InputError> {
+    let spec = &workspace.spec;
+    let mut secret_bytes = Vec::new();
+    let mut read_secret = |name: &str| {
+        let secret = CredentialSecret {
+            name: name.to_owned(),
+            data: objects.get(InputKind::Secret, name)?.clone(),
+        };
+        secret_bytes.extend(object_bytes(&secret.data));
+        secret.parse().map(|_| secret)
+    };
+    let credentials = source_secret(spec).map(&mut read_secret).transpose()?;
+    let module_credentials = spec
+        .module_credentials
+        .iter()
+        .map(|entry| Ok((entry.host.clone(), read_secret(&entry.secret_ref.name)?)))
+        .collect::<Result<_, InputError>>()?;
+
+    let (location, poll_interval) = match inline {
+        Some(bundle) => (SourceLocation::Inline(bundle), None),
+        None => remote_location(spec, objects)?,
+    };
+    let artifact = match &location {
+        SourceLocation::Artifact(artifact) => Some(artifact),
+        _ => None,
+    };
+    let key = SourceKey {
+        selector: selector(spec, &location),
+        variables: variables
+            .as_ref()
+            .ok()
+            .map(|values| keys.keyed_hash(&canonical(value_parts(values)))),
+    };
+
+    // Each new value of the annotation discards the module pins once.
+    let upgrade = workspace.annotations().get(UPGRADE_MODULES);
+    let handled = status
+        .and_then(|status| status.last_handled_upgrade.as_ref())
+        .or(record.last_handled_upgrade.as_ref());
+    let new_upgrade = upgrade.filter(|_| upgrade != handled);
+    let pinned = status.filter(|_| new_upgrade.is_none());
+    let fetched = pinned.and_then(|status| key.verify(status, keys));
+
+    let attempt = keys.keyed_hash(&canonical([
+        (&b"part"[..], &*key.selector),
+        (
+            b"artifact",
+            artifact.map_or("", |artifact| &artifact.digest).as_bytes(),
+        ),
+        (b"secrets", &secret_bytes),
+        (b"values", key.variables_hash()),
+        (b"upgrade", new_upgrade.map_or("", String::as_str).as_bytes()),
+    ]));
+    let failure = status
+        .and_then(|status| status.failure.clone())
+        .filter(|failure| failure.attempt == attempt);
+    let latest = failure.as_ref().and_then(|failure| failure.revision.as_ref());
+    let outdated = match (&fetched, artifact) {
+        (None, _) => true,
+        (Some(fetched), Some(artifact)) => {
+            (&fetched.revision, &fetched.digest) != (&artifact.revision, &artifact.digest)
+        }
+        (Some(fetched), None) => {
+            poll_interval.is_some() && latest.is_some_and(|latest| *latest != fetched.revision)
+        }
+    };
+
+    let pins = pinned
+        .map(|status| verified_pins(status, keys))
+        .unwrap_or_default();
+    let has_untrusted_pins = pins.is_empty() && fetched.is_none() && new_upgrade.is_none();
+    let request = FetchRequest {
+        location,
+        path: ashlar_config::source::clean(spec.source.path.as_deref().unwrap_or(".")),
+        dialect: spec.dialect,
+        credentials,
+        module_credentials,
+        variables,
+        pins: if has_untrusted_pins {
+            record.modules.clone()
+        } else {
+            pins
+        },
+        has_untrusted_pins,
+        fetched,
+        key,
+        previous_mac: status.and_then(|status| status.seal.clone()),
+        attempt,
+        upgrade: upgrade.cloned(),
+        listed: ListedFiles::of(spec),
+        allows_only_pins: false,
+    };
+    Ok(ResolvedSource {
+        request,
+        outdated,
+        poll_interval,
+        failure,
+    })
+}
+
+/// The location of a Flux, Git or OCI source, and its poll interval.
+fn remote_location(
+    spec: &WorkspaceSpec,
+    objects: &ReferencedObjects,
+) -> Result<(SourceLocation, Option<Duration>), InputError> {
+    let poll = |pin: &Option<String>, interval| pin.is_none().then(|| spec_duration(interval, 300, 30));
+    if let Some(artifact) = &objects.artifact {
+        Ok((SourceLocation::Artifact(artifact.clone()?), None))
+    } else if let Some(git) = &spec.source.git {
+        let (url, reference) = (git.url.clone(), git.reference.clone().unwrap_or_default());
+        let interval = poll(&reference.commit, &git.interval);
+        let submodules = git.recurse_submodules == Some(true);
+        Ok((
+            SourceLocation::Git {
+                url,
+                reference,
+                submodules,
+            },
+            interval,
+        ))
+    } else if let Some(oci) = &spec.source.oci {
+        let (url, reference) = (oci.url.clone(), oci.reference.clone().unwrap_or_default());
+        let interval = poll(&reference.digest, &oci.interval);
+        Ok((SourceLocation::Oci { url, reference }, interval))
+    } else {
+        Err(InputError::Invalid(
+            "spec.source must set inline, configMapRef, git, oci or sourceRef.".to_owned(),
+        ))
+    }
+}
+
+/// Encodes the spec fields that determine the fetched files. Intervals and credentials do not.
+fn selector(spec: &WorkspaceSpec, location: &SourceLocation) -> Vec<u8> {
+    let listed = ListedFiles::of(spec);
+    if let SourceLocation::Inline(bundle) = location {
+        let backend = listed
+            .backend
+            .iter()
+            .map(|name| (&b"\0backend"[..], name.as_bytes()));
+        return canonical(
+            bundle
+                .parts()
+                .chain(backend)
+                .chain([(&b"\0dialect"[..], dialect_tag(spec.dialect))]),
+        );
+    }
+    let source = &spec.source;
+    let git = source.git.as_ref().map(|git| (&git.url, &git.reference));
+    let oci = source.oci.as_ref().map(|oci| (&oci.url, &oci.reference));
+    let mut fields = vec![
+        json!(source.source_ref),
+        json!(git),
+        json!(oci),
+        json!(source.path),
+        json!(spec.dialect),
+    ];
+    // Appended only when set, so that the MACs in existing statuses stay valid.
+    if matches!(location, SourceLocation::Git { submodules: true, .. }) {
+        fields.push(json!("submodules"));
+    }
+    if !listed.is_empty() {
+        fields.push(json!([listed.variables, listed.backend]));
+    }
+    json!(fields).to_string().into_bytes()
+}

@@ -1,0 +1,67 @@
+//! Checks a plan or apply again when it leaves the queue. An apply holds the state lock during this check.
+//!
+//! A run can wait a long time for its turn. Meanwhile the approval can be revoked, an input can change, or another replica can
+//! do the same work. An unconfirmed run releases the lock and changes nothing.
+
+use ashlar_api::Workspace;
+use ashlar_controller_model::request::{Precondition, RunInfo};
+use ashlar_controller_runs::executor::ExecutorError;
+use jiff::Timestamp;
+use kube::Api;
+
+use super::request::{run_request, unchanged};
+use crate::workspace::{
+    context::Context,
+    decide::decide_under_lock,
+    observe::observe,
+    read::{Contents, Uncached, pull_requests, read_snapshot},
+    status::history,
+};
+
+/// `cached` is the Workspace as the reconciler has read it.
+pub(crate) async fn answer(
+    context: &Context,
+    cached: Workspace,
+    run: &RunInfo,
+    is_job: bool,
+) -> Result<(), ExecutorError> {
+    let is_confirmed = match &run.precondition {
+        Some(Precondition::Approved { .. }) => confirm_apply(context, run, is_job).await.is_some(),
+        expected => expected.as_ref() == Some(&unchanged(&cached)),
+    };
+    if is_confirmed {
+        context.executor.confirm(run).await
+    } else {
+        tracing::debug!(kind = ?run.kind, "cancelling an outdated run");
+        context.executor.cancel(run).await
+    }
+}
+
+/// Evaluates the gate on uncached reads. Returns `None` if the precondition has changed or anything cannot be read.
+async fn confirm_apply(context: &Context, run: &RunInfo, is_job: bool) -> Option<()> {
+    let api: Api<Workspace> = Api::namespaced(context.client.clone(), &run.workspace.namespace);
+    let workspace = api.get(&run.workspace.name).await.ok();
+    let workspace =
+        workspace.filter(|workspace| workspace.metadata.uid.as_ref() == Some(&run.workspace.uid))?;
+    let now = Timestamp::now();
+    let memo = context.memos.update(&workspace, None, now);
+    let uncached = if is_job {
+        Uncached::All
+    } else {
+        Uncached::AllButState
+    };
+    let mut snapshot = read_snapshot(context, uncached, workspace, None, memo, now).await;
+    let reviews = run.approval().and_then(|approval| approval.reviews.as_ref());
+    if let (Some(reviews), Contents::Read { decisions, .. }) = (reviews, &mut snapshot.contents) {
+        pull_requests::read_again(context, &mut decisions.merged, reviews).await;
+    }
+    let observed = observe(snapshot);
+    if reviews.is_some() && reviews != observed.observation.findings.host.reviews.as_ref() {
+        context.memos.distrust_reviews(&run.workspace.uid, now);
+    }
+    run_request(&observed, &decide_under_lock(&observed.observation))
+        .filter(|current| current.info.precondition == run.precondition)?;
+    // Record the approvers before anything changes.
+    history::begin_apply(context, &observed.workspace, run).await;
+    Some(())
+}

@@ -1,0 +1,116 @@
+//! Looks for the state of a Workspace that was restored, renamed or recreated without it.
+
+use ashlar_api::HAS_STATE;
+use ashlar_controller_model::{
+    message::api_error,
+    origin,
+    request::{Elsewhere, RunSettings},
+    state::{adoption, has_provider_objects},
+    state_record::StateRecord,
+};
+use ashlar_store::kube::{StateEntry, peek};
+use kube::api::ListParams;
+
+use crate::{
+    cluster::state_users::StateUsers,
+    workspace::{context::Context, observe::Observed},
+};
+
+/// Looks for evidence of another state, unless the Workspace already has resources or has applied a plan.
+pub(crate) async fn find(context: &Context, observed: &Observed) -> Result<Option<Elsewhere>, String> {
+    let (workspace, reference, observation) =
+        (&observed.workspace, &observed.reference, &observed.observation);
+    let is_new = observed.status.last_applied_plan.is_none()
+        && !observation.state.has_managed_resources
+        && !observation.deleting;
+    let Some(slot) = reference
+        .slot()
+        .ok()
+        .filter(|_| is_new && RunSettings::of(&workspace.spec).check_external_state)
+    else {
+        return Ok(None);
+    };
+    let mut states = list(context, &reference.namespace).await?;
+    // An explicit suffix is the user's choice among the states with the same name.
+    let related = states
+        .iter()
+        .find(|state| state.is_related(&slot, &reference.name));
+    if let Some(state) = related.filter(|_| reference.secret_suffix.is_none()) {
+        return Ok(Some(Elsewhere {
+            text: format!(
+                "Secret {} holds a state for this name. {}",
+                state.slot.secret(),
+                adoption(state.slot.suffix())
+            ),
+            is_of_provider_objects: false,
+        }));
+    }
+    states.retain(|state| state.moved_from.is_none() && state.slot.secret() != slot.secret());
+    if context.options.protects_namespaces {
+        // Other tenants' states are not evidence.
+        let moved = list(context, &context.options.operator_namespace)
+            .await?
+            .into_iter();
+        states.extend(
+            moved.filter(|state| state.moved_from.is_some() && state.origin() == reference.namespace),
+        );
+    }
+    let (own_origin, own_secret) = (
+        origin::of(&workspace.spec),
+        (reference.namespace.clone(), slot.secret()),
+    );
+    states.retain(|state| match StateRecord::parse(state.record.as_deref()).origin {
+        Some(origin) => origin == own_origin,
+        // An earlier release recorded only the name.
+        None => state.moved_from.as_ref() == Some(&own_secret),
+    });
+    let text = match first_abandoned(context, &reference.namespace, states).await? {
+        Some(state) => {
+            let secret = format!("{}/{}", state.slot.namespace(), state.slot.secret());
+            format!(
+                "the retained state in Secret {secret} has the same source and variables. To adopt it, run `kubectl ashlar state adopt {} \
+                 --from {secret} -n {}`",
+                reference.name, reference.namespace
+            )
+        }
+        None if origin::has_own_marker(workspace) => format!(
+            "its annotation {HAS_STATE} shows that it had one. Restore Secret {} and the other Secrets of the state from the backup",
+            slot.secret()
+        ),
+        None => return Ok(None),
+    };
+    Ok(Some(Elsewhere {
+        text,
+        is_of_provider_objects: true,
+    }))
+}
+
+async fn list(context: &Context, namespace: &str) -> Result<Vec<StateEntry>, String> {
+    let states = StateEntry::list(&context.client, Some(namespace), ListParams::default()).await;
+    states.map_err(|error| format!("Failed to list the states: {}.", api_error(&error)))
+}
+
+/// The first state with objects that no Workspace manages any longer.
+async fn first_abandoned(
+    context: &Context,
+    namespace: &str,
+    states: Vec<StateEntry>,
+) -> Result<Option<StateEntry>, String> {
+    if states.is_empty() {
+        return Ok(None);
+    }
+    let mut users = StateUsers::default();
+    let loaded = users.load(&context.client, namespace).await;
+    loaded.map_err(|error| format!("Failed to list the Workspaces: {}.", api_error(&error)))?;
+    for state in states {
+        // A state that cannot be read may have objects.
+        if !users.is_managed(&state.slot)
+            && peek(&context.client, &state.slot)
+                .await
+                .map_or(true, |stored| has_provider_objects(&stored))
+        {
+            return Ok(Some(state));
+        }
+    }
+    Ok(None)
+}

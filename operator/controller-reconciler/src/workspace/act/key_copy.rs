@@ -1,0 +1,61 @@
+//! Keeps a copy of the keys that an encrypted state uses, so that removing one too early loses nothing.
+//!
+//! The copy is encrypted like a plan. It belongs to the state, and outlives a Workspace that retains it.
+
+use ashlar_controller_model::message::format_errors;
+use ashlar_store::kube::{KeyCopy, owner_of};
+
+use crate::{
+    resolve::objects::state_encryption,
+    workspace::{context::Context, observe::Observed, read::state_keys::StateKeys},
+};
+
+/// Call this before a run starts. A failure is only logged, because the keys are in their Secret at this moment.
+pub(crate) async fn update(context: &Context, observed: &Observed) {
+    let (observation, StateKeys { current, copy, .. }) = (&observed.observation, &observed.state_keys);
+    let (Some(current), Ok(slot)) = (current, observed.reference.slot()) else {
+        return;
+    };
+    // Nothing can be created in a terminating namespace, and a finalized state may be gone.
+    let is_leaving = observation.is_namespace_terminating
+        || observation.state.awaits_move
+        || (observation.deleting && observation.state.lineage.is_empty());
+    if !observation.is_reliable() || !observation.has_finalizer || observation.is_read_only() || is_leaving {
+        return;
+    }
+    let wanted = match copy {
+        Some(copy) if observation.state.needs_reencryption => Some(current.clone().with_retired(copy)),
+        _ => {
+            Some(current.clone()).filter(|keys| keys.active.is_some() || observation.state.needs_reencryption)
+        }
+    };
+    let store = KeyCopy::new(&context.client, &context.key, &slot);
+    let result = match wanted.as_ref().map(rmp_serde::to_vec_named) {
+        _ if wanted == *copy => return,
+        Some(bytes) => store.save(&bytes.unwrap_or_default()).await,
+        None => store.remove().await,
+    };
+    if let Err(diags) = result {
+        tracing::warn!(
+            error = format_errors(&diags),
+            "failed to update the copy of the state's keys"
+        );
+    }
+}
+
+/// Deletes the copy of a deleted Workspace, unless its state remains.
+pub(crate) async fn discard(context: &Context, observed: &Observed) {
+    let observation = &observed.observation;
+    if state_encryption(&observed.workspace.spec).is_some()
+        && observation.state.lineage.is_empty()
+        && observation.is_reliable()
+        && let Ok(slot) = observed.reference.slot()
+        && let Ok(None) = owner_of(&context.client, &slot).await
+        && let Err(diags) = KeyCopy::new(&context.client, &context.key, &slot).remove().await
+    {
+        tracing::warn!(
+            error = format_errors(&diags),
+            "failed to delete the copy of the state's keys"
+        );
+    }
+}

@@ -1,0 +1,61 @@
+//! Maintains the annotations that the operator sets on Workspaces.
+
+use ashlar_api::{CHECK_SOURCE, HAS_STATE, Workspace, WorkspaceKey};
+use ashlar_controller_model::{field_manager::patch_params, origin};
+use kube::{Api, ResourceExt, api::Patch};
+use serde_json::json;
+
+use crate::{
+    cluster::dependencies::key_of,
+    workspace::{
+        context::Context,
+        decision::{Decision, Idle},
+        error::ReconcileError,
+        observe::Observed,
+    },
+};
+
+/// Call this after the status is written, because it changes the resource version.
+pub(crate) async fn update(
+    context: &Context,
+    observed: &Observed,
+    decision: &Decision,
+) -> Result<(), ReconcileError> {
+    let (workspace, observation) = (&observed.workspace, &observed.observation);
+    let (own, state) = (key_of(workspace), &observation.state);
+    if observation.deleting || matches!(decision, Decision::Idle(Idle::Draining)) {
+        return Ok(());
+    }
+    if observation.is_reliable() && !state.lineage.is_empty() && !state.foreign {
+        let wanted = state.has_provider_objects.then(|| origin::marker(workspace));
+        if workspace.annotations().get(HAS_STATE) != wanted.as_ref() {
+            annotate(context, &own, HAS_STATE, wanted.as_deref()).await?;
+        }
+    }
+    // Ask both sides to fetch, because either may be behind. Annotating this Workspace last marks the request as sent.
+    if let Some(check) = &observed.source_check
+        && check.is_awaited(decision)
+        && workspace.annotations().get(CHECK_SOURCE) != Some(&check.token)
+    {
+        for key in check.dependencies.iter().chain([&own]) {
+            annotate(context, key, CHECK_SOURCE, Some(&check.token)).await?;
+        }
+    }
+    Ok(())
+}
+
+pub async fn annotate(
+    context: &Context,
+    key: &WorkspaceKey,
+    name: &str,
+    value: Option<&str>,
+) -> Result<(), ReconcileError> {
+    let patch = Patch::Merge(json!({"metadata": {"annotations": {name: value}}}));
+    let api = Api::<Workspace>::namespaced(context.client.clone(), &key.namespace);
+    match api.patch(&key.name, &patch_params(), &patch).await {
+        Err(kube::Error::Api(status)) if status.code == 404 => Ok(()),
+        result => result
+            .map(drop)
+            .map_err(ReconcileError::api("annotate the Workspace")),
+    }
+}

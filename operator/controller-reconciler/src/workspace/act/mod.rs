@@ -1,0 +1,147 @@
+//! Carries out a decision. It never waits for a run.
+
+pub(super) mod confirm;
+pub(super) mod elsewhere;
+pub(super) mod key_copy;
+pub(super) mod markers;
+pub(super) mod outputs;
+pub(super) mod request;
+pub(super) mod retained;
+
+use ashlar_api::{FINALIZER, PlanKind, Workspace};
+use ashlar_controller_model::{field_manager::patch_params, workspace_ref::WorkspaceRef};
+use kube::{Api, ResourceExt, api::Patch};
+use serde_json::json;
+
+use self::request::run_request;
+use super::{
+    context::Context,
+    decision::{Decision, Idle},
+    error::ReconcileError,
+    observe::Observed,
+    status::events::{outdated_replica_notice, retention_notice},
+};
+
+/// How the reconcile continues.
+pub(super) enum ActionOutcome {
+    PublishStatus,
+    /// The action triggers another reconcile, which publishes the status.
+    SkipStatus,
+    Deleted,
+}
+
+pub(super) async fn act(
+    context: &Context,
+    observed: &Observed,
+    decision: &Decision,
+) -> Result<ActionOutcome, ReconcileError> {
+    let workspace = &observed.workspace;
+    Ok(match decision {
+        Decision::Idle(Idle::Gone) => forget(context, workspace).await,
+        Decision::Watch(_) | Decision::Idle(_) | Decision::Wait(_) => ActionOutcome::PublishStatus,
+        Decision::Cancel(_) => {
+            if let Some(run) = &observed.run {
+                context.executor.cancel(&run.info).await?;
+            }
+            ActionOutcome::PublishStatus
+        }
+        Decision::AddFinalizer => {
+            set_finalizer(context, workspace, true).await?;
+            ActionOutcome::SkipStatus
+        }
+        Decision::RemoveFinalizer => {
+            retained::discard(context, &observed.reference).await?;
+            key_copy::discard(context, observed).await;
+            if let Some(protection) = &context.options.namespace_protection {
+                protection.release(&observed.reference).await;
+            }
+            set_finalizer(context, workspace, false).await?;
+            // Rejections have no owner, so the garbage collector leaves them.
+            if let Err(error) = context
+                .approvals
+                .prune(&context.cached_client, &WorkspaceRef::of(workspace), &[])
+                .await
+            {
+                tracing::warn!(error, "failed to delete the PlanApprovals of a deleted Workspace");
+            }
+            if let Some(notice) = retention_notice(&observed.observation) {
+                context.events.publish(workspace, notice).await;
+            }
+            forget(context, workspace).await
+        }
+        Decision::Fetch(_) => {
+            start(context, observed, decision).await?;
+            ActionOutcome::PublishStatus
+        }
+        // Do not publish the status yet: only the replica that acquires the lock reports the run.
+        Decision::Plan { .. }
+        | Decision::Apply { .. }
+        | Decision::Settle(_)
+        | Decision::Reencrypt
+        | Decision::StoreHolds
+        | Decision::Replicate => {
+            start(context, observed, decision).await?;
+            ActionOutcome::SkipStatus
+        }
+        Decision::Finalize { .. } => {
+            start(context, observed, decision).await?;
+            if let Some(notice) = outdated_replica_notice(&observed.status) {
+                context.events.publish(workspace, notice).await;
+            }
+            ActionOutcome::SkipStatus
+        }
+    })
+}
+
+async fn start(context: &Context, observed: &Observed, decision: &Decision) -> Result<(), ReconcileError> {
+    let mut request = run_request(observed, decision).ok_or(ReconcileError::Unresolved)?;
+    if let Decision::Plan {
+        kind: PlanKind::Apply,
+        ..
+    }
+    | Decision::Apply {
+        kind: PlanKind::Apply,
+        ..
+    } = decision
+    {
+        request.history.elsewhere = elsewhere::find(context, observed)
+            .await
+            .map_err(ReconcileError::Search)?;
+    }
+    Ok(context.executor.start(request, observed.keys.clone()).await?)
+}
+
+async fn forget(context: &Context, workspace: &Workspace) -> ActionOutcome {
+    let WorkspaceRef {
+        namespace, name, uid, ..
+    } = WorkspaceRef::of(workspace);
+    context.forget(&namespace, &name, &uid).await;
+    ActionOutcome::Deleted
+}
+
+/// The patch is conditional on the resource version, so that it cannot drop another controller's finalizer.
+async fn set_finalizer(
+    context: &Context,
+    workspace: &Workspace,
+    present: bool,
+) -> Result<(), ReconcileError> {
+    let others = workspace
+        .finalizers()
+        .iter()
+        .map(String::as_str)
+        .filter(|finalizer| *finalizer != FINALIZER);
+    let finalizers: Vec<&str> = others.chain(present.then_some(FINALIZER)).collect();
+    let patch =
+        json!({"metadata": {"resourceVersion": workspace.resource_version(), "finalizers": finalizers}});
+    let api: Api<Workspace> =
+        Api::namespaced(context.client.clone(), &workspace.namespace().unwrap_or_default());
+    match api
+        .patch(&workspace.name_any(), &patch_params(), &Patch::Merge(patch))
+        .await
+    {
+        Err(kube::Error::Api(status)) if status.code == 404 => Ok(()),
+        result => result
+            .map(drop)
+            .map_err(ReconcileError::api("update the finalizers")),
+    }
+}

@@ -1,0 +1,193 @@
+//! Keeps the outputs Secret and ConfigMap equal to the outputs in the state, independently of any run.
+
+mod data;
+
+use std::{collections::BTreeMap, fmt::Debug};
+
+use ashlar_api::Outputs;
+use ashlar_controller_model::{field_manager::post_params, message::api_error, workspace_ref::WorkspaceRef};
+use k8s_openapi::{
+    ByteString, NamespaceResourceScope,
+    api::core::v1::{ConfigMap, Secret},
+};
+use kube::{Api, Client, Resource, ResourceExt};
+use serde::{Serialize, de::DeserializeOwned};
+
+use crate::workspace::{context::Context, observe::Observed};
+
+/// Holds the name of the Workspace. Unlike the owner reference, it survives a backup.
+const OUTPUTS_OF: &str = "ashlar.dev/outputs-of";
+/// Lists the labels that came from the spec, so that they can be removed.
+const OWN_LABELS: &str = "ashlar.dev/output-labels";
+
+/// The error is a message for the status.
+pub(crate) async fn publish(context: &Context, observed: &Observed) -> Result<(), String> {
+    let (Some(spec), Some(outputs)) = (&observed.workspace.spec.outputs, &observed.outputs) else {
+        return Ok(());
+    };
+    data::check(spec, outputs)?;
+    let (workspace, account) = (
+        &observed.reference,
+        observed.workspace.spec.service_account_name.as_deref(),
+    );
+    let write_all = async |client: &Client| {
+        let client = context
+            .options
+            .service_accounts
+            .client(client, &workspace.namespace, account)
+            .await;
+        let client = client
+            .map_err(|error| api_error(&error))?
+            .map_err(|error| error.to_string())?;
+        let mut result = Ok(());
+        if let Some(target) = &spec.secret_ref {
+            let entries = data::secret_entries(spec, outputs).into_iter();
+            let entries =
+                BTreeMap::from_iter(entries.map(|(key, text)| (key, ByteString(text.into_bytes()))));
+            let fill = |secret: &mut Secret| secret.data = (!entries.is_empty()).then_some(entries);
+            result = write(&client, workspace, spec, &target.name, fill).await;
+        }
+        if let Some(target) = &spec.config_map_ref {
+            let mut public = outputs.clone();
+            public.retain(|name, _| !observed.withheld_outputs.contains(&**name));
+            let entries = data::entries(spec, &public, false);
+            let fill = |map: &mut ConfigMap| {
+                (map.data, map.binary_data) = ((!entries.is_empty()).then_some(entries), None)
+            };
+            result = result.and(write(&client, workspace, spec, &target.name, fill).await);
+        }
+        result
+    };
+    // A write that is based on an outdated copy fails.
+    match write_all(&context.cached_client).await {
+        Ok(()) => Ok(()),
+        Err::<(), String>(_) => write_all(&context.client).await,
+    }
+}
+
+/// Never overwrites an object that the Workspace does not own.
+async fn write<K>(
+    client: &Client,
+    workspace: &WorkspaceRef,
+    spec: &Outputs,
+    name: &str,
+    fill: impl FnOnce(&mut K),
+) -> Result<(), String>
+where
+    K: Resource<DynamicType = (), Scope = NamespaceResourceScope>
+        + Clone
+        + Debug
+        + Default
+        + PartialEq
+        + Serialize
+        + DeserializeOwned,
+{
+    let api: Api<K> = Api::namespaced(client.clone(), &workspace.namespace);
+    let error = |problem: &str| {
+        format!(
+            "Failed to write outputs: {} \"{}/{name}\" {problem}.",
+            K::kind(&()),
+            workspace.namespace
+        )
+    };
+    let failed = |cause| error(&format!("could not be written: {}", api_error(&cause)));
+    let found = api.get_opt(name).await.map_err(failed)?;
+    let mut object = found.clone().unwrap_or_default();
+    let is_owned = object
+        .owner_references()
+        .iter()
+        .any(|owner| owner.uid == workspace.uid);
+    if found.is_some() && !is_owned && object.annotations().get(OUTPUTS_OF) != Some(&workspace.name) {
+        return Err(error(
+            "already exists and does not belong to this Workspace. Delete it, or choose another name in spec.outputs",
+        ));
+    }
+    object.meta_mut().name = Some(name.to_owned());
+    object
+        .annotations_mut()
+        .insert(OUTPUTS_OF.to_owned(), workspace.name.clone());
+    set_labels(&mut object, &spec.labels);
+    fill(&mut object);
+    let params = post_params();
+    if !is_owned {
+        let mut owned = object.clone();
+        owned.meta_mut().owner_references = Some(vec![workspace.owner_reference()]);
+        if found.is_none() {
+            return api.create(&params, &owned).await.map(drop).map_err(failed);
+        }
+        match api.replace(name, &params, &owned).await {
+            // With OwnerReferencesPermissionEnforcement, changing the owner needs the verb delete. The annotation is enough.
+            Err(kube::Error::Api(status)) if status.code == 403 => {}
+            adopted => return adopted.map(drop).map_err(failed),
+        }
+    }
+    if found.as_ref() == Some(&object) {
+        return Ok(());
+    }
+    api.replace(name, &params, &object)
+        .await
+        .map(drop)
+        .map_err(failed)
+}
+
+fn set_labels(object: &mut impl Resource, wanted: &BTreeMap<String, String>) {
+    let previous = object.annotations_mut().remove(OWN_LABELS).unwrap_or_default();
+    let mut labels = object.labels().clone();
+    labels.retain(|key, _| previous.split(',').all(|own| own != key));
+    labels.extend(wanted.clone());
+    object.meta_mut().labels = (!labels.is_empty()).then_some(labels);
+    if !wanted.is_empty() {
+        object.annotations_mut().insert(
+            OWN_LABELS.to_owned(),
+            Vec::from_iter(wanted.keys().cloned()).join(","),
+        );
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::sync::{Arc, Mutex};
+
+    use axum::{
+        Router,
+        http::{Method, StatusCode},
+    };
+    use serde_json::{Value, json};
+
+    use super::*;
+
+    /// Writes to a restored ConfigMap, and returns it. The server may reject changes to owner references.
+    async fn adopt(may_change_owner: bool) -> Value {
+        let restored =
+            json!({"metadata": {"name": "out", "annotations": {OUTPUTS_OF: "app"}}, "data": {"key": "old"}});
+        let stored = Arc::new(Mutex::new(restored));
+        let shared = stored.clone();
+        let respond = move |method: Method, body: String| async move {
+            let mut object = shared.lock().unwrap();
+            if method == Method::PUT {
+                if !may_change_owner && body.contains("ownerReferences") {
+                    return (StatusCode::FORBIDDEN, "cannot change the owner".to_owned());
+                }
+                *object = serde_json::from_str(&body).unwrap();
+            }
+            (StatusCode::OK, object.to_string())
+        };
+        let client = Client::new(Router::new().fallback(respond), "team");
+        let mut workspace = WorkspaceRef::of(&ashlar_api::Workspace::new("app", Default::default()));
+        (workspace.namespace, workspace.uid) = ("team".to_owned(), "uid".to_owned());
+        let fill = |map: &mut ConfigMap| map.data = Some([("key".to_owned(), "new".to_owned())].into());
+        write(&client, &workspace, &Outputs::default(), "out", fill)
+            .await
+            .unwrap();
+        stored.lock().unwrap().take()
+    }
+
+    #[tokio::test]
+    async fn an_adopted_object_is_updated_even_if_its_owner_cannot_be_changed() {
+        for (may_change_owner, owner) in [(true, json!("uid")), (false, Value::Null)] {
+            let object = adopt(may_change_owner).await;
+            assert_eq!(object["data"]["key"], "new");
+            assert_eq!(object["metadata"]["ownerReferences"][0]["uid"], owner);
+        }
+    }
+}

@@ -1,0 +1,428 @@
+//! Builds the run request for a decision. Pure.
+
+use ashlar_api::{
+    ApprovalMethod, OperationType, PlanKind, PlanSettings, ReplicaPhase, RunApproval, Standing, Workspace,
+};
+use ashlar_controller_model::{
+    hash::canonical,
+    operation::StateOperation,
+    origin,
+    request::{
+        ApplyParams, BackendParams, Cause, Check, Configuration, FormatVersion, HandledAnnotations, History,
+        Inputs, OperationApplyParams, OperationPlanParams, PlanParams, PlanScope, Precondition,
+        ReviewContext, RunAction, RunId, RunInfo, RunRequest, RunSettings,
+    },
+    state_record::StateRecord,
+    variables::value_parts,
+};
+use serde_json::json;
+use sha2::{Digest, Sha256};
+
+use crate::workspace::{
+    decide::is_low_priority,
+    decision::Decision,
+    observation::task::PlanFrom,
+    observation::{Observation, ObservedState},
+    observe::{Observed, holds::state_edits::hold_operation, replica::settings_hash},
+    obstacles::assess,
+    schedule::Schedule,
+    status::state::record_started_apply,
+};
+
+/// Returns `None` if the decision starts no run.
+pub(crate) fn run_request(observed: &Observed, decision: &Decision) -> Option<RunRequest> {
+    let workspace = &observed.workspace;
+    let action = match decision {
+        Decision::Plan {
+            kind: PlanKind::Operation,
+            ..
+        }
+        | Decision::Apply {
+            kind: PlanKind::Operation,
+            ..
+        } => operation_action(observed, decision)?,
+        _ => action(observed, decision)?,
+    };
+    let mut settings = RunSettings {
+        keyring: observed.state_keys.keyring.clone(),
+        ..RunSettings::of(&workspace.spec)
+    };
+    let (mut history, mut annotations) = (history(observed, decision), observed.annotations.clone());
+    let operation = match &action {
+        RunAction::PlanOperation(params) => Some(&params.operation.spec),
+        RunAction::ApplyOperation(params) => Some(&params.operation.spec),
+        _ => None,
+    };
+    // This run does not handle reconcile requests. The Workspace's next regular plan does.
+    if operation.is_some()
+        || matches!(
+            decision,
+            Decision::Reencrypt | Decision::StoreHolds | Decision::Replicate
+        )
+    {
+        annotations = HandledAnnotations {
+            replica_check: annotations.replica_check,
+            ..HandledAnnotations::default()
+        };
+        history.record.providers.clone_from(&observed.status.providers);
+    }
+    if let Some(operation) = operation {
+        settings.plan = PlanSettings {
+            targets: operation.address.iter().cloned().collect(),
+            ..PlanSettings::default()
+        };
+        // The state may be missing or outdated. The digest binds the plan to whichever state was found.
+        history.expected_state.take_if(|_| operation.ty.restores_state());
+        // The replaced state may have changes that exist nowhere else.
+        if operation.ty == OperationType::Recover {
+            settings.retained_states = settings.retained_states.max(1);
+        }
+    }
+    let (inputs_digest, precondition) = match &action {
+        RunAction::Plan(params) => Some((params.inputs_digest.clone(), unchanged(workspace))),
+        RunAction::Apply(params) => {
+            // A queued apply must not write to a replica that has since been removed or changed.
+            let replica = annotations.replica_check.as_deref();
+            let replica = replica.map(|token| (&b"\0replica"[..], settings_hash(token).as_bytes()));
+            let values_hash = params.inputs.get().ok().map(|inputs| {
+                observed.keys.keyed_hash(&canonical(
+                    value_parts(&inputs.variables)
+                        .chain(inputs.env_parts())
+                        .chain(replica),
+                ))
+            });
+            let approved = Precondition::Approved {
+                digest: params.digest.clone(),
+                values_hash,
+                approval: approval(&observed.observation),
+            };
+            Some((params.inputs_digest.clone(), approved))
+        }
+        RunAction::PlanOperation(params) => Some((params.inputs_digest.clone(), unchanged(workspace))),
+        RunAction::ApplyOperation(params) => {
+            let approved = Precondition::Approved {
+                digest: params.digest.clone(),
+                values_hash: None,
+                approval: approval(&observed.observation),
+            };
+            Some((params.inputs_digest.clone(), approved))
+        }
+        RunAction::Fetch(_)
+        | RunAction::Preview(_)
+        | RunAction::Reencrypt
+        | RunAction::StoreHolds
+        | RunAction::Replicate { .. }
+        | RunAction::Settle { .. }
+        | RunAction::Finalize { .. } => None,
+    }
+    .unzip();
+    if uses_earlier_configuration(observed, &action) {
+        let location = observed
+            .status
+            .replica
+            .as_ref()
+            .map(|replica| replica.location.clone());
+        settings.replica_location = location.filter(|location| !location.is_empty());
+    }
+    let reference = observed.reference.clone();
+    let (cause, revision) = (
+        cause(observed, decision),
+        revision(observed, inputs_digest.as_deref()),
+    );
+    let latest = observed.status.plan.as_ref();
+    Some(RunRequest {
+        review: ReviewContext {
+            revision: revision.clone(),
+            cause: cause.clone(),
+            delays: assess(&observed.observation).delays(&observed.observation),
+            latest: latest.and_then(|plan| Some((plan.digest.clone(), plan.cause.clone()?))),
+        },
+        version: FormatVersion::default(),
+        info: RunInfo {
+            id: RunId {
+                workspace_uid: reference.uid.clone(),
+                requested_at: observed.observation.now,
+            },
+            workspace: reference,
+            generation: workspace.metadata.generation.unwrap_or_default(),
+            kind: decision.run_kind()?,
+            cause,
+            revision,
+            inputs_digest,
+            precondition,
+            annotations,
+            preview: None,
+            is_low_priority: is_low_priority(&observed.observation, decision),
+        },
+        action,
+        settings,
+        history,
+        timeout: Schedule::of(workspace).timeout,
+    })
+}
+
+fn history(
+    Observed {
+        workspace,
+        status,
+        annotations,
+        operations,
+        observation,
+        ..
+    }: &Observed,
+    decision: &Decision,
+) -> History {
+    let mut history = History::of(status);
+    if let Decision::Apply { digest, kind } = decision {
+        let mut started = status.clone();
+        record_started_apply(&mut started, digest);
+        if let Some(operation) = operations.current().filter(|_| *kind == PlanKind::Operation) {
+            hold_operation(&mut started, digest, &operation.spec, observation.now);
+        }
+        history.record = StateRecord::of(&started);
+    } else if annotations.provider_upgrade.is_some() {
+        history.record.providers.clear();
+        history
+            .record
+            .last_handled_provider_upgrade
+            .clone_from(&annotations.provider_upgrade);
+    }
+    history.record.origin = Some(origin::of(&workspace.spec));
+    history.is_from_flux = workspace.spec.source.source_ref.is_some();
+    history.is_read_only = observation.is_read_only();
+    history
+}
+
+fn approval(observation: &Observation) -> RunApproval {
+    let approvals = assess(observation).approvals;
+    let method = approvals.method;
+    let approvers = match method {
+        ApprovalMethod::PlanApproval => approvals.tally.approvers,
+        _ => Vec::new(),
+    };
+    RunApproval {
+        method,
+        approvers,
+        reviews: (observation.findings.host.reviews.clone())
+            .filter(|_| method == ApprovalMethod::PullRequestReviews),
+        continues: observation
+            .continues
+            .first()
+            .filter(|_| method.is_reviewed())
+            .cloned(),
+    }
+}
+
+fn cause(observed: &Observed, decision: &Decision) -> Option<String> {
+    match decision {
+        Decision::Plan { cause, .. } if observed.observation.deleting && *cause != Cause::Operation => {
+            Some("Deletion".to_owned())
+        }
+        Decision::Plan { cause, .. } => Some(cause.as_str().to_owned()),
+        Decision::Apply { .. } => observed.status.plan.as_ref()?.cause.clone(),
+        _ => None,
+    }
+}
+
+/// The source revision of a run. A destroy that is planned from the last applied plan has none.
+fn revision(observed: &Observed, inputs_digest: Option<&str>) -> Option<String> {
+    // The input digest of an import ends with that of the Workspace.
+    let is_current = inputs_digest?.ends_with(observed.observation.inputs_digest()?);
+    let is_remote = observed.workspace.spec.source.is_fetched();
+    observed
+        .status
+        .source
+        .as_ref()?
+        .revision
+        .clone()
+        .filter(|_| is_current && is_remote)
+}
+
+/// The precondition of a plan. It covers the spec and the status fields that another replica's run would change.
+pub(crate) fn unchanged(workspace: &Workspace) -> Precondition {
+    let status = workspace.status.clone().unwrap_or_default();
+    let fields = json!([
+        workspace.metadata.generation,
+        status.plan,
+        status.next_run_at,
+        status.last_failure,
+        status.last_applied_plan
+    ]);
+    Precondition::Unchanged {
+        fingerprint: hex::encode(Sha256::digest(fields.to_string())),
+    }
+}
+
+/// Whether to plan without the lock: a drift check usually finds no changes, and a first plan has no state.
+fn defers_lock(observation: &Observation, cause: Cause) -> bool {
+    let is_settled = observation
+        .plan
+        .as_ref()
+        .is_some_and(|plan| plan.standing != Standing::Pending);
+    match cause {
+        Cause::Interval | Cause::Requested => is_settled,
+        Cause::NeverPlanned => observation.state == ObservedState::default(),
+        _ => false,
+    }
+}
+
+fn check(
+    Observed {
+        workspace,
+        status,
+        observation,
+        ..
+    }: &Observed,
+) -> Option<Check> {
+    let (due, schedule) = (observation.due?, Schedule::of(workspace));
+    let is_empty = status
+        .plan
+        .as_ref()
+        .is_some_and(|plan| plan.standing == Standing::Empty);
+    let plan = &workspace.spec.plan;
+    let is_whole = plan.targets.is_empty() && plan.exclude.is_empty();
+    Some(Check {
+        due,
+        has_warnings: status.plan.as_ref().is_some_and(|plan| !plan.warnings.is_empty()),
+        interval: schedule.interval,
+        may_share: is_empty && is_whole && status.last_failure.is_none(),
+    })
+}
+
+fn action(observed: &Observed, decision: &Decision) -> Option<RunAction> {
+    let Observed {
+        observation, status, ..
+    } = observed;
+    let resolution = observed.resolution.as_ref();
+    let current = resolution.and_then(|resolution| resolution.current.as_ref().ok());
+    let inputs = || match current {
+        Some(current) => Some(Inputs::Complete(current.inputs.clone())),
+        None => resolution?.remaining.clone().map(Inputs::Remaining),
+    };
+    Some(match decision {
+        Decision::Fetch(_) => {
+            let source = resolution?.source.as_ref()?.as_ref().ok()?;
+            RunAction::Fetch(Box::new(source.request.clone()))
+        }
+        Decision::Plan { kind, from, cause } => {
+            let (inputs_digest, configuration) = match from {
+                PlanFrom::Spec => (
+                    current?.status.digest.clone(),
+                    Configuration::Current(current?.files.clone()),
+                ),
+                PlanFrom::LastApplied => {
+                    let digest = observation.last_applied.clone()?;
+                    (
+                        observation.last_applied_inputs()?,
+                        Configuration::LastApplied(digest),
+                    )
+                }
+            };
+            let scope = PlanScope {
+                kind: *kind,
+                deleting: observation.deleting,
+                invoked: status.invoked.clone(),
+                replaced: status.replaced.clone(),
+            };
+            let unbound = status.plan.as_ref().filter(|plan| {
+                plan.standing == Standing::Pending
+                    && plan.basis.references.is_none()
+                    && plan.basis.inputs == inputs_digest
+            });
+            RunAction::Plan(Box::new(PlanParams {
+                unbound_digest: unbound.map(|plan| plan.digest.clone()),
+                scope,
+                configuration,
+                inputs: inputs()?,
+                inputs_digest,
+                rules: observed.rules.clone(),
+                defer_lock: defers_lock(observation, *cause),
+                check: check(observed).filter(|_| *cause == Cause::Interval),
+                recheck: assess(observation)
+                    .reviewed_plan(observation)
+                    .filter(|_| *cause == Cause::Interval)
+                    .map(|plan| plan.digest.clone()),
+            }))
+        }
+        Decision::Apply { digest, .. } => RunAction::Apply(Box::new(ApplyParams {
+            digest: digest.clone(),
+            inputs: inputs()?,
+            inputs_digest: status.plan.as_ref()?.basis.inputs.clone(),
+            reviewed: assess(observation).approvals.method.is_reviewed() && observation.continues.is_empty(),
+        })),
+        Decision::Settle(addresses) => RunAction::Settle {
+            addresses: addresses.clone(),
+        },
+        Decision::Reencrypt => RunAction::Reencrypt,
+        Decision::StoreHolds => RunAction::StoreHolds,
+        Decision::Replicate => RunAction::Replicate {
+            backend: Box::new(backend_params(observed)?),
+            is_current: status.replica.as_ref()?.phase == ReplicaPhase::Current,
+        },
+        Decision::Finalize { delete_state } => RunAction::Finalize {
+            delete_state: *delete_state,
+            state_exists: observation.state != ObservedState::default(),
+            successor: observation.successor.clone(),
+        },
+        _ => return None,
+    })
+}
+
+fn uses_earlier_configuration(observed: &Observed, action: &RunAction) -> bool {
+    let resolution = observed.resolution.as_ref();
+    let current = resolution.and_then(|resolution| resolution.current.as_ref().ok());
+    current.is_none_or(
+        |current| matches!(action, RunAction::Apply(params) if params.inputs_digest != current.status.digest),
+    )
+}
+
+fn backend_params(observed: &Observed) -> Option<BackendParams> {
+    let resolution = observed.resolution.as_ref()?;
+    Some(BackendParams {
+        configuration: match &resolution.current {
+            Ok(current) => Configuration::Current(current.files.clone()),
+            Err(_) => Configuration::LastApplied(observed.observation.last_applied.clone()?),
+        },
+        inputs: resolution.run_inputs()?.clone(),
+    })
+}
+
+fn operation_action(observed: &Observed, decision: &Decision) -> Option<RunAction> {
+    let operation = StateOperation::of(observed.operations.current()?);
+    let inputs_digest = observed.observation.operation.as_ref()?.inputs.clone().ok()?;
+    let expected = observed.status.state.as_ref();
+    let backend = match operation.spec.ty.copies_state() {
+        true => Some(backend_params(observed)?),
+        false => None,
+    };
+    if let Decision::Apply { digest, .. } = decision {
+        return Some(RunAction::ApplyOperation(Box::new(OperationApplyParams {
+            operation,
+            digest: digest.clone(),
+            inputs_digest,
+            backend,
+            expected_serial: expected
+                .and_then(|state| state.serial.try_into().ok())
+                .unwrap_or(0),
+        })));
+    }
+    let import = match operation
+        .spec
+        .import_id
+        .as_ref()
+        .map(|_| action(observed, decision))
+    {
+        None => None,
+        Some(Some(RunAction::Plan(params))) => Some(*params),
+        Some(_) => return None,
+    };
+    Some(RunAction::PlanOperation(Box::new(OperationPlanParams {
+        operation,
+        inputs_digest,
+        rules: observed.rules.clone(),
+        import,
+        backend,
+        lineage: expected.map(|state| state.lineage.clone()),
+        replaced: observed.status.replaced.clone(),
+    })))
+}

@@ -1,0 +1,78 @@
+//! Stores what a destroy needs until the Workspace's finalizer is removed: its referenced objects and its last applied plan.
+
+use ashlar_api::DeletionPolicy;
+use ashlar_controller_model::{
+    kept_files,
+    message::format_errors,
+    workspace_ref::{RETAINED_INPUTS, WorkspaceRef},
+};
+use ashlar_diag::Diags;
+use ashlar_store::kube::PlanStore;
+
+use crate::{
+    resolve::retained::RetainedInputs,
+    workspace::{context::Context, error::ReconcileError, observe::Observed},
+};
+
+/// Updates the stored copy. A failure is only logged, because the copy is needed only if the originals are deleted.
+pub(crate) async fn update(context: &Context, observed: &Observed) {
+    if let Err(diags) = try_update(context, observed).await {
+        tracing::warn!(
+            error = format_errors(&diags),
+            "failed to store the inputs for a later destroy"
+        );
+    }
+}
+
+async fn try_update(context: &Context, observed: &Observed) -> Result<(), Diags> {
+    let (observation, Some(current)) = (&observed.observation, &observed.retainable) else {
+        return Ok(());
+    };
+    if observation.deleting || !observation.has_finalizer {
+        return Ok(());
+    }
+    let store = context.retained_store(&context.cached_client, &observed.reference);
+    let destroys = observation.deletion_policy == DeletionPolicy::Destroy;
+    let (mut current, stored) = (current.clone(), store.load(RETAINED_INPUTS).await);
+    if observation.inputs_digest().is_none()
+        && let Some(earlier) = stored
+            .as_ref()
+            .ok()
+            .and_then(|bytes| RetainedInputs::decode(bytes.as_ref()?))
+    {
+        current = current.or(earlier);
+    }
+    match (current.encode().filter(|_| destroys), stored) {
+        (wanted, Ok(stored)) if wanted == stored => {}
+        (Some(bytes), _) => store.save(RETAINED_INPUTS, &bytes).await?,
+        (None, _) => store.remove(RETAINED_INPUTS).await?,
+    }
+    if destroys {
+        store.disown(&kept_files::entry_name(store.keys())).await?;
+    }
+    match &observation.last_applied {
+        Some(digest) if destroys => store.disown(digest).await,
+        _ => Ok(()),
+    }
+}
+
+/// Deletes the copy and all stored plans.
+pub(crate) async fn discard(context: &Context, workspace: &WorkspaceRef) -> Result<(), ReconcileError> {
+    let relocated = workspace
+        .relocation
+        .iter()
+        .map(|relocation| &relocation.namespace);
+    for namespace in relocated.chain([&workspace.namespace]) {
+        let store = PlanStore::new(
+            &context.client,
+            &context.key,
+            namespace,
+            workspace.owner_reference(),
+        );
+        store
+            .retain(&[])
+            .await
+            .map_err(|diags| ReconcileError::Cleanup(format_errors(&diags)))?;
+    }
+    Ok(())
+}

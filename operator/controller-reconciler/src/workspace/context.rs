@@ -1,0 +1,137 @@
+//! What all reconciles of this process share. Runs have no access to it.
+
+use std::{
+    collections::BTreeSet,
+    sync::{Arc, atomic::AtomicBool},
+};
+
+use ashlar_api::{HostReview, PullRequest};
+use ashlar_controller_model::{ownership::Ownership, workspace_ref::WorkspaceRef};
+use ashlar_controller_runs::executor::Executor;
+use ashlar_controller_telemetry::metrics::Metrics;
+use ashlar_store::kube::{OperatorKey, PlanStore, WorkspaceKeys};
+use async_trait::async_trait;
+use kube::Client;
+use tokio::sync::Semaphore;
+
+use super::memo::Memos;
+use crate::{
+    cluster::{
+        approvals::Approvals, changes::ChangeFeed, events::Events, flux::FluxSources, index::ReferenceIndex,
+        operations::Operations, policies::PolicyReader, protection::NamespaceProtection,
+        service_accounts::ServiceAccounts, validation_queue::ValidationQueue,
+    },
+    resolve::Capabilities,
+};
+
+/// Bounds memory use, because a state can decompress to many times its stored size.
+const MAX_CONCURRENT_STATE_READS: usize = 8;
+
+/// Reads the current reviews of a pull request from its Git host.
+#[async_trait]
+pub trait ReviewReader: Send + Sync {
+    async fn read(&self, request: &PullRequest) -> Result<Vec<HostReview>, String>;
+}
+
+#[derive(Default)]
+pub struct Options {
+    /// The ID under which this replica holds state locks.
+    pub replica: String,
+    pub operator_namespace: String,
+    pub capabilities: Capabilities,
+    /// Whether states are moved to the operator's namespace when their own is deleted.
+    pub protects_namespaces: bool,
+    pub namespace_protection: Option<Arc<NamespaceProtection>>,
+    pub service_accounts: ServiceAccounts,
+    pub allow_cross_namespace_refs: bool,
+    /// The name of the ValidatingAdmissionPolicy, and of its binding, that verifies approvers.
+    pub admission_policy: String,
+    pub admission: crate::policy::Admission,
+    /// Whether plans are held if the operator may not list PlanPolicies or PlanApprovals.
+    pub require_policy_access: bool,
+    pub review_reader: Option<Arc<dyn ReviewReader>>,
+    pub metrics: Arc<Metrics>,
+    /// Receives events in the format of Flux's notification-controller.
+    pub notifications: Option<tokio::sync::mpsc::Sender<serde_json::Value>>,
+}
+
+pub struct Context {
+    /// Sends every request to the API server.
+    pub client: Client,
+    pub cached_client: Client,
+    pub(super) key: OperatorKey,
+    pub executor: Arc<dyn Executor>,
+    pub options: Options,
+    pub events: Events,
+    pub policies: PolicyReader,
+    pub(super) approvals: Approvals,
+    pub operations: Operations,
+    pub(super) memos: Memos,
+    pub(super) state_reads: Semaphore,
+    pub index: ReferenceIndex,
+    pub changes: ChangeFeed,
+    pub validation: ValidationQueue,
+    pub flux: FluxSources,
+    pub ownership: Ownership,
+    /// Set when the process starts to shut down.
+    pub draining: AtomicBool,
+}
+
+impl Context {
+    pub fn new(
+        client: Client,
+        cached_client: Client,
+        key: OperatorKey,
+        executor: Arc<dyn Executor>,
+        options: Options,
+    ) -> Self {
+        Self {
+            events: Events::new(client.clone(), &options.replica, options.notifications.clone()),
+            policies: PolicyReader::new(options.require_policy_access),
+            approvals: Approvals::new(&options.admission_policy, options.require_policy_access),
+            operations: Operations::new(&options.admission_policy),
+            client,
+            cached_client,
+            key,
+            executor,
+            options,
+            memos: Memos::default(),
+            state_reads: Semaphore::new(MAX_CONCURRENT_STATE_READS),
+            index: ReferenceIndex::default(),
+            changes: ChangeFeed::default(),
+            validation: ValidationQueue::default(),
+            flux: FluxSources::default(),
+            ownership: Ownership::default(),
+            draining: AtomicBool::new(false),
+        }
+    }
+
+    pub fn metrics(&self) -> &Metrics {
+        &self.options.metrics
+    }
+
+    /// The keys that authenticate PullRequests. Their name is not a valid UID, so no Workspace has the same keys.
+    pub fn pull_request_keys(&self) -> WorkspaceKeys {
+        self.key.workspace("pull-requests")
+    }
+
+    /// Holds the copy of a Workspace's referenced objects, which is encrypted like a plan.
+    pub(super) fn retained_store(&self, client: &Client, workspace: &WorkspaceRef) -> PlanStore {
+        PlanStore::new(
+            client,
+            &self.key,
+            &workspace.namespace,
+            workspace.owner_reference(),
+        )
+        .without_owner()
+    }
+
+    /// Releases everything that this process holds for a Workspace that is deleted or belongs to another replica.
+    pub async fn forget(&self, namespace: &str, name: &str, uid: &str) {
+        self.index.set(namespace, name, BTreeSet::new());
+        self.memos.forget(uid);
+        self.events.forget(uid);
+        self.metrics().workspaces.remove(namespace, name);
+        self.executor.forget(namespace, uid).await;
+    }
+}

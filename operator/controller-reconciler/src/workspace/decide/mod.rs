@@ -1,0 +1,178 @@
+//! Decides what to do with a Workspace: a pure, total function from an observation to one decision.
+//!
+//! `step` finds the next step, and the first obstacle that stops this step replaces it.
+
+#[cfg(test)]
+mod model;
+mod source;
+mod step;
+
+use ashlar_api::{Mode, PlanKind, Reason};
+use ashlar_controller_model::request::{Cause, RunKind};
+
+use super::{
+    decision::{Decision, Idle},
+    observation::{Correction, Freshness, Observation},
+    obstacles::{
+        assess,
+        obstacle::{Obstacle, Stops},
+    },
+};
+
+pub(super) fn decide(observed: &Observation) -> Decision {
+    let is_finalized = observed.finalization == Some(Ok(()));
+    if let Some(run) = observed.run {
+        return supervise(observed, run);
+    }
+    if observed.deleting && !observed.has_finalizer {
+        return Decision::Idle(Idle::Gone);
+    }
+    if observed.draining && !is_finalized {
+        return Decision::Idle(Idle::Draining);
+    }
+    let mut obstacles = assess(observed).obstacles;
+    let next = if is_finalized {
+        obstacles.retain(is_lock);
+        Decision::RemoveFinalizer
+    } else {
+        next_step(observed, &obstacles)
+    };
+    match obstacles
+        .into_iter()
+        .find(|obstacle| next.is_stopped_by(obstacle))
+    {
+        None => next,
+        Some(obstacle) if obstacle.reason == Reason::Suspended => Decision::Idle(Idle::Suspended {
+            up_to_date: observed.is_up_to_date(),
+        }),
+        Some(obstacle) => Decision::Wait(Box::new(obstacle)),
+    }
+}
+
+/// The next step of the task, or what to do instead while that step is stopped.
+fn next_step(observed: &Observation, obstacles: &[Obstacle]) -> Decision {
+    let next = step::next(observed);
+    if !observed.is_converging() || next == Decision::AddFinalizer {
+        return next;
+    }
+    let obstacle = obstacles
+        .iter()
+        .find(|obstacle| next.is_stopped_by(obstacle) && !is_lock(obstacle));
+    let kind = observed.plan_kind();
+    if source::precedes(observed, kind, &next, obstacle.is_some()) {
+        Decision::Fetch(kind)
+    } else if observed.correction == Correction::Withheld
+        && obstacle.is_some_and(|obstacle| obstacle.stops == Stops::Gate)
+    {
+        Decision::Idle(Idle::Drifted)
+    } else {
+        next
+    }
+}
+
+fn is_lock(obstacle: &Obstacle) -> bool {
+    matches!(obstacle.stops, Stops::Locking { .. })
+}
+
+/// Decides as if the state lock were free.
+fn decide_unlocked(mut observed: Observation) -> Decision {
+    if let Some(wait) = &mut observed.lock {
+        wait.until = observed.now;
+    }
+    decide(&observed)
+}
+
+/// Decides again for a run that now holds the state lock.
+///
+/// A source poll or drift check that became due in the meantime is ignored. Otherwise a run that queues for longer than the interval
+/// would never start.
+pub(super) fn decide_under_lock(observed: &Observation) -> Decision {
+    let mut observed = observed.clone();
+    observed.due = None;
+    if let Some(source) = &mut observed.source
+        && matches!(source.freshness, Freshness::PollAt(_))
+        && !source.requested
+    {
+        source.freshness = Freshness::NothingToFetch;
+    }
+    decide_unlocked(observed)
+}
+
+/// Whether `decision` starts a periodic check that no apply is waiting for.
+pub(super) fn is_low_priority(observed: &Observation, decision: &Decision) -> bool {
+    matches!(
+        decision,
+        Decision::Plan {
+            cause: Cause::Interval,
+            ..
+        }
+    ) && !matches!(decide_under_lock(observed), Decision::Apply { .. })
+}
+
+/// Whether a queued drift check has become urgent, or is no longer the next step. `observed` is the Workspace without it.
+pub(super) fn preempts_drift_check(observed: &Observation) -> bool {
+    !is_low_priority(observed, &decide_unlocked(observed.clone()))
+}
+
+/// The run to start after `decision` is reported. Other runs come first; an apply stores the holds and writes the replica itself.
+pub(super) fn background(observed: &Observation, decision: &Decision) -> Option<Decision> {
+    let is_resting = match decision {
+        Decision::Idle(Idle::Gone | Idle::Draining) => false,
+        Decision::Wait(obstacle) => !is_lock(obstacle),
+        decision => matches!(decision, Decision::Idle(_)),
+    };
+    let runs = [
+        (observed.store_holds_at, Decision::StoreHolds),
+        (observed.replica.check_at, Decision::Replicate),
+    ];
+    runs.into_iter()
+        .find_map(|(due, run)| (is_resting && due? <= observed.now).then_some(run))
+}
+
+/// Whether an active replica check delays another run. `observed` is the Workspace without that check.
+///
+/// A poll or drift check counts only during an outage. Otherwise a short interval could prevent every write.
+pub(super) fn preempts_replica_check(observed: &Observation) -> bool {
+    let next = match observed.replica.is_unreachable {
+        true => decide_unlocked(observed.clone()),
+        false => decide_under_lock(observed),
+    };
+    // A deletion waits for one attempt to write the replica.
+    next.run_kind()
+        .is_some_and(|kind| !matches!(kind, RunKind::Replicate | RunKind::Finalize))
+}
+
+/// Watches or cancels the active run. A Workspace that is being deleted must not create anything more.
+fn supervise(observed: &Observation, run: RunKind) -> Decision {
+    let serves_deletion = match run {
+        RunKind::Fetch(kind) | RunKind::Plan(kind, _) | RunKind::Apply(kind) => {
+            matches!(kind, PlanKind::Destroy | PlanKind::Operation)
+                && observed.mode.changes_infrastructure()
+                && !observed.deletion_protection
+        }
+        RunKind::Settle
+        | RunKind::Reencrypt
+        | RunKind::StoreHolds
+        | RunKind::Replicate
+        | RunKind::Finalize => true,
+    };
+    let is_cancelled = observed.is_cancelled && matches!(run, RunKind::Plan(..) | RunKind::Apply(_));
+    // An outdated fetch may be waiting for an unresponsive server, and must not delay a destroy.
+    let delays_destroy = matches!(run, RunKind::Fetch(_))
+        && observed.is_run_outdated
+        && (observed.deleting || observed.mode == Mode::Destroy);
+    let delays_edit = run == RunKind::Replicate && observed.is_run_outdated;
+    if observed.draining
+        || is_cancelled
+        || delays_destroy
+        || delays_edit
+        || (observed.deleting && !serves_deletion)
+    {
+        Decision::Cancel(run)
+    } else {
+        Decision::Watch(run)
+    }
+}
+
+#[cfg(test)]
+pub(super) mod tests;

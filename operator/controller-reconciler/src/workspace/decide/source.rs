@@ -1,0 +1,44 @@
+//! Decisions about sources that must be fetched.
+
+use ashlar_api::PlanKind;
+use ashlar_controller_model::request::Cause;
+
+use crate::workspace::{
+    decision::Decision,
+    observation::{Freshness, Observation},
+};
+
+/// Whether to fetch before `next`, the step for a plan of this kind. `is_stopped` is whether an obstacle prevents that step.
+pub(super) fn precedes(observed: &Observation, kind: PlanKind, next: &Decision, is_stopped: bool) -> bool {
+    if kind != PlanKind::Destroy {
+        return is_fetch_due(observed, true);
+    }
+    // A destroy does not wait for a fetch, but a pending destroy still notices a commit that adds `prevent_destroy`.
+    let proceeds = match next {
+        Decision::Plan { cause, .. } => !matches!(cause, Cause::Interval | Cause::Requested),
+        next => matches!(next, Decision::Apply { .. }),
+    };
+    (!proceeds || is_stopped || observed.deleting) && is_fetch_due(observed, false)
+}
+
+/// With `checks_edits`, a fetch is also due after an edit or for an Operation.
+pub(super) fn is_fetch_due(observed: &Observation, checks_edits: bool) -> bool {
+    let Some(source) = &observed.source else {
+        return false;
+    };
+    // A deletion uses the fetched revision or the last applied plan, and does not wait for a newer one.
+    if observed.deleting && (observed.inputs_digest().is_some() || observed.last_applied.is_some()) {
+        return false;
+    }
+    if checks_edits && source.needs_check {
+        return true;
+    }
+    if source.retry_at.is_some_and(|time| time > observed.now) && !source.requested {
+        return false;
+    }
+    match source.freshness {
+        Freshness::NothingToFetch => false,
+        Freshness::Outdated => true,
+        Freshness::PollAt(time) => source.requested || time <= observed.now,
+    }
+}

@@ -1,0 +1,153 @@
+//! Scheduling facts that are held in memory, because writing them to the status would change it constantly.
+
+use std::{
+    collections::BTreeMap,
+    sync::{Mutex, PoisonError},
+    time::Duration,
+};
+
+use ashlar_api::Workspace;
+use ashlar_controller_model::{
+    request::{RunId, RunKind},
+    result::RunError,
+    run_state::Run,
+};
+use jiff::Timestamp;
+use kube::ResourceExt;
+
+use super::observation::LockWait;
+
+const LOCK_RETRY: Duration = Duration::from_secs(5);
+const FIRST_RETRY: Duration = Duration::from_secs(2);
+const REVIEW_RETRY: Duration = Duration::from_secs(60);
+const STORE_RETRY: Duration = Duration::from_secs(30);
+
+#[derive(Clone)]
+pub(super) struct Memo {
+    first_seen: Timestamp,
+    last_fetch: Option<Timestamp>,
+    /// The retry time of a failure that happened before this process first saw the Workspace.
+    pub(super) inherited_retry: Option<Timestamp>,
+    /// Set if the last run found the state locked.
+    pub(super) lock: Option<LockWait>,
+    /// When to try again to store the holds, if that failed.
+    pub(super) store_holds_at: Option<Timestamp>,
+    /// Until when reviews on the Git host do not count, because the host did not confirm them.
+    pub(super) unconfirmed_reviews: Option<Timestamp>,
+    /// Since when every reconcile has failed to read an input or to write the outputs.
+    blocked_since: Option<Timestamp>,
+    /// The apply whose Run object was last updated, and the number of log lines in it.
+    logged: Option<(RunId, usize)>,
+}
+
+impl Memo {
+    fn new(workspace: &Workspace, now: Timestamp) -> Self {
+        let failed = workspace
+            .status
+            .as_ref()
+            .filter(|status| status.last_failure.is_some());
+        Self {
+            first_seen: now,
+            last_fetch: None,
+            inherited_retry: failed.and_then(|status| Some(status.next_run_at.as_ref()?.0)),
+            lock: None,
+            store_holds_at: None,
+            unconfirmed_reviews: None,
+            blocked_since: None,
+            logged: None,
+        }
+    }
+
+    /// When to poll the source. The first polls after a restart are spread over the interval, and later ones over a tenth of it.
+    pub(super) fn next_poll(&self, interval: Duration, jitter: f64) -> Timestamp {
+        let (start, fraction) = match self.last_fetch {
+            Some(last) => (last, 1.0 - 0.1 * jitter),
+            None => (self.first_seen, 0.9 * jitter),
+        };
+        start.checked_add(interval.mul_f64(fraction)).unwrap_or(start)
+    }
+}
+
+/// The memo of each Workspace, by UID.
+#[derive(Default)]
+pub(super) struct Memos(Mutex<BTreeMap<String, Memo>>);
+
+impl Memos {
+    /// Records `run` if it has finished, and returns the memo.
+    pub(super) fn update(&self, workspace: &Workspace, run: Option<&Run>, now: Timestamp) -> Memo {
+        let mut memos = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let memo = memos
+            .entry(workspace.uid().unwrap_or_default())
+            .or_insert_with(|| Memo::new(workspace, now));
+        if let Some(run) = run
+            && let Some(result) = run.result()
+        {
+            memo.lock = match &result.outcome {
+                Err(RunError::LockHeld(lock)) => Some(LockWait {
+                    lock: lock.clone(),
+                    until: now.checked_add(LOCK_RETRY).unwrap_or(now),
+                }),
+                _ => None,
+            };
+            if run.info.kind == RunKind::StoreHolds {
+                memo.store_holds_at = now
+                    .checked_add(STORE_RETRY)
+                    .ok()
+                    .filter(|_| result.outcome.is_err());
+            }
+            if matches!(run.info.kind, RunKind::Fetch(_)) {
+                memo.last_fetch = Some(now);
+            }
+        }
+        memo.clone()
+    }
+
+    /// Whether the run has logged anything since the last call.
+    pub(super) fn take_new_lines(&self, run: &Run) -> bool {
+        let mut memos = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let current = (run.info.id.clone(), run.transcript.line_count());
+        let memo = memos.get_mut(&run.info.id.workspace_uid);
+        current.1 > 0 && memo.is_some_and(|memo| memo.logged.replace(current.clone()) != Some(current))
+    }
+
+    /// The retry delay while `is_blocked` is true. It starts short, because no watch reports a corrected permission.
+    pub(super) fn early_retry(&self, uid: &str, is_blocked: bool, now: Timestamp) -> Option<Duration> {
+        let mut memos = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let since = &mut memos.get_mut(uid)?.blocked_since;
+        *since = since.or(Some(now)).filter(|_| is_blocked);
+        Some(FIRST_RETRY.max(now.duration_since((*since)?).unsigned_abs() / 8))
+    }
+
+    /// Prevents a loop of applies that each take the lock and are cancelled.
+    pub(super) fn distrust_reviews(&self, uid: &str, now: Timestamp) {
+        if let Some(memo) = self.0.lock().unwrap_or_else(PoisonError::into_inner).get_mut(uid) {
+            memo.unconfirmed_reviews = now.checked_add(REVIEW_RETRY).ok();
+        }
+    }
+
+    pub(super) fn forget_lock(&self, uid: &str) {
+        if let Some(memo) = self.0.lock().unwrap_or_else(PoisonError::into_inner).get_mut(uid) {
+            memo.lock = None;
+        }
+    }
+
+    pub(super) fn forget(&self, uid: &str) {
+        self.0.lock().unwrap_or_else(PoisonError::into_inner).remove(uid);
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn polls_are_spread_out_and_never_later_than_the_interval() {
+        let mut memo = Memo::new(&Workspace::new("app", Default::default()), Timestamp::UNIX_EPOCH);
+        let polls = |memo: &Memo| {
+            [0.0, 1.0].map(|jitter| memo.next_poll(Duration::from_secs(300), jitter).as_second())
+        };
+        assert_eq!(polls(&memo), [0, 270]);
+        memo.last_fetch = Timestamp::from_second(1000).ok();
+        assert_eq!(polls(&memo), [1300, 1270]);
+    }
+}

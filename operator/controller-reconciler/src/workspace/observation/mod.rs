@@ -1,0 +1,258 @@
+//! The facts about a Workspace on which a decision is based. They contain no sensitive values.
+
+pub(crate) mod task;
+
+use ashlar_api::{
+    Approval, Basis, ChangeSet, DeletionPolicy, Hold, Mode, PlanKind, Reason, Standing, WorkspaceKey,
+    plugin_command,
+};
+use ashlar_controller_model::{
+    inputs::InputError, request::RunKind, result::HeldLock, state_conflict::Conflict,
+};
+use ashlar_store::StateOwner;
+use jiff::Timestamp;
+
+use crate::{
+    cluster::dependencies::Blocker,
+    policy::{Findings, Problem},
+};
+
+#[derive(Clone, Debug, PartialEq)]
+pub(crate) struct Observation {
+    pub(crate) key: WorkspaceKey,
+    pub(crate) now: Timestamp,
+    pub(crate) generation: i64,
+    pub(crate) deleting: bool,
+    pub(crate) has_finalizer: bool,
+    pub(crate) deletion_policy: DeletionPolicy,
+    pub(crate) is_namespace_terminating: bool,
+    pub(crate) deletion_protection: bool,
+    pub(crate) suspended: bool,
+    pub(crate) mode: Mode,
+    pub(crate) approval: Approval,
+    pub(crate) findings: Findings,
+    /// The active run of this replica.
+    pub(crate) run: Option<RunKind>,
+    /// Whether the spec changed, or the Workspace was deleted, after that run started.
+    pub(crate) is_run_outdated: bool,
+    /// The result of a finalize run that has just finished.
+    pub(crate) finalization: Option<Result<(), String>>,
+    /// Whether this replica is shutting down, or has handed the Workspace over to another.
+    pub(crate) draining: bool,
+    /// The input digest. `None` if the inputs were not read: during a run, or if `unreadable` is set.
+    pub(crate) inputs: Option<Result<String, InputError>>,
+    /// `None` if nothing needs to be fetched.
+    pub(crate) source: Option<ObservedSource>,
+    /// Meaningful only if [`Self::is_reliable`] holds.
+    pub(crate) state: ObservedState,
+    /// Why the state or the inputs could not be read.
+    pub(crate) unreadable: Option<String>,
+    /// Set if the stored state is neither the state in the status nor a later version of it.
+    pub(crate) conflict: Option<Conflict>,
+    pub(crate) plan: Option<ObservedPlan>,
+    /// The digest of the last applied plan. A destroy can be planned from it when the inputs are gone.
+    pub(crate) last_applied: Option<String>,
+    /// The last failure, unless a later run succeeded.
+    pub(crate) failure: Option<Failure>,
+    /// When the next periodic plan is due.
+    pub(crate) due: Option<Timestamp>,
+    /// Whether an immediate plan was requested.
+    pub(crate) requested: bool,
+    pub(crate) lock: Option<LockWait>,
+    pub(crate) consumed_approvals: Vec<String>,
+    /// The addresses in a new `ashlar.dev/settled` annotation.
+    pub(crate) settled: Vec<String>,
+    /// The next Operation that edits the state.
+    pub(crate) operation: Option<ObservedOperation>,
+    /// Whether a user has cancelled the run.
+    pub(crate) is_cancelled: bool,
+    /// If the state's copy of the holds is outdated, when to update it.
+    pub(crate) store_holds_at: Option<Timestamp>,
+    /// The digests of the interrupted plans whose approvals cover the pending one.
+    pub(crate) continues: Vec<String>,
+    pub(crate) correction: Correction,
+    /// The fetched revision.
+    pub(crate) revision: Option<String>,
+    /// Whether the source is a Flux source, and that of the last apply was not.
+    pub(crate) is_new_to_flux: bool,
+    /// Whether the `Drifted` condition is reported.
+    pub(crate) detects_drift: bool,
+    pub(crate) blocker: Option<Blocker>,
+    /// The Workspaces that must be destroyed first. They are read only if this one is to be destroyed.
+    pub(crate) dependents: Vec<WorkspaceKey>,
+    /// Whether a dependency was removed after the latest plan.
+    pub(crate) has_unplanned_dependencies: bool,
+    /// Whether an `outputRef` could not be read.
+    pub(crate) has_unreadable_outputs: bool,
+    /// The Workspace that takes over the state of this deleted one.
+    pub(crate) successor: Option<StateOwner>,
+    /// Until when the destroy waits for a successor to be created.
+    pub(crate) successor_deadline: Option<Timestamp>,
+    /// Why the outputs Secret or ConfigMap is not up to date.
+    pub(crate) outputs_error: Option<String>,
+    pub(crate) replica: ObservedReplica,
+}
+
+/// The state's replica. The default value means that there is nothing to do.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub(crate) struct ObservedReplica {
+    /// When to check it, and to write it if necessary.
+    pub(crate) check_at: Option<Timestamp>,
+    /// Whether it may be outdated, and no run has tried to write it for the current spec and inputs.
+    pub(crate) has_untried_write: bool,
+    /// Whether the last attempt to reach it failed.
+    pub(crate) is_unreachable: bool,
+    /// Set if it has another writer's state or lock.
+    pub(crate) other_writer: Option<Problem>,
+}
+
+#[derive(Clone, Debug, PartialEq)]
+pub(crate) struct ObservedOperation {
+    /// The input digest of its plan.
+    pub(crate) inputs: Result<String, InputError>,
+    /// Whether it imports an object or a whole state, and therefore needs the configuration and credentials.
+    pub(crate) imports: bool,
+    pub(crate) restores: bool,
+}
+
+impl Observation {
+    /// Whether the state and the inputs were read, and the state is the expected one.
+    pub(crate) fn is_reliable(&self) -> bool {
+        self.unreadable.is_none() && self.conflict.is_none()
+    }
+
+    /// Whether nothing but an approved plan may write the state, because another tool may be managing it.
+    pub(crate) fn is_read_only(&self) -> bool {
+        self.mode == Mode::PlanOnly || (self.mode == Mode::Observe && self.state.foreign)
+    }
+
+    /// The latest plan, if it has changes and is not applied. It may be out of date.
+    pub(crate) fn pending_plan(&self) -> Option<&ObservedPlan> {
+        self.plan
+            .as_ref()
+            .filter(|plan| plan.standing == Standing::Pending)
+    }
+
+    /// Whether the pending plan deletes or replaces objects, although it is not a destroy.
+    pub(crate) fn deletes_objects(&self) -> bool {
+        self.pending_plan()
+            .is_some_and(|plan| plan.deletes && plan.kind == PlanKind::Apply)
+    }
+
+    /// A command of the kubectl plugin for this Workspace.
+    pub(crate) fn command(&self, verb: &str, arguments: &[&str]) -> String {
+        plugin_command(verb, &self.key, arguments)
+    }
+
+    pub(crate) fn inputs_digest(&self) -> Option<&str> {
+        self.inputs.as_ref()?.as_deref().ok()
+    }
+}
+
+/// What drift means for the pending plan.
+#[derive(Clone, Copy, Debug, Default, PartialEq)]
+pub(crate) enum Correction {
+    /// The approval policy decides.
+    #[default]
+    Allowed,
+    /// The plan reverts drift that is not to be reverted automatically, and waits for an approval.
+    NeedsApproval,
+    /// The plan only reverts such drift, so it is not applied automatically and the Workspace stays ready.
+    Withheld,
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub(crate) struct ObservedSource {
+    pub(crate) freshness: Freshness,
+    /// When a failed fetch is retried.
+    pub(crate) retry_at: Option<Timestamp>,
+    /// Whether a reconcile was requested after the last fetch.
+    pub(crate) requested: bool,
+    /// Whether the branch or tag must be checked first, because of an edit or an Operation.
+    pub(crate) needs_check: bool,
+    /// Whether the check of the branch or tag has not succeeded yet.
+    pub(crate) is_unverified: bool,
+    /// Why the source is not ready. After a failed poll, the last revision can still be planned.
+    pub(crate) error: Option<InputError>,
+}
+
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(crate) enum Freshness {
+    /// The source is up to date and not polled, or it cannot be located.
+    #[default]
+    NothingToFetch,
+    Outdated,
+    PollAt(Timestamp),
+}
+
+/// The default value means that no state exists.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub(crate) struct ObservedState {
+    pub(crate) lineage: String,
+    pub(crate) serial: i64,
+    /// The number of resource instances and outputs.
+    pub(crate) entry_count: usize,
+    pub(crate) has_managed_resources: bool,
+    /// Whether it has objects other than those of `terraform_data`.
+    pub(crate) has_provider_objects: bool,
+    /// The digest of the last plan whose apply started.
+    pub(crate) begun_plan: Option<String>,
+    /// The addresses of changes whose outcome is unknown.
+    pub(crate) uncertain: Vec<String>,
+    /// Whether a state exists that this Workspace has not taken ownership of.
+    pub(crate) foreign: bool,
+    /// Whether the state's owner is another Workspace that is being deleted, and may hand the state over.
+    pub(crate) is_owner_deleted: bool,
+    /// Whether the state has yet to be moved out of a terminating namespace.
+    pub(crate) awaits_move: bool,
+    pub(crate) needs_reencryption: bool,
+}
+
+impl ObservedState {
+    /// The reconciler's view of [`ashlar_controller_model::state::is_absent`].
+    pub(crate) fn is_absent(&self) -> bool {
+        self.entry_count == 0 && (self.lineage.is_empty() || self.begun_plan.is_none())
+    }
+}
+
+#[derive(Clone, Debug, PartialEq)]
+pub(crate) struct ObservedPlan {
+    pub(crate) digest: String,
+    pub(crate) kind: PlanKind,
+    pub(crate) standing: Standing,
+    pub(crate) basis: Basis,
+    /// Whether targets or exclusions limit the plan.
+    pub(crate) partial: bool,
+    /// Whether the plan defers changes.
+    pub(crate) defers: bool,
+    /// Whether the plan only invokes actions.
+    pub(crate) invokes: bool,
+    /// Whether the plan has drift, and `spec.driftDetection.ignore` has changed since it was created.
+    pub(crate) has_outdated_drift: bool,
+    /// Whether a provider setting or a Secret reference has changed since the plan was created.
+    pub(crate) has_outdated_references: bool,
+    /// Whether it deletes or replaces objects.
+    pub(crate) deletes: bool,
+    pub(crate) reverts_ignored_drift: bool,
+    /// Each hold that overlaps the plan, with the changes that they share.
+    pub(crate) held: Vec<(Hold, ChangeSet)>,
+    /// Whether a hold covers all addresses, because the affected ones are unknown.
+    pub(crate) has_unlimited_holds: bool,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) struct Failure {
+    pub(crate) reason: Reason,
+    pub(crate) message: String,
+    /// The input digest of the failed run. A settle run has none.
+    pub(crate) inputs: Option<String>,
+    /// The end of the backoff.
+    pub(crate) until: Timestamp,
+}
+
+#[derive(Clone, Debug, PartialEq)]
+pub(crate) struct LockWait {
+    pub(crate) lock: Box<HeldLock>,
+    /// When to try to acquire the lock again.
+    pub(crate) until: Timestamp,
+}

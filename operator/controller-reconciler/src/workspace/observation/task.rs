@@ -1,0 +1,194 @@
+//! What a Workspace has to do, and whether its latest plan serves that. The rules and the decision share these answers.
+
+use ashlar_api::{DeletionPolicy, Mode, PlanKind, Reason, Standing};
+use ashlar_controller_model::{
+    inputs::InputError,
+    request::{Cause, plan_kind},
+};
+
+use super::{Observation, ObservedOperation, ObservedPlan};
+
+/// The most urgent work, if no run is active.
+#[derive(Debug, PartialEq)]
+pub(crate) enum Task<'a> {
+    /// Let a deleted Workspace go without destroying anything.
+    Release,
+    Operation(&'a ObservedOperation),
+    Reencrypt,
+    /// Record that a user has checked these uncertain changes.
+    Settle(Vec<String>),
+    /// Create a plan of this kind, and apply it.
+    Converge(PlanKind),
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum PlanFrom {
+    Spec,
+    LastApplied,
+}
+
+impl Observation {
+    pub(crate) fn task(&self) -> Task<'_> {
+        let operation = self.operation.as_ref();
+        let mut settled = self.state.uncertain.clone();
+        settled.retain(|address| self.settled.contains(address));
+        if self.deleting && !self.needs_destroy() {
+            Task::Release
+        } else if let Some(operation) =
+            operation.filter(|operation| operation.restores || self.conflict.is_none())
+        {
+            Task::Operation(operation)
+        } else if self.state.needs_reencryption && !self.is_read_only() {
+            Task::Reencrypt
+        } else if !settled.is_empty() && self.mode != Mode::PlanOnly {
+            Task::Settle(settled)
+        } else {
+            Task::Converge(self.plan_kind())
+        }
+    }
+
+    /// The kind of the Workspace's own plans.
+    pub(crate) fn plan_kind(&self) -> PlanKind {
+        match self.deleting {
+            true => PlanKind::Destroy,
+            false => plan_kind(self.mode),
+        }
+    }
+
+    pub(crate) fn is_converging(&self) -> bool {
+        matches!(self.task(), Task::Converge(_))
+    }
+
+    /// Whether a destroy plan must be applied before the Workspace can be removed.
+    fn needs_destroy(&self) -> bool {
+        // A replaced state also looks foreign, but it does not show that the Workspace's resources are gone.
+        let not_owned = self.state.foreign && self.conflict.is_none();
+        self.deletion_policy == DeletionPolicy::Destroy
+            && self.mode.changes_infrastructure()
+            && !not_owned
+            && self.successor.is_none()
+            && !self.is_state_empty()
+    }
+
+    pub(crate) fn is_state_empty(&self) -> bool {
+        self.is_reliable() && self.state.entry_count == 0 && self.state.uncertain.is_empty()
+    }
+
+    /// Whether `Destroy` mode has nothing left to destroy, so that a missing input does not matter.
+    pub(crate) fn is_destroyed_without_inputs(&self) -> bool {
+        self.task() == Task::Converge(PlanKind::Destroy)
+            && self.lacks_input()
+            && self.is_state_empty()
+            && !self.deleting
+            && (!self.requested || self.last_applied.is_none())
+    }
+
+    /// The input digest and the configuration of the task's plan. `None` if it needs no plan, or the inputs were not read.
+    pub(crate) fn task_inputs(&self) -> Option<Result<(String, PlanFrom), &InputError>> {
+        match self.task() {
+            Task::Operation(operation) => {
+                let inputs = operation.inputs.as_ref();
+                Some(inputs.map(|digest| (digest.clone(), PlanFrom::Spec)))
+            }
+            Task::Converge(_) if !self.is_destroyed_without_inputs() => self.select_inputs(),
+            _ => None,
+        }
+    }
+
+    /// If the source or an input is unavailable, a destroy uses the last applied plan, because inputs are often deleted together
+    /// with their Workspace.
+    fn select_inputs(&self) -> Option<Result<(String, PlanFrom), &InputError>> {
+        let inputs = self.inputs.as_ref()?;
+        let is_gone =
+            inputs.is_err() && (self.deleting || self.lacks_input() || self.is_source_unavailable());
+        let fallback = self.last_applied_inputs().filter(|digest| {
+            self.plan_kind() == PlanKind::Destroy && (is_gone || self.is_revision_unavailable(digest))
+        });
+        Some(match fallback {
+            Some(digest) => Ok((digest, PlanFrom::LastApplied)),
+            None => inputs.as_ref().map(|digest| (digest.clone(), PlanFrom::Spec)),
+        })
+    }
+
+    /// The input digest of a plan that is created from the last applied plan. The format is stored in the status.
+    ///
+    /// Unless the inputs were deleted with the Workspace, an edit or a new revision must still invalidate such a plan.
+    pub(crate) fn last_applied_inputs(&self) -> Option<String> {
+        let plan = self.last_applied.as_ref()?;
+        Some(match self.inputs_digest() {
+            None if self.deleting => format!("recorded:{plan}"),
+            inputs => format!(
+                "recorded:{plan}:{}:{}",
+                self.generation,
+                inputs.unwrap_or_default()
+            ),
+        })
+    }
+
+    fn lacks_input(&self) -> bool {
+        matches!(self.inputs, Some(Err(InputError::Missing(_))))
+    }
+
+    /// Whether the wanted revision could not be fetched, as opposed to not having been tried.
+    fn is_source_unavailable(&self) -> bool {
+        match (&self.inputs, &self.source) {
+            (Some(Err(InputError::SourceFailed(_))), Some(source)) => source.retry_at.is_some(),
+            (Some(Err(InputError::SourceNotReady(_))), _) => true,
+            _ => false,
+        }
+    }
+
+    /// Whether a destroy plan failed to load the fetched revision. Remains true while the fallback plan is valid or awaits a
+    /// retry. `fallback` is that plan's input digest.
+    fn is_revision_unavailable(&self, fallback: &str) -> bool {
+        let failed = self.failure.as_ref().is_some_and(|failure| {
+            failure.reason == Reason::SourceFailed
+                || (failure.inputs.as_deref() == Some(fallback) && failure.until > self.now)
+        });
+        let plan = self.plan.as_ref();
+        let planned =
+            plan.is_some_and(|plan| plan.kind == PlanKind::Destroy && plan.basis.inputs == fallback);
+        self.source.is_some() && (failed || planned)
+    }
+
+    /// Whether the current spec is completely applied.
+    pub(crate) fn is_up_to_date(&self) -> bool {
+        let inputs = self.inputs_digest();
+        let plan = inputs.and_then(|inputs| self.valid_plan(self.plan_kind(), inputs).ok());
+        self.is_reliable()
+            && self.failure.is_none()
+            && plan.is_some_and(|plan| plan.standing != Standing::Pending && !plan.defers)
+    }
+
+    /// The pending plan, if it is valid for the task and was checked against the current rules.
+    pub(crate) fn current_plan(&self) -> Option<&ObservedPlan> {
+        let kind = match self.task() {
+            Task::Operation(_) => PlanKind::Operation,
+            _ => self.plan_kind(),
+        };
+        let (inputs, _) = self.task_inputs()?.ok()?;
+        let plan = self.valid_plan(kind, &inputs).ok();
+        plan.filter(|plan| plan.standing == Standing::Pending && !self.findings.is_outdated)
+    }
+
+    /// The latest plan if it is still valid, or else why a new one is needed.
+    pub(crate) fn valid_plan(&self, kind: PlanKind, inputs: &str) -> Result<&ObservedPlan, Cause> {
+        let plan = self.plan.as_ref().ok_or(Cause::NeverPlanned)?;
+        let (basis, state) = (&plan.basis, &self.state);
+        // A deletion must destroy every resource, so a targeted plan does not suffice.
+        if plan.kind != kind && plan.kind == PlanKind::Operation {
+            Err(Cause::StateChanged)
+        } else if plan.kind != kind || (self.deleting && plan.partial) {
+            Err(Cause::ModeChanged)
+        } else if basis.inputs != inputs || plan.has_outdated_references {
+            Err(Cause::InputsChanged)
+        } else if (&basis.lineage, basis.serial, &basis.begun_plan) != (&state.lineage, state.serial, &state.begun_plan)
+            // A cancellation consumes the approval of an apply that has not begun.
+            || (plan.standing == Standing::Pending && self.consumed_approvals.contains(&plan.digest))
+        {
+            Err(Cause::StateChanged)
+        } else {
+            Ok(plan)
+        }
+    }
+}

@@ -1,0 +1,63 @@
+//! Finds the annotations that ask for a run. Pure.
+
+use ashlar_api::{FLUX_REQUESTED_AT, REQUESTED_AT, Workspace, WorkspaceStatus};
+use ashlar_controller_model::request::HandledAnnotations;
+use kube::ResourceExt;
+
+/// The reconcile request that a run would handle. It differs from `status.lastHandledReconcileAt` only if either annotation is new.
+pub(crate) fn reconcile_request(workspace: &Workspace, status: &WorkspaceStatus) -> HandledAnnotations {
+    let values = Vec::from_iter(
+        [REQUESTED_AT, FLUX_REQUESTED_AT]
+            .into_iter()
+            .filter_map(|key| workspace.annotations().get(key)),
+    );
+    let (last, other) = (
+        status.last_handled_reconcile_at.as_ref(),
+        status.other_handled_reconcile_at.as_ref(),
+    );
+    let new = values
+        .iter()
+        .copied()
+        .find(|value| ![last, other].contains(&Some(value)));
+    let requested_at = new.or(last.filter(|last| values.contains(last)));
+    HandledAnnotations {
+        requested_at: requested_at.cloned(),
+        other_requested_at: values
+            .into_iter()
+            .find(|value| Some(*value) != requested_at)
+            .cloned(),
+        ..HandledAnnotations::default()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_change_to_either_annotation_is_one_request() {
+        let mut workspace = Workspace::new("app", Default::default());
+        let mut status = WorkspaceStatus::default();
+        for (key, value) in [
+            (REQUESTED_AT, "1"),
+            (FLUX_REQUESTED_AT, "2"),
+            (FLUX_REQUESTED_AT, "3"),
+            (REQUESTED_AT, "4"),
+            (FLUX_REQUESTED_AT, "5"),
+        ] {
+            workspace
+                .annotations_mut()
+                .insert(key.to_owned(), value.to_owned());
+            let request = reconcile_request(&workspace, &status);
+            assert_eq!(request.requested_at.as_deref(), Some(value));
+            status.last_handled_reconcile_at = request.requested_at;
+            status.other_handled_reconcile_at = request.other_requested_at;
+            assert_eq!(
+                reconcile_request(&workspace, &status).requested_at.as_deref(),
+                Some(value)
+            );
+        }
+        workspace.annotations_mut().remove(FLUX_REQUESTED_AT);
+        assert_eq!(reconcile_request(&workspace, &status).requested_at, None);
+    }
+}

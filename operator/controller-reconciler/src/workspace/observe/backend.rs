@@ -1,0 +1,48 @@
+//! Observes a Workspace whose state is, or may be, in the module's backend or in a replica.
+
+use ashlar_api::{PlanKind, Reason, Standing, WorkspaceSpec, WorkspaceStatus};
+use ashlar_controller_model::request::RunSettings;
+use ashlar_store::kube::WorkspaceKeys;
+use serde_json::json;
+
+use crate::{resolve::Resolution, workspace::observation::ObservedState};
+
+/// Gives a trial its own input digest. Its plan therefore becomes invalid with another backend, or in a mode that applies.
+pub(super) fn track_trial(
+    status: &mut WorkspaceStatus,
+    spec: &WorkspaceSpec,
+    state: &ObservedState,
+    resolution: &mut Resolution,
+    keys: &WorkspaceKeys,
+) {
+    if !state.is_absent() || !RunSettings::of(spec).allows_trial() {
+        status.backend = None;
+    } else if let Ok(current) = &mut resolution.current {
+        let trial = json!(["trial", current.status.digest, spec.backend()]);
+        current.status.digest = keys.keyed_hash(trial.to_string().as_bytes());
+    }
+}
+
+/// Ends the backoff of a failure that an edit of `spec.state` can fix, because the input digest does not cover that field.
+pub(super) fn retry_after_edit(status: &mut WorkspaceStatus) {
+    let lacks_state = status.state.is_none();
+    status
+        .last_failure
+        .take_if(|failure| match Reason::parse(&failure.reason) {
+            Some(Reason::BackendFailed | Reason::StateElsewhere) => true,
+            Some(Reason::InvalidConfiguration) => lacks_state,
+            _ => false,
+        });
+}
+
+/// Whether the outputs must not be published yet. A trial has none, and only a plan finds the secrets in those of a copy.
+pub(super) fn delays_outputs(spec: &WorkspaceSpec, status: &WorkspaceStatus, state: &ObservedState) -> bool {
+    let mut plan = status.plan.iter();
+    let is_in_sync = plan.any(|plan| plan.kind != PlanKind::Operation && plan.standing != Standing::Pending);
+    let is_recovered = status
+        .holds
+        .iter()
+        .any(|hold| hold.reason == Reason::StateRecovered.as_str());
+    let may_be_copy = is_recovered || (spec.backend().is_some() && status.last_applied_plan.is_none());
+    may_be_copy && (state.is_absent() || !is_in_sync)
+}

@@ -1,0 +1,112 @@
+//! Tracks an interrupted apply, so that its approval also covers a plan of the remaining changes. Pure.
+//!
+//! `status.continuation` is authenticated, and lasts only while the state stays as the interruption left it.
+
+use ashlar_api::{ContinuationStatus, PlanKind, Reason, Standing, WorkspaceStatus};
+use ashlar_controller_model::{result::Outcome, state::state_identity};
+use ashlar_store::{Recovered, kube::WorkspaceKeys};
+use serde_json::json;
+
+/// How many interruptions one approval survives. An apply that keeps ending its process needs a user's attention.
+const MAX_INTERRUPTIONS: usize = 5;
+
+fn mac(continuation: &ContinuationStatus, keys: &WorkspaceKeys) -> String {
+    let ContinuationStatus {
+        plans,
+        inputs,
+        serial,
+        remainder,
+        mac: _,
+    } = continuation;
+    keys.keyed_hash(
+        json!(["continuation", plans, inputs, serial, remainder])
+            .to_string()
+            .as_bytes(),
+    )
+}
+
+fn sign(mut continuation: ContinuationStatus, keys: &WorkspaceKeys) -> ContinuationStatus {
+    continuation.mac = mac(&continuation, keys);
+    continuation
+}
+
+/// Removes a continuation whose MAC is invalid. Call this before the other functions of this module.
+pub(crate) fn discard_forged(status: &mut WorkspaceStatus, keys: &WorkspaceKeys) {
+    status
+        .continuation
+        .take_if(|continuation| continuation.mac != mac(continuation, keys));
+}
+
+/// The interrupted plans whose approvals cover the pending plan, latest first.
+pub(crate) fn continued_plans(status: &WorkspaceStatus) -> &[String] {
+    match (&status.continuation, &status.plan) {
+        (Some(continuation), Some(plan)) if continuation.remainder.as_ref() == Some(&plan.digest) => {
+            &continuation.plans
+        }
+        _ => &[],
+    }
+}
+
+pub(crate) fn merge_outcome(status: &mut WorkspaceStatus, outcome: &Outcome, keys: &WorkspaceKeys) {
+    let Some(mut continuation) = status.continuation.take() else {
+        return;
+    };
+    match outcome {
+        Outcome::Planned {
+            plan, remainder_of, ..
+        } if plan.kind != PlanKind::Operation => {
+            let has_same_inputs = continuation.inputs.is_empty() || plan.basis.inputs == continuation.inputs;
+            if remainder_of.as_ref() != continuation.plans.first() || !has_same_inputs {
+                return;
+            }
+            continuation.remainder = Some(plan.digest.clone());
+        }
+        Outcome::StateEdited {
+            basis,
+            is_resolution: true,
+            ..
+        } if basis.serial == continuation.serial + 1 => {
+            continuation.serial = basis.serial;
+        }
+        _ => {}
+    }
+    status.continuation = Some(sign(continuation, keys));
+}
+
+/// Updates the continuation from the stored state. Call this before the status records the state's last apply.
+pub(crate) fn merge_state(status: &mut WorkspaceStatus, stored: &Recovered, keys: &WorkspaceKeys) {
+    let serial = state_identity(stored).serial;
+    let started = stored
+        .begun
+        .as_ref()
+        .filter(|digest| !status.spent_plans.contains(digest));
+    let plan = status.plan.as_ref().filter(|plan| Some(&plan.digest) == started);
+    if started.is_some() && plan.is_none_or(|plan| plan.kind != PlanKind::Operation) {
+        let failure = status
+            .last_failure
+            .as_ref()
+            .and_then(|failure| Reason::parse(&failure.reason));
+        let has_ended = matches!(
+            failure,
+            Some(Reason::ApplyFailed | Reason::InvalidConfiguration | Reason::Cancelled)
+        );
+        let interrupted = plan.filter(|plan| plan.standing == Standing::Pending && !has_ended);
+        status.continuation = interrupted.map(|plan| {
+            let plans = [&plan.digest].into_iter().chain(continued_plans(status));
+            let continuation = ContinuationStatus {
+                plans: plans.take(MAX_INTERRUPTIONS).cloned().collect(),
+                // The run compares the inputs that a plan binds, so that Secrets may rotate.
+                inputs: match plan.basis.references {
+                    Some(_) => String::new(),
+                    None => plan.basis.inputs.clone(),
+                },
+                serial,
+                ..ContinuationStatus::default()
+            };
+            sign(continuation, keys)
+        });
+    }
+    status
+        .continuation
+        .take_if(|continuation| continuation.serial != serial);
+}

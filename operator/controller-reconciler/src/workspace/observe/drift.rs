@@ -1,0 +1,108 @@
+//! When drift is checked, and when its correction is withheld. Pure.
+
+use ashlar_api::{DriftMode, PlanKind, PlanStatus, Standing, WorkspaceSpec, WorkspaceStatus};
+use ashlar_controller_model::{
+    ignored_drift,
+    operation::OPERATION_PREFIX,
+    time::{status_time, status_time_after},
+};
+use jiff::Timestamp;
+
+use crate::{resolve::ResolvedInputs, workspace::observation::Correction, workspace::schedule::Schedule};
+
+pub(crate) fn mode(spec: &WorkspaceSpec) -> DriftMode {
+    spec.drift_detection
+        .as_ref()
+        .map(|detection| detection.mode)
+        .unwrap_or_default()
+}
+
+/// `inputs` is `None` if they were not read.
+pub(crate) fn correction(
+    spec: &WorkspaceSpec,
+    status: &mut WorkspaceStatus,
+    inputs: Option<&ResolvedInputs>,
+) -> Correction {
+    // After an Operation or a deferral, changes remain although nothing is edited.
+    if status
+        .synced_inputs
+        .as_ref()
+        .is_some_and(|synced| synced.is_empty() || synced.starts_with(OPERATION_PREFIX))
+    {
+        status.synced_edits = None;
+    } else if let Some(inputs) =
+        inputs.filter(|inputs| status.synced_inputs.as_ref() == Some(&inputs.status.digest))
+    {
+        status.synced_edits = Some(inputs.edits.clone());
+    }
+    let has_same_edits = inputs.is_some_and(|inputs| status.synced_edits.as_ref() == Some(&inputs.edits));
+    let pending = status.plan.as_ref().filter(|plan| {
+        plan.standing == Standing::Pending && matches!(plan.kind, PlanKind::Apply | PlanKind::Refresh)
+    });
+    let Some((plan, drift)) = pending.and_then(|plan| Some((plan, plan.drift.as_ref()?))) else {
+        return Correction::Allowed;
+    };
+    // Without a hypothetical plan, `plantimestamp()` looks like an edit. A restored Workspace does not know its last inputs.
+    let synced_inputs = status
+        .synced_inputs
+        .get_or_insert_with(|| plan.basis.inputs.clone());
+    let is_edited = drift.accompanies_edit && *synced_inputs != plan.basis.inputs && !has_same_edits;
+    let is_reported = mode(spec) == DriftMode::Report && drift.count > 0;
+    match drift.explains_plan {
+        true if is_reported || drift.count == 0 => Correction::Withheld,
+        true if drift.reverts_ignored => Correction::NeedsApproval,
+        false if is_reported && !is_edited => Correction::NeedsApproval,
+        _ => Correction::Allowed,
+    }
+}
+
+/// Whether the ignore rules in the spec have changed since the plan's drift was classified.
+pub(crate) fn is_outdated(spec: &WorkspaceSpec, plan: &PlanStatus) -> bool {
+    let rules = spec
+        .drift_detection
+        .as_ref()
+        .map_or(&[][..], |detection| &detection.ignore);
+    let used = plan.drift.as_ref().and_then(|drift| drift.ignore_hash.as_ref());
+    used.is_some_and(|hash| *hash != ignored_drift::hash(rules))
+}
+
+/// Makes an overdue check due now. After an edit, such as the end of a suspension, the operator is not late for it.
+pub(crate) fn reset_overdue(status: &mut WorkspaceStatus, now: Timestamp) {
+    if let Some(due) = status.next_run_at.as_mut().filter(|due| due.0 < now) {
+        *due = status_time(now);
+    }
+}
+
+/// Keeps `status.nextRunAt` consistent with the current inputs and `spec.interval`.
+pub(crate) fn reschedule(
+    status: &mut WorkspaceStatus,
+    spec: &WorkspaceSpec,
+    inputs: &str,
+    schedule: Schedule,
+    now: Timestamp,
+) {
+    let Some(plan) = &status.plan else { return };
+    // An edit that failed has been reverted, so the earlier plan is valid again.
+    let is_planned = plan.basis.inputs == inputs;
+    if status
+        .last_failure
+        .take_if(|failure| {
+            is_planned
+                && !failure.inputs.is_empty()
+                && !failure.inputs.starts_with(OPERATION_PREFIX)
+                && failure.inputs != inputs
+        })
+        .is_some()
+    {
+        status.next_run_at = Some(status_time_after(now, std::time::Duration::ZERO));
+    }
+    if status.last_failure.is_some() || plan.kind == PlanKind::Operation {
+        return;
+    }
+    let latest = status_time_after(now, schedule.interval);
+    if mode(spec) == DriftMode::Disabled && plan.deferred.is_empty() {
+        status.next_run_at = None;
+    } else if status.next_run_at.as_ref().is_none_or(|due| due.0 > latest.0) {
+        status.next_run_at = Some(status_time_after(now, schedule.until_check(now)));
+    }
+}

@@ -1,0 +1,96 @@
+//! Determines whether the fetched source is recent enough to plan. Pure.
+//!
+//! A user who edits the spec or the state has often just pushed a matching commit. So the branch or tag is checked once for each
+//! generation, set of variables, Operation and request of a dependent, in addition to the polls.
+
+use ashlar_api::{CHECK_SOURCE, Operation, Workspace, WorkspaceStatus};
+use ashlar_controller_model::{inputs::InputError, request::HandledAnnotations};
+use ashlar_store::kube::WorkspaceKeys;
+use kube::ResourceExt;
+use serde_json::json;
+
+use crate::{
+    resolve::source::ResolvedSource,
+    workspace::{
+        memo::Memo,
+        observation::{Freshness, ObservedSource},
+        schedule::Schedule,
+    },
+};
+
+/// Updates `status.source.checkedFor`, and returns the value that it must have for the source to count as checked.
+///
+/// The field is set to that value if the check needs no fetch, and is cleared if it has another value. Returns `None`
+/// for a pinned source, which needs no check.
+pub(crate) fn update_checked_for(
+    status: &mut WorkspaceStatus,
+    workspace: &Workspace,
+    source: &ResolvedSource,
+    operation: Option<&Operation>,
+    keys: &WorkspaceKeys,
+) -> Option<String> {
+    if source.poll_interval.is_none() && !source.is_watched() {
+        return None;
+    }
+    let (generation, operation) = (
+        workspace.metadata.generation,
+        operation.map(|operation| &operation.metadata.uid),
+    );
+    let mut subject = json!([generation, source.request.key.variables, operation]);
+    if let Some(request) = workspace.annotations().get(CHECK_SOURCE) {
+        subject = json!([subject, request]);
+    }
+    let wanted = format!("{:.16}", keys.keyed_hash(subject.to_string().as_bytes()));
+    let is_spec_handled = generation == Some(status.observed_generation);
+    if let Some(status) = &mut status.source {
+        // Skip the fetch if Flux watches the source, or after an upgrade, when all Workspaces would fetch together.
+        if (source.is_watched() && source.error().is_none())
+            || (status.checked_for.is_none() && is_spec_handled)
+        {
+            status.checked_for = Some(wanted.clone());
+        }
+        // An earlier check must not count again when an Operation ends.
+        if status.checked_for.as_ref() != Some(&wanted) {
+            status.checked_for = Some(String::new());
+        }
+    }
+    Some(wanted)
+}
+
+pub(crate) fn observe(
+    source: &Result<ResolvedSource, InputError>,
+    status: &WorkspaceStatus,
+    requests: &HandledAnnotations,
+    memo: &Memo,
+    schedule: Schedule,
+) -> ObservedSource {
+    let source = match source {
+        Ok(source) => source,
+        Err(error) => {
+            return ObservedSource {
+                error: Some(error.clone()),
+                ..ObservedSource::default()
+            };
+        }
+    };
+    let failure = source.failure.as_ref();
+    let (status, wanted_check) = (status.source.as_ref(), requests.source_check.as_ref());
+    let checked = status.and_then(|status| status.checked_for.as_ref());
+    let is_unverified = wanted_check.is_some() && wanted_check != checked;
+    let failed_check =
+        failure.filter(|failure| is_unverified && failure.checked_for.as_ref() == wanted_check);
+    ObservedSource {
+        freshness: match (source.poll_interval, failed_check) {
+            _ if source.outdated => Freshness::Outdated,
+            (None, _) => Freshness::NothingToFetch,
+            (Some(_), Some(failure)) => Freshness::PollAt(failure.retry_at.0),
+            (Some(interval), None) => Freshness::PollAt(memo.next_poll(interval, schedule.jitter)),
+        },
+        retry_at: failure.map(|failure| failure.retry_at.0),
+        requested: requests
+            .is_new_request(status.and_then(|status| status.last_handled_reconcile_at.as_ref())),
+        needs_check: is_unverified && failed_check.is_none() && source.poll_interval.is_some(),
+        is_unverified,
+        error: source.error(),
+    }
+}

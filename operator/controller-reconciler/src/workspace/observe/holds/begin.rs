@@ -1,0 +1,148 @@
+//! Creates the holds of rejections and cancellations.
+
+use ashlar_api::{
+    ChangeSet, FLUX_REQUESTED_AT, Hold, REQUESTED_AT, Reason, Standing, UnappliedPlan, Workspace,
+    WorkspaceStatus, escape_line,
+};
+use ashlar_controller_model::{
+    change_set::{self, ACTIONS},
+    time::status_time,
+};
+use ashlar_policy::{Authors, Review, tally};
+use jiff::Timestamp;
+use kube::ResourceExt;
+use sha2::{Digest, Sha256};
+
+use super::limit;
+
+/// What a `Cancel` Operation stops.
+#[derive(Clone, Copy, PartialEq)]
+pub(crate) enum Stopped {
+    /// The apply of the pending plan.
+    Apply,
+    /// A plan whose changes are not known yet.
+    Plan,
+    /// A periodic check, or a run of another Operation. Neither leads to a change that the user has asked to stop.
+    Other,
+}
+
+pub(super) fn new(reason: Reason, user: Option<&str>, changes: &ChangeSet, now: Timestamp) -> Hold {
+    Hold {
+        reason: reason.as_str().to_owned(),
+        user: user.map(escape_line),
+        since: status_time(now),
+        changes: change_set::essential(changes),
+        earlier_requests: Vec::new(),
+    }
+}
+
+/// Adds the changes that are not already held for the same reason.
+pub(super) fn add(status: &mut WorkspaceStatus, mut hold: Hold) {
+    let is_alike =
+        |other: &&Hold| (&other.reason, &other.earlier_requests) == (&hold.reason, &hold.earlier_requests);
+    for other in status.holds.iter().filter(is_alike) {
+        let is_held = change_set::includes(&other.changes);
+        hold.changes = change_set::filter(&hold.changes, |action, address| !is_held(action, address));
+    }
+    status.holds.extend((!hold.changes.is_empty()).then_some(hold));
+}
+
+pub(super) fn changes_of<'a>(status: &'a WorkspaceStatus, digest: &str) -> Option<&'a ChangeSet> {
+    let plan = status.unapplied_plans.iter().find(|plan| plan.digest == digest)?;
+    Some(&plan.changes)
+}
+
+pub(super) fn rejections(
+    status: &mut WorkspaceStatus,
+    previews: &[UnappliedPlan],
+    reviews: &[Review],
+    now: Timestamp,
+) {
+    let mut holds = Vec::new();
+    for plan in status.unapplied_plans.iter().chain(previews) {
+        let own = Vec::from_iter(
+            reviews
+                .iter()
+                .filter(|review| review.spec.digest == plan.digest)
+                .cloned(),
+        );
+        if let Some(rejection) = tally(&own, &[], &Authors::default(), now)
+            .rejected_by
+            .into_iter()
+            .next()
+        {
+            holds.push(Hold {
+                user: Some(rejection.username),
+                ..new(Reason::ApprovalRejected, None, &plan.changes, rejection.time.0)
+            });
+        }
+    }
+    for hold in holds {
+        // Approvals from before a repeated rejection do not count either.
+        for earlier in &mut status.holds {
+            if earlier.reason == hold.reason
+                && earlier.since.0 < hold.since.0
+                && !change_set::intersection(&earlier.changes, &hold.changes).is_empty()
+            {
+                earlier.since = hold.since.clone();
+            }
+        }
+        add(status, hold);
+    }
+}
+
+/// Creates a hold on the changes that the cancelled run would have made.
+pub(crate) fn cancellation(
+    status: &mut WorkspaceStatus,
+    workspace: &Workspace,
+    stopped: Stopped,
+    user: &str,
+    now: Timestamp,
+) {
+    let before = status.holds.clone();
+    let changes = match (stopped, &status.plan) {
+        (Stopped::Other, _) => ChangeSet::new(),
+        (Stopped::Apply, Some(plan)) => changes_of(status, &plan.digest)
+            .cloned()
+            .unwrap_or_else(|| change_set::of_status(plan)),
+        _ => change_set::all(&ACTIONS),
+    };
+    add(status, cancelled(workspace, Some(user), &changes, now));
+    limit::conclude(status, &before);
+}
+
+fn cancelled(workspace: &Workspace, user: Option<&str>, changes: &ChangeSet, now: Timestamp) -> Hold {
+    Hold {
+        earlier_requests: reconcile_requests(workspace),
+        ..new(Reason::Cancelled, user, changes, now)
+    }
+}
+
+/// Hashes the current reconcile requests, which must not end a new hold, even after a restore has lost the status.
+pub(super) fn reconcile_requests(workspace: &Workspace) -> Vec<String> {
+    let values = [REQUESTED_AT, FLUX_REQUESTED_AT]
+        .into_iter()
+        .filter_map(|key| workspace.annotations().get(key));
+    values
+        .map(|value| hex::encode(&Sha256::digest(value)[..8]))
+        .collect()
+}
+
+/// Lists the changes of a pending plan from an earlier release, and holds them if a user had cancelled their apply.
+pub(super) fn after_upgrade(status: &mut WorkspaceStatus, workspace: &Workspace, now: Timestamp) {
+    let pending = status
+        .plan
+        .as_ref()
+        .filter(|plan| plan.standing == Standing::Pending);
+    let Some(plan) = pending.filter(|plan| changes_of(status, &plan.digest).is_none()) else {
+        return;
+    };
+    let (digest, changes) = (plan.digest.clone(), change_set::of_status(plan));
+    let failure = status.last_failure.as_ref();
+    if failure.is_some_and(|failure| failure.reason == Reason::Cancelled.as_str()) {
+        add(status, cancelled(workspace, None, &changes, now));
+    }
+    status
+        .unapplied_plans
+        .insert(0, UnappliedPlan { digest, changes });
+}

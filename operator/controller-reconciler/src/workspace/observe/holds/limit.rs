@@ -1,0 +1,53 @@
+//! Keeps the holds within the size of a status and of the state's record. No change stops being held because of a limit.
+
+use ashlar_api::{Hold, WorkspaceStatus};
+use ashlar_controller_model::change_set;
+
+/// The size limit of `status.holds`.
+const MAX_HOLDS: usize = 16;
+const MAX_TOTAL_BYTES: usize = 32 << 10;
+/// The size limit of `status.unappliedPlans`.
+const MAX_PLANS: usize = 4;
+
+/// Completes an update: drops what is empty, applies the limits, and counts a new version if the holds differ from `before`.
+pub(super) fn conclude(status: &mut WorkspaceStatus, before: &[Hold]) {
+    let current = status.plan.as_ref().map(|plan| &plan.digest);
+    status
+        .unapplied_plans
+        .retain(|plan| !plan.changes.is_empty() || Some(&plan.digest) == current);
+    status.unapplied_plans.truncate(MAX_PLANS);
+
+    let holds = &mut status.holds;
+    holds.retain(|hold| !hold.changes.is_empty());
+    while holds.len() > MAX_HOLDS {
+        merge_oldest_pair(holds);
+    }
+    if holds
+        .iter()
+        .map(|hold| change_set::size(&hold.changes))
+        .sum::<usize>()
+        > MAX_TOTAL_BYTES
+    {
+        let share = MAX_TOTAL_BYTES / holds.len();
+        holds
+            .iter_mut()
+            .for_each(|hold| hold.changes = change_set::bounded(&hold.changes, share));
+    }
+    if holds != before {
+        status.holds_version = status.holds_version.saturating_add(1);
+    }
+}
+
+/// Finds the oldest two holds with the same reason, and merges the older into the newer.
+fn merge_oldest_pair(holds: &mut Vec<Hold>) {
+    let next_alike =
+        |index: usize| (index + 1..holds.len()).find(|next| holds[*next].reason == holds[index].reason);
+    let (older, newer) = (0..holds.len())
+        .find_map(|index| Some((index, next_alike(index)?)))
+        .unwrap_or((0, 1));
+    let older = holds.remove(older);
+    let merged = &mut holds[newer - 1];
+    change_set::extend(&mut merged.changes, &older.changes);
+    merged.user.take_if(|user| older.user.as_ref() != Some(user));
+    merged.since.0 = merged.since.0.max(older.since.0);
+}

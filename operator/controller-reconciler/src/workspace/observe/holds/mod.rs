@@ -1,0 +1,119 @@
+//! Holds: what users have decided about changes, independently of the digest of any plan. Pure.
+//!
+//! A rejection, a cancellation or a state edit holds pairs of an action and an address, and the gate asks for approval of
+//! every plan that contains one. The gate reads `status.holds`. The state has a copy, which outlives the status; the copy
+//! with the higher version is the newer one.
+//!
+//! `status.unappliedPlans` has the changes of recent plans. They shrink in the same way as holds do, so that a rejection
+//! has the same effect whenever the operator learns of it.
+
+pub(crate) mod begin;
+mod end;
+mod limit;
+mod recovery;
+pub(crate) mod state_edits;
+
+use ashlar_api::{
+    ChangeSet, Hold, PlanKind, Reason, Safeguards, Standing, UnappliedPlan, Workspace, WorkspaceSpec,
+    WorkspaceStatus,
+};
+use ashlar_controller_model::{change_set, request::RunKind, run_state::Run, state_record::StateRecord};
+use ashlar_policy::Review;
+use jiff::Timestamp;
+
+/// What a reconcile has learned.
+pub(crate) struct Facts<'a> {
+    pub(crate) workspace: &'a Workspace,
+    /// The current run. Its result, if any, is already in the status.
+    pub(crate) run: Option<&'a Run>,
+    /// Empty if the state was not read.
+    pub(crate) record: &'a StateRecord,
+    pub(crate) reviews: &'a [Review],
+    /// The previews of pull requests that a user has rejected.
+    pub(crate) rejected_previews: &'a [UnappliedPlan],
+    /// Whether another tool has added, removed or moved objects in the state.
+    pub(crate) is_state_edited: bool,
+    /// Whether the Workspace is about to adopt a state from another tool.
+    pub(crate) is_adopting_state: bool,
+    pub(crate) now: Timestamp,
+}
+
+/// Repeating an update with the same facts changes nothing.
+pub(crate) fn update(status: &mut WorkspaceStatus, facts: &Facts<'_>) {
+    let stored_version = facts.record.holds_version.unwrap_or_default();
+    let mut before = status.holds.clone();
+    // The run of an Operation stores its hold while the status continues to change.
+    let has_operation = facts
+        .run
+        .is_some_and(|run| run.info.kind == RunKind::Apply(PlanKind::Operation));
+    let has_diverged = facts.record.holds != status.holds && stored_version == status.holds_version;
+    if stored_version > status.holds_version || has_diverged || (has_operation && stored_version > 0) {
+        status.holds.clone_from(&facts.record.holds);
+        status.holds_version = status.holds_version.max(stored_version);
+        // Keep the status's holds too, because a state from another Workspace lacks them.
+        for hold in std::mem::replace(&mut before, facts.record.holds.clone()) {
+            begin::add(status, hold);
+        }
+    }
+    if let Some(run) = facts.run {
+        end::merge_result(status, run, facts.now);
+    }
+    begin::after_upgrade(status, facts.workspace, facts.now);
+    // A preview's changes are held once the Workspace plans them, because any earlier plan would end the hold.
+    let planned = pending_changes(status)
+        .map(change_set::with_implied)
+        .unwrap_or_default();
+    let previews = facts.rejected_previews.iter().map(|preview| UnappliedPlan {
+        digest: preview.digest.clone(),
+        changes: change_set::intersection(&preview.changes, &planned),
+    });
+    let previews = Vec::from_iter(previews.filter(|preview| !preview.changes.is_empty()));
+    begin::rejections(status, &previews, facts.reviews, facts.now);
+    if facts.is_state_edited {
+        state_edits::hold_external(status, facts.now);
+    }
+    if facts.is_adopting_state {
+        // The configuration may lack files that the other tool saw. The first complete plan narrows the hold.
+        let deletions = change_set::all(&[change_set::DELETE]);
+        begin::add(
+            status,
+            begin::new(Reason::StateAdopted, None, &deletions, facts.now),
+        );
+    }
+    end::cancellations(status, facts.workspace);
+    limit::conclude(status, &before);
+}
+
+pub(crate) fn pending_changes(status: &WorkspaceStatus) -> Option<&ChangeSet> {
+    let plan = status
+        .plan
+        .as_ref()
+        .filter(|plan| plan.standing == Standing::Pending)?;
+    begin::changes_of(status, &plan.digest)
+}
+
+/// Each enforced hold that overlaps the pending plan, with the changes that they share.
+pub(crate) fn of_pending_plan<'a>(
+    spec: &WorkspaceSpec,
+    status: &'a WorkspaceStatus,
+) -> Vec<(&'a Hold, ChangeSet)> {
+    let Some(planned) = pending_changes(status).map(change_set::with_implied) else {
+        return Vec::new();
+    };
+    let has_safeguards = spec.approval.safeguards.unwrap_or_default() == Safeguards::Enabled;
+    let enforced = status.holds.iter().filter(|hold| {
+        has_safeguards || recovery::is_recovery(hold) || hold.reason == Reason::ApprovalRejected.as_str()
+    });
+    enforced
+        .map(|hold| (hold, change_set::intersection(&hold.changes, &planned)))
+        .filter(|(_, shared)| !shared.is_empty())
+        .collect()
+}
+
+/// The time of the latest rejection whose hold overlaps the pending plan.
+pub(crate) fn rejected_at(spec: &WorkspaceSpec, status: &WorkspaceStatus) -> Option<Timestamp> {
+    let held = of_pending_plan(spec, status).into_iter();
+    held.filter(|(hold, _)| hold.reason == Reason::ApprovalRejected.as_str())
+        .map(|(hold, _)| hold.since.0)
+        .max()
+}

@@ -1,0 +1,113 @@
+//! Interprets a snapshot. Pure: it reads no clock and changes nothing outside its result.
+//!
+//! The modules in `stages` run in order. Each adds to the draft status, and returns what the later ones need. The other modules
+//! each maintain one part of the status.
+
+pub(super) mod annotations;
+mod backend;
+pub(super) mod continuation;
+pub(super) mod drift;
+pub(super) mod freshness;
+pub(super) mod holds;
+pub(super) mod ordering;
+pub(super) mod replica;
+mod stages;
+mod stored;
+pub(super) mod warnings;
+
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    sync::Arc,
+};
+
+use ashlar_api::{Standing, Workspace, WorkspaceStatus};
+use ashlar_controller_model::{
+    request::HandledAnnotations, result::RunResult, run_state::Run, workspace_ref::WorkspaceRef,
+};
+use ashlar_policy::Rules;
+use ashlar_state::OutputState;
+use ashlar_store::kube::WorkspaceKeys;
+
+use self::{
+    ordering::SourceCheck,
+    stages::{contents, facts, finished_run, requests, tracking},
+};
+use super::{
+    observation::Observation,
+    operations::queue::Queue,
+    read::{Snapshot, state_keys::StateKeys},
+};
+use crate::resolve::{Resolution, retained::RetainedInputs};
+
+/// An observation, and the data that is needed to act on it.
+pub(super) struct Observed {
+    pub(super) observation: Observation,
+    /// The object as it was read.
+    pub(super) workspace: Workspace,
+    pub(super) reference: WorkspaceRef,
+    /// The referenced objects that exist, if they could be read.
+    pub(super) retainable: Option<RetainedInputs>,
+    /// The status to publish, without its conditions updated yet.
+    pub(super) status: WorkspaceStatus,
+    pub(super) resolution: Option<Resolution>,
+    /// The rules that a plan would be checked against if it started now.
+    pub(super) rules: Rules,
+    pub(super) run: Option<Run>,
+    pub(super) keys: WorkspaceKeys,
+    /// The keys of the state, if it was read.
+    pub(super) state_keys: StateKeys,
+    pub(super) operations: Queue,
+    /// Set if dependencies with the same source are at another revision.
+    pub(super) source_check: Option<SourceCheck>,
+    /// The outputs in the state, if they are to be published now.
+    pub(super) outputs: Option<BTreeMap<Arc<str>, OutputState>>,
+    /// The outputs that a ConfigMap must not contain, although they are not sensitive.
+    pub(super) withheld_outputs: BTreeSet<String>,
+    /// The annotations that a run would handle if it started now.
+    pub(super) annotations: HandledAnnotations,
+}
+
+impl Observed {
+    /// The result of a finished run that is not in the stored status yet.
+    pub(super) fn result(&self) -> Option<&RunResult> {
+        self.run.as_ref()?.result()
+    }
+}
+
+pub(super) fn observe(snapshot: Snapshot<'_>) -> Observed {
+    let subject = snapshot.subject;
+    let mut status = finished_run::merge(&subject);
+    let mut resolved = contents::merge(&subject, &mut status, snapshot.contents);
+    let operations = requests::merge(&subject, &mut status, &mut resolved, snapshot.operations);
+    let mut tracked = tracking::update(&subject, &mut status, &mut resolved, &operations);
+    let observation = facts::collect(&subject, &mut status, &resolved, &operations, &mut tracked);
+    let publishes = publishes_outputs(&observation)
+        && !backend::delays_outputs(&subject.workspace.spec, &status, &observation.state);
+    Observed {
+        observation,
+        status,
+        operations,
+        workspace: subject.workspace,
+        reference: subject.reference,
+        run: subject.run,
+        keys: subject.keys,
+        retainable: resolved.retainable,
+        resolution: resolved.resolution,
+        outputs: resolved.stored.outputs.filter(|_| publishes),
+        withheld_outputs: resolved.stored.withheld_outputs,
+        state_keys: resolved.stored.keys,
+        rules: tracked.rules,
+        source_check: tracked.source_check,
+        annotations: tracked.annotations,
+    }
+}
+
+/// Whether to publish the outputs. If the Workspace does not own the state, a plan must first show that it matches.
+fn publishes_outputs(observed: &Observation) -> bool {
+    let is_in_sync = observed
+        .plan
+        .as_ref()
+        .is_some_and(|plan| plan.standing != Standing::Pending);
+    let is_own = !observed.state.lineage.is_empty() && !observed.state.foreign;
+    observed.is_reliable() && !observed.deleting && !observed.suspended && (is_own || is_in_sync)
+}

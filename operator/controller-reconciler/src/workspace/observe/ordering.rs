@@ -1,0 +1,138 @@
+//! Orders Workspaces by what they have applied, not only by their specs. Pure.
+
+use std::collections::BTreeSet;
+
+use ashlar_api::{Mode, PlanKind, Reason, WorkspaceKey, WorkspaceSpec, WorkspaceStatus};
+use ashlar_controller_model::state_record::MAX_DEPENDENCIES;
+use serde_json::{Value, json};
+use sha2::{Digest, Sha256};
+
+use crate::{
+    cluster::dependencies::{Blocker, Peer},
+    policy::authorship::is_applied,
+    workspace::{
+        decision::{Decision, Idle},
+        read::neighbors::Neighbors,
+    },
+};
+
+/// A request that a Workspace and some of its dependencies check their common source.
+pub(crate) struct SourceCheck {
+    /// Identifies the dependencies to ask, and the revisions that differ.
+    pub(crate) token: String,
+    pub(crate) dependencies: Vec<WorkspaceKey>,
+    /// Whether `status.dependencies` has an entry that cannot be removed while the revisions differ.
+    delays_removal: bool,
+}
+
+impl SourceCheck {
+    /// Whether any Workspace waits for the check. Otherwise the next poll is soon enough.
+    pub(crate) fn is_awaited(&self, decision: &Decision) -> bool {
+        match decision {
+            Decision::Wait(obstacle) => matches!(
+                obstacle.reason,
+                Reason::DependencyNotReady | Reason::DependencyCycle
+            ),
+            // This Workspace has nothing to do, but the destroy of a former dependency waits for it.
+            Decision::Idle(Idle::InSync) => self.delays_removal,
+            _ => false,
+        }
+    }
+}
+
+/// The effect of the next plan on `status.dependencies`.
+#[derive(Default)]
+pub(crate) struct Tracking {
+    /// The next value of `status.plannedDependencies`. It is set only if a dependency is to be removed.
+    pub(crate) planned_for: Option<String>,
+    /// Whether only a new plan can show that the dependency is unused.
+    pub(crate) needs_plan: bool,
+}
+
+/// Updates `status.dependencies`. A dependency is added before the apply that can use it. It is removed once a plan without it is
+/// applied or has no changes, because a data source can read it without any input changing.
+///
+/// `is_source_current` is false while the commit that goes with an edit of the spec may be unknown.
+pub(crate) fn track(
+    status: &mut WorkspaceStatus,
+    mode: Mode,
+    neighbors: &Neighbors,
+    inputs: Option<&str>,
+    is_source_current: bool,
+) -> Tracking {
+    let (Some(inputs), Some(used), Mode::Manage) = (inputs, &neighbors.used, mode) else {
+        return Tracking::default();
+    };
+    let hash = short_hash(&json!(used));
+    let is_planned = status.planned_dependencies.as_ref() == Some(&hash);
+    if is_planned && is_applied(mode, status, inputs) {
+        status.dependencies.clear();
+        status.planned_dependencies = None;
+    }
+    if status
+        .plan
+        .as_ref()
+        .is_some_and(|plan| plan.kind == PlanKind::Apply && plan.basis.inputs == inputs)
+    {
+        let all = BTreeSet::from_iter(used.iter().chain(&status.dependencies).cloned());
+        status.dependencies = all.into_iter().take(MAX_DEPENDENCIES).collect();
+    }
+    // A dependency that is missing or not ready may not show what it uses.
+    let removes = has_unused(status, neighbors) && neighbors.blocker.is_none() && is_source_current;
+    Tracking {
+        planned_for: removes.then_some(hash),
+        needs_plan: removes && !is_planned,
+    }
+}
+
+fn has_unused(status: &WorkspaceStatus, neighbors: &Neighbors) -> bool {
+    let used = neighbors.used.as_ref();
+    used.is_some_and(|used| status.dependencies.iter().any(|name| !used.contains(name)))
+}
+
+fn short_hash(value: &Value) -> String {
+    hex::encode(&Sha256::digest(value.to_string())[..8])
+}
+
+/// Blocks the Workspace until its dependencies with the same source are ready at its own revision.
+pub(crate) fn await_peers(
+    neighbors: &mut Neighbors,
+    spec: &WorkspaceSpec,
+    status: &WorkspaceStatus,
+) -> Option<SourceCheck> {
+    let own = status.source.as_ref()?.revision.as_ref()?;
+    let differs = |peer: &&Peer| peer.revision.as_ref() != Some(own);
+    let problem = neighbors.peers.iter().find_map(|peer| {
+        let problem = match (&peer.not_ready_reason, peer.is_suspended) {
+            (Some(problem), _) => problem.clone(),
+            _ if !differs(&peer) => return None,
+            (None, true) => format!("is suspended, and has not processed revision {own:.150}"),
+            (None, false) => format!("has the same source, but is not at revision {own:.150}"),
+        };
+        Some(format!("Waiting for Workspace {}, which {problem}.", peer.key))
+    });
+    neighbors.blocker = neighbors.blocker.take().or(problem.map(Blocker::NotReady));
+    // A dependency without a revision is about to fetch, and Flux reports its revisions to all Workspaces.
+    let others = Vec::from_iter(
+        neighbors
+            .peers
+            .iter()
+            .filter(differs)
+            .filter(|peer| peer.revision.is_some()),
+    );
+    let asked = others
+        .iter()
+        .map(|peer| (peer.key.to_string(), peer.generation, &peer.revision));
+    // After a rollback, the same revisions can differ again.
+    let last_plan = status.plan.as_ref().map(|plan| &plan.created_at);
+    // The members of a cycle would overwrite each other's requests endlessly.
+    let is_cycle = matches!(neighbors.blocker, Some(Blocker::Cycle(_)));
+    (!others.is_empty() && !is_cycle && spec.source.source_ref.is_none()).then(|| SourceCheck {
+        token: short_hash(&json!([own, Vec::from_iter(asked), last_plan])),
+        dependencies: others.iter().map(|peer| peer.key.clone()).collect(),
+        delays_removal: has_unused(status, neighbors),
+    })
+}
+
+#[cfg(test)]
+mod tests;

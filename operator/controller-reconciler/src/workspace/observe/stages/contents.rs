@@ -1,0 +1,135 @@
+//! Merges the stored state into the status, and resolves the inputs.
+
+use ashlar_api::{DeletionPolicy, Workspace, WorkspaceStatus};
+use ashlar_controller_model::{inputs::InputError, request::HandledAnnotations};
+
+use crate::{
+    resolve::{
+        Resolution, objects::ReferencedObjects, provider_configs::SharedConfigs, resolve,
+        retained::RetainedInputs, source::History,
+    },
+    workspace::{
+        observation::ObservedState,
+        observe::{
+            annotations::reconcile_request,
+            backend, drift,
+            stored::{self, Stored},
+        },
+        read::{Contents, Decisions, Subject, neighbors::Neighbors},
+    },
+};
+
+/// The default value means that nothing was read.
+#[derive(Default)]
+pub(crate) struct Resolved {
+    pub(crate) stored: Stored,
+    pub(crate) neighbors: Neighbors,
+    pub(crate) resolution: Option<Resolution>,
+    /// The input digest.
+    pub(crate) inputs: Option<Result<String, InputError>>,
+    /// The first thing that could not be read.
+    pub(crate) unreadable: Option<String>,
+    pub(crate) retainable: Option<RetainedInputs>,
+    pub(crate) has_unreadable_outputs: bool,
+    pub(crate) decisions: Option<Decisions>,
+    pub(crate) missing_repository: Option<String>,
+    /// The reconcile requests, as they were before the state's record was restored.
+    pub(crate) requests: HandledAnnotations,
+}
+
+pub(crate) fn merge(subject: &Subject<'_>, status: &mut WorkspaceStatus, contents: Contents) -> Resolved {
+    let Subject {
+        workspace,
+        run,
+        keys,
+        now,
+        ..
+    } = subject;
+    let mut found = Resolved {
+        requests: reconcile_request(workspace, status),
+        ..Resolved::default()
+    };
+    match contents {
+        Contents::Skipped => {}
+        Contents::InvalidStateName(message) => found.inputs = Some(Err(InputError::Invalid(message))),
+        Contents::Read {
+            state,
+            objects,
+            neighbors,
+            decisions,
+            missing_repository,
+        } => {
+            (found.decisions, found.missing_repository) = (Some(decisions), missing_repository);
+            found.stored = stored::merge(status, workspace, state, run.as_ref(), keys, *now);
+            found.unreadable = found.stored.error.take();
+            match neighbors {
+                Ok(neighbors) => found.neighbors = neighbors,
+                Err(error) => found.add_error(error),
+            }
+            match objects {
+                Ok((objects, configs)) => resolve_inputs(subject, status, &mut found, &objects, &configs),
+                // The RoleBindings of a ServiceAccount are often deleted together with the Workspace.
+                Err(error)
+                    if error.is_forbidden() && is_deleted_without_destroy(workspace, &found.stored.state) =>
+                {
+                    found.inputs = Some(Err(InputError::Missing(error.to_string())));
+                }
+                Err(error) => found.add_error(error.to_string()),
+            }
+        }
+    }
+    found
+}
+
+impl Resolved {
+    pub(super) fn add_error(&mut self, error: String) {
+        self.unreadable.get_or_insert(error);
+    }
+}
+
+fn resolve_inputs(
+    subject: &Subject<'_>,
+    status: &mut WorkspaceStatus,
+    found: &mut Resolved,
+    objects: &ReferencedObjects,
+    configs: &SharedConfigs,
+) {
+    let Subject { workspace, keys, .. } = subject;
+    let spec = &workspace.spec;
+    let history = History {
+        status: status.source.as_ref(),
+        record: &found.stored.record,
+    };
+    let mut resolution = resolve(workspace, history, objects, configs, subject.capabilities, keys);
+    if found.unreadable.is_none() {
+        backend::track_trial(status, spec, &found.stored.state, &mut resolution, keys);
+    }
+    if let Ok(current) = &resolution.current {
+        status.inputs = Some(current.status.clone());
+        if workspace.metadata.deletion_timestamp.is_none() {
+            drift::reschedule(
+                status,
+                spec,
+                &current.status.digest,
+                subject.schedule,
+                subject.now,
+            );
+        }
+    }
+    let digest = resolution
+        .current
+        .as_ref()
+        .map(|current| current.status.digest.clone());
+    found.inputs = Some(digest.map_err(Clone::clone));
+    found.retainable = objects
+        .identity_error
+        .is_none()
+        .then(|| RetainedInputs::of(spec, objects, configs));
+    found.has_unreadable_outputs = objects.outputs.values().any(Result::is_err);
+    found.resolution = Some(resolution);
+}
+
+fn is_deleted_without_destroy(workspace: &Workspace, state: &ObservedState) -> bool {
+    let needs_destroy = workspace.spec.deletion_policy == DeletionPolicy::Destroy && state.entry_count > 0;
+    workspace.metadata.deletion_timestamp.is_some() && !needs_destroy
+}

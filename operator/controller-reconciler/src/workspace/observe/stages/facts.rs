@@ -1,0 +1,194 @@
+//! Collects the results of the earlier stages into an `Observation`.
+
+use std::mem::take;
+
+use ashlar_api::{DriftMode, Mode, Operation, PlanStatus, Reason, Workspace, WorkspaceSpec, WorkspaceStatus};
+use ashlar_controller_model::{
+    addresses::split_addresses,
+    binding,
+    change_set::{self, DELETE},
+    inputs::InputError,
+    operation::operation_inputs,
+    request::{RunKind, last_applied},
+    result::RunError,
+    run_state::Run,
+};
+
+use super::{contents::Resolved, tracking::Tracked};
+use crate::{
+    cluster::dependencies,
+    resolve::Resolution,
+    workspace::{
+        memo::Memo,
+        observation::{Failure, Observation, ObservedOperation, ObservedPlan, ObservedReplica},
+        observe::{drift, holds, replica},
+        operations::queue::Queue,
+        read::{Subject, has_finalizer, neighbors::successor_deadline},
+    },
+};
+
+pub(crate) fn collect(
+    subject: &Subject<'_>,
+    status: &mut WorkspaceStatus,
+    resolved: &Resolved,
+    operations: &Queue,
+    tracked: &mut Tracked,
+) -> Observation {
+    let Subject {
+        workspace,
+        run,
+        memo,
+        keys,
+        ..
+    } = subject;
+    let (spec, metadata, run) = (&workspace.spec, &workspace.metadata, run.as_ref());
+    let (stored, neighbors, annotations) = (&resolved.stored, &resolved.neighbors, &mut tracked.annotations);
+    let run_inputs = resolved.resolution.as_ref().and_then(Resolution::run_inputs);
+    let references = run_inputs.map(|inputs| binding::references(inputs, keys));
+    let has_unstored_holds = stored.is_writable && stored.record.holds != status.holds;
+    let is_namespace_terminating = subject.reference.relocation.is_some();
+    let settled = annotations.settled.iter().flat_map(|list| split_addresses(list));
+    let mut observation = Observation {
+        key: dependencies::key_of(workspace),
+        now: subject.now,
+        generation: metadata.generation.unwrap_or_default(),
+        deleting: metadata.deletion_timestamp.is_some(),
+        has_finalizer: has_finalizer(workspace),
+        deletion_policy: spec.deletion_policy,
+        is_namespace_terminating,
+        deletion_protection: spec.deletion_protection,
+        suspended: spec.suspend,
+        mode: spec.mode,
+        approval: spec.approval.clone(),
+        findings: take(&mut tracked.findings),
+        correction: tracked.correction,
+        revision: status.source.as_ref().and_then(|source| source.revision.clone()),
+        is_new_to_flux: stored.record.baseline.is_from_flux == Some(false)
+            && spec.source.source_ref.is_some(),
+        detects_drift: drift::mode(spec) != DriftMode::Disabled
+            && (spec.plan.refresh || spec.mode == Mode::Observe),
+        blocker: neighbors.blocker.clone(),
+        dependents: neighbors.dependents.clone(),
+        has_unplanned_dependencies: tracked.has_unplanned_dependencies,
+        // Every other Workspace of a terminating namespace is about to be deleted.
+        successor: neighbors.successor.clone().filter(|_| !is_namespace_terminating),
+        successor_deadline: successor_deadline(workspace).filter(|_| !is_namespace_terminating),
+        has_unreadable_outputs: resolved.has_unreadable_outputs,
+        outputs_error: None,
+        replica: ObservedReplica::default(),
+        run: run.filter(|run| run.result().is_none()).map(|run| run.info.kind),
+        is_run_outdated: run.is_some_and(|run| Some(run.info.generation) != metadata.generation),
+        store_holds_at: has_unstored_holds.then(|| memo.store_holds_at.unwrap_or(subject.now)),
+        finalization: run.and_then(|run| finalization(run, workspace)),
+        draining: subject.draining,
+        operation: operations
+            .current()
+            .map(|operation| observe_operation(operation, resolved.inputs.as_ref())),
+        is_cancelled: operations.is_cancelled,
+        continues: take(&mut tracked.continues),
+        inputs: resolved.inputs.clone(),
+        source: tracked.source.take(),
+        state: stored.state.clone(),
+        unreadable: resolved.unreadable.clone(),
+        conflict: stored.conflict.clone(),
+        plan: status
+            .plan
+            .as_ref()
+            .map(|plan| observe_plan(plan, spec, status, references.as_ref())),
+        last_applied: last_applied(status),
+        failure: observe_failure(status),
+        due: status.next_run_at.as_ref().map(|time| time.0),
+        requested: annotations.is_new_request(status.last_handled_reconcile_at.as_ref())
+            || annotations.provider_upgrade.is_some(),
+        lock: memo.lock.clone(),
+        consumed_approvals: status.spent_plans.clone(),
+        settled: settled.map(str::to_owned).collect(),
+    };
+    observation.requested |= failed_before_restart(&observation, memo);
+    annotations.replica_check = replica::check_token(workspace, observation.inputs_digest(), keys);
+    let has_files = observation.inputs_digest().is_some() || observation.last_applied.is_some();
+    observation.replica = replica::observe(
+        &mut status.replica,
+        &observation,
+        annotations.replica_check.as_deref(),
+        has_files && run_inputs.is_some(),
+    );
+    observation
+}
+
+fn observe_plan(
+    plan: &PlanStatus,
+    spec: &WorkspaceSpec,
+    status: &WorkspaceStatus,
+    references: Option<&String>,
+) -> ObservedPlan {
+    let both = plan.basis.references.as_ref().zip(references);
+    let held = holds::of_pending_plan(spec, status).into_iter();
+    let mut all_held = status
+        .holds
+        .iter()
+        .flat_map(|hold| change_set::pairs(&hold.changes));
+    ObservedPlan {
+        has_outdated_references: both.is_some_and(|(planned, current)| planned != current),
+        digest: plan.digest.clone(),
+        kind: plan.kind,
+        standing: plan.standing,
+        basis: plan.basis.clone(),
+        partial: plan.partial,
+        defers: !plan.deferred.is_empty(),
+        invokes: !plan.invokes.is_empty(),
+        has_outdated_drift: drift::is_outdated(spec, plan),
+        deletes: holds::pending_changes(status).is_some_and(|changes| changes.contains_key(DELETE)),
+        reverts_ignored_drift: plan.drift.as_ref().is_some_and(|drift| drift.reverts_ignored),
+        held: Vec::from_iter(held.map(|(hold, changes)| (hold.clone(), changes))),
+        has_unlimited_holds: all_held.any(|(_, address)| address == "*"),
+    }
+}
+
+fn observe_operation(
+    operation: &Operation,
+    inputs: Option<&Result<String, InputError>>,
+) -> ObservedOperation {
+    let imports = operation.spec.import_id.is_some() || operation.spec.ty.copies_state();
+    let own = operation_inputs(operation);
+    ObservedOperation {
+        inputs: match inputs {
+            Some(inputs) if imports => inputs.clone().map(|digest| own + &digest),
+            _ => Ok(own),
+        },
+        imports,
+        restores: operation.spec.ty.restores_state(),
+    }
+}
+
+/// A restart may have brought the setting that a failed plan lacked, so the plan is retried once without its backoff.
+fn failed_before_restart(observation: &Observation, memo: &Memo) -> bool {
+    observation.failure.as_ref().is_some_and(|failure| {
+        memo.inherited_retry == Some(failure.until)
+            && matches!(failure.reason, Reason::PlanFailed | Reason::InvalidConfiguration)
+            && failure.inputs.as_deref() == observation.inputs_digest()
+    })
+}
+
+fn observe_failure(status: &WorkspaceStatus) -> Option<Failure> {
+    let failure = status.last_failure.as_ref()?;
+    Some(Failure {
+        // A newer version may have recorded a reason that this one does not know.
+        reason: Reason::parse(&failure.reason).unwrap_or(Reason::PlanFailed),
+        message: failure.message.clone(),
+        inputs: Some(failure.inputs.clone()).filter(|digest| !digest.is_empty()),
+        until: status.next_run_at.as_ref()?.0,
+    })
+}
+
+/// The result of a finalize run. It is ignored if the spec, and so possibly the deletion policy, has changed.
+fn finalization(run: &Run, workspace: &Workspace) -> Option<Result<(), String>> {
+    if run.info.kind != RunKind::Finalize || Some(run.info.generation) != workspace.metadata.generation {
+        return None;
+    }
+    match &run.result()?.outcome {
+        Ok(_) => Some(Ok(())),
+        Err(RunError::Failed { message, .. }) => Some(Err(message.clone())),
+        Err(_) => None,
+    }
+}

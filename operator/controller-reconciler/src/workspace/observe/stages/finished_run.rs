@@ -1,0 +1,53 @@
+//! Starts the draft status from the stored one and the result of a finished run.
+
+use ashlar_api::{Reason, WorkspaceStatus};
+
+use crate::workspace::{
+    observe::{backend, continuation, drift, replica},
+    read::Subject,
+    status::run_result::merge_result,
+};
+
+pub(crate) fn merge(subject: &Subject<'_>) -> WorkspaceStatus {
+    let Subject {
+        workspace,
+        run,
+        keys,
+        schedule,
+        now,
+        ..
+    } = subject;
+    let (spec, generation) = (&workspace.spec, workspace.metadata.generation);
+    let mut status = workspace.status.clone().unwrap_or_default();
+    continuation::discard_forged(&mut status, keys);
+    if let Some(run) = run
+        && let Some(result) = run.result()
+    {
+        merge_result(&mut status, &run.info, result, spec, *schedule, *now);
+        replica::merge_result(&mut status, &run.info, result, schedule.retry, *now);
+        if let Ok(outcome) = &result.outcome {
+            continuation::merge_outcome(&mut status, outcome, keys);
+        }
+        if run.is_job {
+            status.last_job = Some(run.info.job_name());
+        }
+    }
+    if generation != Some(status.observed_generation) {
+        drift::reset_overdue(&mut status, *now);
+    }
+    // A deletion does not wait for the backoff of an earlier failure. Neither does an edit that may repair a Job.
+    let reported = run
+        .as_ref()
+        .map_or(status.observed_generation, |run| run.info.generation);
+    if generation != Some(reported) {
+        backend::retry_after_edit(&mut status);
+        status
+            .last_failure
+            .take_if(|failure| match Reason::parse(&failure.reason) {
+                Some(Reason::JobFailed) => true,
+                Some(Reason::RunLost) if spec.execution.is_some() => true,
+                _ => workspace.metadata.deletion_timestamp.is_some(),
+            });
+    }
+    status
+}

@@ -1,0 +1,128 @@
+//! Updates the parts of the status that follow the source, drift, dependencies and authors, and finds the policies that apply.
+
+use ashlar_api::{UPGRADE_PROVIDERS, WorkspaceStatus};
+use ashlar_controller_model::request::HandledAnnotations;
+use ashlar_policy::Rules;
+use kube::ResourceExt;
+
+use super::contents::Resolved;
+use crate::{
+    policy::{self, Findings, authorship},
+    workspace::{
+        observation::{Correction, ObservedSource},
+        observe::{
+            continuation, drift, freshness, holds,
+            ordering::{self, SourceCheck},
+            warnings,
+        },
+        operations::queue::Queue,
+        read::Subject,
+        status::outdated_crd::is_crd_outdated,
+    },
+};
+
+pub(crate) struct Tracked {
+    pub(crate) annotations: HandledAnnotations,
+    pub(crate) source: Option<ObservedSource>,
+    pub(crate) source_check: Option<SourceCheck>,
+    pub(crate) correction: Correction,
+    pub(crate) has_unplanned_dependencies: bool,
+    /// The digests of the interrupted plans whose approvals cover the pending one.
+    pub(crate) continues: Vec<String>,
+    pub(crate) rules: Rules,
+    pub(crate) findings: Findings,
+}
+
+pub(crate) fn update(
+    subject: &Subject<'_>,
+    status: &mut WorkspaceStatus,
+    resolved: &mut Resolved,
+    operations: &Queue,
+) -> Tracked {
+    let Subject { workspace, keys, .. } = subject;
+    let (spec, resolution, inputs) = (
+        &workspace.spec,
+        resolved.resolution.as_ref(),
+        resolved.inputs.as_ref(),
+    );
+    let upgrade = workspace.annotations().get(UPGRADE_PROVIDERS);
+    let is_new_upgrade = upgrade != status.last_handled_provider_upgrade.as_ref() && !is_crd_outdated(status);
+    let mut annotations = HandledAnnotations {
+        settled: resolved.stored.settled.take(),
+        provider_upgrade: upgrade.filter(|_| is_new_upgrade).cloned(),
+        ..resolved.requests.clone()
+    };
+    let source = resolution.and_then(|resolution| resolution.source.as_ref());
+    if let Some(Ok(source)) = source {
+        annotations.source_check =
+            freshness::update_checked_for(status, workspace, source, operations.current(), keys);
+    }
+    let source = source
+        .map(|source| freshness::observe(source, status, &annotations, &subject.memo, subject.schedule));
+    let correction = drift::correction(
+        spec,
+        status,
+        resolution.and_then(|resolution| resolution.current.as_ref().ok()),
+    );
+
+    let is_source_verified = source.as_ref().is_none_or(|source| !source.is_unverified);
+    let digest = inputs.and_then(|inputs| inputs.as_deref().ok());
+    let source_check = ordering::await_peers(&mut resolved.neighbors, spec, status);
+    let dependencies = ordering::track(status, spec.mode, &resolved.neighbors, digest, is_source_verified);
+    annotations.dependencies = dependencies.planned_for;
+
+    authorship::track_requesters(status, &resolved.stored.record, spec.mode, inputs);
+    status.authorship = authorship::track(workspace, status, inputs, keys);
+    // An earlier approval does not cover repeating an uncertain change.
+    let continues = match resolved.stored.state.uncertain.is_empty() {
+        true => continuation::continued_plans(status).to_vec(),
+        false => Vec::new(),
+    };
+    let (rules, findings) = resolved
+        .decisions
+        .take()
+        .map_or_else(Default::default, |decisions| {
+            let subject = policy::Subject {
+                admission: subject.admission,
+                workspace,
+                status,
+                keys,
+                rejected_at: holds::rejected_at(spec, status),
+                merged: &decisions.merged,
+                continues: &continues,
+                now: subject.now,
+            };
+            policy::find(subject, &decisions.policies, decisions.reviews)
+        });
+    update_warnings(subject, status, resolved, &rules);
+    Tracked {
+        annotations,
+        source,
+        source_check,
+        correction,
+        has_unplanned_dependencies: dependencies.needs_plan,
+        continues,
+        rules,
+        findings,
+    }
+}
+
+fn update_warnings(subject: &Subject<'_>, status: &mut WorkspaceStatus, resolved: &Resolved, rules: &Rules) {
+    let is_reliable = resolved.unreadable.is_none() && resolved.stored.conflict.is_none();
+    if let Some((outputs, resolution)) = resolved.stored.outputs.as_ref().zip(resolved.resolution.as_ref())
+        && is_reliable
+        && subject.workspace.metadata.deletion_timestamp.is_none()
+    {
+        let fetched = status.source.as_ref().filter(|_| resolution.source.is_some());
+        let modules = fetched.map(|source| &source.modules[..]).unwrap_or_default();
+        let facts = warnings::Facts {
+            is_gate_enforced: subject.admission.restricts_spec || rules.require_approval_always(),
+            namespace: &subject.reference.namespace,
+            outputs,
+            missing_dependencies: &resolved.neighbors.missing_dependencies,
+            missing_repository: resolved.missing_repository.as_deref(),
+            modules: resolution.current.is_ok().then_some(modules),
+        };
+        status.warnings = warnings::find(&subject.workspace.spec, status, &facts);
+    }
+}

@@ -1,0 +1,188 @@
+//! Finds the mistakes in a spec that block nothing yet, and that no condition would therefore report. Pure.
+//!
+//! It uses only what a reconcile reads anyway. `run/plan/unmatched.rs` finds the mistakes that need the configuration.
+
+use std::{collections::BTreeMap, sync::Arc};
+
+use ashlar_api::{ModulePin, PlanKind, Standing, WorkspaceKey, WorkspaceSpec, WorkspaceStatus};
+use ashlar_controller_model::{
+    change_set::{self, OUTPUT},
+    quantity::tiny_sizes,
+    warnings::{bounded, entry},
+};
+use ashlar_policy::{Rules, window_mistakes};
+use ashlar_state::OutputState;
+
+pub(crate) struct Facts<'a> {
+    pub(crate) namespace: &'a str,
+    /// Whether an editor of the Workspace cannot remove the need for an approval.
+    pub(crate) is_gate_enforced: bool,
+    /// The outputs in the state.
+    pub(crate) outputs: &'a BTreeMap<Arc<str>, OutputState>,
+    pub(crate) missing_dependencies: &'a [WorkspaceKey],
+    pub(crate) missing_repository: Option<&'a str>,
+    /// The downloaded modules of the current source. `None` while the inputs are incomplete.
+    pub(crate) modules: Option<&'a [ModulePin]>,
+}
+
+/// A warning, and whether it applies. With `None`, it keeps its previous state, so that its event is not repeated.
+type Candidate = (String, Option<bool>);
+
+pub(crate) fn find(spec: &WorkspaceSpec, status: &WorkspaceStatus, facts: &Facts<'_>) -> Vec<String> {
+    let mut warnings = Vec::from_iter(
+        window_mistakes(&spec.apply_windows)
+            .into_iter()
+            .map(|error| format!("spec.applyWindows: {error}. This blocks the next plan with changes.")),
+    );
+    let rules = Rules::new([], &spec.approval);
+    let expressions = rules.mistakes().into_iter().chain(rules.warnings());
+    warnings.extend(expressions.map(|text| format!("spec.approval.{text}.")));
+    if spec.approval.require.is_some() && !facts.is_gate_enforced {
+        warnings.push(
+            "spec.approval.require is not enforced, because any editor of this Workspace can remove it. Require approval in a \
+             PlanPolicy, or set the chart value approvals.twoPerson or approvals.restrictSpec."
+                .to_owned(),
+        );
+    }
+    if let Some(resources) = spec
+        .execution
+        .as_ref()
+        .and_then(|execution| execution.resources.as_ref())
+    {
+        warnings.extend(tiny_sizes("requests", &resources.requests));
+    }
+    let arguments = spec
+        .env
+        .iter()
+        .filter(|variable| variable.name.starts_with("TF_CLI_ARGS"));
+    warnings.extend(arguments.map(|variable| {
+        format!(
+            "spec.env sets {}, which Ashlar ignores. Use spec.variableFiles for -var-file, spec.variables for -var, \
+             spec.state.backend for -backend-config, and spec.plan for other options.",
+            variable.name
+        )
+    }));
+    warnings.extend(dependencies(spec, facts));
+    warnings.extend(facts.missing_repository.map(|name| {
+        format!("spec.pullRequests.repositoryRef names Repository {name:?}, which does not exist. No pull request is previewed.")
+    }));
+    warnings.extend(status.outputs.iter().filter(|output| output.withheld).map(|output| {
+        format!(
+            "The output {:?} contains a sensitive value, so the status and the outputs ConfigMap omit it. Declare it as \
+             sensitive, or wrap its value in nonsensitive().",
+            output.name
+        )
+    }));
+    let candidates = outputs(spec, status, facts)
+        .into_iter()
+        .chain(module_credentials(spec, facts));
+    for (text, applies) in candidates {
+        if applies.unwrap_or_else(|| status.warnings.contains(&entry(&text))) {
+            warnings.push(text);
+        }
+    }
+    bounded(warnings)
+}
+
+/// A missing Workspace in an `outputRef` is an input error, which `Ready` reports.
+fn dependencies(spec: &WorkspaceSpec, facts: &Facts<'_>) -> Vec<String> {
+    let own = facts.namespace;
+    let listed = spec.depends_on.iter();
+    let keys = listed.map(|listed| WorkspaceKey::new(&listed.name, listed.namespace.as_deref(), own));
+    let describe = |key: WorkspaceKey| {
+        let alternative = match key.namespace == own {
+            true => String::new(),
+            false => format!(", or does not list namespace {own} in spec.outputs.shareWith"),
+        };
+        format!(
+            "spec.dependsOn names Workspace {key}, which does not exist{alternative}. This blocks all changes."
+        )
+    };
+    keys.filter(|key| facts.missing_dependencies.contains(key))
+        .map(describe)
+        .collect()
+}
+
+fn outputs(spec: &WorkspaceSpec, status: &WorkspaceStatus, facts: &Facts<'_>) -> Vec<Candidate> {
+    let included = spec.outputs.iter().flat_map(|outputs| &outputs.include);
+    included
+        // The outputs of a trial are not known here.
+        .filter(|output| status.backend.is_none() && !facts.outputs.contains_key(&*output.name))
+        .map(|output| {
+            let text = format!(
+                "spec.outputs.include names {:?}, but the root module has no such output, or its value is null.",
+                output.name
+            );
+            (text, is_planned(status, &output.name).map(|is_planned| !is_planned))
+        })
+        .collect()
+}
+
+/// Whether the latest plan sets this output. Returns `None` unless that plan has evaluated the current configuration.
+fn is_planned(status: &WorkspaceStatus, output: &str) -> Option<bool> {
+    let (plan, inputs) = (status.plan.as_ref()?, status.inputs.as_ref()?);
+    let has_outputs = matches!(plan.kind, PlanKind::Apply | PlanKind::Refresh)
+        && !plan.partial
+        && plan.deferred.is_empty()
+        && plan.invokes.is_empty();
+    if !has_outputs || plan.basis.inputs != inputs.digest {
+        return None;
+    }
+    if plan.standing != Standing::Pending {
+        return Some(false);
+    }
+    let mut unapplied = status.unapplied_plans.iter();
+    let pending = unapplied.find(|unapplied| unapplied.digest == plan.digest)?;
+    Some(change_set::includes(&pending.changes)(OUTPUT, output))
+}
+
+fn module_credentials(spec: &WorkspaceSpec, facts: &Facts<'_>) -> Vec<Candidate> {
+    let hosts = spec.module_credentials.iter().map(|credential| &credential.host);
+    hosts
+        .map(|host| {
+            let text =
+                format!("spec.moduleCredentials names the host {host}, from which no module is downloaded.");
+            let is_unused = |modules: &[ModulePin]| !modules.iter().any(|pin| may_use(&pin.source, host));
+            (text, facts.modules.map(is_unused))
+        })
+        .collect()
+}
+
+/// Whether downloading `source` may contact `host`. Any source other than Git can redirect to another host.
+fn may_use(source: &str, host: &str) -> bool {
+    let host = without_default_port(host);
+    !source.starts_with("git::")
+        || source
+            .split(['/', '@'])
+            .any(|part| without_default_port(part) == host)
+}
+
+fn without_default_port(host: &str) -> &str {
+    match host.rsplit_once(':') {
+        Some((name, "22" | "80" | "443")) => name,
+        _ => host,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn credentials_are_unused_only_if_no_source_can_need_them() {
+        for (source, host, expected) in [
+            ("git::https://git.example.com/a.git", "git.example.com", true),
+            ("git::ssh://git@git.example.com:22/a", "git.example.com", true),
+            ("git::https://git.example.com/a.git", "git.example.com:443", true),
+            ("git::https://git.example.com/a.git", "git.example.co", false),
+            (
+                "git::https://git.example.com:8443/a.git",
+                "git.example.com",
+                false,
+            ),
+            ("registry.example.com/a/b/c", "git.example.com", true),
+        ] {
+            assert_eq!(may_use(source, host), expected, "{source} {host}");
+        }
+    }
+}

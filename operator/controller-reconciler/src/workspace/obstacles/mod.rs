@@ -1,0 +1,94 @@
+//! Lists everything that keeps a Workspace from planning, applying or being deleted. Pure.
+//!
+//! The decision, the conditions, the events, `status.delays` and `status.obstacles` all come from this list. To add a rule, write a
+//! module in `rules` and add it to the table there.
+
+pub(crate) mod approvals;
+pub(crate) mod obstacle;
+mod rules;
+
+use ashlar_api::{Mode, ObstacleEffect as Effect, Reason};
+use ashlar_controller_model::message::truncate;
+
+use self::{
+    approvals::Approvals,
+    obstacle::{Obstacle, Stops},
+};
+use super::observation::{Observation, ObservedPlan};
+
+/// The size limits of `status.obstacles` and `status.delays`.
+const MAX_OBSTACLES: usize = 24;
+const MAX_DELAYS: usize = 8;
+
+pub(crate) struct Assessment {
+    /// In the order of the table. The first one that stops the next step is reported in `Ready`.
+    pub(crate) obstacles: Vec<Obstacle>,
+    pub(crate) approvals: Approvals,
+}
+
+pub(crate) fn assess(observed: &Observation) -> Assessment {
+    let mut obstacles = Vec::from_iter(rules::TABLE.iter().flat_map(|(_, find)| find(observed)));
+    let approvals = approvals::count(observed, &mut obstacles);
+    Assessment { obstacles, approvals }
+}
+
+impl Assessment {
+    /// The first obstacle to the pending plan itself. Uncertain changes come last, because they only add a warning to a plan
+    /// that needs approval anyway.
+    pub(crate) fn at_gate(&self) -> Option<&Obstacle> {
+        let at_gate = self
+            .obstacles
+            .iter()
+            .filter(|obstacle| obstacle.stops == Stops::Gate);
+        at_gate.min_by_key(|obstacle| obstacle.reason == Reason::UncertainChanges)
+    }
+
+    /// The pending plan, if a user may be reviewing it or have decided on it. A periodic check then tries to retain its digest.
+    pub(crate) fn reviewed_plan<'a>(&self, observed: &'a Observation) -> Option<&'a ObservedPlan> {
+        let is_reviewed = match self.at_gate().map(|obstacle| obstacle.reason) {
+            Some(Reason::PolicyDenied | Reason::PolicyInconclusive | Reason::UncertainChanges) => false,
+            Some(_) => true,
+            None => self.approvals.method.is_reviewed(),
+        };
+        observed
+            .pending_plan()
+            .filter(|_| is_reviewed && observed.mode != Mode::PlanOnly)
+    }
+
+    /// What would delay an apply that was approved now.
+    pub(crate) fn delays(&self, observed: &Observation) -> Vec<String> {
+        let delays = self.obstacles.iter().filter(|obstacle| {
+            obstacle.effect == Effect::Delay
+                && obstacle.stops != Stops::Readiness
+                && observed.mode != Mode::PlanOnly
+        });
+        Vec::from_iter(
+            delays
+                .take(MAX_DELAYS)
+                .map(|obstacle| truncate(&obstacle.message)),
+        )
+    }
+
+    /// The obstacles that concern a user now, starting with `first`.
+    pub(crate) fn to_status(
+        &self,
+        observed: &Observation,
+        first: Option<&Obstacle>,
+    ) -> Vec<ashlar_api::Obstacle> {
+        let can_apply = observed.mode != Mode::PlanOnly || observed.operation.is_some();
+        let (has_plan, has_work) = (observed.current_plan().is_some(), !observed.is_up_to_date());
+        let others = self.obstacles.iter().filter(|obstacle| match obstacle.stops {
+            _ if Some(*obstacle) == first => false,
+            _ if obstacle.reason == Reason::UncertainChanges => true,
+            Stops::Gate => has_plan && can_apply,
+            Stops::Apply => has_work && can_apply,
+            Stops::Change => has_work,
+            _ => true,
+        });
+        let listed = first.into_iter().chain(others).take(MAX_OBSTACLES);
+        Vec::from_iter(listed.cloned().map(Obstacle::into_status))
+    }
+}
+
+#[cfg(test)]
+pub(crate) mod tests;

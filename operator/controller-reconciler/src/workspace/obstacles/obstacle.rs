@@ -1,0 +1,161 @@
+//! One obstacle: what it stops, how it is reported, and how a user removes it.
+
+use ashlar_api::{ApprovalProgress, ApprovalRequirement, ObstacleEffect as Effect, Reason, Remover};
+use ashlar_controller_model::{message::truncate, time::status_time};
+use jiff::Timestamp;
+
+#[derive(Clone, Debug, PartialEq)]
+pub(crate) struct Obstacle {
+    pub(crate) effect: Effect,
+    pub(crate) stops: Stops,
+    pub(crate) reason: Reason,
+    pub(crate) message: String,
+    /// Whether `message` needs no advice, or has its own, as an error does. The condition then omits the remedy.
+    pub(crate) is_complete: bool,
+    pub(crate) removed_by: Remover,
+    pub(crate) remedy: String,
+    pub(crate) commands: Vec<String>,
+    pub(crate) until: Option<Timestamp>,
+    /// The PlanApprovals that this obstacle requires, and where that requirement comes from.
+    pub(crate) requirement: Option<(String, ApprovalRequirement)>,
+    pub(crate) approvals: Option<ApprovalProgress>,
+    pub(crate) report: Report,
+    pub(crate) event: Event,
+    pub(crate) poll: Poll,
+}
+
+/// The decisions that an obstacle prevents, from the most to the fewest.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Stops {
+    Everything,
+    /// Everything but adding the finalizer.
+    Work,
+    /// Like `Work`, but the source is still fetched.
+    Task,
+    /// The runs that take the state lock, and possibly the release of a deleted Workspace.
+    Locking {
+        and_release: bool,
+    },
+    /// Applies and plans, other than periodic checks.
+    Change,
+    /// The apply of this plan. Another plan may not have the obstacle.
+    Gate,
+    /// The apply of any plan.
+    Apply,
+    /// The release of a deleted Workspace's state.
+    Release,
+    /// Only being ready.
+    Readiness,
+    Nothing,
+}
+
+/// The conditions that accompany `Ready`.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Report {
+    Stalled,
+    Retrying,
+    /// Neither of the above: the wait is intended.
+    Waiting,
+    Progressing,
+}
+
+/// The event that is published when the obstacle begins to stop the Workspace.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Event {
+    /// A run has already published one.
+    None,
+    Normal,
+    Warning,
+    WarningAs(Reason),
+}
+
+/// When to look again, because no watch may report that the obstacle has ended.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Poll {
+    Interval,
+    /// When the next periodic plan is due.
+    NextCheck,
+    /// After the retry interval.
+    Retry,
+    /// Like `Retry`, but the first attempts come sooner.
+    Transient,
+    Soon,
+    At(Timestamp),
+}
+
+impl Obstacle {
+    pub(crate) fn new(effect: Effect, stops: Stops, reason: Reason, message: impl Into<String>) -> Self {
+        let (removed_by, report) = match effect {
+            Effect::Deny => (Remover::Editor, Report::Stalled),
+            Effect::NeedsApproval => (Remover::Approver, Report::Waiting),
+            Effect::Delay => (Remover::Operator, Report::Retrying),
+        };
+        Self {
+            effect,
+            stops,
+            reason,
+            message: message.into(),
+            is_complete: false,
+            removed_by,
+            remedy: String::new(),
+            commands: Vec::new(),
+            until: None,
+            requirement: None,
+            approvals: None,
+            report,
+            event: Event::Warning,
+            poll: match stops {
+                Stops::Gate | Stops::Apply => Poll::NextCheck,
+                _ => Poll::Interval,
+            },
+        }
+    }
+
+    /// A reason for which the pending plan needs approval. Approving it is the remedy, after following `advice`.
+    pub(super) fn needs_approval(reason: Reason, message: impl Into<String>, advice: &str) -> Self {
+        Self::new(Effect::NeedsApproval, Stops::Gate, reason, message).remedy(Remover::Approver, advice)
+    }
+
+    /// Something could not be read or written, which may succeed soon.
+    pub(super) fn transient(stops: Stops, reason: Reason, error: &str) -> Self {
+        Self {
+            is_complete: true,
+            poll: Poll::Transient,
+            ..Self::new(Effect::Delay, stops, reason, error).remedy(
+                Remover::Operator,
+                "The operator retries. If the error persists, fix its cause.",
+            )
+        }
+    }
+
+    pub(super) fn remedy(mut self, removed_by: Remover, remedy: impl Into<String>) -> Self {
+        (self.removed_by, self.remedy) = (removed_by, remedy.into());
+        self
+    }
+
+    /// Whether approving the pending plan removes this obstacle.
+    pub(crate) fn awaits_approval(&self) -> bool {
+        (self.effect, self.stops) == (Effect::NeedsApproval, Stops::Gate)
+    }
+
+    /// The message, with the remedy unless it is complete without.
+    pub(crate) fn text(&self) -> String {
+        match self.is_complete || self.remedy.is_empty() {
+            true => self.message.clone(),
+            false => format!("{} {}", self.message, self.remedy),
+        }
+    }
+
+    pub(super) fn into_status(self) -> ashlar_api::Obstacle {
+        ashlar_api::Obstacle {
+            effect: self.effect,
+            reason: self.reason.as_str().to_owned(),
+            message: truncate(&self.message),
+            removed_by: self.removed_by,
+            remedy: truncate(&self.remedy),
+            commands: self.commands,
+            until: self.until.map(status_time),
+            approvals: self.approvals,
+        }
+    }
+}

@@ -1,0 +1,30 @@
+//! The members of a dependency cycle would wait for each other.
+
+use ashlar_api::{ObstacleEffect as Effect, PlanKind, Reason, Remover};
+use ashlar_controller_model::message::join_truncated;
+
+use crate::{
+    cluster::dependencies::Blocker,
+    workspace::{
+        observation::Observation,
+        obstacles::obstacle::{Obstacle, Poll, Stops},
+    },
+};
+
+pub(super) fn find(observed: &Observation) -> Vec<Obstacle> {
+    let is_ordered = observed.is_converging() && observed.plan_kind() != PlanKind::Destroy;
+    let (Some(Blocker::Cycle(path)), true) = (&observed.blocker, is_ordered) else {
+        return Vec::new();
+    };
+    let message = format!(
+        "The Workspace depends on itself: {}.",
+        join_truncated(path, " -> ", 800)
+    );
+    vec![Obstacle {
+        poll: Poll::Retry,
+        ..Obstacle::new(Effect::Deny, Stops::Task, Reason::DependencyCycle, message).remedy(
+            Remover::Editor,
+            "Remove one of these dependsOn or outputRef entries.",
+        )
+    }]
+}

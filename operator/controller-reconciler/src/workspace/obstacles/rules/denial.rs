@@ -1,0 +1,45 @@
+//! No approval overrides a `Deny` rule, even an inconclusive one. Otherwise an author could escape it by marking a value as
+//! sensitive.
+
+use ashlar_api::{ObstacleEffect as Effect, Reason, Remover, RuleEffect};
+use ashlar_controller_model::message::join_truncated;
+
+use crate::workspace::{
+    observation::Observation,
+    obstacles::obstacle::{Obstacle, Stops},
+};
+
+pub(super) fn find(observed: &Observation) -> Vec<Obstacle> {
+    let outcomes = [
+        (
+            false,
+            Reason::PolicyDenied,
+            "The plan is denied. Change the configuration or the PlanPolicy.",
+        ),
+        (
+            true,
+            Reason::PolicyInconclusive,
+            "No approval overrides a Deny rule. If a value is unknown or masked, change the configuration; otherwise ask an administrator to correct the rule.",
+        ),
+    ];
+    Vec::from_iter(
+        outcomes
+            .into_iter()
+            .filter_map(|(is_inconclusive, reason, remedy)| {
+                let results = observed.findings.rules.iter().map(|rule| &rule.result);
+                let denials = results.filter(|result| {
+                    result.effect == RuleEffect::Deny && result.inconclusive == is_inconclusive
+                });
+                let messages = Vec::from_iter(denials.map(|result| &result.message));
+                (!messages.is_empty()).then(|| {
+                    Obstacle::new(
+                        Effect::Deny,
+                        Stops::Gate,
+                        reason,
+                        join_truncated(&messages, " ", 800),
+                    )
+                    .remedy(Remover::Editor, remedy)
+                })
+            }),
+    )
+}

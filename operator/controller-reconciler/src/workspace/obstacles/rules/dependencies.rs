@@ -1,0 +1,41 @@
+//! Dependencies are applied first, and destroyed last. A Workspace that is in sync keeps checking for drift.
+
+use ashlar_api::{ObstacleEffect as Effect, PlanKind, Reason, Remover};
+use ashlar_controller_model::message::join_truncated;
+
+use crate::{
+    cluster::dependencies::Blocker,
+    workspace::{
+        observation::{Observation, task::Task},
+        obstacles::obstacle::{Event, Obstacle, Poll, Stops},
+    },
+};
+
+pub(super) fn find(observed: &Observation) -> Vec<Obstacle> {
+    let (reason, message, remedy, poll) = match (observed.task(), &observed.blocker) {
+        (Task::Converge(PlanKind::Destroy), _) if observed.dependents.is_empty() => return Vec::new(),
+        (Task::Converge(PlanKind::Destroy), _) => (
+            Reason::DependentsExist,
+            format!(
+                "Waiting until these dependents are destroyed or deleted, or are up to date without this Workspace: {}.",
+                join_truncated(&observed.dependents, ", ", 800)
+            ),
+            "Delete them, or remove their references to this Workspace and apply that change.",
+            Poll::Soon,
+        ),
+        // A dependency in another shard triggers no event.
+        (Task::Converge(_), Some(Blocker::NotReady(message))) => (
+            Reason::DependencyNotReady,
+            message.clone(),
+            "Remove the obstacles of that Workspace, or correct the reference.",
+            Poll::Retry,
+        ),
+        _ => return Vec::new(),
+    };
+    vec![Obstacle {
+        is_complete: true,
+        event: Event::Normal,
+        poll,
+        ..Obstacle::new(Effect::Delay, Stops::Change, reason, message).remedy(Remover::Editor, remedy)
+    }]
+}

@@ -1,0 +1,76 @@
+//! A held change needs approval under every policy, in whichever plan it appears.
+
+use ashlar_api::{ChangeSet, Hold, Reason, escape_line};
+use ashlar_controller_model::change_set;
+
+use crate::workspace::{observation::Observation, obstacles::obstacle::Obstacle};
+
+/// How many holds, and changes of each, are named.
+const MAX_NAMED: usize = 3;
+
+pub(super) fn find(observed: &Observation) -> Vec<Obstacle> {
+    let Some(plan) = observed.pending_plan() else {
+        return Vec::new();
+    };
+    let mut obstacles = Vec::from_iter(
+        plan.held
+            .iter()
+            .take(MAX_NAMED)
+            .map(|(hold, changes)| describe(observed, hold, changes)),
+    );
+    if let Some(last) = obstacles
+        .last_mut()
+        .filter(|_| plan.partial && plan.has_unlimited_holds)
+    {
+        last.message +=
+            " Only a plan without targets or exclusions can limit a hold to the affected addresses.";
+    }
+    obstacles
+}
+
+fn describe(observed: &Observation, hold: &Hold, changes: &ChangeSet) -> Obstacle {
+    let pairs = Vec::from_iter(change_set::pairs(changes));
+    let named = pairs
+        .iter()
+        .take(MAX_NAMED)
+        .map(|(action, address)| format!("{action} {address:.80}"));
+    let mut list = Vec::from_iter(named).join(", ");
+    if pairs.len() > MAX_NAMED {
+        list += &format!(" and {} more", pairs.len() - MAX_NAMED);
+    }
+    let user = hold
+        .user
+        .as_ref()
+        .map(|user| format!(" by {user:.100}"))
+        .unwrap_or_default();
+    let (message, advice) = match Reason::parse(&hold.reason) {
+        Some(Reason::ApprovalRejected) => (
+            format!("The plan repeats changes that were rejected{user}: {list}."),
+            "",
+        ),
+        Some(Reason::Cancelled) => (
+            format!("The plan has changes that were cancelled{user}: {list}."),
+            &*format!("`{}` ends this hold.", observed.command("reconcile", &[])),
+        ),
+        Some(Reason::StateEdited) => (
+            format!("After a state edit{user}, the plan would {list}."),
+            "Check that the configuration matches the edit.",
+        ),
+        Some(Reason::StateAdopted) => (
+            format!("After adopting another tool's state, the plan would {list}."),
+            "Check that the source and variables are those that the tool used.",
+        ),
+        Some(Reason::StateRecovered) => (
+            format!("After a recovery{user}, the plan would {list}."),
+            "Check that the replica had the latest changes.",
+        ),
+        Some(Reason::ObjectsMissing) => (
+            format!(
+                "A provider found none of its objects after its inputs changed, so the plan would {list}."
+            ),
+            "Check the account, region and credentials.",
+        ),
+        _ => (format!("The plan has held changes: {list}."), ""),
+    };
+    Obstacle::needs_approval(Reason::ChangesHeld, escape_line(&message), advice)
+}

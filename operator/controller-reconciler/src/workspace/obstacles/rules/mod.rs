@@ -1,0 +1,67 @@
+//! The table of rules. `docs/why-a-plan-waits.md` lists them in the same order, which a test checks.
+
+mod approval_rules;
+mod backoff;
+mod conflict;
+mod cycle;
+mod denial;
+mod dependencies;
+mod drift;
+mod former_owner;
+mod freeze;
+mod holds;
+mod inputs;
+mod lock;
+mod manual;
+mod namespace_move;
+mod outputs;
+mod plan_only;
+mod policy_error;
+mod protection;
+mod rejection;
+mod release;
+mod replica;
+mod successor;
+mod suspension;
+mod switch_to_flux;
+mod uncertain;
+mod unreadable;
+mod unverified_source;
+mod window;
+
+use super::obstacle::Obstacle;
+use crate::workspace::observation::Observation;
+
+/// A name, and the function that finds the rule's obstacles.
+type Rule = (&'static str, fn(&Observation) -> Vec<Obstacle>);
+
+pub(super) const TABLE: &[Rule] = &[
+    ("namespace_move", namespace_move::find),
+    ("protection", protection::find),
+    ("former_owner", former_owner::find),
+    ("suspension", suspension::find),
+    ("unreadable", unreadable::find),
+    ("conflict", conflict::find),
+    ("cycle", cycle::find),
+    ("backoff", backoff::find),
+    ("plan_only", plan_only::find),
+    ("policy_error", policy_error::find),
+    ("denial", denial::find),
+    ("rejection", rejection::find),
+    ("uncertain", uncertain::find),
+    ("holds", holds::find),
+    ("unverified_source", unverified_source::find),
+    ("switch_to_flux", switch_to_flux::find),
+    ("drift", drift::find),
+    ("approval_rules", approval_rules::find),
+    ("manual", manual::find),
+    ("freeze", freeze::find),
+    ("window", window::find),
+    ("dependencies", dependencies::find),
+    ("inputs", inputs::find),
+    ("replica", replica::find),
+    ("successor", successor::find),
+    ("release", release::find),
+    ("outputs", outputs::find),
+    ("lock", lock::find),
+];

@@ -1,0 +1,20 @@
+//! A state leaves a terminating namespace before anything else happens to it.
+
+use ashlar_api::{ObstacleEffect as Effect, Reason, Remover};
+
+use crate::workspace::{
+    observation::Observation,
+    obstacles::obstacle::{Obstacle, Poll, Stops},
+};
+
+pub(super) fn find(observed: &Observation) -> Vec<Obstacle> {
+    let message = "The namespace is being deleted. Waiting until the state is unlocked and moved to the operator's namespace.";
+    let remedy = "If a command that has ended left a lock, find its ID with `kubectl get leases` and release it with `ashlar force-unlock`.";
+    Vec::from_iter(observed.state.awaits_move.then(|| {
+        Obstacle {
+            poll: Poll::Transient,
+            ..Obstacle::new(Effect::Delay, Stops::Everything, Reason::Unreadable, message)
+                .remedy(Remover::Operator, remedy)
+        }
+    }))
+}

@@ -1,0 +1,26 @@
+//! A rejection stands until the same user approves the plan.
+
+use ashlar_api::{ObstacleEffect as Effect, Reason, Remover};
+use ashlar_controller_model::message::join_truncated;
+use ashlar_policy::tally;
+
+use crate::workspace::{
+    observation::Observation,
+    obstacles::obstacle::{Obstacle, Stops},
+};
+
+pub(super) fn find(observed: &Observation) -> Vec<Obstacle> {
+    let findings = &observed.findings;
+    let rejected_by = tally(&findings.reviews, &[], &findings.authors, observed.now).rejected_by;
+    let users = Vec::from_iter(rejected_by.into_iter().map(|user| match user.comment {
+        Some(comment) => format!("{} (\"{comment}\")", user.username),
+        None => user.username,
+    }));
+    let message = format!("The plan was rejected by {}.", join_truncated(&users, ", ", 800));
+    Vec::from_iter((!users.is_empty()).then(|| {
+        Obstacle::new(Effect::Deny, Stops::Gate, Reason::ApprovalRejected, message).remedy(
+            Remover::Editor,
+            "Change the configuration, or ask each user who rejected it to approve it.",
+        )
+    }))
+}

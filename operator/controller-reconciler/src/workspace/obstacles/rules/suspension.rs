@@ -1,0 +1,29 @@
+//! Suspending lets a user edit the state and the configuration without a plan in between, so Operations still run.
+
+use ashlar_api::{ObstacleEffect as Effect, Reason, Remover};
+
+use crate::workspace::{
+    observation::{Observation, task::Task},
+    obstacles::obstacle::{Obstacle, Stops},
+};
+
+pub(super) fn find(observed: &Observation) -> Vec<Obstacle> {
+    let waits = observed.suspended && observed.operation.is_none() && observed.task() != Task::Release;
+    // A handover can make a suspended Workspace the owner of a state, and it then needs the finalizer.
+    let stops = match !observed.state.foreign && observed.state.entry_count > 0 {
+        true => Stops::Work,
+        false => Stops::Everything,
+    };
+    Vec::from_iter(waits.then(|| {
+        Obstacle {
+            commands: vec![observed.command("resume", &[])],
+            ..Obstacle::new(
+                Effect::Delay,
+                stops,
+                Reason::Suspended,
+                "The Workspace is suspended.",
+            )
+            .remedy(Remover::Editor, "Set spec.suspend to false to resume.")
+        }
+    }))
+}

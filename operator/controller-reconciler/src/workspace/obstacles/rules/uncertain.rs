@@ -1,0 +1,48 @@
+//! A change whose outcome is unknown may have created a resource. An apply could create it again, and a deletion would lose it.
+
+use ashlar_api::{ObstacleEffect as Effect, PlanKind, Reason, Remover, SETTLED};
+use ashlar_controller_model::message::join_truncated;
+
+use crate::workspace::{
+    observation::{Observation, task::Task},
+    obstacles::obstacle::{Obstacle, Report, Stops},
+};
+
+/// How many addresses get commands, and how long they may be.
+const MAX_ADDRESSES: usize = 8;
+const MAX_ADDRESS_BYTES: usize = 512;
+
+pub(super) fn find(observed: &Observation) -> Vec<Obstacle> {
+    let addresses = &observed.state.uncertain;
+    let (effect, stops) = match observed.pending_plan() {
+        _ if addresses.is_empty() || observed.task() == Task::Release => return Vec::new(),
+        // An Operation is how a user resolves them.
+        Some(plan) if plan.kind != PlanKind::Operation => (Effect::NeedsApproval, Stops::Gate),
+        None if observed.deleting => (Effect::Deny, Stops::Release),
+        _ => (Effect::NeedsApproval, Stops::Nothing),
+    };
+    let message = format!(
+        "A run was interrupted, and the outcome of its changes to {} is unknown. Check whether these resources exist, or they may be created twice.",
+        join_truncated(addresses, ", ", 400)
+    );
+    // A terminating namespace accepts no Operation.
+    let resolvable = addresses
+        .iter()
+        .filter(|address| address.len() <= MAX_ADDRESS_BYTES && !observed.is_namespace_terminating);
+    let commands = resolvable
+        .take(MAX_ADDRESSES)
+        .map(String::as_str)
+        .flat_map(|address| {
+            [&[address, "--import", "ID"][..], &[address, "--absent"]]
+                .map(|arguments| observed.command("resolve", arguments))
+        });
+    let remedy = format!(
+        "Resolve each: import it with its ID if it exists, or else record it as absent. Alternatively, list the addresses that you have \
+         checked in the {SETTLED} annotation."
+    );
+    vec![Obstacle {
+        commands: commands.collect(),
+        report: Report::Waiting,
+        ..Obstacle::new(effect, stops, Reason::UncertainChanges, message).remedy(Remover::StateAdmin, remedy)
+    }]
+}

@@ -1,0 +1,159 @@
+//! Verifies new Operations, carries out those that need no plan, and prunes finished ones.
+
+use ashlar_api::{
+    Operation,
+    OperationPhase::{Failed, Pending, Running, Skipped, Succeeded},
+    OperationType, WORKSPACE_LABEL, Workspace,
+};
+use ashlar_controller_model::{message::format_errors, run_state::Run, workspace_ref::WorkspaceRef};
+use ashlar_store::kube::{UnlockOutcome, force_unlock, owner_of};
+use kube::ResourceExt;
+
+use super::{
+    advance, cancel,
+    queue::{Step, is_finished, phase},
+};
+use crate::{
+    cluster::operations::{self, ACCEPTED_BY, ORIGINAL_UID},
+    workspace::{context::Context, error::ReconcileError},
+};
+
+/// Processes new Operations. Returns whether a user has cancelled the run, and records that in `workspace`.
+pub(crate) async fn run(
+    context: &Context,
+    workspace: &mut Workspace,
+    run: Option<&Run>,
+) -> Result<bool, ReconcileError> {
+    let reference = WorkspaceRef::of(workspace);
+    // Ignore a failed list here. The Workspace's status reports it.
+    let all = context
+        .operations
+        .list(&context.cached_client, &reference)
+        .await
+        .unwrap_or_default();
+    let (finished, open): (Vec<_>, Vec<_>) = all.into_iter().partition(is_finished);
+    let mut is_cancelled = false;
+    for operation in open {
+        let mut operation = accept(context, workspace, operation).await?;
+        let step = match operation.spec.ty {
+            _ if is_finished(&operation) => None,
+            OperationType::ForceUnlock => Some(unlock(context, &reference, &operation).await?),
+            // The task of the Repository reads the permission from this result.
+            OperationType::Preview => Some((Succeeded, "The commit may be previewed.".to_owned())),
+            OperationType::Cancel => cancel::step(context, workspace, run, &operation).await?,
+            _ => None,
+        };
+        if let Some(step) = step {
+            operation = advance(context, workspace, &operation, step, None).await?;
+        }
+        is_cancelled |= operation.spec.ty == OperationType::Cancel && phase(&operation) == Some(Running);
+    }
+    prune(context, workspace, &finished).await;
+    Ok(is_cancelled
+        || workspace
+            .status
+            .as_ref()
+            .is_some_and(|status| status.cancellation.is_some()))
+}
+
+/// Verifies an Operation, and binds it to this Workspace unless an earlier one with the same name accepted it.
+async fn accept(
+    context: &Context,
+    workspace: &Workspace,
+    mut operation: Operation,
+) -> Result<Operation, ReconcileError> {
+    let step = verify(context, &mut operation).await;
+    if let Some(step) = step.map_err(ReconcileError::api("verify an Operation"))? {
+        operation = advance(context, workspace, &operation, step, None).await?;
+    }
+    if is_finished(&operation) {
+        return Ok(operation);
+    }
+    let uid = workspace.uid().unwrap_or_default();
+    match operation.annotations().get(ACCEPTED_BY).cloned() {
+        Some(accepted_by) if accepted_by == uid => Ok(operation),
+        Some(_) => advance(context, workspace, &operation, abandoned(&operation), None).await,
+        None => operations::annotate(&context.client, &operation, ACCEPTED_BY, &uid)
+            .await
+            .map_err(ReconcileError::api("update an Operation")),
+    }
+}
+
+/// The result of an Operation that was accepted by a Workspace that no longer exists.
+pub(super) fn abandoned(operation: &Operation) -> Step {
+    let message = format!(
+        "Workspace {:?} was deleted before the Operation ended. For a new Workspace with that name, create another Operation.",
+        operation.spec.workspace
+    );
+    (Failed, message)
+}
+
+/// Verifies a new or copied Operation, or returns `None`. A status proves verification: only the operator writes it.
+pub(super) async fn verify(context: &Context, operation: &mut Operation) -> kube::Result<Option<Step>> {
+    let step = match operation.annotations().get(ORIGINAL_UID) {
+        Some(uid) if Some(uid) != operation.metadata.uid.as_ref() => (
+            Skipped,
+            "This is a restored copy of an earlier Operation. To repeat it, create a new one.".to_owned(),
+        ),
+        Some(_) if operation.status.is_some() => return Ok(None),
+        _ => {
+            let error = context.operations.auth_error(&context.client, operation).await?;
+            let uid = operation.uid().unwrap_or_default();
+            *operation = operations::annotate(&context.client, operation, ORIGINAL_UID, &uid).await?;
+            error.map_or_else(
+                || (Pending, "The Operation was accepted.".to_owned()),
+                |error| (Failed, error),
+            )
+        }
+    };
+    Ok(Some(step))
+}
+
+async fn unlock(
+    context: &Context,
+    workspace: &WorkspaceRef,
+    operation: &Operation,
+) -> Result<Step, ReconcileError> {
+    let slot = match workspace.slot() {
+        Ok(slot) => slot,
+        Err(diags) => return Ok((Failed, format_errors(&diags))),
+    };
+    let failed = |diags| ReconcileError::Lock(format_errors(&diags));
+    // The requester is authorized only for this Workspace, whose spec can name another Workspace's state.
+    if let Some(owner) = owner_of(&context.client, &slot).await.map_err(failed)?
+        && let Some(error) = crate::workspace::read::other_owner(context, workspace, &slot, &owner).await
+    {
+        return Ok((Failed, error.message));
+    }
+    let id = operation.spec.lock_id.as_deref().unwrap_or_default();
+    Ok(match force_unlock(&context.client, &slot, id).await.map_err(failed)? {
+        UnlockOutcome::Released(holder) => {
+            context.memos.forget_lock(&workspace.uid);
+            (Succeeded, format!("Released the lock of {}.", holder.info))
+        }
+        UnlockOutcome::AlreadyFree => (Succeeded, "The state is not locked.".to_owned()),
+        UnlockOutcome::OtherLock(holder) => (
+            Failed,
+            format!("The lock has the ID {:?}, not {id:?}. It is held by {}.", holder.info.id, holder.info),
+        ),
+        UnlockOutcome::Active(_) => (
+            Failed,
+            "The lock belongs to a run of the operator. Stop the run with `kubectl ashlar cancel`. If its process has ended, \
+             the lock is taken over within two minutes."
+                .to_owned(),
+        ),
+    })
+}
+
+/// Deletes the oldest Operations with the Workspace's label. Another tool may manage the others.
+async fn prune(context: &Context, workspace: &Workspace, finished: &[Operation]) {
+    let limit = workspace.spec.history.clone().unwrap_or_default().runs;
+    let owned = finished
+        .iter()
+        .filter(|operation| operation.labels().get(WORKSPACE_LABEL) == workspace.metadata.uid.as_ref());
+    for operation in owned.rev().skip(limit.try_into().unwrap_or(usize::MAX)) {
+        if let Err(error) = operations::delete(&context.client, operation).await {
+            tracing::warn!(%error, "failed to delete an old Operation");
+        }
+    }
+}

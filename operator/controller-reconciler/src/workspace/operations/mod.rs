@@ -1,0 +1,106 @@
+//! Carries out Operations.
+//!
+//! `intake` verifies new ones, and handles those that need no plan. One that edits the state waits in `queue`, and then passes
+//! through the same plan, gate and apply as any other change. `progress` derives its status. `orphans` reports those without a Workspace.
+
+mod cancel;
+pub(super) mod intake;
+pub(super) mod orphans;
+mod progress;
+pub(super) mod queue;
+
+use ashlar_api::{Operation, OperationPhase, OperationStatus, Reason, Workspace, escape_controls};
+use ashlar_controller_model::{message::truncate, time::status_time};
+use jiff::Timestamp;
+use kube::ResourceExt;
+
+use self::queue::Step;
+use super::{context::Context, decision::Decision, error::ReconcileError, observe::Observed};
+use crate::cluster::{events::Notice, operations::set_status};
+
+/// Updates the Operations in the queue. This precedes the Workspace's status, after which the result of a run is discarded.
+pub(super) async fn report(
+    context: &Context,
+    observed: &Observed,
+    decision: &Decision,
+) -> Result<(), ReconcileError> {
+    let (queue, workspace) = (&observed.operations, &observed.workspace);
+    for (operation, step) in &queue.concluded {
+        advance(context, workspace, operation, step.clone(), None).await?;
+    }
+    let Some((current, waiting)) = queue.pending.split_first() else {
+        return Ok(());
+    };
+    if let Some(step) = progress::of_current(observed, decision) {
+        let plan = observed
+            .status
+            .plan
+            .as_ref()
+            .filter(|plan| queue::is_for(current, &plan.basis.inputs));
+        advance(
+            context,
+            workspace,
+            current,
+            step,
+            plan.map(|plan| plan.digest.clone()),
+        )
+        .await?;
+    }
+    for operation in waiting {
+        let step = (
+            OperationPhase::Pending,
+            format!("Waiting for Operation {}.", current.name_any()),
+        );
+        advance(context, workspace, operation, step, None).await?;
+    }
+    Ok(())
+}
+
+/// Writes the status if it changes, and publishes an event for a result.
+async fn advance(
+    context: &Context,
+    workspace: &Workspace,
+    operation: &Operation,
+    step: Step,
+    digest: Option<String>,
+) -> Result<Operation, ReconcileError> {
+    let status = new_status(operation, step, digest);
+    if operation.status.as_ref() == Some(&status) {
+        return Ok(operation.clone());
+    }
+    let updated = set_status(&context.client, operation, &status).await;
+    let updated = updated.map_err(ReconcileError::api("update an Operation"))?;
+    let spec = &operation.spec;
+    let event = format!(
+        "Operation {} ({:?}, requested by {:?}): {}",
+        operation.name_any(),
+        spec.ty,
+        spec.requester,
+        status.message
+    );
+    match status.phase {
+        OperationPhase::Succeeded => {
+            context
+                .events
+                .publish(workspace, Notice::normal(Reason::OperationSucceeded, event))
+                .await
+        }
+        OperationPhase::Failed => {
+            context
+                .events
+                .publish(workspace, Notice::warning(Reason::OperationFailed, event))
+                .await
+        }
+        _ => {}
+    }
+    Ok(updated)
+}
+
+fn new_status(operation: &Operation, (phase, message): Step, digest: Option<String>) -> OperationStatus {
+    OperationStatus {
+        phase,
+        message: truncate(&escape_controls(&message)),
+        digest: digest.or_else(|| operation.status.as_ref()?.digest.clone()),
+        finished_at: phase.is_final().then(|| status_time(Timestamp::now())),
+    }
+}

@@ -1,0 +1,122 @@
+//! Reads the objects that a Workspace references. A deleted Workspace uses stored copies of missing objects.
+
+use ashlar_api::Workspace;
+use ashlar_controller_model::{
+    inputs::InputError,
+    workspace_ref::{RETAINED_INPUTS, WorkspaceRef},
+};
+use k8s_openapi::api::core::v1::ServiceAccount;
+use kube::{Api, Client};
+
+use crate::{
+    cluster::{dependencies::Dependencies, index::ObjectKey},
+    resolve::{
+        objects::{ReadError, ReferencedObjects},
+        outputs,
+        provider_configs::{ConfigReader, SharedConfigs},
+        retained::RetainedInputs,
+    },
+    workspace::context::Context,
+};
+
+pub(crate) async fn read_objects(
+    context: &Context,
+    client: &Client,
+    workspace: &WorkspaceRef,
+    Workspace { metadata, spec, .. }: &Workspace,
+    dependencies: Option<&Dependencies>,
+) -> Result<(ReferencedObjects, SharedConfigs), ReadError> {
+    let (options, namespace) = (&context.options, &workspace.namespace);
+    let retained = match metadata.deletion_timestamp {
+        Some(_) => context
+            .retained_store(client, workspace)
+            .load(RETAINED_INPUTS)
+            .await
+            .ok()
+            .flatten(),
+        None => None,
+    };
+    let retained = retained.and_then(|bytes| RetainedInputs::decode(&bytes));
+    let read = ReferencedObjects::read(
+        client,
+        &options.service_accounts,
+        &context.flux,
+        options.allow_cross_namespace_refs,
+        namespace,
+        spec,
+    )
+    .await;
+    // After access is lost, use the retained inputs only if the same ServiceAccount read them. Otherwise another
+    // account could obtain them.
+    let account = spec.service_account_name.as_ref();
+    let mut objects = match account.filter(|_| {
+        retained
+            .as_ref()
+            .is_some_and(|copy| copy.account.as_ref() == account)
+    }) {
+        Some(account) => without_access(client, namespace, account, read).await?,
+        None => read?,
+    };
+    if let Some(dependencies) = dependencies.filter(|_| spec.output_refs().next().is_some())
+        && let Ok(Ok(tenant)) = options
+            .service_accounts
+            .client(client, namespace, spec.service_account_name.as_deref())
+            .await
+    {
+        // The event for a dependency's status can arrive before the one for its state.
+        for slot in dependencies
+            .workspaces
+            .values()
+            .filter_map(|dependency| WorkspaceRef::of(dependency).slot().ok())
+        {
+            context.index.add(
+                namespace,
+                &workspace.name,
+                ObjectKey::new("Secret", slot.namespace(), &slot.secret()),
+            );
+        }
+        let _permit = context.state_reads.acquire().await;
+        (objects.outputs, objects.withheld) =
+            outputs::read(client, &tenant, namespace, spec, &dependencies.workspaces).await;
+    }
+    let configs = ConfigReader {
+        client,
+        namespace,
+        operator_namespace: &options.operator_namespace,
+        watch: &|object| context.index.add(namespace, &workspace.name, object),
+    };
+    let mut configs = configs.read_all(spec).await?;
+    if let Some(retained) = retained {
+        retained.fill(spec, &mut objects, &mut configs);
+    }
+    Ok((objects, configs))
+}
+
+/// Treats the objects as missing if the account or its permissions are gone. An account's opt-out remains an error.
+async fn without_access(
+    client: &Client,
+    namespace: &str,
+    account: &str,
+    read: Result<ReferencedObjects, ReadError>,
+) -> Result<ReferencedObjects, ReadError> {
+    let gone = |error: InputError| ReferencedObjects {
+        artifact: Some(Err(error)),
+        is_forbidden: true,
+        ..ReferencedObjects::of_manifests(namespace, &[], &[])
+    };
+    let objects = match read {
+        Err(error) if error.is_forbidden() => return Ok(gone(InputError::Missing(error.to_string()))),
+        read => read?,
+    };
+    let Some(error @ InputError::Missing(_)) = objects.identity_error.clone() else {
+        return Ok(objects);
+    };
+    let api = Api::<ServiceAccount>::namespaced(client.clone(), namespace);
+    Ok(match api.get_metadata_opt(account).await {
+        Ok(None) => ReferencedObjects {
+            missing_account: Some(error.clone()),
+            ..gone(error)
+        },
+        _ => objects,
+    })
+}

@@ -1,0 +1,403 @@
+//! Reads everything that a decision depends on. Nothing is written.
+
+pub(super) mod inputs;
+pub(super) mod neighbors;
+pub(crate) mod pull_requests;
+pub(super) mod state_keys;
+pub(super) mod undecodable;
+
+use std::{collections::BTreeSet, sync::atomic::Ordering};
+
+use ashlar_api::{FINALIZER, Mode, Operation, PlanKind, PlanStatus, Standing, Workspace, WorkspaceKey};
+use ashlar_controller_model::{
+    job,
+    message::{api_error, format_errors},
+    policies::Policies,
+    result::Outcome,
+    run_state::Run,
+    workspace_ref::{Relocation, WorkspaceRef},
+};
+use ashlar_policy::Review;
+use ashlar_store::{
+    Recovered, StateOwner,
+    kube::{Slot, WorkspaceKeys, peek},
+};
+use jiff::Timestamp;
+use kube::{Api, Client, Resource, ResourceExt};
+
+use self::{inputs::read_objects, neighbors::Neighbors, state_keys::StateKeys};
+use super::{context::Context, memo::Memo, schedule::Schedule, status::conditions::STALLED};
+use crate::{
+    cluster::{
+        approvals, dependencies, identity::Identity, index::ObjectKey, namespaces::terminating_uid,
+        operations, policies,
+    },
+    policy::pull_requests::MergedRequests,
+    resolve::{
+        Capabilities,
+        objects::{ReadError, ReferencedObjects, referenced_keys},
+        provider_configs::SharedConfigs,
+    },
+};
+
+/// The input of `observe`.
+pub(super) struct Snapshot<'a> {
+    pub(super) subject: Subject<'a>,
+    pub(super) contents: Contents,
+    pub(super) operations: Result<Vec<Operation>, String>,
+}
+
+/// The Workspace, and what the operator itself knows about it.
+pub(crate) struct Subject<'a> {
+    pub(super) schedule: Schedule,
+    pub(super) now: Timestamp,
+    pub(super) workspace: Workspace,
+    pub(super) reference: WorkspaceRef,
+    pub(super) run: Option<Run>,
+    pub(super) memo: Memo,
+    pub(super) draining: bool,
+    pub(super) keys: WorkspaceKeys,
+    pub(super) capabilities: &'a Capabilities,
+    pub(super) admission: &'a crate::policy::Admission,
+}
+
+#[expect(clippy::large_enum_variant, reason = "one value exists per reconcile")]
+pub(crate) enum Contents {
+    /// Nothing was read, because a run is active or the Workspace is already finalized.
+    Skipped,
+    /// The Workspace's name or settings do not form a valid state name.
+    InvalidStateName(String),
+    Read {
+        state: Result<Box<StoredState>, String>,
+        objects: Result<(ReferencedObjects, SharedConfigs), ReadError>,
+        neighbors: Result<Neighbors, String>,
+        decisions: Decisions,
+        missing_repository: Option<String>,
+    },
+}
+
+/// What administrators and reviewers have decided.
+pub(crate) struct Decisions {
+    pub(super) policies: Result<Policies, String>,
+    /// The PlanApprovals of the pending plan, and of the earlier ones that are not completely applied.
+    pub(super) reviews: Result<Vec<Review>, String>,
+    pub(super) merged: MergedRequests,
+}
+
+pub(crate) struct StoredState {
+    pub(super) slot: Slot,
+    pub(super) keys: StateKeys,
+    pub(super) stored: Recovered,
+    /// Set if another existing Workspace owns the state, or if that could not be ruled out.
+    pub(super) other_owner: Option<OtherOwner>,
+    /// Whether the state is still in a terminating namespace.
+    pub(super) awaits_move: bool,
+}
+
+pub(super) struct OtherOwner {
+    pub(super) message: String,
+    pub(super) is_deleted: bool,
+}
+
+pub(super) fn has_finalizer(workspace: &Workspace) -> bool {
+    workspace
+        .finalizers()
+        .iter()
+        .any(|finalizer| finalizer == FINALIZER)
+}
+
+/// Which reads of a snapshot bypass the cache.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Uncached {
+    Nothing,
+    /// The inputs, policies and approvals. A run of this process has just read the state under its lock.
+    AllButState,
+    All,
+}
+
+pub(super) async fn read_snapshot(
+    context: &Context,
+    uncached: Uncached,
+    workspace: Workspace,
+    run: Option<Run>,
+    memo: Memo,
+    now: Timestamp,
+) -> Snapshot<'_> {
+    let mut reference = WorkspaceRef::of(&workspace);
+    let select = |is_cached| {
+        if is_cached {
+            &context.cached_client
+        } else {
+            &context.client
+        }
+    };
+    let (client, state_client) = (
+        select(uncached == Uncached::Nothing),
+        select(uncached != Uncached::All),
+    );
+    let is_running = run.as_ref().is_some_and(|run| run.result().is_none());
+    let is_finalized = workspace.metadata.deletion_timestamp.is_some() && !has_finalizer(&workspace);
+    let contents = match reference.slot() {
+        _ if is_running || is_finalized => Contents::Skipped,
+        Err(diags) => Contents::InvalidStateName(format_errors(&diags)),
+        Ok(slot) => {
+            let dependencies = dependencies::read(client, &workspace).await;
+            // Bypass the cache before removing a dependency, because its cached outputs can be older than its status.
+            let may_release = dependencies.as_ref().is_ok_and(|read| {
+                let mut applied = workspace.status.iter().flat_map(|status| &status.dependencies);
+                applied.any(|name| !read.used.contains(name))
+            });
+            let client = if may_release { &context.client } else { client };
+            let objects = read_objects(
+                context,
+                client,
+                &reference,
+                &workspace,
+                dependencies.as_ref().ok(),
+            )
+            .await;
+            let referenced = objects
+                .as_ref()
+                .map(|(objects, _)| objects)
+                .map_err(ToString::to_string);
+            let keys = state_keys::read(context, client, &workspace, &slot, referenced).await;
+            let state = match (keys, &workspace.metadata.deletion_timestamp) {
+                (Err(message), _) => Err(message),
+                (Ok(keys), Some(_)) => read_state_for_deletion(context, &mut reference, &slot, keys).await,
+                (Ok(keys), None) => read_state(context, state_client, &reference, keys).await,
+            };
+            let (reviews, merged) = match read_decisions(context, client, &workspace, run.as_ref()).await {
+                Ok((reviews, merged)) => (Ok(reviews), merged),
+                Err(error) => (Err(error), MergedRequests::default()),
+            };
+            Contents::Read {
+                state,
+                objects: objects.map(|(mut objects, configs)| {
+                    objects.is_namespace_terminating = reference.relocation.is_some();
+                    (objects, configs)
+                }),
+                neighbors: neighbors::read(context, &workspace, dependencies).await,
+                decisions: Decisions {
+                    policies: context.policies.read(client, &reference.namespace).await,
+                    reviews,
+                    merged: MergedRequests {
+                        unconfirmed_until: memo.unconfirmed_reviews.filter(|until| *until > now),
+                        ..merged
+                    },
+                },
+                missing_repository: pull_requests::missing_repository(context, &workspace).await,
+            }
+        }
+    };
+    // Deleting an Operation withdraws it, so its apply is not confirmed from the cache.
+    let is_operation =
+        pending_plan(&workspace, run.as_ref()).is_some_and(|plan| plan.kind == PlanKind::Operation);
+    let operations = context
+        .operations
+        .list(select(uncached == Uncached::Nothing || !is_operation), &reference)
+        .await;
+    // A replica that has lost a Workspace completes its run and reports the result, but starts nothing more.
+    let is_handed_over =
+        !is_running && run.is_some() && !context.ownership.owns(&reference.namespace, &reference.name);
+    let is_running_as_job = is_running && run.as_ref().is_some_and(|run| run.is_job);
+    let mut schedule = Schedule::of(&workspace);
+    if context.options.capabilities.shares_providers(&workspace.spec) {
+        schedule = schedule.aligned(&workspace);
+    }
+    let subject = Subject {
+        schedule,
+        now,
+        workspace,
+        run,
+        memo,
+        draining: is_handed_over || (context.draining.load(Ordering::SeqCst) && !is_running_as_job),
+        keys: context.key.workspace(&reference.uid),
+        capabilities: &context.options.capabilities,
+        admission: &context.options.admission,
+        reference,
+    };
+    Snapshot {
+        subject,
+        contents,
+        operations,
+    }
+}
+
+async fn read_decisions(
+    context: &Context,
+    client: &Client,
+    workspace: &Workspace,
+    run: Option<&Run>,
+) -> Result<(Vec<Review>, MergedRequests), String> {
+    let digests = reviewable_plans(workspace, run);
+    if digests.is_empty() {
+        return Ok(Default::default());
+    }
+    let mut reviews = context
+        .approvals
+        .read(client, &WorkspaceRef::of(workspace), &digests)
+        .await?;
+    let merged = pull_requests::read(context, client, workspace, &mut reviews).await?;
+    Ok((reviews, merged))
+}
+
+/// The plan that is at the gate, including one that `run` has just created.
+fn pending_plan<'a>(workspace: &'a Workspace, run: Option<&'a Run>) -> Option<&'a PlanStatus> {
+    let plan = match run.and_then(Run::result).map(|result| &result.outcome) {
+        Some(Ok(Outcome::Planned { plan, .. })) => plan,
+        _ => workspace.status.as_ref()?.plan.as_ref()?,
+    };
+    let can_apply = workspace.spec.mode != Mode::PlanOnly || plan.kind == PlanKind::Operation;
+    (plan.standing == Standing::Pending && can_apply).then_some(plan)
+}
+
+/// The digests of the plans whose PlanApprovals matter. A rejection of an earlier plan holds its changes.
+fn reviewable_plans<'a>(workspace: &'a Workspace, run: Option<&'a Run>) -> Vec<&'a str> {
+    let statuses = workspace.status.iter();
+    let unapplied = statuses
+        .clone()
+        .flat_map(|status| &status.unapplied_plans)
+        .map(|plan| &plan.digest);
+    let continued = statuses
+        .flat_map(|status| &status.continuation)
+        .flat_map(|continuation| &continuation.plans);
+    let pending = pending_plan(workspace, run).into_iter().map(|plan| &plan.digest);
+    pending
+        .chain(unapplied)
+        .chain(continued)
+        .map(String::as_str)
+        .collect()
+}
+
+/// In a terminating namespace, points `workspace` to the new location of its state once that has been moved.
+async fn read_state_for_deletion(
+    context: &Context,
+    workspace: &mut WorkspaceRef,
+    slot: &Slot,
+    keys: StateKeys,
+) -> Result<Box<StoredState>, String> {
+    let (client, options) = (&context.client, &context.options);
+    // The namespace is read second, so that a state that has just been moved does not look missing.
+    let mut original = read_state(context, client, workspace, keys.clone()).await?;
+    if !options.protects_namespaces || workspace.namespace == options.operator_namespace {
+        return Ok(original);
+    }
+    let uid = terminating_uid(client, &workspace.namespace).await;
+    let Some(uid) = uid.map_err(|error| format!("Failed to read the namespace: {}.", api_error(&error)))?
+    else {
+        return Ok(original);
+    };
+    if original.stored.owner.is_some() || !original.stored.state.lineage.is_empty() {
+        original.awaits_move = true;
+        return Ok(original);
+    }
+    workspace.relocation = Some(Relocation::of(&options.operator_namespace, &uid, slot));
+    read_state(context, client, workspace, keys).await
+}
+
+pub(super) async fn read_state(
+    context: &Context,
+    client: &Client,
+    workspace: &WorkspaceRef,
+    keys: StateKeys,
+) -> Result<Box<StoredState>, String> {
+    let slot = workspace
+        .keyed_slot(&keys.keyring)
+        .map_err(|diags| format_errors(&diags))?;
+    let permit = context.state_reads.acquire().await;
+    let stored = peek(client, &slot).await.map_err(|diags| format_errors(&diags))?;
+    drop(permit);
+    let other_owner = match &stored.owner {
+        Some(owner) => other_owner(context, workspace, &slot, owner).await,
+        None => None,
+    };
+    Ok(Box::new(StoredState {
+        slot,
+        keys,
+        stored,
+        other_owner,
+        awaits_move: false,
+    }))
+}
+
+/// Finds another Workspace that owns the state. Two Workspaces with one state would destroy each other's resources.
+pub(super) async fn other_owner(
+    context: &Context,
+    workspace: &WorkspaceRef,
+    slot: &Slot,
+    owner: &StateOwner,
+) -> Option<OtherOwner> {
+    let owner = Some(&owner.name).filter(|name| **name != workspace.name)?;
+    let api: Api<Identity<Workspace>> = Api::namespaced(context.client.clone(), &workspace.namespace);
+    let key = WorkspaceKey::new(owner, None, &workspace.namespace);
+    context.index.add(
+        &workspace.namespace,
+        &workspace.name,
+        dependencies::watch_key(&key),
+    );
+    Some(match api.get_opt(owner).await.transpose()? {
+        Ok(found) => OtherOwner {
+            message: format!(
+                "The state in Secret {:?} belongs to Workspace {owner:?}. To hand it over, delete that Workspace while this one is in \
+                 Manage mode, which destroys nothing. To use another state, delete this Workspace and create it again with another \
+                 spec.state.secretSuffix.",
+                slot.secret()
+            ),
+            is_deleted: found.meta().deletion_timestamp.is_some(),
+        },
+        Err(error) => OtherOwner {
+            message: format!(
+                "Failed to read Workspace {owner:?}, which owns the state: {}.",
+                api_error(&error)
+            ),
+            is_deleted: false,
+        },
+    })
+}
+
+/// The objects whose changes trigger a reconcile.
+pub(super) fn watched_objects(workspace: &Workspace) -> BTreeSet<ObjectKey> {
+    let reference = WorkspaceRef::of(workspace);
+    let mut objects = referenced_keys(&reference.namespace, &workspace.spec);
+    objects.insert(ObjectKey::new(
+        "Secret",
+        &reference.namespace,
+        &job::secret_name(&reference.name),
+    ));
+    objects.insert(operations::watch_key(&reference.namespace, &reference.name));
+    objects.extend(
+        workspace
+            .spec
+            .dependencies(&reference.namespace)
+            .iter()
+            .map(dependencies::watch_key),
+    );
+    if let Some(outputs) = &workspace.spec.outputs {
+        let secret = outputs.secret_ref.iter().map(|target| ("Secret", &target.name));
+        let targets = secret.chain(
+            outputs
+                .config_map_ref
+                .iter()
+                .map(|target| ("ConfigMap", &target.name)),
+        );
+        objects.extend(targets.map(|(kind, name)| ObjectKey::new(kind, &reference.namespace, name)));
+    }
+    let mut conditions = workspace.status.iter().flat_map(|status| &status.conditions);
+    // Watch the state: restoring, migrating or adopting it unblocks the Workspace, or invalidates its first plan.
+    let lacks_state = workspace
+        .status
+        .as_ref()
+        .is_some_and(|status| status.state.is_none() && status.plan.is_some());
+    if (lacks_state || conditions.any(|condition| condition.type_ == STALLED))
+        && let Ok(slot) = reference.slot()
+    {
+        objects.insert(ObjectKey::new("Secret", &reference.namespace, &slot.secret()));
+    }
+    if pending_plan(workspace, None).is_some() || workspace.spec.approval.require.is_some() {
+        objects.extend(policies::watch_keys(&reference.namespace));
+    }
+    if !reviewable_plans(workspace, None).is_empty() {
+        objects.insert(approvals::watch_key(&reference.namespace, &reference.name));
+    }
+    objects
+}

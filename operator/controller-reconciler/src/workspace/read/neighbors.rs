@@ -1,0 +1,112 @@
+//! Reads the related Workspaces: dependencies, dependents and the successor.
+
+use std::collections::BTreeSet;
+
+use ashlar_api::{Mode, Workspace, WorkspaceKey};
+use ashlar_controller_model::{message::api_error, workspace_ref::WorkspaceRef};
+use ashlar_store::StateOwner;
+use jiff::{SignedDuration, Timestamp};
+use kube::ResourceExt;
+
+use crate::{
+    cluster::{
+        custom,
+        dependencies::{self, Blocker, Dependencies, Peer, dependents},
+    },
+    workspace::context::Context,
+};
+
+/// How long a Workspace that Argo CD has pruned waits for the same sync to create its successor.
+const SUCCESSOR_DELAY: SignedDuration = SignedDuration::from_secs(30);
+/// Argo CD tracks an object with one of these annotations or labels.
+const TRACKING_KEYS: [&str; 3] = [
+    "argocd.argoproj.io/tracking-id",
+    "argocd.argoproj.io/instance",
+    "app.kubernetes.io/instance",
+];
+
+#[derive(Default)]
+pub(crate) struct Neighbors {
+    pub(crate) blocker: Option<Blocker>,
+    pub(crate) missing_dependencies: Vec<WorkspaceKey>,
+    /// What `status.dependencies` would be after an apply of the current spec. `None` if nothing was read.
+    pub(crate) used: Option<BTreeSet<String>>,
+    pub(crate) peers: Vec<Peer>,
+    pub(crate) dependents: Vec<WorkspaceKey>,
+    /// The Workspace that takes over the state if this one is being deleted.
+    pub(crate) successor: Option<StateOwner>,
+}
+
+pub(crate) async fn read(
+    context: &Context,
+    workspace: &Workspace,
+    dependencies: Result<Dependencies, String>,
+) -> Result<Neighbors, String> {
+    let own = dependencies::key_of(workspace);
+    let Dependencies {
+        missing,
+        blocker,
+        used,
+        peers,
+        ..
+    } = dependencies?;
+    let cycle = match &blocker {
+        Some(Blocker::Cycle(path)) => path.clone(),
+        _ => Vec::new(),
+    };
+    for key in cycle.iter().chain(peers.iter().map(|peer| &peer.key)) {
+        context
+            .index
+            .add(&own.namespace, &own.name, dependencies::watch_key(key));
+    }
+    let mut neighbors = Neighbors {
+        blocker,
+        missing_dependencies: missing,
+        used: Some(used),
+        peers,
+        ..Neighbors::default()
+    };
+    if dependents::is_destroyed(workspace) {
+        context.index.add(
+            &own.namespace,
+            &own.name,
+            dependencies::new_workspace_key(&own.namespace),
+        );
+        let local = custom::list::<Workspace>(&context.client, Some(&own.namespace)).await;
+        let local =
+            local.map_err(|error| format!("Failed to list the Workspaces: {}.", api_error(&error)))?;
+        neighbors.successor = successor(workspace, &local);
+        let options = &context.options;
+        let rescue_namespace = options
+            .protects_namespaces
+            .then_some(&*options.operator_namespace);
+        neighbors.dependents = dependents::find(&context.client, rescue_namespace, workspace, &local).await?;
+        // The members of a cycle would wait for each other.
+        neighbors.dependents.retain(|key| !cycle.contains(key));
+    }
+    Ok(neighbors)
+}
+
+fn successor(workspace: &Workspace, others: &[Workspace]) -> Option<StateOwner> {
+    workspace.metadata.deletion_timestamp.as_ref()?;
+    let secret = |workspace: &Workspace| Some(WorkspaceRef::of(workspace).slot().ok()?.secret());
+    let own = secret(workspace)?;
+    let found = others.iter().find(|other| {
+        other.spec.mode == Mode::Manage
+            && other.metadata.deletion_timestamp.is_none()
+            && secret(other).as_ref() == Some(&own)
+    });
+    found.map(|other| StateOwner {
+        name: other.name_any(),
+        uid: other.uid().unwrap_or_default(),
+    })
+}
+
+/// Argo CD prunes before it applies, so a renamed Workspace is deleted before its successor exists.
+pub(crate) fn successor_deadline(workspace: &Workspace) -> Option<Timestamp> {
+    let deleted = workspace.metadata.deletion_timestamp.as_ref()?.0;
+    let is_tracked = TRACKING_KEYS
+        .iter()
+        .any(|key| workspace.annotations().contains_key(*key) || workspace.labels().contains_key(*key));
+    deleted.checked_add(SUCCESSOR_DELAY).ok().filter(|_| is_tracked)
+}

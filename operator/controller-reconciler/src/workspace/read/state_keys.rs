@@ -1,0 +1,88 @@
+//! Reads the keys of an encrypted state from the Secret in the spec, and from the operator's copy.
+
+use std::collections::BTreeMap;
+
+use ashlar_api::Workspace;
+use ashlar_controller_model::workspace_ref::Relocation;
+use ashlar_store::kube::{KeyCopy, Keyring, Slot};
+use kube::{Client, ResourceExt};
+
+use crate::{
+    cluster::namespaces::terminating_uid,
+    resolve::{
+        encryption::KeySet,
+        objects::{ReferencedObjects, state_encryption},
+    },
+    workspace::context::Context,
+};
+
+/// Without `spec.state.encryption`, the keyring is empty, so that an encrypted state is an error instead of being decrypted by accident.
+#[derive(Clone, Default)]
+pub(crate) struct StateKeys {
+    pub(crate) keyring: Keyring,
+    /// The keys in the Secret of the spec, if they are usable.
+    pub(crate) current: Option<KeySet>,
+    pub(crate) copy: Option<KeySet>,
+}
+
+pub(crate) async fn read(
+    context: &Context,
+    client: &Client,
+    workspace: &Workspace,
+    slot: &Slot,
+    objects: Result<&ReferencedObjects, String>,
+) -> Result<StateKeys, String> {
+    let Some(encryption) = state_encryption(&workspace.spec) else {
+        return Ok(StateKeys::default());
+    };
+    let uid = workspace.uid().unwrap_or_default();
+    // The API server reports that a Secret is absent only to a client that may read it.
+    let is_permitted = objects
+        .as_ref()
+        .is_ok_and(|objects| objects.identity_error.is_none() && !objects.is_forbidden);
+    let permitted = is_permitted.then_some(&*encryption.secret_ref.name);
+    let current = KeySet::of(encryption, &uid, objects);
+    let is_deleted = workspace.metadata.deletion_timestamp.is_some();
+    // A copy from another installation cannot be opened, and is replaced.
+    let copy = match KeyCopy::new(client, &context.key, slot).load().await {
+        Ok(None) if is_deleted && context.options.protects_namespaces => load_moved(context, slot).await,
+        loaded => loaded.ok().flatten(),
+    };
+    let copy = copy.and_then(|bytes| KeySet::decode(&bytes));
+    let copy = copy.filter(|copy| copy.is_for(&uid, permitted));
+    let keys = match (current.clone(), &copy) {
+        (Ok(current), Some(copy)) => current.with_retired(copy),
+        (Ok(current), None) => current,
+        (Err(_), Some(copy)) if is_deleted => copy.clone(),
+        // Deleting an absent or unencrypted state needs no key. Reading an encrypted state fails later.
+        (Err(_), None) if is_deleted => {
+            return Ok(StateKeys {
+                keyring: Keyring::new(&encryption.secret_ref.name, &BTreeMap::new(), None)?,
+                ..StateKeys::default()
+            });
+        }
+        // Do not continue with the copy alone: no backup would have the key that decrypts the state.
+        (Err(cause), copy) => {
+            let remedy = copy.as_ref().map_or(
+                "",
+                |_| " The operator has a copy of the earlier keys, so a new key also works.",
+            );
+            return Err(format!(
+                "The keys of spec.state.encryption are unavailable, so the state is neither read nor written. {cause}{remedy}"
+            ));
+        }
+    };
+    Ok(StateKeys {
+        keyring: keys.keyring()?,
+        current: current.ok(),
+        copy,
+    })
+}
+
+/// Loads the copy of the keys after it has been moved out of a terminating namespace together with the state.
+async fn load_moved(context: &Context, slot: &Slot) -> Option<Vec<u8>> {
+    let uid = terminating_uid(&context.client, slot.namespace()).await.ok()??;
+    let moved = Relocation::of(&context.options.operator_namespace, &uid, slot).slot(slot.workspace());
+    let copy = KeyCopy::new(&context.client, &context.key, slot).moved_to(moved.ok()?);
+    copy.load().await.ok()?
+}

@@ -1,0 +1,190 @@
+//! Reads a Workspace, and reports one that the API server accepted but the operator cannot decode.
+
+use ashlar_api::{FINALIZER, Reason, Workspace, WorkspaceStatus};
+use ashlar_controller_model::field_manager::{patch_params, post_params};
+use jiff::Timestamp;
+use kube::{
+    Api, Client,
+    api::{GetParams, Patch},
+    core::Request,
+};
+use serde::{Deserialize, de::DeserializeOwned};
+use serde_json::{Value, json, value::RawValue};
+
+use crate::{
+    cluster::{
+        events::{Events, Notice},
+        identity::Identity,
+    },
+    workspace::status::conditions::Conditions,
+};
+
+/// The parts of a Workspace that can be read whatever else it contains.
+#[derive(Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub(crate) struct Undecodable {
+    api_version: String,
+    kind: String,
+    metadata: Metadata,
+    spec: Spec,
+    #[serde(default)]
+    status: serde_json::Map<String, Value>,
+}
+
+#[derive(Deserialize)]
+#[serde(rename_all = "camelCase")]
+struct Metadata {
+    name: String,
+    namespace: String,
+    uid: String,
+    resource_version: String,
+    generation: i64,
+    deletion_timestamp: Option<String>,
+    #[serde(default)]
+    finalizers: Vec<String>,
+}
+
+#[derive(Default, Deserialize)]
+#[serde(default, rename_all = "camelCase")]
+struct Spec {
+    deletion_policy: String,
+    mode: String,
+    variables: Vec<Variable>,
+}
+
+#[derive(Deserialize)]
+struct Variable {
+    name: String,
+    value: Option<Box<RawValue>>,
+}
+
+/// The result of reading a Workspace.
+pub(crate) enum Read {
+    Decoded(Box<Workspace>),
+    Undecodable(Box<Undecodable>),
+    NotFound,
+}
+
+fn requests(client: &Client, namespace: &str) -> Request {
+    Request::new(Api::<Workspace>::namespaced(client.clone(), namespace).resource_url())
+}
+
+fn decode<T: DeserializeOwned>(text: &str) -> kube::Result<T> {
+    serde_json::from_str(text).map_err(kube::Error::SerdeError)
+}
+
+/// Reads a Workspace from the API server.
+pub(crate) async fn read(client: &Client, namespace: &str, name: &str) -> kube::Result<Read> {
+    let request = requests(client, namespace).get(name, &GetParams::default());
+    match client
+        .request_text(request.map_err(kube::Error::BuildRequest)?)
+        .await
+    {
+        Ok(text) => decode(&text)
+            .map(Read::Decoded)
+            .or_else(|_| decode(&text).map(Read::Undecodable)),
+        Err(kube::Error::Api(status)) if status.code == 404 => Ok(Read::NotFound),
+        Err(error) => Err(error),
+    }
+}
+
+impl Undecodable {
+    pub(crate) fn uid(&self) -> &str {
+        &self.metadata.uid
+    }
+
+    pub(crate) fn is_deleted(&self) -> bool {
+        self.metadata.deletion_timestamp.is_some()
+    }
+
+    /// Whether the Workspace is being deleted and needs no destroy plan.
+    fn is_deleted_with_retention(&self) -> bool {
+        let retains =
+            self.spec.deletion_policy == "Retain" || matches!(&*self.spec.mode, "PlanOnly" | "Observe");
+        retains && self.is_deleted()
+    }
+
+    /// Sets the Stalled condition, or completes a deletion that retains the resources.
+    pub(crate) async fn reconcile(mut self, client: &Client, events: &Events) -> kube::Result<()> {
+        let Metadata {
+            name,
+            namespace,
+            resource_version,
+            generation,
+            ..
+        } = &self.metadata;
+        if self.is_deleted_with_retention() {
+            let others: Vec<_> = self
+                .metadata
+                .finalizers
+                .iter()
+                .filter(|finalizer| *finalizer != FINALIZER)
+                .collect();
+            let patch = json!({"metadata": {"resourceVersion": resource_version, "finalizers": others}});
+            let api = Api::<Identity<Workspace>>::namespaced(client.clone(), namespace);
+            return api
+                .patch(name, &patch_params(), &Patch::Merge(patch))
+                .await
+                .map(drop);
+        }
+        let before = self
+            .status
+            .get("conditions")
+            .and_then(|list| Vec::deserialize(list).ok())
+            .unwrap_or_default();
+        let message = format!("The operator cannot decode this Workspace: {}.", self.cause());
+        let mut conditions = Conditions::new(&before, *generation, Timestamp::now());
+        conditions.stalled(Reason::InvalidConfiguration, &message);
+        let conditions = conditions.finish();
+        if conditions == before {
+            return Ok(());
+        }
+        let mut subject = Workspace::new(name, Default::default());
+        subject.metadata.namespace = Some(namespace.clone());
+        subject.metadata.uid = Some(self.uid().to_owned());
+        events
+            .publish(&subject, Notice::warning(Reason::InvalidConfiguration, message))
+            .await;
+        self.status.insert("conditions".to_owned(), json!(conditions));
+        self.status
+            .insert("observedGeneration".to_owned(), json!(generation));
+        let body = json!({
+            "apiVersion": self.api_version, "kind": self.kind, "status": self.status,
+            "metadata": {"name": name, "resourceVersion": resource_version},
+        });
+        let request = requests(client, namespace).replace_subresource(
+            "status",
+            name,
+            &post_params(),
+            body.to_string().into(),
+        );
+        client
+            .request_text(request.map_err(kube::Error::BuildRequest)?)
+            .await
+            .map(drop)
+    }
+
+    /// Names the invalid field. The decoder's own message is not used, because it can quote a value.
+    fn cause(&self) -> String {
+        // The decoder allows 127 levels of nesting. These brackets simulate the enclosing object, with a margin.
+        let (open, close) = ("[".repeat(27), "]".repeat(27));
+        let is_invalid = |value: &RawValue| decode::<Value>(&format!("{open}{value}{close}")).is_err();
+        let is_invalid_status =
+            |(key, value): &(&String, &Value)| WorkspaceStatus::deserialize(json!({*key: value})).is_err();
+        if let Some(Variable { name, .. }) = self
+            .spec
+            .variables
+            .iter()
+            .find(|variable| variable.value.as_deref().is_some_and(is_invalid))
+        {
+            format!(
+                "the value of {name:?} in spec.variables is nested more than 100 levels deep or has a key that starts with \
+                 \"$serde_json\". Simplify the value"
+            )
+        } else if let Some((key, _)) = self.status.iter().find(is_invalid_status) {
+            format!("status.{key} is invalid. Correct it with `kubectl edit --subresource=status`")
+        } else {
+            "spec or metadata.managedFields has an unsupported value. Check that the CRD and the operator have the same version".to_owned()
+        }
+    }
+}

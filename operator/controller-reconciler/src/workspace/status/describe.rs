@@ -1,0 +1,335 @@
+//! Derives the conditions, the obstacles and the approval state from a decision. Repeating a decision changes nothing.
+
+use ashlar_api::{DeletionPolicy, Mode, PlanKind, Reason, Standing, WorkspaceStatus};
+use ashlar_controller_model::{
+    message::truncate_to,
+    request::{Cause, RunKind},
+    result::is_permanent,
+};
+
+use super::{
+    approval,
+    conditions::{
+        APPLIED, AWAITING_APPROVAL, Conditions, DRIFTED, PLANNED, REPLICATED, SOURCE_READY,
+        Status::{False, True, Unknown},
+    },
+    drift,
+    messages::{self, UP_TO_DATE, changes, with_limits},
+};
+use crate::{
+    policy::Problem,
+    workspace::{
+        decision::{Decision, Idle},
+        observation::{Freshness, Observation},
+        observe::replica,
+        obstacles::{
+            Assessment,
+            approvals::is_ordinary,
+            assess,
+            obstacle::{Obstacle, Report, Stops},
+        },
+    },
+};
+
+const RETAIN_ADVICE: &str =
+    "To delete the Workspace without destroying its resources, set spec.deletionPolicy to Retain.";
+
+pub(super) fn describe(
+    status: &mut WorkspaceStatus,
+    observed: &Observation,
+    decision: &Decision,
+    generation: i64,
+) {
+    let assessment = assess(observed);
+    let mut conditions = Conditions::new(&status.conditions, generation, observed.now);
+    match decision {
+        Decision::Idle(idle) => describe_idle(&mut conditions, *idle, status, observed, &assessment),
+        Decision::Wait(obstacle)
+            if obstacle.awaits_approval() && !has_only_uncertain_changes(&assessment) =>
+        {
+            describe_approval(&mut conditions, status, observed, &assessment);
+        }
+        Decision::Wait(obstacle) => describe_wait(&mut conditions, obstacle, observed),
+        _ if is_routine(observed, decision) && conditions.is_generation_reported() => {}
+        _ => describe_work(&mut conditions, decision, status),
+    }
+    // The source is not read during a run.
+    if !matches!(decision, Decision::Watch(_) | Decision::Cancel(_)) && observed.unreadable.is_none() {
+        describe_source(&mut conditions, observed, status);
+    }
+    describe_plan(&mut conditions, status, observed);
+    describe_apply(&mut conditions, decision, status);
+    describe_drift(&mut conditions, observed, status);
+    describe_replica(&mut conditions, status);
+    status.conditions = conditions.finish();
+    if let Some(approval) = approval::after(status, observed, &assessment, decision) {
+        status.approval = Some(approval);
+    }
+    match (decision, decision.subject()) {
+        (_, Some(RunKind::Plan(_, cause))) if cause != Cause::Interval => status.obstacles.clear(),
+        (_, Some(RunKind::Apply(_))) | (Decision::Idle(Idle::Gone), _) => status.obstacles.clear(),
+        // Nothing is read during a run, so the last list remains.
+        (Decision::Watch(_) | Decision::Cancel(_), _) => {}
+        _ => status.obstacles = assessment.to_status(observed, decision.obstacle()),
+    }
+    if observed.pending_plan().is_none() {
+        status.delays.clear();
+    } else if observed.run.is_none() {
+        status.delays = assessment.delays(observed);
+    }
+}
+
+/// Whether this is a periodic poll or plan, which leaves `Ready` unchanged unless it finds something.
+fn is_routine(observed: &Observation, decision: &Decision) -> bool {
+    match decision {
+        Decision::Fetch(_) => observed
+            .source
+            .as_ref()
+            .is_some_and(|source| source.freshness != Freshness::Outdated),
+        _ => matches!(
+            decision.subject(),
+            Some(RunKind::Fetch(_) | RunKind::Plan(_, Cause::Interval))
+        ),
+    }
+}
+
+fn describe_work(conditions: &mut Conditions<'_>, decision: &Decision, status: &WorkspaceStatus) {
+    let (reason, message) = match decision.subject() {
+        _ if matches!(decision, Decision::Cancel(_)) => (
+            Reason::Stopping,
+            "The run is stopping. Operations in progress are allowed to finish.",
+        ),
+        Some(RunKind::Fetch(_)) => (Reason::Fetching, "Fetching the source."),
+        Some(RunKind::Plan(..)) => (Reason::Planning, "Creating a plan."),
+        Some(RunKind::Apply(_)) => (
+            Reason::Applying,
+            &*format!("Applying the plan ({}).", changes(status)),
+        ),
+        Some(
+            RunKind::Settle
+            | RunKind::Reencrypt
+            | RunKind::StoreHolds
+            | RunKind::Replicate
+            | RunKind::Finalize,
+        )
+        | None => (Reason::Progressing, "Updating the stored state."),
+    };
+    if matches!(reason, Reason::Planning | Reason::Applying) {
+        conditions.remove(&[AWAITING_APPROVAL]);
+    }
+    conditions.progressing(reason, message);
+}
+
+fn drift_advice(observed: &Observation, assessment: &Assessment) -> String {
+    match assessment
+        .at_gate()
+        .filter(|obstacle| !obstacle.awaits_approval())
+    {
+        Some(obstacle) => obstacle.text(),
+        None if observed.mode == Mode::Observe => {
+            "To record this in the state, approve the pending plan.".to_owned()
+        }
+        None => "To correct this, approve the pending plan.".to_owned(),
+    }
+}
+
+fn describe_idle(
+    conditions: &mut Conditions<'_>,
+    idle: Idle,
+    status: &WorkspaceStatus,
+    observed: &Observation,
+    assessment: &Assessment,
+) {
+    let changes = changes(status);
+    let is_partial = status.plan.as_ref().is_some_and(|plan| plan.partial);
+    let (ready, reason, message) = match idle {
+        Idle::Gone | Idle::Draining => return,
+        Idle::Deferred => {
+            let message = with_limits("Planning continues at status.nextRunAt.", status, observed);
+            return conditions.retrying(Reason::ChangesDeferred, &message);
+        }
+        Idle::Suspended { up_to_date } => {
+            let ready = if up_to_date { True } else { Unknown };
+            return conditions.ready(
+                ready,
+                Reason::Suspended,
+                "Reconciliation is suspended. Set spec.suspend to false to resume.",
+            );
+        }
+        Idle::InSync if standing(status) == Some(Standing::Applied) => (
+            True,
+            Reason::Applied,
+            &*format!("The plan ({changes}) was applied."),
+        ),
+        Idle::InSync => (True, Reason::NoChanges, UP_TO_DATE),
+        Idle::Destroyed if is_partial => (True, Reason::Destroyed, "The selected resources were destroyed."),
+        Idle::Destroyed => (True, Reason::Destroyed, "All resources were destroyed."),
+        Idle::Observed => (
+            True,
+            Reason::Observed,
+            "The state matches the infrastructure. Observe mode does not plan configuration changes.",
+        ),
+        Idle::Drifted => match drift::reported(status) {
+            Some(found) => (
+                True,
+                Reason::DriftDetected,
+                &*format!("{} {}", drift::message(found), drift_advice(observed, assessment)),
+            ),
+            None => (
+                True,
+                Reason::NoChanges,
+                "Infrastructure is up to date, apart from ignored drift.",
+            ),
+        },
+        Idle::PlanOnly => (
+            False,
+            Reason::PlanOnly,
+            &*format!("The plan ({changes}) is not applied, because spec.mode is PlanOnly."),
+        ),
+    };
+    conditions.ready(ready, reason, &with_limits(message, status, observed));
+}
+
+/// Uncertain changes alone have their own reason, because a user should resolve them instead of approving.
+fn has_only_uncertain_changes(assessment: &Assessment) -> bool {
+    assessment
+        .at_gate()
+        .is_some_and(|obstacle| obstacle.reason == Reason::UncertainChanges)
+}
+
+fn describe_approval(
+    conditions: &mut Conditions<'_>,
+    status: &WorkspaceStatus,
+    observed: &Observation,
+    assessment: &Assessment,
+) {
+    let waiting = assessment
+        .obstacles
+        .iter()
+        .filter(|obstacle| obstacle.awaits_approval());
+    let ordinary = waiting
+        .map(|obstacle| obstacle.reason)
+        .find(|reason| is_ordinary(*reason));
+    let reason = match (&assessment.approvals.refused, assessment.at_gate()) {
+        (None, Some(first)) => ordinary.unwrap_or(first.reason),
+        _ => Reason::DigestRefused,
+    };
+    let message = messages::awaiting_approval(status, observed, &assessment.approvals);
+    conditions.ready(False, Reason::AwaitingApproval, &message);
+    conditions.set(AWAITING_APPROVAL, True, reason, &message);
+}
+
+fn describe_wait(conditions: &mut Conditions<'_>, obstacle: &Obstacle, observed: &Observation) {
+    let (reason, mut message) = (obstacle.reason, obstacle.text());
+    if !obstacle.is_complete && !obstacle.commands.is_empty() {
+        message += &format!(" For the commands, run `{}`.", observed.command("explain", &[]));
+    }
+    let blocks_destroy = observed.deleting
+        && observed.deletion_policy == DeletionPolicy::Destroy
+        && !observed.state.awaits_move
+        && !observed.deletion_protection
+        && obstacle.stops != Stops::Gate;
+    if blocks_destroy && matches!(obstacle.report, Report::Stalled | Report::Retrying) {
+        message = format!("{}\n{RETAIN_ADVICE}", truncate_to(&message, 850));
+    }
+    match obstacle.report {
+        Report::Stalled => conditions.stalled(reason, &message),
+        Report::Retrying => conditions.retrying(reason, &message),
+        Report::Waiting => conditions.ready(False, reason, &message),
+        Report::Progressing => conditions.progressing(reason, &message),
+    }
+}
+
+fn describe_source(conditions: &mut Conditions<'_>, observed: &Observation, status: &WorkspaceStatus) {
+    match observed.source.as_ref().map(|source| &source.error) {
+        None => conditions.remove(&[SOURCE_READY]),
+        Some(Some(error)) => conditions.set(SOURCE_READY, False, error.reason(), &error.to_string()),
+        Some(None) => {
+            let revision = status
+                .source
+                .as_ref()
+                .and_then(|source| source.revision.as_deref());
+            let message = format!("Fetched revision {}.", revision.unwrap_or_default());
+            conditions.set(SOURCE_READY, True, Reason::Succeeded, &message);
+        }
+    }
+}
+
+fn describe_plan(conditions: &mut Conditions<'_>, status: &WorkspaceStatus, observed: &Observation) {
+    if let Some((reason, message)) = last_failure(status)
+        && (is_permanent(reason)
+            || matches!(
+                reason,
+                Reason::PlanFailed | Reason::SourceFailed | Reason::BackendFailed
+            ))
+    {
+        return conditions.set(PLANNED, False, reason, message);
+    }
+    let Some(plan) = &status.plan else {
+        return conditions.remove(&[PLANNED]);
+    };
+    let (reason, message) = match plan.standing {
+        Standing::Pending => (
+            Reason::ChangesPending,
+            &*format!("Planned changes: {}.", plan.summary.text),
+        ),
+        _ if !plan.deferred.is_empty() => (Reason::ChangesDeferred, "The plan is incomplete."),
+        Standing::Empty if plan.kind == PlanKind::Refresh => (Reason::NoChanges, "No drift was detected."),
+        Standing::Empty => (Reason::NoChanges, UP_TO_DATE),
+        Standing::Applied => (Reason::NoChanges, "The latest plan was applied."),
+    };
+    conditions.set(PLANNED, True, reason, &with_limits(message, status, observed));
+}
+
+fn describe_apply(conditions: &mut Conditions<'_>, decision: &Decision, status: &WorkspaceStatus) {
+    if let Some((reason @ (Reason::ApplyFailed | Reason::Interrupted), message)) = last_failure(status) {
+        return conditions.set(APPLIED, False, reason, message);
+    }
+    // A new plan does not repair a failed apply.
+    let still_failed =
+        standing(status) == Some(Standing::Pending) && conditions.previous(APPLIED, False).is_some();
+    if still_failed || matches!(decision.subject(), Some(RunKind::Apply(_))) {
+        return;
+    }
+    match &status.last_applied_plan {
+        Some(digest) => conditions.set(APPLIED, True, Reason::Succeeded, &format!("Applied {digest}.")),
+        None => conditions.remove(&[APPLIED]),
+    }
+}
+
+fn describe_drift(conditions: &mut Conditions<'_>, observed: &Observation, status: &WorkspaceStatus) {
+    match (
+        status.plan.as_ref().map(|plan| plan.kind),
+        drift::reported(status),
+    ) {
+        _ if !observed.detects_drift => conditions.remove(&[DRIFTED]),
+        (_, Some(found)) => conditions.set(DRIFTED, True, Reason::DriftDetected, &drift::message(found)),
+        (Some(PlanKind::Apply | PlanKind::Refresh), None) => {
+            conditions.set(DRIFTED, False, Reason::NoDriftDetected, "No drift was detected.")
+        }
+        _ => conditions.remove(&[DRIFTED]),
+    }
+}
+
+fn describe_replica(conditions: &mut Conditions<'_>, status: &WorkspaceStatus) {
+    let Some(Problem { reason, message }) = status.replica.as_ref().map(replica::condition) else {
+        return conditions.remove(&[REPLICATED]);
+    };
+    let replicated = if reason == Reason::Replicated { True } else { False };
+    conditions.set(REPLICATED, replicated, reason, &message);
+}
+
+fn standing(status: &WorkspaceStatus) -> Option<Standing> {
+    status.plan.as_ref().map(|plan| plan.standing)
+}
+
+fn last_failure(status: &WorkspaceStatus) -> Option<(Reason, &str)> {
+    let failure = status.last_failure.as_ref()?;
+    Some((
+        Reason::parse(&failure.reason).unwrap_or(Reason::PlanFailed),
+        &failure.message,
+    ))
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,29 @@
+//! Describes the drift in the status.
+
+use ashlar_api::{DriftStatus, Standing, WorkspaceStatus};
+use ashlar_controller_model::message::truncate_to;
+
+/// Leaves room for the sentence that follows the list.
+const MAX_LIST_BYTES: usize = 700;
+
+/// The drift that has been neither corrected nor ignored.
+pub(crate) fn reported(status: &WorkspaceStatus) -> Option<&DriftStatus> {
+    let plan = status
+        .plan
+        .as_ref()
+        .filter(|plan| plan.standing == Standing::Pending)?;
+    plan.drift.as_ref().filter(|drift| drift.count > 0)
+}
+
+pub(crate) fn message(drift: &DriftStatus) -> String {
+    let resources = drift.resources.iter().map(|resource| match resource.deleted {
+        true => format!("{} (deleted)", resource.address),
+        false => format!("{} ({})", resource.address, resource.attributes.join(", ")),
+    });
+    let noun = if drift.count == 1 { "resource" } else { "resources" };
+    format!(
+        "{} {noun} changed outside Ashlar: {}.",
+        drift.count,
+        truncate_to(&Vec::from_iter(resources).join("; "), MAX_LIST_BYTES)
+    )
+}

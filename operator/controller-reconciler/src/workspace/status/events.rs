@@ -1,0 +1,208 @@
+//! Chooses the events for a status change. Pure.
+
+use ashlar_api::{
+    ApprovalMethod, DeletionPolicy, Reason, RuleEffect, RunApproval, Standing, WorkspaceStatus,
+};
+use ashlar_controller_model::{
+    message::truncate,
+    request::{RunInfo, RunKind},
+    result::{Outcome, RunError, RunResult},
+    warnings,
+};
+
+use super::{conditions::READY, drift};
+use crate::{
+    cluster::events::Notice,
+    workspace::{decision::Decision, observation::Observation, observe::replica, obstacles::obstacle::Event},
+};
+
+/// The event for a finished run, unless the `old` status already reported the same.
+pub(crate) fn result_notice(run: &RunInfo, result: &RunResult, old: &WorkspaceStatus) -> Option<Notice> {
+    match &result.outcome {
+        // `replica_notice` reports a failure once, however often the run is retried.
+        _ if run.kind == RunKind::Replicate => None,
+        Ok(Outcome::Planned { plan, .. }) => {
+            let is_new = old.plan.as_ref().is_none_or(|old| old.digest != plan.digest);
+            (is_new && plan.standing == Standing::Pending).then(|| {
+                Notice::normal(
+                    Reason::Planned,
+                    format!("Plan {}: {}.", plan.digest, plan.summary.text),
+                )
+            })
+        }
+        Ok(Outcome::Applied { digest, summary, .. }) => Some(Notice::normal(
+            Reason::Applied,
+            format!(
+                "Plan {digest} was applied: {summary}.{}",
+                run.approval().map(approved_by).unwrap_or_default()
+            ),
+        )),
+        Ok(Outcome::Settled) => Some(Notice::normal(
+            Reason::Settled,
+            "The uncertain changes were acknowledged.",
+        )),
+        Err(RunError::Failed { reason, message }) => Some(Notice::warning(*reason, message)),
+        Err(RunError::Cancelled(message)) => Some(Notice::warning(Reason::Interrupted, message)),
+        Err(RunError::Superseded { digest, message }) => Some(Notice::warning(
+            Reason::PlanSuperseded,
+            format!("Plan {digest} was not applied. {message}"),
+        )),
+        Err(RunError::FetchFailed(failure)) => {
+            let reported = old.source.as_ref().and_then(|source| source.failure.as_ref());
+            reported
+                .is_none_or(|reported| reported.message != truncate(&failure.message))
+                .then(|| Notice::warning(Reason::SourceFailed, &failure.message))
+        }
+        // The event of an Operation accompanies its status.
+        Ok(
+            Outcome::Fetched { .. }
+            | Outcome::Rechecked { .. }
+            | Outcome::Finalized
+            | Outcome::Reencrypted
+            | Outcome::HoldsStored
+            | Outcome::ReplicaChecked
+            | Outcome::StateEdited { .. }
+            | Outcome::OperationFailed(_),
+        )
+        | Err(RunError::LockHeld(_) | RunError::Abandoned) => None,
+    }
+}
+
+fn approved_by(approval: &RunApproval) -> String {
+    let names: Vec<_> = approval
+        .approvers
+        .iter()
+        .map(|approver| &*approver.username)
+        .collect();
+    match approval.method {
+        ApprovalMethod::PlanApproval => format!(" Approved by {}.", names.join(", ")),
+        ApprovalMethod::PullRequestReviews => {
+            let reviewers = approval.reviews.iter().flat_map(|reviews| &reviews.reviewers);
+            let names = Vec::from_iter(reviewers.map(|user| &*user.name));
+            format!(" Approved on the Git host by {}.", names.join(", "))
+        }
+        _ => String::new(),
+    }
+}
+
+/// The event for drift that is new.
+pub(crate) fn drift_notice(old: &WorkspaceStatus, new: &WorkspaceStatus) -> Option<Notice> {
+    let found = drift::reported(new).filter(|found| Some(*found) != drift::reported(old))?;
+    Some(Notice::warning(Reason::DriftDetected, drift::message(found)))
+}
+
+/// The event for a problem with the replica that has begun or ended.
+pub(crate) fn replica_notice(old: &WorkspaceStatus, new: &WorkspaceStatus) -> Option<Notice> {
+    let (before, after) = (old.replica.as_ref(), new.replica.as_ref()?);
+    let condition = replica::condition(after);
+    if before.is_some_and(|before| before.phase == after.phase) {
+        None
+    } else if replica::has_problem(after) {
+        Some(Notice::warning(condition.reason, condition.message))
+    } else {
+        (condition.reason == Reason::Replicated && before.is_some_and(replica::has_problem))
+            .then(|| Notice::normal(condition.reason, condition.message))
+    }
+}
+
+/// The event for a Workspace that is deleted before its replica has the latest state.
+pub(crate) fn outdated_replica_notice(status: &WorkspaceStatus) -> Option<Notice> {
+    let condition = replica::condition(status.replica.as_ref()?);
+    let message = format!(
+        "The Workspace is deleted, but its replica was not updated. {}",
+        condition.message
+    );
+    (condition.reason != Reason::Replicated).then(|| Notice::warning(condition.reason, message))
+}
+
+/// The event for the `Warn` rules that match a new plan, or newly match the same plan.
+pub(crate) fn warning_notice(old: &WorkspaceStatus, new: &WorkspaceStatus) -> Option<Notice> {
+    let plan = new.plan.as_ref()?;
+    let rules = plan.rules.as_ref()?;
+    if old.plan.as_ref().is_some_and(|old| old.rules == plan.rules) {
+        return None;
+    }
+    let warnings = rules
+        .results
+        .iter()
+        .filter(|result| result.effect == RuleEffect::Warn && !result.inconclusive);
+    let messages: Vec<_> = warnings.map(|result| &*result.message).collect();
+    (!messages.is_empty()).then(|| {
+        Notice::warning(
+            Reason::PolicyWarning,
+            format!("Plan {}: {}", plan.digest, messages.join(" ")),
+        )
+    })
+}
+
+/// The event for the entries of `status.warnings` that are new.
+pub(crate) fn spec_notice(old: &WorkspaceStatus, new: &WorkspaceStatus) -> Option<Notice> {
+    let message = warnings::added(&old.warnings, &new.warnings)?;
+    Some(Notice::warning(Reason::SpecWarning, message))
+}
+
+/// The event for a wait that has just begun and needs a user's attention.
+pub(crate) fn wait_notice(
+    decision: &Decision,
+    old: &WorkspaceStatus,
+    new: &WorkspaceStatus,
+) -> Option<Notice> {
+    let obstacle = decision.obstacle()?;
+    let (reason, message) = ready(new).filter(|ready_now| Some(*ready_now) != ready(old))?;
+    let refused = new
+        .approval
+        .as_ref()
+        .and_then(|approval| approval.refused.as_ref());
+    if let Some((refused, plan)) = refused
+        .zip(new.plan.as_ref())
+        .filter(|_| obstacle.awaits_approval())
+    {
+        let message = format!(
+            "The approval of {refused} was ignored, because the current plan is {}.",
+            plan.digest
+        );
+        return Some(Notice::warning(Reason::ApprovalRefused, message));
+    }
+    match obstacle.event {
+        Event::None => None,
+        Event::Normal => Some(Notice::normal(reason, message)),
+        Event::Warning => Some(Notice::warning(reason, message)),
+        Event::WarningAs(reason) => Some(Notice::warning(reason, message)),
+    }
+}
+
+fn ready(status: &WorkspaceStatus) -> Option<(Reason, &str)> {
+    let ready = status
+        .conditions
+        .iter()
+        .find(|condition| condition.type_ == READY)?;
+    Some((Reason::parse(&ready.reason)?, &ready.message))
+}
+
+/// The event for a deletion that retained resources although the policy is `Destroy`.
+pub(crate) fn retention_notice(observed: &Observation) -> Option<Notice> {
+    if observed.deletion_policy != DeletionPolicy::Destroy || observed.state.entry_count == 0 {
+        return None;
+    }
+    if let Some(successor) = observed
+        .successor
+        .as_ref()
+        .filter(|_| !observed.state.foreign || observed.finalization.is_some())
+    {
+        let message = format!(
+            "Nothing was destroyed, because Workspace {} names the same state and takes it over.",
+            successor.name
+        );
+        return Some(Notice::normal(Reason::StateHandedOver, message));
+    }
+    let cause = if !observed.mode.changes_infrastructure() {
+        format!("spec.mode is {:?}", observed.mode)
+    } else if observed.state.foreign && observed.finalization.is_none() {
+        "the Workspace does not own the state".to_owned()
+    } else {
+        return None;
+    };
+    let message =
+        format!("The resources and the state were retained despite deletionPolicy Destroy, because {cause}.");
+    Some(Notice::warning(Reason::ResourcesRetained, message))
+}

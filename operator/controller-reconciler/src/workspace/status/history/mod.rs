@@ -1,0 +1,204 @@
+//! Creates, updates and prunes Run objects.
+//!
+//! An apply is recorded before it starts, and a plan after it ends. A failure to write a record does not stop the Workspace, so
+//! that an installation without the Run CRD, or a namespace at its quota, keeps working.
+
+pub(crate) mod record;
+
+use std::cmp::Reverse;
+
+use ashlar_api::{Reason, Run, RunOutcome, RunReport, RunType, WORKSPACE_LABEL, Workspace, WorkspaceStatus};
+use ashlar_controller_model::{
+    field_manager::{patch_params, post_params},
+    message::api_error,
+    request::{RunInfo, RunKind},
+    result::RunError,
+    time::status_time,
+};
+use jiff::{SignedDuration, Timestamp};
+use kube::{
+    Api, ResourceExt,
+    api::{DeleteParams, ListParams, Patch},
+};
+use serde_json::json;
+
+use crate::workspace::{context::Context, error::ReconcileError, observe::Observed};
+
+/// How long a failure to record a result may delay the status.
+const RETRY_PERIOD: SignedDuration = SignedDuration::from_secs(60);
+
+fn api(context: &Context, workspace: &Workspace) -> Api<Run> {
+    Api::namespaced(context.client.clone(), &workspace.namespace().unwrap_or_default())
+}
+
+/// Records an apply that holds the state lock and is about to be confirmed.
+pub(crate) async fn begin_apply(context: &Context, workspace: &Workspace, run: &RunInfo) {
+    let plan = workspace.status.as_ref().and_then(|status| status.plan.as_ref());
+    let report = RunReport {
+        started_at: Some(status_time(Timestamp::now())),
+        ..RunReport::default()
+    };
+    let Some(object) = record::object(run, plan, report).filter(|object| object.spec.ty == RunType::Apply)
+    else {
+        return;
+    };
+    let api = api(context, workspace);
+    if is_first(workspace, RunType::Apply)
+        && !context
+            .approvals
+            .exist(&context.cached_client, &run.workspace)
+            .await
+    {
+        return create(&api, &object)
+            .await
+            .unwrap_or_else(|error| log_failure(&error));
+    }
+    let earlier = match prune_and_create(&api, workspace, &object).await {
+        Ok(earlier) => earlier,
+        Err(error) => return log_failure(&error),
+    };
+    let mut digests: Vec<_> = earlier
+        .iter()
+        .filter_map(|run| run.spec.digest.as_deref())
+        .collect();
+    digests.extend(object.spec.digest.as_deref());
+    if let Err(error) = context
+        .approvals
+        .prune(&context.cached_client, &run.workspace, &digests)
+        .await
+    {
+        tracing::warn!(error, "failed to delete old PlanApprovals");
+    }
+    // This run holds the lock, so no other one is in progress.
+    for run in earlier {
+        mark_lost(&api, run).await;
+    }
+}
+
+/// Records the log of an apply in progress, or the result of a finished run.
+pub(crate) async fn record(context: &Context, observed: &Observed) -> Result<(), ReconcileError> {
+    let (workspace, Some(run)) = (&observed.workspace, &observed.run) else {
+        return Ok(());
+    };
+    let api = api(context, workspace);
+    let written = match (run.info.kind, run.result().map(|result| &result.outcome)) {
+        (RunKind::Apply(_), Some(Err(RunError::LockHeld(_)))) => return Ok(()),
+        (RunKind::Apply(_), outcome) if outcome.is_some() || context.memos.take_new_lines(run) => {
+            update(&api, &run.info.object_name(), None, record::report(run)).await
+        }
+        (RunKind::Plan(..), Some(_)) => {
+            let previous = workspace.status.as_ref().and_then(|status| status.plan.as_ref());
+            match record::finished_plan(run, previous) {
+                Some(object) if is_first(workspace, RunType::Plan) => create(&api, &object).await,
+                Some(object) => prune_and_create(&api, workspace, &object).await.map(drop),
+                None => Ok(()),
+            }
+        }
+        _ => return Ok(()),
+    };
+    let Err(error) = written else { return Ok(()) };
+    let is_recent = |time| observed.observation.now.duration_since(time) < RETRY_PERIOD;
+    let is_transient = !matches!(&error, kube::Error::Api(status) if status.code < 500 && status.code != 429);
+    if is_transient && run.transcript.finished_at.is_some_and(is_recent) {
+        return Err(ReconcileError::api("record the run")(error));
+    }
+    log_failure(&error);
+    Ok(())
+}
+
+/// Closes the Run of an apply that the `new` status no longer reports, and for which this replica has no result.
+pub(crate) async fn close_lost_apply(context: &Context, observed: &Observed, new: &WorkspaceStatus) {
+    let api = api(context, &observed.workspace);
+    // An apply that is lost immediately after it starts never appears in the status.
+    if let Some(Err(RunError::Failed {
+        reason: Reason::RunLost,
+        ..
+    })) = observed.result().map(|result| &result.outcome)
+    {
+        for run in list(&api, &observed.workspace).await.unwrap_or_default() {
+            mark_lost(&api, run).await;
+        }
+    }
+    let name_in = |status: &WorkspaceStatus| status.run.as_ref()?.name.clone();
+    let own = observed.run.as_ref().map(|run| run.info.object_name());
+    let lost = observed.workspace.status.as_ref().and_then(name_in);
+    let Some(name) = lost.as_ref().filter(|_| lost != own && lost != name_in(new)) else {
+        return;
+    };
+    if let Ok(run) = api.get(name).await {
+        mark_lost(&api, run).await;
+    }
+}
+
+/// The update is conditional, because the other replica may still report the real result.
+async fn mark_lost(api: &Api<Run>, run: Run) {
+    let (name, version) = (run.name_any(), run.resource_version());
+    if let Some(report) = run.status.filter(|report| report.outcome == RunOutcome::Running)
+        && let Err(error) = update(api, &name, version, record::lost(report)).await
+    {
+        log_failure(&error);
+    }
+}
+
+/// Does nothing if the Run does not exist, as for an apply that was never confirmed.
+async fn update(api: &Api<Run>, name: &str, version: Option<String>, report: RunReport) -> kube::Result<()> {
+    let mut patch = json!({"status": report});
+    // A late result replaces all of a report that marked the run as lost.
+    patch["status"]["reason"] = json!(report.reason);
+    patch["status"]["message"] = json!(report.message);
+    if let Some(version) = version {
+        patch["metadata"] = json!({"resourceVersion": version});
+    }
+    match api
+        .patch_metadata(name, &patch_params(), &Patch::Merge(patch))
+        .await
+    {
+        Err(kube::Error::Api(status)) if matches!(status.code, 404 | 409) => Ok(()),
+        result => result.map(drop),
+    }
+}
+
+/// Prunes first, to stay within a quota. Returns the other Runs that remain.
+async fn prune_and_create(api: &Api<Run>, workspace: &Workspace, object: &Run) -> kube::Result<Vec<Run>> {
+    let mut others = list(api, workspace).await?;
+    others.retain(|other| other.metadata.name != object.metadata.name);
+    others.sort_by_key(|other| Reverse(other.spec.requested_at.0));
+    let (mut retained, mut count) = (Vec::new(), 1);
+    for other in others {
+        // Each type has its own limit, so that failing plans do not displace the record of applies.
+        count += i32::from(other.spec.ty == object.spec.ty);
+        if other.spec.ty == object.spec.ty && count > workspace.spec.history.clone().unwrap_or_default().runs
+        {
+            if let Err(error) = api.delete(&other.name_any(), &DeleteParams::default()).await {
+                log_failure(&error);
+            }
+        } else {
+            retained.push(other);
+        }
+    }
+    create(api, object).await.map(|()| retained)
+}
+
+async fn create(api: &Api<Run>, object: &Run) -> kube::Result<()> {
+    match api.create(&post_params(), object).await {
+        Err(kube::Error::Api(status)) if status.is_already_exists() => Ok(()),
+        result => result.map(drop),
+    }
+}
+
+async fn list(api: &Api<Run>, workspace: &Workspace) -> kube::Result<Vec<Run>> {
+    let selector = format!("{WORKSPACE_LABEL}={}", workspace.uid().unwrap_or_default());
+    Ok(api.list(&ListParams::default().labels(&selector)).await?.items)
+}
+
+/// Whether the Workspace has no earlier Run of this type to prune or close.
+fn is_first(workspace: &Workspace, ty: RunType) -> bool {
+    workspace.status.as_ref().is_none_or(|status| {
+        let has_failed = status.failures > 0 || status.last_failure.is_some();
+        !has_failed && status.spent_plans.is_empty() && (ty == RunType::Apply || status.plan.is_none())
+    })
+}
+
+fn log_failure(error: &kube::Error) {
+    tracing::warn!(error = api_error(error), "failed to write a Run object");
+}

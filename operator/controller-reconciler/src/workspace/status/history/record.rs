@@ -1,0 +1,115 @@
+//! Builds the content of Run objects. Pure.
+
+use ashlar_api::{
+    PlanStatus, Reason, RunOutcome, RunReport, RunSpec, RunType, Standing, WORKSPACE_LABEL, escape_controls,
+};
+use ashlar_controller_model::{
+    request::{RunInfo, RunKind},
+    result::{Outcome, RunError},
+    run_state::Run,
+    state::api_int,
+    time::status_time,
+};
+use k8s_openapi::apimachinery::pkg::apis::meta::v1::MicroTime;
+use kube::ResourceExt;
+
+/// Returns `None` for the kinds of run that are not recorded.
+pub(super) fn object(run: &RunInfo, plan: Option<&PlanStatus>, report: RunReport) -> Option<ashlar_api::Run> {
+    let (ty, plan_kind) = match run.kind {
+        RunKind::Plan(kind, _) => (RunType::Plan, kind),
+        RunKind::Apply(kind) => (RunType::Apply, kind),
+        RunKind::Fetch(_)
+        | RunKind::Settle
+        | RunKind::Reencrypt
+        | RunKind::StoreHolds
+        | RunKind::Replicate
+        | RunKind::Finalize => return None,
+    };
+    let spec = RunSpec {
+        workspace: run.workspace.name.clone(),
+        ty,
+        plan_kind,
+        cause: run.cause.clone(),
+        revision: run.revision.clone(),
+        digest: plan.map(|plan| plan.digest.clone()),
+        plan: plan.and_then(|plan| Some(plan.diff.as_ref()?.name.clone())),
+        summary: plan.map(|plan| plan.summary.text.clone()),
+        approval: run.approval().cloned(),
+        requested_at: MicroTime(run.id.requested_at),
+    };
+    let mut object = ashlar_api::Run::new(&run.object_name(), spec);
+    object
+        .labels_mut()
+        .insert(WORKSPACE_LABEL.to_owned(), run.workspace.uid.clone());
+    object
+        .owner_references_mut()
+        .push(run.workspace.owner_reference());
+    if let Some(preview) = &run.preview {
+        preview.adopt(&mut object.metadata);
+    }
+    object.status = Some(report);
+    Some(object)
+}
+
+/// The record of a finished plan run, if it failed or found changes other than those of the `previous` plan.
+pub fn finished_plan(run: &Run, previous: Option<&PlanStatus>) -> Option<ashlar_api::Run> {
+    let is_new = |plan: &PlanStatus| previous.is_none_or(|previous| previous.digest != plan.digest);
+    let plan = match &run.result()?.outcome {
+        Ok(Outcome::Planned { plan, .. }) if plan.standing == Standing::Pending && is_new(plan) => {
+            Some(&**plan)
+        }
+        Err(RunError::Failed { .. }) => None,
+        _ => return None,
+    };
+    object(&run.info, plan, report(run))
+}
+
+pub(super) fn report(run: &Run) -> RunReport {
+    use RunOutcome::{Failed, Interrupted, Running, Succeeded};
+    let (outcome, reason, message) = match run.result().map(|result| &result.outcome) {
+        None => (Running, None, None),
+        Some(Ok(Outcome::Applied { summary, .. })) => {
+            (Succeeded, None, Some(&*format!("Apply complete: {summary}.")))
+        }
+        Some(Ok(Outcome::Planned { plan, .. })) => {
+            (Succeeded, None, Some(&*format!("Plan: {}.", plan.summary.text)))
+        }
+        Some(Ok(_)) => (Succeeded, None, None),
+        Some(Err(RunError::Failed { reason, message })) => (Failed, Some(*reason), Some(&**message)),
+        Some(Err(RunError::Superseded { message, .. })) => {
+            (Failed, Some(Reason::PlanSuperseded), Some(&**message))
+        }
+        Some(Err(RunError::Cancelled(message))) => (Interrupted, Some(Reason::Interrupted), Some(&**message)),
+        Some(Err(_)) => (
+            Interrupted,
+            Some(Reason::Interrupted),
+            Some("The run stopped before it changed anything."),
+        ),
+    };
+    let transcript = &run.transcript;
+    RunReport {
+        outcome,
+        reason: reason.map(|reason| reason.as_str().to_owned()),
+        message: message.map(escape_controls),
+        started_at: transcript.started_at.map(status_time),
+        finished_at: transcript.finished_at.map(status_time),
+        diagnostics: transcript.diagnostics.clone(),
+        log: transcript.lines(),
+        omitted_lines: api_int(transcript.omitted()),
+        steps: transcript.timeline.steps.clone(),
+        omitted_steps: Some(transcript.timeline.omitted).filter(|count| *count > 0),
+    }
+}
+
+/// The report of an apply whose replica ended without reporting a result.
+pub(super) fn lost(last: RunReport) -> RunReport {
+    RunReport {
+        outcome: RunOutcome::Interrupted,
+        reason: Some(Reason::Interrupted.as_str().to_owned()),
+        message: Some(
+            "The operator stopped during the apply. Completed changes are recovered from the journal."
+                .to_owned(),
+        ),
+        ..last
+    }
+}

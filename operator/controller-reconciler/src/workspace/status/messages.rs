@@ -1,0 +1,62 @@
+//! Condition messages that describe a plan.
+
+use ashlar_api::{DeferredStatus, PlanKind, WorkspaceStatus};
+use ashlar_controller_model::message::{MAX_MESSAGE_BYTES, truncate_to};
+
+use crate::workspace::{observation::Observation, obstacles::approvals::Approvals};
+
+pub(super) const UP_TO_DATE: &str = "Infrastructure is up to date.";
+
+/// The counts of the latest plan, such as `+1 ~0 -0`.
+pub(super) fn changes(status: &WorkspaceStatus) -> &str {
+    status.plan.as_ref().map_or("", |plan| &plan.summary.text)
+}
+
+/// Appends what the latest plan leaves out.
+pub(super) fn with_limits(message: &str, status: &WorkspaceStatus, observed: &Observation) -> String {
+    let mut message = message.to_owned();
+    let Some(plan) = &status.plan else { return message };
+    if let Some(backend) = status.backend.as_ref().filter(|_| plan.operation.is_none()) {
+        message += &format!(
+            " The state was read from {}; `{}` takes it over.",
+            backend.location,
+            observed.command("cutover", &[])
+        );
+    }
+    if !plan.invokes.is_empty() {
+        message += " This plan only invokes the actions in spec.plan.invoke; other changes are planned next.";
+    } else if plan.partial {
+        message += " This is a partial plan: spec.plan.targets or spec.plan.exclude may hide other changes.";
+    }
+    if let Some(DeferredStatus { address, reason }) = plan.deferred.first() {
+        message += &format!(
+            " Changes to {address} are deferred ({reason}); status.plan.deferred lists all deferrals."
+        );
+    }
+    message
+}
+
+pub(super) fn awaiting_approval(
+    status: &WorkspaceStatus,
+    observed: &Observation,
+    approvals: &Approvals,
+) -> String {
+    let operation = status.plan.as_ref().and_then(|plan| plan.operation.as_ref());
+    let plan = match status.plan.as_ref().map(|plan| plan.kind) {
+        Some(PlanKind::Destroy) => "destroy plan",
+        Some(PlanKind::Refresh) => "refresh-only plan",
+        Some(PlanKind::Operation) => &*format!(
+            "plan of Operation {}",
+            operation.map_or("", |operation| &operation.name)
+        ),
+        Some(PlanKind::Apply) | None => "plan",
+    };
+    let lead = with_limits(
+        &format!("The {plan} ({}) needs approval.", changes(status)),
+        status,
+        observed,
+    );
+    let details = format!("{lead} {}", approvals.explanation.join(" "));
+    let room = MAX_MESSAGE_BYTES.saturating_sub(approvals.instruction.len() + 1);
+    format!("{} {}", truncate_to(&details, room), approvals.instruction)
+}

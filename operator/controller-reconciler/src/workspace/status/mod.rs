@@ -1,0 +1,290 @@
+//! Completes and writes the status. The submodules are pure.
+
+mod approval;
+pub(super) mod conditions;
+mod describe;
+pub(super) mod drift;
+pub(super) mod events;
+pub(super) mod history;
+mod messages;
+pub(super) mod outdated_crd;
+pub(super) mod run_result;
+pub(super) mod state;
+
+use std::time::Duration;
+
+use ashlar_api::{LockStatus, Reason, RunPhase, RunStatus, Standing, Workspace, WorkspaceStatus};
+use ashlar_controller_model::{
+    field_manager::post_params,
+    request::{Cause, RunKind},
+    result::{HeldLock, RunError},
+    run_state::{Run, RunState, StopCause},
+    time::status_time,
+};
+use ashlar_store::kube::{Presence, lock_holder};
+use jiff::Timestamp;
+use kube::{Api, ResourceExt};
+
+use self::{
+    conditions::Conditions,
+    describe::describe,
+    events::{drift_notice, replica_notice, result_notice, spec_notice, wait_notice, warning_notice},
+};
+use super::{
+    context::Context,
+    decision::{Decision, Idle},
+    error::ReconcileError,
+    observe::Observed,
+};
+
+/// How soon a Workspace is reconciled again while another replica runs it.
+const OTHER_REPLICA_POLL: Duration = Duration::from_secs(5);
+
+/// A run that ends within this time is reported only by its result.
+const REPORT_AFTER: Duration = Duration::from_secs(2);
+
+/// Writes the status if it changed, publishes events, and only then discards a finished run.
+///
+/// Returns a retry delay if the write was postponed.
+pub(super) async fn publish(
+    context: &Context,
+    observed: &Observed,
+    decision: &Decision,
+) -> Result<Option<Duration>, ReconcileError> {
+    if let Some(delay) = reporting_delay(observed) {
+        return Ok(Some(delay));
+    }
+    history::record(context, observed).await?;
+    if should_report(observed, decision) {
+        let workspace = &observed.workspace;
+        let old = workspace.status.clone().unwrap_or_default();
+        let new = complete(observed, decision, &context.options.replica);
+        let mut mistakes = None;
+        if old != new {
+            if is_running_elsewhere(context, observed).await {
+                return Ok(Some(OTHER_REPLICA_POLL));
+            }
+            // An older CRD drops the warnings, which would then be new in every reconcile.
+            let stored = write(context, workspace, &new).await?.status;
+            mistakes = stored.and_then(|stored| spec_notice(&old, &stored));
+            context.validation.count_matches(&old, &new);
+            context.metrics().runs.record_veto(&old, &new);
+            history::close_lost_apply(context, observed, &new).await;
+        }
+        // A failed finalization is retried every few seconds, so it gets one event, for its condition.
+        let finished = observed
+            .run
+            .as_ref()
+            .filter(|_| observed.observation.finalization.is_none())
+            .and_then(|run| result_notice(&run.info, run.result()?, &old));
+        let notices = [
+            finished,
+            drift_notice(&old, &new),
+            replica_notice(&old, &new),
+            warning_notice(&old, &new),
+            mistakes,
+            wait_notice(decision, &old, &new),
+        ];
+        for notice in notices.into_iter().flatten() {
+            context.events.publish(workspace, notice).await;
+        }
+    }
+    if let Some(run) = observed.run.as_ref().filter(|run| run.result().is_some()) {
+        context.metrics().runs.record(run);
+        context.executor.remove(&run.info).await?;
+    }
+    Ok(None)
+}
+
+fn reporting_delay(observed: &Observed) -> Option<Duration> {
+    let run = observed.run.as_ref().filter(|run| run.result().is_none())?;
+    let elapsed = observed
+        .observation
+        .now
+        .duration_since(run.transcript.started_at?);
+    REPORT_AFTER.checked_sub(elapsed.unsigned_abs())
+}
+
+/// Returns the updated Workspace.
+pub(super) async fn write(
+    context: &Context,
+    workspace: &Workspace,
+    status: &WorkspaceStatus,
+) -> Result<Workspace, ReconcileError> {
+    let mut updated = workspace.clone();
+    updated.status = Some(status.clone());
+    updated.metadata.managed_fields = None;
+    let api: Api<Workspace> =
+        Api::namespaced(context.client.clone(), &workspace.namespace().unwrap_or_default());
+    let mut stored = api
+        .replace_status(&workspace.name_any(), &post_params(), &updated)
+        .await
+        .map_err(ReconcileError::api("update the status"))?;
+    if let Some(status) = stored
+        .status
+        .as_mut()
+        .filter(|stored| outdated_crd::was_pruned(status, stored) && !outdated_crd::is_crd_outdated(stored))
+    {
+        outdated_crd::report(status, Timestamp::now());
+        return api
+            .replace_status(&workspace.name_any(), &post_params(), &stored)
+            .await
+            .map_err(ReconcileError::api("update the status"));
+    }
+    Ok(stored)
+}
+
+/// Two replicas that reported on one Workspace would keep overwriting each other, so only the lock holder reports a run.
+fn should_report(observed: &Observed, decision: &Decision) -> bool {
+    match decision {
+        Decision::Wait(_) => !awaited_lock(observed, decision).is_some_and(|lock| lock.by_replica),
+        Decision::Watch(RunKind::Replicate) | Decision::Cancel(RunKind::Replicate) => false,
+        // A fetch takes no lock, and every replica gets the same result.
+        Decision::Watch(kind) | Decision::Cancel(kind) => {
+            matches!(kind, RunKind::Fetch(_))
+                || holds_lock(observed)
+                || observed.run.as_ref().is_some_and(|run| run.is_job)
+        }
+        Decision::Idle(Idle::Draining) => observed.result().is_some(),
+        _ => true,
+    }
+}
+
+fn awaited_lock<'a>(observed: &'a Observed, decision: &Decision) -> Option<&'a HeldLock> {
+    let wait = observed.observation.lock.as_ref()?;
+    decision.waits_for(Reason::LockHeld).then_some(&*wait.lock)
+}
+
+fn holds_lock(observed: &Observed) -> bool {
+    observed
+        .run
+        .as_ref()
+        .is_some_and(|run| matches!(run.state, RunState::Running { .. }))
+}
+
+/// Whether another replica holds the lock. The result of a finished run is written regardless, because no other replica has it.
+async fn is_running_elsewhere(context: &Context, observed: &Observed) -> bool {
+    let has_result = observed
+        .result()
+        .is_some_and(|result| !matches!(result.outcome, Err(RunError::LockHeld(_) | RunError::Abandoned)));
+    if has_result || holds_lock(observed) {
+        return false;
+    }
+    let Ok(slot) = observed.reference.slot() else {
+        return false;
+    };
+    let holder = lock_holder(&context.client, &slot).await.ok().flatten();
+    holder
+        .and_then(|holder| holder.replica)
+        .is_some_and(|replica| replica != context.options.replica)
+}
+
+/// Adds the parts of the status that depend on the decision.
+fn complete(observed: &Observed, decision: &Decision, replica: &str) -> WorkspaceStatus {
+    let mut status = observed.status.clone();
+    let generation = observed.workspace.metadata.generation.unwrap_or_default();
+    describe(&mut status, &observed.observation, decision, generation);
+    let unapplied = status
+        .plan
+        .as_ref()
+        .filter(|plan| plan.standing != Standing::Applied);
+    status.pending_changes = unapplied.map(|plan| plan.summary.text.clone());
+    // A replica that is shutting down leaves the current spec to its successor.
+    if *decision != Decision::Idle(Idle::Draining) {
+        status.observed_generation = generation;
+    }
+    // A fetch does not take the lock, so it has no new information about the holder.
+    if !matches!(decision.subject(), Some(RunKind::Fetch(_))) {
+        status.lock = awaited_lock(observed, decision).map(|lock| lock.status.clone());
+    }
+    if let Some(run) = &observed.run {
+        report_progress(&mut status, run, matches!(decision, Decision::Cancel(_)), replica);
+        if let Some(message) = run
+            .pending
+            .as_ref()
+            .filter(|_| !matches!(run.info.kind, RunKind::Plan(_, Cause::Interval)))
+        {
+            let reason = if run.info.approval().is_some() {
+                Reason::Applying
+            } else {
+                Reason::Planning
+            };
+            let mut conditions = Conditions::new(&status.conditions, generation, observed.observation.now);
+            conditions.progressing(reason, message);
+            status.conditions = conditions.finish();
+        }
+        if let Some(message) = stop_message(run, decision) {
+            let mut conditions = Conditions::new(&status.conditions, generation, observed.observation.now);
+            conditions.progressing(Reason::Stopping, message);
+            status.conditions = conditions.finish();
+        }
+    }
+    status
+}
+
+/// Explains a stop that the reconciler has not requested.
+fn stop_message(run: &Run, decision: &Decision) -> Option<&'static str> {
+    let RunState::Running { stopping, .. } = run.state else {
+        return None;
+    };
+    let is_routine = matches!(run.info.kind, RunKind::Plan(_, Cause::Interval));
+    match stopping? {
+        StopCause::Timeout => {
+            Some("The apply exceeded spec.timeout. Waiting for the operations in status.run.progress.")
+        }
+        StopCause::Cancelled if run.is_job && !is_routine && !matches!(decision, Decision::Cancel(_)) => {
+            Some(
+                "The Job is stopping, because it was deleted or evicted, or lost the state lock. Operations in progress are allowed to finish.",
+            )
+        }
+        StopCause::Cancelled => None,
+    }
+}
+
+fn report_progress(status: &mut WorkspaceStatus, run: &Run, cancelled: bool, replica: &str) {
+    let RunState::Running {
+        lock_id,
+        progress,
+        stopping,
+    } = &run.state
+    else {
+        return;
+    };
+    let (phase, operation) = match run.info.kind {
+        // A periodic plan is not reported unless it finds something.
+        RunKind::Plan(_, Cause::Interval)
+        | RunKind::Fetch(_)
+        | RunKind::Settle
+        | RunKind::Reencrypt
+        | RunKind::StoreHolds
+        | RunKind::Replicate
+        | RunKind::Finalize => return,
+        RunKind::Plan(..) => (RunPhase::Planning, "OperationTypePlan"),
+        RunKind::Apply(_) => (RunPhase::Applying, "OperationTypeApply"),
+    };
+    let started_at = status_time(run.info.id.requested_at);
+    status.lock = lock_id.clone().map(|id| LockStatus {
+        id,
+        holder: if run.is_job {
+            Presence::of_job(&run.info.job_name()).id().to_owned()
+        } else {
+            replica.to_owned()
+        },
+        operation: operation.to_owned(),
+        acquired_at: started_at.0.to_string(),
+    });
+    if let Some(approval) = run.info.approval() {
+        status.approval = Some(approval::of_apply(approval));
+    }
+    status.run = Some(RunStatus {
+        name: run.info.approval().map(|_| run.info.object_name()),
+        phase: if stopping.is_some() || cancelled {
+            RunPhase::Stopping
+        } else {
+            phase
+        },
+        started_at: Some(started_at),
+        progress: Some(progress.clone()),
+        uncertain: status.run.take().map(|run| run.uncertain).unwrap_or_default(),
+    });
+}

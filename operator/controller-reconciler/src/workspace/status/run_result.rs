@@ -1,0 +1,382 @@
+//! Merges the result of a run into the status. If writing the status fails, the next reconcile merges it again.
+
+use std::time::Duration;
+
+use ashlar_api::{
+    ApprovalState, Basis, FailureStatus, PlanKind, PlanStatus, Reason, SourceFailure, SourceStatus, Standing,
+    WorkspaceSpec, WorkspaceStatus,
+};
+use ashlar_controller_model::{
+    message::truncate,
+    request::{RunInfo, RunKind},
+    result::{FetchFailure, Outcome, RunError, RunResult, is_permanent},
+    state_conflict::{divergence, expected},
+    time::{status_time, status_time_after},
+};
+use jiff::Timestamp;
+use k8s_openapi::apimachinery::pkg::apis::meta::v1::Time;
+
+use super::{approval, state::ended_run};
+use crate::workspace::schedule::{MAX_BACKOFF, Schedule};
+
+pub(crate) fn merge_result(
+    status: &mut WorkspaceStatus,
+    run: &RunInfo,
+    result: &RunResult,
+    spec: &WorkspaceSpec,
+    schedule: Schedule,
+    now: Timestamp,
+) {
+    // The decision handles the result of finalizing. A failure of a background run must not replace another backoff.
+    if matches!(
+        run.kind,
+        RunKind::Finalize | RunKind::StoreHolds | RunKind::Replicate
+    ) {
+        return;
+    }
+    // A recovery can change the lineage. No other result hides a conflict, or replaces a newer state that another
+    // replica has reported.
+    let is_pending_edit = status.plan.as_ref().is_some_and(|plan| {
+        plan.standing == Standing::Pending
+            && matches!(&result.outcome, Ok(Outcome::StateEdited { digest, .. }) if *digest == plan.digest)
+    });
+    if let Some(state) = &result.state
+        && (is_pending_edit || expected(status).is_none_or(|known| divergence(known, state).is_none()))
+    {
+        status.state = Some(state.clone());
+    }
+    if matches!(run.kind, RunKind::Plan(PlanKind::Apply, _)) && completes_request(result) {
+        status.backend.clone_from(&result.backend);
+    }
+    let uncertain = result
+        .uncertain
+        .clone()
+        .or(status.run.take().map(|run| run.uncertain));
+    status.run = ended_run(uncertain.unwrap_or_default());
+    status.lock = None;
+    if completes_request(result) {
+        complete_request(status, run);
+    }
+    // After a failure, the next plan must still select new versions.
+    if run.annotations.provider_upgrade.is_some()
+        && matches!(run.kind, RunKind::Plan(..))
+        && completes_request(result)
+    {
+        status
+            .last_handled_provider_upgrade
+            .clone_from(&run.annotations.provider_upgrade);
+        status.providers.clear();
+    }
+    // A short apply can finish before the status has reported its start.
+    if let Some(approval) = run.approval().filter(|_| passed_gate(result)) {
+        status.approval = Some(approval::of_apply(approval));
+    }
+    let mut merge = Merge {
+        status,
+        run,
+        spec,
+        schedule,
+        now,
+    };
+    match &result.outcome {
+        Ok(outcome) => merge.success(outcome),
+        Err(error) => merge.error(error),
+    }
+}
+
+/// Delays the retry of a cancelled run. `run` is set if this replica has its result.
+pub(crate) fn merge_cancellation(status: &mut WorkspaceStatus, run: Option<&RunInfo>, now: Timestamp) {
+    if let Some(run) = run {
+        complete_request(status, run);
+    }
+    let inputs = run.and_then(|run| run.inputs_digest.clone());
+    let current = status.inputs.as_ref().map(|inputs| inputs.digest.clone());
+    status.last_failure = Some(FailureStatus {
+        reason: Reason::Cancelled.as_str().to_owned(),
+        message: "A user cancelled the run. Completed changes are in the state, and status.holds lists any that wait. To continue, \
+                  run `kubectl ashlar reconcile`. Otherwise the next plan starts when an input changes, or in one hour."
+            .to_owned(),
+        inputs: inputs.or(current).unwrap_or_default(),
+    });
+    status.next_run_at = Some(status_time_after(now, MAX_BACKOFF));
+    status.continuation = None;
+}
+
+fn complete_request(status: &mut WorkspaceStatus, RunInfo { annotations, .. }: &RunInfo) {
+    if annotations.requested_at.is_some() {
+        status
+            .last_handled_reconcile_at
+            .clone_from(&annotations.requested_at);
+        status
+            .other_handled_reconcile_at
+            .clone_from(&annotations.other_requested_at);
+    }
+}
+
+/// Whether the result proves that the apply was confirmed.
+fn passed_gate(result: &RunResult) -> bool {
+    match &result.outcome {
+        Err(RunError::Failed { reason, .. }) => {
+            matches!(reason, Reason::ApplyFailed | Reason::InvalidConfiguration)
+        }
+        outcome => outcome.is_ok(),
+    }
+}
+
+/// Whether a requested reconcile is complete, successfully or not. After a fetch, the plan is still to come.
+fn completes_request(result: &RunResult) -> bool {
+    match &result.outcome {
+        Ok(outcome) => !matches!(outcome, Outcome::Fetched { .. }),
+        Err(error) => matches!(error, RunError::Failed { .. } | RunError::Superseded { .. }),
+    }
+}
+
+struct Merge<'a> {
+    status: &'a mut WorkspaceStatus,
+    run: &'a RunInfo,
+    spec: &'a WorkspaceSpec,
+    schedule: Schedule,
+    now: Timestamp,
+}
+
+impl Merge<'_> {
+    fn success(&mut self, outcome: &Outcome) {
+        match outcome {
+            Outcome::Fetched { source, previous_mac } if self.is_latest_fetch(previous_mac) => {
+                self.status.source = Some(SourceStatus {
+                    checked_for: self.run.annotations.source_check.clone(),
+                    ..(**source).clone()
+                });
+                self.complete_source_request();
+            }
+            Outcome::Planned { plan, .. } if plan.kind == PlanKind::Operation => {
+                self.status.plan = Some(PlanStatus {
+                    cause: self.run.cause.clone(),
+                    ..(**plan).clone()
+                });
+                self.clear_own_failure();
+            }
+            Outcome::StateEdited { digest, basis, .. } => {
+                self.applied(digest, basis);
+                // The edit may have repaired what failed, so the next plan does not wait.
+                self.status
+                    .last_failure
+                    .take_if(|failure| Reason::parse(&failure.reason) != Some(Reason::Cancelled));
+            }
+            Outcome::Rechecked { drift, .. } => {
+                if let Some(plan) = &mut self.status.plan {
+                    plan.drift.clone_from(drift);
+                }
+                self.status.last_failure = None;
+                self.status.next_run_at = Some(self.next_plan());
+            }
+            Outcome::OperationFailed(_) | Outcome::Reencrypted => self.clear_own_failure(),
+            Outcome::Planned {
+                plan,
+                outputs,
+                providers,
+                contents,
+                ..
+            } => {
+                if contents.as_ref().is_some_and(|contents| contents.is_fallback) {
+                    self.status.fallback_plan = Some(plan.digest.clone());
+                }
+                self.status
+                    .planned_dependencies
+                    .clone_from(&self.run.annotations.dependencies);
+                self.status.providers.clone_from(providers);
+                self.planned((**plan).clone());
+                if let Some(outputs) = outputs {
+                    self.status.outputs.clone_from(outputs);
+                }
+            }
+            Outcome::Applied {
+                digest,
+                basis,
+                outputs,
+                ..
+            } => {
+                self.applied(digest, basis);
+                self.status.last_applied_plan = Some(digest.clone());
+                self.status.fallback_plan = None;
+                self.status.outputs.clone_from(outputs);
+                self.status.last_failure = None;
+                self.status.failures = 0;
+                self.status.next_run_at = Some(self.next_plan());
+            }
+            Outcome::Settled => {
+                self.status
+                    .last_handled_settled
+                    .clone_from(&self.run.annotations.settled);
+                self.status.last_failure = None;
+            }
+            Outcome::Fetched { .. } | Outcome::HoldsStored | Outcome::ReplicaChecked | Outcome::Finalized => {
+            }
+        }
+    }
+
+    fn applied(&mut self, digest: &str, basis: &Basis) {
+        if let Some(plan) = self.status.plan.as_mut().filter(|plan| plan.digest == digest) {
+            plan.standing = Standing::Applied;
+            plan.basis = basis.clone();
+        }
+        self.note_synced();
+    }
+
+    /// Updates `status.syncedInputs`. Changes after an Operation, invocation or deferral must not look like drift.
+    fn note_synced(&mut self) {
+        if let Some(plan) = self
+            .status
+            .plan
+            .as_ref()
+            .filter(|plan| plan.standing != Standing::Pending)
+        {
+            let is_complete = plan.deferred.is_empty() && plan.invokes.is_empty();
+            self.status.synced_inputs = Some(if is_complete {
+                plan.basis.inputs.clone()
+            } else {
+                String::new()
+            });
+        }
+    }
+
+    /// Clears only a failure with this run's inputs, so that a failed regular plan or apply keeps its backoff.
+    fn clear_own_failure(&mut self) {
+        let inputs = self.run.inputs_digest.as_deref().unwrap_or_default();
+        self.status
+            .last_failure
+            .take_if(|failure| failure.inputs == inputs);
+    }
+
+    fn error(&mut self, error: &RunError) {
+        match error {
+            RunError::Failed { reason, message } => self.failed(*reason, message),
+            RunError::Cancelled(message) => self.retry_after(Duration::ZERO, Reason::Interrupted, message),
+            RunError::FetchFailed(failure) if self.is_latest_fetch(&failure.previous_mac) => {
+                self.fetch_failed(failure)
+            }
+            RunError::Superseded { digest, message } => self.superseded(digest, message),
+            RunError::FetchFailed(_) | RunError::LockHeld(_) | RunError::Abandoned => {}
+        }
+    }
+
+    fn planned(&mut self, mut plan: PlanStatus) {
+        let status = &mut *self.status;
+        plan.cause.clone_from(&self.run.cause);
+        if let Some(old) = status.plan.take() {
+            plan.deferred_again = defers_again(&old, &plan);
+            if old.digest == plan.digest {
+                plan.created_at = old.created_at;
+                plan.cause = old.cause.or(plan.cause);
+            }
+        }
+        let done = plan.standing != Standing::Pending;
+        status.last_failure = None;
+        // A pending plan does not reset the backoff, because its apply may fail again.
+        if done {
+            status.failures = 0;
+        }
+        if self.spec.plan.invoke.is_empty() {
+            status.invoked.clear();
+        }
+        status.replaced.retain(|entry| plan.replaced.contains(entry));
+        status.plan = Some(plan);
+        self.status.next_run_at = Some(self.next_plan());
+        self.note_synced();
+    }
+
+    /// Deferred changes are planned immediately after an apply, but only while that makes progress. A configuration that uses
+    /// `timestamp()` would otherwise be applied in a loop.
+    fn next_plan(&self) -> Time {
+        let interval = self.schedule.until_check(self.now);
+        let deferring = self.status.plan.as_ref().filter(|plan| !plan.deferred.is_empty());
+        match deferring.map(|plan| (plan.standing, plan.deferred_again)) {
+            Some((Standing::Applied, false)) => status_time(self.now),
+            Some((Standing::Empty, _)) => status_time_after(self.now, self.schedule.retry.min(interval)),
+            _ => status_time_after(self.now, interval),
+        }
+    }
+
+    /// The reconciler considered the plan valid, so this counts as a failure to prevent a tight loop.
+    fn superseded(&mut self, digest: &str, cause: &str) {
+        if self.status.plan.take_if(|plan| plan.digest == digest).is_some() {
+            self.status.approval = Some(ApprovalState::Superseded.into());
+            let message = format!("Plan {digest} was not applied. {cause} A new plan will be created.");
+            self.failed(Reason::PlanFailed, &message);
+        }
+    }
+
+    fn failed(&mut self, reason: Reason, message: &str) {
+        // Even a permanent failure is retried eventually, in case it was misclassified.
+        let delay = if is_permanent(reason) {
+            MAX_BACKOFF
+        } else if self.run.kind == RunKind::Apply(PlanKind::Operation)
+            && matches!(reason, Reason::BackendLocked | Reason::PlanFailed)
+        {
+            // The source of a copy is locked or has changed, which is normal, and a user is waiting for the Operation.
+            let prompt = Schedule {
+                retry: Duration::from_secs(1),
+                ..self.schedule
+            };
+            prompt.backoff(self.status.failures).min(self.schedule.retry)
+        } else {
+            self.schedule.backoff(self.status.failures)
+        };
+        self.status.failures = self.status.failures.saturating_add(1);
+        self.retry_after(delay, reason, message);
+    }
+
+    fn retry_after(&mut self, delay: Duration, reason: Reason, message: &str) {
+        self.status.last_failure = Some(FailureStatus {
+            reason: reason.as_str().to_owned(),
+            message: message.to_owned(),
+            inputs: self.run.inputs_digest.clone().unwrap_or_default(),
+        });
+        self.status.next_run_at = Some(status_time_after(self.now, delay));
+    }
+
+    /// False if another replica has recorded a fetch, possibly of a newer revision, since this one started.
+    fn is_latest_fetch(&self, previous_mac: &Option<String>) -> bool {
+        previous_mac.as_ref()
+            == self
+                .status
+                .source
+                .as_ref()
+                .and_then(|source| source.seal.as_ref())
+    }
+
+    fn fetch_failed(&mut self, failure: &FetchFailure) {
+        let source = self.status.source.get_or_insert_default();
+        let previous = source
+            .failure
+            .as_ref()
+            .filter(|previous| previous.attempt == failure.attempt);
+        let count = previous.map_or(0, |previous| previous.count);
+        source.failure = Some(SourceFailure {
+            message: truncate(&failure.message),
+            revision: failure.revision.clone(),
+            attempt: failure.attempt.clone(),
+            checked_for: self.run.annotations.source_check.clone(),
+            count: count.saturating_add(1),
+            retry_at: status_time_after(self.now, self.schedule.backoff(count)),
+        });
+        self.complete_source_request();
+    }
+
+    fn complete_source_request(&mut self) {
+        if let (Some(source), Some(requested)) = (&mut self.status.source, &self.run.annotations.requested_at)
+        {
+            source.last_handled_reconcile_at = Some(requested.clone());
+        }
+    }
+}
+
+/// Whether applying `old` left the deferred changes exactly as they were.
+fn defers_again(old: &PlanStatus, new: &PlanStatus) -> bool {
+    let same = (&old.deferred, old.summary.deferred, &old.basis.inputs)
+        == (&new.deferred, new.summary.deferred, &new.basis.inputs);
+    same && !new.deferred.is_empty() && old.standing == Standing::Applied
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,358 @@
+//! Tests of the whole reconciler, with an in-memory API server and a fake executor.
+
+mod api_server;
+mod approval;
+mod cancellation;
+mod deletion;
+mod executor;
+mod history;
+mod holds;
+mod operations;
+mod ordering;
+mod ownership;
+mod policy;
+mod reporting;
+mod reviews;
+mod warnings;
+
+use std::{cell::RefCell, sync::Arc};
+
+use ashlar_api::{Basis, PlanKind, PlanStatus, PlanSummary, Reason, Standing, WorkspaceStatus};
+use ashlar_controller_model::{
+    change_set::parse,
+    request::{Cause, RunAction, RunKind},
+    result::{HeldLock, Outcome, PlanContents, RunError},
+    rules_mac,
+    time::status_time,
+};
+use ashlar_store::kube::OperatorKey;
+use jiff::Timestamp;
+use serde_json::{Value, json};
+
+use self::api_server::{ApiServer, BINDING};
+use super::{
+    context::{Context, Options},
+    reconcile,
+};
+use crate::workspace::tests::executor::{FakeExecutor, FakeRun};
+
+const WORKSPACE: &str = "workspaces/app";
+const SECRET: &str = "secrets/db";
+const STATE: &str = "secrets/tfstate-default-app";
+const DIGEST: &str = "sha256:aa";
+const OTHER: &str = "sha256:bb";
+
+pub(super) fn plan(digest: &str, standing: Standing) -> PlanStatus {
+    PlanStatus {
+        operation: None,
+        drift: None,
+        digest: digest.to_owned(),
+        kind: PlanKind::Apply,
+        standing,
+        created_at: status_time(Timestamp::UNIX_EPOCH),
+        summary: PlanSummary::default(),
+        changes: Vec::new(),
+        truncated: false,
+        warnings: Vec::new(),
+        basis: Basis::default(),
+        partial: false,
+        invokes: Vec::new(),
+        replaced: Vec::new(),
+        deferred: Vec::new(),
+        deferred_again: false,
+        diff: None,
+        rules: None,
+        cause: None,
+    }
+}
+
+#[track_caller]
+fn assert_contains(text: String, part: &str) {
+    assert!(text.contains(part), "{part:?} is not in {text:?}");
+}
+
+/// The Workspace `team/app`, which takes an environment variable from the Secret `db`.
+struct Fixture {
+    api: ApiServer,
+    executor: Arc<FakeExecutor>,
+    context: Context,
+    /// The state that an interrupted apply has left, which no plan in the status describes.
+    interrupted: RefCell<Option<Basis>>,
+}
+
+impl Fixture {
+    /// Reconciles a new Workspace until its first run has started.
+    async fn new() -> Self {
+        let api = ApiServer::default();
+        api.put(SECRET, json!({"stringData": {"password": "hunter22"}}));
+        let metadata = json!({"creationTimestamp": "2020-01-01T00:00:00Z", "generation": 1});
+        api.put(
+            "validatingadmissionpolicies/identity",
+            json!({"metadata": metadata}),
+        );
+        api.put(BINDING, json!({"metadata": metadata, "enforced": true}));
+        api.put(
+            "namespaces/team",
+            json!({"metadata": {"labels": {"tier": "prod"}}}),
+        );
+        let env = json!([{"name": "DB", "valueFrom": {"secretKeyRef": {"name": "db", "key": "password"}}}]);
+        let spec = json!({"source": {"inline": {"files": {"main.tf": ""}}}, "env": env});
+        let metadata = json!({"name": "app", "namespace": "team", "uid": "uid", "generation": 1});
+        api.put(WORKSPACE, json!({"metadata": metadata, "spec": spec}));
+        let fixture = Self::start_operator(api);
+        fixture.reconcile().await;
+        fixture
+    }
+
+    fn start_operator(api: ApiServer) -> Self {
+        let executor = Arc::new(FakeExecutor::default());
+        let context = Context::new(
+            api.client(),
+            api.client(),
+            OperatorKey::new([1; 32]),
+            executor.clone(),
+            Options {
+                admission_policy: "identity".to_owned(),
+                ..Options::default()
+            },
+        );
+        Self {
+            api,
+            executor,
+            context,
+            interrupted: RefCell::default(),
+        }
+    }
+
+    /// The first plan is waiting for approval.
+    async fn pending() -> Self {
+        let fixture = Self::new().await;
+        fixture.finish_plan(DIGEST, Standing::Pending).await;
+        fixture
+    }
+
+    /// The apply of the first plan is queued.
+    async fn approved() -> Self {
+        let fixture = Self::pending().await;
+        fixture.approve(DIGEST).await;
+        assert_eq!(fixture.run_kind(), Some(RunKind::Apply(PlanKind::Apply)));
+        fixture
+    }
+
+    /// The first plan has created one resource.
+    async fn applied() -> Self {
+        let fixture = Self::approved().await;
+        fixture.finish_apply(1).await;
+        assert_eq!(fixture.ready(), "True/Applied");
+        fixture
+    }
+
+    /// Reconciles until nothing changes, as the watches would.
+    async fn reconcile(&self) {
+        let progress = || (self.api.writes(), self.executor.run().map(|run| run.state));
+        for _ in 0..10 {
+            let before = progress();
+            Box::pin(reconcile(&self.context, "team", "app")).await.unwrap();
+            if self.run_kind() == Some(RunKind::StoreHolds) {
+                self.store_holds();
+            } else if progress() == before {
+                return;
+            }
+        }
+        panic!("the reconciler does not converge");
+    }
+
+    fn store_holds(&self) {
+        if self.api.get(STATE).is_none() {
+            self.api.put(STATE, json!({"metadata": {}}));
+        }
+        let record = self.run().request.history.record.clone().encode();
+        self.api.patch(
+            STATE,
+            &json!({"metadata": {"annotations": {"ashlar.dev/record": record}}}),
+        );
+        self.executor.finish(Ok(Outcome::HoldsStored));
+    }
+
+    fn edit(&self, spec: Value) {
+        self.api.patch(WORKSPACE, &json!({"spec": spec}));
+    }
+
+    fn annotate(&self, key: &str) {
+        self.api
+            .patch(WORKSPACE, &json!({"metadata": {"annotations": {key: "1"}}}));
+    }
+
+    fn delete(&self) {
+        self.api.patch(
+            WORKSPACE,
+            &json!({"metadata": {"deletionTimestamp": "2026-01-01T00:00:00Z"}}),
+        );
+    }
+
+    fn rotate_secret(&self) {
+        self.api
+            .patch(SECRET, &json!({"stringData": {"password": "rotated"}}));
+    }
+
+    async fn approve(&self, digest: &str) {
+        self.edit(json!({"approval": {"approvedPlan": digest}}));
+        self.reconcile().await;
+    }
+
+    /// Reconciles, and completes the plan that a change to the rules requires.
+    async fn recheck(&self) {
+        self.reconcile().await;
+        assert_eq!(
+            self.run_kind(),
+            Some(RunKind::Plan(PlanKind::Apply, Cause::PolicyChanged))
+        );
+        self.finish_plan(DIGEST, Standing::Pending).await;
+    }
+
+    fn set_policy(&self, spec: Value) {
+        self.api
+            .put("planpolicies/p", json!({"metadata": {"name": "p"}, "spec": spec}));
+    }
+
+    /// Stores an approval of the first plan, with these changes to the object.
+    fn review(&self, user: &str, patch: Value) {
+        let name = format!("review-{}", self.api.writes());
+        let key = format!("planapprovals/{name}");
+        let metadata = json!({"name": name, "creationTimestamp": status_time(Timestamp::now()), "labels": {ashlar_api::WORKSPACE_LABEL: "uid"}});
+        self.api.put(
+            &key,
+            json!({"metadata": metadata, "spec": {"workspace": "app", "digest": DIGEST, "approver": user}}),
+        );
+        self.api.patch(&key, &patch);
+    }
+
+    /// The `Ready` condition and its message after a reconcile, which must not start a run.
+    async fn held(&self) -> String {
+        self.reconcile().await;
+        assert_eq!(self.run_kind(), None);
+        format!("{}: {}", self.ready(), self.status().conditions[0].message)
+    }
+
+    async fn starts_apply(&self) -> bool {
+        self.reconcile().await;
+        matches!(self.run_kind(), Some(RunKind::Apply(_)))
+    }
+
+    /// Gives the run the state lock, and returns whether the reconciler confirms it.
+    async fn lock(&self) -> bool {
+        self.executor.acquire_lock();
+        self.reconcile().await;
+        self.run().confirmed
+    }
+
+    async fn finish(&self, outcome: Result<Outcome, RunError>) {
+        self.executor.finish(outcome);
+        self.reconcile().await;
+    }
+
+    async fn finish_plan(&self, digest: &str, standing: Standing) {
+        let changes = if standing == Standing::Pending {
+            "create rule.ssh"
+        } else {
+            ""
+        };
+        self.finish_plan_with(digest, standing, changes).await;
+    }
+
+    /// `changes` is a list of `ACTION ADDRESS`.
+    async fn finish_plan_with(&self, digest: &str, standing: Standing, changes: &str) {
+        assert!(self.lock().await);
+        let Some(RunKind::Plan(kind, _)) = self.run_kind() else {
+            panic!("not a plan")
+        };
+        let request = self.run().request;
+        let RunAction::Plan(params) = &request.action else {
+            panic!("not a plan")
+        };
+        let change = json!({"address": "rule.ssh", "type": "rule", "change": {"actions": ["create"], "after": {"port": 22}, "after_unknown": {"id": true}}});
+        let results = params
+            .rules
+            .evaluate(&json!({"resource_changes": [change]}), "team", "app");
+        let keys = self.context.key.workspace("uid");
+        let plan = Box::new(PlanStatus {
+            kind,
+            rules: (!params.rules.is_empty()).then(|| rules_mac::sign(digest, &params.rules, results, &keys)),
+            basis: self.basis(),
+            ..plan(digest, standing)
+        });
+        self.finish(Ok(Outcome::Planned {
+            contents: Some(PlanContents {
+                changes: parse(changes),
+                is_exhaustive: true,
+                is_managing: true,
+                ..PlanContents::default()
+            }),
+            remainder_of: None,
+            providers: Vec::new(),
+            plan,
+            outputs: None,
+        }))
+        .await;
+    }
+
+    async fn finish_apply(&self, resources: usize) {
+        assert!(self.lock().await);
+        let digest = self.status().plan.unwrap().digest;
+        let basis = Basis {
+            lineage: "l".to_owned(),
+            serial: self.basis().serial + 1,
+            begun_plan: Some(digest.clone()),
+            ..self.basis()
+        };
+        self.api.put_state(STATE, &basis, resources);
+        self.finish(Ok(Outcome::Applied {
+            digest,
+            basis,
+            outputs: Vec::new(),
+            summary: String::new(),
+        }))
+        .await;
+    }
+
+    /// Stores the state that the running apply has changed in part, and reports that the run was stopped.
+    async fn interrupt_apply(&self) {
+        let basis = Basis {
+            lineage: "l".to_owned(),
+            serial: self.basis().serial + 1,
+            begun_plan: Some(self.status().plan.unwrap().digest),
+            ..self.basis()
+        };
+        self.api.put_state(STATE, &basis, 1);
+        self.interrupted.replace(Some(basis));
+        self.finish(Err(RunError::Cancelled("Stopped.".to_owned()))).await;
+    }
+
+    fn basis(&self) -> Basis {
+        let planned = self.status().plan.map(|plan| plan.basis).unwrap_or_default();
+        let interrupted = self.interrupted.borrow().clone();
+        Basis {
+            inputs: self.run().request.info.inputs_digest.clone().unwrap(),
+            ..interrupted
+                .filter(|basis| basis.serial > planned.serial)
+                .unwrap_or(planned)
+        }
+    }
+
+    fn run(&self) -> FakeRun {
+        self.executor.run().expect("no run was started")
+    }
+
+    fn run_kind(&self) -> Option<RunKind> {
+        self.executor.run().map(|run| run.request.info.kind)
+    }
+
+    fn status(&self) -> WorkspaceStatus {
+        serde_json::from_value(self.api.get(WORKSPACE).unwrap()["status"].take()).unwrap_or_default()
+    }
+
+    fn ready(&self) -> String {
+        let ready = &self.status().conditions[0];
+        format!("{}/{}", ready.status, ready.reason)
+    }
+}

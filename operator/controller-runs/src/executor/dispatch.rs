@@ -1,0 +1,84 @@
+//! Sends each run to the executor that its request selects.
+
+use std::sync::Arc;
+
+use ashlar_controller_model::{
+    job::key,
+    message::api_error,
+    request::{RunInfo, RunRequest},
+    run_state::Run,
+};
+use ashlar_store::kube::WorkspaceKeys;
+use async_trait::async_trait;
+
+use super::{
+    Executor, ExecutorError,
+    in_process::InProcessExecutor,
+    job::{JobExecutor, launch::LaunchError},
+};
+
+/// Used if Jobs are enabled. A run that uses neither a provider nor a backend always executes in process.
+pub struct Dispatcher {
+    pub local: Arc<InProcessExecutor>,
+    pub jobs: Arc<JobExecutor>,
+}
+
+#[async_trait]
+impl Executor for Dispatcher {
+    async fn start(&self, request: RunRequest, keys: WorkspaceKeys) -> Result<(), ExecutorError> {
+        let Some(execution) = request.inputs().and_then(|inputs| inputs.job.as_ref()) else {
+            return self.local.start(request, keys).await;
+        };
+        match self.jobs.start(&request, execution, &keys).await {
+            Ok(()) => Ok(()),
+            Err(LaunchError::Busy) => Err(ExecutorError::Busy),
+            Err(LaunchError::Failed(error)) => {
+                self.local.record_failure(request.info, error);
+                Ok(())
+            }
+        }
+    }
+
+    fn holds(&self, workspace_uid: &str) -> bool {
+        self.local.holds(workspace_uid)
+    }
+
+    async fn current(&self, namespace: &str, name: &str, uid: &str) -> Result<Option<Run>, ExecutorError> {
+        match self.local.current(namespace, name, uid).await? {
+            None => Ok(self.jobs.current(namespace, name, uid).await?),
+            local => Ok(local),
+        }
+    }
+
+    async fn confirm(&self, run: &RunInfo) -> Result<(), ExecutorError> {
+        self.local.confirm(run).await?;
+        Ok(self.jobs.command(run, key::CONFIRMED).await?)
+    }
+
+    async fn cancel(&self, run: &RunInfo) -> Result<(), ExecutorError> {
+        self.local.cancel(run).await?;
+        Ok(self.jobs.command(run, key::CANCELLED).await?)
+    }
+
+    async fn remove(&self, run: &RunInfo) -> Result<(), ExecutorError> {
+        self.local.remove(run).await?;
+        Ok(self.jobs.remove(run).await?)
+    }
+
+    async fn reject_orphans(&self, namespace: &str, name: &str, current_uid: Option<&str>) {
+        self.local.reject_orphans(namespace, name, current_uid).await;
+    }
+
+    async fn discard_orphaned_job(&self, namespace: &str, name: &str, current_uid: Option<&str>) {
+        if let Err(error) = self.jobs.discard_orphan(namespace, name, current_uid).await {
+            tracing::warn!(
+                error = api_error(&error),
+                "failed to clean up the Job of a deleted Workspace"
+            );
+        }
+    }
+
+    async fn forget(&self, namespace: &str, workspace_uid: &str) {
+        self.local.forget(namespace, workspace_uid).await;
+    }
+}

@@ -1,0 +1,189 @@
+//! Creates the Secret, the request and the Job of a run.
+
+use ashlar_api::{Execution, PULL_REQUEST_LABEL, Reason, WORKSPACE_LABEL};
+use ashlar_controller_model::{
+    field_manager::post_params,
+    job::{self, key},
+    kubeconfig::kubeconfig,
+    message::{api_error, format_errors},
+    provider_cache::Claims,
+    request::{RunInfo, RunRequest},
+    result::RunError,
+};
+use ashlar_diag::Diags;
+use ashlar_store::kube::{Payload, WorkspaceKeys, lock_holder};
+use jiff::Timestamp;
+use k8s_openapi::{
+    ByteString,
+    api::{
+        batch::v1::Job,
+        core::v1::{LimitRange, Secret},
+    },
+};
+use kube::{
+    Api, Resource, ResourceExt,
+    api::{ListParams, ObjectMeta},
+};
+
+use super::{JobExecutor, access, manifest};
+
+pub(crate) enum LaunchError {
+    /// Another replica has started a Job.
+    Busy,
+    /// The result of the run.
+    Failed(RunError),
+}
+
+impl From<kube::Error> for LaunchError {
+    fn from(error: kube::Error) -> Self {
+        let message = format!("Failed to create the Job: {}.", api_error(&error));
+        Self::Failed(RunError::failed(Reason::JobFailed, message))
+    }
+}
+
+impl From<Diags> for LaunchError {
+    fn from(diags: Diags) -> Self {
+        Self::Failed(RunError::failed(Reason::JobFailed, format_errors(&diags)))
+    }
+}
+
+impl JobExecutor {
+    pub(in crate::executor) async fn start(
+        &self,
+        request: &RunRequest,
+        execution: &Execution,
+        keys: &WorkspaceKeys,
+    ) -> Result<(), LaunchError> {
+        let workspace = &request.info.workspace;
+        // Check the lock here: a locked state is retried every few seconds, too often to start a Pod each time.
+        if let Some(holder) = lock_holder(&self.client, &workspace.slot()?).await? {
+            return Err(LaunchError::Failed(RunError::lock_held(holder, workspace)));
+        }
+        let account_uid = access::ensure_account(&self.client, &workspace.namespace).await?;
+        let api: Api<Secret> = Api::namespaced(self.client.clone(), &workspace.namespace);
+        let mut secret = match api.create(&post_params(), &self.new_secret(&request.info)).await {
+            Err(kube::Error::Api(status)) if status.is_already_exists() => {
+                return Err(self.explain_conflict(&request.info).await);
+            }
+            result => result?,
+        };
+        if let Some(tickets) = &self.tickets {
+            let ticket = tickets.issue(&claims(request, &secret, account_uid));
+            let data = secret.data.get_or_insert_default();
+            data.insert(key::PROVIDER_CACHE.to_owned(), job::encode(&ticket));
+        }
+        let result = self.create_job(secret.clone(), request, execution, keys).await;
+        if result.is_err() {
+            // If this fails too, the Job's missing Pod is noticed later.
+            let _ = self.delete(&secret).await;
+        }
+        result
+    }
+
+    async fn explain_conflict(&self, run: &RunInfo) -> LaunchError {
+        let (workspace, name) = (&run.workspace, job::secret_name(&run.lane()));
+        match Api::<Secret>::namespaced(self.client.clone(), &workspace.namespace)
+            .get_opt(&name)
+            .await
+        {
+            Err(error) => error.into(),
+            Ok(None) => LaunchError::Busy,
+            Ok(Some(secret))
+                if secret.metadata.deletion_timestamp.is_none()
+                    && self
+                        .verify(secret.clone())
+                        .is_some_and(|(_, run)| run.workspace.uid == workspace.uid) =>
+            {
+                LaunchError::Busy
+            }
+            Ok(Some(_)) => {
+                let message = format!(
+                    "Secret {name} already exists. Wait until an earlier Job has ended. If no Job is running, delete the Secret."
+                );
+                LaunchError::Failed(RunError::failed(Reason::JobFailed, message))
+            }
+        }
+    }
+
+    /// Lists the LimitRanges. Returns none if that is forbidden, as with the RBAC rules of an earlier chart.
+    async fn limit_ranges(&self, namespace: &str) -> kube::Result<Vec<LimitRange>> {
+        let api = Api::<LimitRange>::namespaced(self.client.clone(), namespace);
+        match api.list(&ListParams::default()).await {
+            Err(kube::Error::Api(status)) if status.code == 403 => Ok(Vec::new()),
+            list => Ok(list?.items),
+        }
+    }
+
+    fn new_secret(&self, run: &RunInfo) -> Secret {
+        let info = job::encode(run);
+        let mac = ByteString((self.sign)(&info.0).into_bytes());
+        let owner = match &run.preview {
+            Some(preview) => (PULL_REQUEST_LABEL, &*preview.uid),
+            None => (WORKSPACE_LABEL, &*run.workspace.uid),
+        };
+        let labels = [("app.kubernetes.io/managed-by", "ashlar"), owner];
+        Secret {
+            metadata: ObjectMeta {
+                name: Some(job::secret_name(&run.lane())),
+                // The Workspace is no owner, because its foreground deletion would revoke the token during an apply.
+                owner_references: run
+                    .preview
+                    .as_ref()
+                    .map(|preview| vec![preview.owner_reference()]),
+                labels: Some(
+                    labels
+                        .map(|(key, value)| (key.to_owned(), value.to_owned()))
+                        .into(),
+                ),
+                annotations: Some([(job::WORKSPACE_NAME.to_owned(), run.workspace.name.clone())].into()),
+                ..ObjectMeta::default()
+            },
+            type_: Some(job::SECRET_TYPE.to_owned()),
+            data: Some([(key::INFO.to_owned(), info), (key::MAC.to_owned(), mac)].into()),
+            ..Secret::default()
+        }
+    }
+
+    async fn create_job(
+        &self,
+        mut secret: Secret,
+        request: &RunRequest,
+        execution: &Execution,
+        keys: &WorkspaceKeys,
+    ) -> Result<(), LaunchError> {
+        let (namespace, settings) = (&request.info.workspace.namespace, (self.settings)());
+        let owner = secret.owner_ref(&()).unwrap_or_default();
+        let payload = Payload::write(&self.client, namespace, owner.clone(), &job::encode(request).0).await?;
+        let token = access::token(&self.client, namespace, &secret, request.timeout).await?;
+        let access = kubeconfig(&settings.cluster, namespace, &serde_json::json!({"token": token}));
+        let data = secret.data.get_or_insert_default();
+        data.extend(settings.secret_entries());
+        data.insert(key::REQUEST.to_owned(), job::encode(&payload));
+        data.insert(key::WORKSPACE_KEYS.to_owned(), job::encode(keys));
+        data.insert(key::KUBECONFIG.to_owned(), ByteString(access.into_bytes()));
+        let (api, name) = self.locate(&secret);
+        api.replace(name, &post_params(), &secret).await?;
+        let ranges = self.limit_ranges(namespace).await?;
+        let job =
+            manifest::job(&settings, request, execution, &owner, &ranges).map_err(kube::Error::SerdeError)?;
+        Api::<Job>::namespaced(self.client.clone(), namespace)
+            .create(&post_params(), &job)
+            .await?;
+        Ok(())
+    }
+}
+
+fn claims(request: &RunRequest, secret: &Secret, account_uid: String) -> Claims {
+    let lifetime = request.timeout + access::TOKEN_MARGIN;
+    Claims {
+        namespace: request.info.workspace.namespace.clone(),
+        secret_name: secret.name_any(),
+        secret_uid: secret.uid().unwrap_or_default(),
+        expires_at: Timestamp::now().checked_add(lifetime).unwrap_or(Timestamp::MAX),
+        // Jobs with the same storage account can already falsify each other's plans. Unlike the namespace's name, the
+        // account's UID does not pass to a later tenant.
+        schema_scope: account_uid,
+        // A preview runs unreviewed code.
+        may_store_schemas: request.info.preview.is_none(),
+    }
+}

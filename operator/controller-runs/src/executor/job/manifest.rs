@@ -1,0 +1,199 @@
+//! Builds a Job from the administrator's Pod template and a Workspace's execution settings. Pure.
+
+use std::collections::BTreeMap;
+
+use ashlar_api::{Execution, ServiceAccountToken, WORKSPACE_LABEL};
+use ashlar_controller_model::{
+    credentials::FileContent,
+    job::{STORAGE_ACCOUNT, key, token_file, variable},
+    request::RunRequest,
+};
+use k8s_openapi::{
+    ByteString,
+    api::{
+        batch::v1::Job,
+        core::v1::{LimitRange, PodTemplateSpec},
+    },
+    apimachinery::pkg::apis::meta::v1::OwnerReference,
+};
+use serde_json::{Value, json};
+
+use super::resources;
+
+pub(super) const CONTAINER: &str = "ashlar";
+const TOKEN_DIRECTORY: &str = "/var/run/secrets/ashlar.dev";
+
+/// What the operator passes on to every Job.
+pub struct JobSettings {
+    /// Its first container executes the run.
+    pub template: PodTemplateSpec,
+    /// The `cluster` entry of a kubeconfig.
+    pub cluster: Value,
+    pub env: Vec<Setting>,
+    /// Files by mount path and name.
+    pub files: BTreeMap<&'static str, BTreeMap<String, Vec<u8>>>,
+}
+
+/// An environment variable of the Job.
+pub struct Setting {
+    pub name: &'static str,
+    pub value: String,
+    /// Whether the value must stay out of the Pod's spec.
+    pub is_secret: bool,
+}
+
+impl JobSettings {
+    pub(super) fn secret_entries(&self) -> impl Iterator<Item = (String, ByteString)> {
+        let variables = self.env.iter().filter(|setting| setting.is_secret);
+        let variables =
+            variables.map(|setting| (setting.name.to_owned(), setting.value.clone().into_bytes()));
+        let files = self.files.values().enumerate().flat_map(|(index, files)| {
+            files
+                .iter()
+                .map(move |(name, bytes)| (file_key(index, name), bytes.clone()))
+        });
+        variables
+            .chain(files)
+            .map(|(key, bytes)| (key, ByteString(bytes)))
+    }
+}
+
+fn file_key(directory: usize, name: &str) -> String {
+    format!("file-{directory}-{name}")
+}
+
+pub(super) fn job(
+    settings: &JobSettings,
+    request: &RunRequest,
+    execution: &Execution,
+    secret: &OwnerReference,
+    limit_ranges: &[LimitRange],
+) -> serde_json::Result<Job> {
+    let workspace = &request.info.workspace;
+    let labels = json!({"app.kubernetes.io/managed-by": "ashlar", WORKSPACE_LABEL: workspace.uid});
+    let mut template = json!(settings.template);
+    template["metadata"]["labels"][WORKSPACE_LABEL] = json!(workspace.uid);
+    let pod = &mut template["spec"];
+    pod["restartPolicy"] = json!("Never");
+    pod["serviceAccountName"] = json!(
+        request
+            .settings
+            .service_account
+            .as_deref()
+            .unwrap_or(STORAGE_ACCOUNT)
+    );
+    pod["automountServiceAccountToken"] = json!(false);
+    // A Service named after a flag would otherwise set that flag.
+    pod["enableServiceLinks"] = json!(false);
+    let container = &mut pod["containers"][0];
+    container["resources"] = resources::select(
+        &container["resources"],
+        execution.resources.as_ref(),
+        limit_ranges,
+    );
+    configure_container(container, settings, execution, secret);
+    schedule(pod, execution);
+    if request.settings.service_account.is_some() {
+        mount(
+            pod,
+            "ashlar-tokens",
+            TOKEN_DIRECTORY,
+            "projected",
+            json!({"sources": token_sources(request)}),
+        );
+    }
+    for (index, (path, files)) in settings.files.iter().enumerate() {
+        let items: Vec<_> = files
+            .keys()
+            .map(|name| json!({"key": file_key(index, name), "path": name}))
+            .collect();
+        mount(
+            pod,
+            &format!("ashlar-files-{index}"),
+            path,
+            "secret",
+            json!({"secretName": secret.name, "items": items}),
+        );
+    }
+    serde_json::from_value(json!({
+        "metadata": {"name": request.info.job_name(), "labels": labels, "ownerReferences": [secret]},
+        // Only the operator repeats a run, after it has evaluated the gate again.
+        "spec": {"backoffLimit": 0, "template": template},
+    }))
+}
+
+fn configure_container(
+    container: &mut Value,
+    settings: &JobSettings,
+    execution: &Execution,
+    secret: &OwnerReference,
+) {
+    container["name"] = json!(CONTAINER);
+    container["args"] = json!(["job"]);
+    if let Some(image) = &execution.image {
+        container["image"] = json!(image);
+    }
+    let literal = |name: &str, value: &str| json!({"name": name, "value": value});
+    let reference = |name: &str, key: &str| json!({"name": name, "valueFrom": {"secretKeyRef": {"name": secret.name, "key": key}}});
+    let in_template = container["env"].as_array().cloned().unwrap_or_default();
+    let inherited = settings.env.iter().filter(|setting| {
+        in_template
+            .iter()
+            .all(|variable| variable["name"] != setting.name)
+    });
+    let inherited = inherited.map(|setting| match setting.is_secret {
+        true => reference(setting.name, setting.name),
+        false => literal(setting.name, &setting.value),
+    });
+    let connection = [
+        reference(variable::KUBECONFIG, key::KUBECONFIG),
+        literal(variable::SECRET, &secret.name),
+        literal(variable::SECRET_UID, &secret.uid),
+        literal(variable::TOKENS, TOKEN_DIRECTORY),
+    ];
+    append(&mut container["env"], inherited.chain(connection));
+}
+
+/// Adds the Workspace's scheduling settings. They cannot override the administrator's node selector.
+fn schedule(pod: &mut Value, execution: &Execution) {
+    for (label, value) in &execution.node_selector {
+        if pod["nodeSelector"][label].is_null() {
+            pod["nodeSelector"][label] = json!(value);
+        }
+    }
+    append(
+        &mut pod["tolerations"],
+        execution.tolerations.iter().map(|toleration| json!(toleration)),
+    );
+    if let Some(class) = &execution.priority_class_name {
+        pod["priorityClassName"] = json!(class);
+    }
+}
+
+/// The tokens to project: those for credential files, and a default token for the run's own API requests.
+fn token_sources(request: &RunRequest) -> Vec<Value> {
+    let files = request.inputs().into_iter().flat_map(|inputs| inputs.all_files());
+    let requested = files.filter_map(|file| match &file.content {
+        FileContent::Token { settings, .. } => Some(settings.clone()),
+        _ => None,
+    });
+    let tokens: BTreeMap<_, _> = requested
+        .chain([ServiceAccountToken::default()])
+        .map(|token| (token_file(&token), token))
+        .collect();
+    let source = |(path, token): (String, ServiceAccountToken)| json!({"serviceAccountToken": {"path": path, "audience": token.audience, "expirationSeconds": token.expiration_seconds}});
+    tokens.into_iter().map(source).collect()
+}
+
+fn mount(pod: &mut Value, name: &str, path: &str, kind: &str, source: Value) {
+    append(&mut pod["volumes"], [json!({"name": name, kind: source})]);
+    append(
+        &mut pod["containers"][0]["volumeMounts"],
+        [json!({"name": name, "mountPath": path, "readOnly": true})],
+    );
+}
+
+fn append(list: &mut Value, items: impl IntoIterator<Item = Value>) {
+    let existing = list.as_array().cloned().unwrap_or_default();
+    *list = existing.into_iter().chain(items).collect();
+}

@@ -1,0 +1,273 @@
+//! Executes plans and applies as Kubernetes Jobs.
+//!
+//! All state is in the cluster, in the Secret that `model::job` describes. Any replica can therefore continue a run that
+//! another one, or an earlier version, has started.
+
+mod access;
+pub(super) mod launch;
+mod manifest;
+mod progress;
+mod resources;
+mod shared_outputs;
+
+use std::sync::Arc;
+
+use ashlar_api::{PULL_REQUEST_LABEL, WORKSPACE_LABEL, Workspace};
+use ashlar_controller_model::{
+    field_manager::patch_params,
+    job::{self, JobReport, key},
+    provider_cache::TicketIssuer,
+    request::{RunInfo, RunKind},
+    run_state::{Run, RunState},
+};
+use jiff::Timestamp;
+use k8s_openapi::api::{
+    core::v1::{Pod, Secret},
+    events::v1::Event,
+};
+use kube::{
+    Api, Client, ResourceExt,
+    api::{DeleteParams, ListParams, Patch, Preconditions},
+};
+
+pub use self::manifest::{JobSettings, Setting};
+use self::progress::{PodCreation, checked, reported_state};
+
+/// Computes a MAC with a key that no Job has.
+pub type Signer = Box<dyn Fn(&[u8]) -> String + Send + Sync>;
+
+pub struct JobExecutor {
+    pub client: Client,
+    pub cached_client: Client,
+    pub sign: Signer,
+    /// Reads the settings again for each Job, so that rotated files take effect.
+    pub settings: Arc<dyn Fn() -> JobSettings + Send + Sync>,
+    /// Set if the provider cache is enabled.
+    pub tickets: Option<TicketIssuer>,
+}
+
+impl JobExecutor {
+    pub(super) async fn current(&self, namespace: &str, lane: &str, uid: &str) -> kube::Result<Option<Run>> {
+        let secret = read_secret(&self.cached_client, namespace, lane).await?;
+        let Some((secret, info)) = secret
+            .and_then(|secret| self.verify(secret))
+            .filter(|(_, info)| info.workspace.uid == uid)
+        else {
+            return Ok(None);
+        };
+        let run = reported_run(&secret, info.clone());
+        if run.result().is_some() {
+            return Ok(Some(run));
+        }
+        shared_outputs::respond(&self.client, &secret).await?;
+        let has_started = job::entry(&secret, key::REPORT).is_some();
+        let (pods, creation) = self.job_pods(namespace, &info.job_name(), has_started).await?;
+        if info.preview.is_none() && matches!(creation, PodCreation::Rejected(_)) {
+            self.remove_previews(namespace).await?;
+        }
+        let Some(error) = progress::failure(
+            &info.job_name(),
+            matches!(info.kind, RunKind::Apply(_)),
+            &secret,
+            &pods,
+            &creation,
+            Timestamp::now(),
+        ) else {
+            let pending = (!has_started).then(|| progress::pending(&info.job_name(), &pods, &creation));
+            let state = progress::with_termination(run.state, &pods);
+            return Ok(Some(Run {
+                pending,
+                state,
+                ..run
+            }));
+        };
+        // The Job may have reported its result just before its Pod ended.
+        let latest = read_secret(&self.client, namespace, lane).await?;
+        let Some(latest) = latest.filter(|latest| latest.metadata.uid == secret.metadata.uid) else {
+            return Ok(None);
+        };
+        let mut run = reported_run(&latest, info);
+        if run.result().is_none() {
+            run.state = RunState::Finished(Box::new(Err(error).into()));
+            run.transcript.finished_at = Some(Timestamp::now());
+        }
+        Ok(Some(run))
+    }
+
+    /// Sets one of the command keys.
+    pub(super) async fn command(&self, run: &RunInfo, command: &str) -> kube::Result<()> {
+        match self.secret_of(run).await? {
+            Some(secret) => self.set_key(&secret, command).await,
+            None => Ok(()),
+        }
+    }
+
+    /// Deletes the Secret. That revokes the Job's token, and the garbage collector deletes the Job and the request.
+    pub(super) async fn remove(&self, run: &RunInfo) -> kube::Result<()> {
+        match self.secret_of(run).await? {
+            Some(secret) => self.delete(&secret).await,
+            None => Ok(()),
+        }
+    }
+
+    /// Deletes the Secret of any Job in a preview's lane. That is safe at any time, because a preview saves nothing.
+    pub(super) async fn remove_preview(&self, run: &RunInfo) -> kube::Result<()> {
+        match read_secret(&self.client, &run.workspace.namespace, &run.lane()).await? {
+            Some(secret) => self.delete(&secret).await,
+            None => Ok(()),
+        }
+    }
+
+    /// Frees the quota that previews use, for a run whose Pod was rejected. They are repeated later.
+    async fn remove_previews(&self, namespace: &str) -> kube::Result<()> {
+        let params = ListParams::default()
+            .labels(PULL_REQUEST_LABEL)
+            .fields(&format!("type={}", job::SECRET_TYPE));
+        for secret in Api::<Secret>::namespaced(self.client.clone(), namespace)
+            .list(&params)
+            .await?
+        {
+            self.delete(&secret).await?;
+        }
+        Ok(())
+    }
+
+    /// Stops and discards a Job that belongs to no existing Workspace, or that this operator did not create.
+    pub(super) async fn discard_orphan(
+        &self,
+        namespace: &str,
+        name: &str,
+        current_uid: Option<&str>,
+    ) -> kube::Result<()> {
+        let Some(secret) = read_secret(&self.cached_client, namespace, name).await? else {
+            return Ok(());
+        };
+        let uid = secret.labels().get(WORKSPACE_LABEL).map(String::as_str);
+        if self.is_signed(&secret) {
+            if uid.is_some() && uid == current_uid {
+                return Ok(());
+            }
+            // The caller's view may be outdated, or limited to its shard.
+            let workspace = Api::<Workspace>::namespaced(self.client.clone(), namespace)
+                .get_metadata_opt(name)
+                .await?;
+            if workspace.is_some_and(|workspace| workspace.metadata.uid.as_deref() == uid) {
+                return Ok(());
+            }
+        }
+        // Deleting the Secret would prevent a running Job from saving the state.
+        let pods = self
+            .pods(
+                namespace,
+                &format!("{WORKSPACE_LABEL}={}", uid.unwrap_or_default()),
+            )
+            .await?;
+        match progress::may_be_running(&secret, &pods, Timestamp::now()) {
+            true => self.set_key(&secret, key::ORPHANED).await,
+            false => self.delete(&secret).await,
+        }
+    }
+
+    /// Verifies the run's MAC, so that a tenant who can write Secrets cannot forge a run.
+    fn is_signed(&self, secret: &Secret) -> bool {
+        job::entry(secret, key::INFO)
+            .is_some_and(|info| job::entry(secret, key::MAC) == Some((self.sign)(info).as_bytes()))
+    }
+
+    fn verify(&self, secret: Secret) -> Option<(Secret, RunInfo)> {
+        let info: RunInfo = job::decode(&secret, key::INFO).filter(|_| self.is_signed(&secret))?;
+        (secret.metadata.namespace.as_ref() == Some(&info.workspace.namespace)).then_some((secret, info))
+    }
+
+    async fn secret_of(&self, run: &RunInfo) -> kube::Result<Option<Secret>> {
+        let secret = read_secret(&self.cached_client, &run.workspace.namespace, &run.workspace.name).await?;
+        Ok(secret
+            .and_then(|secret| self.verify(secret))
+            .filter(|(_, info)| info.id == run.id)
+            .map(|(secret, _)| secret))
+    }
+
+    /// Lists the Pods of a Job. If the Job has not started and has no Pod, also reads the cause from its Events.
+    async fn job_pods(
+        &self,
+        namespace: &str,
+        job: &str,
+        has_started: bool,
+    ) -> kube::Result<(Vec<Pod>, PodCreation)> {
+        let selector = format!("batch.kubernetes.io/job-name={job}");
+        let pods = self.pods(namespace, &selector).await?;
+        if has_started || !pods.is_empty() {
+            return Ok((pods, PodCreation::Unknown));
+        }
+        let params = ListParams::default().fields(&format!("regarding.kind=Job,regarding.name={job}"));
+        let events = Api::<Event>::namespaced(self.client.clone(), namespace)
+            .list(&params)
+            .await;
+        // Without the Events, the failure is still reported after a timeout.
+        let creation = events.map_or(PodCreation::Unknown, |events| PodCreation::of(&events.items));
+        match creation {
+            // The Pod may have been created after the first list.
+            PodCreation::Succeeded => Ok((self.pods(namespace, &selector).await?, PodCreation::Succeeded)),
+            other => Ok((pods, other)),
+        }
+    }
+
+    async fn pods(&self, namespace: &str, selector: &str) -> kube::Result<Vec<Pod>> {
+        let api = Api::namespaced(self.client.clone(), namespace);
+        Ok(api.list(&ListParams::default().labels(selector)).await?.items)
+    }
+
+    async fn set_key(&self, secret: &Secret, key: &str) -> kube::Result<()> {
+        if job::entry(secret, key).is_some() {
+            return Ok(());
+        }
+        let (api, name) = self.locate(secret);
+        api.patch(
+            name,
+            &patch_params(),
+            &Patch::Merge(job::patch(secret, key, &true)),
+        )
+        .await
+        .map(drop)
+    }
+
+    async fn delete(&self, secret: &Secret) -> kube::Result<()> {
+        let (api, name) = self.locate(secret);
+        let params = DeleteParams::background().preconditions(Preconditions {
+            uid: secret.metadata.uid.clone(),
+            resource_version: None,
+        });
+        match api.delete(name, &params).await {
+            Err(kube::Error::Api(status)) if matches!(status.code, 404 | 409) => Ok(()),
+            result => result.map(drop),
+        }
+    }
+
+    fn locate<'a>(&self, secret: &'a Secret) -> (Api<Secret>, &'a str) {
+        let api = Api::namespaced(
+            self.client.clone(),
+            secret.metadata.namespace.as_deref().unwrap_or_default(),
+        );
+        (api, secret.metadata.name.as_deref().unwrap_or_default())
+    }
+}
+
+async fn read_secret(client: &Client, namespace: &str, lane: &str) -> kube::Result<Option<Secret>> {
+    let secret = Api::<Secret>::namespaced(client.clone(), namespace)
+        .get_opt(&job::secret_name(lane))
+        .await?;
+    Ok(secret.filter(|secret| secret.type_.as_deref() == Some(job::SECRET_TYPE)))
+}
+
+fn reported_run(secret: &Secret, info: RunInfo) -> Run {
+    let (state, transcript) = job::decode(secret, key::REPORT)
+        .map(|JobReport { state, transcript }| (state, transcript))
+        .unzip();
+    Run {
+        is_job: true,
+        pending: None,
+        state: reported_state(state.map(|state| checked(state, &info)), secret),
+        transcript: transcript.unwrap_or_default(),
+        info,
+    }
+}

@@ -1,0 +1,388 @@
+//! Derives the state of a run from its Job's Secret, Pods and Events. Pure.
+
+use ashlar_api::{PlanKind, ProgressStatus, Reason, escape_line};
+use ashlar_controller_model::{
+    job::{entry, key},
+    message::truncate_to,
+    request::{Cause, Precondition, RunInfo, RunKind},
+    result::{Outcome, RunError},
+    run_state::{RunState, StopCause},
+};
+use jiff::{SignedDuration, Timestamp};
+use k8s_openapi::api::{
+    core::v1::{ContainerState, Pod, Secret},
+    events::v1::Event,
+};
+
+const POD_CREATION_TIMEOUT: SignedDuration = SignedDuration::from_secs(60);
+/// Leaves time for a cluster autoscaler to add a node.
+const POD_START_TIMEOUT: SignedDuration = SignedDuration::from_mins(10);
+const START_ERRORS: [&str; 5] = [
+    "ImagePullBackOff",
+    "ErrImageNeverPull",
+    "InvalidImageName",
+    "CreateContainerConfigError",
+    "CreateContainerError",
+];
+
+/// What the Events of a Job report about its Pod.
+pub(super) enum PodCreation {
+    Unknown,
+    /// Holds the API server's error. The Job controller tries again.
+    Rejected(String),
+    Succeeded,
+}
+
+impl PodCreation {
+    pub(super) fn of(events: &[Event]) -> Self {
+        let latest = |reason: &str| {
+            let matching = events
+                .iter()
+                .filter(|event| event.reason.as_deref() == Some(reason));
+            matching.max_by_key(|event| event.metadata.creation_timestamp.as_ref().map(|time| time.0))
+        };
+        match (latest("SuccessfulCreate"), latest("FailedCreate")) {
+            (Some(_), _) => Self::Succeeded,
+            (None, Some(event)) => Self::Rejected(quote(None, event.note.clone())),
+            (None, None) => Self::Unknown,
+        }
+    }
+}
+
+fn can_report(outcome: &Outcome, run: &RunInfo) -> bool {
+    match outcome {
+        Outcome::Planned { .. } | Outcome::Rechecked { .. } => matches!(run.kind, RunKind::Plan(..)),
+        Outcome::OperationFailed(_) => matches!(run.kind, RunKind::Plan(_, Cause::Operation)),
+        Outcome::ReplicaChecked => run.kind == RunKind::Replicate,
+        Outcome::StateEdited { .. } if run.kind != RunKind::Apply(PlanKind::Operation) => false,
+        Outcome::Applied { digest, .. } | Outcome::StateEdited { digest, .. } => {
+            matches!(&run.precondition, Some(Precondition::Approved { digest: approved, .. }) if digest == approved)
+        }
+        // These runs start no provider, so they execute in the operator's process.
+        Outcome::Fetched { .. }
+        | Outcome::Reencrypted
+        | Outcome::HoldsStored
+        | Outcome::Settled
+        | Outcome::Finalized => false,
+    }
+}
+
+/// Replaces a result that this kind of run cannot have. A Job has the keys that sign `status.source`, and a false fetch result
+/// could make the operator read another tenant's package from its cache.
+pub(super) fn checked(state: RunState, run: &RunInfo) -> RunState {
+    let RunState::Finished(result) = &state else {
+        return state;
+    };
+    let is_possible = match &result.outcome {
+        Ok(outcome) => can_report(outcome, run),
+        Err(error) => !matches!(error, RunError::FetchFailed(_)),
+    };
+    let error = || {
+        RunError::failed(
+            Reason::RunLost,
+            format!("Job {} reported an invalid result.", run.job_name()),
+        )
+    };
+    if is_possible {
+        state
+    } else {
+        RunState::Finished(Box::new(Err(error()).into()))
+    }
+}
+
+pub(super) fn may_be_running(secret: &Secret, pods: &[Pod], now: Timestamp) -> bool {
+    entry(secret, key::REPORT).is_some()
+        && pods
+            .iter()
+            .any(|pod| pod_problem(pod, SignedDuration::ZERO, now).is_none())
+}
+
+/// The run's state, including the effect of commands that the Job has not seen yet, so that none is sent twice.
+pub(super) fn reported_state(reported: Option<RunState>, secret: &Secret) -> RunState {
+    let has = |command| entry(secret, command).is_some();
+    match reported {
+        None if has(key::CANCELLED) => RunState::Finished(Box::new(Err(RunError::Abandoned).into())),
+        None => RunState::Started,
+        Some(RunState::AwaitingConfirmation { lock_id }) if has(key::CONFIRMED) => RunState::Running {
+            lock_id,
+            progress: ProgressStatus::default(),
+            stopping: None,
+        },
+        Some(RunState::AwaitingConfirmation { .. }) if has(key::CANCELLED) => RunState::Started,
+        Some(state) => state,
+    }
+}
+
+/// A run is stopping once its Pod is being deleted, even if its process cannot report that.
+pub(super) fn with_termination(mut state: RunState, pods: &[Pod]) -> RunState {
+    if let RunState::Running { stopping, .. } = &mut state
+        && pods.iter().all(|pod| pod.metadata.deletion_timestamp.is_some())
+    {
+        stopping.get_or_insert(StopCause::Cancelled);
+    }
+    state
+}
+
+/// Describes a Job that has not started yet.
+pub(super) fn pending(job: &str, pods: &[Pod], creation: &PodCreation) -> String {
+    if let PodCreation::Rejected(cause) = creation {
+        return format!("Job {job} cannot create its Pod yet: {cause}.");
+    }
+    let conditions = pods
+        .iter()
+        .filter_map(|pod| pod.status.as_ref()?.conditions.as_ref());
+    let unscheduled = conditions
+        .flatten()
+        .find(|condition| condition.type_ == "PodScheduled" && condition.status == "False");
+    match unscheduled.and_then(|condition| condition.message.as_ref()) {
+        Some(cause) => format!("Job {job} cannot be scheduled yet: {}", escape_line(cause)),
+        None => format!(
+            "Waiting for Job {job} to start. If this continues, see the events of the Job and its Pod."
+        ),
+    }
+}
+
+/// The error of a Job that can no longer report a result.
+pub(super) fn failure(
+    job: &str,
+    is_apply: bool,
+    secret: &Secret,
+    pods: &[Pod],
+    creation: &PodCreation,
+    now: Timestamp,
+) -> Option<RunError> {
+    let has_started = entry(secret, key::REPORT).is_some();
+    let age = now.duration_since(secret.metadata.creation_timestamp.as_ref()?.0);
+    let problems: Option<Vec<_>> = pods.iter().map(|pod| pod_problem(pod, age, now)).collect();
+    let problem = match problems?.pop() {
+        Some(problem) => problem,
+        None if has_started || matches!(creation, PodCreation::Succeeded) => "its Pod was deleted".to_owned(),
+        // Keep waiting: another Pod may end and free some quota.
+        None if age < POD_CREATION_TIMEOUT => return None,
+        None => match creation {
+            PodCreation::Rejected(cause) => format!("it has no Pod ({cause})"),
+            _ => "it has no Pod. The Job was deleted, or its Pod was rejected; see the FailedCreate events in the namespace".to_owned(),
+        },
+    };
+    let recovery = if is_apply {
+        " The next run recovers completed changes from the journal."
+    } else {
+        ""
+    };
+    Some(match has_started {
+        true => RunError::failed(
+            Reason::RunLost,
+            format!("Job {job} ended without a result: {problem}.{recovery}"),
+        ),
+        false => RunError::failed(Reason::JobFailed, format!("Job {job} did not start: {problem}.")),
+    })
+}
+
+/// Returns `None` while the Pod is running or can still start.
+fn pod_problem(pod: &Pod, age: SignedDuration, now: Timestamp) -> Option<String> {
+    let status = pod.status.clone().unwrap_or_default();
+    let mut containers = status.container_statuses.iter().flatten();
+    let container = containers.find(|container| container.name == super::manifest::CONTAINER);
+    let ContainerState {
+        waiting, terminated, ..
+    } = container
+        .and_then(|container| container.state.clone())
+        .unwrap_or_default();
+    if terminated
+        .as_ref()
+        .is_some_and(|end| end.reason.as_deref() == Some("OOMKilled"))
+    {
+        return Some(
+            "it ran out of memory (OOMKilled). Raise spec.execution.resources.limits.memory".to_owned(),
+        );
+    }
+    if status.phase.as_deref() == Some("Failed") && status.reason.is_some() {
+        return Some(format!(
+            "its Pod failed ({})",
+            quote(status.reason, status.message)
+        ));
+    }
+    if let Some(end) = terminated {
+        return Some(format!(
+            "its container exited with code {} ({})",
+            end.exit_code,
+            quote(end.reason, end.message)
+        ));
+    }
+    // The deletion time is the end of the grace period. A Pod on an unreachable node remains after it.
+    let is_deleted = pod
+        .metadata
+        .deletion_timestamp
+        .as_ref()
+        .is_some_and(|time| time.0 < now);
+    if is_deleted || matches!(status.phase.as_deref(), Some("Failed" | "Succeeded")) {
+        return Some("its Pod was terminated".to_owned());
+    }
+    if let Some(waiting) =
+        waiting.filter(|waiting| START_ERRORS.contains(&waiting.reason.as_deref().unwrap_or_default()))
+    {
+        return Some(quote(waiting.reason, waiting.message));
+    }
+    (status.phase.as_deref() == Some("Pending") && age > POD_START_TIMEOUT).then(|| {
+        let unmet = status
+            .conditions
+            .into_iter()
+            .flatten()
+            .find(|condition| condition.status == "False");
+        let cause = unmet.map(|condition| format!(" ({})", quote(condition.reason, condition.message)));
+        format!(
+            "its Pod was pending for {POD_START_TIMEOUT:#}{}",
+            cause.unwrap_or_default()
+        )
+    })
+}
+
+fn quote(reason: Option<String>, message: Option<String>) -> String {
+    let parts: Vec<_> = reason.into_iter().chain(message).collect();
+    truncate_to(escape_line(parts.join(": ").trim()).trim_end_matches('.'), 500)
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::{Value, json};
+
+    use super::*;
+
+    fn secret(keys: &[&str]) -> Secret {
+        let data: Value = keys.iter().map(|key| (*key, "")).collect();
+        serde_json::from_value(
+            json!({"metadata": {"creationTimestamp": Timestamp::UNIX_EPOCH}, "data": data}),
+        )
+        .unwrap()
+    }
+
+    fn judge(keys: &[&str], pod: Option<Value>, seconds: i64) -> String {
+        judge_with(keys, pod, &PodCreation::Unknown, seconds)
+    }
+
+    fn judge_with(keys: &[&str], pod: Option<Value>, creation: &PodCreation, seconds: i64) -> String {
+        let pods = Vec::from_iter(pod.map(|pod| serde_json::from_value(pod).unwrap()));
+        match failure(
+            "j",
+            true,
+            &secret(keys),
+            &pods,
+            creation,
+            Timestamp::from_second(seconds).unwrap(),
+        ) {
+            Some(RunError::Failed { reason, message }) => format!("{}: {message}", reason.as_str()),
+            _ => String::new(),
+        }
+    }
+
+    fn pod(phase: &str, state: Value) -> Value {
+        let container = json!({"name": "ashlar", "state": state});
+        json!({"metadata": {}, "status": {"phase": phase, "containerStatuses": [container]}})
+    }
+
+    #[test]
+    fn a_job_that_cannot_start_fails() {
+        assert_eq!(judge(&[], None, 59), "");
+        assert!(judge(&[], None, 60).starts_with("JobFailed: Job j did not start: it has no Pod."));
+        let waiting = |reason| {
+            Some(pod(
+                "Pending",
+                json!({"waiting": {"reason": reason, "message": "Detail."}}),
+            ))
+        };
+        assert_eq!(judge(&[], waiting("ContainerCreating"), 600), "");
+        assert!(judge(&[], waiting("ContainerCreating"), 601).ends_with("its Pod was pending for 10m."));
+        assert!(judge(&[], waiting("ImagePullBackOff"), 1).ends_with("ImagePullBackOff: Detail."));
+    }
+
+    fn creation(reasons: &[&str]) -> PodCreation {
+        let event = |reason: &&str| Event {
+            reason: Some((*reason).to_owned()),
+            note: Some("exceeded quota: pods.".to_owned()),
+            ..Event::default()
+        };
+        PodCreation::of(&Vec::from_iter(reasons.iter().map(event)))
+    }
+
+    #[test]
+    fn a_rejected_pod_is_explained_immediately_and_in_the_failure() {
+        let rejected = creation(&["FailedCreate"]);
+        assert_eq!(
+            pending("j", &[], &rejected),
+            "Job j cannot create its Pod yet: exceeded quota: pods."
+        );
+        assert_eq!(judge_with(&[], None, &rejected, 59), "");
+        assert!(judge_with(&[], None, &rejected, 60).ends_with("it has no Pod (exceeded quota: pods)."));
+    }
+
+    #[test]
+    fn a_job_that_is_deleted_before_it_starts_fails_immediately() {
+        assert_eq!(
+            judge_with(&[], None, &creation(&["FailedCreate", "SuccessfulCreate"]), 1),
+            "JobFailed: Job j did not start: its Pod was deleted."
+        );
+    }
+
+    #[test]
+    fn a_run_is_stopping_once_its_pod_is_being_deleted() {
+        let running = |stopping| RunState::Running {
+            lock_id: None,
+            progress: ProgressStatus::default(),
+            stopping,
+        };
+        let state = |deletion: Option<Timestamp>| {
+            let pod = serde_json::from_value(json!({"metadata": {"deletionTimestamp": deletion}})).unwrap();
+            with_termination(running(None), &[pod])
+        };
+        assert_eq!(state(None), running(None));
+        assert_eq!(
+            state(Some(Timestamp::UNIX_EPOCH)),
+            running(Some(StopCause::Cancelled))
+        );
+    }
+
+    #[test]
+    fn a_job_is_lost_only_once_its_pod_has_ended() {
+        let mut running = pod("Running", json!({"running": {}}));
+        assert_eq!(judge(&[key::REPORT], Some(running.clone()), 9999), "");
+        running["metadata"]["deletionTimestamp"] = json!(Timestamp::from_second(100).unwrap());
+        assert_eq!(judge(&[key::REPORT], Some(running.clone()), 100), "");
+        assert!(judge(&[key::REPORT], Some(running), 101).starts_with("RunLost"));
+        assert!(judge(&[key::REPORT], None, 1).contains("its Pod was deleted"));
+        let killed = pod(
+            "Failed",
+            json!({"terminated": {"exitCode": 137, "reason": "OOMKilled"}}),
+        );
+        assert!(judge(&[key::REPORT], Some(killed), 1).contains("ran out of memory"));
+    }
+
+    #[test]
+    fn a_job_cannot_report_a_fetch() {
+        let workspace = json!({"namespace": "n", "name": "w", "uid": "u", "terraform_workspace": "default"});
+        let run = json!({
+            "id": {"workspace_uid": "u", "requested_at": Timestamp::UNIX_EPOCH}, "workspace": workspace, "generation": 1,
+            "kind": {"Plan": ["Apply", "Interval"]}, "annotations": {},
+        });
+        let run = serde_json::from_value(run).unwrap();
+        let finished = |outcome: Result<Outcome, RunError>| RunState::Finished(Box::new(outcome.into()));
+        let abandoned = finished(Err(RunError::Abandoned));
+        assert_eq!(checked(abandoned.clone(), &run), abandoned);
+        let fetched = finished(Ok(Outcome::Fetched {
+            source: Box::default(),
+            previous_mac: None,
+        }));
+        assert!(format!("{:?}", checked(fetched, &run)).contains("reported an invalid result"));
+    }
+
+    #[test]
+    fn an_answered_job_is_not_awaiting_confirmation() {
+        let awaiting = RunState::AwaitingConfirmation { lock_id: None };
+        let state = |keys| reported_state(Some(awaiting.clone()), &secret(keys));
+        assert_eq!(state(&[]), awaiting);
+        assert_eq!(state(&[key::CANCELLED]), RunState::Started);
+        assert!(matches!(
+            state(&[key::CONFIRMED, key::CANCELLED]),
+            RunState::Running { .. }
+        ));
+    }
+}

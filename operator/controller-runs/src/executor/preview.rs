@@ -1,0 +1,140 @@
+//! Executes previews. They have their own concurrency limit, and never occupy a Workspace's one run.
+
+use std::{pin::pin, sync::Arc, time::Duration};
+
+use ashlar_api::{Execution, Reason};
+use ashlar_controller_model::{
+    message::api_error,
+    request::{RunInfo, RunRequest},
+    result::RunError,
+    run_state::{Run, RunState},
+};
+use ashlar_controller_telemetry::spans;
+use ashlar_sources::Fetcher;
+use ashlar_store::kube::WorkspaceKeys;
+use tracing::Instrument;
+
+use super::job::{JobExecutor, launch::LaunchError};
+use crate::run::{
+    env::{RunEnv, SharedResources},
+    execute,
+    handle::RunHandle,
+    queue::FairQueue,
+};
+
+const JOB_POLL: Duration = Duration::from_secs(1);
+
+pub struct PreviewExecutor {
+    pub resources: Arc<SharedResources>,
+    /// Limits the previews that are planning. The caller of [`Self::run`] holds a slot.
+    pub plans: Arc<FairQueue>,
+    /// Limits the Workspaces whose files are being compared.
+    pub comparisons: Arc<FairQueue>,
+    pub jobs: Option<Arc<JobExecutor>>,
+}
+
+impl PreviewExecutor {
+    pub fn fetcher(&self) -> &Fetcher {
+        &self.resources.fetcher
+    }
+
+    /// Returns the finished run. If `cancelled` completes first, it stops the run and cleans up.
+    pub async fn run(
+        &self,
+        request: RunRequest,
+        keys: WorkspaceKeys,
+        cancelled: impl Future<Output = ()>,
+    ) -> Run {
+        let execution = request.inputs().and_then(|inputs| inputs.job.as_ref());
+        let Some((jobs, execution)) = self.jobs.as_ref().zip(execution) else {
+            return self.run_here(request, keys, cancelled).await;
+        };
+        let result = tokio::select! {
+            result = run_job(jobs, &request, execution, &keys) => result,
+            () = cancelled => Err(RunError::Abandoned),
+        };
+        if let Err(error) = jobs.remove_preview(&request.info).await {
+            tracing::warn!(error = api_error(&error), "failed to delete the Job of a preview");
+        }
+        result.unwrap_or_else(|error| failed(request.info, error))
+    }
+
+    async fn run_here(
+        &self,
+        request: RunRequest,
+        keys: WorkspaceKeys,
+        cancelled: impl Future<Output = ()>,
+    ) -> Run {
+        let info = request.info.clone();
+        let handle = Arc::new(RunHandle::new(info.kind, || {}));
+        let env = RunEnv {
+            shared: self.resources.clone(),
+            keys,
+            queue: FairQueue::new(1),
+        };
+        let run = execute(env, request, handle.clone()).instrument(spans::run(&info, None));
+        let mut task = pin!(tokio::spawn(run));
+        let result = tokio::select! {
+            result = &mut task => result,
+            () = cancelled => {
+                handle.stop.set();
+                task.await
+            }
+        };
+        handle.finish(result.unwrap_or_else(|error| {
+            tracing::error!(%error, "a preview ended unexpectedly");
+            let message = "The preview failed because of an internal error. See the operator's log.";
+            Err(RunError::failed(Reason::Interrupted, message)).into()
+        }));
+        Run {
+            info,
+            state: handle.state(),
+            transcript: handle.transcript(),
+            is_job: false,
+            pending: None,
+        }
+    }
+}
+
+async fn run_job(
+    jobs: &JobExecutor,
+    request: &RunRequest,
+    execution: &Execution,
+    keys: &WorkspaceKeys,
+) -> Result<Run, RunError> {
+    let RunInfo { workspace, .. } = &request.info;
+    let unreadable = |error| {
+        let message = format!("Failed to access the Job: {}.", api_error(&error));
+        RunError::failed(Reason::JobFailed, message)
+    };
+    // A replica that was killed may have left a Job.
+    jobs.remove_preview(&request.info).await.map_err(unreadable)?;
+    match jobs.start(request, execution, keys).await {
+        Err(LaunchError::Busy) => return Err(RunError::Abandoned),
+        Err(LaunchError::Failed(error)) => return Err(error),
+        Ok(()) => {}
+    }
+    loop {
+        tokio::time::sleep(JOB_POLL).await;
+        let run = jobs
+            .current(&workspace.namespace, &request.info.lane(), &workspace.uid)
+            .await;
+        let run = run
+            .map_err(unreadable)?
+            .filter(|run| run.info.id == request.info.id);
+        let run = run.ok_or(RunError::Abandoned)?;
+        if run.result().is_some() {
+            return Ok(run);
+        }
+    }
+}
+
+fn failed(info: RunInfo, error: RunError) -> Run {
+    Run {
+        info,
+        state: RunState::Finished(Box::new(Err(error).into())),
+        transcript: Default::default(),
+        is_job: true,
+        pending: None,
+    }
+}

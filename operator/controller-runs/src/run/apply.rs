@@ -1,0 +1,403 @@
+//! Applies a stored plan, after the reconciler has confirmed its approval and the run has verified its digest.
+
+use std::{sync::Arc, time::Duration};
+
+use ashlar_addr::Mode;
+use ashlar_api::{OutputStatus, Reason};
+use ashlar_controller_model::{
+    inputs::RunInputs,
+    message::format_errors,
+    replica::ReplicaReport,
+    request::{ApplyParams, Configuration, Inputs, SourceFiles},
+    result::{Outcome, RunError, RunResult},
+    state::{is_absent, plan_basis},
+};
+use ashlar_diag::Sources;
+use ashlar_plan::{Action, Change};
+use ashlar_port::StopFlag;
+use ashlar_provider::{SidecarGuard, container_memory_limit};
+use ashlar_runner::{
+    ApplyOutcome, ApplyRequest, Extensions, LargePlanPermit, admit_large_apply, apply_decoded,
+    is_limit_error, until_stopped,
+};
+use ashlar_store::{Recovered, kube::peek};
+use jiff::SignedDuration;
+use tokio::sync::Notify;
+
+use super::{
+    backend_warning::without_migration_advice,
+    external_state,
+    handle::RunHandle,
+    hooks::RunHooks,
+    kept_files::{self, AppliedDirectory},
+    lock::{LockedState, result_with_state},
+    output_guard::{GuardedStore, OutputGuard, providers},
+    outputs,
+    remote_states::RemoteStates,
+    session::{Admission, RunSession, cancelled_in_queue, require_inputs, run_blocking},
+    stored_plan::{self, StoredPlan},
+    transfer::{replica::Replica, vacancy},
+    variables,
+    workdir::{Changes, Snapshot, format_1_name},
+};
+
+/// How long a cancelled apply keeps trying to save the state. The store itself gives up much earlier.
+const ABORT_AFTER: Duration = Duration::from_secs(1800);
+
+struct Applied {
+    outputs: Vec<OutputStatus>,
+    summary: String,
+}
+
+pub(super) async fn run(session: &RunSession, params: &ApplyParams) -> Result<RunResult, RunError> {
+    // Wait for sidecars before taking anything that other runs wait for, and before the approval is confirmed.
+    let sidecars = until_stopped(&session.handle.stop, Box::pin(reserve_sidecars(session, params)))
+        .await
+        .ok_or_else(cancelled_in_queue)?;
+    let _admission = admit(session, params).await?;
+    let mut replica = None;
+    // Thousands of runs can be queued, so the large future is allocated only now.
+    let result = Box::pin(run_admitted(session, params, sidecars, &mut replica)).await;
+    Ok(RunResult {
+        replica,
+        ..result.unwrap_or_else(|error| Err(error).into())
+    })
+}
+
+/// Sets `report` to what the run learns about the replica, also if it fails.
+async fn run_admitted(
+    session: &RunSession,
+    params: &ApplyParams,
+    sidecars: Option<SidecarGuard>,
+    report: &mut Option<ReplicaReport>,
+) -> Result<RunResult, RunError> {
+    let locked = LockedState::acquire(session, "OperationTypeApply").await?;
+    let applied = async {
+        // This comes first, so that the gate is evaluated after any delay, and a held apply records no Run.
+        *report = Box::pin(check_backends(session, &locked, params)).await?;
+        if report.is_some() {
+            return Err(RunError::Abandoned);
+        }
+        locked.confirm(session).await?;
+        apply(session, &locked, params, sidecars.as_ref(), report).await
+    };
+    let applied = applied.await;
+    let slot = locked.slot.clone();
+    locked.unlock().await;
+    let Applied { outputs, summary } = applied?;
+    // The next decision compares the basis with the stored state, so read that instead of using the one in memory.
+    let stored = peek(session.cached_client(), &slot)
+        .await
+        .map_err(RunError::with_reason(Reason::Interrupted))?;
+    let outcome = Outcome::Applied {
+        digest: params.digest.clone(),
+        basis: plan_basis(&params.inputs_digest, &stored),
+        outputs,
+        summary,
+    };
+    Ok(result_with_state(Ok(outcome), &slot, &stored))
+}
+
+/// Returns the report of a replica that holds the apply. Fails if the Workspace has no state, but a backend may have one.
+async fn check_backends(
+    session: &RunSession,
+    locked: &LockedState,
+    params: &ApplyParams,
+) -> Result<Option<ReplicaReport>, RunError> {
+    let settings = &session.settings;
+    if settings.replica.is_none() && !(settings.requires_vacancy() && is_absent(&locked.stored)) {
+        return Ok(None);
+    }
+    let bundle = match load_verified(session, &locked.stored, params).await {
+        Ok(stored) => stored.bundle,
+        // An outdated plan is a failure only if the reconciler still wants it applied.
+        Err(error) => return locked.confirm(session).await.and(Err(error)),
+    };
+    let planned = Configuration::Current(SourceFiles::Inline(bundle.clone()));
+    vacancy::check(session, &locked.stored, &planned, &params.inputs).await?;
+    let inputs = require_inputs(&params.inputs, Reason::ApplyFailed)?;
+    let credentials = session.credentials(inputs, Reason::ApplyFailed).await?;
+    let Some(Ok(replica)) = Replica::open(session, &bundle, inputs, &credentials) else {
+        return Ok(None);
+    };
+    let problem = replica.check(&locked.store, &locked.stored.state).await.err();
+    Ok(problem.filter(|problem| problem.phase.holds_applies()))
+}
+
+/// Waits for a slot. A large apply first waits for other large runs, without occupying one.
+async fn admit(
+    session: &RunSession,
+    params: &ApplyParams,
+) -> Result<(Admission, Option<LargePlanPermit>), RunError> {
+    let admission = session.admit().await?;
+    if !Box::pin(is_large(session, params)).await {
+        return Ok((admission, None));
+    }
+    drop(admission);
+    let stop = &session.handle.stop;
+    let turn = until_stopped(stop, admit_large_apply())
+        .await
+        .ok_or_else(cancelled_in_queue)?;
+    Ok((session.admit().await?, Some(turn)))
+}
+
+/// Nothing is large without a memory limit. A plan that cannot be loaded is reported later, under the lock.
+async fn is_large(session: &RunSession, params: &ApplyParams) -> bool {
+    let evaluation = &session.env.shared.runner.evaluation;
+    container_memory_limit().is_some()
+        && matches!(stored_plan::size(session, &params.digest).await, Ok(Some(size)) if evaluation.is_large_plan(size))
+}
+
+/// Waits for exclusive use of the plan's sidecars. Errors are reported later, under the lock.
+async fn reserve_sidecars(session: &RunSession, params: &ApplyParams) -> Option<SidecarGuard> {
+    let inputs = params
+        .inputs
+        .get()
+        .ok()
+        .filter(|inputs| !inputs.sidecars.is_empty())?;
+    let stored = stored_plan::load(session, &params.digest).await.ok()??;
+    Some(session.sidecar_settings(inputs).take_sidecars(&stored.plan).await)
+}
+
+/// Loads the plan and checks that it is the approved one and still fits the state.
+async fn load_verified(
+    session: &RunSession,
+    state: &Recovered,
+    params: &ApplyParams,
+) -> Result<StoredPlan, RunError> {
+    let superseded = |message: &str| RunError::Superseded {
+        digest: params.digest.clone(),
+        message: message.to_owned(),
+    };
+    let stored = stored_plan::load(session, &params.digest)
+        .await
+        .map_err(|diags| superseded(&format_errors(&diags)))?
+        .ok_or_else(|| superseded("The plan is no longer stored."))?;
+    if stored.plan.stale_state_error(&state.state).is_some() {
+        return Err(superseded("The state changed after the plan was created."));
+    }
+    let no_files = Changes::default();
+    let written = stored.written.as_ref().unwrap_or(&no_files);
+    let binding = stored.notes.binding.as_deref();
+    if stored_plan::digest(session, state, &stored.plan, &stored.bundle, written, binding) != params.digest {
+        return Err(superseded(
+            "The stored plan does not match its digest, or its approval was already used.",
+        ));
+    }
+    if !params.reviewed && !state.uncertain.is_empty() {
+        return Err(superseded(
+            "An earlier run left changes whose outcome is unknown.",
+        ));
+    }
+    Ok(stored)
+}
+
+async fn apply(
+    session: &RunSession,
+    locked: &LockedState,
+    params: &ApplyParams,
+    sidecars: Option<&SidecarGuard>,
+    report: &mut Option<ReplicaReport>,
+) -> Result<Applied, RunError> {
+    let StoredPlan {
+        mut plan,
+        bundle,
+        written,
+        notes,
+    } = load_verified(session, &locked.stored, params).await?;
+    plan.previous_state.share_objects(&locked.stored.state);
+    plan.prior_state.share_objects(&plan.previous_state);
+    // The plan may have been created in PlanOnly mode, which skips this check.
+    external_state::check(session, &locked.slot, &locked.stored, &plan, &bundle).await?;
+    let inputs = require_inputs(&params.inputs, Reason::ApplyFailed)?;
+    let ephemeral = match params.inputs {
+        Inputs::Complete(_) => variables::ephemeral(&plan, &inputs.variables, bundle.tfvars_files())
+            .map_err(|diags| {
+                RunError::failed(
+                    Reason::ApplyFailed,
+                    inputs.redactor.errors(&diags, &Sources::new()),
+                )
+            })?,
+        Inputs::Remaining(_) => {
+            variables::remaining_ephemeral(&plan, &inputs.variables, bundle.tfvars_files())
+        }
+    };
+    let workdir_name = match written {
+        Some(_) => session.workdir_name(&bundle, &locked.stored.state),
+        None => format_1_name(&session.workspace.uid, &bundle),
+    };
+    let files = Snapshot::of(&bundle).with(written.unwrap_or_default());
+    let workdir = session.workdir(&workdir_name, &files, Reason::ApplyFailed)?;
+    let credentials = session.credentials(inputs, Reason::ApplyFailed).await?;
+    let mut settings = session.runner_settings(inputs, &workdir, &credentials);
+    let destroys = plan.options.mode == ashlar_plan::Mode::Destroy;
+    let remote_states = RemoteStates::for_run(session, &locked.stored.state, destroys).await;
+    settings.states = Some(remote_states.clone());
+    if sidecars.is_some() {
+        settings = settings.without_sidecar_locks();
+    }
+    let handle = &session.handle;
+    let operations = plan.changes.iter().map(operation_count);
+    handle.set_total(operations.sum::<usize>() + plan.invocations.len());
+
+    let change = format!("{:?} {}", plan.options.mode, params.inputs_digest);
+    let record = locked
+        .begin(session, &params.digest, Some(change), notes.baseline, None)
+        .await
+        .map_err(RunError::with_reason(Reason::ApplyFailed))?;
+    let hooks = RunHooks::new(&notes.preserved);
+    let guard = OutputGuard {
+        exposure: notes.exposure.as_ref(),
+        plan: &plan,
+        unmarked: &|| {
+            [
+                providers::of_run(&hooks.provider_arguments(), inputs, &plan),
+                remote_states.withheld(),
+            ]
+            .concat()
+        },
+        earlier: (&locked.stored.state, &record.baseline),
+    };
+    let saved = Notify::new();
+    let store = GuardedStore {
+        saved: &saved,
+        store: &locked.store,
+        guard: &guard,
+        record: &record,
+    };
+    let request = ApplyRequest {
+        plan: &[],
+        inputs: ephemeral,
+        sources: Sources::new(),
+        env: credentials.env(inputs),
+        folder: workdir.root(&bundle),
+        confines: Some(workdir.path().to_owned()),
+        held: bundle.directory_paths(),
+        store: &store,
+        stop: &handle.stop,
+        patience: session.env.shared.grace_periods,
+    };
+    let public_env = credentials.public_env(inputs);
+    let unmarked = notes.exposure.iter().flat_map(|exposure| &exposure.unmarked);
+    let secrets = Vec::from_iter(unmarked.map(|secret| secret.text.clone()));
+    let extensions = Extensions::default()
+        .with_secrets(&secrets)
+        .with_public_env(&public_env)
+        .with_hooks(&hooks);
+    let watchdog = tokio::spawn(stop_after(session.timeout, handle.clone()));
+    let work = Box::pin(async {
+        tokio::select! {
+            outcome = apply_decoded(&settings, &plan, request, &**handle, extensions) => Ok(outcome),
+            error = abort_when_overdue(&handle.stop) => Err(error),
+        }
+    });
+    let mut outcome;
+    (outcome, *report) = match Replica::open(session, &bundle, inputs, &credentials) {
+        Some(Ok(replica)) => {
+            let (outcome, report) = run_blocking(replica.follow(&locked.store, &saved, work));
+            (outcome, Some(report))
+        }
+        unusable => (run_blocking(work), unusable.and_then(Result::err)),
+    };
+    watchdog.abort();
+    if let Ok(outcome) = &mut outcome {
+        let directory = AppliedDirectory {
+            workdir: &workdir,
+            bundle: &bundle,
+            initial: &files,
+            restored: &notes.restored,
+        };
+        kept_files::keep(session, directory, &inputs.redactor, outcome).await;
+    }
+    conclude(session, &locked.stored, outcome?, inputs, &guard)
+}
+
+/// The number of create, update and delete operations that a change needs.
+fn operation_count(change: &Change) -> usize {
+    match change.action {
+        _ if change.address.resource.resource.mode != Mode::Managed => 0,
+        Action::NoOp | Action::Read | Action::Forget => 0,
+        Action::Create | Action::Update | Action::Delete | Action::ForgetThenCreate => 1,
+        Action::DeleteThenCreate | Action::CreateThenDelete => 2,
+    }
+}
+
+fn conclude(
+    session: &RunSession,
+    before: &Recovered,
+    outcome: ApplyOutcome,
+    inputs: &RunInputs,
+    guard: &OutputGuard<'_>,
+) -> Result<Applied, RunError> {
+    let ApplyOutcome {
+        state,
+        sources,
+        diags,
+        interrupted,
+        counts,
+        redact,
+        ..
+    } = outcome;
+    let timeout = session.handle.timed_out().then(|| {
+        format!(
+            "The apply exceeded spec.timeout ({:#}). Increase it if the changes need longer.",
+            SignedDuration::try_from(session.timeout).unwrap_or_default()
+        )
+    });
+    let shutdown = session.handle.was_shut_down().then(|| match inputs.job {
+        Some(_) => "The Job's Pod was terminated during the apply.".to_owned(),
+        None => "The operator shut down during the apply.".to_owned(),
+    });
+    let diags = without_migration_advice(diags);
+    let stop_cause = timeout.or(shutdown);
+    let redactor = inputs.redactor.with_engine(redact);
+    session
+        .handle
+        .set_diagnostics(redactor.diagnostics(&diags, &sources));
+    // A failure to save the state is one of these errors.
+    if diags.has_errors() {
+        let errors = redactor.errors(&diags, &sources);
+        let message = Vec::from_iter(stop_cause.into_iter().chain([errors])).join("\n");
+        let reason = match diags.iter().any(is_limit_error) {
+            true => Reason::InvalidConfiguration,
+            // Providers report the operations that a shutdown cancels as errors.
+            false if session.handle.was_shut_down() => Reason::Interrupted,
+            false => Reason::ApplyFailed,
+        };
+        return Err(RunError::failed(reason, message));
+    }
+    if interrupted {
+        let cause = stop_cause
+            .as_deref()
+            .unwrap_or("The apply was stopped before it finished.");
+        return Err(RunError::Cancelled(format!(
+            "{cause} Completed changes are in the state, and the remaining changes will be planned again."
+        )));
+    }
+    let state = state.as_ref().unwrap_or(&before.state);
+    let outputs = outputs::status_outputs(state, &guard.withheld(state));
+    let summary = format!(
+        "{} added, {} changed, {} destroyed",
+        counts.created, counts.updated, counts.destroyed
+    );
+    Ok(Applied { outputs, summary })
+}
+
+/// After the timeout no operation starts. Those in progress finish and are recorded.
+async fn stop_after(timeout: Duration, handle: Arc<RunHandle>) {
+    tokio::time::sleep(timeout).await;
+    handle.time_out();
+}
+
+async fn abort_when_overdue(stop: &StopFlag) -> RunError {
+    until_stopped(stop, std::future::pending::<()>()).await;
+    let provider_grace = Duration::from_millis(stop.grace().map_or(0, |[_, end_after_ms]| end_after_ms));
+    let limit = provider_grace + ABORT_AFTER;
+    tokio::time::sleep(limit).await;
+    let message = format!(
+        "The apply was aborted because the state could not be saved within {} seconds after it was \
+         cancelled or timed out. The next run recovers the completed changes from the journal.",
+        limit.as_secs()
+    );
+    RunError::failed(Reason::Interrupted, message)
+}

@@ -1,0 +1,145 @@
+//! Applies the plan of an Operation, which replaces the state and starts no provider.
+
+use ashlar_api::{OperationType, Reason};
+use ashlar_controller_model::{
+    bundle::engine_dialect,
+    message::format_errors,
+    moves::{Move, follow_drift},
+    request::OperationApplyParams,
+    result::{Outcome, RunError, RunResult},
+    state::plan_basis,
+    state_record::StateRecord,
+};
+use ashlar_diag::Diags;
+use ashlar_port::HostServices;
+use ashlar_runner::SystemHost;
+use ashlar_store::CompletedOperation;
+
+use super::{
+    lock::LockedState,
+    output_guard::after_restore,
+    session::RunSession,
+    state_ops::resolve_intents,
+    stored_edit::StoredEdit,
+    transfer::{copy, ledger::Ledger},
+};
+
+pub(super) async fn run(session: &RunSession, params: &OperationApplyParams) -> Result<RunResult, RunError> {
+    let _permit = session.admit().await?;
+    let mut locked = LockedState::acquire(session, "OperationTypeApply").await?;
+    if let Err(error) = confirm(session, &locked, params).await {
+        locked.unlock().await;
+        return Err(error);
+    }
+    let outcome = async {
+        let edit = load_verified(session, &locked, params).await?;
+        write(session, &mut locked, params, edit)
+            .await
+            .map_err(RunError::with_reason(Reason::ApplyFailed))?;
+        Ok(Outcome::StateEdited {
+            digest: params.digest.clone(),
+            basis: plan_basis(&params.inputs_digest, &locked.stored),
+            is_resolution: params.operation.spec.ty == OperationType::Resolve,
+        })
+    };
+    let outcome = outcome.await;
+    Ok(locked.finish(outcome).await)
+}
+
+/// A copy is also verified before the confirmation, so that waiting for the backend's lock records no Runs.
+async fn confirm(
+    session: &RunSession,
+    locked: &LockedState,
+    params: &OperationApplyParams,
+) -> Result<(), RunError> {
+    if params.backend.is_some()
+        && let Err(error @ RunError::Failed { .. }) = load_verified(session, locked, params).await
+    {
+        return Err(error);
+    }
+    locked.confirm(session).await
+}
+
+async fn load_verified(
+    session: &RunSession,
+    locked: &LockedState,
+    params: &OperationApplyParams,
+) -> Result<StoredEdit, RunError> {
+    let superseded = |message: String| RunError::Superseded {
+        digest: params.digest.clone(),
+        message,
+    };
+    let edit = StoredEdit::load(session, &params.digest).await;
+    let edit = edit
+        .map_err(|diags| superseded(format_errors(&diags)))?
+        .filter(|edit| edit.digest(session, &params.operation, &locked.stored) == params.digest)
+        .ok_or_else(|| {
+            superseded("The plan is no longer stored, or the state changed after it was created.".to_owned())
+        })?;
+    Box::pin(copy::verify(session, params, edit.copied.as_ref())).await?;
+    Ok(edit)
+}
+
+async fn write(
+    session: &RunSession,
+    locked: &mut LockedState,
+    params: &OperationApplyParams,
+    edit: StoredEdit,
+) -> Result<(), Diags> {
+    let mut state = ashlar_state::read(&edit.state)?;
+    if state.lineage.is_empty() {
+        state.lineage = SystemHost::default().uuid();
+    }
+    // A restored state must also be newer than a lost one.
+    state.serial = locked
+        .stored
+        .state
+        .serial
+        .max(state.serial)
+        .max(params.expected_serial)
+        .saturating_add(1);
+    let bytes = ashlar_state::write(&state, engine_dialect(session.settings.dialect).version())?;
+    let mut baseline = StateRecord::read(&locked.stored).baseline;
+    follow_drift(
+        &mut baseline.drift,
+        Move::of_operation(&params.operation.spec).as_slice(),
+    );
+    baseline.limit_drift();
+    if params.operation.spec.ty == OperationType::RestoreState || edit.copied.is_some() {
+        after_restore(&state, &locked.stored.state, &mut baseline);
+    }
+    // `begin` continues if archiving fails, but a recovery must not discard the only copy of a state.
+    if params.operation.spec.ty == OperationType::Recover {
+        locked
+            .store
+            .archive(&locked.stored.state, session.settings.retained_states)
+            .await?;
+    }
+    let requester = Some(&*params.operation.spec.requester);
+    locked
+        .begin(session, &params.digest, None, Some(baseline), requester)
+        .await?;
+    let completed = CompletedOperation {
+        name: params.operation.name.clone(),
+        uid: params.operation.uid.clone(),
+    };
+    let mut resolved = locked.stored.uncertain.clone();
+    resolved.retain(|intent| edit.resolves.contains(&intent.subject.to_string()));
+    // The save marks the Operation as completed, so it comes last.
+    resolve_intents(locked, &resolved, Some(&state)).await?;
+    let store = &locked.store;
+    match edit.copied {
+        // One write stores the copy and permits overwriting its source.
+        Some(version) => {
+            let mut ledger = Ledger::parse(store.replica_record().await);
+            ledger.add(version);
+            store
+                .save_copy(&bytes, resolved.len(), completed, ledger.encode())
+                .await?;
+        }
+        None => store.save_operation(&bytes, resolved.len(), completed).await?,
+    }
+    locked.stored.state = state;
+    locked.stored.begun = Some(params.digest.clone());
+    Ok(())
+}

@@ -1,0 +1,207 @@
+//! Combines the module's `backend` block with `spec.state.backend` and `spec.state.replica`. Pure.
+
+use std::{collections::BTreeMap, sync::Arc};
+
+use ashlar_api::{BackendSettings, ReplicaSettings};
+use ashlar_config::{BackendBlock, Input, InputValue, Origin};
+use ashlar_controller_model::{
+    bundle::{Bundle, engine_dialect, text_file},
+    inputs::RunInputs,
+    message::Redactor,
+    variables::Precedence,
+    withheld,
+};
+use ashlar_diag::{Diags, Sources};
+use ashlar_runner::with_evaluation_limits;
+use ashlar_value::{Dialect, Value};
+
+use crate::run::{
+    fetch::files::EarlyFiles,
+    session::RunSession,
+    variables::{self, ParsedValues},
+};
+
+const READABLE: [&str; 5] = ["s3", "gcs", "azurerm", "http", "kubernetes"];
+const WRITABLE: [&str; 3] = ["s3", "gcs", "azurerm"];
+
+/// The evaluated arguments of a backend.
+pub(super) struct Arguments {
+    pub(super) kind: String,
+    pub(super) values: BTreeMap<Arc<str>, Value>,
+    /// Where the user sets the arguments, for messages.
+    pub(super) origin: &'static str,
+}
+
+impl Arguments {
+    /// Extends a redactor with the arguments that are derived from sensitive or ephemeral variables.
+    pub(super) fn redactor(&self, base: &Redactor) -> Redactor {
+        let mut redactor = base.clone();
+        let marked = self
+            .values
+            .values()
+            .filter(|value| !value.marks_deep().is_empty());
+        for secret in marked.flat_map(|value| withheld::strings("", value)) {
+            // An object's name omits the slashes around its prefix.
+            redactor.add_with_parts(secret.text.trim_matches('/'));
+        }
+        redactor
+    }
+}
+
+/// Everything that the arguments of the module's backend depend on.
+pub(super) struct ModuleBackend<'a> {
+    bundle: &'a Bundle,
+    inputs: &'a RunInputs,
+    settings: Option<&'a BackendSettings>,
+    dialect: Dialect,
+    workspace: &'a str,
+}
+
+impl<'a> ModuleBackend<'a> {
+    pub(super) fn of(session: &'a RunSession, bundle: &'a Bundle, inputs: &'a RunInputs) -> Self {
+        Self {
+            bundle,
+            inputs,
+            settings: session.settings.backend.as_ref(),
+            dialect: engine_dialect(session.settings.dialect),
+            workspace: &session.workspace.terraform_workspace,
+        }
+    }
+
+    pub(super) fn backend(&self) -> Result<Arguments, String> {
+        let remedy = "Remove the field, and copy any existing state with `terraform state pull` and `ashlar state push`.";
+        with_evaluation_limits(|| {
+            let mut sources = Sources::new();
+            let block = self.block(&READABLE, remedy, &mut sources)?;
+            self.evaluate(
+                &block,
+                "the backend block, and configFiles and config in spec.state.backend",
+                &mut sources,
+            )
+        })
+    }
+
+    pub(super) fn replica(&self, replica: &ReplicaSettings) -> Result<Arguments, String> {
+        if let Some(ty) = &replica.ty {
+            let values = replica
+                .config
+                .iter()
+                .map(|(name, text)| (name.as_str().into(), Value::string(text.as_str())));
+            return Ok(Arguments {
+                kind: ty.as_str().to_owned(),
+                values: values.collect(),
+                origin: "spec.state.replica.config",
+            });
+        }
+        with_evaluation_limits(|| {
+            let mut sources = Sources::new();
+            let mut block = self.block(
+                &WRITABLE,
+                "Set spec.state.replica.type and spec.state.replica.config.",
+                &mut sources,
+            )?;
+            for (name, value) in &replica.config {
+                block.set(name, value);
+            }
+            self.evaluate(
+                &block,
+                "the backend block, spec.state.backend and spec.state.replica.config",
+                &mut sources,
+            )
+        })
+    }
+
+    /// The block with its partial configuration. `remedy` applies if its type is not one of `kinds`.
+    fn block(&self, kinds: &[&str], remedy: &str, sources: &mut Sources) -> Result<BackendBlock, String> {
+        let (block, diags) = BackendBlock::read(&self.bundle.root_files(self.dialect), self.dialect, sources);
+        self.check(&diags, sources)?;
+        let mut block = block.ok_or_else(|| format!("The root module has no backend block. {remedy}"))?;
+        if !kinds.contains(&block.kind()) {
+            return Err(format!(
+                "The module's backend is {:?}, but only these are supported: {}. {remedy}",
+                block.kind(),
+                kinds.join(", ")
+            ));
+        }
+        for path in self.settings.iter().flat_map(|settings| &settings.config_files) {
+            let bytes = self.bundle.relative_file(path).ok_or_else(|| {
+                format!("The source has no file {path:?}. Paths in spec.state.backend.configFiles are relative to the root module.")
+            })?;
+            let (name, text) = text_file(path, bytes);
+            self.check(&block.add_file(name, text, sources), sources)?;
+        }
+        for (name, value) in self.settings.iter().flat_map(|settings| &settings.config) {
+            block.set(name, value);
+        }
+        Ok(block)
+    }
+
+    fn check(&self, diags: &Diags, sources: &Sources) -> Result<(), String> {
+        if diags.has_errors() {
+            return Err(self.inputs.redactor.errors(diags, sources));
+        }
+        Ok(())
+    }
+
+    fn evaluate(
+        &self,
+        block: &BackendBlock,
+        origin: &'static str,
+        sources: &mut Sources,
+    ) -> Result<Arguments, String> {
+        let (variables, causes) = match self.dialect {
+            Dialect::Terraform => (ParsedValues::new(), Diags::new()),
+            Dialect::OpenTofu => self.variables(block),
+        };
+        let values = block.evaluate(
+            &variables,
+            self.workspace,
+            Some(Arc::new(EarlyFiles::of(self.bundle))),
+            sources,
+        );
+        let values = values.map_err(|mut diags| {
+            diags.extend(causes);
+            self.inputs.redactor.errors(&diags, sources)
+        })?;
+        Ok(Arguments {
+            kind: block.kind().to_owned(),
+            values,
+            origin,
+        })
+    }
+
+    /// A value that may be missing is unknown, because its default could select the state of another environment.
+    fn variables(&self, block: &BackendBlock) -> (ParsedValues, Diags) {
+        let (raw, unavailable) = (&self.inputs.variables, &self.inputs.unavailable);
+        let mut diags = Diags::new();
+        let parsed = variables::parse(
+            &self.bundle.root_files(self.dialect),
+            self.dialect,
+            raw,
+            self.bundle.tfvars_files(),
+        );
+        let mut values = diags.take(parsed).unwrap_or_default();
+        for name in block.module().variables.keys() {
+            let is_highest = raw
+                .get(&**name)
+                .is_some_and(|raw| raw.precedence == Precedence::Variables);
+            if diags.has_errors()
+                || unavailable.contains(&**name)
+                || (unavailable.contains("") && !is_highest)
+            {
+                let value = InputValue::Value(Value::dynamic(), None);
+                values.insert(
+                    name.clone(),
+                    Input {
+                        value,
+                        origin: Origin::Shared,
+                    },
+                );
+            }
+        }
+        (values, diags)
+    }
+}
+
+#[cfg(test)]
+mod tests;

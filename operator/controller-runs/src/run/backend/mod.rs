@@ -1,0 +1,246 @@
+//! A state outside the Workspace's Secret: the one in the module's backend, or the replica.
+//!
+//! Only the Workspace's credentials are used, and no lock is ever taken. Every error is a redacted message for the status.
+
+mod arguments;
+mod error;
+mod kubernetes;
+
+use std::{sync::Arc, time::Duration};
+
+use ashlar_controller_model::{
+    bundle::{Bundle, engine_dialect},
+    inputs::RunInputs,
+    message::{Redactor, truncate},
+};
+use ashlar_port::{BackendLocation, HttpBackend, ObjectBackend, RemoteStateLocation};
+use ashlar_provider::decode_backend;
+use ashlar_runner::BackendAccess;
+use ashlar_sources::{BackendEnvironment, Limits, ObjectVersion, WriteOutcome, redacted};
+use ashlar_store::kube::MAX_STATE_BYTES;
+use ashlar_value::Value;
+
+pub(super) use self::error::BackendError;
+use self::{
+    arguments::{Arguments, ModuleBackend},
+    kubernetes::SecretBackend,
+};
+use super::{credentials::Credentials, fetch::files::EarlyFiles, session::RunSession};
+
+/// The time limit for one read or write, which must suffice for the largest state.
+const TIMEOUT: Duration = Duration::from_secs(300);
+
+/// The run's [`Credentials`] must outlive this, because dropping them removes their files.
+pub(super) struct ExternalState {
+    target: Target,
+    location: String,
+    /// The Terraform workspace.
+    workspace: String,
+    access: BackendAccess,
+    redactor: Redactor,
+}
+
+enum Target {
+    Object(Box<ObjectBackend>),
+    Http(Box<HttpBackend>),
+    Secret(Box<SecretBackend>),
+}
+
+pub(super) struct ExternalObject {
+    /// The content, which may be empty.
+    pub(super) bytes: Vec<u8>,
+    /// `None` for a backend that is never written.
+    version: Option<ObjectVersion>,
+}
+
+impl ExternalState {
+    /// The state in the module's backend.
+    pub(super) fn backend(
+        session: &RunSession,
+        bundle: &Bundle,
+        inputs: &RunInputs,
+        credentials: &Credentials,
+    ) -> Result<Self, BackendError> {
+        ModuleBackend::of(session, bundle, inputs)
+            .backend()
+            .and_then(|arguments| Self::new(session, bundle, inputs, credentials, &arguments))
+            .map_err(|error| {
+                BackendError::Invalid(error).for_status("Cannot use spec.state.backend.", &inputs.redactor)
+            })
+    }
+
+    /// The state at the location of `spec.state.replica`.
+    pub(super) fn replica(
+        session: &RunSession,
+        bundle: &Bundle,
+        inputs: &RunInputs,
+        credentials: &Credentials,
+    ) -> Result<Self, BackendError> {
+        let settings = session.settings.replica.as_ref();
+        settings
+            .ok_or_else(|| "The field is not set.".to_owned())
+            .and_then(|settings| ModuleBackend::of(session, bundle, inputs).replica(settings))
+            .and_then(|arguments| Self::new(session, bundle, inputs, credentials, &arguments))
+            .map_err(|error| {
+                BackendError::Invalid(error).for_status("Cannot use spec.state.replica.", &inputs.redactor)
+            })
+    }
+
+    fn new(
+        session: &RunSession,
+        bundle: &Bundle,
+        inputs: &RunInputs,
+        credentials: &Credentials,
+        arguments: &Arguments,
+    ) -> Result<Self, String> {
+        let mut settings = session.env.shared.runner.clone();
+        settings.credentials = credentials.files();
+        let mut redactor = arguments.redactor(&inputs.redactor);
+        if let Some(files) = &settings.credentials {
+            redactor = redactor.with_engine(files.redact.clone());
+        }
+        let mut limits = Limits::default();
+        (limits.package_bytes, limits.time) = (MAX_STATE_BYTES, TIMEOUT);
+        let access = BackendAccess::confined(
+            &settings,
+            Arc::new(EarlyFiles::of(bundle)),
+            credentials.env(inputs),
+            limits,
+        );
+        let environment = access.environment(&arguments.kind);
+        let target =
+            Target::new(session, arguments, &environment).map_err(|error| redactor.redact(&error))?;
+        let workspace = session.workspace.terraform_workspace.clone();
+        let location = truncate(&target.describe(&workspace, &environment, &redactor));
+        Ok(Self {
+            target,
+            location,
+            workspace,
+            access,
+            redactor,
+        })
+    }
+
+    /// Names the state, without secrets.
+    pub(super) fn location(&self) -> &str {
+        &self.location
+    }
+
+    /// Returns `None` if the state does not exist.
+    pub(super) async fn read(&self) -> Result<Option<ExternalObject>, BackendError> {
+        let unversioned = |bytes| ExternalObject { bytes, version: None };
+        let read = Box::pin(async {
+            Ok(match &self.target {
+                Target::Object(backend) => {
+                    let environment = self.access.environment(backend.kind());
+                    let object = self
+                        .access
+                        .client()?
+                        .read_object(backend, &self.workspace, &environment)
+                        .await?;
+                    object.map(|object| ExternalObject {
+                        bytes: object.bytes,
+                        version: Some(object.version),
+                    })
+                }
+                Target::Http(backend) => {
+                    let environment = self.access.environment("http");
+                    self.access
+                        .client()?
+                        .read_http(backend, &self.workspace, &environment)
+                        .await?
+                        .map(unversioned)
+                }
+                Target::Secret(backend) => backend.read().await?.map(unversioned),
+            })
+        });
+        read.await.map_err(|error| self.failure("read", error))
+    }
+
+    /// Describes the holder of the backend's lock. The `http` protocol cannot observe a lock without taking it.
+    pub(super) async fn lock(&self) -> Result<Option<String>, BackendError> {
+        let read = Box::pin(async {
+            match &self.target {
+                Target::Object(backend) => {
+                    let environment = self.access.environment(backend.kind());
+                    Ok(self
+                        .access
+                        .client()?
+                        .read_lock(backend, &self.workspace, &environment)
+                        .await?)
+                }
+                Target::Http(_) => Ok(None),
+                Target::Secret(backend) => backend.lock().await,
+            }
+        });
+        let holder = read
+            .await
+            .map_err(|error| self.failure("read the lock of", error))?;
+        Ok(holder.map(|holder| self.redactor.redact(&holder.to_string())))
+    }
+
+    /// Replaces `expected`, or creates the object if that is `None`. It does not check the lock.
+    pub(super) async fn write(
+        &self,
+        bytes: &[u8],
+        expected: Option<&ExternalObject>,
+    ) -> Result<WriteOutcome, BackendError> {
+        let write = Box::pin(async {
+            let Target::Object(backend) = &self.target else {
+                return Err(BackendError::Invalid(
+                    "Ashlar only reads this type of backend.".to_owned(),
+                ));
+            };
+            let environment = self.access.environment(backend.kind());
+            let version = expected.and_then(|object| object.version.as_ref());
+            Ok(self
+                .access
+                .client()?
+                .write_object(backend, &self.workspace, &environment, bytes, version)
+                .await?)
+        });
+        write.await.map_err(|error| self.failure("write", error))
+    }
+
+    fn failure(&self, action: &str, error: BackendError) -> BackendError {
+        error.for_status(&format!("Failed to {action} {}.", self.location), &self.redactor)
+    }
+}
+
+impl Target {
+    fn new(
+        session: &RunSession,
+        arguments: &Arguments,
+        environment: &dyn BackendEnvironment,
+    ) -> Result<Self, String> {
+        if arguments.kind == "kubernetes" {
+            return Ok(Self::Secret(Box::new(SecretBackend::new(
+                session,
+                arguments,
+                environment,
+            )?)));
+        }
+        let values = Value::object_of(arguments.values.clone());
+        let location = decode_backend(&arguments.kind, &values, engine_dialect(session.settings.dialect));
+        match location.map_err(|error| format!("{error} The arguments come from {}.", arguments.origin))? {
+            BackendLocation::Object(backend) => Ok(Self::Object(backend)),
+            BackendLocation::Basic(RemoteStateLocation::Http(backend)) => Ok(Self::Http(backend)),
+            _ => Err(format!("Backend {:?} is not supported.", arguments.kind)),
+        }
+    }
+
+    fn describe(&self, workspace: &str, environment: &dyn BackendEnvironment, redactor: &Redactor) -> String {
+        match self {
+            Self::Object(backend) => redactor.redact(&backend.describe(workspace)),
+            Self::Secret(backend) => redactor.redact(&backend.describe()),
+            Self::Http(backend) => {
+                let address = backend.address.as_ref().map(|address| address.0.clone());
+                // A secret address would no longer be recognized without its password and query.
+                address
+                    .or_else(|| environment.variable("TF_HTTP_ADDRESS"))
+                    .filter(|address| !redactor.finds_secret(address))
+                    .map_or_else(|| "the http backend".to_owned(), |address| redacted(&address))
+            }
+        }
+    }
+}

@@ -1,0 +1,307 @@
+//! Writes the credential files of a run, renews its tokens, and removes the files when the run ends.
+//!
+//! Providers can only read the directory. It outlives the run, because the sandbox of an idle provider refers to its inode.
+
+mod secret_parts;
+mod token;
+
+use std::{
+    collections::BTreeMap,
+    ffi::OsString,
+    fs, io,
+    path::{Path, PathBuf},
+    sync::{Arc, Mutex, MutexGuard, PoisonError},
+};
+
+use ashlar_addr::Provider;
+use ashlar_controller_model::{
+    credentials::{FileContent, FileRequest},
+    inputs::RunInputs,
+    kubeconfig::{cluster_entry, kubeconfig},
+    message::Redactor,
+    workspace_ref::WorkspaceRef,
+};
+use ashlar_provider::{DEFAULT_KUBECONFIG, PrivateInputs};
+use ashlar_runner::CredentialFiles;
+use kube::{Api, Client, Config};
+use serde_json::{Value as Json, json};
+use tokio::task::JoinSet;
+
+use self::{
+    secret_parts::add_secret_file,
+    token::{CredentialError, Token},
+};
+
+pub struct CredentialStore {
+    base: PathBuf,
+    /// The `cluster` entry of a kubeconfig for the operator's API server.
+    cluster: Json,
+    projected_tokens: Option<PathBuf>,
+}
+
+/// The files of one run. Dropping this removes them.
+#[derive(Default)]
+pub(super) struct Credentials {
+    /// The directory that all providers can read comes first.
+    directories: Vec<PathBuf>,
+    /// A directory that no later run uses.
+    temporary: Option<PathBuf>,
+    writer: Arc<Writer>,
+    variables: Vec<(String, PathBuf)>,
+    providers: BTreeMap<Provider, PrivateInputs>,
+    renewals: JoinSet<()>,
+}
+
+#[derive(Default)]
+struct Writer(Mutex<Contents>);
+
+#[derive(Default)]
+struct Contents {
+    /// Redacts the current and all earlier secrets.
+    redactor: Redactor,
+    closed: bool,
+}
+
+impl CredentialStore {
+    /// Without `projected_tokens`, tokens are requested from the API server.
+    pub fn new(base: PathBuf, config: &Config, projected_tokens: Option<PathBuf>) -> Self {
+        Self {
+            base,
+            cluster: cluster_entry(config),
+            projected_tokens,
+        }
+    }
+
+    pub(super) async fn write(
+        &self,
+        client: &Client,
+        workspace: &WorkspaceRef,
+        inputs: &RunInputs,
+    ) -> Result<Credentials, CredentialError> {
+        let base = self.base.join(&workspace.namespace);
+        self.write_below(
+            Credentials::default(),
+            (&base, &workspace.name),
+            client,
+            &workspace.namespace,
+            inputs,
+        )
+        .await
+    }
+
+    /// Writes the files apart from those of the Workspace's own runs, in a directory that is removed with them.
+    pub(super) async fn write_temporary(
+        &self,
+        directory: &str,
+        client: &Client,
+        workspace: &WorkspaceRef,
+        inputs: &RunInputs,
+    ) -> Result<Credentials, CredentialError> {
+        let (mut credentials, base) = (Credentials::default(), self.base.join(directory));
+        credentials.temporary = Some(base.clone());
+        self.write_below(
+            credentials,
+            (&base, &workspace.name),
+            client,
+            &workspace.namespace,
+            inputs,
+        )
+        .await
+    }
+
+    /// Writes the files of checks that share providers. The caller removes `directory`, which is a [`Self::path`].
+    pub(super) async fn write_in(
+        &self,
+        directory: &Path,
+        client: &Client,
+        namespace: &str,
+        inputs: &RunInputs,
+    ) -> Result<Credentials, CredentialError> {
+        self.write_below(
+            Credentials::default(),
+            (directory, "shared"),
+            client,
+            namespace,
+            inputs,
+        )
+        .await
+    }
+
+    pub(super) fn path(&self, name: &str) -> PathBuf {
+        self.base.join(name)
+    }
+
+    async fn write_below(
+        &self,
+        mut credentials: Credentials,
+        (base, owner): (&Path, &str),
+        client: &Client,
+        namespace: &str,
+        inputs: &RunInputs,
+    ) -> Result<Credentials, CredentialError> {
+        if inputs.files.is_empty() && inputs.providers.is_empty() {
+            return Ok(credentials);
+        }
+        credentials.variables = self
+            .fill(
+                &mut credentials,
+                &base.join(owner),
+                client,
+                namespace,
+                &inputs.files,
+            )
+            .await?;
+        if let Some(name) = default_kubeconfig(inputs) {
+            let path = base.join(owner).join(name);
+            credentials.variables.push((DEFAULT_KUBECONFIG.to_owned(), path));
+        }
+        for private in &inputs.providers {
+            let provider = private
+                .provider
+                .parse()
+                .map_err(|_| io::Error::other("a provider address is invalid"))?;
+            // No Workspace's name starts with a dot.
+            let directory = base.join(".providers").join(owner).join(&private.provider);
+            let paths = self
+                .fill(&mut credentials, &directory, client, namespace, &private.files)
+                .await?;
+            for variable in private
+                .env
+                .iter()
+                .filter(|variable| inputs.redactor.finds_secret(&variable.value))
+            {
+                credentials
+                    .writer
+                    .contents()
+                    .redactor
+                    .add_with_parts(&variable.value);
+            }
+            let values = private
+                .env
+                .iter()
+                .map(|variable| ((&variable.name).into(), (&variable.value).into()));
+            let env = values
+                .chain(paths.into_iter().map(|(name, path)| (name.into(), path.into())))
+                .collect();
+            credentials
+                .providers
+                .insert(provider, PrivateInputs { env, directory });
+        }
+        Ok(credentials)
+    }
+
+    /// Writes the files of one directory, and returns the variables that name them.
+    async fn fill(
+        &self,
+        credentials: &mut Credentials,
+        directory: &Path,
+        client: &Client,
+        namespace: &str,
+        files: &[FileRequest],
+    ) -> Result<Vec<(String, PathBuf)>, CredentialError> {
+        fs::create_dir_all(directory)?;
+        credentials.directories.push(directory.to_owned());
+        let mut variables = Vec::new();
+        for FileRequest { name, env, content } in files {
+            let (writer, path) = (credentials.writer.clone(), directory.join(name));
+            variables.extend(env.clone().map(|variable| (variable, path.clone())));
+            match content {
+                FileContent::Secret(text) => writer.write_secret(&path, text)?,
+                FileContent::Public(text) => writer.write(&path, text)?,
+                FileContent::Kubeconfig { token_file } => {
+                    let user = json!({"tokenFile": directory.join(token_file).to_string_lossy()});
+                    writer.write(&path, &kubeconfig(&self.cluster, namespace, &user))?;
+                }
+                FileContent::Token { account, settings } => {
+                    let token = Token {
+                        api: Api::namespaced(client.clone(), namespace),
+                        account: account.clone(),
+                        settings: settings.clone(),
+                        projected: self.projected_tokens.clone(),
+                    };
+                    let (text, delay) = token.obtain().await?;
+                    writer.write_secret(&path, &text)?;
+                    credentials
+                        .renewals
+                        .spawn(token.renew(delay, move |text| writer.write_secret(&path, text)));
+                }
+            }
+        }
+        Ok(variables)
+    }
+}
+
+/// The name of the kubeconfig file, unless the Workspace requests it explicitly.
+pub(super) fn default_kubeconfig(inputs: &RunInputs) -> Option<&str> {
+    let mut files = inputs.files.iter();
+    let file = files.find(|file| matches!(file.content, FileContent::Kubeconfig { .. }))?;
+    (!inputs.settings.contains_key("providers.kubeconfig")).then_some(file.name.as_str())
+}
+
+impl Credentials {
+    /// The environment of providers, including the paths of the files.
+    pub(super) fn env(&self, inputs: &RunInputs) -> Vec<(OsString, OsString)> {
+        let paths = self
+            .variables
+            .iter()
+            .map(|(name, path)| (name.into(), path.into()));
+        inputs.process_env().into_iter().chain(paths).collect()
+    }
+
+    /// The names of the environment variables whose values may appear in messages.
+    pub(super) fn public_env(&self, inputs: &RunInputs) -> Vec<String> {
+        inputs
+            .public_env()
+            .into_iter()
+            .chain(self.variables.iter().map(|(name, _)| name.clone()))
+            .collect()
+    }
+
+    pub(super) fn files(&self) -> Option<CredentialFiles> {
+        let writer = self.writer.clone();
+        Some(CredentialFiles {
+            directory: self.directories.first()?.clone(),
+            providers: self.providers.clone(),
+            redact: Arc::new(move |text: &str| writer.contents().redactor.redact(text)),
+        })
+    }
+}
+
+impl Drop for Credentials {
+    fn drop(&mut self) {
+        self.writer.contents().closed = true;
+        for entry in self.directories.iter().flat_map(fs::read_dir).flatten().flatten() {
+            if let Err(error) = fs::remove_file(entry.path()) {
+                tracing::warn!(%error, "failed to remove a credential file");
+            }
+        }
+        if let Some(directory) = &self.temporary {
+            super::workdir::remove(directory);
+        }
+    }
+}
+
+impl Writer {
+    /// Replaces a file atomically, unless the run has ended.
+    fn write(&self, path: &Path, text: &str) -> io::Result<()> {
+        let contents = self.contents();
+        if contents.closed {
+            return Ok(());
+        }
+        let draft = path.with_file_name(".draft");
+        fs::write(&draft, text)?;
+        fs::rename(draft, path)
+    }
+
+    fn write_secret(&self, path: &Path, text: &str) -> io::Result<()> {
+        add_secret_file(&mut self.contents().redactor, text);
+        self.write(path, text)
+    }
+
+    fn contents(&self) -> MutexGuard<'_, Contents> {
+        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}
+
+#[cfg(test)]
+mod tests;

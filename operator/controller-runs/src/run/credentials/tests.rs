@@ -1,0 +1,116 @@
+use std::{
+    sync::atomic::{AtomicUsize, Ordering},
+    time::Duration,
+};
+
+use ashlar_controller_model::inputs::Setting;
+use axum::{Router, http::StatusCode};
+
+use super::{token::RENEWAL_RETRY, *};
+
+#[tokio::test]
+async fn only_a_kubeconfig_that_was_not_requested_is_marked_as_a_default() {
+    let base = tempfile::tempdir().unwrap();
+    let store = CredentialStore {
+        base: base.path().to_owned(),
+        cluster: Json::Null,
+        projected_tokens: None,
+    };
+    let client = Client::new(Router::new().fallback(|| async { "" }), "team");
+    let workspace = WorkspaceRef::of(&ashlar_api::Workspace::new("app", Default::default()));
+    let mut inputs = RunInputs::default();
+    inputs.files.push(FileRequest {
+        name: ".kubeconfig".to_owned(),
+        env: Some("KUBE_CONFIG_PATH".to_owned()),
+        content: FileContent::Kubeconfig {
+            token_file: ".token".to_owned(),
+        },
+    });
+    let env = store
+        .write(&client, &workspace, &inputs)
+        .await
+        .unwrap()
+        .env(&inputs);
+    assert_eq!(env[1], (OsString::from(DEFAULT_KUBECONFIG), env[0].1.clone()));
+
+    let requested = Setting::Value("true".to_owned());
+    inputs
+        .settings
+        .insert("providers.kubeconfig".to_owned(), requested);
+    let explicit = store
+        .write(&client, &workspace, &inputs)
+        .await
+        .unwrap()
+        .env(&inputs);
+    assert_eq!(explicit, env[..1]);
+}
+
+#[test]
+fn short_credentials_in_a_file_are_redacted_but_other_settings_are_not() {
+    let file = "region = eu-west-1\nPassword = hunter2\n\"token\": \"abc123\",\nurl = https://bot:s3cret@example.com/";
+    let mut redactor = Redactor::default();
+    add_secret_file(&mut redactor, file);
+    assert_eq!(
+        redactor.redact("eu-west-1 hunter2 abc123 s3cret"),
+        "eu-west-1 (sensitive value) (sensitive value) (sensitive value)"
+    );
+}
+
+#[tokio::test(start_paused = true)]
+async fn tokens_are_renewed_redacted_and_removed() {
+    let requests = Arc::new(AtomicUsize::new(0));
+    let issue = move || async move {
+        let number = requests.fetch_add(1, Ordering::Relaxed);
+        let status =
+            json!({"token": format!("token-{number}"), "expirationTimestamp": "2020-01-01T00:00:00Z"});
+        let code = if number == 1 {
+            StatusCode::BAD_REQUEST
+        } else {
+            StatusCode::OK
+        };
+        (code, json!({"status": status}).to_string())
+    };
+    let client = Client::new(Router::new().fallback(issue), "team");
+    let base = tempfile::tempdir().unwrap();
+    let store = CredentialStore {
+        base: base.path().to_owned(),
+        cluster: Json::Null,
+        projected_tokens: None,
+    };
+    let mut workspace = WorkspaceRef::of(&ashlar_api::Workspace::new("app", Default::default()));
+    workspace.namespace = "team".to_owned();
+    let content = FileContent::Token {
+        account: "a".to_owned(),
+        settings: Default::default(),
+    };
+    let files = vec![FileRequest {
+        name: "token".to_owned(),
+        env: None,
+        content,
+    }];
+    let credentials = store
+        .write(
+            &client,
+            &workspace,
+            &RunInputs {
+                files,
+                ..RunInputs::default()
+            },
+        )
+        .await
+        .unwrap();
+
+    let read = || fs::read_to_string(base.path().join("team/app/token")).ok();
+    // The first renewal fails, and leaves the previous token in place.
+    for expected in ["token-0", "token-0", "token-2"] {
+        assert_eq!(read().unwrap(), expected);
+        tokio::time::sleep(RENEWAL_RETRY + Duration::from_secs(1)).await;
+    }
+    assert_eq!(
+        (credentials.files().unwrap().redact)("token-0 token-2"),
+        "(sensitive value) (sensitive value)"
+    );
+    drop(credentials);
+    tokio::time::sleep(RENEWAL_RETRY * 2).await;
+    assert_eq!(read(), None);
+}

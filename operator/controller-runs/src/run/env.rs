@@ -1,0 +1,81 @@
+//! What an executor provides to a run.
+
+use std::{collections::BTreeMap, path::PathBuf, sync::Arc};
+
+use ashlar_addr::Provider;
+use ashlar_provider::{Sidecar, WarmPool};
+use ashlar_runner::{GracePeriods, Settings};
+use ashlar_sources::Fetcher;
+use ashlar_store::kube::{Presence, WorkspaceKeys};
+use kube::Client;
+
+use super::{credentials::CredentialStore, queue::FairQueue, sharing::Sharing, workdir::Workdirs};
+
+pub(crate) struct RunEnv {
+    pub(crate) shared: Arc<SharedResources>,
+    /// The keys of this Workspace only.
+    pub(crate) keys: WorkspaceKeys,
+    /// Limits the number of concurrent runs of this kind.
+    pub(crate) queue: Arc<FairQueue>,
+}
+
+/// The settings and caches that the runs of one process share.
+pub struct SharedResources {
+    pub client: Client,
+    /// May answer reads from a cache that includes the requests of `client`.
+    pub cached_client: Client,
+    /// In a Job, acts as the Pod's ServiceAccount. The operator impersonates the account instead.
+    pub account_client: Option<Client>,
+    /// A directory that survives a restart of the container.
+    pub markers: PathBuf,
+    /// Proves that the holder of a state lock is alive.
+    pub presence: Presence,
+    pub runner: Settings,
+    /// How long providers have to finish after a run is cancelled.
+    pub grace_periods: GracePeriods,
+    pub workdirs: Arc<Workdirs>,
+    /// The maximum size in bytes of the files that one plan writes.
+    pub plan_files_limit: u64,
+    pub sidecars: BTreeMap<Provider, Sidecar>,
+    /// Idle provider processes, if reuse is enabled.
+    pub pool: Option<Arc<WarmPool>>,
+    /// Set if periodic checks share provider processes, which requires `pool`.
+    pub sharing: Option<Sharing>,
+    pub fetcher: Fetcher,
+    pub credentials: CredentialStore,
+    pub active_runs: ActiveRuns,
+    pub precedence: super::precedence::Precedence,
+}
+
+/// Counts the runs that have been admitted.
+#[derive(Default)]
+pub struct ActiveRuns(Arc<()>);
+
+/// A guard that counts as one active run until it is dropped.
+pub(super) type ActiveRun = Arc<()>;
+
+impl ActiveRuns {
+    pub(super) fn enter(&self) -> ActiveRun {
+        self.0.clone()
+    }
+
+    pub(super) fn count(&self) -> usize {
+        Arc::strong_count(&self.0) - 1
+    }
+}
+
+impl SharedResources {
+    pub(crate) fn stop_idle_providers(&self, namespace: &str, workspace_uid: &str) {
+        if let Some(pool) = &self.pool {
+            pool.evict_tenant(&pool_tenant(namespace, workspace_uid));
+        }
+        if let Some(sharing) = &self.sharing {
+            sharing.eligibility.forget(workspace_uid);
+        }
+    }
+}
+
+/// A provider process is reused only for the same tenant.
+pub(super) fn pool_tenant(namespace: &str, workspace_uid: &str) -> String {
+    format!("{namespace}/{workspace_uid}")
+}

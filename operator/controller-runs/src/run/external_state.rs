@@ -1,0 +1,229 @@
+//! Looks for evidence that a Workspace without state has its resources recorded somewhere else.
+//!
+//! Applying against an empty state would then create every resource a second time.
+
+use ashlar_api::Reason;
+use ashlar_config::{Module, backend_type, read_root};
+use ashlar_controller_model::{
+    bundle::{Bundle, engine_dialect},
+    path::prefix,
+    result::RunError,
+    state::{adoption, has_managed_resources},
+};
+use ashlar_diag::Sources;
+use ashlar_eval::evaluate_constant;
+use ashlar_plan::{Action, Plan};
+use ashlar_runner::with_evaluation_limits;
+use ashlar_store::{Recovered, kube::Slot};
+use ashlar_value::Dialect;
+
+use super::{session::RunSession, stored_plan};
+
+/// Fails if the plan creates resources that a state stored elsewhere may already track.
+pub(super) async fn check(
+    session: &RunSession,
+    slot: &Slot,
+    stored: &Recovered,
+    plan: &Plan,
+    bundle: &Bundle,
+) -> Result<(), RunError> {
+    let creates = plan.changes.iter().any(|change| change.action == Action::Create);
+    if !creates || !session.settings.check_external_state || has_managed_resources(stored) {
+        return Ok(());
+    }
+    let search = |bundle: &Bundle| {
+        with_evaluation_limits(|| in_source(bundle, engine_dialect(session.settings.dialect), slot))
+    };
+    let evidence = match session.history.applied_plan() {
+        None => in_cluster(session, plan).or_else(|| search(bundle)),
+        // A Workspace that has destroyed its resources can create them again. Only evidence added since then counts.
+        Some(digest) => {
+            let stored = stored_plan::load(session, digest).await.ok().flatten();
+            search(bundle).filter(|_| stored.is_none_or(|stored| search(&stored.bundle).is_none()))
+        }
+    };
+    let Some(evidence) = evidence else { return Ok(()) };
+    let mut message = format!(
+        "Nothing is applied, because existing resources could be created again: this Workspace's state is empty, \
+         but {evidence}. If no resources exist yet, set spec.state.ignoreExternal to true instead."
+    );
+    let dialect = engine_dialect(session.settings.dialect);
+    let backend = backend_type(&bundle.root_files(dialect), dialect);
+    if session.settings.backend.is_none()
+        && matches!(backend.as_deref(), Some("s3" | "gcs" | "azurerm" | "http"))
+    {
+        message +=
+            " To copy the state without an export, set spec.state.backend and run `kubectl ashlar cutover`.";
+    }
+    Err(RunError::failed(Reason::StateElsewhere, message))
+}
+
+fn in_cluster(session: &RunSession, plan: &Plan) -> Option<String> {
+    let found = session.history.elsewhere.as_ref()?;
+    let mut created = plan
+        .changes
+        .iter()
+        .filter(|change| change.action == Action::Create);
+    let duplicates = created.any(|change| !change.provider.provider.is_builtin());
+    (duplicates || !found.is_of_provider_objects).then(|| found.text.clone())
+}
+
+fn migration(slot: &Slot) -> String {
+    format!(
+        "To migrate that state, stop applying against it, export it with `terraform state pull > FILE` (or tofu), and run \
+         `ashlar state push --namespace {} --workspace {} --suffix {} FILE`",
+        slot.namespace(),
+        slot.workspace(),
+        slot.suffix()
+    )
+}
+
+/// Describes a state file or a backend in the root module, and how to adopt its state.
+fn in_source(bundle: &Bundle, dialect: Dialect, slot: &Slot) -> Option<String> {
+    let state_file = match slot.workspace() {
+        "default" => format!("{}terraform.tfstate", prefix(&bundle.root)),
+        name => format!(
+            "{}terraform.tfstate.d/{name}/terraform.tfstate",
+            prefix(&bundle.root)
+        ),
+    };
+    let is_empty = |bytes: &[u8]| {
+        bytes.is_empty() || ashlar_state::read(bytes).is_ok_and(|state| state.objects().next().is_none())
+    };
+    if bundle
+        .files
+        .get(&state_file)
+        .is_some_and(|bytes| !is_empty(bytes))
+    {
+        return Some(format!(
+            "the source contains the state file {state_file:?}. {}",
+            migration(slot)
+        ));
+    }
+    let mut sources = Sources::new();
+    // Only the OpenTofu loader retains the arguments of a backend. The run itself reports errors in these files.
+    let (root, _) = read_root(&bundle.root_files(dialect), Dialect::OpenTofu, &mut sources);
+    let (kind, span) = root
+        .cloud
+        .map(|span| ("cloud", span))
+        .or(root.backend.map(|span| ("backend", span)))?;
+    // A local backend without arguments is the same as no backend block.
+    if root.local_backend.is_some() && root.backend_arguments.is_empty() {
+        return None;
+    }
+    let remedy = match suffix_in_namespace(&root, slot.namespace()) {
+        Some(suffix) if suffix == slot.suffix() => return None,
+        Some(suffix) => adoption(&suffix),
+        None => migration(slot),
+    };
+    let place = sources
+        .resolve(span)
+        .map(|place| format!(" in {} line {}", place.file, place.start.line));
+    Some(format!(
+        "the {kind} block{} stores state elsewhere. {remedy}",
+        place.unwrap_or_default()
+    ))
+}
+
+/// The arguments with which a kubernetes backend selects a cluster.
+pub(super) const CLUSTER_ARGUMENTS: [&str; 3] = ["host", "config_context", "config_context_cluster"];
+
+/// The `secret_suffix` of a kubernetes backend that names this namespace and no particular cluster.
+fn suffix_in_namespace(root: &Module, namespace: &str) -> Option<String> {
+    let argument = |name: &str| {
+        root.backend_arguments
+            .iter()
+            .find(|argument| &*argument.name.name == name)
+    };
+    let text = |name: &str| {
+        evaluate_constant(&argument(name)?.expr)
+            .0
+            .as_str()
+            .map(ToString::to_string)
+    };
+    let names_cluster = CLUSTER_ARGUMENTS.into_iter().any(|name| argument(name).is_some());
+    let named = match argument("namespace") {
+        Some(_) => text("namespace")?,
+        None => "default".to_owned(),
+    };
+    if root.cloud.is_some() || names_cluster || named != namespace {
+        return None;
+    }
+    text("secret_suffix")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn evidence(name: &str, text: &str) -> String {
+        let bundle = Bundle::of_texts([("main.tf".into(), String::new()), (name.into(), text.into())].into());
+        let slot = Slot::new("team", "default", "app", Default::default()).unwrap();
+        in_source(&bundle, Dialect::Terraform, &slot).unwrap_or_else(|| "no evidence".to_owned())
+    }
+
+    #[test]
+    fn a_backend_is_evidence_unless_it_names_the_workspaces_own_state() {
+        let kubernetes = r#"backend "kubernetes""#;
+        for (block, body, want) in [
+            (r#"backend "s3""#, "", "backend block in b.tf line 2"),
+            ("cloud", "", "cloud block"),
+            (r#"backend "local""#, "", "no evidence"),
+            (r#"backend "local""#, "path = '../x'", "state push"),
+            (kubernetes, "", "state push"),
+            (
+                kubernetes,
+                "secret_suffix = 'app'\nnamespace = 'team'",
+                "no evidence",
+            ),
+            (
+                kubernetes,
+                "secret_suffix = 'old'\nnamespace = 'team'",
+                "secretSuffix: \"old\"",
+            ),
+            (
+                kubernetes,
+                "secret_suffix = 'app'\nnamespace = 'other'",
+                "state push",
+            ),
+            (
+                kubernetes,
+                "secret_suffix = 'app'\nnamespace = 'team'\nhost = 'h'",
+                "state push",
+            ),
+        ] {
+            let got = evidence(
+                "b.tf",
+                &format!("terraform {{\n{block} {{\n{body}\n}}\n}}\n").replace('\'', "\""),
+            );
+            assert!(got.contains(want), "{block} {body}: {got}");
+        }
+    }
+
+    #[test]
+    fn a_kubernetes_backend_defaults_to_the_default_namespace() {
+        let text = "terraform {\n  backend \"kubernetes\" { secret_suffix = \"old\" }\n}\n";
+        let bundle = Bundle::of_texts([("main.tf".into(), text.into())].into());
+        for (namespace, want) in [("default", "To adopt"), ("team", "To migrate")] {
+            let slot = Slot::new(namespace, "default", "app", Default::default()).unwrap();
+            let got = in_source(&bundle, Dialect::Terraform, &slot).unwrap();
+            assert!(got.contains(want), "{namespace}: {got}");
+        }
+    }
+
+    #[test]
+    fn only_files_of_the_root_module_are_evidence() {
+        let backend = r#"{"terraform": {"backend": {"gcs": {}}}}"#;
+        for (name, text, want) in [
+            ("b.tf.json", backend, "backend block"),
+            ("override.tf.json", backend, "backend block"),
+            ("m/b.tf.json", backend, "no evidence"),
+            ("terraform.tfstate", r#"{"encrypted_data": "x"}"#, "state file"),
+            ("terraform.tfstate", "", "no evidence"),
+            ("m/terraform.tfstate", "x", "no evidence"),
+        ] {
+            let got = evidence(name, text);
+            assert!(got.contains(want), "{name}: {got}");
+        }
+    }
+}

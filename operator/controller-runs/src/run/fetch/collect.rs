@@ -1,0 +1,205 @@
+//! Collects the files of a bundle from the source cache.
+//!
+//! Downloaded packages are mounted below the root module, so a bundle always holds them completely.
+
+use std::{
+    collections::{BTreeSet, HashSet},
+    fs,
+    io::{
+        self,
+        ErrorKind::{InvalidFilename, InvalidInput, NotADirectory, NotFound},
+    },
+    os::unix::fs::PermissionsExt,
+    path::{Path, PathBuf},
+    sync::Arc,
+};
+
+use ashlar_config::{Files, Tree, source::clean};
+use ashlar_controller_model::{
+    bundle::{Bundle, auto_tfvars_order, text_file},
+    path::{prefix, relative_to},
+};
+use ashlar_runner::SourceView;
+
+use super::error::{FetchError, MAX_BUNDLE_BYTES, MAX_EXPANDED_BYTES};
+
+/// A package in the cache and its position in the bundle.
+#[derive(Clone, Debug)]
+pub(super) struct Mount {
+    pub(super) path: String,
+    pub(super) content: PathBuf,
+}
+
+/// The innermost package that contains `path`, and the path inside it.
+pub(super) fn find_mount<'m, 'p>(mounts: &'m [Mount], path: &'p str) -> Option<(&'m Mount, &'p str)> {
+    mounts
+        .iter()
+        .filter_map(|mount| Some((mount, relative_to(path, &mount.path)?)))
+        .max_by_key(|(mount, _)| mount.path.len())
+}
+
+/// Reads the automatically loaded variable files. Symbolic links are skipped, as they are in a bundle.
+pub fn read_auto_tfvars(directory: &Path) -> io::Result<Files> {
+    let mut files = Vec::new();
+    for entry in fs::read_dir(directory)? {
+        let entry = entry?;
+        let name = entry.file_name();
+        let Some((name, order)) = name
+            .to_str()
+            .and_then(|name| Some((name, auto_tfvars_order(name)?)))
+        else {
+            continue;
+        };
+        if !entry.file_type()?.is_file() {
+            continue;
+        }
+        if entry.metadata()?.len() > MAX_BUNDLE_BYTES {
+            return Err(io::Error::other(format!(
+                "{name} is larger than {} MiB",
+                MAX_BUNDLE_BYTES >> 20
+            )));
+        }
+        files.push((order, text_file(name, &fs::read(entry.path())?)));
+    }
+    files.sort();
+    Ok(files.into_iter().map(|(_, file)| file).collect())
+}
+
+/// The directories of the root module and all child modules, relative to the source.
+pub(super) fn module_paths(tree: &Tree, root: &str) -> BTreeSet<String> {
+    let directories = tree
+        .members
+        .values()
+        .map(|member| clean(&format!("{root}/{}", member.folder)));
+    directories.chain([clean(root)]).collect()
+}
+
+/// Reads the files that `view` contains and those in `matches`, including the packages that are mounted below them.
+pub(super) fn collect(
+    mounts: &[Mount],
+    view: &SourceView,
+    matches: &BTreeSet<String>,
+) -> Result<Bundle, FetchError> {
+    let mut collector = Collector {
+        mounts,
+        ..Collector::default()
+    };
+    let starts: BTreeSet<&str> = view.paths().map(known_prefix).collect();
+    for start in &starts {
+        // A path below another one is read with it.
+        let mut ancestors = start
+            .match_indices('/')
+            .map(|(end, _)| &start[..end])
+            .chain((*start != ".").then_some("."));
+        if ancestors.any(|ancestor| starts.contains(ancestor)) {
+            continue;
+        }
+        let is_complete = view.contains(start);
+        let is_wanted = |path: &str| is_complete || view.contains(path);
+        let below = mounts
+            .iter()
+            .map(|mount| &*mount.path)
+            .filter(|path| path != start && relative_to(path, start).is_some());
+        for path in [*start].into_iter().chain(below) {
+            collector.add(path, &is_wanted)?;
+        }
+    }
+    for path in matches {
+        collector.add(path, &|_| true)?;
+    }
+    Ok(collector.bundle)
+}
+
+/// A path up to the first segment that has a wildcard.
+fn known_prefix(path: &str) -> &str {
+    match path.split_once(SourceView::WILDCARD) {
+        Some((known, _)) => known.rsplit_once('/').map_or(".", |(directory, _)| directory),
+        None => path,
+    }
+}
+
+#[derive(Default)]
+struct Collector<'a> {
+    mounts: &'a [Mount],
+    bundle: Bundle,
+    /// Files with equal content share one allocation.
+    contents: HashSet<Arc<[u8]>>,
+    distinct_bytes: u64,
+    expanded_bytes: u64,
+}
+
+impl Collector<'_> {
+    /// Adds a file or directory, if it exists.
+    fn add(&mut self, path: &str, is_wanted: &dyn Fn(&str) -> bool) -> Result<(), FetchError> {
+        let Some((mount, inner)) = find_mount(self.mounts, path) else {
+            return Ok(());
+        };
+        let content = mount.content.join(inner);
+        match content.symlink_metadata() {
+            Ok(metadata) => self.add_entry(&content, path, &metadata, is_wanted),
+            Err(error)
+                if matches!(
+                    error.kind(),
+                    NotFound | NotADirectory | InvalidFilename | InvalidInput
+                ) =>
+            {
+                Ok(())
+            }
+            Err(error) => Err(FetchError::Unreadable(path.to_owned(), error)),
+        }
+    }
+
+    fn add_entry(
+        &mut self,
+        content: &Path,
+        path: &str,
+        metadata: &fs::Metadata,
+        is_wanted: &dyn Fn(&str) -> bool,
+    ) -> Result<(), FetchError> {
+        let unreadable = |error| FetchError::Unreadable(path.to_owned(), error);
+        if metadata.is_dir() {
+            for entry in fs::read_dir(content).map_err(unreadable)? {
+                let entry = entry.map_err(unreadable)?;
+                let name = entry.file_name().into_string().map_err(|name| {
+                    unreadable(io::Error::other(format!(
+                        "the file name {name:?} is not valid UTF-8"
+                    )))
+                })?;
+                let (inner, metadata) = (
+                    format!("{}{name}", prefix(path)),
+                    entry.metadata().map_err(unreadable)?,
+                );
+                // Files that a source has at the mount point of a module must not become part of that module.
+                if !metadata.is_dir() || !self.mounts.iter().any(|mount| mount.path == inner) {
+                    self.add_entry(&entry.path(), &inner, &metadata, is_wanted)?;
+                }
+            }
+        } else if metadata.is_file() && !self.bundle.files.contains_key(path) && is_wanted(path) {
+            self.expanded_bytes += metadata.len();
+            if metadata.len() > MAX_BUNDLE_BYTES || self.expanded_bytes > MAX_EXPANDED_BYTES {
+                return Err(FetchError::TooLarge(path.to_owned()));
+            }
+            let bytes = self.intern(path, fs::read(content).map_err(unreadable)?.into())?;
+            if metadata.permissions().mode() & 0o100 != 0 {
+                self.bundle.executables.insert(path.to_owned());
+            }
+            self.bundle.files.insert(path.to_owned(), bytes);
+        }
+        Ok(())
+    }
+
+    fn intern(&mut self, path: &str, bytes: Arc<[u8]>) -> Result<Arc<[u8]>, FetchError> {
+        if let Some(known) = self.contents.get(&bytes) {
+            return Ok(known.clone());
+        }
+        self.distinct_bytes += bytes.len() as u64;
+        if self.distinct_bytes > MAX_BUNDLE_BYTES {
+            return Err(FetchError::TooLarge(path.to_owned()));
+        }
+        self.contents.insert(bytes.clone());
+        Ok(bytes)
+    }
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,194 @@
+//! Downloads the package that contains the root module into the source cache.
+
+use std::{path::Path, sync::Arc};
+
+use ashlar_api::{GitRef, OciRef};
+use ashlar_config::Files;
+use ashlar_controller_model::{
+    bundle::{Bundle, no_configuration},
+    hash::canonical,
+    path::escapes,
+    source::{Artifact, SourceLocation},
+};
+use ashlar_runner::read_config_files;
+use ashlar_sources::{Content, Credentials, Fetcher, GitSource, OciReference, OciSource, Reference};
+use ashlar_value::Dialect;
+use sha2::{Digest, Sha256};
+
+use super::{collect::read_auto_tfvars, error::FetchError, variable_files};
+
+/// The package that contains the root module.
+#[derive(Clone)]
+pub(super) enum RootPackage {
+    Inline(Arc<Bundle>),
+    Cached(Content),
+}
+
+pub(super) struct Download {
+    pub(super) package: RootPackage,
+    pub(super) revision: String,
+    pub(super) digest: String,
+}
+
+/// Asks a Git or OCI server for the latest revision, without downloading it.
+pub(super) async fn latest_revision(
+    fetcher: &Fetcher,
+    location: &SourceLocation,
+    credentials: &Credentials,
+) -> Result<Option<String>, FetchError> {
+    Ok(match location {
+        SourceLocation::Inline(_) | SourceLocation::Artifact(_) => None,
+        SourceLocation::Git { url, reference, .. } => Some(
+            fetcher
+                .git_revision(&git_location(url, reference), credentials)
+                .await?,
+        ),
+        SourceLocation::Oci { url, reference } => Some(
+            fetcher
+                .oci_revision(&oci_location(url, reference), credentials)
+                .await?,
+        ),
+    })
+}
+
+pub(super) async fn download(
+    fetcher: &Fetcher,
+    location: &SourceLocation,
+    credentials: &Credentials,
+) -> Result<Download, FetchError> {
+    let content = match location {
+        SourceLocation::Inline(bundle) => {
+            let digest = format!(
+                "sha256:{}",
+                hex::encode(Sha256::digest(canonical(bundle.parts())))
+            );
+            return Ok(Download {
+                package: RootPackage::Inline(bundle.clone()),
+                revision: digest.clone(),
+                digest,
+            });
+        }
+        SourceLocation::Artifact(Artifact {
+            url,
+            digest,
+            revision,
+            ..
+        }) => {
+            return Ok(Download {
+                package: RootPackage::Cached(fetcher.artifact(url, digest, revision).await?),
+                revision: revision.clone(),
+                digest: digest.clone(),
+            });
+        }
+        SourceLocation::Git {
+            url,
+            reference,
+            submodules,
+        } => {
+            let mut repository = git_location(url, reference);
+            repository.submodules = *submodules;
+            fetcher.git(&repository, credentials).await?
+        }
+        SourceLocation::Oci { url, reference } => {
+            fetcher.oci(&oci_location(url, reference), credentials).await?
+        }
+    };
+    Ok(Download {
+        revision: content.revision.clone(),
+        digest: content.digest.clone(),
+        package: RootPackage::Cached(content),
+    })
+}
+
+fn git_location(url: &str, reference: &GitRef) -> GitSource {
+    let GitRef {
+        commit,
+        semver,
+        tag,
+        branch,
+    } = reference.clone();
+    let reference = commit
+        .map(Reference::Commit)
+        .or(semver.map(Reference::Semver))
+        .or(tag.map(Reference::Tag))
+        .or(branch.map(Reference::Branch));
+    GitSource::new(url, reference.unwrap_or(Reference::Head))
+}
+
+fn oci_location(url: &str, reference: &OciRef) -> OciSource {
+    let OciRef { digest, semver, tag } = reference.clone();
+    let reference = digest
+        .map(OciReference::Digest)
+        .or(semver.map(OciReference::Semver))
+        .unwrap_or_else(|| OciReference::Tag(tag.unwrap_or_else(|| "latest".to_owned())));
+    OciSource {
+        url: url.to_owned(),
+        reference,
+    }
+}
+
+impl RootPackage {
+    pub(super) fn inline(&self) -> Option<&Arc<Bundle>> {
+        match self {
+            Self::Inline(bundle) => Some(bundle),
+            Self::Cached(_) => None,
+        }
+    }
+
+    /// Reads the configuration files and the automatic and `listed` variable files of the root module in `path`.
+    pub(super) fn read_root(
+        &self,
+        path: &str,
+        listed: &[String],
+        dialect: Dialect,
+    ) -> Result<(Files, Files), FetchError> {
+        // The CRD rejects such paths too, but file access must not depend on admission.
+        if Path::new(path).is_absolute() || escapes(path) {
+            return Err(FetchError::PathEscapes(path.to_owned()));
+        }
+        let content = match self {
+            Self::Inline(bundle) => return Ok((bundle.root_files(dialect), bundle.tfvars_files())),
+            Self::Cached(content) => content,
+        };
+        let (directory, revision) = (content.folder.join(path), content.revision.clone());
+        if !directory.is_dir() {
+            return Err(FetchError::NoDirectory {
+                path: path.to_owned(),
+                revision,
+            });
+        }
+        ashlar_sources::check_unpacked(&directory)?;
+        let unreadable = |error| FetchError::Unreadable(path.to_owned(), error);
+        let files = read_config_files(&directory, "", dialect).map_err(unreadable)?;
+        if files.is_empty() {
+            return Err(FetchError::NoConfiguration {
+                message: no_configuration(dialect),
+                path: path.to_owned(),
+                revision,
+            });
+        }
+        let mut tfvars = read_auto_tfvars(&directory).map_err(unreadable)?;
+        tfvars.extend(variable_files::read(&content.folder, path, listed)?);
+        Ok((files, tfvars))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_root_module_must_be_inside_the_source() {
+        let package = RootPackage::Inline(Arc::new(Bundle::of_texts(
+            [("main.tf".to_owned(), String::new())].into(),
+        )));
+        assert_eq!(
+            package.read_root(".", &[], Dialect::Terraform).unwrap().0.len(),
+            1
+        );
+        for path in ["..", "../x", "/etc"] {
+            let result = package.read_root(path, &[], Dialect::Terraform);
+            assert!(matches!(result, Err(FetchError::PathEscapes(_))), "{path}");
+        }
+    }
+}

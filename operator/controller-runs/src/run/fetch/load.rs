@@ -1,0 +1,265 @@
+//! Loads the module tree of a downloaded source, collects the files of its runs, and computes their digest.
+
+use std::{
+    cell::LazyCell,
+    collections::{BTreeMap, BTreeSet},
+    sync::Arc,
+};
+
+use ashlar_addr::Module;
+use ashlar_api::ModulePin;
+use ashlar_config::{Tree, load};
+use ashlar_controller_model::{
+    bundle::{Bundle, engine_dialect},
+    hash::canonical,
+    message::format_errors,
+    source::FetchRequest,
+    variables::RawValues,
+};
+use ashlar_diag::Sources;
+use ashlar_eval::{Subject, references};
+use ashlar_runner::ModuleLocations;
+use ashlar_sources::{Fetcher, check_unpacked};
+use tokio::time::Instant;
+
+use super::{
+    collect::{Mount, collect, find_mount, module_paths},
+    download::RootPackage,
+    error::FetchError,
+    files::EarlyFiles,
+    modules::ModuleLoader,
+    paths::{self, Inputs},
+    selection::{Guesses, Selection, select, unlisted},
+    variable_files,
+};
+use crate::run::variables::{self, ParsedValues};
+
+/// Which files of a downloaded source a bundle holds.
+#[derive(Clone, Copy)]
+pub(super) enum Scope {
+    Readable,
+    WholeSource,
+}
+
+pub(super) struct Loaded {
+    pub(super) bundle: Bundle,
+    /// The files in the module directories, if the bundle is more than that.
+    module_files: Option<Bundle>,
+    /// The encoded selection. Unlike the view in the bundle, it does not name the files of other environments.
+    selected_paths: BTreeSet<String>,
+    pub(super) pins: Vec<ModulePin>,
+    pub(super) depends_on_variables: bool,
+}
+
+impl Loaded {
+    /// The value of `status.source.configDigest`.
+    ///
+    /// Its first part covers the module directories and the listed files. If the configuration uses other paths, a second part after a dot
+    /// covers those paths and their files.
+    pub(super) fn config_digest(&self, hash: impl Fn(&[u8]) -> String) -> String {
+        let Some(module_files) = &self.module_files else {
+            return hash(&canonical(self.bundle.parts()));
+        };
+        let paths = self
+            .selected_paths
+            .iter()
+            .map(|path| (&b"\0path"[..], path.as_bytes()));
+        format!(
+            "{}.{}",
+            hash(&canonical(module_files.parts())),
+            hash(&canonical(self.bundle.parts().chain(paths)))
+        )
+    }
+}
+
+/// Loads the bundle for the current variables, if its revision has the digest `expected`.
+///
+/// The variables can select other paths than they did during the fetch, so only the first part of the digest is compared.
+/// The next revision then has another digest in any case, because the paths are part of it.
+pub(super) async fn load_matching<F: Future<Output = Result<Loaded, FetchError>>>(
+    load: impl Fn(Scope) -> F,
+    hash: impl Fn(&[u8]) -> String,
+    expected: &str,
+) -> Result<Option<Bundle>, FetchError> {
+    let expected = expected.split_once('.').map_or(expected, |(first, _)| first);
+    let is_expected = |bundle: &Bundle| {
+        hash(&canonical(bundle.parts())) == expected
+            || hash(&canonical(bundle.parts_without_modes())) == expected
+    };
+    let loaded = load(Scope::Readable).await?;
+    if is_expected(loaded.module_files.as_ref().unwrap_or(&loaded.bundle)) {
+        return Ok(Some(loaded.bundle));
+    }
+    // Earlier releases selected the whole source for any `..`. Their digests remain valid until the next revision.
+    match load(Scope::WholeSource).await {
+        Ok(loaded) => Ok(Some(loaded.bundle).filter(is_expected)),
+        Err(FetchError::TooLarge(_)) => Ok(None),
+        Err(error) => Err(error),
+    }
+}
+
+pub(super) fn load_blocking(
+    package: &RootPackage,
+    request: &FetchRequest,
+    terraform_workspace: &str,
+    scope: Scope,
+    fetcher: Fetcher,
+    deadline: Instant,
+) -> Result<Loaded, FetchError> {
+    let dialect = engine_dialect(request.dialect);
+    let (files, tfvars) = package.read_root(&request.path, &request.listed.variables, dialect)?;
+    let parse = |values: &RawValues| variables::parse(&files, dialect, values, tfvars.clone());
+    let variables = match &request.variables {
+        Ok(values) => parse(values).map_err(|diags| format_errors(&diags)),
+        Err(error) => Err(error.to_string()),
+    };
+    let mut loader = ModuleLoader::new(package, request, fetcher, deadline)?;
+    let mut sources = Sources::new();
+    // Errors in the configuration are reported by the plan.
+    let (tree, diags) = load(
+        files.clone(),
+        dialect,
+        variables.as_ref().unwrap_or(&BTreeMap::new()),
+        &mut loader,
+        &mut sources,
+    );
+    let depends_on_variables = depends_on_variables(&tree);
+    if depends_on_variables && let Err(error) = variables {
+        return Err(FetchError::Variables(error));
+    }
+    if let Some(error) = loader.error {
+        return Err(error);
+    }
+    let (root, mounts) = (&*request.path, &*loader.mounts);
+    let directories = module_paths(&tree, root);
+    for (mount, inner) in directories
+        .iter()
+        .filter_map(|directory| find_mount(mounts, directory))
+    {
+        check_unpacked(&mount.content.join(inner))?;
+    }
+    let modules = required_selection(&directories, request);
+    let uses = LazyCell::new(|| {
+        let values = variables.clone().or_else(|_| parse(&RawValues::new()));
+        let inputs = Inputs {
+            values: &values.unwrap_or_default(),
+            are_complete: variables.is_ok(),
+            workspace: terraform_workspace,
+        };
+        let files = EarlyFiles::new(root, package.inline().cloned(), mounts.to_vec());
+        paths::find(&tree, inputs, root, &files)
+    });
+    // If the paths could not be analyzed, the whole source is preferable, but a run can also detect a missing file.
+    let (selection, mut bundle) = match scope {
+        Scope::WholeSource => gather(Selection::whole_source(), mounts)?,
+        Scope::Readable if root == "." || diags.has_errors() => {
+            let everything = diags.has_errors().then(Selection::whole_source);
+            gather_first(everything, || modules.clone(), mounts)?
+        }
+        Scope::Readable => {
+            let everything = uses.is_incomplete.then(Selection::whole_source);
+            let with = |guesses| select(&modules, &uses, &sources, root, mounts, guesses);
+            let guessed = [Guesses::All, Guesses::Narrow].into_iter().map(with);
+            gather_first(
+                everything.into_iter().chain(guessed),
+                || with(Guesses::None),
+                mounts,
+            )?
+        }
+    };
+    if let RootPackage::Inline(inline) = package {
+        bundle.files = inline.files.clone().into_iter().chain(bundle.files).collect();
+    }
+    bundle.root.clone_from(&request.path);
+    bundle.variable_files.clone_from(&request.listed.variables);
+    let selected_paths = bundle.directories.clone();
+    let is_excluded = |path: &str| request.listed.excludes(root, path);
+    if !diags.has_errors() && bundle.files.keys().any(|path| is_excluded(path)) {
+        let unused = unlisted::unused(&bundle, &request.listed, &uses);
+        unlisted::omit(&mut bundle, selection.view.clone(), &unused);
+    }
+    let module_files = (selection != modules || bundle.files.keys().any(|path| is_excluded(path)))
+        .then(|| bundle.filter(|path| modules.view.contains(path) && !is_excluded(path)));
+    if let (RootPackage::Cached(content), Ok(values)) = (package, &variables)
+        && lacks_variable(&tree, values)
+    {
+        bundle
+            .other_files
+            .extend(variable_files::find(&content.folder, root));
+    }
+    bundle.modules = Some(ModuleLocations {
+        folders: module_directories(&tree),
+        packages: loader.remote.plan_pins(),
+    });
+    Ok(Loaded {
+        bundle,
+        module_files,
+        selected_paths,
+        pins: loader.pins,
+        depends_on_variables,
+    })
+}
+
+/// The module directories and the files that the spec lists.
+fn required_selection(directories: &BTreeSet<String>, request: &FetchRequest) -> Selection {
+    if request.path == "." {
+        return Selection::whole_source();
+    }
+    let listed = Vec::from_iter(request.listed.paths(&request.path));
+    Selection::of_directories(directories.iter().chain(&listed).map(String::as_str))
+}
+
+fn lacks_variable(tree: &Tree, values: &ParsedValues) -> bool {
+    let mut declared = tree.root().variables.iter();
+    declared.any(|(name, variable)| variable.default.is_none() && !values.contains_key(name))
+}
+
+/// Reads the first preferred selection that is not too large, or else the required one.
+fn gather_first(
+    preferred: impl IntoIterator<Item = Selection>,
+    required: impl FnOnce() -> Selection,
+    mounts: &[Mount],
+) -> Result<(Selection, Bundle), FetchError> {
+    let mut is_reduced = false;
+    let (selection, bundle) = preferred
+        .into_iter()
+        .map(|selection| gather(selection, mounts))
+        .find(|result| {
+            let is_too_large = matches!(result, Err(FetchError::TooLarge(_)));
+            is_reduced |= is_too_large;
+            !is_too_large
+        })
+        .unwrap_or_else(|| gather(required(), mounts))?;
+    Ok((selection, Bundle { is_reduced, ..bundle }))
+}
+
+/// Reads the selected files, and completes the selection with the entries that are missing from the download.
+fn gather(selection: Selection, mounts: &[Mount]) -> Result<(Selection, Bundle), FetchError> {
+    let mut bundle = collect(mounts, &selection.view, &selection.matches)?;
+    let selection = selection.with_omissions(mounts)?;
+    if selection != Selection::whole_source() {
+        bundle.directories = selection.view.encode();
+    }
+    Ok((selection, bundle))
+}
+
+/// The directory of each child module, relative to the root module.
+pub(in crate::run) fn module_directories(tree: &Tree) -> BTreeMap<Module, Arc<str>> {
+    let children = tree.members.iter().filter(|(path, _)| !path.is_root());
+    children
+        .map(|(path, member)| (path.clone(), member.folder.clone()))
+        .collect()
+}
+
+/// Whether the `source` or `version` of any module call refers to a variable or local value.
+fn depends_on_variables(tree: &Tree) -> bool {
+    tree.members
+        .values()
+        .flat_map(|member| member.module.calls.values())
+        .flat_map(|call| call.source.iter().chain(&call.version))
+        .flat_map(|expr| references(expr).0)
+        .any(|reference| matches!(reference.subject, Subject::Var(_) | Subject::Local(_)))
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,145 @@
+//! Fetches a source and its modules. A fetch takes no lock and does not read the state.
+//!
+//! The files stay in the source cache, and the result holds only their revision and digests. A later plan reads them from the
+//! cache, or downloads that same revision again.
+
+pub mod collect;
+mod download;
+pub mod error;
+pub(super) mod files;
+mod load;
+mod modules;
+mod paths;
+pub mod proposed;
+mod selection;
+pub mod variable_files;
+
+use ashlar_api::SourceStatus;
+use ashlar_controller_model::{
+    bundle::Bundle,
+    result::{Outcome, RunError},
+    source::{FetchRequest, SourceLocation},
+    source_mac::FetchedRevision,
+};
+use ashlar_runner::{until_stopped, with_evaluation_limits};
+use tokio::time::{Instant, timeout};
+
+pub(super) use self::load::module_directories;
+use self::{
+    download::{Download, RootPackage, download, latest_revision},
+    error::FetchError,
+    load::{Loaded, Scope, load_blocking, load_matching},
+};
+use super::session::RunSession;
+
+pub(super) async fn run(session: &RunSession, request: &FetchRequest) -> Result<Outcome, RunError> {
+    let mut latest = None;
+    let work = async {
+        let _permit = session.env.queue.admit(&session.workspace.namespace).await;
+        latest = latest_revision(
+            &session.env.shared.fetcher,
+            &request.location,
+            &request.source_credentials()?,
+        )
+        .await?;
+        fetch(session, request, latest.as_deref()).await
+    };
+    let result = until_stopped(&session.handle.stop, timeout(session.timeout, work))
+        .await
+        .ok_or(RunError::Abandoned)?;
+    let mut source = result
+        .unwrap_or(Err(FetchError::Timeout("the source and its modules".to_owned())))
+        .map_err(|error| RunError::fetch_failed(request, latest, error.to_string()))?;
+    source.last_handled_upgrade.clone_from(&request.upgrade);
+    Ok(Outcome::Fetched {
+        source: Box::new(source),
+        previous_mac: request.previous_mac.clone(),
+    })
+}
+
+async fn fetch(
+    session: &RunSession,
+    request: &FetchRequest,
+    latest: Option<&str>,
+) -> Result<SourceStatus, FetchError> {
+    let keys = &session.env.keys;
+    let is_current = |fetched: &&FetchedRevision| match &request.location {
+        SourceLocation::Artifact(artifact) => {
+            artifact.revision == fetched.revision && artifact.digest == fetched.digest
+        }
+        _ => latest == Some(&fetched.revision),
+    };
+    if let Some(fetched) = request.fetched.as_ref().filter(is_current) {
+        return Ok(request.key.sign(fetched, request.pins.clone(), keys));
+    }
+    let location = latest.map_or_else(
+        || request.location.clone(),
+        |revision| request.location.at(revision),
+    );
+    let Download {
+        package,
+        revision,
+        digest,
+    } = download(
+        &session.env.shared.fetcher,
+        &location,
+        &request.source_credentials()?,
+    )
+    .await?;
+    let loaded = load_modules(session, package, request, Scope::Readable).await?;
+    let fetched = FetchedRevision {
+        revision,
+        digest,
+        config_digest: loaded.config_digest(|content| keys.keyed_hash(content)),
+        depends_on_variables: loaded.depends_on_variables,
+    };
+    Ok(request.key.sign(&fetched, loaded.pins, keys))
+}
+
+/// Loads the files of an earlier fetch and verifies them against its digests.
+pub(super) async fn load_fetched(
+    session: &RunSession,
+    request: &FetchRequest,
+    fetched: &FetchedRevision,
+) -> Result<Bundle, FetchError> {
+    let fetcher = &session.env.shared.fetcher;
+    let location = request.location.at(&fetched.revision);
+    let changed = || FetchError::Changed(fetched.revision.clone());
+    let cached = match location {
+        SourceLocation::Git { .. } | SourceLocation::Oci { .. } => {
+            fetcher.cached(&fetched.digest, &fetched.revision).await?
+        }
+        SourceLocation::Inline(_) | SourceLocation::Artifact(_) => None,
+    };
+    let package = match cached {
+        Some(content) => RootPackage::Cached(content),
+        None => {
+            let download = download(fetcher, &location, &request.source_credentials()?).await?;
+            if download.digest != fetched.digest {
+                return Err(changed());
+            }
+            download.package
+        }
+    };
+    let load = |scope| load_modules(session, package.clone(), request, scope);
+    let hash = |content: &[u8]| session.env.keys.keyed_hash(content);
+    load_matching(load, hash, &fetched.config_digest)
+        .await?
+        .ok_or_else(changed)
+}
+
+/// Loads the module tree, downloads remote modules, and collects the files that a run can read.
+async fn load_modules(
+    session: &RunSession,
+    package: RootPackage,
+    request: &FetchRequest,
+    scope: Scope,
+) -> Result<Loaded, FetchError> {
+    let (fetcher, request) = (session.env.shared.fetcher.clone(), request.clone());
+    let workspace = session.workspace.terraform_workspace.clone();
+    let deadline = Instant::now() + session.timeout;
+    tokio::task::spawn_blocking(move || {
+        with_evaluation_limits(|| load_blocking(&package, &request, &workspace, scope, fetcher, deadline))
+    })
+    .await?
+}

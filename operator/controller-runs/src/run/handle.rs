@@ -1,0 +1,436 @@
+//! The link between a run and its executor: state and progress go out, confirmation and cancellation come in.
+
+use std::{
+    sync::{
+        Mutex, MutexGuard, PoisonError,
+        atomic::{AtomicUsize, Ordering},
+    },
+    time::Duration,
+};
+
+use ashlar_api::{ChangeSet, ProgressStatus, RunDiagnostic};
+use ashlar_controller_model::{
+    change_set::{self, CREATE, DELETE, INVOKE, UPDATE},
+    measurements::Measurements,
+    request::RunKind,
+    result::{RunError, RunResult},
+    run_state::{RunState, StopCause},
+    state::api_int,
+    transcript::Transcript,
+};
+use ashlar_controller_telemetry::{
+    operation::{Operation, action},
+    trace::RunTrace,
+};
+use ashlar_port::{Activity, Event, Progress, StopFlag, Task};
+use ashlar_runner::until_stopped;
+use jiff::Timestamp;
+use tokio::{sync::Notify, time::timeout};
+
+use super::log_line::log_line;
+
+/// How long a run holds the state lock while it waits for confirmation.
+const CONFIRMATION_TIMEOUT: Duration = Duration::from_secs(120);
+/// The size limit of `status.run.progress.current`.
+const MAX_CURRENT: usize = 10;
+const MAX_PROVISIONER_LOG_BYTES: usize = 1 << 20;
+
+pub(crate) struct RunHandle {
+    /// Set when the run is cancelled, times out or loses the state lock.
+    pub(crate) stop: StopFlag,
+    kind: RunKind,
+    inner: Mutex<Inner>,
+    confirmed: Notify,
+    on_change: Box<dyn Fn() + Send + Sync>,
+    provisioner_log_bytes: AtomicUsize,
+    trace: Option<RunTrace>,
+}
+
+struct Inner {
+    state: RunState,
+    /// The progress that the next report copies to `state`.
+    progress: ProgressStatus,
+    timed_out: bool,
+    shut_down: bool,
+    transcript: Transcript,
+    /// The number of log lines at the last report.
+    reported_lines: usize,
+    completed: ChangeSet,
+}
+
+impl RunHandle {
+    pub(crate) fn new(kind: RunKind, on_change: impl Fn() + Send + Sync + 'static) -> Self {
+        Self {
+            stop: StopFlag::new(),
+            kind,
+            inner: Mutex::new(Inner {
+                state: RunState::Started,
+                progress: ProgressStatus::default(),
+                timed_out: false,
+                shut_down: false,
+                transcript: Transcript::default(),
+                reported_lines: 0,
+                completed: ChangeSet::new(),
+            }),
+            confirmed: Notify::new(),
+            on_change: Box::new(on_change),
+            provisioner_log_bytes: AtomicUsize::new(0),
+            trace: None,
+        }
+    }
+
+    pub(crate) fn with_trace(self, trace: Option<RunTrace>) -> Self {
+        Self { trace, ..self }
+    }
+
+    pub(crate) fn state(&self) -> RunState {
+        self.inner().state.clone()
+    }
+
+    pub(crate) fn transcript(&self) -> Transcript {
+        self.inner().transcript.clone()
+    }
+
+    /// The changes to current objects that have succeeded.
+    pub(super) fn completed(&self) -> ChangeSet {
+        change_set::bounded(&self.inner().completed, change_set::MAX_BYTES)
+    }
+
+    /// Adds a line to the log of the Run.
+    pub(super) fn log(&self, line: &str) {
+        self.inner().transcript.push(Timestamp::now(), line);
+    }
+
+    pub(super) fn set_diagnostics(&self, diagnostics: Vec<RunDiagnostic>) {
+        self.inner().transcript.diagnostics = diagnostics;
+    }
+
+    pub(super) fn record_lock_takeover(&self) {
+        self.inner().transcript.measurements.took_over_lock = true;
+    }
+
+    pub(super) fn measure_check(&self, record: impl FnOnce(&mut Measurements)) {
+        record(&mut self.inner().transcript.measurements);
+    }
+
+    /// Publishes the progress if it changed. It is not published continuously, because each change is a status update.
+    pub(crate) fn report(&self) {
+        let inner = &mut *self.inner();
+        let RunState::Running {
+            progress, stopping, ..
+        } = &mut inner.state
+        else {
+            return;
+        };
+        let mut latest = inner.progress.clone();
+        latest.current.truncate(MAX_CURRENT);
+        latest.total = latest.total.max(latest.done);
+        let cause = if inner.timed_out {
+            Some(StopCause::Timeout)
+        } else {
+            self.stop.is_set().then_some(StopCause::Cancelled)
+        };
+        // Only an apply has a Run object while it is in progress.
+        let lines = inner.transcript.line_count();
+        let has_new_lines = matches!(self.kind, RunKind::Apply(_)) && lines != inner.reported_lines;
+        if latest != *progress || cause != *stopping || has_new_lines {
+            (*progress, *stopping, inner.reported_lines) = (latest, cause, lines);
+            (self.on_change)();
+        }
+    }
+
+    /// Stops the run because of `spec.timeout`, unless it is already stopping.
+    pub(super) fn time_out(&self) {
+        self.inner().timed_out = !self.stop.is_set();
+        self.stop.set();
+        self.report();
+    }
+
+    /// Stops the run because its process is shutting down. `grace` is the time until the process is killed, if it is known.
+    pub(crate) fn shut_down(&self, grace: Option<Duration>) {
+        self.inner().shut_down = true;
+        match grace {
+            Some(grace) => {
+                let [ask, end] = shutdown_periods(u64::try_from(grace.as_millis()).unwrap_or(u64::MAX));
+                self.stop.set_with_grace(ask, end);
+            }
+            None => self.stop.set(),
+        }
+    }
+
+    pub(super) fn was_shut_down(&self) -> bool {
+        self.inner().shut_down
+    }
+
+    pub(super) fn timed_out(&self) -> bool {
+        self.inner().timed_out
+    }
+
+    pub(crate) fn is_finished(&self) -> bool {
+        matches!(self.inner().state, RunState::Finished(_))
+    }
+
+    pub(crate) fn finish(&self, result: RunResult) {
+        let now = Timestamp::now();
+        if let Some(trace) = &self.trace {
+            trace.finish(&result, now);
+        }
+        self.inner().transcript.finished_at = Some(now);
+        self.transition(RunState::Finished(Box::new(result)));
+    }
+
+    /// Confirms the run. The state changes before the run wakes up, so that the reconciler never confirms twice.
+    pub(crate) fn confirm(&self) {
+        let mut inner = self.inner();
+        if let RunState::AwaitingConfirmation { lock_id } = &inner.state {
+            inner.state = RunState::Running {
+                lock_id: lock_id.clone(),
+                progress: ProgressStatus::default(),
+                stopping: None,
+            };
+            inner.transcript.started_at = Some(Timestamp::now());
+            self.confirmed.notify_one();
+        }
+    }
+
+    /// Starts a run that needs no confirmation.
+    pub(super) fn begin(&self) {
+        self.inner().transcript.started_at = Some(Timestamp::now());
+        self.transition(RunState::Running {
+            lock_id: None,
+            progress: ProgressStatus::default(),
+            stopping: None,
+        });
+    }
+
+    /// Waits until the reconciler has checked the run's precondition.
+    pub(super) async fn await_confirmation(&self, lock_id: Option<&str>) -> Result<(), RunError> {
+        self.transition(RunState::AwaitingConfirmation {
+            lock_id: lock_id.map(str::to_owned),
+        });
+        match until_stopped(
+            &self.stop,
+            timeout(CONFIRMATION_TIMEOUT, self.confirmed.notified()),
+        )
+        .await
+        {
+            Some(Ok(())) if !self.stop.is_set() => {
+                (self.on_change)();
+                return Ok(());
+            }
+            Some(Err(_)) => tracing::warn!("the run was not confirmed in time; releasing the state lock"),
+            _ => {}
+        }
+        Err(RunError::Abandoned)
+    }
+
+    /// Sets the expected number of operations.
+    pub(super) fn set_total(&self, total: usize) {
+        self.update(|progress| progress.total = api_int(total));
+        self.report();
+    }
+
+    fn transition(&self, state: RunState) {
+        self.inner().state = state;
+        (self.on_change)();
+    }
+
+    fn update(&self, change: impl FnOnce(&mut ProgressStatus)) {
+        change(&mut self.inner().progress);
+    }
+
+    fn started(&self, operation: String) {
+        self.update(|progress| progress.current.push(operation));
+    }
+
+    fn ended(&self, operation: String, counts: bool) {
+        self.update(|progress| {
+            if let Some(index) = progress.current.iter().position(|current| *current == operation) {
+                progress.current.swap_remove(index);
+            }
+            progress.done += i64::from(counts);
+        });
+    }
+
+    fn record_completed(&self, task: &Task) {
+        let action = match (task.activity, task.deposed) {
+            (Activity::Create, None) => CREATE,
+            (Activity::Update, None) => UPDATE,
+            (Activity::Delete, None) => DELETE,
+            _ => return,
+        };
+        change_set::insert(&mut self.inner().completed, action, &task.address);
+    }
+
+    fn record_step(&self, event: &Event) {
+        let (address, action, end) = match event {
+            Event::Started { task, .. } => (task.to_string(), action(task.activity), None),
+            Event::Completed { task, elapsed_ms, .. } => (
+                task.to_string(),
+                action(task.activity),
+                Some((false, *elapsed_ms)),
+            ),
+            Event::Failed { task, elapsed_ms } => {
+                (task.to_string(), action(task.activity), Some((true, *elapsed_ms)))
+            }
+            Event::ActionStarted(invoked) => (invoked.to_string(), INVOKE, None),
+            Event::ActionEnded {
+                invoked,
+                failed,
+                elapsed_ms,
+            } => (invoked.to_string(), INVOKE, Some((*failed, *elapsed_ms))),
+            _ => return,
+        };
+        let transcript = &mut self.inner().transcript;
+        match end {
+            Some((failed, elapsed_ms)) => transcript.timeline.end(&address, action, failed, elapsed_ms),
+            None => {
+                let offset = transcript
+                    .started_at
+                    .map(|start| Timestamp::now().duration_since(start));
+                transcript
+                    .timeline
+                    .start(&address, action, api_int(offset.unwrap_or_default().as_millis()));
+            }
+        }
+    }
+
+    /// Whether the activity counts as progress: changes during an apply, and reads during a plan.
+    fn counts(&self, activity: Activity) -> bool {
+        let applying = matches!(self.kind, RunKind::Apply(_));
+        match activity {
+            Activity::Create | Activity::Update | Activity::Delete => applying,
+            Activity::Open | Activity::Renew | Activity::Close | Activity::Find | Activity::Import => false,
+            _ => !applying,
+        }
+    }
+
+    fn measure(&self, operation: &Operation<'_>) {
+        if let Some(trace) = &self.trace {
+            trace.record(operation, Timestamp::now());
+        }
+        let operations = &mut self.inner().transcript.measurements.operations;
+        let durations = operations.entry(operation.action().to_owned()).or_default();
+        durations.observe(operation.elapsed_ms);
+    }
+
+    fn log_provisioner(&self, address: &str, provisioner: &str, line: &str) {
+        let length = line.len() + 1;
+        let logged = self.provisioner_log_bytes.fetch_add(length, Ordering::Relaxed);
+        if logged.saturating_add(length) <= MAX_PROVISIONER_LOG_BYTES {
+            tracing::info!(target: "ashlar::provisioner", address, provisioner, "{line}");
+        } else if logged <= MAX_PROVISIONER_LOG_BYTES {
+            tracing::warn!(
+                target: "ashlar::provisioner", address, provisioner,
+                "provisioner output exceeded {MAX_PROVISIONER_LOG_BYTES} bytes; the rest is not logged"
+            );
+        }
+    }
+
+    fn inner(&self) -> MutexGuard<'_, Inner> {
+        self.inner.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}
+
+/// Providers get all of the grace period except 30 seconds to cancel their operations and 15 to save the state.
+fn shutdown_periods(grace_ms: u64) -> [u64; 2] {
+    [
+        grace_ms.saturating_sub(45_000).max(grace_ms / 2),
+        grace_ms.saturating_sub(15_000).max(grace_ms / 4 * 3),
+    ]
+}
+
+/// Only addresses reach the status. Resource IDs and provider output could be sensitive.
+impl Progress for RunHandle {
+    fn tell(&self, event: Event) {
+        log_change(&event);
+        if let Some(operation) = Operation::ended_by(&event) {
+            self.measure(&operation);
+        }
+        if let Some(line) = log_line(&event) {
+            self.inner().transcript.push(Timestamp::now(), &line);
+        }
+        self.record_step(&event);
+        if let Event::Completed { task, .. } = &event {
+            self.record_completed(task);
+        }
+        match event {
+            Event::Started { task, .. } => self.started(task.to_string()),
+            Event::Completed { task, .. } | Event::Failed { task, .. } => {
+                self.ended(task.to_string(), self.counts(task.activity))
+            }
+            Event::ActionStarted(invoked) => self.started(invoked.to_string()),
+            Event::ActionEnded { invoked, .. } => self.ended(invoked.to_string(), true),
+            Event::Provisioning { address, provisioner } => {
+                self.started(format!("{address} ({provisioner})"))
+            }
+            Event::Provisioned {
+                address, provisioner, ..
+            } => self.ended(format!("{address} ({provisioner})"), false),
+            Event::ProvisionerSays {
+                address,
+                provisioner,
+                line,
+            } => self.log_provisioner(&address.to_string(), &provisioner, &line),
+            Event::ActionSays(..) => {}
+        }
+    }
+}
+
+/// Logs the start and end of each change to a resource.
+fn log_change(event: &Event) {
+    let (task, message) = match event {
+        Event::Started { task, .. } => (task, "resource change started"),
+        Event::Completed { task, .. } => (task, "resource change completed"),
+        Event::Failed { task, .. } => (task, "resource change failed"),
+        _ => return,
+    };
+    if matches!(
+        task.activity,
+        Activity::Create | Activity::Update | Activity::Delete
+    ) {
+        tracing::info!(address = task.to_string(), action = ?task.activity, "{message}");
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use ashlar_api::PlanKind;
+    use futures::FutureExt;
+
+    use super::*;
+
+    #[test]
+    fn progress_is_published_only_by_a_report_that_finds_a_change() {
+        let (sender, changes) = std::sync::mpsc::channel();
+        let handle = RunHandle::new(RunKind::Apply(PlanKind::Apply), move || sender.send(()).unwrap());
+        handle.inner().state = RunState::AwaitingConfirmation { lock_id: None };
+        handle.confirm();
+        let before = handle.state();
+        (0..100).for_each(|index| handle.started(format!("a.b[{index}]")));
+        assert_eq!(handle.state(), before);
+        handle.report();
+        handle.report();
+        assert_eq!(changes.try_iter().count(), 1);
+        let RunState::Running { progress, .. } = handle.state() else {
+            panic!("not running")
+        };
+        assert_eq!(progress.current.len(), MAX_CURRENT);
+    }
+
+    #[tokio::test]
+    async fn a_run_continues_only_if_it_is_confirmed_while_waiting_and_not_cancelled() {
+        for cancelled in [false, true] {
+            let handle = RunHandle::new(RunKind::Apply(PlanKind::Apply), || {});
+            handle.confirm();
+            let mut waiting = Box::pin(handle.await_confirmation(None));
+            assert_eq!((&mut waiting).now_or_never(), None, "confirmed before locking");
+            if cancelled {
+                handle.stop.set();
+            }
+            handle.confirm();
+            assert!(matches!(handle.state(), RunState::Running { .. }));
+            assert_eq!(waiting.await.err(), cancelled.then_some(RunError::Abandoned));
+        }
+    }
+}

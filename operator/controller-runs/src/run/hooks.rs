@@ -1,0 +1,87 @@
+//! The controller's engine hooks: the attributes that a plan leaves alone, and the arguments that its providers receive.
+
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    sync::Mutex,
+};
+
+use ashlar_addr::{ProviderConfig, ResourceInstance};
+use ashlar_api::DriftIgnore;
+use ashlar_controller_model::ignored_drift::selects;
+use ashlar_plan::{Hooks, lock};
+use ashlar_value::Value;
+use serde::{Deserialize, Serialize};
+
+/// The attributes that keep their current values. It is stored with the plan, because the apply plans each instance again.
+#[derive(Clone, Default, PartialEq, Serialize, Deserialize)]
+pub(super) struct Preserved {
+    pub(super) rules: Vec<DriftIgnore>,
+    /// Further attribute paths, by instance address.
+    pub(super) instances: BTreeMap<String, BTreeSet<String>>,
+}
+
+impl Preserved {
+    /// What every plan preserves.
+    pub(super) fn always(rules: &[DriftIgnore]) -> Self {
+        Self {
+            rules: rules.iter().filter(|rule| rule.preserve).cloned().collect(),
+            instances: BTreeMap::new(),
+        }
+    }
+}
+
+pub(super) struct RunHooks<'a> {
+    preserved: &'a Preserved,
+    pub(super) only_reads: bool,
+    pub(super) ignores_prevent_destroy: bool,
+    arguments: Mutex<BTreeMap<ProviderConfig, Value>>,
+}
+
+impl<'a> RunHooks<'a> {
+    pub(super) fn new(preserved: &'a Preserved) -> Self {
+        Self {
+            preserved,
+            only_reads: false,
+            ignores_prevent_destroy: false,
+            arguments: Mutex::default(),
+        }
+    }
+
+    /// The arguments of each provider configuration that the run used.
+    pub(super) fn provider_arguments(&self) -> BTreeMap<ProviderConfig, Value> {
+        lock(&self.arguments).clone()
+    }
+}
+
+impl Hooks for RunHooks<'_> {
+    fn preserved_attributes(&self, address: &ResourceInstance) -> Vec<String> {
+        let Preserved { rules, instances } = self.preserved;
+        if rules.is_empty() && instances.is_empty() {
+            return Vec::new();
+        }
+        let address = address.to_string();
+        let mut paths = Vec::from_iter(instances.get(&address).into_iter().flatten().cloned());
+        for rule in rules.iter().filter(|rule| selects(&rule.address, &address)) {
+            paths.extend(rule.attributes.is_empty().then(String::new));
+            paths.extend(rule.attributes.iter().cloned());
+        }
+        paths
+    }
+
+    fn only_reads(&self) -> bool {
+        self.only_reads
+    }
+
+    fn ignores_prevent_destroy(&self) -> bool {
+        self.ignores_prevent_destroy
+    }
+
+    /// An import ID can refer to an object that an earlier attempt destroyed. Evaluating it would fail every retry.
+    fn destroy_ignores_imports(&self) -> bool {
+        true
+    }
+
+    fn provider_evaluated(&self, config: &ProviderConfig, arguments: &Value) {
+        lock(&self.arguments).insert(config.clone(), arguments.clone());
+    }
+}

@@ -1,0 +1,171 @@
+//! Selects the files to keep from the working directory of a finished apply.
+
+use std::collections::BTreeSet;
+
+use ashlar_controller_model::{bundle::Bundle, path::parents};
+
+use super::paths::SourcePaths;
+use crate::run::workdir::{Changes, Snapshot, Workdir};
+
+const MAX_FILES: usize = 10_000;
+/// Bounds the search of named directories, which also finds subdirectories and the files of the source.
+const MAX_LISTED: usize = 100_000;
+
+/// The working directory of an apply.
+pub(in crate::run) struct AppliedDirectory<'a> {
+    pub(in crate::run) workdir: &'a Workdir,
+    pub(in crate::run) bundle: &'a Bundle,
+    /// Its contents before the apply.
+    pub(in crate::run) initial: &'a Snapshot,
+    /// The entries of `initial` that earlier applies wrote. The files of a plan are not kept, because each plan writes them again.
+    pub(in crate::run) restored: &'a BTreeSet<String>,
+}
+
+impl AppliedDirectory<'_> {
+    /// Returns up to `limit` bytes of the `named` files and directories, and warnings about the rest of them. Blocks.
+    ///
+    /// Other files and Git clones are discarded, because commands such as `git clone` fail if they find their earlier output.
+    pub(super) fn capture(&self, named: &BTreeSet<String>, limit: u64) -> (Changes, Vec<String>) {
+        let source = SourcePaths::of(self.bundle);
+        let directories = named.iter().filter(|path| source.is_kept_whole(path));
+        let mut contents = self.workdir.list_below(directories, MAX_LISTED);
+        let is_listed = contents.len() < MAX_LISTED;
+        let clones = contents.iter().filter_map(|path| path.strip_suffix("/.git"));
+        let clones = BTreeSet::from_iter(clones.map(str::to_owned));
+        contents.retain(|path| !parents(path).any(|parent| clones.contains(parent)));
+        contents.retain(|path| {
+            !named.contains(path) && (self.restored.contains(path) || !self.initial.contains(path))
+        });
+        let (mut allowed, taken): (Vec<_>, Vec<_>) = named.iter().chain(&contents).partition(|path| {
+            !source.is_lock_file(path) && (source.is_free(path) || self.restored.contains(*path))
+        });
+        allowed.retain(|path| self.restored.contains(*path) || !self.initial.contains(path));
+        // A large directory must not displace a named file, and a new file must not displace an earlier one.
+        allowed.sort_by_key(|path| (!named.contains(*path), !self.restored.contains(*path)));
+        let (files, is_complete) = self.workdir.read_files(allowed.into_iter(), limit, MAX_FILES);
+        let (taken, _) = self.workdir.read_files(taken.into_iter(), limit, MAX_FILES);
+        let rejected = taken.new_contents(self.initial).next().map(rejection);
+        (
+            files,
+            rejected
+                .into_iter()
+                .chain((!is_complete || !is_listed).then(|| excess(limit)))
+                .collect(),
+        )
+    }
+}
+
+fn excess(limit: u64) -> String {
+    format!(
+        "They exceed {} KiB or {MAX_FILES} files. A resource whose file is missing is planned again. Ask an administrator to raise \
+         work.planFilesMiB (--plan-files-mib).",
+        limit >> 10
+    )
+}
+
+fn rejection(path: &str) -> String {
+    format!(
+        "{path:?} could replace a file of the source, which takes precedence. A resource that manages it is planned again. \
+         Remove the file from the source, or write to another path in the module's directory."
+    )
+}
+
+#[cfg(test)]
+mod tests {
+    use std::{fs, path::Path};
+
+    use super::*;
+    use crate::run::workdir::Workdirs;
+
+    fn bundle(paths: &[&str]) -> Bundle {
+        Bundle::of_texts(
+            paths
+                .iter()
+                .map(|path| ((*path).to_owned(), "source".to_owned()))
+                .collect(),
+        )
+    }
+
+    /// Writes files of these sizes, with a limit of 100 bytes. Size 0 deletes a file. Resources refer to the root module and to
+    /// `build`, and to all files but `scratch` and those in `build`.
+    fn apply(kept: Changes, writes: &[(&str, usize)]) -> (Changes, Vec<String>) {
+        let (base, bundle) = (tempfile::tempdir().unwrap(), bundle(&["main.tf"]));
+        let kept = Snapshot::of(&bundle).additions(kept);
+        let restored = kept.untouched_by(&Changes::default());
+        let initial = Snapshot::of(&bundle).with(kept);
+        let all = Workdirs::new(base.path().to_owned(), None);
+        let workdir = all.prepare(Path::new("app"), "uid", &initial).unwrap();
+        for (path, size) in writes {
+            let path = workdir.path().join(path);
+            fs::create_dir_all(path.parent().unwrap()).unwrap();
+            match size {
+                0 => fs::remove_file(path).unwrap(),
+                _ => fs::write(path, vec![0; *size]).unwrap(),
+            }
+        }
+        let directory = AppliedDirectory {
+            workdir: &workdir,
+            bundle: &bundle,
+            initial: &initial,
+            restored: &restored,
+        };
+        let written = writes.iter().map(|(path, _)| (*path).to_owned());
+        let named = written
+            .chain(restored.clone())
+            .chain(["main.tf", ".", "build"].map(str::to_owned));
+        let named = named.filter(|path| path != "scratch" && !path.starts_with("build/"));
+        directory.capture(&named.collect(), 100)
+    }
+
+    fn names(files: &Changes) -> String {
+        Vec::from_iter(files.untouched_by(&Changes::default())).join(" ")
+    }
+
+    #[test]
+    fn files_are_kept_until_an_apply_deletes_them() {
+        let (first, _) = apply(Changes::default(), &[("out/a", 1), ("b", 1)]);
+        let (second, warnings) = apply(first, &[("c", 1), ("b", 0), ("scratch", 200)]);
+        assert_eq!((&*names(&second), warnings.len()), ("c out/a", 0));
+        assert!(apply(second, &[("c", 0), ("out/a", 0)]).0.is_empty());
+    }
+
+    #[test]
+    fn a_named_directory_is_kept_with_its_contents() {
+        let (first, warnings) = apply(Changes::default(), &[("build/lib/a", 1), ("scratch", 1)]);
+        assert_eq!((&*names(&first), warnings.len()), ("build/lib/a", 0));
+        assert_eq!(names(&apply(first, &[("build/b", 1)]).0), "build/b build/lib/a");
+        let cloned = [("build/a", 1), ("build/clone/.git/HEAD", 1), ("build/clone/b", 1)];
+        assert_eq!(names(&apply(Changes::default(), &cloned).0), "build/a");
+    }
+
+    #[test]
+    fn the_source_takes_precedence() {
+        for path in ["main.tf", ".terraform.lock.hcl"] {
+            let (files, warnings) = apply(Changes::default(), &[(path, 1)]);
+            assert!(files.is_empty() && warnings[0].contains(path), "{path}");
+        }
+        let (files, _) = apply(Changes::default(), &[("a", 1), ("b", 1), ("c/x", 1), ("d/x", 1)]);
+        let later = Snapshot::of(&bundle(&["a", "b/x", "c"]));
+        assert_eq!(names(&later.additions(files)), "d d/x");
+    }
+
+    #[test]
+    fn small_and_earlier_files_survive_an_excess() {
+        for large in [("a", 60), ("a", 200), ("build/a", 50)] {
+            let (first, _) = apply(Changes::default(), &[("earlier", 50)]);
+            let (files, warnings) = apply(first, &[large, ("named", 1)]);
+            assert_eq!(names(&files), "earlier named");
+            assert!(warnings[0].contains("work.planFilesMiB"));
+        }
+    }
+
+    #[test]
+    fn only_the_files_of_plans_distinguish_two_plans() {
+        let files = |writes: &[(&str, usize)]| apply(Changes::default(), writes).0;
+        let (old, new) = (["old".to_owned()].into(), ["new".to_owned()].into());
+        let approved = files(&[("zip", 1), ("old", 1)]);
+        assert!(files(&[("zip", 1), ("new", 1)]).continues(&new, &approved, &old));
+        assert!(!files(&[("zip", 2), ("new", 1)]).continues(&new, &approved, &old));
+        assert!(!files(&[("new", 1)]).continues(&new, &approved, &old));
+    }
+}

@@ -1,0 +1,263 @@
+//! Acquires the state lock, reads the state under it, and releases it.
+
+use ashlar_api::Reason;
+use ashlar_controller_model::{
+    baseline::Baseline,
+    message::{Redactor, format_errors},
+    result::{Outcome, RunError, RunResult},
+    state::{state_identity, state_status, uncertain_changes},
+    state_conflict::divergence,
+    state_record::{StateRecord, add_requester},
+    workspace_ref::WorkspaceRef,
+};
+use ashlar_diag::{Diags, Sources};
+use ashlar_store::{
+    LockInfo, Recovered, StateOwner,
+    kube::{Attempt, Holder, KubeStore, Lock, LockAttempt, Slot, acquire},
+};
+
+use super::session::RunSession;
+
+/// A locked state. Call [`Self::unlock`] on every path; a lock that is only dropped remains until it expires.
+pub(super) struct LockedState {
+    pub(super) slot: Slot,
+    pub(super) store: KubeStore,
+    pub(super) stored: Recovered,
+    lock: Lock,
+    lock_id: String,
+}
+
+impl LockedState {
+    /// Tries once to acquire the lock.
+    pub(super) async fn acquire(session: &RunSession, operation: &str) -> Result<Self, RunError> {
+        Self::acquire_for(session, operation, None).await
+    }
+
+    /// Like [`Self::acquire`], but claiming the state makes `successor` its owner.
+    pub(super) async fn acquire_for(
+        session: &RunSession,
+        operation: &str,
+        successor: Option<StateOwner>,
+    ) -> Result<Self, RunError> {
+        let failed = RunError::with_reason(Reason::LockFailed);
+        let WorkspaceRef { name, uid, .. } = &session.workspace;
+        let (slot, lock, lock_id) = take_lock(session, operation).await?;
+        let owner = StateOwner {
+            name: name.clone(),
+            uid: uid.clone(),
+        };
+        let error = match KubeStore::open(session.client(), &lock, successor.or(Some(owner))).await {
+            // The state was replaced while the run waited. The next reconcile reports the conflict.
+            Ok((_, stored)) if diverges(session, &stored) => RunError::Abandoned,
+            Ok((store, stored)) => {
+                for warning in Redactor::default().warnings(&stored.warnings, &Sources::new()) {
+                    tracing::warn!(warning, "recovered the state with a warning");
+                }
+                return Ok(Self {
+                    slot,
+                    store,
+                    stored,
+                    lock,
+                    lock_id,
+                });
+            }
+            Err(diags) => failed(diags),
+        };
+        release(lock).await;
+        Err(error)
+    }
+
+    /// Acquires the lock and waits until the reconciler confirms that the run is still wanted.
+    pub(super) async fn acquire_confirmed(session: &RunSession, operation: &str) -> Result<Self, RunError> {
+        let locked = Self::acquire(session, operation).await?;
+        if let Err(error) = locked.confirm(session).await {
+            locked.unlock().await;
+            return Err(error);
+        }
+        Ok(locked)
+    }
+
+    /// Waits until the reconciler confirms that the run is still wanted.
+    pub(super) async fn confirm(&self, session: &RunSession) -> Result<(), RunError> {
+        session.handle.await_confirmation(Some(&self.lock_id)).await?;
+        // The previous run may have crashed its replica, so fail now and retry with a backoff. This does not apply to a
+        // lost Job, which the operator has already reported.
+        let lost = self.lock.previous_holder().filter(|holder| !holder.is_job());
+        lost.map(lost_holder).map_or(Ok(()), Err)
+    }
+
+    /// Archives the state, and records that the apply of this plan starts. That consumes its approval, whatever happens next.
+    ///
+    /// `change` is the same for all retries of an apply, and `None` for a state edit.
+    /// Without a `baseline`, the stored one remains. Returns the new record.
+    pub(super) async fn begin(
+        &self,
+        session: &RunSession,
+        digest: &str,
+        change: Option<String>,
+        baseline: Option<Baseline>,
+        requester: Option<&str>,
+    ) -> Result<StateRecord, Diags> {
+        // Continue if archiving fails: a full quota must not block an apply that could free it.
+        if let Err(diags) = self.archive(session, change).await {
+            let error = format_errors(&diags);
+            tracing::warn!(error, "failed to archive the state");
+            session.handle.log(&format!("Warning: {error}"));
+        }
+        let (mut record, stored) = (session.history.record.clone(), StateRecord::read(&self.stored));
+        record.baseline = baseline.unwrap_or(stored.baseline);
+        if let Some(requester) = requester {
+            record.requesters = stored.requesters;
+            add_requester(&mut record.requesters, requester);
+        }
+        self.store.set_record(record.clone().encode());
+        self.store.begin(digest).await?;
+        Ok(record)
+    }
+
+    async fn archive(&self, session: &RunSession, change: Option<String>) -> Result<(), Diags> {
+        let (state, limit) = (&self.stored.state, session.settings.retained_states);
+        let Some(mut attempt) = change.map(Attempt::new) else {
+            return self.store.archive(state, limit).await;
+        };
+        if self.stored.begun.is_some() && self.stored.begun.as_ref() != session.history.applied_plan() {
+            attempt = attempt.after_failure();
+        }
+        self.store.archive_before(&attempt, state, limit).await
+    }
+
+    /// Brings the holds in the state up to date, and leaves the rest of its record unchanged.
+    pub(super) async fn store_holds(&self, session: &RunSession) -> Result<(), Diags> {
+        let record = self.record_with_holds(session);
+        if record.holds == StateRecord::read(&self.stored).holds {
+            return Ok(());
+        }
+        self.store.set_record(record.encode());
+        self.store.save_record().await
+    }
+
+    /// The stored record, with the request's holds unless the stored holds are newer.
+    pub(super) fn record_with_holds(&self, session: &RunSession) -> StateRecord {
+        let wanted = &session.history.record;
+        let mut record = match self.stored.record {
+            Some(_) => StateRecord::read(&self.stored),
+            None => wanted.clone(),
+        };
+        if record.holds_version <= wanted.holds_version {
+            record.holds.clone_from(&wanted.holds);
+            record.holds_version = wanted.holds_version;
+        }
+        record
+    }
+
+    /// Releases the lock and reports the outcome together with the state.
+    pub(super) async fn finish(self, outcome: Result<Outcome, RunError>) -> RunResult {
+        let result = result_with_state(outcome, &self.slot, &self.stored);
+        self.unlock().await;
+        result
+    }
+
+    pub(super) async fn unlock(self) {
+        if let Err(diags) = self.store.close().await {
+            tracing::warn!(
+                error = format_errors(&diags),
+                "failed to compact the journal; the next run retries"
+            );
+        }
+        release(self.lock).await;
+    }
+
+    /// Prepares the state to outlive its Workspace: folds in the journal, annotates uncertain changes, and unlocks.
+    pub(super) async fn retain(self) -> Result<(), Diags> {
+        let result = self.store.close_retained(&self.stored.uncertain).await;
+        release(self.lock).await;
+        result
+    }
+
+    /// Deletes the state and its Lease.
+    pub(super) async fn delete(self) -> Result<(), Diags> {
+        if let Err(diags) = self.store.delete().await {
+            release(self.lock).await;
+            return Err(diags);
+        }
+        self.lock.delete().await
+    }
+}
+
+/// Tries once to acquire the lock, without touching the state. Also returns the lock's ID.
+pub(super) async fn take_lock(
+    session: &RunSession,
+    operation: &str,
+) -> Result<(Slot, Lock, String), RunError> {
+    let failed = RunError::with_reason(Reason::LockFailed);
+    let (stop, presence) = (&session.handle.stop, &session.env.shared.presence);
+    let WorkspaceRef { namespace, name, .. } = &session.workspace;
+    let slot = session.slot().map_err(failed)?;
+    let info = LockInfo::new(
+        operation,
+        &format!("ashlar@{}", presence.id()),
+        &format!("Workspace {namespace}/{name}"),
+    );
+    let lock_id = info.id.clone();
+    // Leases are never cached. Opening the store reads the state again, and fails if the fencing number is too low.
+    let lock = match acquire(session.cached_client(), &slot, presence, info, stop.clone())
+        .await
+        .map_err(failed)?
+    {
+        LockAttempt::Held(lock) => lock,
+        LockAttempt::Busy(holder) => return Err(RunError::lock_held(holder, &session.workspace)),
+    };
+    if lock.previous_holder().is_some() {
+        session.handle.record_lock_takeover();
+    }
+    Ok((slot, lock, lock_id))
+}
+
+pub(super) fn result_with_state(
+    outcome: Result<Outcome, RunError>,
+    slot: &Slot,
+    stored: &Recovered,
+) -> RunResult {
+    RunResult {
+        state: state_status(slot, stored),
+        uncertain: Some(uncertain_changes(stored)),
+        ..outcome.into()
+    }
+}
+
+pub(super) fn lost_holder(holder: &Holder) -> RunError {
+    let run = if holder.info.operation == "OperationTypeApply" {
+        "apply"
+    } else {
+        "run"
+    };
+    lost_run(
+        run,
+        &format!(
+            "operator replica {} ended",
+            holder.replica.as_deref().unwrap_or_default()
+        ),
+    )
+}
+
+pub(super) fn lost_run(run: &str, cause: &str) -> RunError {
+    let message = format!(
+        "The previous {run} was lost, because {cause} during it. If this recurs, check whether the operator's Pod ran out \
+         of memory."
+    );
+    RunError::failed(Reason::RunLost, message)
+}
+
+pub(super) fn diverges(session: &RunSession, stored: &Recovered) -> bool {
+    let expected = session.history.expected_state.as_ref();
+    expected.is_some_and(|expected| divergence(expected, &state_identity(stored)).is_some())
+}
+
+pub(super) async fn release(lock: Lock) {
+    if let Err(diags) = lock.release().await {
+        tracing::warn!(
+            error = format_errors(&diags),
+            "failed to release the state lock; it will expire"
+        );
+    }
+}

@@ -1,0 +1,110 @@
+//! What a run does. Every executor calls [`execute`].
+//!
+//! A run works only from its request. It does not read the Workspace, resolve references or evaluate the approval gate.
+
+mod apply;
+mod apply_operation;
+mod backend;
+mod backend_warning;
+pub mod credentials;
+pub mod env;
+mod expressions;
+mod external_state;
+pub mod fetch;
+pub(crate) mod handle;
+mod hooks;
+mod kept_files;
+mod lock;
+mod log_line;
+mod marker;
+mod output_guard;
+mod outputs;
+pub mod plan;
+pub(crate) mod precedence;
+pub mod queue;
+pub(crate) mod remote_states;
+mod retention;
+mod session;
+pub mod sharing;
+mod state_ops;
+mod stored_edit;
+mod stored_plan;
+mod transfer;
+pub mod variables;
+pub mod workdir;
+
+use std::sync::Arc;
+
+use ashlar_controller_model::{
+    message::with_revision,
+    request::{RunAction, RunRequest},
+    result::{Outcome, RunError, RunResult},
+};
+
+use self::{env::RunEnv, handle::RunHandle, session::RunSession};
+
+/// Executes a run to its end. `handle` reports progress and receives confirmation and cancellation.
+pub(crate) async fn execute(env: RunEnv, request: RunRequest, handle: Arc<RunHandle>) -> RunResult {
+    let RunRequest {
+        version: _,
+        info,
+        action,
+        settings,
+        history,
+        timeout,
+        review,
+    } = request;
+    let check = match &action {
+        RunAction::Plan(params) => params.check,
+        _ => None,
+    };
+    let session = RunSession {
+        env,
+        handle,
+        workspace: info.workspace,
+        settings,
+        history,
+        timeout,
+        review,
+        preview: info.preview,
+        is_low_priority: info.is_low_priority,
+        claims: Default::default(),
+    };
+    let result = match action {
+        RunAction::Fetch(request) => Ok(Box::pin(fetch::run(&session, &request)).await.into()),
+        RunAction::Plan(params) => plan::run(&session, *params).await,
+        RunAction::Preview(params) => Box::pin(plan::preview::run(&session, &params)).await,
+        RunAction::Apply(params) => apply::run(&session, &params).await,
+        RunAction::PlanOperation(params) => Box::pin(plan::operation::run(&session, &params)).await,
+        RunAction::ApplyOperation(params) => Box::pin(apply_operation::run(&session, &params)).await,
+        RunAction::Reencrypt => Box::pin(state_ops::reencrypt(&session)).await,
+        RunAction::StoreHolds => Box::pin(state_ops::store_holds(&session)).await,
+        RunAction::Replicate { backend, is_current } => {
+            Box::pin(transfer::replicate::run(&session, &backend, is_current)).await
+        }
+        RunAction::Settle { addresses } => Box::pin(state_ops::settle(&session, &addresses)).await,
+        RunAction::Finalize {
+            delete_state,
+            state_exists,
+            successor,
+        } => Ok(Box::pin(state_ops::finalize(
+            &session,
+            delete_state,
+            state_exists,
+            successor,
+        ))
+        .await
+        .into()),
+    };
+    let mut result = result.unwrap_or_else(|error| Err(error).into());
+    session.expire_providers(info.kind, check, &result.outcome);
+    if result.outcome.is_err() {
+        result.completed = session.handle.completed();
+    }
+    if let (Some(revision), Err(RunError::Failed { message, .. }) | Ok(Outcome::OperationFailed(message))) =
+        (&info.revision, &mut result.outcome)
+    {
+        *message = with_revision(message, revision);
+    }
+    result
+}

@@ -1,0 +1,178 @@
+//! Follows the references of each root output to the resources and variables that have sensitive values. Pure.
+
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    sync::Arc,
+};
+
+use ashlar_addr::{ConfigResource, Module};
+use ashlar_config::Tree;
+use ashlar_controller_model::withheld::NamedSecret;
+use ashlar_diag::Span;
+use ashlar_eval::{Subject, block_references, references};
+use ashlar_plan::{Plan, Schemas};
+use ashlar_syntax::{Body, Expr};
+use ashlar_value::Mark;
+use serde::{Deserialize, Serialize};
+
+use crate::run::expressions::{calls_of, outside};
+
+/// How secrets can reach the root outputs that are not sensitive. It is stored with the plan.
+#[derive(Clone, Default, Serialize, Deserialize)]
+#[serde(default)]
+pub(in crate::run) struct Exposure {
+    pub(super) outputs: BTreeMap<String, Sources>,
+    /// The secrets that the plan has read from other Workspaces or passed to providers, except ephemeral ones.
+    pub(in crate::run) unmarked: Vec<NamedSecret>,
+}
+
+/// What an output refers to, directly or not, outside of the calls of `nonsensitive`.
+#[derive(Clone, Default, Serialize, Deserialize)]
+#[serde(default)]
+pub(super) struct Sources {
+    /// The resources with sensitive attributes.
+    pub(super) resources: BTreeSet<String>,
+    /// The sensitive variables of the root module.
+    pub(super) variables: BTreeSet<String>,
+    /// Whether there is a call of `nonsensitive` on the way. It may publish a secret that has no mark, such as a provider's.
+    pub(super) calls_nonsensitive: bool,
+}
+
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
+enum Node {
+    Variable(Module, Arc<str>),
+    Local(Module, Arc<str>),
+    Output(Module, Arc<str>),
+    Resource(ConfigResource),
+    Nonsensitive,
+}
+
+impl Exposure {
+    pub(in crate::run) fn of_plan(
+        plan: &Plan,
+        tree: &Tree,
+        schemas: &Schemas,
+        unmarked: Vec<NamedSecret>,
+    ) -> Self {
+        let marked = sensitive_resources(plan);
+        let is_sensitive = |name: &Arc<str>| {
+            let declared = tree.root().variables.get(name);
+            let value = plan.variables.get(name);
+            declared.is_some_and(|variable| variable.sensitive)
+                || value.is_some_and(|value| value.marks_deep().contains(Mark::Sensitive))
+        };
+        let (mut outputs, mut edges) = (BTreeMap::new(), BTreeMap::new());
+        for (name, _) in tree.root().outputs.iter().filter(|(_, output)| !output.sensitive) {
+            let (mut pending, mut seen) = (vec![Node::Output(Module::root(), name.clone())], BTreeSet::new());
+            while let Some(node) = pending.pop() {
+                if seen.insert(node.clone()) {
+                    let next = edges
+                        .entry(node)
+                        .or_insert_with_key(|node| sources(node, tree, schemas).unwrap_or_default());
+                    pending.extend(next.iter().cloned());
+                }
+            }
+            let mut found = Sources::default();
+            for node in &seen {
+                match node {
+                    Node::Resource(resource) => {
+                        found
+                            .resources
+                            .extend(marked.get(resource).map(ToString::to_string));
+                    }
+                    Node::Variable(module, name) if module.is_root() => {
+                        found
+                            .variables
+                            .extend(is_sensitive(name).then(|| name.to_string()));
+                    }
+                    _ => {}
+                }
+            }
+            found.calls_nonsensitive = seen.contains(&Node::Nonsensitive);
+            let is_literal = seen
+                .iter()
+                .all(|node| matches!(node, Node::Output(..) | Node::Local(..)));
+            if !is_literal {
+                outputs.insert(name.to_string(), found);
+            }
+        }
+        Self { outputs, unmarked }
+    }
+}
+
+fn sensitive_resources(plan: &Plan) -> BTreeSet<ConfigResource> {
+    let stored = plan.prior_state.objects();
+    let stored = stored.filter(|(.., object)| !object.sensitive.is_empty());
+    let planned = plan.changes.iter();
+    let planned = planned.filter(|change| change.after.marks_deep().contains(Mark::Sensitive));
+    let stored = stored.map(|(address, ..)| address.resource.config());
+    stored
+        .chain(planned.map(|change| change.address.resource.config()))
+        .collect()
+}
+
+/// The nodes whose values can flow into `node`.
+fn sources(node: &Node, tree: &Tree, schemas: &Schemas) -> Option<Vec<Node>> {
+    let module = |path: &Module| Some(&tree.members.get(path)?.module);
+    let (mut in_body, mut published) = (Vec::new(), Vec::new());
+    let (path, expressions) = match node {
+        Node::Nonsensitive => return None,
+        Node::Local(path, name) => (path.clone(), vec![&module(path)?.locals.get(name)?.expr]),
+        Node::Output(path, name) => (path.clone(), vec![&module(path)?.outputs.get(name)?.value]),
+        Node::Variable(path, name) => {
+            let (parent, call) = tree.call(path)?;
+            let argument = *tree.arguments(path).get(name)?;
+            (parent, [argument].into_iter().chain(&call.for_each).collect())
+        }
+        Node::Resource(resource) => {
+            let config = tree.resource(resource)?;
+            let provider = schemas.get(&config.provider_config.provider)?;
+            let by_type = match resource.resource.mode {
+                ashlar_addr::Mode::Data => &provider.data_sources,
+                _ => &provider.resources,
+            };
+            let schema = by_type.get(&resource.resource.kind)?;
+            published.extend(arguments(&config.body).into_iter().flat_map(nonsensitive_calls));
+            in_body = outside(block_references(&config.body, &schema.block).0, &published);
+            (resource.module.clone(), Vec::from_iter(&config.for_each))
+        }
+    };
+    published.extend(expressions.iter().copied().flat_map(nonsensitive_calls));
+    let in_expressions = expressions
+        .into_iter()
+        .flat_map(|expr| outside(references(expr).0, &published));
+    let mut nodes = Vec::from_iter(published.first().map(|_| Node::Nonsensitive));
+    for subject in in_expressions.chain(in_body) {
+        match subject {
+            Subject::Var(name) => nodes.push(Node::Variable(path.clone(), name)),
+            Subject::Local(name) => nodes.push(Node::Local(path.clone(), name)),
+            Subject::Resource(resource) => nodes.push(Node::Resource(ConfigResource {
+                module: path.clone(),
+                resource,
+            })),
+            Subject::Module { call, output } => {
+                let child = path.child(call);
+                let names = module(&child)
+                    .into_iter()
+                    .flat_map(|module| module.outputs.keys());
+                let names = names.filter(|name| output.as_ref().is_none_or(|output| output == *name));
+                nodes.extend(names.map(|name| Node::Output(child.clone(), name.clone())));
+            }
+            _ => {}
+        }
+    }
+    Some(nodes)
+}
+
+fn arguments(body: &Body) -> Vec<&Expr> {
+    let nested = body.blocks.iter().flat_map(|block| arguments(&block.body));
+    body.attributes
+        .iter()
+        .map(|attribute| &attribute.expr)
+        .chain(nested)
+        .collect()
+}
+
+fn nonsensitive_calls(expr: &Expr) -> Vec<Span> {
+    Vec::from_iter(calls_of("nonsensitive", expr).iter().map(|call| call.span))
+}

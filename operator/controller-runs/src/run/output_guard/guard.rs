@@ -1,0 +1,165 @@
+//! Collects the secrets that can reach each output, and looks for them in a state. Pure.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use ashlar_controller_model::{
+    baseline::Baseline,
+    withheld::{NamedSecret, Withheld, strings},
+};
+use ashlar_plan::Plan;
+use ashlar_state::{Object, State, attributes_and_sensitivity, sensitive_texts};
+use ashlar_value::Value;
+
+use super::{exposure::Exposure, search::Secrets};
+
+/// By convention, an attribute with one of these prefixes exposes its value on purpose.
+const PUBLIC_PREFIXES: [&str; 2] = ["insecure_", "nonsensitive_"];
+/// Limits the positions per output, because the whole state record must fit in one annotation.
+const MAX_POSITIONS: usize = 16;
+
+#[derive(Clone)]
+enum Origin {
+    Resource(String),
+    Variable(String),
+    Unmarked,
+}
+
+pub(in crate::run) struct OutputGuard<'a> {
+    pub(in crate::run) exposure: Option<&'a Exposure>,
+    pub(in crate::run) plan: &'a Plan,
+    /// Further secrets without a mark. An apply discovers them as it goes.
+    pub(in crate::run) unmarked: &'a (dyn Fn() -> Vec<NamedSecret> + Sync),
+    /// The state before the run, and what is known about its outputs.
+    pub(in crate::run) earlier: (&'a State, &'a Baseline),
+}
+
+impl OutputGuard<'_> {
+    pub(super) fn can_withhold(&self) -> bool {
+        !self.earlier.1.withheld.is_empty()
+            || self.exposure.is_some_and(|exposure| !exposure.outputs.is_empty())
+    }
+
+    /// The outputs that must not appear in the status or in a ConfigMap.
+    pub(in crate::run) fn withheld(&self, state: &State) -> Withheld {
+        let (before, baseline) = self.earlier;
+        let no_exposure = Exposure::default();
+        let exposure = self.exposure.unwrap_or(&no_exposure);
+        let secrets = self.secrets(exposure, state);
+        let (contains, mut withheld) = (secrets.search(), BTreeMap::new());
+        for (name, output) in state.outputs.iter().filter(|(_, output)| !output.sensitive) {
+            let sources = exposure.outputs.get(&**name);
+            let is_planned = self
+                .plan
+                .outputs
+                .get(name)
+                .is_some_and(|change| change.after == output.value);
+            let is_only_suspected = self.exposure.is_some() && baseline.suspected.contains(&**name);
+            let may_be_published = is_planned
+                && (is_only_suspected || sources.is_some_and(|sources| sources.calls_nonsensitive));
+            // A value stays secret, even if this run no longer knows the secret in it.
+            let is_unchanged = before
+                .outputs
+                .get(name)
+                .is_some_and(|earlier| earlier.value == output.value);
+            let earlier = baseline
+                .withheld
+                .get(&**name)
+                .filter(|_| is_unchanged && !may_be_published);
+            let found = sources.and_then(|sources| {
+                let is_relevant = |origin: &Origin| match origin {
+                    Origin::Resource(address) => sources.resources.contains(address),
+                    Origin::Variable(name) => sources.variables.contains(name),
+                    Origin::Unmarked => !sources.calls_nonsensitive,
+                };
+                positions(&output.value, |value| contains(value, &is_relevant))
+            });
+            withheld.extend(
+                earlier
+                    .cloned()
+                    .or(found)
+                    .map(|positions| (name.to_string(), positions)),
+            );
+        }
+        withheld
+    }
+
+    fn secrets(&self, exposure: &Exposure, state: &State) -> Secrets<Origin> {
+        let sources = exposure.outputs.values();
+        let resources = BTreeSet::from_iter(sources.clone().flat_map(|sources| &sources.resources));
+        let mut secrets = of_objects(state, |resource| resources.contains(resource));
+        for name in BTreeSet::from_iter(sources.clone().flat_map(|sources| &sources.variables)) {
+            let values = self.plan.variables.get(&**name).into_iter();
+            for secret in values.flat_map(|value| strings(name, value)) {
+                secrets.add_with_fields(&Origin::Variable(name.clone()), &secret);
+            }
+        }
+        if sources.clone().any(|sources| !sources.calls_nonsensitive) {
+            for secret in exposure.unmarked.iter().chain(&(self.unmarked)()) {
+                secrets.add(&Origin::Unmarked, secret);
+            }
+        }
+        secrets
+    }
+}
+
+/// Withholds the outputs of `restored` that may contain a secret. Without a configuration, every object is a source.
+pub(in crate::run) fn after_restore(restored: &State, current: &State, baseline: &mut Baseline) {
+    let secrets = of_objects(restored, |_| true);
+    let contains = secrets.search();
+    for (name, output) in restored.outputs.iter().filter(|(_, output)| !output.sensitive) {
+        let now = current.outputs.get(name);
+        if now.is_some_and(|now| !now.sensitive && now.value == output.value) {
+            continue;
+        }
+        let was_withheld =
+            baseline.withheld.contains_key(&**name) || baseline.once_withheld.contains(&**name);
+        let found = match was_withheld {
+            true => Some(Vec::new()),
+            false => positions(&output.value, |value| contains(value, &|_| true)),
+        };
+        if let Some(positions) = found {
+            baseline.withheld.insert(name.to_string(), positions);
+            baseline.suspected.insert(name.to_string());
+        }
+    }
+}
+
+/// Returns `None` if the value contains no secret.
+fn positions(value: &Value, contains: impl Fn(&Value) -> bool) -> Option<Vec<usize>> {
+    contains(value).then(|| {
+        let all = strings("", value).into_iter().enumerate();
+        let found = all.filter(|(_, part)| contains(&Value::string(&*part.text)));
+        let positions = Vec::from_iter(found.map(|(position, _)| position));
+        if positions.len() > MAX_POSITIONS {
+            Vec::new()
+        } else {
+            positions
+        }
+    })
+}
+
+fn of_objects(state: &State, is_reached: impl Fn(&String) -> bool) -> Secrets<Origin> {
+    let mut secrets = Secrets::new();
+    for (address, _, object) in state
+        .objects()
+        .filter(|(.., object)| !object.sensitive.is_empty())
+    {
+        let resource = address.resource.config().to_string();
+        if is_reached(&resource) && !publishes_its_value(object) {
+            let origin = Origin::Resource(resource);
+            for text in sensitive_texts(object) {
+                secrets.add_with_fields(&origin, &NamedSecret::new("", &text));
+            }
+        }
+    }
+    secrets
+}
+
+fn publishes_its_value(object: &Object) -> bool {
+    let (attributes, _) = attributes_and_sensitivity(object);
+    let mut attributes = attributes.as_object().into_iter().flatten();
+    attributes.any(|(name, value)| {
+        let has_prefix = PUBLIC_PREFIXES.iter().any(|prefix| name.starts_with(prefix));
+        has_prefix && name.contains("value") && !value.is_null()
+    })
+}

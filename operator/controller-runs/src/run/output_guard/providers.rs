@@ -1,0 +1,72 @@
+//! Lists the secrets that providers receive, and can return without a mark. Pure.
+
+use std::collections::BTreeMap;
+
+use ashlar_addr::ProviderConfig;
+use ashlar_controller_model::{
+    credentials::FileContent,
+    inputs::RunInputs,
+    withheld::{NamedSecret, strings},
+};
+use ashlar_plan::{Plan, Schemas, objchange::mark_sensitive};
+use ashlar_runner::{credential_fields, is_setting};
+use ashlar_value::{Mark, PathStep, Value};
+
+/// The provider secrets to store with a plan. The apply needs them, because it skips providers without changes.
+pub(in crate::run) fn storable(
+    arguments: &BTreeMap<ProviderConfig, Value>,
+    schemas: &Schemas,
+) -> Vec<NamedSecret> {
+    let marked = arguments.iter().filter_map(|(config, value)| {
+        Some(mark_sensitive(
+            &schemas.get(&config.provider)?.provider.block,
+            value.clone(),
+        ))
+    });
+    let is_storable =
+        |part: &Value| part.marks().contains(Mark::Sensitive) && !part.marks_deep().contains(Mark::Ephemeral);
+    marked.flat_map(|value| parts(&value, is_storable)).collect()
+}
+
+/// The secrets in the arguments that a run has evaluated, and in its environment, files and ephemeral variables.
+pub(in crate::run) fn of_run(
+    arguments: &BTreeMap<ProviderConfig, Value>,
+    inputs: &RunInputs,
+    plan: &Plan,
+) -> Vec<NamedSecret> {
+    let is_marked =
+        |part: &Value| part.marks().contains(Mark::Sensitive) || part.marks().contains(Mark::Ephemeral);
+    let mut found = Vec::from_iter(arguments.values().flat_map(|value| parts(value, is_marked)));
+    for name in &plan.given_again {
+        let value = inputs.variables.get(&**name).filter(|value| value.sensitive);
+        found.extend(value.map(|value| NamedSecret::new(name, &value.text)));
+    }
+    for variable in inputs.secret_env() {
+        let texts = match is_setting(&variable.name) {
+            true => credential_fields(&variable.value),
+            false => vec![variable.value.clone()],
+        };
+        found.extend(texts.iter().map(|text| NamedSecret::new("", text)));
+    }
+    for file in inputs.all_files() {
+        if let FileContent::Secret(text) = &file.content {
+            found.push(NamedSecret::new("", text));
+        }
+    }
+    found
+}
+
+fn parts(arguments: &Value, is_secret: impl Fn(&Value) -> bool) -> Vec<NamedSecret> {
+    let mut found = Vec::new();
+    arguments.walk(&mut |path, part| {
+        if is_secret(part) {
+            let name = match path.0.last() {
+                Some(PathStep::Attr(name)) => name,
+                _ => "",
+            };
+            found.extend(strings(name, part));
+        }
+        !is_secret(part)
+    });
+    found
+}

@@ -1,0 +1,42 @@
+//! Saves the names of the withheld outputs together with each state of an apply, so that no crash can publish one.
+
+use ashlar_controller_model::state_record::StateRecord;
+use ashlar_diag::Diags;
+use ashlar_port::{Record, RunStore};
+use ashlar_store::kube::KubeStore;
+use async_trait::async_trait;
+use tokio::sync::Notify;
+
+use super::guard::OutputGuard;
+
+/// The operator's [`RunStore`] for an apply. It wraps a [`KubeStore`], and saves each state in one write with a record
+/// of the outputs that `guard` withholds from it. Journal records pass through unchanged.
+pub(in crate::run) struct GuardedStore<'a> {
+    pub(in crate::run) store: &'a KubeStore,
+    pub(in crate::run) guard: &'a OutputGuard<'a>,
+    /// The record that the apply began with.
+    pub(in crate::run) record: &'a StateRecord,
+    /// Notified after each save.
+    pub(in crate::run) saved: &'a Notify,
+}
+
+#[async_trait]
+impl RunStore for GuardedStore<'_> {
+    async fn journal(&self, records: Vec<Record>) -> Result<(), Diags> {
+        self.store.journal(records).await
+    }
+
+    async fn save(&self, state: Vec<u8>, covered: usize) -> Result<(), Diags> {
+        let mut record = self.record.clone();
+        if self.guard.can_withhold() {
+            record
+                .baseline
+                .set_withheld(self.guard.withheld(&ashlar_state::read(&state)?));
+        }
+        self.store
+            .save_with_record(&state, covered, record.encode())
+            .await?;
+        self.saved.notify_one();
+        Ok(())
+    }
+}

@@ -1,0 +1,123 @@
+//! Lists the changes of a plan as actions and addresses, for the gate. Pure.
+
+use std::collections::BTreeSet;
+
+use ashlar_api::{ChangeSet, Hold, Reason};
+use ashlar_controller_model::{
+    change_set::{self, CREATE, DELETE, FORGET, IMPORT, INVOKE, MAX_BYTES, MOVE, OUTPUT, REFRESH},
+    moves::{bounded, follow_changes},
+    result::PlanContents,
+};
+use ashlar_plan::{Action, Change, Mode, Plan, show::is_visible};
+use ashlar_state::State;
+
+use super::moves;
+
+/// `lost_objects` are the addresses of the objects that a provider with changed inputs did not find.
+pub(super) fn contents(
+    plan: &Plan,
+    stored: &State,
+    mode: ashlar_api::Mode,
+    lost_objects: &BTreeSet<String>,
+    holds: &[Hold],
+) -> PlanContents {
+    let changes = match plan.wants_approval() {
+        true => of_plan(plan, stored),
+        false => ChangeSet::new(),
+    };
+    let mut lost = change_set::intersection(&changes, &change_set::product(&[CREATE, FORGET], lost_objects));
+    // Once an object is removed from the state, the next plan creates it.
+    if let Some(forgotten) = lost.get(FORGET).cloned() {
+        change_set::extend(&mut lost, &change_set::product(&[CREATE], &forgotten));
+    }
+    let moves = moves::of_plan(plan);
+    follow_changes(&mut lost, &moves);
+    PlanContents {
+        changes: change_set::bounded(&changes, MAX_BYTES),
+        lost_objects: change_set::bounded(&lost, MAX_BYTES),
+        dropped_objects: dropped_objects(holds, stored),
+        moves: bounded(moves),
+        is_exhaustive: plan.options.refresh && plan.options.invoke.is_empty() && plan.is_complete(),
+        is_fallback: false,
+        is_managing: mode == ashlar_api::Mode::Manage && plan.options.mode == Mode::Normal,
+    }
+}
+
+fn dropped_objects(holds: &[Hold], stored: &State) -> ChangeSet {
+    let held = holds
+        .iter()
+        .filter(|hold| hold.reason == Reason::ObjectsMissing.as_str())
+        .filter_map(|hold| hold.changes.get(CREATE));
+    let mut dropped = BTreeSet::from_iter(held.flatten().cloned());
+    if !dropped.is_empty() {
+        for (address, ..) in stored.objects() {
+            dropped.remove(&address.to_string());
+        }
+    }
+    change_set::product(&[CREATE], &dropped)
+}
+
+fn of_plan(plan: &Plan, stored: &State) -> ChangeSet {
+    let mut changes = ChangeSet::new();
+    for change in plan.changes.iter().filter(|change| is_visible(change)) {
+        add_change(&mut changes, change);
+    }
+    if plan.options.mode == Mode::RefreshOnly && plan.options.invoke.is_empty() {
+        for drift in plan.drift.iter().filter(|drift| drift.action == Action::Update) {
+            change_set::insert(&mut changes, REFRESH, &drift.address);
+        }
+    }
+    for (address, _) in plan.vanished() {
+        let address = address.to_string();
+        if !changes
+            .get(CREATE)
+            .is_some_and(|created| created.contains(&address))
+        {
+            change_set::insert(&mut changes, FORGET, address);
+        }
+    }
+    if plan.options.mode == Mode::Destroy {
+        // The changes of a destroy have no previous addresses, although it follows `moved` blocks.
+        let vanished = BTreeSet::from_iter(
+            plan.vanished()
+                .into_iter()
+                .map(|(address, _)| address.to_string()),
+        );
+        for (address, deposed, _) in stored.objects() {
+            if address.resource.resource.mode == ashlar_addr::Mode::Managed
+                && plan.prior_state.object(&address, deposed).is_none()
+                && !vanished.contains(&address.to_string())
+            {
+                change_set::insert(&mut changes, DELETE, address);
+            }
+        }
+    }
+    for invocation in &plan.invocations {
+        change_set::insert(&mut changes, INVOKE, &invocation.action);
+    }
+    for (name, _) in plan
+        .outputs
+        .iter()
+        .filter(|(_, output)| output.action != Action::NoOp)
+    {
+        change_set::insert(&mut changes, OUTPUT, name);
+    }
+    changes
+}
+
+/// A change is listed under its previous address too, so that a `moved` block does not evade a hold.
+pub(super) fn add_change(changes: &mut ChangeSet, change: &Change) {
+    let words = match change.action {
+        Action::NoOp | Action::Read => &[],
+        action => action.words(),
+    };
+    let others = [
+        change.importing.as_ref().map(|_| IMPORT),
+        change.previous_address.as_ref().map(|_| MOVE),
+    ];
+    for action in words.iter().copied().chain(others.into_iter().flatten()) {
+        for address in [&change.address].into_iter().chain(&change.previous_address) {
+            change_set::insert(changes, action, address);
+        }
+    }
+}

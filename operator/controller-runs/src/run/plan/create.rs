@@ -1,0 +1,293 @@
+//! Runs the engine once, and returns its plan.
+
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    sync::Arc,
+};
+
+use ashlar_addr::ProviderConfig;
+use ashlar_api::{PlanKind, Reason};
+use ashlar_config::{Files, Tree};
+use ashlar_controller_model::{
+    bundle::Bundle,
+    inputs::CREDENTIALS_VERSION,
+    message::Redactor,
+    request::{Configuration, PlanParams},
+    result::RunError,
+};
+use ashlar_diag::{Diag, DiagKind, Diags, Sources};
+use ashlar_plan::{Plan, Schemas};
+use ashlar_port::{NoProgress, Progress};
+use ashlar_provider::Purpose;
+use ashlar_runner::{Extensions, PlanOutcome, PlanRequest, is_limit_error, is_memory_shortage, plan_with};
+use ashlar_store::{Recovered, kube::Slot};
+use ashlar_value::Value;
+
+use super::{options::plan_options, prepare::prepare, provider_inputs};
+use crate::run::{
+    backend_warning::without_migration_advice,
+    external_state,
+    fetch::variable_files,
+    hooks::{Preserved, RunHooks},
+    kept_files,
+    output_guard::{Exposure, providers},
+    remote_states::RemoteStates,
+    session::{RunSession, require_inputs},
+    sharing::Membership,
+    variables::is_unavailable,
+    workdir::{Changes, Snapshot},
+};
+
+/// How a plan departs from its request.
+#[derive(Default)]
+pub(super) struct Variant {
+    /// Files to add to the root module.
+    pub(super) extra_files: Files,
+    /// Replaces the failure message if the first error is an import into an undeclared resource.
+    pub(super) undeclared_import_message: Option<String>,
+    pub(super) preserved: Preserved,
+    /// Plans against the stored objects, without a refresh. Such a plan is only compared, so its progress is not reported.
+    pub(super) is_hypothetical: bool,
+    /// Uses the provider processes and credential files of a group. Such a plan is not reported either.
+    pub(super) shared: Option<Arc<Membership>>,
+}
+
+/// A plan that the engine has created, and that is not stored yet.
+pub(super) struct Created {
+    pub(super) is_from_last_applied: bool,
+    pub(super) plan: Plan,
+    pub(super) encoded: Vec<u8>,
+    pub(super) bundle: Bundle,
+    pub(super) written: Changes,
+    /// The entries of `written` that come from earlier applies.
+    pub(super) restored: BTreeSet<String>,
+    pub(super) preserved: Preserved,
+    /// A hash of the inputs of each provider configuration.
+    pub(super) provider_inputs: BTreeMap<String, String>,
+    pub(super) provider_arguments: BTreeMap<ProviderConfig, Value>,
+    pub(super) exposure: Option<Exposure>,
+    pub(super) tree: Option<Tree>,
+    pub(super) tree_sources: Sources,
+    pub(super) schemas: Schemas,
+    pub(super) sources: Sources,
+    pub(super) diags: Diags,
+    pub(super) redactor: Redactor,
+    pub(super) refreshes_all: bool,
+}
+
+pub(super) async fn create(
+    session: &RunSession,
+    slot: &Slot,
+    stored: &Recovered,
+    params: &PlanParams,
+    variant: Variant,
+) -> Result<Created, RunError> {
+    let PlanParams {
+        scope,
+        configuration,
+        inputs,
+        ..
+    } = params;
+    let inputs = require_inputs(inputs, Reason::PlanFailed)?;
+    let from_current_spec = matches!(configuration, Configuration::Current(_));
+    let prepared = prepare(session, configuration, inputs, stored, scope.deleting).await?;
+    let lacks_variables = prepared.variables.values().any(is_unavailable);
+    let mut options = plan_options(
+        &session.settings.plan,
+        scope,
+        &session.workspace.terraform_workspace,
+        prepared.dialect,
+    )
+    .map_err(|error| RunError::failed(Reason::InvalidConfiguration, error.to_string()))?;
+    options.refresh &= !variant.is_hypothetical;
+    let bundle = prepared.bundle;
+    let source_files = Snapshot::of(&bundle);
+    let kept = kept_files::restore(session, &stored.state, &bundle, &source_files).await?;
+    let initial_files = source_files.with(kept.files.clone());
+    let workdir_name = session.workdir_name(&bundle, &stored.state);
+    let workdir = session.workdir(&workdir_name, &initial_files, Reason::PlanFailed)?;
+
+    let own_credentials;
+    let (credentials, env, mut settings, purpose) = match &variant.shared {
+        Some(membership) => {
+            let Membership {
+                credentials, group, ..
+            } = &**membership;
+            let mut env = credentials.env(inputs);
+            env.retain(|(name, _)| name != CREDENTIALS_VERSION);
+            (
+                credentials,
+                env,
+                session.shared_settings(inputs, group, credentials),
+                group.purpose(),
+            )
+        }
+        None => {
+            own_credentials = session.credentials(inputs, Reason::PlanFailed).await?;
+            let settings = session.runner_settings(inputs, &workdir, &own_credentials);
+            let purpose = params.check.map_or(Purpose::Change, |_| Purpose::Check {
+                inputs: params.inputs_digest.as_str().into(),
+            });
+            (&own_credentials, own_credentials.env(inputs), settings, purpose)
+        }
+    };
+    let is_reported = !variant.is_hypothetical && variant.shared.is_none();
+
+    let refreshes_all = options.refresh && options.selection.is_whole();
+    let request = PlanRequest {
+        files: prepared.files.into_iter().chain(variant.extra_files).collect(),
+        modules: prepared.modules,
+        inputs: prepared.variables,
+        sources: Sources::new(),
+        env,
+        options,
+        state: stored.state.clone(),
+        folder: workdir.root(&bundle),
+        confines: Some(workdir.path().to_owned()),
+        held: bundle.directory_paths(),
+        upgrade: false,
+        generate: None,
+    };
+    let remote_states = RemoteStates::for_run(session, &stored.state, scope.kind == PlanKind::Destroy).await;
+    settings.states = Some(remote_states.clone());
+    let secrets = Vec::from_iter(inputs.withheld.iter().map(|secret| secret.text.clone()));
+    let (public_env, mut hooks) = (credentials.public_env(inputs), RunHooks::new(&variant.preserved));
+    hooks.ignores_prevent_destroy = prepared.is_unprotected;
+    hooks.only_reads = scope.kind == PlanKind::Operation;
+    let extensions = Extensions::default()
+        .with_public_env(&public_env)
+        .with_secrets(&secrets)
+        .with_hooks(&hooks)
+        .with_purpose(&purpose)
+        .with_unknown_time(variant.is_hypothetical);
+    let progress: &dyn Progress = if is_reported {
+        &*session.handle
+    } else {
+        &NoProgress
+    };
+    let PlanOutcome {
+        plan,
+        schemas,
+        sources,
+        mut diags,
+        redact,
+    } = plan_with(&settings, request, progress, extensions).await;
+    diags.extend(kept.warnings());
+    variable_files::suggest(&mut diags, &bundle.root, &bundle.variable_files, || {
+        bundle.files.keys().chain(&bundle.other_files).cloned().collect()
+    });
+    if !stored.state.lineage.is_empty()
+        || session.settings.ignore_external
+        || session.settings.backend.is_some()
+    {
+        diags = without_migration_advice(diags);
+    }
+    if bundle.is_reduced {
+        diags.push(Diag::warning(
+            "Some files of the source are not available",
+            "The paths that scripts and arguments may refer to exceed 32 MiB, so Ashlar left out the uncertain ones. If a \
+             script or provider needs such a path, name it in a local value.",
+        ));
+    }
+    let redactor = inputs.redactor.with_engine(redact);
+    if is_reported {
+        session
+            .handle
+            .set_diagnostics(redactor.diagnostics(&diags, &sources));
+    }
+    let Some((plan, encoded)) = plan.filter(|_| !diags.has_errors()) else {
+        let first_kind = diags.iter().find(|diag| diag.is_error()).and_then(Diag::kind);
+        let mut message = match (first_kind, variant.undeclared_import_message) {
+            (Some(DiagKind::UndeclaredImportTarget), Some(message)) => message,
+            _ => redactor.errors(&diags, &sources),
+        };
+        if lacks_variables {
+            message.insert_str(
+                0,
+                "Some ephemeral variables are missing. If the error below concerns them, restore them.\n",
+            );
+        }
+        // The missing inputs of a deleted Workspace can come back, so its errors are never permanent.
+        let reason = if from_current_spec {
+            classify(&diags)
+        } else {
+            Reason::PlanFailed
+        };
+        return Err(RunError::failed(reason, message));
+    };
+    external_state::check(session, slot, stored, &plan, &bundle).await?;
+
+    let mut written = Changes::default();
+    if plan.wants_approval() && is_reported {
+        written = workdir
+            .changes(&initial_files, session.env.shared.plan_files_limit)
+            .map_err(|error| {
+                let diag = Diag::error(
+                    "Failed to store the files written during plan",
+                    format!("{error}."),
+                );
+                RunError::failed(Reason::PlanFailed, redactor.errors(&diag.into(), &sources))
+            })?;
+    }
+    let of_providers = providers::storable(&hooks.provider_arguments(), &schemas);
+    let unmarked = [inputs.withheld.clone(), remote_states.withheld(), of_providers].concat();
+    let tree = prepared.tree.as_ref().filter(|_| is_reported);
+    Ok(Created {
+        is_from_last_applied: prepared.is_from_last_applied,
+        exposure: tree.map(|tree| Exposure::of_plan(&plan, tree, &schemas, unmarked)),
+        provider_inputs: provider_inputs::hashes(session, inputs, &plan, &bundle, hooks.provider_arguments()),
+        provider_arguments: hooks.provider_arguments(),
+        plan,
+        encoded,
+        bundle,
+        restored: kept.files.untouched_by(&written),
+        written: kept.files.then(written),
+        preserved: variant.preserved,
+        tree: prepared.tree,
+        tree_sources: prepared.tree_sources,
+        schemas,
+        sources,
+        diags,
+        redactor,
+        refreshes_all,
+    })
+}
+
+/// Distinguishes errors in the configuration, which a retry cannot fix, from those that may be transient.
+///
+/// An error from a provider carries the address of a resource or provider configuration. A language error has only a source
+/// position, except for a dependency cycle, which has neither.
+fn classify(diags: &Diags) -> Reason {
+    if diags.iter().any(is_memory_shortage) {
+        return Reason::PlanFailed;
+    }
+    let is_language_error =
+        |diag: &Diag| diag.address.is_none() && (diag.subject.is_some() || ashlar_config::is_cycle(diag));
+    if diags.iter().any(is_limit_error) || diags.iter().filter(|diag| diag.is_error()).all(is_language_error)
+    {
+        Reason::InvalidConfiguration
+    } else {
+        Reason::PlanFailed
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_language_errors_are_permanent() {
+        let span = ashlar_diag::Span::new(Sources::new().add("main.tf", "a"), 0, 1);
+        let language = Diag::error("Unsupported argument", "x").at(span);
+        assert_eq!(classify(&language.clone().into()), Reason::InvalidConfiguration);
+        let provider = Diag::error("Timeout", "x").at(span).or_address("a.b");
+        assert_eq!(
+            classify(&[language, provider].into_iter().collect()),
+            Reason::PlanFailed
+        );
+        assert_eq!(
+            classify(&Diag::error("Failed to install provider", "x").into()),
+            Reason::PlanFailed
+        );
+    }
+}

@@ -1,0 +1,262 @@
+//! Separates the reported drift of a plan from the drift that the Workspace ignores, and summarizes both. Pure.
+
+use std::collections::BTreeSet;
+
+use ashlar_api::{DriftIgnore, DriftStatus, DriftedResource};
+use ashlar_controller_model::{
+    ignored_drift::{self, is_ignored, selects},
+    message::truncate_to,
+    state::api_int,
+};
+use ashlar_diag::Diag;
+use ashlar_plan::{Drifted, Mode, Plan};
+use ashlar_state::{Object, attributes_and_sensitivity};
+use ashlar_value::Value;
+
+use super::{
+    cause::Causes,
+    summary::{MAX_CHANGES, MAX_PATHS, clip},
+};
+
+/// Leaves room for the advice that follows the list.
+const MAX_LIST_BYTES: usize = 150;
+
+/// The drift that a plan acts on. An instance is in both lists if only some of its attributes are ignored.
+#[derive(Default)]
+pub(super) struct ClassifiedDrift {
+    pub(super) reported: Vec<Drifted>,
+    pub(super) ignored: Vec<Drifted>,
+}
+
+impl ClassifiedDrift {
+    pub(super) fn new(drift: &[Drifted], rules: &[DriftIgnore]) -> Self {
+        let mut sorted = Self::default();
+        for drifted in drift {
+            let address = drifted.address.to_string();
+            let paths = drifted.attributes.iter().cloned();
+            let (ignored, reported): (BTreeSet<_>, _) =
+                paths.partition(|path| is_ignored(rules, &address, path));
+            let is_missing = drifted.attributes.is_empty();
+            let ignores_object = is_ignored(rules, &address, "");
+            for (list, attributes, gets_object) in [
+                (&mut sorted.ignored, ignored, ignores_object),
+                (&mut sorted.reported, reported, !ignores_object),
+            ] {
+                if !attributes.is_empty() || (is_missing && gets_object) {
+                    let address = drifted.address.clone();
+                    list.push(Drifted { address, attributes });
+                }
+            }
+        }
+        sorted
+    }
+
+    /// `reverts` is false for a plan that only records drift.
+    pub(super) fn status(
+        &self,
+        causes: &Causes,
+        reverts: bool,
+        rules: &[DriftIgnore],
+    ) -> Option<DriftStatus> {
+        let resource = |Drifted { address, attributes }: &Drifted| DriftedResource {
+            address: clip(address.to_string()),
+            ty: clip(address.resource.resource.kind.to_string()),
+            deleted: attributes.is_empty(),
+            attributes: attributes.iter().take(MAX_PATHS).cloned().map(clip).collect(),
+        };
+        (!self.reported.is_empty() || !self.ignored.is_empty()).then(|| DriftStatus {
+            count: api_int(self.reported.len()),
+            resources: self.reported.iter().take(MAX_CHANGES).map(resource).collect(),
+            explains_plan: causes.is_correction,
+            accompanies_edit: causes.has_edit,
+            reverts_ignored: reverts && !self.ignored.is_empty(),
+            ignore_hash: Some(ignored_drift::hash(rules)),
+        })
+    }
+
+    pub(super) fn warning(&self) -> Option<Diag> {
+        let names =
+            self.ignored.iter().take(MAX_CHANGES).map(
+                |Drifted { address, attributes }| match Vec::from_iter(attributes.iter().map(String::as_str))
+                    .join(", ")
+                    .as_str()
+                {
+                    "" => format!("{address} (deleted)"),
+                    paths => format!("{address} ({paths})"),
+                },
+            );
+        let list = truncate_to(&Vec::from_iter(names).join("; "), MAX_LIST_BYTES);
+        let detail = match self.ignored.iter().all(|drifted| drifted.attributes.is_empty()) {
+            true => format!("{list}. To leave an object deleted, remove it from the configuration."),
+            false => format!(
+                "{list}. To keep changed attributes, set preserve: true in spec.driftDetection.ignore."
+            ),
+        };
+        (!self.ignored.is_empty()).then(|| Diag::warning("This plan reverts ignored drift", detail))
+    }
+}
+
+/// An object that a rule can select.
+enum Candidate<'a> {
+    Planned(&'a Value),
+    Stored(&'a Object),
+}
+
+impl Candidate<'_> {
+    /// Returns false if the attributes are not known.
+    fn lacks(&self, name: &str) -> bool {
+        match self {
+            Self::Planned(value) => value
+                .as_entries()
+                .is_some_and(|entries| !entries.contains_key(name)),
+            Self::Stored(object) => {
+                !object.is_flat && attributes_and_sensitivity(object).0.get(name).is_none()
+            }
+        }
+    }
+}
+
+/// Warns about each rule that selects no resource or no attribute, which is usually a typo.
+pub(super) fn unmatched_rules(plan: &Plan, rules: &[DriftIgnore]) -> Vec<Diag> {
+    // The instances of deferred resources are not known yet.
+    if rules.is_empty() || plan.options.mode == Mode::Destroy || !plan.deferred.is_empty() {
+        return Vec::new();
+    }
+    let planned = plan.changes.iter();
+    let mut objects =
+        Vec::from_iter(planned.map(|change| (change.address.to_string(), Candidate::Planned(&change.after))));
+    let mut scope = "";
+    if plan.options.mode != Mode::Normal || !plan.is_complete() {
+        // Only the previous state has the objects that were deleted outside Ashlar.
+        let stored = plan.prior_state.objects().chain(plan.previous_state.objects());
+        objects.extend(stored.map(|(address, _, object)| (address.to_string(), Candidate::Stored(object))));
+        scope = " in the state or the plan";
+    }
+    rules
+        .iter()
+        .filter_map(|rule| unmatched_rule(rule, &objects, scope))
+        .collect()
+}
+
+fn unmatched_rule(rule: &DriftIgnore, objects: &[(String, Candidate<'_>)], scope: &str) -> Option<Diag> {
+    let address = &rule.address;
+    let selected = Vec::from_iter(objects.iter().filter(|(own, _)| selects(address, own)));
+    let missing = rule.attributes.iter().map(String::as_str).filter(|path| {
+        let name = path.split('.').next().unwrap_or_default();
+        selected.iter().all(|(_, object)| object.lacks(name))
+    });
+    let problem = match Vec::from_iter(missing).as_slice() {
+        _ if selected.is_empty() => format!("{address}, which matches no resource instance{scope}"),
+        [] => return None,
+        [path] => format!("the attribute {path}, which {address} does not have"),
+        paths => format!(
+            "the attributes {}, which {address} does not have",
+            paths.join(", ")
+        ),
+    };
+    Some(Diag::warning(
+        "Nothing to ignore",
+        format!("spec.driftDetection.ignore names {problem}."),
+    ))
+}
+
+#[cfg(test)]
+pub(super) mod tests {
+    use ashlar_plan::{Options, Selection};
+    use ashlar_state::State;
+    use serde_json::json;
+
+    use super::*;
+
+    pub(crate) fn plan_without_changes(options: Options, state: State) -> Plan {
+        Plan {
+            options,
+            config: Vec::new(),
+            modules: Default::default(),
+            packages: Default::default(),
+            variables: Default::default(),
+            given_again: Default::default(),
+            given: Default::default(),
+            previous_state: State::default(),
+            prior_state: state,
+            changes: Vec::new(),
+            deferred: Vec::new(),
+            drift: Vec::new(),
+            outputs: Default::default(),
+            checks: Default::default(),
+            steps: Vec::new(),
+            providers: Vec::new(),
+            functions: Default::default(),
+            timestamp: String::new(),
+            errored: false,
+            invocations: Vec::new(),
+            generated: Default::default(),
+            module_outputs: Default::default(),
+        }
+    }
+
+    #[test]
+    fn partial_and_refresh_only_plans_check_every_rule_against_the_state() {
+        let file = json!({
+            "version": 4, "terraform_version": "1.9.0", "serial": 1, "lineage": "l", "outputs": {},
+            "resources": [{
+                "mode": "managed", "type": "kiln_pot", "name": "a", "provider": "provider[\"h.example/n/kiln\"]",
+                "instances": [{"schema_version": 0, "attributes": {"glaze": null, "size": 1}, "sensitive_attributes": []}],
+            }],
+        });
+        let state = ashlar_state::read(file.to_string().as_bytes()).unwrap();
+        let rules: Vec<DriftIgnore> = serde_json::from_value(json!([
+            {"address": "kiln_pot.*", "attributes": ["glaze"]},
+            {"address": "kiln_pot.aa"},
+            {"address": "kiln_pot.a", "attributes": ["sise", "size", "glaez"]},
+        ]))
+        .unwrap();
+        let check = |mode, selection| {
+            let options = Options {
+                mode,
+                selection,
+                ..Options::default()
+            };
+            let warnings = unmatched_rules(&plan_without_changes(options, state.clone()), &rules);
+            Vec::from_iter(warnings.iter().map(|warning| warning.detail.clone()))
+        };
+        let expected = [
+            "spec.driftDetection.ignore names kiln_pot.aa, which matches no resource instance in the state or the plan.",
+            "spec.driftDetection.ignore names the attributes sise, glaez, which kiln_pot.a does not have.",
+        ];
+        let targeted = Selection {
+            targets: vec!["kiln_pot.b".parse().unwrap()],
+            excludes: Vec::new(),
+        };
+        assert_eq!(check(Mode::RefreshOnly, Selection::whole()), expected);
+        assert_eq!(check(Mode::Normal, targeted), expected);
+        assert_eq!(check(Mode::Normal, Selection::whole()).len(), 3);
+        assert_eq!(check(Mode::Destroy, Selection::whole()).len(), 0);
+    }
+
+    #[test]
+    fn a_rule_selects_by_address_and_attribute() {
+        let all = Some("size tags.team");
+        for (address, ignored, expected) in [
+            ("module.app", &[][..], None),
+            ("module.app.aws_instance.web", &["tags"], Some("size")),
+            ("module.app.aws_instance.*", &["tags", "size"], None),
+            ("module.app.aws_instance.web[0]", &["tag"], all),
+            ("module.app.aws_instance.we", &[], all),
+            ("aws_instance.web", &[], all),
+        ] {
+            let drifted = Drifted {
+                address: "module.app.aws_instance.web[0]".parse().unwrap(),
+                attributes: ["size", "tags.team"].map(str::to_owned).into(),
+            };
+            let rule = DriftIgnore {
+                address: address.to_owned(),
+                attributes: ignored.iter().map(|path| (*path).to_owned()).collect(),
+                preserve: false,
+            };
+            let reported = ClassifiedDrift::new(&[drifted], &[rule]).reported.pop();
+            let found = reported.map(|drifted| Vec::from_iter(drifted.attributes).join(" "));
+            assert_eq!(found.as_deref(), expected, "{address}");
+        }
+    }
+}

@@ -1,0 +1,282 @@
+//! Recognizes drift that is already in the state. Pure.
+//!
+//! An apply saves every refreshed value, including those that it does not correct: ignored drift, drift in `Observe` mode, and
+//! drift whose correction fails. Reverting such a value would then look like a change to the configuration.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use ashlar_addr::ResourceInstance;
+use ashlar_api::DriftIgnore;
+use ashlar_controller_model::{baseline::KnownDrift, ignored_drift::is_ignored};
+use ashlar_plan::{
+    Action, Change, Drifted, Mode, Plan, Schemas,
+    digest::{keyed_bytes, keyed_hash},
+    values_at,
+};
+use ashlar_value::{Data, Mark, Value};
+
+/// The path of a missing object.
+const WHOLE_OBJECT: &str = "";
+
+pub(super) struct DriftMemory<'a> {
+    pub(super) known: &'a KnownDrift,
+    /// The Workspace's hash key.
+    pub(super) key: &'a [u8],
+}
+
+impl DriftMemory<'_> {
+    /// The known drift that the plan reverts.
+    pub(super) fn reverted_by(&self, plan: &Plan, schemas: &Schemas) -> Vec<Drifted> {
+        if self.known.is_empty() || plan.options.mode != Mode::Normal {
+            return Vec::new();
+        }
+        let reverted = |change: &Change| {
+            let known = self.known.get(&change.address.to_string())?;
+            let mut attributes = BTreeSet::new();
+            if change.action == Action::Create {
+                known.get(WHOLE_OBJECT)?;
+            } else {
+                attributes = change.changed_paths(schemas);
+                let swapped = change.swapped_blocks(schemas);
+                attributes
+                    .retain(|path| known.get(path) == Some(&self.hash(plan, &change.after, path, &swapped)));
+                attributes.first()?;
+            }
+            let address = change.address.clone();
+            Some(Drifted { address, attributes })
+        };
+        let changes = plan
+            .changes
+            .iter()
+            .filter(|change| change.action != Action::NoOp && change.deposed.is_none());
+        changes.filter_map(reverted).collect()
+    }
+
+    /// The drift to recognize once the plan's refreshed state is saved. The plan reverts `reverted`, and never what
+    /// `preserved` selects.
+    pub(super) fn after<'d>(
+        &self,
+        plan: &Plan,
+        schemas: &Schemas,
+        reverted: impl Iterator<Item = &'d Drifted>,
+        preserved: &[DriftIgnore],
+    ) -> KnownDrift {
+        let is_refresh = plan.options.mode == Mode::RefreshOnly;
+        let is_unplanned = |address: &str, path: &str| is_refresh || is_ignored(preserved, address, path);
+        let mut known = match plan.options.mode {
+            Mode::Destroy => return KnownDrift::new(),
+            _ => self.known.clone(),
+        };
+        known.retain(|address, paths| {
+            paths.retain(|path, _| !plan.is_complete() || is_unplanned(address, path));
+            !paths.is_empty()
+        });
+        for drift in plan.drift.iter().filter(|_| is_refresh || !preserved.is_empty()) {
+            let address = drift.address.to_string();
+            let swapped = drift.swapped_blocks(schemas);
+            for path in drifted_paths(drift, schemas)
+                .into_iter()
+                .filter(|path| is_unplanned(&address, path))
+            {
+                let hash = self.hash(plan, &drift.before, &path, &swapped);
+                known
+                    .entry(address.clone())
+                    .or_default()
+                    .entry(path)
+                    .or_insert(hash);
+            }
+        }
+        let planned = current_changes(plan);
+        for Drifted { address, attributes } in reverted.filter(|_| !is_refresh) {
+            let Some(change) = planned.get(address) else {
+                continue;
+            };
+            let swapped = change.swapped_blocks(schemas);
+            let missing = attributes.is_empty().then(|| WHOLE_OBJECT.to_owned());
+            let hashes = attributes.iter().cloned().chain(missing).map(|path| {
+                let hash = self.hash(plan, &change.after, &path, &swapped);
+                (path, hash)
+            });
+            known.entry(address.to_string()).or_default().extend(hashes);
+        }
+        known
+    }
+
+    /// The hash of a value that is not sensitive depends only on the state, so that it stays valid in a restored Workspace.
+    /// The blocks in `swapped` have no values, so their hashes also cover where they are present.
+    fn hash(&self, plan: &Plan, object: &Value, path: &str, swapped: &BTreeSet<String>) -> String {
+        let name = path.split('.').next().unwrap_or(path);
+        let Some(attribute) = object.as_entries().and_then(|attributes| attributes.get(name)) else {
+            return String::new();
+        };
+        let key = match attribute.marks_deep().contains(Mark::Sensitive) {
+            true => self.key,
+            false => plan.previous_state.lineage.as_bytes(),
+        };
+        let values = values_at(object, path).into_iter();
+        let mut text = String::from_iter(values.map(|(position, value)| position + &keyed_hash(key, &value)));
+        if swapped.contains(path) {
+            text += &block_layout(object, &Vec::from_iter(path.split('.')));
+        }
+        format!("{:.16}", keyed_bytes(key, text.as_bytes()))
+    }
+}
+
+/// Describes the blocks along a path, with a pair of braces for each. The text is part of stored hashes.
+pub(super) fn block_layout(value: &Value, path: &[&str]) -> String {
+    match value.data() {
+        Data::Object(members) => {
+            let nested = path
+                .split_first()
+                .and_then(|(name, rest)| Some(block_layout(members.get(*name)?, rest)));
+            format!("{{{}}}", nested.unwrap_or_default())
+        }
+        Data::Map(_, entries) => entries.values().map(|entry| block_layout(entry, path)).collect(),
+        _ => {
+            let items = value.as_items().unwrap_or_default();
+            items.iter().map(|item| block_layout(item, path)).collect()
+        }
+    }
+}
+
+/// The attributes that really changed in an entry of `plan.drift`.
+pub(super) fn drifted_paths(drift: &Change, schemas: &Schemas) -> BTreeSet<String> {
+    if drift.action == Action::Delete {
+        return BTreeSet::from([WHOLE_OBJECT.to_owned()]);
+    }
+    drift.drifted_paths(schemas)
+}
+
+pub(super) fn current_changes(plan: &Plan) -> BTreeMap<&ResourceInstance, &Change> {
+    let current = plan.changes.iter().filter(|change| change.deposed.is_none());
+    current.map(|change| (&change.address, change)).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use std::sync::Arc;
+
+    use ashlar_addr::{InstanceKey, Module, Provider, ProviderConfig};
+    use ashlar_api::ChangeSet;
+    use ashlar_plan::Options;
+    use ashlar_state::State;
+    use ashlar_value::{
+        json,
+        schema::{Block, NestedBlock, Nesting, ProviderSchema, Schema},
+    };
+
+    use super::*;
+    use crate::run::plan::{
+        cause::{DriftScope, Evidence},
+        drift::tests::plan_without_changes,
+    };
+
+    const ALLOW: &str = r#"{"action": [{"allow": [{}], "block": []}]}"#;
+    const BLOCK: &str = r#"{"action": [{"allow": [], "block": [{}]}]}"#;
+
+    fn schema() -> Schema {
+        let parent = |names: &[&str], block: Block| {
+            let nested = NestedBlock {
+                nesting: Nesting::List,
+                block,
+                min_items: 0,
+                max_items: 1,
+            };
+            Block {
+                blocks: names
+                    .iter()
+                    .map(|name| (Arc::from(*name), nested.clone()))
+                    .collect(),
+                ..Block::default()
+            }
+        };
+        Schema {
+            block: parent(&["action"], parent(&["allow", "block"], Block::default())),
+            ..Schema::default()
+        }
+    }
+
+    fn update(before: &str, after: &str) -> Change {
+        let object = |text: &str| json::decode(text.as_bytes(), &schema().block.ty()).unwrap();
+        Change {
+            address: "kiln_pot.a".parse().unwrap(),
+            deposed: None,
+            previous_address: None,
+            importing: None,
+            provider: ProviderConfig {
+                module: Module::root(),
+                provider: Provider::implied("kiln"),
+                alias: None,
+                key: InstanceKey::None,
+            },
+            action: Action::Update,
+            reason: None,
+            before: object(before),
+            after: object(after),
+            replace_paths: Vec::new(),
+            private: Arc::default(),
+            before_identity: None,
+            after_identity: None,
+            depose_as: None,
+            dependencies: Arc::default(),
+            create_before_destroy: false,
+        }
+    }
+
+    fn schemas() -> Schemas {
+        let provider = ProviderSchema {
+            resources: [(Arc::from("kiln_pot"), schema())].into(),
+            ..ProviderSchema::default()
+        };
+        Schemas::from([(Provider::implied("kiln"), Arc::new(provider))])
+    }
+
+    #[test]
+    fn swapping_another_block_does_more_than_restore() {
+        let (allow, block) = (
+            r#"{"allow": [{}], "block": []}"#,
+            r#"{"allow": [], "block": [{}]}"#,
+        );
+        let pair = |first, second| format!(r#"{{"action": [{first}, {second}]}}"#);
+        let mut plan = plan_without_changes(Options::default(), State::default());
+        plan.drift = vec![update(&pair(allow, allow), &pair(block, allow))];
+        plan.changes = vec![update(&pair(block, allow), &pair(allow, block))];
+        assert!(!DriftScope::new(&plan, &schemas(), Vec::new()).only_restores_values());
+    }
+
+    #[test]
+    fn reverting_swapped_blocks_is_a_correction() {
+        let schemas = schemas();
+        let mut plan = plan_without_changes(Options::default(), State::default());
+        plan.drift = vec![update(ALLOW, BLOCK)];
+        plan.changes = vec![update(BLOCK, ALLOW)];
+        let scope = DriftScope::new(&plan, &schemas, Vec::new());
+        assert!(scope.only_restores_values());
+        assert!(
+            scope
+                .causes(&Evidence::Dependencies, &ChangeSet::new())
+                .is_correction
+        );
+        let reverted = scope.reverted;
+        assert_eq!(
+            Vec::from_iter(&reverted[0].attributes),
+            ["action.allow", "action.block"]
+        );
+
+        // The drift is still recognized after it is saved in the state.
+        let empty = DriftMemory {
+            known: &KnownDrift::new(),
+            key: b"key",
+        };
+        let known = empty.after(&plan, &schemas, reverted.iter(), &[]);
+        let memory = DriftMemory {
+            known: &known,
+            ..empty
+        };
+        plan.drift.clear();
+        assert_eq!(memory.reverted_by(&plan, &schemas), reverted);
+        // The opposite swap comes from the configuration.
+        plan.changes = vec![update(ALLOW, BLOCK)];
+        assert!(memory.reverted_by(&plan, &schemas).is_empty());
+    }
+}

@@ -1,0 +1,178 @@
+//! Creates and stores a plan. Planning changes no infrastructure.
+
+mod cause;
+mod changes;
+mod create;
+mod diff;
+mod drift;
+mod explain;
+mod input_changes;
+mod known_drift;
+mod moves;
+pub(super) mod operation;
+pub mod options;
+mod prepare;
+pub(super) mod preview;
+mod protection;
+mod provider_inputs;
+mod provisioners;
+mod publish;
+mod record;
+mod review;
+mod secret_copies;
+mod shared_check;
+mod source_text;
+mod state;
+mod stored_change;
+mod summary;
+mod unmatched;
+
+use ashlar_addr::Mode;
+use ashlar_api::Reason;
+use ashlar_controller_model::{
+    request::PlanParams,
+    result::{Outcome, RunError, RunResult},
+};
+use ashlar_plan::Plan;
+use ashlar_runner::until_stopped;
+use jiff::{SignedDuration, Timestamp};
+use tokio::time::{Instant, timeout_at};
+
+use self::{
+    create::{Created, Variant, create},
+    explain::explain,
+    record::{needs_lock, record},
+    state::PlanState,
+};
+use super::{
+    queue::Priority,
+    session::{RunSession, run_blocking},
+    stored_plan,
+    transfer::{superseded, trial, vacancy},
+};
+
+pub(super) async fn run(session: &RunSession, params: PlanParams) -> Result<RunResult, RunError> {
+    let admitted = match params.check.filter(|_| session.is_low_priority) {
+        Some(check) => session.admit_as(Priority::Check, check.due).await,
+        None => session.admit().await,
+    };
+    // A queued check gives way to another run of its Workspace, and remains due.
+    let _permit = admitted.map_err(|error| params.check.map_or(error, |_| RunError::Abandoned))?;
+    if let Some(check) = params.check {
+        let delay = u64::try_from(Timestamp::now().duration_since(check.due).as_millis());
+        session
+            .handle
+            .measure_check(|measured| measured.check_delay_ms = Some(delay.unwrap_or(0)));
+    }
+    // Thousands of runs can be queued, so the large future is allocated only now.
+    Box::pin(run_admitted(session, params)).await
+}
+
+async fn run_admitted(session: &RunSession, params: PlanParams) -> Result<RunResult, RunError> {
+    let mut state = PlanState::open(session, params.defer_lock).await?;
+    let mut backend = None;
+    let outcome = async {
+        let deadline = Instant::now() + session.timeout;
+        let work = vacancy::check(session, state.stored(), &params.configuration, &params.inputs);
+        run_until(session, deadline, Box::pin(work))?;
+        let work = superseded::check(session, state.stored(), &params);
+        run_until(session, deadline, Box::pin(work))?;
+        let work = Box::pin(trial::read(session, state.stored(), &params));
+        let external;
+        (external, backend) = run_until(session, deadline, work)?.unzip();
+        // Only the engine sees the state of a trial. The basis and the outputs are those of the Workspace's own state.
+        let planned = external.as_ref().unwrap_or(state.stored());
+        session.handle.set_total(planned.state.objects().count());
+        let attempt =
+            async { Ok(external.is_none() && shared_check::finds_no_change(session, &state, &params).await) };
+        let attempted_at = Instant::now();
+        if run_until(session, deadline, Box::pin(attempt))? {
+            state.verify(session, false).await?;
+            return Ok(Outcome::Rechecked {
+                drift: None,
+                contents: None,
+            });
+        }
+        // Sharing must not make a check time out that would succeed without it.
+        let deadline = deadline + attempted_at.elapsed();
+        let work = Box::pin(explain(session, state.slot(), planned, &params));
+        let explained = run_until(session, deadline, work)?;
+        shared_check::record_private_plan(session, &explained.created.plan);
+        let work = retained_plan(session, &state, &params, &explained.created);
+        if let Some(pending) = run_until(session, deadline, work)? {
+            return Ok(Outcome::Rechecked {
+                contents: Some(changes::contents(
+                    &pending,
+                    &state.stored().state,
+                    session.settings.mode,
+                    &explained.lost_objects,
+                    &session.history.record.holds,
+                )),
+                drift: explained.drift,
+            });
+        }
+        // This is not cancelled, because an interrupted request could leave the state locked.
+        state
+            .verify(session, needs_lock(session, state.stored(), &explained))
+            .await?;
+        run_until(session, deadline, record(session, &mut state, &params, explained))
+    };
+    let outcome = outcome.await;
+    Ok(RunResult {
+        backend,
+        ..state.finish(outcome).await
+    })
+}
+
+/// The plan that awaits approval, if it is retained instead of `created`.
+///
+/// `plantimestamp()` and data sources that differ on every read change the digest each time, which would void every approval.
+async fn retained_plan(
+    session: &RunSession,
+    state: &PlanState,
+    params: &PlanParams,
+    created: &Created,
+) -> Result<Option<Plan>, RunError> {
+    let Some(digest) = params.recheck.as_ref().filter(|_| created.plan.wants_approval()) else {
+        return Ok(None);
+    };
+    let Ok(Some(pending)) = stored_plan::load(session, digest).await else {
+        return Ok(None);
+    };
+    let found_same = |other: &Plan, mode| created.plan.found_same_objects(other, mode);
+    let has_same_settings =
+        pending.plan.providers == created.plan.providers && pending.notes.preserved == created.preserved;
+    if !has_same_settings || !found_same(&pending.plan, Mode::Managed) {
+        return Ok(None);
+    }
+    if found_same(&pending.plan, Mode::Data) {
+        return Ok(Some(pending.plan));
+    }
+    // A second plan shows whether the data has changed, or is different every time.
+    let variant = Variant {
+        preserved: created.preserved.clone(),
+        ..Variant::default()
+    };
+    let again = Box::pin(create(session, state.slot(), state.stored(), params, variant)).await?;
+    Ok((!found_same(&again.plan, Mode::Data)).then_some(pending.plan))
+}
+
+fn run_until<T>(
+    session: &RunSession,
+    deadline: Instant,
+    work: impl Future<Output = Result<T, RunError>>,
+) -> Result<T, RunError> {
+    let cancelled = || RunError::Cancelled("Planning was cancelled.".to_owned());
+    match run_blocking(until_stopped(&session.handle.stop, timeout_at(deadline, work))) {
+        Some(Ok(Err(_))) if session.handle.stop.is_set() => Err(cancelled()),
+        Some(Ok(result)) => result,
+        Some(Err(_)) => Err(RunError::failed(
+            Reason::PlanFailed,
+            format!(
+                "Planning did not finish within spec.timeout ({:#}) and will be retried.",
+                SignedDuration::try_from(session.timeout).unwrap_or_default()
+            ),
+        )),
+        None => Err(cancelled()),
+    }
+}

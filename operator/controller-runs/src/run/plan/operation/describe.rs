@@ -1,0 +1,232 @@
+//! Describes the plan of an Operation for the status, for reviewers and for policies. Pure.
+//!
+//! No provider supplies a schema. Rules see the values that the state does not mark as sensitive, and the diff has no values.
+
+use std::fmt::Write;
+
+use ashlar_addr::ResourceInstance;
+use ashlar_api::{
+    Basis, ChangeCause, ChangeSet, ChangeStatus, OperationRef, OperationSpec, OperationType, PlanKind,
+    PlanStatus, PlanSummary, Standing,
+};
+use ashlar_controller_model::{
+    change_set::{self, EDIT, MAX_BYTES},
+    moves::Move,
+    operation::StateOperation,
+    request::OperationPlanParams,
+    result::PlanContents,
+    state::api_int,
+    time::status_time,
+};
+use ashlar_state::State;
+use jiff::Timestamp;
+use serde_json::{Value as Json, json};
+
+use super::edit::Effect;
+use crate::run::plan::{
+    diff::{Rendered, masked_json},
+    stored_change,
+    summary::{MAX_CHANGES, clip},
+};
+
+type Changes = [(ResourceInstance, Effect)];
+
+impl Effect {
+    /// The value of `status.plan.changes[].action`.
+    fn action(&self) -> &'static str {
+        match self {
+            Self::Move(_) => "move",
+            Self::Forget => "forget",
+            Self::Import => "import",
+            Self::Taint => "taint",
+            Self::Untaint => "untaint",
+            Self::Restore => "restore",
+        }
+    }
+
+    fn previous_address(&self) -> Option<String> {
+        match self {
+            Self::Move(from) => Some(from.to_string()),
+            _ => None,
+        }
+    }
+}
+
+pub(super) fn status(
+    params: &OperationPlanParams,
+    changes: &Changes,
+    resolves: &[String],
+    digest: String,
+    basis: Basis,
+) -> PlanStatus {
+    let count = |action: &str| {
+        changes
+            .iter()
+            .filter(|(_, effect)| effect.action() == action)
+            .count()
+    };
+    let counts =
+        ["move", "forget", "import", "taint", "untaint", "restore"].map(|action| (count(action), action));
+    let counts = counts.into_iter().chain([(resolves.len(), "resolve")]);
+    let text = Vec::from_iter(
+        counts
+            .filter(|(count, _)| *count > 0)
+            .map(|(count, action)| format!("{count} to {action}")),
+    )
+    .join(", ");
+    let listed = changes
+        .iter()
+        .take(MAX_CHANGES)
+        .map(|(address, effect)| ChangeStatus {
+            address: clip(address.to_string()),
+            action: effect.action().to_owned(),
+            cause: Some(ChangeCause::StateEdit),
+            reason: None,
+            moved_from: effect.previous_address().map(clip),
+            imports: *effect == Effect::Import,
+            paths: Vec::new(),
+        });
+    PlanStatus {
+        digest,
+        kind: PlanKind::Operation,
+        operation: Some(OperationRef {
+            name: params.operation.name.clone(),
+            requester: params.operation.spec.requester.clone(),
+        }),
+        standing: Standing::Pending,
+        created_at: status_time(Timestamp::now()),
+        cause: None,
+        summary: PlanSummary {
+            moves: api_int(count("move")),
+            forgets: api_int(count("forget")),
+            imports: api_int(count("import")),
+            text: if text.is_empty() {
+                "no resources".to_owned()
+            } else {
+                text
+            },
+            ..PlanSummary::default()
+        },
+        diff: None,
+        drift: None,
+        rules: None,
+        changes: listed.collect(),
+        truncated: changes.len() > MAX_CHANGES,
+        warnings: Vec::new(),
+        basis,
+        partial: false,
+        invokes: Vec::new(),
+        replaced: params.replaced.clone(),
+        deferred: Vec::new(),
+        deferred_again: false,
+    }
+}
+
+pub(super) fn contents(changes: &Changes, operation: &OperationSpec) -> PlanContents {
+    let mut set = ChangeSet::new();
+    for (address, effect) in changes {
+        for address in [address.to_string()].into_iter().chain(effect.previous_address()) {
+            change_set::insert(&mut set, effect.action(), &address);
+            change_set::insert(&mut set, EDIT, address);
+        }
+    }
+    PlanContents {
+        changes: change_set::bounded(&set, MAX_BYTES),
+        moves: Vec::from_iter(Move::of_operation(operation)),
+        ..PlanContents::default()
+    }
+}
+
+pub(super) fn heading(StateOperation { name, spec, .. }: &StateOperation, resolves: &[String]) -> String {
+    let mut text = format!(
+        "Operation {name} ({:?}), requested by {:?}, changes only the state.\n",
+        spec.ty, spec.requester
+    );
+    if let Some(comment) = &spec.comment {
+        let _ = writeln!(text, "Comment: {comment:?}");
+    }
+    if let Some(serial) = spec.serial {
+        let _ = writeln!(
+            text,
+            "The whole state, including its outputs, reverts to serial {serial}."
+        );
+    }
+    for address in resolves {
+        let finding = if spec.absent {
+            "it left no untracked object"
+        } else {
+            "its object is imported"
+        };
+        let _ = writeln!(text, "The uncertain change to {address} is resolved: {finding}.");
+    }
+    text + "\n"
+}
+
+/// Describes the source of a copied state, and the state that it replaces.
+pub(super) fn origin(location: &str, before: &State, copied: &State) -> String {
+    let mut text = format!(
+        "The whole state, including its outputs, is copied from {location} at serial {}.\n",
+        copied.serial
+    );
+    if !before.lineage.is_empty() {
+        let _ = writeln!(
+            text,
+            "It replaces the Workspace's state at serial {}, which is archived.",
+            before.serial
+        );
+        if before.lineage != copied.lineage {
+            text += "Warning: the copy has another lineage, so it may belong to another stack.\n";
+        } else if before.serial > copied.serial {
+            text += "Warning: the copy has a lower serial, so it may lack recent changes.\n";
+        }
+    }
+    text + "\n"
+}
+
+pub(super) fn diff(ty: OperationType, changes: &Changes, before: &State, after: &State) -> Rendered {
+    let text = changes.chunk_by(|a, b| a.0 == b.0).filter_map(|group| Some((group.first()?, group.len()))).map(|((address, effect), count)| {
+        let description = match effect {
+            _ if count > 1 && ty.copies_state() => "will refer to another object; its current object will no longer be managed",
+            Effect::Restore if ty.copies_state() => "will get the attributes that the copy records",
+            _ if count > 1 => "will refer to an earlier object, which may no longer exist; its current object will no longer be managed",
+            Effect::Move(from) => &*format!("will be the new address of {from}"),
+            Effect::Forget => "will no longer be managed, and its object will not be destroyed",
+            Effect::Import => "will be added to the state",
+            Effect::Taint => "will be tainted, so that the next plan replaces it",
+            Effect::Untaint => "will no longer be tainted",
+            Effect::Restore => "will revert to its earlier recorded attributes",
+        };
+        format!("  # {address} {description}\n")
+    });
+    let resources = changes
+        .iter()
+        .map(|(address, effect)| resource_change(address, effect, before, after));
+    let mut resources = Vec::from_iter(resources);
+    let document =
+        |resources: &[Json]| masked_json(json!({"format_version": "1.2", "resource_changes": resources}));
+    let for_rules = Some(document(&resources));
+    resources.iter_mut().for_each(stored_change::mask_all);
+    Rendered {
+        text: text.collect(),
+        json: document(&resources),
+        for_rules,
+    }
+}
+
+fn resource_change(address: &ResourceInstance, effect: &Effect, before: &State, after: &State) -> Json {
+    let (action, sides) = match effect {
+        Effect::Forget => ("forget", [Some((before, address)), None]),
+        Effect::Move(from) => ("no-op", [Some((before, from)), Some((after, address))]),
+        Effect::Import => ("no-op", [Some((after, address)); 2]),
+        _ => ("no-op", [Some((before, address)), Some((after, address))]),
+    };
+    let mut json = stored_change::entry(address, None, action, sides);
+    json["cause"] = json!(ChangeCause::StateEdit);
+    if let Some(previous) = effect.previous_address() {
+        json["previous_address"] = previous.into();
+    }
+    if *effect == Effect::Import {
+        json["change"]["importing"] = json!({});
+    }
+    json
+}

@@ -1,0 +1,69 @@
+//! Reads an existing object, with a plan that has one more `import` block and does not compare the object with the configuration.
+
+use ashlar_addr::ResourceInstance;
+use ashlar_api::ChangeCause;
+use ashlar_controller_model::request::PlanParams;
+use ashlar_eval::source_text;
+use ashlar_state::State;
+use ashlar_value::Value;
+
+use super::error::Error;
+use crate::run::{
+    lock::LockedState,
+    plan::{
+        create::{Variant, create},
+        diff,
+    },
+    session::RunSession,
+    transfer::vacancy,
+};
+
+/// Returns a state that contains the object, and a diff that shows only its import.
+pub(super) async fn read(
+    session: &RunSession,
+    locked: &LockedState,
+    params: &PlanParams,
+    address: &ResourceInstance,
+    id: &str,
+) -> Result<(State, diff::Rendered), Error> {
+    let vacant = vacancy::check(session, &locked.stored, &params.configuration, &params.inputs).await;
+    vacant.map_err(|error| Error::of_read(session, error))?;
+    let block = format!(
+        "import {{\n  to = {address}\n  id = {}\n}}\n",
+        source_text(&Value::string(id))
+    );
+    let variant = Variant {
+        extra_files: vec![("<operation>.tf".into(), block.into())],
+        undeclared_import_message: Some(format!(
+            "{address} is not in the configuration. Add its resource block first."
+        )),
+        ..Variant::default()
+    };
+    let created = create(session, &locked.slot, &locked.stored, params, variant).await;
+    let created = created.map_err(|error| Error::of_read(session, error))?;
+    let mut plan = created.plan;
+    let state = plan.prior_state.clone();
+    plan.changes
+        .retain(|change| change.address == *address && change.importing.is_some());
+    if plan.changes.is_empty() {
+        return Err(Error::Invalid(format!(
+            "Nothing was imported into {address}. If the state has a deposed object at that address, apply its deletion first."
+        )));
+    }
+    plan.drift.clear();
+    plan.outputs.clear();
+    plan.invocations.clear();
+    plan.previous_state = state.clone();
+    let causes = [(address.to_string(), ChangeCause::StateEdit)].into();
+    Ok((
+        state,
+        diff::render(
+            plan,
+            created.tree.as_ref(),
+            &created.schemas,
+            &created.redactor,
+            &causes,
+            !params.rules.is_empty(),
+        ),
+    ))
+}

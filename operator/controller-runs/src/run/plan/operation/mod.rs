@@ -1,0 +1,156 @@
+//! Plans an Operation that edits the state. The plan has a digest, a diff and rule results, like any other.
+
+mod describe;
+mod edit;
+mod error;
+mod import;
+
+use ashlar_addr::ResourceInstance;
+use ashlar_api::{OperationType, Reason};
+use ashlar_controller_model::{
+    bundle::engine_dialect,
+    message::format_errors,
+    request::OperationPlanParams,
+    result::{Outcome, RunError, RunResult},
+    state::plan_basis,
+};
+use ashlar_state::State;
+use ashlar_store::kube::{History, peek};
+use tokio::time::Instant;
+
+use self::{
+    edit::{Edit, Source},
+    error::Error,
+};
+use super::{publish, record::prune_plans, review, run_until};
+use crate::run::{lock::LockedState, session::RunSession, stored_edit::StoredEdit, transfer::copy};
+
+pub(in crate::run) async fn run(
+    session: &RunSession,
+    params: &OperationPlanParams,
+) -> Result<RunResult, RunError> {
+    let _permit = session.admit().await?;
+    // Locking writes to the Secret, which another tool may be managing in `PlanOnly` mode.
+    if params.backend.is_some()
+        && let Ok(slot) = session.slot()
+        && let Ok(stored) = peek(session.client(), &slot).await
+        && let Some(message) = copy::obstacle(session, params.operation.spec.ty, &stored)
+    {
+        return Ok(Ok(Outcome::OperationFailed(message.to_owned())).into());
+    }
+    let locked = LockedState::acquire_confirmed(session, "OperationTypePlan").await?;
+    let work = async {
+        match plan(session, &locked, params).await {
+            Ok(outcome) => Ok(outcome),
+            Err(Error::Invalid(message)) => Ok(Outcome::OperationFailed(message)),
+            Err(Error::Run(error)) => Err(error),
+        }
+    };
+    let outcome = run_until(session, Instant::now() + session.timeout, Box::pin(work));
+    Ok(locked.finish(outcome).await)
+}
+
+async fn plan(
+    session: &RunSession,
+    locked: &LockedState,
+    params: &OperationPlanParams,
+) -> Result<Outcome, Error> {
+    let (operation, stored) = (&params.operation, &locked.stored);
+    let failed = |diags| Error::Run(RunError::with_reason(Reason::PlanFailed)(diags));
+    if let Some(message) = copy::obstacle(session, operation.spec.ty, stored) {
+        return Err(Error::Invalid(message.to_owned()));
+    }
+    let (mut import_diff, mut copied) = (None, None);
+    let source = match (&params.import, &params.backend) {
+        (Some(import), _) => {
+            let address: ResourceInstance =
+                edit::import_address(&operation.spec, stored).map_err(Error::Invalid)?;
+            let id = operation.spec.import_id.as_deref().unwrap_or_default();
+            let (state, diff) = import::read(session, locked, import, &address, id).await?;
+            import_diff = Some(diff);
+            Source::Imported(state)
+        }
+        (None, Some(backend)) => {
+            let read = copy::read(session, params, backend, stored).await;
+            let (state, version) = read.map_err(|error| Error::of_read(session, error))?;
+            copied = Some(version);
+            Source::Replacement(state)
+        }
+        (None, None) if operation.spec.ty == OperationType::RestoreState => {
+            Source::Replacement(archived(session, locked, params).await?)
+        }
+        (None, None) => Source::None,
+    };
+    let Edit {
+        state,
+        changes,
+        resolves,
+    } = edit::apply(&operation.spec, stored, source).map_err(Error::Invalid)?;
+    let edit = StoredEdit {
+        state: ashlar_state::write(&state, engine_dialect(session.settings.dialect).version())
+            .map_err(failed)?,
+        resolves,
+        copied,
+    };
+    let digest = edit.digest(session, operation, stored);
+    edit.save(session, &digest).await.map_err(failed)?;
+    prune_plans(session, stored, Some(&digest)).await;
+
+    let basis = plan_basis(&params.inputs_digest, stored);
+    let mut status = describe::status(params, &changes, &edit.resolves, digest, basis);
+    let mut rendered =
+        import_diff.unwrap_or_else(|| describe::diff(operation.spec.ty, &changes, &stored.state, &state));
+    if let Some(version) = &edit.copied {
+        rendered
+            .text
+            .insert_str(0, &describe::origin(&version.location, &stored.state, &state));
+    }
+    rendered
+        .text
+        .insert_str(0, &describe::heading(operation, &edit.resolves));
+    let review = review::of_operation(session, &status.digest).await;
+    publish::submit(session, &mut status, &review, rendered, &params.rules).await;
+    Ok(Outcome::Planned {
+        plan: Box::new(status),
+        outputs: None,
+        providers: session.history.record.providers.clone(),
+        remainder_of: None,
+        contents: Some(describe::contents(&changes, &params.operation.spec)),
+    })
+}
+
+async fn archived(
+    session: &RunSession,
+    locked: &LockedState,
+    params: &OperationPlanParams,
+) -> Result<State, Error> {
+    let history = History::new(session.client(), &locked.slot);
+    let mut versions = history
+        .list()
+        .await
+        .map_err(|diags| Error::Run(RunError::with_reason(Reason::PlanFailed)(diags)))?;
+    versions.retain(|version| {
+        params
+            .lineage
+            .as_ref()
+            .is_none_or(|lineage| *lineage == version.lineage)
+    });
+    let serial = params.operation.spec.serial.unwrap_or_default();
+    let Some(version) = versions
+        .iter()
+        .find(|version| i64::try_from(version.serial) == Ok(serial))
+    else {
+        let available = Vec::from_iter(versions.iter().map(|version| version.serial.to_string())).join(", ");
+        return Err(Error::Invalid(match &*available {
+            "" => "The state has no earlier versions. See spec.history.states.".to_owned(),
+            _ => format!(
+                "The history has no state with serial {serial}. The available serials are {available}."
+            ),
+        }));
+    };
+    let state = history
+        .load(version)
+        .await
+        .and_then(|bytes| ashlar_state::read(&bytes));
+    state.map_err(|diags| Error::Invalid(format_errors(&diags)))
+}

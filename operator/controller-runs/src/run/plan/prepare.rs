@@ -1,0 +1,199 @@
+//! Loads the configuration and variables of a plan, from the current inputs or from the last applied plan.
+
+use std::{collections::BTreeMap, sync::Arc};
+
+use ashlar_addr::ConfigResource;
+use ashlar_api::Reason;
+use ashlar_config::{Files, Input, InputValue, Origin, Tree};
+use ashlar_controller_model::{
+    bundle::{Bundle, engine_dialect},
+    inputs::RunInputs,
+    request::{Configuration, SourceFiles},
+    result::RunError,
+    state_record::StateRecord,
+};
+use ashlar_diag::{Diags, Sources};
+use ashlar_runner::{InMemoryResolver, ModuleLocations, Modules, load_module};
+use ashlar_state::State;
+use ashlar_store::Recovered;
+use ashlar_value::Dialect;
+
+use super::protection::{may_hide_protection, protected_resource};
+use crate::run::{
+    fetch::{self, files::EarlyFiles},
+    session::RunSession,
+    stored_plan::{self, StoredPlan},
+    variables::{self, ParsedValues},
+};
+
+/// A configuration in the form that the runner takes.
+pub(super) struct Prepared {
+    pub(super) bundle: Bundle,
+    /// The loaded configuration. If a stored one does not load, the engine reports why.
+    pub(super) tree: Option<Tree>,
+    pub(super) tree_sources: Sources,
+    pub(super) files: Files,
+    pub(super) modules: Modules,
+    pub(super) variables: ParsedValues,
+    pub(super) dialect: Dialect,
+    pub(super) is_from_last_applied: bool,
+    /// Whether a later configuration has removed all of this configuration's `prevent_destroy` arguments.
+    pub(super) is_unprotected: bool,
+}
+
+/// Why the current configuration cannot be planned.
+struct Invalid {
+    error: RunError,
+    /// Whether the configuration may set `prevent_destroy`. If so, a destroy must not use an earlier configuration.
+    may_protect: bool,
+}
+
+pub(super) async fn prepare(
+    session: &RunSession,
+    configuration: &Configuration,
+    inputs: &RunInputs,
+    stored: &Recovered,
+    deleting: bool,
+) -> Result<Prepared, RunError> {
+    let bundle = match configuration {
+        Configuration::LastApplied(digest) => return from_stored_plan(session, digest, inputs, stored).await,
+        Configuration::Current(SourceFiles::Inline(bundle)) => bundle.clone(),
+        Configuration::Current(SourceFiles::Fetched(request, fetched)) => {
+            fetch::load_fetched(session, request, fetched)
+                .await
+                .map_err(|error| {
+                    RunError::failed(
+                        Reason::SourceFailed,
+                        format!("Failed to load the source: {error}"),
+                    )
+                })?
+        }
+    };
+    let dialect = engine_dialect(session.settings.dialect);
+    match (
+        from_bundle(bundle, dialect, inputs, &stored.state),
+        &session.history.last_applied,
+    ) {
+        (Err(invalid), Some(digest)) if deleting && !invalid.may_protect => {
+            from_stored_plan(session, digest, inputs, stored)
+                .await
+                .map_err(|_| invalid.error)
+        }
+        (prepared, _) => prepared.map_err(|invalid| invalid.error),
+    }
+}
+
+fn resources(state: &State) -> impl Iterator<Item = ConfigResource> {
+    state.resources.keys().map(|address| address.config())
+}
+
+fn from_bundle(
+    bundle: Bundle,
+    dialect: Dialect,
+    inputs: &RunInputs,
+    state: &State,
+) -> Result<Prepared, Invalid> {
+    let files = bundle.config_files(dialect);
+    let variables = variables::parse(&files, dialect, &inputs.variables, bundle.tfvars_files());
+    let mut sources = Sources::new();
+    let mut library = InMemoryResolver {
+        files: &files,
+        laid: bundle.modules.as_ref(),
+        caps: Some(Arc::new(EarlyFiles::of(&bundle))),
+        dialect,
+    };
+    let (tree, _, diags) = load_module(
+        &files,
+        dialect,
+        variables.as_ref().unwrap_or(&BTreeMap::new()),
+        &mut library,
+        &mut sources,
+    );
+    let invalid = |diags: Diags| Invalid {
+        error: RunError::failed(
+            Reason::InvalidConfiguration,
+            inputs.redactor.errors(&diags, &sources),
+        ),
+        may_protect: protected_resource(&tree, resources(state)).is_some()
+            || may_hide_protection(&files, &diags, &sources),
+    };
+    if diags.has_errors() {
+        return Err(invalid(diags));
+    }
+    // Modules are loaded from memory, never from the working directory, which providers can modify.
+    let modules = bundle.modules.clone().unwrap_or_else(|| ModuleLocations {
+        folders: fetch::module_directories(&tree),
+        ..ModuleLocations::default()
+    });
+    let variables = variables.map_err(invalid)?;
+    Ok(Prepared {
+        bundle,
+        files,
+        modules: Modules::Kept(modules),
+        tree: Some(tree),
+        tree_sources: sources,
+        variables,
+        dialect,
+        is_from_last_applied: false,
+        is_unprotected: false,
+    })
+}
+
+async fn from_stored_plan(
+    session: &RunSession,
+    digest: &str,
+    inputs: &RunInputs,
+    state: &Recovered,
+) -> Result<Prepared, RunError> {
+    let stored = stored_plan::load(session, digest)
+        .await
+        .map_err(RunError::with_reason(Reason::PlanFailed))?;
+    let Some(StoredPlan { plan, bundle, .. }) = stored else {
+        let message = "The resources cannot be destroyed, because both the inputs and the last applied plan are \
+                       missing. Restore the inputs.";
+        return Err(RunError::failed(Reason::InvalidConfiguration, message));
+    };
+    let mut variables = variables::remaining_ephemeral(&plan, &inputs.variables, bundle.tfvars_files());
+    let mut current = variables::available(&plan, inputs, bundle.tfvars_files());
+    let (laid, dialect) = (ModuleLocations::of_plan(&plan), plan.options.dialect);
+    let input = |value| Input {
+        value: InputValue::Value(value, None),
+        origin: Origin::Direct,
+    };
+    variables.extend(plan.variables.into_iter().map(|(name, value)| {
+        (
+            name.clone(),
+            current.remove(&name).unwrap_or_else(|| input(value)),
+        )
+    }));
+    let mut library = InMemoryResolver {
+        files: &plan.config,
+        laid: Some(&laid),
+        caps: Some(Arc::new(EarlyFiles::of(&bundle))),
+        dialect,
+    };
+    let mut tree_sources = Sources::new();
+    let (tree, _, diags) = load_module(&plan.config, dialect, &variables, &mut library, &mut tree_sources);
+    let baseline = StateRecord::read(state).baseline;
+    if let Some(resource) = &baseline.protected
+        && protected_resource(&tree, resources(&state.state)).is_none()
+    {
+        let message = format!(
+            "The source or an input is unavailable, and the last configuration set lifecycle.prevent_destroy on {resource}. \
+             Restore it, and remove prevent_destroy."
+        );
+        return Err(RunError::failed(Reason::PlanFailed, message));
+    }
+    Ok(Prepared {
+        bundle,
+        files: plan.config,
+        tree: (!diags.has_errors()).then_some(tree),
+        tree_sources,
+        modules: Modules::Kept(laid),
+        variables,
+        dialect,
+        is_from_last_applied: true,
+        // Earlier releases recorded no baseline.
+        is_unprotected: baseline.protected.is_none() && !baseline.providers.is_empty(),
+    })
+}

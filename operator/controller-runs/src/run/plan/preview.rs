@@ -1,0 +1,150 @@
+//! Plans the files of a pull request.
+//!
+//! A preview takes no lock and stores no plan, so nothing can apply it. Its only writes are the Plan objects with its diff.
+//! Its digest is the one that the Workspace's own plan would have for the same files.
+
+use ashlar_api::{PlanStatus, Reason};
+use ashlar_controller_model::{
+    binding,
+    inputs::RunInputs,
+    request::PreviewParams,
+    result::{Outcome, RunError, RunResult},
+    state::plan_basis,
+};
+use ashlar_store::{
+    Recovered,
+    kube::{Slot, lock_holder, peek},
+};
+use tokio::time::Instant;
+
+use super::{
+    changes, diff,
+    explain::{Explained, explain},
+    input_changes, publish, review, run_until,
+    state::{OPERATION, is_same},
+    summary::{plan_status, plan_warnings},
+};
+use crate::run::{
+    lock::diverges,
+    session::{RunSession, require_inputs},
+    stored_plan,
+    transfer::{trial, vacancy},
+};
+
+pub(in crate::run) async fn run(session: &RunSession, params: &PreviewParams) -> Result<RunResult, RunError> {
+    let _permit = session.admit().await?;
+    let _preemptible = ashlar_runner::make_preemptible(&session.handle.stop);
+    session.handle.begin();
+    let deadline = Instant::now() + session.timeout;
+    Ok(run_until(session, deadline, Box::pin(plan(session, params))).into())
+}
+
+async fn plan(session: &RunSession, params: &PreviewParams) -> Result<Outcome, RunError> {
+    let request = &params.plan;
+    let slot = session
+        .slot()
+        .map_err(RunError::with_reason(Reason::PlanFailed))?;
+    let stored = read_state(session, &slot).await?;
+    if diverges(session, &stored) {
+        let message =
+            "The stored state is not the one that the Workspace expects. See the Workspace's status.";
+        return Err(RunError::failed(Reason::StateConflict, message));
+    }
+    Box::pin(vacancy::check(
+        session,
+        &stored,
+        &request.configuration,
+        &request.inputs,
+    ))
+    .await?;
+    let trial = Box::pin(trial::read(session, &stored, request)).await?;
+    let planned = trial.as_ref().map_or(&stored, |(state, _)| state);
+    let explained = Box::pin(explain(session, &slot, planned, request)).await;
+    // An apply may have changed the objects while they were read, which also explains a failure.
+    if !is_same(&stored, &read_state(session, &slot).await?) {
+        return Err(RunError::Abandoned);
+    }
+    let explained = explained?;
+    let contents = changes::contents(
+        &explained.created.plan,
+        &stored.state,
+        session.settings.mode,
+        &explained.lost_objects,
+        &session.history.record.holds,
+    );
+    Ok(Outcome::Planned {
+        plan: Box::new(report(session, params, &stored, explained).await?),
+        outputs: None,
+        providers: Vec::new(),
+        remainder_of: None,
+        contents: Some(contents),
+    })
+}
+
+/// Fails while the state is locked for anything but a plan.
+async fn read_state(session: &RunSession, slot: &Slot) -> Result<Recovered, RunError> {
+    let failed = RunError::with_reason(Reason::Unreadable);
+    let holder = lock_holder(session.client(), slot).await.map_err(failed)?;
+    match holder.filter(|holder| holder.info.operation != OPERATION) {
+        Some(holder) => Err(RunError::lock_held(holder, &session.workspace)),
+        None => peek(session.client(), slot).await.map_err(failed),
+    }
+}
+
+/// Computes the digest, evaluates the rules and publishes the diff.
+async fn report(
+    session: &RunSession,
+    PreviewParams { plan: params, bound }: &PreviewParams,
+    stored: &Recovered,
+    explained: Explained,
+) -> Result<PlanStatus, RunError> {
+    let (created, keys) = (explained.created, &session.env.keys);
+    let (inputs, plan) = (require_inputs(&params.inputs, Reason::PlanFailed)?, &created.plan);
+    let binding = session.binding(bound, plan);
+    let digest = stored_plan::digest(
+        session,
+        stored,
+        plan,
+        &created.bundle,
+        &created.written,
+        Some(&binding),
+    );
+    let mut warnings = stored.warnings.clone();
+    warnings.extend(explained.warning);
+    warnings.extend(plan_warnings(plan).chain(created.diags.clone()));
+    let mut status = plan_status(
+        plan,
+        &created.schemas,
+        &params.scope,
+        digest,
+        plan_basis(&params.inputs_digest, stored),
+        &session.settings.plan,
+        created.redactor.warnings(&warnings, &created.sources),
+    );
+    if !plan.wants_approval() {
+        return Ok(status);
+    }
+    (status.basis.references, status.drift) = (Some(binding::references(bound, keys)), explained.drift);
+    // The review shows the settings that an approval binds, instead of those of the preview's own identity.
+    let shown = RunInputs {
+        settings: bound.settings.clone(),
+        ..inputs.clone()
+    };
+    let applied_inputs = input_changes::collect_applied_inputs(session, &shown, &created);
+    let mut review = review::of_plan(session, &status.digest, &created, &applied_inputs).await;
+    if inputs.settings != bound.settings {
+        review
+            .inputs
+            .retain(|input| !input.name.ends_with(input_changes::CONTENT));
+    }
+    let rendered = diff::render(
+        created.plan,
+        created.tree.as_ref(),
+        &created.schemas,
+        &created.redactor,
+        &explained.causes,
+        !params.rules.is_empty(),
+    );
+    publish::submit(session, &mut status, &review, rendered, &params.rules).await;
+    Ok(status)
+}

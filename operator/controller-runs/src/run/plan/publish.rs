@@ -1,0 +1,144 @@
+//! Creates and prunes Plan objects. The run does this itself, so that no values pass through its result.
+
+use std::collections::BTreeSet;
+
+use ashlar_api::{Plan, PlanDiff, PlanDiffError, PlanRef, PlanReview, PlanStatus, WORKSPACE_LABEL};
+use ashlar_controller_model::{
+    field_manager::post_params,
+    message::{MAX_WARNINGS, api_error, truncate},
+    rules_mac,
+};
+use ashlar_policy::Rules;
+use jiff::Timestamp;
+use kube::{
+    Api, ResourceExt,
+    api::{DeleteParams, ListParams},
+};
+
+use super::diff::Rendered;
+use crate::run::session::RunSession;
+
+/// Groups the parts of a diff, and orders diffs more precisely than `creationTimestamp`.
+const PUBLISHED_AT: &str = "ashlar.dev/published-at";
+
+#[derive(Debug, thiserror::Error)]
+enum PublishError {
+    #[error("The diff was not published: {0}. Split the Workspace or set spec.plan.targets.")]
+    Encoding(#[from] PlanDiffError),
+    #[error("The diff was not published: {}. Check the Plan CRD and the operator's RBAC rules.", api_error(.0))]
+    Api(#[from] Box<kube::Error>),
+}
+
+fn api(session: &RunSession) -> Api<Plan> {
+    Api::namespaced(session.client().clone(), &session.workspace.namespace)
+}
+
+/// Adds the results of the rules to `plan`, and publishes its review and changes.
+pub(super) async fn submit(
+    session: &RunSession,
+    plan: &mut PlanStatus,
+    review: &PlanReview,
+    rendered: Rendered,
+    rules: &Rules,
+) {
+    plan.rules = rendered.for_rules.filter(|_| !rules.is_empty()).map(|json| {
+        let results = rules.evaluate(&json, &session.workspace.namespace, &session.workspace.name);
+        rules_mac::sign(&plan.digest, rules, results, &session.env.keys)
+    });
+    attach_diff(session, plan, &review.prepend_to(&rendered.text, rendered.json)).await;
+}
+
+/// Publishes the diff and refers to it in `plan`. A failure is only a warning, so that an installation without the Plan CRD
+/// keeps working.
+async fn attach_diff(session: &RunSession, plan: &mut PlanStatus, diff: &PlanDiff) {
+    if session.workspace.relocation.is_some() {
+        return;
+    }
+    if session.settings.retained_plans == 0 {
+        return prune(session, None).await;
+    }
+    match publish(session, plan, diff).await {
+        Ok(reference) => plan.diff = Some(reference),
+        Err(error) => {
+            plan.warnings.insert(0, truncate(&error.to_string()));
+            plan.warnings.truncate(MAX_WARNINGS);
+        }
+    }
+}
+
+async fn publish(session: &RunSession, plan: &PlanStatus, diff: &PlanDiff) -> Result<PlanRef, PublishError> {
+    let workspace = &session.workspace;
+    let (reference, parts) = diff.pack(&workspace.name, &plan.digest, &plan.summary.text)?;
+    // Pruning first keeps the number of objects within a quota, even if the run is stopped.
+    prune(session, Some(&reference)).await;
+    let now = format!("{:.6}", Timestamp::now());
+    for (name, spec) in reference.names().zip(parts) {
+        let mut object = Plan::new(&name, spec);
+        object
+            .labels_mut()
+            .insert(WORKSPACE_LABEL.to_owned(), workspace.uid.clone());
+        object
+            .annotations_mut()
+            .insert(PUBLISHED_AT.to_owned(), now.clone());
+        object.owner_references_mut().push(workspace.owner_reference());
+        if let Some(preview) = &session.preview {
+            preview.adopt(&mut object.metadata);
+        }
+        if let Err(error) = ensure(&api(session), &object).await {
+            // Delete the parts created so far, so that they do not displace a complete diff. Pruning removes the rest.
+            for created in reference.names().take_while(|created| *created != name) {
+                let _ = api(session).delete(&created, &DeleteParams::default()).await;
+            }
+            return Err(Box::new(error).into());
+        }
+    }
+    Ok(reference)
+}
+
+/// A Plan is immutable, so an object with other content is replaced.
+async fn ensure(api: &Api<Plan>, object: &Plan) -> kube::Result<()> {
+    match api.create(&post_params(), object).await {
+        // A full quota is reported even if the object exists.
+        Err(kube::Error::Api(status)) if matches!(status.code, 403 | 409) => {}
+        result => return result.map(drop),
+    }
+    let name = object.name_any();
+    match api.get_opt(&name).await? {
+        Some(existing) if existing.spec == object.spec => return Ok(()),
+        Some(_) => drop(api.delete(&name, &DeleteParams::default()).await?),
+        None => {}
+    }
+    api.create(&post_params(), object).await.map(drop)
+}
+
+/// Deletes the oldest diffs beyond `spec.history.plans`, but never the `current` one. A PullRequest prunes its own diffs.
+async fn prune(session: &RunSession, current: Option<&PlanRef>) {
+    if !session.history.is_empty
+        && session.preview.is_none()
+        && let Err(error) = try_prune(session, current).await
+    {
+        tracing::warn!(error = api_error(&error), "failed to delete old Plan objects");
+    }
+}
+
+async fn try_prune(session: &RunSession, current: Option<&PlanRef>) -> kube::Result<()> {
+    let api = api(session);
+    let params = ListParams::default().labels(&format!("{WORKSPACE_LABEL}={}", session.workspace.uid));
+    let mut older = api.list_metadata(&params).await?.items;
+    older.retain(|object| current.is_none_or(|current| !object.name_any().starts_with(&current.name)));
+    let times: BTreeSet<_> = older
+        .iter()
+        .map(|object| object.annotations().get(PUBLISHED_AT))
+        .collect();
+    let capacity = session
+        .settings
+        .retained_plans
+        .saturating_sub(current.iter().len());
+    let retained: Vec<_> = times.into_iter().rev().take(capacity).collect();
+    for object in &older {
+        if !retained.contains(&object.annotations().get(PUBLISHED_AT)) {
+            api.delete(&object.name_any(), &DeleteParams::default()).await?;
+        }
+    }
+    Ok(())
+}

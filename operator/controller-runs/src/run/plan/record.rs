@@ -1,0 +1,338 @@
+//! Stores a new plan and what it learned about the state, and summarizes it for the status.
+
+use std::collections::BTreeSet;
+
+use ashlar_api::{ProviderVersion, Reason};
+use ashlar_controller_model::{
+    baseline::Baseline,
+    binding,
+    hash::canonical,
+    kept_files,
+    message::format_errors,
+    request::{Configuration, PlanParams},
+    result::{Outcome, PlanContents, RunError},
+    state::{entry_count, has_managed_resources, plan_basis},
+    state_record::StateRecord,
+    workspace_ref::RETAINED_INPUTS,
+};
+use ashlar_diag::Diags;
+use ashlar_plan::{Mode, Plan};
+use ashlar_port::{RunStore, Subject};
+use ashlar_state::outcome_from_state;
+use ashlar_store::Recovered;
+
+use super::{
+    changes,
+    create::Created,
+    diff,
+    drift::unmatched_rules,
+    explain::Explained,
+    input_changes, publish, review,
+    state::PlanState,
+    summary::{add_causes, plan_status, plan_warnings},
+    unmatched,
+};
+use crate::run::{
+    lock::LockedState,
+    outputs,
+    session::{RunSession, require_inputs},
+    state_ops::resolve_intents,
+    stored_plan::{self, PlanNotes},
+};
+
+/// Whether recording the plan writes the state or prunes earlier plans.
+pub(super) fn needs_lock(session: &RunSession, stored: &Recovered, explained: &Explained) -> bool {
+    let plan = &explained.created.plan;
+    if plan.wants_approval() {
+        return !session.history.is_empty || !stored.state.lineage.is_empty();
+    }
+    let is_owned = stored
+        .owner
+        .as_ref()
+        .is_some_and(|owner| owner.uid == session.workspace.uid);
+    let is_claimed = stored.state.lineage.is_empty()
+        || (is_owned && stored.record == Some(state_record(session, plan, &explained.baseline)));
+    session.settings.mode.changes_infrastructure() && (!is_claimed || plan.state_to_save().is_some())
+}
+
+/// A sidecar of unknown version reports 0.0.0.
+fn provider_versions(plan: &Plan) -> Vec<ProviderVersion> {
+    let known = plan.providers.iter().filter(|pin| pin.version != "0.0.0");
+    known
+        .map(|pin| ProviderVersion {
+            source: pin.provider.to_string(),
+            version: pin.version.clone(),
+        })
+        .collect()
+}
+
+fn state_record(session: &RunSession, plan: &Plan, baseline: &Baseline) -> String {
+    let mut record = session.history.record.clone();
+    record.providers = provider_versions(plan);
+    record.baseline = baseline.clone();
+    record.encode()
+}
+
+pub(super) async fn record(
+    session: &RunSession,
+    state: &mut PlanState,
+    params: &PlanParams,
+    explained: Explained,
+) -> Result<Outcome, RunError> {
+    let Explained {
+        created,
+        causes,
+        drift,
+        warning,
+        lost_objects,
+        baseline,
+    } = explained;
+    let Created {
+        plan,
+        bundle,
+        written,
+        sources,
+        redactor,
+        ..
+    } = &created;
+    let failed = |diags: Diags| RunError::failed(Reason::PlanFailed, redactor.errors(&diags, sources));
+    let (has_changes, providers) = (plan.wants_approval(), provider_versions(plan));
+    if let PlanState::Locked(locked) = state {
+        update_state(session, locked, plan, &baseline, created.refreshes_all)
+            .await
+            .map_err(failed)?;
+    }
+    let stored = state.stored();
+    let (inputs, keys) = (
+        require_inputs(&params.inputs, Reason::PlanFailed)?,
+        &session.env.keys,
+    );
+    let digest_with = |binding| stored_plan::digest(session, stored, plan, bundle, written, binding);
+    let keeps_digest = params
+        .unbound_digest
+        .as_ref()
+        .is_some_and(|digest| *digest == digest_with(None));
+    let binding = (!keeps_digest).then(|| session.binding(inputs, plan));
+    let digest = digest_with(binding.as_deref());
+    let outputs = (!has_changes).then(|| outputs::status_outputs(&stored.state, &baseline.withheld));
+    let (mut remainder_of, mut pending) = (None, None);
+    if has_changes {
+        remainder_of = interrupted_plan(session, &created, binding.as_ref()).await;
+        let applied_inputs = input_changes::collect_applied_inputs(session, inputs, &created);
+        let review = review::of_plan(session, &digest, &created, &applied_inputs).await;
+        pending = Some((review, applied_inputs));
+    }
+    let Created {
+        plan,
+        encoded,
+        bundle,
+        written,
+        restored,
+        preserved,
+        exposure,
+        tree,
+        schemas,
+        sources,
+        diags,
+        redactor,
+        refreshes_all,
+        ..
+    } = created;
+    let (review, applied_inputs) = pending.unzip();
+    // After a handover, a restore or an adoption, no applied plan is stored.
+    let history = &session.history;
+    let is_wanted = history.last_applied.is_none() || (history.has_only_fallback && !params.defer_lock);
+    // A fallback plan must find the objects, or a destroy would orphan them. A replacement fallback must find all.
+    let finds_objects = !has_changes
+        || !has_managed_resources(stored)
+        || (refreshes_all
+            && plan.is_complete()
+            && plan.options.mode == Mode::Normal
+            && lost_objects.is_empty()
+            && (history.last_applied.is_none() || plan.vanished().is_empty()));
+    // A plan that was created from the fallback must not replace it, which would invalidate the plan itself.
+    let is_fallback = is_wanted
+        && matches!(params.configuration, Configuration::Current(_))
+        && finds_objects
+        && session.settings.mode.changes_infrastructure()
+        && entry_count(stored) > 0;
+    if has_changes || is_fallback {
+        let notes = PlanNotes {
+            preserved,
+            baseline: Some(baseline),
+            binding,
+            inputs: applied_inputs,
+            restored,
+            exposure,
+        };
+        stored_plan::save(session, &digest, encoded, bundle, written, notes)
+            .await
+            .map_err(|diags| RunError::failed(Reason::PlanFailed, redactor.errors(&diags, &sources)))?;
+    }
+    if state.holds_lock() {
+        prune_plans(session, stored, (has_changes || is_fallback).then_some(&digest)).await;
+    }
+
+    let mut warnings = stored.warnings.clone();
+    warnings.extend(warning);
+    warnings.extend(unmatched_rules(&plan, &session.settings.ignored_drift));
+    warnings.extend(unmatched::warnings(
+        &plan,
+        tree.as_ref()
+            .filter(|_| matches!(params.configuration, Configuration::Current(_)) && !params.scope.deleting),
+        &schemas,
+        inputs,
+        &session.settings,
+        &params.rules,
+    ));
+    warnings.extend(plan_warnings(&plan).chain(diags));
+    let mut status = plan_status(
+        &plan,
+        &schemas,
+        &params.scope,
+        digest,
+        plan_basis(&params.inputs_digest, stored),
+        &session.settings.plan,
+        redactor.warnings(&warnings, &sources),
+    );
+    status.basis.references = (has_changes && !keeps_digest).then(|| binding::references(inputs, keys));
+    status.drift = drift.filter(|_| has_changes);
+    add_causes(&mut status, &plan, &causes);
+    let contents = changes::contents(
+        &plan,
+        &stored.state,
+        session.settings.mode,
+        &lost_objects,
+        &session.history.record.holds,
+    );
+    if let Some(review) = review {
+        let rendered = diff::render(
+            plan,
+            tree.as_ref(),
+            &schemas,
+            &redactor,
+            &causes,
+            !params.rules.is_empty(),
+        );
+        publish::submit(session, &mut status, &review, rendered, &params.rules).await;
+    }
+    Ok(Outcome::Planned {
+        plan: Box::new(status),
+        outputs,
+        providers,
+        remainder_of,
+        contents: Some(PlanContents {
+            is_fallback,
+            ..contents
+        }),
+    })
+}
+
+/// The digest of the interrupted plan, if it includes everything that this plan does.
+async fn interrupted_plan(
+    session: &RunSession,
+    created: &Created,
+    binding: Option<&String>,
+) -> Option<String> {
+    let digest = session.history.interrupted.as_ref()?;
+    let approved = stored_plan::load(session, digest).await.ok()??;
+    let approved_files = approved.written.unwrap_or_default();
+    let has_same_files =
+        created
+            .written
+            .continues(&created.restored, &approved_files, &approved.notes.restored)
+            && canonical(approved.bundle.parts()) == canonical(created.bundle.parts());
+    let has_same_inputs = approved
+        .notes
+        .binding
+        .is_none_or(|approved| Some(&approved) == binding);
+    (has_same_files && has_same_inputs && created.plan.is_remainder_of(&approved.plan, &created.schemas))
+        .then(|| digest.clone())
+}
+
+/// Records what planning learned. None of it needs approval, and no resource leaves the state.
+async fn update_state(
+    session: &RunSession,
+    locked: &mut LockedState,
+    plan: &Plan,
+    baseline: &Baseline,
+    refreshes_all: bool,
+) -> Result<(), Diags> {
+    let journal_records = if refreshes_all {
+        resolve_refreshed(locked, plan).await?
+    } else {
+        0
+    };
+    if !session.settings.mode.changes_infrastructure() {
+        return Ok(());
+    }
+    // The pins of a pending plan are recorded when its apply begins. A state of format 1 has no record yet.
+    if !plan.wants_approval() {
+        locked.store.set_record(state_record(session, plan, baseline));
+    } else if locked.stored.record.is_none() {
+        locked
+            .store
+            .set_record(state_record(session, plan, &Baseline::default()));
+    } else if let Some(owner) = session.former_owner(&locked.stored) {
+        let mut record = StateRecord::read(&locked.stored);
+        record.baseline.add_former_owner(owner);
+        locked.store.set_record(record.encode());
+    }
+    // The first Workspace that plans to manage a state owns it until that Workspace is deleted.
+    locked.store.claim().await?;
+    // Like `terraform apply` without changes, store the refreshed attributes and data sources.
+    if !plan.wants_approval()
+        && let Some(state) = plan.state_to_save()
+    {
+        let bytes = ashlar_state::write(&state, plan.options.dialect.version())?;
+        locked.store.save(bytes, journal_records).await?;
+        locked.stored.state = state;
+    }
+    Ok(())
+}
+
+/// Resolves the uncertain changes of objects that the plan has refreshed, and returns their number.
+async fn resolve_refreshed(locked: &mut LockedState, plan: &Plan) -> Result<usize, Diags> {
+    let deferred: BTreeSet<_> = plan
+        .deferred
+        .iter()
+        .map(|deferred| deferred.change.address.resource.config())
+        .collect();
+    let mut refreshed = Vec::new();
+    for intent in &locked.stored.uncertain {
+        let is_deferred = match &intent.subject {
+            Subject::Object(address, _) => deferred.contains(&address.resource.config()),
+            _ => false,
+        };
+        // After an uncertain create, the object in the state may be the one that was being replaced.
+        if intent.action != "create"
+            && !is_deferred
+            && outcome_from_state(&locked.stored.state, &intent.subject)?
+                .object
+                .is_some()
+        {
+            refreshed.push(intent.clone());
+        }
+    }
+    resolve_intents(locked, &refreshed, None).await?;
+    Ok(refreshed.len())
+}
+
+/// Deletes superseded plans. The last applied ones are needed to destroy a Workspace whose inputs are gone.
+pub(super) async fn prune_plans(session: &RunSession, state: &Recovered, pending: Option<&String>) {
+    let needed = session
+        .history
+        .last_applied
+        .iter()
+        .chain(&state.begun)
+        .chain(&session.history.interrupted)
+        .chain(pending);
+    let files = kept_files::entry_name(&session.env.keys);
+    let needed: Vec<&str> = needed
+        .map(String::as_str)
+        .chain([RETAINED_INPUTS, files.as_str()])
+        .collect();
+    if let Err(diags) = session.plans(session.client()).retain(&needed).await {
+        tracing::warn!(error = format_errors(&diags), "failed to delete superseded plans");
+    }
+}

@@ -1,0 +1,97 @@
+//! The first attempt of a periodic check, with provider processes that other Workspaces use too.
+//!
+//! Such a process has seen other Workspaces' data and lacks this one's files. The attempt therefore yields one bit: whether
+//! nothing has changed. Its plan, diagnostics and refreshed state are discarded.
+
+use std::time::Duration;
+
+use ashlar_addr::Mode;
+use ashlar_controller_model::request::PlanParams;
+use ashlar_plan::{CheckStatus, Plan};
+use jiff::Timestamp;
+
+use super::{
+    create::{Variant, create},
+    state::PlanState,
+};
+use crate::run::{
+    hooks::Preserved,
+    retention,
+    session::RunSession,
+    sharing::{Identity, Resources},
+};
+
+/// Another Workspace can make a shared process hang, so the attempt has its own time limit.
+const MAX_ATTEMPT: Duration = Duration::from_secs(600);
+
+/// Returns false if anything has changed, if the attempt fails, or if the check may not share processes.
+pub(super) async fn finds_no_change(session: &RunSession, state: &PlanState, params: &PlanParams) -> bool {
+    let (resources, uid) = (&session.env.shared, &session.workspace.uid);
+    let (Some(sharing), Some(check), Ok(inputs)) = (&resources.sharing, params.check, params.inputs.get())
+    else {
+        return false;
+    };
+    let is_eligible = check.may_share && !state.holds_lock() && inputs.sidecars.is_empty();
+    if !is_eligible || !sharing.eligibility.allows_attempt(uid, check, Timestamp::now()) {
+        return false;
+    }
+    let identity = Identity {
+        namespace: &session.workspace.namespace,
+        account: session.settings.service_account.as_ref(),
+        dialect: session.settings.dialect,
+        inputs,
+    };
+    let files = Resources {
+        client: session.client(),
+        credentials: &resources.credentials,
+        workdirs: &resources.workdirs,
+    };
+    let Some(membership) = sharing.join(files, &identity).await else {
+        return false;
+    };
+    let tenant = membership.group.name.clone();
+    let variant = Variant {
+        preserved: Preserved::always(&session.settings.ignored_drift),
+        shared: Some(membership),
+        ..Variant::default()
+    };
+    let attempt = Box::pin(create(session, state.slot(), state.stored(), params, variant));
+    let created = tokio::time::timeout(MAX_ATTEMPT.min(session.timeout / 2), attempt).await;
+    if let Some(pool) = &resources.pool {
+        pool.expire_after(&tenant, retention::of_shared(check.interval));
+    }
+    let is_unchanged = created.is_ok_and(|created| created.is_ok_and(|created| is_unchanged(created.plan)));
+    sharing.eligibility.record_attempt(uid, is_unchanged);
+    session
+        .handle
+        .measure_check(|measured| measured.shared_check = Some(is_unchanged));
+    is_unchanged
+}
+
+pub(super) fn record_private_plan(session: &RunSession, plan: &Plan) {
+    if let Some(sharing) = &session.env.shared.sharing {
+        let uid = &session.workspace.uid;
+        sharing
+            .eligibility
+            .record_private_plan(uid, conditions_pass(plan), Timestamp::now());
+    }
+}
+
+/// A `check` block that fails, or whose data source does, only causes a warning.
+fn conditions_pass(plan: &Plan) -> bool {
+    let mut checks = plan.checks.values();
+    checks.all(|check| !matches!(check.status, CheckStatus::Fail | CheckStatus::Error))
+}
+
+/// Data sources may differ if nothing else does. Every plan reads them again, and many name the current session or time.
+fn is_unchanged(mut plan: Plan) -> bool {
+    if plan.wants_approval() || !plan.is_complete() || !plan.drift.is_empty() || !conditions_pass(&plan) {
+        return false;
+    }
+    for state in [&mut plan.previous_state, &mut plan.prior_state] {
+        state
+            .resources
+            .retain(|address, _| address.resource.mode == Mode::Managed);
+    }
+    plan.state_to_save().is_none()
+}

@@ -1,0 +1,167 @@
+//! The state during a plan. A plan that is expected to change nothing takes the lock only once it has something to write.
+
+use ashlar_api::Reason;
+use ashlar_controller_model::result::{Outcome, RunError, RunResult};
+use ashlar_store::{
+    Recovered,
+    kube::{Lock, Slot, is_unlocked, peek},
+};
+
+use crate::run::{
+    lock::{LockedState, diverges, lost_holder, lost_run, release, result_with_state, take_lock},
+    marker::RunMarker,
+    session::RunSession,
+};
+
+pub(super) const OPERATION: &str = "OperationTypePlan";
+
+pub(super) enum PlanState {
+    Locked(Box<LockedState>),
+    /// The store is not opened, because that writes the state Secret. The lock, if there is one, keeps other tools from changing it.
+    Unopened(Box<UnopenedState>),
+}
+
+pub(super) struct UnopenedState {
+    slot: Slot,
+    stored: Recovered,
+    lock: Option<Lock>,
+    _marker: RunMarker,
+}
+
+impl PlanState {
+    /// Reads the state and waits until the reconciler confirms that the plan is still wanted.
+    pub(super) async fn open(session: &RunSession, defer_lock: bool) -> Result<Self, RunError> {
+        let (marker, was_lost) = RunMarker::create(&session.env.shared.markers, &session.workspace.uid);
+        if defer_lock && let Some((slot, stored)) = read_if_idle(session).await {
+            session.handle.await_confirmation(None).await?;
+            if was_lost {
+                return Err(lost_run("plan", "the operator restarted"));
+            }
+            return Ok(Self::Unopened(Box::new(UnopenedState {
+                slot,
+                stored,
+                lock: None,
+                _marker: marker,
+            })));
+        }
+        if session.history.is_read_only {
+            let (slot, lock, stored) = read_under_lock(session, true).await?;
+            return Ok(Self::Unopened(Box::new(UnopenedState {
+                slot,
+                stored,
+                lock: Some(lock),
+                _marker: marker,
+            })));
+        }
+        drop(marker);
+        Ok(Self::Locked(Box::new(
+            LockedState::acquire_confirmed(session, OPERATION).await?,
+        )))
+    }
+
+    pub(super) fn slot(&self) -> &Slot {
+        match self {
+            Self::Locked(state) => &state.slot,
+            Self::Unopened(state) => &state.slot,
+        }
+    }
+
+    pub(super) fn stored(&self) -> &Recovered {
+        match self {
+            Self::Locked(state) => &state.stored,
+            Self::Unopened(state) => &state.stored,
+        }
+    }
+
+    pub(super) fn holds_lock(&self) -> bool {
+        !matches!(self, Self::Unopened(state) if state.lock.is_none())
+    }
+
+    /// Checks that the state is still the one that was planned, under the lock if `needs_lock` is set.
+    pub(super) async fn verify(&mut self, session: &RunSession, needs_lock: bool) -> Result<(), RunError> {
+        let Self::Unopened(state) = self else {
+            return Ok(());
+        };
+        let is_unchanged = if state.lock.is_some() {
+            true
+        } else if needs_lock && session.history.is_read_only {
+            let (_, lock, stored) = read_under_lock(session, false).await?;
+            state.lock = Some(lock);
+            is_same(&state.stored, &stored)
+        } else if needs_lock {
+            let locked = LockedState::acquire(session, OPERATION).await?;
+            let is_unchanged = is_same(&state.stored, &locked.stored);
+            *self = Self::Locked(Box::new(locked));
+            is_unchanged
+        } else {
+            let current = peek(session.cached_client(), &state.slot).await;
+            is_same(
+                &state.stored,
+                &current.map_err(RunError::with_reason(Reason::PlanFailed))?,
+            )
+        };
+        is_unchanged.then_some(()).ok_or(RunError::Abandoned)
+    }
+
+    /// Releases the lock, if it is held, and reports the outcome together with the state.
+    pub(super) async fn finish(self, outcome: Result<Outcome, RunError>) -> RunResult {
+        let state = match self {
+            Self::Locked(state) => return state.finish(outcome).await,
+            Self::Unopened(state) => *state,
+        };
+        if let Some(lock) = state.lock {
+            release(lock).await;
+        }
+        match outcome {
+            Ok(_) => result_with_state(outcome, &state.slot, &state.stored),
+            Err(_) => outcome.into(),
+        }
+    }
+}
+
+/// With `confirms`, also waits until the reconciler confirms the plan.
+async fn read_under_lock(session: &RunSession, confirms: bool) -> Result<(Slot, Lock, Recovered), RunError> {
+    let (slot, lock, lock_id) = take_lock(session, OPERATION).await?;
+    let read = async {
+        let stored = peek(session.client(), &slot)
+            .await
+            .map_err(RunError::with_reason(Reason::LockFailed))?;
+        if diverges(session, &stored) {
+            return Err(RunError::Abandoned);
+        }
+        if confirms {
+            session.handle.await_confirmation(Some(&lock_id)).await?;
+        }
+        match lock
+            .previous_holder()
+            .filter(|holder| confirms && !holder.is_job())
+        {
+            Some(holder) => Err(lost_holder(holder)),
+            None => Ok(stored),
+        }
+    };
+    match read.await {
+        Ok(stored) => Ok((slot, lock, stored)),
+        Err(error) => {
+            release(lock).await;
+            Err(error)
+        }
+    }
+}
+
+/// Returns `None` if the state is locked, needs recovery or cannot be read. Acquiring the lock then handles or reports that.
+async fn read_if_idle(session: &RunSession) -> Option<(Slot, Recovered)> {
+    let slot = session.slot().ok()?;
+    is_unlocked(session.client(), &slot)
+        .await
+        .ok()
+        .filter(|is_unlocked| *is_unlocked)?;
+    let stored = peek(session.cached_client(), &slot).await.ok()?;
+    let is_clean = !stored.changed && stored.uncertain.is_empty() && stored.warnings.is_empty();
+    (is_clean && !diverges(session, &stored)).then_some((slot, stored))
+}
+
+pub(super) fn is_same(planned: &Recovered, current: &Recovered) -> bool {
+    (&planned.state, &planned.begun, &planned.owner, &planned.uncertain)
+        == (&current.state, &current.begun, &current.owner, &current.uncertain)
+}

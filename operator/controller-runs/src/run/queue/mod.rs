@@ -1,0 +1,309 @@
+//! Limits concurrent runs, admits periodic checks last, and shares the slots fairly between namespaces.
+
+mod cpu;
+mod slots;
+
+use std::{
+    collections::{BTreeMap, VecDeque},
+    sync::{Arc, Mutex, MutexGuard, PoisonError},
+    time::Duration,
+};
+
+use ashlar_controller_telemetry::queue::QueueMetrics;
+use ashlar_provider::{WarmPool, has_spare_memory};
+use jiff::Timestamp;
+use tokio::sync::oneshot;
+
+pub(crate) use self::slots::Priority;
+use self::{
+    cpu::CpuSample,
+    slots::{Headroom, Slots},
+};
+
+const MEASUREMENT_INTERVAL: Duration = Duration::from_millis(200);
+/// If namespaces took turns after every check, a long queue would need the shared processes of all of them at once.
+const SHARED_CHECKS_PER_TURN: usize = 32;
+/// Checks come first in one of this many admissions, so that a stream of other plans cannot stop drift detection.
+const CHECK_TURN_PERIOD: u64 = 8;
+
+pub struct FairQueue {
+    state: Mutex<State>,
+    metrics: Option<QueueMetrics>,
+}
+
+/// How a queue admits periodic checks.
+#[derive(Clone, Copy, Default)]
+pub struct CheckPolicy {
+    /// The maximum number of additional slots, which [`FairQueue::adapt`] opens.
+    pub extra_slots: usize,
+    pub shares_providers: bool,
+}
+
+/// A priority and a namespace.
+type Lane = (Priority, String);
+
+#[derive(Default)]
+struct State {
+    slots: Slots,
+    checks: CheckPolicy,
+    /// The number of admissions so far.
+    turn: u64,
+    /// The lane whose checks are being admitted together, and how many more may follow.
+    batch: Option<(Lane, usize)>,
+    lanes: BTreeMap<Lane, Share>,
+}
+
+#[derive(Default)]
+struct Share {
+    running: usize,
+    last_turn: u64,
+    /// Ordered by when each run was due.
+    waiting: VecDeque<(Timestamp, oneshot::Sender<Permit>)>,
+}
+
+/// A slot, which is released when this is dropped.
+pub struct Permit {
+    queue: Option<Arc<FairQueue>>,
+    lane: Lane,
+}
+
+impl FairQueue {
+    pub fn new(slots: usize) -> Arc<Self> {
+        Self::with_metrics(slots, None)
+    }
+
+    pub fn with_metrics(slots: usize, metrics: Option<QueueMetrics>) -> Arc<Self> {
+        Self::with_checks(slots, CheckPolicy::default(), metrics)
+    }
+
+    pub fn with_checks(slots: usize, checks: CheckPolicy, metrics: Option<QueueMetrics>) -> Arc<Self> {
+        let state = Mutex::new(State {
+            slots: Slots::new(slots, checks.extra_slots),
+            checks,
+            ..State::default()
+        });
+        Arc::new(Self { state, metrics })
+    }
+
+    /// Waits for a slot. Dropping the future gives up the place in the queue.
+    pub async fn admit(self: &Arc<Self>, namespace: &str) -> Permit {
+        self.admit_as(Priority::Normal, namespace, Timestamp::MAX).await
+    }
+
+    /// Within a lane, the run that is `due` first comes first. A check that gave way to another run thus regains its place.
+    pub(crate) async fn admit_as(
+        self: &Arc<Self>,
+        priority: Priority,
+        namespace: &str,
+        due: Timestamp,
+    ) -> Permit {
+        let _waiting = self.metrics.as_ref().map(QueueMetrics::enter);
+        let (sender, receiver) = oneshot::channel();
+        self.update(|state| {
+            // A new lane precedes only the latest admission. Otherwise, lanes that drain and return would starve the rest.
+            let new = Share {
+                last_turn: state.turn.saturating_sub(1),
+                ..Share::default()
+            };
+            let share = state.lanes.entry((priority, namespace.to_owned())).or_insert(new);
+            let index = share.waiting.partition_point(|(other, _)| *other <= due);
+            share.waiting.insert(index, (due, sender));
+        });
+        match receiver.await {
+            Ok(permit) => permit,
+            // The queue drops a sender only if its receiver is gone.
+            Err(_) => std::future::pending().await,
+        }
+    }
+
+    /// Adjusts the slots for checks to the free CPU time and memory, while checks are waiting. Never returns.
+    pub async fn adapt(self: Arc<Self>, pool: Option<Arc<WarmPool>>) {
+        let mut earlier = CpuSample::read();
+        loop {
+            tokio::time::sleep(MEASUREMENT_INTERVAL).await;
+            if self.lock().waiting(Priority::Check).next().is_none() {
+                self.lock().slots.close_unused();
+                continue;
+            }
+            let sample = CpuSample::read();
+            let headroom = Headroom {
+                cpu: sample.has_spare_time(std::mem::replace(&mut earlier, sample)),
+                memory: has_spare_memory(pool.as_ref().map_or(0, |pool| pool.metrics().idle_memory())),
+            };
+            self.update(|state| state.slots.adapt(headroom));
+        }
+    }
+
+    fn lock(&self) -> MutexGuard<'_, State> {
+        self.state.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// Changes the state, then fills the free slots.
+    fn update(self: &Arc<Self>, change: impl FnOnce(&mut State)) {
+        let state = &mut *self.lock();
+        change(state);
+        while let Some(lane) = state.next_lane() {
+            let share = state.lanes.entry(lane.clone()).or_default();
+            let permit = Permit {
+                queue: Some(self.clone()),
+                lane: lane.clone(),
+            };
+            match share.waiting.pop_front().map(|(_, waiter)| waiter.send(permit)) {
+                Some(Ok(())) => {
+                    state.turn += 1;
+                    (share.running, share.last_turn) = (share.running + 1, state.turn);
+                    state.record_admission(lane);
+                }
+                // The waiter was cancelled. Its permit was never counted, so dropping it must not release a slot.
+                Some(Err(mut unused)) => unused.queue = None,
+                None => {}
+            }
+        }
+        state
+            .lanes
+            .retain(|_, share| share.running > 0 || !share.waiting.is_empty());
+    }
+}
+
+impl State {
+    fn waiting(&self, priority: Priority) -> impl Iterator<Item = (&Lane, &Share)> {
+        let lanes = self.lanes.iter();
+        lanes.filter(move |(lane, share)| lane.0 == priority && !share.waiting.is_empty())
+    }
+
+    /// Within a priority, a batch comes first, and then the namespace with the fewest runs and the oldest turn.
+    fn next_lane(&self) -> Option<Lane> {
+        let batch = self.batch.as_ref().filter(|(_, left)| *left > 0);
+        let rank = |(lane, share): &(&Lane, &Share)| {
+            let is_batch = batch.is_some_and(|(current, _)| current == *lane);
+            (!is_batch, share.running, share.last_turn)
+        };
+        let mut priorities = [Priority::Normal, Priority::Check];
+        if (self.turn + 1).is_multiple_of(CHECK_TURN_PERIOD) {
+            priorities.reverse();
+        }
+        priorities
+            .into_iter()
+            .filter(|priority| self.slots.has_room(*priority))
+            .find_map(|priority| self.waiting(priority).min_by_key(rank))
+            .map(|(lane, _)| lane.clone())
+    }
+
+    fn record_admission(&mut self, lane: Lane) {
+        *self.slots.running(lane.0) += 1;
+        if lane.0 == Priority::Check && self.checks.shares_providers {
+            let current = self
+                .batch
+                .take()
+                .filter(|(current, left)| *current == lane && *left > 0);
+            let left = current.map_or(SHARED_CHECKS_PER_TURN, |(_, left)| left);
+            self.batch = Some((lane, left - 1));
+        }
+    }
+}
+
+impl Drop for Permit {
+    fn drop(&mut self) {
+        let Some(queue) = self.queue.take() else { return };
+        queue.update(|state| {
+            *state.slots.running(self.lane.0) -= 1;
+            if let Some(share) = state.lanes.get_mut(&self.lane) {
+                share.running -= 1;
+            }
+        });
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use futures::{FutureExt, future::select_all};
+
+    use super::*;
+
+    /// Queues one run per letter, which names its namespace, and returns the order of admission. The oldest run ends first.
+    /// A capital letter is a check.
+    fn order(queue: Arc<FairQueue>, runs: &str) -> String {
+        let names = Vec::from_iter(runs.chars().map(String::from));
+        let (mut waiting, mut running) = (Vec::new(), VecDeque::new());
+        for name in &names {
+            let priority = if *name == name.to_uppercase() {
+                Priority::Check
+            } else {
+                Priority::Normal
+            };
+            let mut admission = queue.admit_as(priority, name, Timestamp::MAX).boxed();
+            match (&mut admission).now_or_never() {
+                Some(permit) => running.push_back(permit),
+                None => waiting.push(admission),
+            }
+        }
+        let mut order = String::new();
+        while let Some(permit) = running.pop_front() {
+            order += &permit.lane.1;
+            drop(permit);
+            if !waiting.is_empty() {
+                let (permit, _, rest) = select_all(waiting).now_or_never().unwrap();
+                running.push_back(permit);
+                waiting = rest;
+            }
+        }
+        order
+    }
+
+    #[test]
+    fn a_busy_namespace_does_not_delay_the_others() {
+        assert_eq!(order(FairQueue::new(1), "aaaabbc"), "abcabaa");
+        assert_eq!(order(FairQueue::new(2), "aaaaabb"), "aababaa");
+    }
+
+    #[test]
+    fn checks_come_last_but_are_not_starved() {
+        assert_eq!(order(FairQueue::new(1), "AAABab"), "AabBAA");
+        assert_eq!(order(FairQueue::new(1), "aBaaaaaaaa"), "aaaaaaaBaa");
+    }
+
+    #[test]
+    fn namespaces_take_longer_turns_if_their_checks_share_providers() {
+        let checks = CheckPolicy {
+            extra_slots: 0,
+            shares_providers: true,
+        };
+        let runs = "A".repeat(34) + "BBa";
+        let expected = format!("Aa{}BBAA", "A".repeat(31));
+        assert_eq!(order(FairQueue::with_checks(1, checks, None), &runs), expected);
+    }
+
+    #[test]
+    fn namespaces_that_return_do_not_overtake_a_waiting_one() {
+        let queue = FairQueue::new(1);
+        let wait = |namespace: &'static str| {
+            let mut admission = queue.admit(namespace).boxed();
+            assert!((&mut admission).now_or_never().is_none());
+            admission
+        };
+        let mut running = queue.admit("a").now_or_never().unwrap();
+        let mut waiting = vec![wait("b"), wait("c"), wait("z")];
+        let mut order = String::new();
+        for _ in 0..4 {
+            let finished = ["a", "b", "c", "z"]
+                .into_iter()
+                .find(|name| *name == running.lane.1);
+            drop(running);
+            (running, _, waiting) = select_all(waiting).now_or_never().unwrap();
+            order += &running.lane.1;
+            waiting.push(wait(finished.unwrap()));
+        }
+        assert_eq!(order, "bcza");
+    }
+
+    #[test]
+    fn a_cancelled_run_does_not_consume_a_slot() {
+        let queue = FairQueue::new(1);
+        let first = queue.admit("a").now_or_never().unwrap();
+        assert!(queue.admit("b").now_or_never().is_none());
+        let mut admitted_but_cancelled = queue.admit("c").boxed();
+        assert!((&mut admitted_but_cancelled).now_or_never().is_none());
+        drop((first, admitted_but_cancelled));
+        assert!(queue.admit("d").now_or_never().is_some());
+    }
+}

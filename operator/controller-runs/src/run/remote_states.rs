@@ -1,0 +1,228 @@
+//! Reads states in the cluster for `terraform_remote_state`, and remembers the outputs that their Workspaces withhold.
+//!
+//! A destroy must not depend on a state that was moved or destroyed first. It follows a state out of a terminating namespace,
+//! and uses the last known value of each output that is gone.
+
+mod last_known;
+pub(crate) mod shared;
+
+use std::{
+    collections::BTreeMap,
+    sync::{Arc, Mutex},
+};
+
+use ashlar_controller_model::{
+    message::{api_error, format_errors},
+    sharing::{StateName, StateOutputs},
+    withheld::NamedSecret,
+    workspace_ref::{Relocation, WorkspaceRef},
+};
+use ashlar_plan::lock;
+use ashlar_port::{ClusterAccess, RemoteStateLocation, RemoteStateReader};
+use ashlar_runner::until_stopped;
+use ashlar_state::State;
+use ashlar_store::{
+    Recovered,
+    kube::{SecretStates, Slot},
+};
+use ashlar_value::Value;
+use async_trait::async_trait;
+use k8s_openapi::api::core::v1::Namespace;
+use kube::{Api, Client};
+
+use self::last_known::LastKnown;
+use super::{handle::RunHandle, session::RunSession, stored_plan};
+
+pub(super) struct RemoteStates {
+    reader: WorkspaceRef,
+    /// The states of the reader's namespace, with the reader's permissions.
+    states: SecretStates,
+    /// The operator's client, or that of a Job's storage account.
+    client: Client,
+    /// Present in a Job, which waits for the operator's response until the run is stopped.
+    job: Option<Arc<RunHandle>>,
+    /// Present if the namespace is terminating.
+    moved: Option<MovedStates>,
+    /// Empty unless the run destroys.
+    last_known: LastKnown,
+    withheld: Mutex<Vec<NamedSecret>>,
+    /// For an untrusted preview, the states that the Workspace reads already. Only its ServiceAccount can read others.
+    known: Option<LastKnown>,
+    has_account: bool,
+}
+
+/// The states that have left a terminating namespace.
+struct MovedStates {
+    /// Has the operator's permissions.
+    client: Client,
+    namespace: String,
+    operator_namespace: String,
+    /// False for a Workspace with a ServiceAccount, which may lack access to the original key Secret.
+    may_decrypt: bool,
+}
+
+impl RemoteStates {
+    /// The states that a run may read: those of its namespace, and shared ones. `own` is the Workspace's state.
+    pub(super) async fn for_run(session: &RunSession, own: &State, destroys: bool) -> Arc<Self> {
+        let workspace = &session.workspace;
+        let mut last_known = LastKnown::default();
+        if destroys {
+            // A destroy that failed may already have removed the data sources from the state.
+            if let Some(digest) = &session.history.last_applied
+                && let Ok(Some(applied)) = stored_plan::load(session, digest).await
+            {
+                last_known.add(&applied.plan.prior_state, &workspace.namespace);
+            }
+            last_known.add(own, &workspace.namespace);
+        }
+        let known = session
+            .preview
+            .as_ref()
+            .filter(|preview| preview.is_untrusted)
+            .map(|_| {
+                let mut known = LastKnown::default();
+                known.add(own, &workspace.namespace);
+                known
+            });
+        Arc::new(Self {
+            known,
+            has_account: session.settings.service_account.is_some(),
+            reader: workspace.clone(),
+            client: session.client().clone(),
+            job: session
+                .env
+                .shared
+                .account_client
+                .is_some()
+                .then(|| session.handle.clone()),
+            states: SecretStates::OfNamespace(session.tenant_client(), workspace.namespace.clone()),
+            moved: workspace.relocation.as_ref().map(|relocation| MovedStates {
+                client: session.client().clone(),
+                namespace: workspace.namespace.clone(),
+                operator_namespace: relocation.namespace.clone(),
+                may_decrypt: session.settings.service_account.is_none(),
+            }),
+            last_known,
+            withheld: Mutex::default(),
+        })
+    }
+
+    pub(super) fn withheld(&self) -> Vec<NamedSecret> {
+        lock(&self.withheld).clone()
+    }
+
+    async fn read_shared(&self, name: &StateName) -> Result<Option<StateOutputs>, String> {
+        let Some(job) = &self.job else {
+            return shared::read(&self.client, &self.reader.namespace, name).await;
+        };
+        let response = until_stopped(&job.stop, shared::request(&self.client, &self.reader, name)).await;
+        response.ok_or("The run was stopped while it waited for shared outputs.")?
+    }
+
+    /// Tries the original location first. That checks the Workspace's permission, and a move deletes the original last.
+    async fn read(&self, place: &RemoteStateLocation, workspace: &str) -> Result<Option<Recovered>, String> {
+        match (self.states.read(place, workspace).await?, &self.moved, place) {
+            (None, Some(moved), RemoteStateLocation::Kubernetes { suffix, .. }) => {
+                moved.read(suffix, workspace).await
+            }
+            (stored, ..) => Ok(stored),
+        }
+    }
+}
+
+impl MovedStates {
+    /// An unreadable state counts as missing, because it cannot be repaired in its own namespace.
+    async fn read(&self, suffix: &str, workspace: &str) -> Result<Option<Recovered>, String> {
+        let namespaces = Api::<Namespace>::all(self.client.clone());
+        let namespace = namespaces.get_metadata(&self.namespace).await;
+        let namespace =
+            namespace.map_err(|error| format!("Failed to read the namespace: {}.", api_error(&error)))?;
+        let uid = namespace.metadata.uid.unwrap_or_default();
+        let target = Slot::new(&self.namespace, workspace, suffix, BTreeMap::new())
+            .and_then(|original| Relocation::of(&self.operator_namespace, &uid, &original).slot(workspace))
+            .map_err(|diags| format_errors(&diags))?;
+        let place = RemoteStateLocation::Kubernetes {
+            namespace: None,
+            suffix: target.suffix().to_owned(),
+            access: ClusterAccess::default(),
+        };
+        let states = SecretStates::OfNamespace(self.client.clone(), self.operator_namespace.clone());
+        let stored = states.read(&place, workspace).await.unwrap_or_else(|error| {
+            tracing::warn!(
+                error,
+                "failed to read a moved state; using its last known outputs"
+            );
+            None
+        });
+        Ok(stored.filter(|stored| self.may_decrypt || stored.encryption_key.is_none()))
+    }
+}
+
+fn not_shared(
+    StateName {
+        namespace, suffix, ..
+    }: &StateName,
+    reader: &str,
+) -> String {
+    format!(
+        "The state {suffix:?} in namespace {namespace:?} does not exist, or is not shared with this Workspace's \
+         own namespace. Add {reader:?} to spec.outputs.shareWith of the state's Workspace, which permits \
+         terraform_remote_state and valueFrom.outputRef. Until that Workspace manages the state, only outputRef works."
+    )
+}
+
+#[async_trait]
+impl RemoteStateReader for RemoteStates {
+    async fn outputs(
+        &self,
+        place: &RemoteStateLocation,
+        workspace: &str,
+    ) -> Result<Option<BTreeMap<Arc<str>, Value>>, String> {
+        let RemoteStateLocation::Kubernetes {
+            namespace,
+            suffix,
+            access,
+        } = place
+        else {
+            return self.states.outputs(place, workspace).await;
+        };
+        let own = &self.reader.namespace;
+        let name = StateName {
+            namespace: namespace.as_ref().unwrap_or(own).clone(),
+            workspace: workspace.to_owned(),
+            suffix: suffix.clone(),
+        };
+        let last_known = self.last_known.outputs(&name);
+        let is_new = self
+            .known
+            .as_ref()
+            .is_some_and(|known| known.outputs(&name).is_none());
+        if is_new && !self.has_account {
+            return Err("This preview can read only the states that the Workspace reads already. For another state, set \
+                        spec.pullRequests.serviceAccountName to an account that may read it."
+                .to_owned());
+        }
+        let found = match self.read(place, workspace).await {
+            Ok(Some(stored)) => StateOutputs::of(&stored, &[])?,
+            Ok(None) => return Ok(last_known),
+            Err(error) if is_new || *access != ClusterAccess::default() => return Err(error),
+            // The owner's consent replaces the permission to read the state's Secrets.
+            Err(error) => match self.read_shared(&name).await? {
+                Some(shared) => shared,
+                None if name.namespace == *own => return Err(error),
+                None => return last_known.map(Some).ok_or_else(|| not_shared(&name, own)),
+            },
+        };
+        let mut outputs = last_known.unwrap_or_default();
+        outputs.extend(found.values()?);
+        lock(&self.withheld).extend(found.withheld);
+        Ok(Some(outputs))
+    }
+
+    fn unmarked_secrets(&self) -> Vec<String> {
+        lock(&self.withheld)
+            .iter()
+            .map(|secret| secret.text.clone())
+            .collect()
+    }
+}

@@ -1,0 +1,139 @@
+//! Reads the outputs of a state whose Workspace lists the reader's namespace in `spec.outputs.shareWith`.
+//!
+//! Only the operator can check that consent, so a Job asks the operator through the Job's Secret. A reader cannot
+//! distinguish a missing state from one that is not shared.
+
+use std::time::Duration;
+
+use ashlar_api::Workspace;
+use ashlar_controller_model::{
+    field_manager::patch_params,
+    job::{self, key},
+    message::{api_error, format_errors},
+    sharing::{OutputsQuery, OutputsResponse, StateName, StateOutputs, is_current, shares_with},
+    workspace_ref::WorkspaceRef,
+};
+use ashlar_port::{ClusterAccess, RemoteStateLocation};
+use ashlar_store::kube::{SecretStates, Slot, StateEntry};
+use k8s_openapi::api::core::v1::Secret;
+use kube::{Api, Client, ResourceExt, api::Patch};
+use tokio::time::{sleep, timeout};
+
+/// Long enough for the operator to be upgraded.
+const RESPONSE_TIMEOUT: Duration = Duration::from_secs(300);
+const POLL_INTERVAL: Duration = Duration::from_millis(250);
+
+/// Reads with the operator's client, for a Workspace in `reader_namespace`.
+pub(crate) async fn read(
+    operator: &Client,
+    reader_namespace: &str,
+    name: &StateName,
+) -> Result<Option<StateOutputs>, String> {
+    let Some(slot) = name.slot() else { return Ok(None) };
+    let producer = match owner(operator, &slot).await {
+        Ok(Some(owner)) if shares_with(&owner, reader_namespace) => owner,
+        Ok(_) | Err(kube::Error::SerdeError(_)) => return Ok(None),
+        // The operator does not watch that namespace.
+        Err(kube::Error::Api(status)) if status.code == 403 => return Ok(None),
+        Err(error) => {
+            return Err(format!(
+                "Failed to find the Workspace of the state: {}.",
+                api_error(&error)
+            ));
+        }
+    };
+    let place = RemoteStateLocation::Kubernetes {
+        namespace: None,
+        suffix: name.suffix.clone(),
+        access: ClusterAccess::default(),
+    };
+    let states = SecretStates::OfNamespace(operator.clone(), name.namespace.clone());
+    let subject = format!(
+        "The state of Workspace {}/{}",
+        name.namespace,
+        producer.name_any()
+    );
+    // The cause is omitted, because it can describe other parts of the state.
+    let stored = states.read(&place, &name.workspace).await.map_err(|_| {
+        format!("{subject} is unreadable, or too large for terraform_remote_state. Check that Workspace, or use valueFrom.outputRef.")
+    })?;
+    let is_owned = |owner: &ashlar_store::StateOwner| owner.name == producer.name_any();
+    let Some(stored) = stored.filter(|stored| stored.owner.as_ref().is_some_and(is_owned)) else {
+        return Ok(None);
+    };
+    if !is_current(&producer, &stored) {
+        return Err(format!(
+            "{subject} is not the one in its status. Check that Workspace."
+        ));
+    }
+    StateOutputs::of(
+        &stored,
+        producer.status.as_ref().map_or(&[], |status| &status.outputs),
+    )
+    .map(Some)
+}
+
+/// The Workspace that owns a state and still uses it. Any Workspace can name a state, but only this one can share it.
+async fn owner(client: &Client, slot: &Slot) -> kube::Result<Option<Workspace>> {
+    let secrets = Api::<Secret>::namespaced(client.clone(), slot.namespace());
+    let secret = secrets.get_metadata_opt(&slot.secret()).await?;
+    let Some(owner) = secret.and_then(|secret| StateEntry::from_metadata(&secret.metadata)?.owner) else {
+        return Ok(None);
+    };
+    let workspace = Api::<Workspace>::namespaced(client.clone(), slot.namespace())
+        .get_opt(&owner.name)
+        .await?;
+    Ok(workspace.filter(|workspace| WorkspaceRef::of(workspace).slot().is_ok_and(|used| used == *slot)))
+}
+
+/// Asks the operator to call [`read`]. The runner reads one state at a time, so a Job has at most one open query.
+pub(super) async fn request(
+    client: &Client,
+    reader: &WorkspaceRef,
+    name: &StateName,
+) -> Result<Option<StateOutputs>, String> {
+    let response = timeout(RESPONSE_TIMEOUT, exchange(client, reader, name))
+        .await
+        .map_err(|_| "The operator did not respond to the Job's request for shared outputs. Check that it is running.")?
+        .map_err(|error| format!("Failed to request shared outputs from the operator: {}.", api_error(&error)))?;
+    let Some(payload) = response.outputs? else {
+        return Ok(None);
+    };
+    let bytes = payload
+        .read(client, &reader.namespace)
+        .await
+        .map_err(|diags| format_errors(&diags))?;
+    rmp_serde::from_slice(&bytes)
+        .map(Some)
+        .map_err(|_| "Failed to decode the shared outputs.".to_owned())
+}
+
+async fn exchange(
+    client: &Client,
+    reader: &WorkspaceRef,
+    state: &StateName,
+) -> kube::Result<OutputsResponse> {
+    let (api, name) = (
+        Api::<Secret>::namespaced(client.clone(), &reader.namespace),
+        job::secret_name(&reader.name),
+    );
+    let secret = api.get(&name).await?;
+    // Each query changes the Secret, so its version is a unique ID.
+    let query = OutputsQuery {
+        id: secret.resource_version().unwrap_or_default(),
+        state: state.clone(),
+    };
+    api.patch(
+        &name,
+        &patch_params(),
+        &Patch::Merge(job::patch(&secret, key::OUTPUTS_QUERY, &query)),
+    )
+    .await?;
+    loop {
+        sleep(POLL_INTERVAL).await;
+        let response = job::decode::<OutputsResponse>(&api.get(&name).await?, key::OUTPUTS_RESPONSE);
+        if let Some(response) = response.filter(|response| response.id == query.id) {
+            return Ok(response);
+        }
+    }
+}

@@ -1,0 +1,351 @@
+//! The context of one run: its Workspace, stored plans, working directory and runner settings.
+
+use std::{
+    collections::{BTreeMap, btree_map::Entry},
+    path::{Path, PathBuf},
+    sync::{Arc, Mutex, PoisonError},
+    time::{Duration, Instant},
+};
+
+use ashlar_api::Reason;
+use ashlar_controller_model::{
+    binding,
+    bundle::Bundle,
+    impersonation::impersonate,
+    inputs::{InputError, RunInputs},
+    preview::PreviewInfo,
+    request::{Check, History, Inputs, ReviewContext, RunKind, RunSettings},
+    result::{Outcome, RunError},
+    workspace_ref::WorkspaceRef,
+};
+use ashlar_diag::Diags;
+use ashlar_plan::Plan;
+use ashlar_provider::{KeepAlive, container_memory_percent};
+use ashlar_runner::{ProviderReuse, Settings, until_stopped};
+use ashlar_state::State;
+use ashlar_store::kube::{PlanStore, Slot};
+use ashlar_value::Dialect;
+use jiff::Timestamp;
+use kube::Client;
+
+use super::{
+    credentials::Credentials,
+    env::{ActiveRun, RunEnv, pool_tenant},
+    handle::RunHandle,
+    precedence::Claim,
+    queue::{Permit, Priority},
+    retention::{self, FinishedRun},
+    sharing::Group,
+    workdir::{Snapshot, Workdir, format_1_name},
+};
+
+const BUSY_MEMORY_PERCENT: u64 = 75;
+/// Lower, so that memory which becomes free goes to other runs first.
+const BUSY_MEMORY_PERCENT_FOR_CHECKS: u64 = 70;
+/// Limits the wait for memory, which a long apply can hold throughout.
+const MAX_MEMORY_WAIT: Duration = Duration::from_secs(60);
+const MEMORY_POLL: Duration = Duration::from_millis(200);
+
+/// Counts a run as active until it is dropped.
+pub(super) type Admission = (Permit, ActiveRun);
+
+pub(super) struct RunSession {
+    pub(super) env: RunEnv,
+    pub(super) handle: Arc<RunHandle>,
+    pub(super) workspace: WorkspaceRef,
+    pub(super) settings: RunSettings,
+    pub(super) history: History,
+    pub(super) timeout: Duration,
+    pub(super) review: ReviewContext,
+    pub(super) preview: Option<PreviewInfo>,
+    pub(super) is_low_priority: bool,
+    /// The working directories that the run has used, by name.
+    pub(super) claims: Mutex<BTreeMap<PathBuf, Claim>>,
+}
+
+impl RunSession {
+    pub(super) fn client(&self) -> &Client {
+        &self.env.shared.client
+    }
+
+    pub(super) fn slot(&self) -> Result<Slot, Diags> {
+        self.workspace.keyed_slot(&self.settings.keyring)
+    }
+
+    pub(super) fn cached_client(&self) -> &Client {
+        &self.env.shared.cached_client
+    }
+
+    /// The ServiceAccount that digests and reviews name. A preview can run as another.
+    pub(super) fn workspace_account(&self) -> Option<&String> {
+        match &self.preview {
+            Some(preview) => preview.workspace_account.as_ref(),
+            None => self.settings.service_account.as_ref(),
+        }
+    }
+
+    /// The hash of the provider inputs that an approval of `plan` binds.
+    pub(super) fn binding(&self, inputs: &RunInputs, plan: &Plan) -> String {
+        let (account, bindings) = (self.workspace_account(), &self.settings.bindings);
+        binding::for_digest(inputs, account, bindings, &plan.given_again, &self.env.keys)
+    }
+
+    /// Waits for a concurrency slot, and for memory while other runs can free some.
+    pub(super) async fn admit(&self) -> Result<Admission, RunError> {
+        self.admit_as(Priority::Normal, Timestamp::MAX).await
+    }
+
+    pub(super) async fn admit_as(&self, priority: Priority, due: Timestamp) -> Result<Admission, RunError> {
+        let admission = async {
+            let permit = self
+                .env
+                .queue
+                .admit_as(priority, &self.workspace.namespace, due)
+                .await;
+            self.wait_for_memory(priority).await;
+            (permit, self.env.shared.active_runs.enter())
+        };
+        until_stopped(&self.handle.stop, admission)
+            .await
+            .ok_or_else(cancelled_in_queue)
+    }
+
+    async fn wait_for_memory(&self, priority: Priority) {
+        let shared = &self.env.shared;
+        let busy = match priority {
+            Priority::Normal => BUSY_MEMORY_PERCENT,
+            Priority::Check => BUSY_MEMORY_PERCENT_FOR_CHECKS,
+        };
+        let is_short = || container_memory_percent().is_some_and(|used| used >= busy);
+        let deadline = Instant::now() + MAX_MEMORY_WAIT;
+        while shared.active_runs.count() > 0 && is_short() && Instant::now() < deadline {
+            let is_reclaiming = shared
+                .pool
+                .as_ref()
+                .is_some_and(|pool| pool.reclaim(&self.tenant()));
+            if !is_reclaiming && self.preview.is_none() && priority == Priority::Normal {
+                shared.precedence.stop_previews();
+            }
+            tokio::time::sleep(MEMORY_POLL).await;
+        }
+    }
+
+    fn tenant(&self) -> String {
+        pool_tenant(&self.workspace.namespace, &self.workspace.uid)
+    }
+
+    /// Limits how long the Workspace's provider processes stay after this run.
+    pub(super) fn expire_providers(
+        &self,
+        kind: RunKind,
+        check: Option<Check>,
+        outcome: &Result<Outcome, RunError>,
+    ) {
+        let shared = &self.env.shared;
+        let sharing = shared.sharing.as_ref();
+        let run = FinishedRun {
+            kind,
+            mode: self.settings.mode,
+            outcome,
+            check,
+            shares_next: sharing.is_some_and(|sharing| {
+                !sharing
+                    .eligibility
+                    .skips_next(&self.workspace.uid, jiff::Timestamp::now())
+            }),
+        };
+        if let (Some(pool), None, Some(period)) = (&shared.pool, &self.preview, retention::of_private(&run)) {
+            pool.expire_after(&self.tenant(), period);
+        }
+    }
+
+    /// The client for objects that the Workspace's author selects, as opposed to its own state and plans.
+    pub(super) fn tenant_client(&self) -> Client {
+        self.as_tenant(self.client())
+    }
+
+    pub(super) fn as_tenant(&self, client: &Client) -> Client {
+        match (&self.env.shared.account_client, &self.settings.service_account) {
+            (Some(own), _) => own.clone(),
+            (None, Some(account)) => impersonate(client, &self.workspace.namespace, account),
+            (None, None) => client.clone(),
+        }
+    }
+
+    /// Writes the credential files. Dropping the result removes them.
+    pub(super) async fn credentials(
+        &self,
+        inputs: &RunInputs,
+        on_error: Reason,
+    ) -> Result<Credentials, RunError> {
+        let (store, workspace) = (&self.env.shared.credentials, &self.workspace);
+        let written = match &self.preview {
+            Some(preview) => {
+                let directory = preview.directory(&workspace.uid);
+                store
+                    .write_temporary(&directory, self.client(), workspace, inputs)
+                    .await
+            }
+            None => store.write(self.client(), workspace, inputs).await,
+        };
+        written.map_err(|error| RunError::failed(on_error, error.to_string()))
+    }
+
+    /// The name of the deleted Workspace that still owns the state, because it was removed without a handover.
+    pub(super) fn former_owner<'a>(&self, stored: &'a ashlar_store::Recovered) -> Option<&'a str> {
+        Some(&*stored.owner.as_ref()?.name).filter(|name| *name != self.workspace.name)
+    }
+
+    /// Where new plans are stored: with the state.
+    pub(super) fn plans(&self, client: &Client) -> PlanStore {
+        match &self.workspace.relocation {
+            Some(relocation) => self.plans_in(client, &relocation.namespace).without_owner(),
+            None if self.settings.destroys_on_deletion => {
+                self.plans_in(client, &self.workspace.namespace).without_owner()
+            }
+            None => self.plans_in(client, &self.workspace.namespace),
+        }
+    }
+
+    pub(super) fn plans_in(&self, client: &Client, namespace: &str) -> PlanStore {
+        PlanStore::with_keys(
+            client,
+            self.env.keys.clone(),
+            namespace,
+            self.workspace.owner_reference(),
+        )
+    }
+
+    /// The name of the working directory, which is the same for every run of the Workspace.
+    ///
+    /// A state can contain the directory of a format 1 plan, through `path.cwd` or `abspath`. That name is used until the
+    /// source changes, so that an upgrade alone replaces nothing.
+    ///
+    /// A preview has a directory of its own, unless the path could appear in its plan.
+    pub(super) fn workdir_name(&self, bundle: &Bundle, state: &State) -> PathBuf {
+        let WorkspaceRef {
+            namespace, name, uid, ..
+        } = &self.workspace;
+        let encoded = ashlar_state::write(state, Dialect::default().version()).unwrap_or_default();
+        let text = String::from_utf8_lossy(&encoded);
+        let previous = text.contains(uid).then(|| format_1_name(uid, bundle));
+        let usual = previous
+            .filter(|name| text.contains(&*name.to_string_lossy()))
+            .unwrap_or_else(|| Path::new(namespace).join(name));
+        let Some(preview) = &self.preview else {
+            return usual;
+        };
+        let path = self.env.shared.workdirs.path(&usual);
+        match bundle.may_use_absolute_paths() || text.contains(&*path.to_string_lossy()) {
+            true => usual,
+            false => preview.directory(uid).into(),
+        }
+    }
+
+    /// Prepares the working directory `name` with these files.
+    pub(super) fn workdir(
+        &self,
+        name: &Path,
+        files: &Snapshot,
+        on_error: Reason,
+    ) -> Result<Arc<Workdir>, RunError> {
+        let (shared, uid, stop) = (&self.env.shared, &self.workspace.uid, &self.handle.stop);
+        let mut claims = self.claims.lock().unwrap_or_else(PoisonError::into_inner);
+        if let Entry::Vacant(entry) = claims.entry(name.to_owned()) {
+            entry.insert(match self.preview {
+                Some(_) => shared.precedence.borrow(name, stop).ok_or(RunError::Abandoned)?,
+                None => shared.precedence.claim(name),
+            });
+        }
+        let prepared = tokio::task::block_in_place(|| match &self.preview {
+            Some(preview) => shared
+                .workdirs
+                .prepare_unless(name, &preview.directory(uid), files, stop),
+            None => shared.workdirs.prepare(name, uid, files),
+        });
+        prepared.map_err(|error| {
+            RunError::failed(
+                on_error,
+                format!("Failed to prepare the working directory: {error}."),
+            )
+        })
+    }
+
+    /// Runner settings with only the selected sidecars.
+    pub(super) fn sidecar_settings(&self, inputs: &RunInputs) -> Settings {
+        let mut sidecars = self.env.shared.sidecars.clone();
+        sidecars.retain(|provider, _| inputs.sidecars.contains(&provider.to_string()));
+        Settings {
+            sidecars: Arc::new(sidecars),
+            ..self.env.shared.runner.clone()
+        }
+    }
+
+    /// Runner settings that confine the run to its directory and its own provider processes.
+    pub(super) fn runner_settings(
+        &self,
+        inputs: &RunInputs,
+        workdir: &Arc<Workdir>,
+        credentials: &Credentials,
+    ) -> Settings {
+        let mut settings = self.pooled_settings(inputs, credentials, &self.tenant(), workdir.clone());
+        settings.writable.push(workdir.path().to_owned());
+        settings
+    }
+
+    /// Runner settings with the provider processes of a group, which cannot write to the run's directory.
+    pub(super) fn shared_settings(
+        &self,
+        inputs: &RunInputs,
+        group: &Arc<Group>,
+        credentials: &Credentials,
+    ) -> Settings {
+        self.pooled_settings(inputs, credentials, &group.name, group.clone())
+    }
+
+    fn pooled_settings(
+        &self,
+        inputs: &RunInputs,
+        credentials: &Credentials,
+        tenant: &str,
+        anchor: KeepAlive,
+    ) -> Settings {
+        let mut settings = self.sidecar_settings(inputs);
+        let pins = self.history.record.providers.iter();
+        settings.pinned_versions = pins
+            .filter_map(|pin| Some((pin.source.parse().ok()?, pin.version.parse().ok()?)))
+            .collect();
+        settings.evaluation.stop = self.handle.stop.clone();
+        settings.credentials = credentials.files();
+        // A process that has run unreviewed code is never reused.
+        let pool = self.env.shared.pool.clone().filter(|_| self.preview.is_none());
+        settings.warm = pool.map(|pool| ProviderReuse {
+            pool,
+            tenant: tenant.into(),
+            anchor,
+        });
+        settings
+    }
+}
+
+pub(super) fn cancelled_in_queue() -> RunError {
+    RunError::Cancelled("The run was cancelled before it started.".to_owned())
+}
+
+/// Fails if a deleted Workspace has lost an input that its providers need.
+pub(super) fn require_inputs(inputs: &Inputs, on_error: Reason) -> Result<&RunInputs, RunError> {
+    inputs.get().map_err(|error| {
+        let message = match error {
+            InputError::Missing(_) => format!(
+                "The provider environment is incomplete: {error} Restore it to destroy the resources."
+            ),
+            _ => format!("The resources cannot be destroyed: {error}"),
+        };
+        RunError::failed(on_error, message)
+    })
+}
+
+/// Runs the engine on this thread and moves other tasks off it, so that slow expressions delay no other Workspace.
+pub(super) fn run_blocking<T>(work: impl Future<Output = T>) -> T {
+    tokio::task::block_in_place(|| tokio::runtime::Handle::current().block_on(work))
+}

@@ -1,0 +1,170 @@
+//! Decides, from a Workspace's earlier checks, whether its next one tries shared processes.
+
+use std::{
+    collections::HashMap,
+    sync::{Mutex, MutexGuard, PoisonError},
+};
+
+use ashlar_controller_model::request::Check;
+use jiff::{SignedDuration, Timestamp};
+
+/// A shared process lacks the Workspace's files, so a private one verifies its results at this interval.
+const PRIVATE_INTERVAL: SignedDuration = SignedDuration::from_hours(24);
+/// A private plan also replaces a daily private check that is due within this time.
+const MIN_SHARED_PERIOD: SignedDuration = SignedDuration::from_hours(1);
+/// At most 2^6 - 1 checks are skipped between two attempts.
+const MAX_DOUBLINGS: u32 = 6;
+
+/// By Workspace UID.
+#[derive(Default)]
+pub(in crate::run) struct Eligibility(Mutex<HashMap<String, Record>>);
+
+struct Record {
+    shares_until: Timestamp,
+    /// Consecutive attempts that had to be repeated, which doubles the cost of a check.
+    misses: u32,
+    checks_to_skip: u32,
+}
+
+impl Record {
+    fn until(shares_until: Timestamp) -> Self {
+        Self {
+            shares_until,
+            misses: 0,
+            checks_to_skip: 0,
+        }
+    }
+}
+
+impl Eligibility {
+    /// Whether this check should try shared processes. Call it once for each check.
+    pub(in crate::run) fn allows_attempt(&self, uid: &str, check: Check, now: Timestamp) -> bool {
+        let mut all = self.lock();
+        let unknown = || {
+            // The daily private check may have become due while no replica had this Workspace.
+            let previous = check.due.saturating_sub(check.interval).unwrap_or(check.due);
+            // After a restart, only a private plan shows whether a warning is that of a failing condition.
+            Record::until(if check.has_warnings {
+                now
+            } else {
+                next_private_check(uid, previous)
+            })
+        };
+        let record = all.entry(uid.to_owned()).or_insert_with(unknown);
+        let is_skipped = record.checks_to_skip > 0;
+        record.checks_to_skip = record.checks_to_skip.saturating_sub(1);
+        !is_skipped && now < record.shares_until
+    }
+
+    pub(in crate::run) fn skips_next(&self, uid: &str, now: Timestamp) -> bool {
+        let all = self.lock();
+        all.get(uid)
+            .is_some_and(|record| record.checks_to_skip > 0 || now >= record.shares_until)
+    }
+
+    /// One miss skips nothing, because the failure of a process affects all of its checks.
+    pub(in crate::run) fn record_attempt(&self, uid: &str, is_unchanged: bool) {
+        if let Some(record) = self.lock().get_mut(uid) {
+            (record.checks_to_skip, record.misses) = match is_unchanged {
+                true => (0, 0),
+                false => ((1 << record.misses) - 1, (record.misses + 1).min(MAX_DOUBLINGS)),
+            };
+        }
+    }
+
+    /// While a condition fails, every check is private, so that the status shows when it passes again.
+    pub(in crate::run) fn record_private_plan(&self, uid: &str, conditions_pass: bool, now: Timestamp) {
+        let next = next_private_check(uid, now + MIN_SHARED_PERIOD);
+        let mut all = self.lock();
+        let record = all.entry(uid.to_owned()).or_insert(Record::until(now));
+        record.shares_until = if conditions_pass { next } else { now };
+    }
+
+    pub(in crate::run) fn forget(&self, uid: &str) {
+        self.lock().remove(uid);
+    }
+
+    fn lock(&self) -> MutexGuard<'_, HashMap<String, Record>> {
+        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}
+
+/// Each Workspace has a fixed time of day. That spreads the private checks, and restarts do not postpone them.
+fn next_private_check(uid: &str, after: Timestamp) -> Timestamp {
+    let [a, b, c, d, ..] = *blake3::hash(uid.as_bytes()).as_bytes();
+    let offset = i64::from(u32::from_le_bytes([a, b, c, d]));
+    let wait = (offset - after.as_second()).rem_euclid(PRIVATE_INTERVAL.as_secs());
+    after + SignedDuration::from_secs(wait)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn allows(all: &Eligibility, due: Timestamp) -> bool {
+        let check = Check {
+            due,
+            interval: std::time::Duration::from_secs(600),
+            may_share: true,
+            has_warnings: false,
+        };
+        all.allows_attempt("a", check, due)
+    }
+
+    #[test]
+    fn attempts_become_rarer_until_one_succeeds() {
+        let (all, now, mut attempts) = (Eligibility::default(), Timestamp::now(), Vec::new());
+        for check in 0..=191 {
+            all.record_private_plan("a", true, now);
+            if allows(&all, now) {
+                attempts.push(check);
+                all.record_attempt("a", false);
+            }
+        }
+        assert_eq!(attempts, [0, 1, 3, 7, 15, 31, 63, 127, 191]);
+        assert!(all.skips_next("a", now));
+        all.record_attempt("a", true);
+        assert!(allows(&all, now));
+    }
+
+    #[test]
+    fn a_check_is_private_once_a_day_and_while_a_condition_fails() {
+        let (all, now) = (Eligibility::default(), Timestamp::now());
+        all.record_private_plan("a", true, now);
+        assert!(allows(&all, now + MIN_SHARED_PERIOD / 2));
+        all.record_attempt("a", true);
+        assert!(!allows(&all, now + MIN_SHARED_PERIOD + PRIVATE_INTERVAL));
+        all.record_private_plan("a", false, now);
+        assert!(!allows(&all, now));
+    }
+
+    #[test]
+    fn restarts_do_not_postpone_the_private_check() {
+        let due = next_private_check("a", Timestamp::UNIX_EPOCH) + PRIVATE_INTERVAL;
+        for hours in [23, 12, 1] {
+            let restarted = Eligibility::default();
+            assert!(allows(&restarted, due - SignedDuration::from_hours(hours)));
+            assert!(!allows(&restarted, due));
+        }
+        assert!(!allows(
+            &Eligibility::default(),
+            due + SignedDuration::from_mins(5)
+        ));
+        assert_ne!(next_private_check("b", due), due);
+    }
+
+    #[test]
+    fn after_a_restart_a_check_with_warnings_is_private_once() {
+        let due = next_private_check("a", Timestamp::UNIX_EPOCH) + SignedDuration::from_hours(2);
+        let check = Check {
+            due,
+            interval: std::time::Duration::from_secs(600),
+            may_share: true,
+            has_warnings: true,
+        };
+        let all = Eligibility::default();
+        assert!(!all.allows_attempt("a", check, due));
+        all.record_private_plan("a", true, due);
+        assert!(all.allows_attempt("a", check, due));
+    }
+}

@@ -1,0 +1,240 @@
+//! Decides which periodic checks share provider processes, and gives each group of them its directories.
+//!
+//! Workspaces form a group only if their providers would receive the same identity and environment. Within a group, the
+//! pool also compares each provider's binary and configuration.
+
+mod eligibility;
+
+use std::{
+    collections::HashMap,
+    path::{Path, PathBuf},
+    sync::{
+        Arc, Mutex, PoisonError, Weak,
+        atomic::{AtomicU64, Ordering},
+    },
+};
+
+use ashlar_api::Dialect;
+use ashlar_controller_model::inputs::{CREDENTIALS_VERSION, RunInputs};
+use ashlar_provider::Purpose;
+use kube::Client;
+use serde_json::json;
+use sha2::{Digest, Sha256};
+use tokio::sync::OwnedMutexGuard;
+
+use self::eligibility::Eligibility;
+use super::{
+    credentials::{CredentialStore, Credentials, default_kubeconfig},
+    workdir::{self, Snapshot, Workdir, Workdirs},
+};
+
+type GroupKey = [u8; 32];
+
+#[derive(Default)]
+pub struct Sharing {
+    groups: Mutex<HashMap<GroupKey, Weak<Group>>>,
+    next: AtomicU64,
+    pub(super) eligibility: Eligibility,
+}
+
+/// Exists while the group has a check or a provider process.
+pub(super) struct Group {
+    /// Names the group's directories, and is its tenant in the pool. No namespace starts with a dot.
+    pub(super) name: String,
+    directory: Arc<Workdir>,
+    credential_directory: PathBuf,
+    membership: tokio::sync::Mutex<Weak<Membership>>,
+    /// Locked while the credential files exist, so that new ones are not written until the old ones are removed.
+    files: Arc<tokio::sync::Mutex<()>>,
+}
+
+/// What the running checks of a group hold together. The credential files are removed when the last one ends.
+pub(super) struct Membership {
+    pub(super) credentials: Credentials,
+    _files: OwnedMutexGuard<()>,
+    pub(super) group: Arc<Group>,
+}
+
+/// What a group's files are created with.
+#[derive(Clone, Copy)]
+pub(super) struct Resources<'a> {
+    pub(super) client: &'a Client,
+    pub(super) credentials: &'a CredentialStore,
+    pub(super) workdirs: &'a Arc<Workdirs>,
+}
+
+/// Who a check's providers act as.
+pub(super) struct Identity<'a> {
+    pub(super) namespace: &'a str,
+    pub(super) account: Option<&'a String>,
+    pub(super) dialect: Dialect,
+    pub(super) inputs: &'a RunInputs,
+}
+
+impl Identity<'_> {
+    fn key(&self) -> GroupKey {
+        let RunInputs {
+            env,
+            files,
+            providers,
+            ..
+        } = self.inputs;
+        // That variable is a hash of the other parts, under a key of the Workspace.
+        let env = env.iter().filter(|variable| variable.name != CREDENTIALS_VERSION);
+        let env = Vec::from_iter(env.map(|variable| (&variable.name, &variable.value)));
+        let kubeconfig = default_kubeconfig(self.inputs);
+        let parts = json!([
+            self.namespace,
+            self.account,
+            self.dialect,
+            env,
+            files,
+            providers,
+            kubeconfig
+        ]);
+        Sha256::digest(parts.to_string()).into()
+    }
+}
+
+impl Sharing {
+    /// Joins the running checks with the same identity. Returns `None` if the group's files cannot be written.
+    pub(super) async fn join(
+        &self,
+        resources: Resources<'_>,
+        identity: &Identity<'_>,
+    ) -> Option<Arc<Membership>> {
+        let group = self.group(resources, identity.key())?;
+        let mut current = group.membership.lock().await;
+        if let Some(membership) = current.upgrade() {
+            return Some(membership);
+        }
+        let files = group.files.clone().lock_owned().await;
+        let (store, client) = (resources.credentials, resources.client);
+        let written = store.write_in(
+            &group.credential_directory,
+            client,
+            identity.namespace,
+            identity.inputs,
+        );
+        let membership = Arc::new(Membership {
+            credentials: written.await.ok()?,
+            _files: files,
+            group: group.clone(),
+        });
+        *current = Arc::downgrade(&membership);
+        Some(membership)
+    }
+
+    fn group(&self, resources: Resources<'_>, key: GroupKey) -> Option<Arc<Group>> {
+        let mut groups = self.groups.lock().unwrap_or_else(PoisonError::into_inner);
+        if let Some(group) = groups.get(&key).and_then(Weak::upgrade) {
+            return Some(group);
+        }
+        let name = format!(".shared-{}", self.next.fetch_add(1, Ordering::Relaxed));
+        let directory = resources
+            .workdirs
+            .prepare(Path::new(&name), &name, &Snapshot::default());
+        let group = Arc::new(Group {
+            directory: directory.ok()?,
+            credential_directory: resources.credentials.path(&name),
+            name,
+            membership: Default::default(),
+            files: Default::default(),
+        });
+        groups.retain(|_, group| group.strong_count() > 0);
+        groups.insert(key, Arc::downgrade(&group));
+        Some(group)
+    }
+}
+
+impl Group {
+    pub(super) fn purpose(&self) -> Purpose {
+        Purpose::SharedCheck {
+            directory: self.directory.path().into(),
+        }
+    }
+}
+
+impl Drop for Group {
+    fn drop(&mut self) {
+        workdir::remove(&self.credential_directory);
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use ashlar_controller_model::{
+        credentials::{FileContent, FileRequest},
+        inputs::{EnvVar, ProviderInputs, Setting},
+    };
+
+    fn variable(name: &str, value: &str) -> EnvVar {
+        EnvVar {
+            name: name.to_owned(),
+            value: value.to_owned(),
+            sensitive: false,
+        }
+    }
+
+    fn key(namespace: &str, account: Option<&str>, edit: impl FnOnce(&mut RunInputs)) -> GroupKey {
+        let mut inputs = RunInputs {
+            env: vec![variable("TOKEN", "a"), variable(CREDENTIALS_VERSION, "1")],
+            ..RunInputs::default()
+        };
+        edit(&mut inputs);
+        let account = account.map(str::to_owned);
+        let identity = Identity {
+            namespace,
+            account: account.as_ref(),
+            dialect: Dialect::default(),
+            inputs: &inputs,
+        };
+        identity.key()
+    }
+
+    #[test]
+    fn any_difference_in_identity_separates_groups() {
+        let file = |text: &str| FileRequest {
+            name: "key".to_owned(),
+            env: None,
+            content: FileContent::Secret(text.to_owned()),
+        };
+        let private = |value: &str| ProviderInputs {
+            provider: "example.com/a/b".to_owned(),
+            env: vec![variable("TOKEN", value)],
+            files: Vec::new(),
+        };
+        let kubeconfig = |inputs: &mut RunInputs| {
+            let content = FileContent::Kubeconfig {
+                token_file: "token".to_owned(),
+            };
+            inputs.files.push(FileRequest { content, ..file("") });
+        };
+        let mut keys = vec![
+            key("a", None, kubeconfig),
+            // A provider that selects another cluster receives this kubeconfig only if it is requested explicitly.
+            key("a", None, |inputs| {
+                kubeconfig(inputs);
+                let setting = Setting::Value("true".to_owned());
+                inputs.settings.insert("providers.kubeconfig".to_owned(), setting);
+            }),
+            key("a", None, |_| {}),
+            key("b", None, |_| {}),
+            key("a", Some("one"), |_| {}),
+            key("a", Some("two"), |_| {}),
+            key("a", None, |inputs| inputs.env[0].value = "b".to_owned()),
+            key("a", None, |inputs| inputs.files.push(file("one"))),
+            key("a", None, |inputs| inputs.files.push(file("two"))),
+            key("a", None, |inputs| inputs.providers.push(private("one"))),
+            key("a", None, |inputs| inputs.providers.push(private("two"))),
+        ];
+        assert_eq!(
+            key("a", None, |_| {}),
+            key("a", None, |inputs| inputs.env[1].value = "2".to_owned())
+        );
+        keys.sort();
+        keys.dedup();
+        assert_eq!(keys.len(), 11);
+    }
+}

@@ -1,0 +1,100 @@
+//! Runs that change only the stored state and start no provider.
+
+use ashlar_api::Reason;
+use ashlar_controller_model::{
+    result::{Outcome, RunError, RunResult},
+    state::entry_count,
+};
+use ashlar_diag::Diags;
+use ashlar_port::{Intent, Record, RunStore};
+use ashlar_state::{State, outcome_from_state};
+use ashlar_store::{StateOwner, kube::lock_exists};
+
+use super::{lock::LockedState, session::RunSession};
+
+/// Records that a user has checked these uncertain changes.
+pub(super) async fn settle(session: &RunSession, addresses: &[String]) -> Result<RunResult, RunError> {
+    let _permit = session.admit().await?;
+    let mut locked = LockedState::acquire(session, "OperationTypeSettle").await?;
+    let mut intents = locked.stored.uncertain.clone();
+    intents.retain(|intent| addresses.contains(&intent.subject.to_string()));
+    let outcome = resolve_intents(&mut locked, &intents, None)
+        .await
+        .map(|()| Outcome::Settled)
+        .map_err(RunError::with_reason(Reason::SettleFailed));
+    Ok(locked.finish(outcome).await)
+}
+
+/// Opening the store rewrites whatever does not use the active key.
+pub(super) async fn reencrypt(session: &RunSession) -> Result<RunResult, RunError> {
+    let _permit = session.admit().await?;
+    let locked = LockedState::acquire(session, "OperationTypeEncrypt").await?;
+    Ok(locked.finish(Ok(Outcome::Reencrypted)).await)
+}
+
+pub(super) async fn store_holds(session: &RunSession) -> Result<RunResult, RunError> {
+    let locked = LockedState::acquire(session, "OperationTypeHold").await?;
+    let stored = locked.store_holds(session).await;
+    let outcome = stored.map_err(RunError::with_reason(Reason::LockFailed));
+    Ok(locked.finish(outcome.map(|()| Outcome::HoldsStored)).await)
+}
+
+/// Journals each object in `state`, or else in the stored state, as the outcome of its uncertain change.
+pub(super) async fn resolve_intents(
+    locked: &mut LockedState,
+    intents: &[Intent],
+    state: Option<&State>,
+) -> Result<(), Diags> {
+    if intents.is_empty() {
+        return Ok(());
+    }
+    let outcomes = intents.iter().map(|intent| {
+        outcome_from_state(state.unwrap_or(&locked.stored.state), &intent.subject).map(Record::Outcome)
+    });
+    let records = outcomes.collect::<Result<_, Diags>>()?;
+    locked.store.journal(records).await?;
+    locked.stored.uncertain.retain(|intent| !intents.contains(intent));
+    Ok(())
+}
+
+/// Releases the state of a deleted Workspace. With `delete_state`, an empty state is deleted.
+pub(super) async fn finalize(
+    session: &RunSession,
+    delete_state: bool,
+    state_exists: bool,
+    successor: Option<StateOwner>,
+) -> Result<Outcome, RunError> {
+    let failed = RunError::with_reason(Reason::Unreadable);
+    // Nothing can have been stored under an invalid name.
+    let Ok(slot) = session.workspace.slot() else {
+        return Ok(Outcome::Finalized);
+    };
+    // Locking would create a Lease, which is forbidden in a terminating namespace.
+    if !state_exists && !lock_exists(session.client(), &slot).await.map_err(failed)? {
+        return Ok(Outcome::Finalized);
+    }
+    let locked = match LockedState::acquire_for(session, "OperationTypeDelete", successor).await {
+        // A user's lock protects the state, which stays. It does not block the deletion of the Workspace.
+        Err(RunError::LockHeld(lock)) if !lock.by_replica => return Ok(Outcome::Finalized),
+        locked => locked?,
+    };
+    if !delete_state {
+        // The next Workspace that uses the state inherits its holds and dependencies.
+        let mut record = locked.record_with_holds(session);
+        record
+            .dependencies
+            .clone_from(&session.history.record.dependencies);
+        // The record of an earlier release has no origin.
+        record.origin = record.origin.or_else(|| session.history.record.origin.clone());
+        record.baseline.add_former_owner(&session.workspace.name);
+        locked.store.set_record(record.encode());
+        let stored = locked.store.claim().await;
+        locked.retain().await.and(stored).map_err(failed)?;
+    } else if entry_count(&locked.stored) == 0 && locked.stored.uncertain.is_empty() {
+        locked.delete().await.map_err(failed)?;
+    } else {
+        locked.unlock().await;
+        return Err(RunError::Abandoned);
+    }
+    Ok(Outcome::Finalized)
+}

@@ -1,0 +1,298 @@
+//! The stored form of a plan and its files, and the digest that an approval refers to.
+
+use std::{
+    collections::{BTreeMap, BTreeSet, HashMap, hash_map::Entry},
+    sync::Arc,
+};
+
+use ashlar_config::source::clean;
+use ashlar_controller_model::{
+    applied_inputs::AppliedInputs, baseline::Baseline, bundle::Bundle, hash::canonical, path::escapes,
+};
+use ashlar_diag::{Diag, Diags};
+use ashlar_plan::{
+    Plan,
+    digest::{self, keyed_bytes},
+    wire,
+};
+use ashlar_store::Recovered;
+use serde::{Deserialize, Serialize};
+use serde_bytes::ByteBuf;
+
+use super::{hooks::Preserved, session::RunSession, workdir::Changes};
+
+pub(super) struct StoredPlan {
+    pub(super) plan: Plan,
+    pub(super) bundle: Bundle,
+    /// What earlier applies and planning wrote to the working directory. `None` in format 1.
+    pub(super) written: Option<Changes>,
+    pub(super) notes: PlanNotes,
+}
+
+/// What a plan passes on to its apply. The digest covers only `binding`, but the apply fails unless it yields the planned values.
+#[derive(Default, Serialize, Deserialize)]
+pub(super) struct PlanNotes {
+    pub(super) preserved: Preserved,
+    /// What the apply stores with the state.
+    pub(super) baseline: Option<Baseline>,
+    /// A hash of the provider inputs. Plans of earlier releases have none.
+    #[serde(default)]
+    pub(super) binding: Option<String>,
+    #[serde(default)]
+    pub(super) inputs: Option<AppliedInputs>,
+    #[serde(default)]
+    pub(super) exposure: Option<super::output_guard::Exposure>,
+    /// The written entries that come from earlier applies, and not from planning.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub(super) restored: BTreeSet<String>,
+}
+
+pub(super) async fn save(
+    session: &RunSession,
+    digest: &str,
+    encoded: Vec<u8>,
+    bundle: Bundle,
+    written: Changes,
+    notes: PlanNotes,
+) -> Result<(), Diags> {
+    let bytes = Envelope {
+        notes,
+        ..Envelope::new(&encoded, bundle, written)
+    }
+    .encode()?;
+    drop(encoded);
+    session.plans(session.client()).save(digest, &bytes).await
+}
+
+/// Returns an encoded [`Envelope`].
+async fn load_bytes(session: &RunSession, digest: &str) -> Result<Option<Vec<u8>>, Diags> {
+    // A plan is authenticated, so a cached copy is valid. Only its absence could be outdated.
+    let bytes = match session.plans(session.cached_client()).load(digest).await {
+        Ok(Some(bytes)) => Some(bytes),
+        _ => session.plans(session.client()).load(digest).await?,
+    };
+    match (bytes, &session.workspace.relocation) {
+        (None, Some(_)) => {
+            session
+                .plans_in(session.client(), &session.workspace.namespace)
+                .load(digest)
+                .await
+        }
+        (bytes, _) => Ok(bytes),
+    }
+}
+
+pub(super) async fn load_notes(session: &RunSession, digest: &str) -> Result<Option<PlanNotes>, Diags> {
+    let Some(bytes) = load_bytes(session, digest).await? else {
+        return Ok(None);
+    };
+    let envelope = Envelope::decode(&bytes)?;
+    Ok(Some(envelope.notes))
+}
+
+/// The size of the plan in the engine's format, which includes the state.
+pub(super) async fn size(session: &RunSession, digest: &str) -> Result<Option<u64>, Diags> {
+    let Some(bytes) = load_bytes(session, digest).await? else {
+        return Ok(None);
+    };
+    let (encoded, _) = Envelope::decode(&bytes)?.open();
+    Ok(Some(encoded.len() as u64))
+}
+
+pub(super) async fn load(session: &RunSession, digest: &str) -> Result<Option<StoredPlan>, Diags> {
+    let Some(bytes) = load_bytes(session, digest).await? else {
+        return Ok(None);
+    };
+    let mut envelope = Envelope::decode(&bytes)?;
+    let (written, notes) = (envelope.written.take(), std::mem::take(&mut envelope.notes));
+    let (encoded, bundle) = envelope.open();
+    Ok(Some(StoredPlan {
+        plan: wire::decode(encoded)?,
+        bundle,
+        written,
+        notes,
+    }))
+}
+
+/// The digest of a plan. It covers all files, because a plan does not record which of them its providers read.
+///
+/// The digest never equals a consumed one. After a state is restored from a backup, the same plan could otherwise match an
+/// approval that is still in the spec.
+pub(super) fn digest(
+    session: &RunSession,
+    state: &Recovered,
+    plan: &Plan,
+    bundle: &Bundle,
+    written: &Changes,
+    binding: Option<&str>,
+) -> String {
+    let key = session.env.keys.hash_key();
+    let mut identity = format!(
+        "{} {}",
+        session.workspace.uid,
+        keyed_bytes(key, &canonical(bundle.parts()))
+    );
+    if !written.is_empty() {
+        identity = format!("{identity} {}", keyed_bytes(key, &written.fingerprint()));
+    }
+    if let Some(account) = session.workspace_account() {
+        identity = format!("{identity} serviceaccount:{account}");
+    }
+    for binding in &session.settings.bindings {
+        identity = format!("{identity} {binding}");
+    }
+    if let Some(binding) = binding {
+        identity = format!("{identity} inputs:{binding}");
+    }
+    let seeded = |last_begun: Option<&str>| {
+        digest::digest(
+            plan,
+            digest::Seed {
+                workspace_uid: &identity,
+                last_begun,
+                key,
+            },
+        )
+    };
+    let (last_apply, consumed) = (state.begun.as_deref(), &session.history.consumed_approvals);
+    let mut digest = seeded(last_apply);
+    for round in 0..=consumed.len() {
+        if !consumed.contains(&digest) {
+            break;
+        }
+        digest = seeded(Some(&format!("{} {round}", last_apply.unwrap_or_default())));
+    }
+    digest
+}
+
+/// The MessagePack document that the plan store encrypts. The names and order of its fields are a stored format.
+#[derive(Serialize, Deserialize)]
+struct Envelope<'a> {
+    #[serde(borrow, with = "serde_bytes")]
+    plan: &'a [u8],
+    files: BTreeMap<String, ByteBuf>,
+    #[serde(default = "top_directory")]
+    root: String,
+    #[serde(default, rename = "held")]
+    directories: BTreeSet<String>,
+    /// Files whose content equals that of another file, as for a module that is called several times.
+    #[serde(default, rename = "same")]
+    duplicates: BTreeMap<String, String>,
+    /// Absent in format 1.
+    #[serde(default)]
+    executables: BTreeSet<String>,
+    /// Absent in format 1.
+    #[serde(default)]
+    written: Option<Changes>,
+    /// Absent before format 6.
+    #[serde(default)]
+    notes: PlanNotes,
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    variable_files: Vec<String>,
+}
+
+fn top_directory() -> String {
+    ".".to_owned()
+}
+
+impl<'a> Envelope<'a> {
+    fn new(plan: &'a [u8], bundle: Bundle, written: Changes) -> Self {
+        let (mut files, mut duplicates) = (BTreeMap::new(), BTreeMap::new());
+        let mut first_paths = HashMap::<Arc<[u8]>, String>::new();
+        for (path, bytes) in bundle.files {
+            match first_paths.entry(bytes) {
+                Entry::Occupied(first) => {
+                    duplicates.insert(path, first.get().clone());
+                }
+                Entry::Vacant(entry) => {
+                    files.insert(path.clone(), ByteBuf::from(entry.key().to_vec()));
+                    entry.insert(path);
+                }
+            }
+        }
+        Self {
+            plan,
+            files,
+            root: bundle.root,
+            directories: bundle.directories,
+            duplicates,
+            executables: bundle.executables,
+            written: Some(written),
+            notes: PlanNotes::default(),
+            variable_files: bundle.variable_files,
+        }
+    }
+
+    fn open(self) -> (&'a [u8], Bundle) {
+        let files = self.files.into_iter();
+        let mut files: BTreeMap<String, Arc<[u8]>> = files
+            .map(|(path, bytes)| (path, bytes.into_vec().into()))
+            .collect();
+        for (path, first) in self.duplicates {
+            files.extend(files.get(&first).cloned().map(|bytes| (path, bytes)));
+        }
+        let bundle = Bundle {
+            root: self.root,
+            files,
+            executables: self.executables,
+            directories: self.directories,
+            // The plan records where its modules are.
+            modules: None,
+            variable_files: self.variable_files,
+            ..Bundle::default()
+        };
+        (self.plan, bundle)
+    }
+
+    fn encode(&self) -> Result<Vec<u8>, Diags> {
+        // Named fields let an older build skip the ones that it does not know.
+        rmp_serde::to_vec_named(self)
+            .map_err(|error| Diag::error("Failed to store the plan", format!("{error}.")).into())
+    }
+
+    fn decode(bytes: &'a [u8]) -> Result<Self, Diags> {
+        let envelope = rmp_serde::from_slice::<Self>(bytes).ok();
+        envelope
+            .filter(|envelope| !envelope.root.starts_with('/') && !escapes(&clean(&envelope.root)))
+            .ok_or_else(|| {
+                let detail = "The stored plan is damaged or was written by a newer version of Ashlar.";
+                Diag::error("Failed to read the plan", detail).into()
+            })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_envelope_round_trips() {
+        let bundle = Bundle {
+            root: "a/b".to_owned(),
+            files: ["a/b/x.zip", "a/b/y.zip"]
+                .map(|path| (path.to_owned(), vec![7; 5000].into()))
+                .into(),
+            executables: ["a/b/y.zip".to_owned()].into(),
+            directories: ["a/b".to_owned()].into(),
+            variable_files: vec!["x.zip".to_owned()],
+            ..Bundle::default()
+        };
+        let envelope = Envelope::new(&[1, 2, 255], bundle.clone(), Changes::default());
+        let encoded = envelope.encode().unwrap();
+        assert!(encoded.len() < 6000, "equal files are stored once");
+        let read = Envelope::decode(&encoded).unwrap();
+        assert_eq!(read.open(), (&[1_u8, 2, 255][..], bundle));
+        assert!(Envelope::decode(b"nonsense").is_err());
+    }
+
+    #[test]
+    fn an_envelope_with_only_text_files_is_readable() {
+        let files = BTreeMap::from([("t/x.tpl", "x")]);
+        let old = rmp_serde::to_vec(&(ByteBuf::from([1, 2, 255]), files)).unwrap();
+        let bundle = Bundle::of_texts([("t/x.tpl".to_owned(), "x".to_owned())].into());
+        assert_eq!(
+            Envelope::decode(&old).unwrap().open(),
+            (&[1_u8, 2, 255][..], bundle)
+        );
+    }
+}

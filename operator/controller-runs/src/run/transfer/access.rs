@@ -1,0 +1,172 @@
+//! Loads the files and credentials with which a run reaches a backend, and limits how long it waits for one.
+
+use std::time::Duration;
+
+use ashlar_api::Reason;
+use ashlar_controller_model::{
+    bundle::Bundle,
+    inputs::RunInputs,
+    request::{Configuration, SourceFiles},
+    result::RunError,
+};
+use ashlar_port::StopFlag;
+use ashlar_runner::until_stopped;
+use ashlar_state::State;
+use tokio::time::sleep;
+
+use crate::run::{
+    backend::{BackendError, ExternalObject, ExternalState},
+    credentials::Credentials,
+    fetch,
+    session::RunSession,
+    stored_plan,
+};
+
+/// The time limit of a transfer that a run cannot do without.
+pub(super) const TRANSFER_TIMEOUT: Duration = Duration::from_secs(120);
+/// How long an unresponsive backend can delay a run that only checks it.
+pub(super) const CHECK_TIMEOUT: Duration = Duration::from_secs(20);
+/// Lets a stopped apply replicate its last save, and still release the state lock before its process is killed.
+const STOP_GRACE: Duration = Duration::from_secs(3);
+
+/// All credentials of a run share one directory, so drop this before the run writes them again.
+pub(super) struct Access<'a> {
+    session: &'a RunSession,
+    inputs: &'a RunInputs,
+    pub(super) bundle: Bundle,
+    pub(super) credentials: Credentials,
+}
+
+impl<'a> Access<'a> {
+    pub(super) async fn open(
+        session: &'a RunSession,
+        configuration: &Configuration,
+        inputs: &'a RunInputs,
+    ) -> Result<Self, RunError> {
+        let bundle = match configuration {
+            Configuration::Current(SourceFiles::Inline(bundle)) => bundle.clone(),
+            Configuration::Current(SourceFiles::Fetched(request, fetched)) => {
+                let loaded = Box::pin(fetch::load_fetched(session, request, fetched)).await;
+                loaded.map_err(|error| {
+                    RunError::failed(
+                        Reason::SourceFailed,
+                        format!("Failed to load the source: {error}"),
+                    )
+                })?
+            }
+            Configuration::LastApplied(digest) => {
+                let stored = stored_plan::load(session, digest).await;
+                let stored = stored.map_err(RunError::with_reason(Reason::BackendFailed))?;
+                let missing = "The backend cannot be located, because the inputs and the last applied plan are missing. Restore the inputs.";
+                stored
+                    .ok_or_else(|| RunError::failed(Reason::BackendFailed, missing))?
+                    .bundle
+            }
+        };
+        let credentials = session.credentials(inputs, Reason::BackendFailed).await?;
+        Ok(Self {
+            session,
+            inputs,
+            bundle,
+            credentials,
+        })
+    }
+
+    pub(super) fn backend(&self) -> Result<ExternalState, RunError> {
+        ExternalState::backend(self.session, &self.bundle, self.inputs, &self.credentials).map_err(run_error)
+    }
+
+    pub(super) fn replica(&self) -> Result<ExternalState, RunError> {
+        ExternalState::replica(self.session, &self.bundle, self.inputs, &self.credentials).map_err(run_error)
+    }
+
+    /// Returns `None` if the object is missing or has no content.
+    pub(super) async fn read(&self, external: &ExternalState) -> Result<Option<ExternalObject>, RunError> {
+        let object = self.wait(external, external.read()).await?;
+        Ok(object.filter(|object| !object.bytes.is_empty()))
+    }
+
+    /// Whether the location has anything but an empty state.
+    pub(super) async fn is_occupied(&self, external: &ExternalState) -> Result<bool, RunError> {
+        let object = self.read(external).await?;
+        Ok(object
+            .is_some_and(|object| !ashlar_state::read(&object.bytes).is_ok_and(|state| state.is_empty())))
+    }
+
+    pub(super) async fn wait<T>(
+        &self,
+        external: &ExternalState,
+        request: impl Future<Output = Result<T, BackendError>>,
+    ) -> Result<T, RunError> {
+        let stop = &self.session.handle.stop;
+        match bounded(stop, TRANSFER_TIMEOUT, external.location(), request).await {
+            Err(_) if stop.is_set() => Err(RunError::Abandoned),
+            result => result.map_err(run_error),
+        }
+    }
+}
+
+fn run_error(error: BackendError) -> RunError {
+    match error {
+        BackendError::Invalid(message) => RunError::failed(Reason::InvalidConfiguration, message),
+        BackendError::Unavailable(message) => RunError::failed(Reason::BackendFailed, message),
+    }
+}
+
+/// Abandons `request` after `limit`, or shortly after the run is stopped.
+pub(super) async fn bounded<T>(
+    stop: &StopFlag,
+    limit: Duration,
+    location: &str,
+    request: impl Future<Output = Result<T, BackendError>>,
+) -> Result<T, BackendError> {
+    let expiry = async {
+        if until_stopped(stop, sleep(limit)).await.is_none() {
+            sleep(STOP_GRACE).await;
+        }
+    };
+    tokio::select! {
+        result = Box::pin(request) => result,
+        () = expiry => Err(BackendError::Unavailable(format!(
+            "{location} did not respond within {} seconds. Check the endpoint and the network policies.",
+            limit.as_secs()
+        ))),
+    }
+}
+
+pub(super) fn missing(location: &str) -> RunError {
+    let message = format!(
+        "There is no state in {location}. Check the backend's arguments, spec.state and spec.terraformWorkspace."
+    );
+    RunError::failed(Reason::BackendFailed, message)
+}
+
+/// The decoder's message is dropped, because it could quote the content of any object.
+pub(super) fn decode(location: &str, bytes: &[u8]) -> Result<State, RunError> {
+    ashlar_state::read(bytes).map_err(|_| {
+        let message = format!(
+            "{location} does not contain a valid Terraform state. Check the location. A state with OpenTofu's client-side \
+             encryption must be decrypted first."
+        );
+        RunError::failed(Reason::BackendFailed, message)
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use tokio::time::Instant;
+
+    use super::*;
+
+    #[tokio::test(start_paused = true)]
+    async fn a_silent_backend_is_abandoned_sooner_by_a_stopped_run() {
+        let stop = StopFlag::new();
+        for expected in [TRANSFER_TIMEOUT, STOP_GRACE] {
+            let start = Instant::now();
+            let result = bounded::<()>(&stop, TRANSFER_TIMEOUT, "s3://a/b", std::future::pending()).await;
+            assert!(matches!(result, Err(BackendError::Unavailable(_))));
+            assert_eq!(start.elapsed().as_secs(), expected.as_secs());
+            stop.set();
+        }
+    }
+}

@@ -1,0 +1,116 @@
+//! Reads the state that a `Cutover` or `Recover` Operation copies: once for its plan, and again when it is applied.
+
+use ashlar_api::{OperationType, Reason};
+use ashlar_controller_model::{
+    request::{BackendParams, OperationApplyParams, OperationPlanParams},
+    result::RunError,
+    state::{has_managed_resources, is_absent},
+};
+use ashlar_state::State;
+use ashlar_store::Recovered;
+
+use super::{
+    access::{Access, decode, missing},
+    ledger::Version,
+};
+use crate::run::{backend::ExternalState, session::RunSession};
+
+/// Explains why an Operation of this type cannot be carried out, whatever the backend contains.
+pub(in crate::run) fn obstacle(
+    session: &RunSession,
+    ty: OperationType,
+    own: &Recovered,
+) -> Option<&'static str> {
+    match ty {
+        OperationType::Cutover if !is_absent(own) => Some(
+            "The Workspace already has a state, which a cut-over never replaces. To replace it with its replica, run `kubectl ashlar recover`.",
+        ),
+        OperationType::Cutover if session.settings.backend.is_none() => {
+            Some("spec.state.backend is not set. Set it to {} to use the backend block of the root module.")
+        }
+        OperationType::Recover if session.settings.replica.is_none() => {
+            Some("spec.state.replica is not set. Set it to the location to recover from.")
+        }
+        OperationType::Recover if session.history.is_read_only && own.owner.is_none() && !is_absent(own) => {
+            Some(
+                "Another tool may be managing this state Secret. Stop that tool, and set spec.mode to Manage first.",
+            )
+        }
+        _ => None,
+    }
+}
+
+fn source(access: &Access<'_>, ty: OperationType) -> Result<ExternalState, RunError> {
+    match ty {
+        OperationType::Recover => access.replica(),
+        _ => access.backend(),
+    }
+}
+
+pub(in crate::run) async fn read(
+    session: &RunSession,
+    params: &OperationPlanParams,
+    backend: &BackendParams,
+    own: &Recovered,
+) -> Result<(State, Version), RunError> {
+    let ty = params.operation.spec.ty;
+    let access = Access::open(session, &backend.configuration, &backend.inputs).await?;
+    let source = source(&access, ty)?;
+    let location = source.location();
+    if ty == OperationType::Cutover && session.settings.replica.is_some() {
+        let replica = access.replica()?;
+        if replica.location() != location && access.is_occupied(&replica).await? {
+            let message = format!(
+                "The replica {} already has a state, so {location} may be outdated. Run `kubectl ashlar recover`, or move \
+                 the replica away first.",
+                replica.location()
+            );
+            return Err(RunError::failed(Reason::StateElsewhere, message));
+        }
+    }
+    let object = access.read(&source).await?.ok_or_else(|| missing(location))?;
+    let state = decode(location, &object.bytes)?;
+    let is_expected = params.lineage.as_ref() == Some(&state.lineage);
+    // Terraform leaves an empty state at any location that it reads, including a mistyped one.
+    if state.is_empty() && !is_expected {
+        return Err(missing(location));
+    }
+    // The history offers only versions of the current lineage, so this replacement could not be undone.
+    if has_managed_resources(own) && state.lineage != own.state.lineage && !is_expected {
+        let message = format!(
+            "{location} has a state with another lineage, which probably belongs to another stack. Correct spec.state.replica. \
+             To replace the Workspace's state anyway, save it with `ashlar state pull`, and use `ashlar state push --force`."
+        );
+        return Err(RunError::failed(Reason::BackendFailed, message));
+    }
+    Ok((state, Version::of(location, &object.bytes)))
+}
+
+/// Fails if the source is locked, or no longer has the `planned` version.
+pub(in crate::run) async fn verify(
+    session: &RunSession,
+    params: &OperationApplyParams,
+    planned: Option<&Version>,
+) -> Result<(), RunError> {
+    let Some(backend) = &params.backend else {
+        return Ok(());
+    };
+    let access = Access::open(session, &backend.configuration, &backend.inputs).await?;
+    let source = source(&access, params.operation.spec.ty)?;
+    let location = source.location();
+    // In the other order, an apply that ends between the two requests would go unnoticed.
+    if let Some(holder) = access.wait(&source, source.lock()).await? {
+        let message = format!(
+            "{location} is locked by {holder}. The state is copied when the lock is released. If that run has ended, use \
+             `terraform force-unlock`."
+        );
+        return Err(RunError::failed(Reason::BackendLocked, message));
+    }
+    match access.read(&source).await? {
+        Some(object) if planned == Some(&Version::of(location, &object.bytes)) => Ok(()),
+        _ => Err(RunError::Superseded {
+            digest: params.digest.clone(),
+            message: format!("The state in {location} changed after the plan was created."),
+        }),
+    }
+}

@@ -1,0 +1,270 @@
+//! Checks and writes the replica of a state. Problems are reported, and never fail a run.
+//!
+//! The ledger records a version before it is written. No crash or lost response can therefore make Ashlar's own write look
+//! like another writer's, and a run that has lost the state lock cannot start a write.
+
+use std::time::Duration;
+
+use ashlar_api::ReplicaPhase;
+use ashlar_controller_model::{
+    bundle::Bundle,
+    inputs::RunInputs,
+    message::{format_errors, truncate},
+    replica::ReplicaReport,
+    state::api_int,
+    workspace_ref::WorkspaceRef,
+};
+use ashlar_diag::Diags;
+use ashlar_port::StopFlag;
+use ashlar_runner::{WriteOutcome, until_stopped};
+use ashlar_state::State;
+use ashlar_store::kube::KubeStore;
+use tokio::{
+    sync::Notify,
+    time::{Instant, sleep},
+};
+
+use super::{
+    access::{CHECK_TIMEOUT, TRANSFER_TIMEOUT, bounded},
+    ledger::{Ledger, Version, loss},
+};
+use crate::run::{
+    backend::{BackendError, ExternalObject, ExternalState},
+    credentials::Credentials,
+    session::RunSession,
+};
+
+/// Cloud Storage accepts one write per second to an object.
+const MIN_PAUSE: Duration = Duration::from_secs(1);
+const PAUSE_AFTER_PROBLEM: Duration = Duration::from_secs(30);
+const MAX_WRITE_ATTEMPTS: usize = 3;
+
+pub(in crate::run) struct Replica<'a> {
+    session: &'a RunSession,
+    external: ExternalState,
+}
+
+/// What the replica's location contains.
+pub(super) struct Contents {
+    pub(super) object: Option<ExternalObject>,
+    /// The holder of the lock. A failure to read it must not hide a conflict.
+    pub(super) lock: Result<Option<String>, BackendError>,
+}
+
+impl<'a> Replica<'a> {
+    /// Returns `None` if the run has no replica to maintain.
+    pub(in crate::run) fn open(
+        session: &'a RunSession,
+        bundle: &Bundle,
+        inputs: &RunInputs,
+        credentials: &'a Credentials,
+    ) -> Option<Result<Self, ReplicaReport>> {
+        session
+            .settings
+            .replica
+            .as_ref()
+            .filter(|_| !session.history.is_read_only)?;
+        let external = ExternalState::replica(session, bundle, inputs, credentials);
+        Some(external.map_err(backend_problem).and_then(|external| {
+            require_known_location(session, external.location())?;
+            Ok(Self { session, external })
+        }))
+    }
+
+    pub(super) async fn read(&self) -> Result<Contents, ReplicaReport> {
+        // In the other order, an apply that ends between the two requests would go unnoticed.
+        let requests = async {
+            let lock = self.external.lock().await;
+            let object = self.external.read().await?;
+            Ok(Contents { object, lock })
+        };
+        self.wait(CHECK_TIMEOUT, requests).await
+    }
+
+    /// Returns the object that `own` or a later state may replace, and a ledger that includes it.
+    pub(in crate::run) async fn check(
+        &self,
+        store: &KubeStore,
+        own: &State,
+    ) -> Result<(Option<ExternalObject>, Ledger), ReplicaReport> {
+        let Contents { object, lock } = self.read().await?;
+        let location = self.external.location();
+        let mut ledger = Ledger::parse(store.replica_record().await);
+        if let Some(object) = &object {
+            let version = Version::of(location, &object.bytes);
+            let is_new = !ledger.contains(&version);
+            if is_new && let Some(found) = loss(&object.bytes, own) {
+                return Err(self.conflict(&found));
+            }
+            ledger.add(version);
+            // Once the state changes, only the ledger shows that this object was a copy of it.
+            if is_new && !own.lineage.is_empty() {
+                self.save(store, &ledger).await?;
+            }
+        }
+        let Some(holder) = lock.map_err(|error| self.located(backend_problem(error)))? else {
+            return Ok((object, ledger));
+        };
+        let message = format!(
+            "The replica {location} is locked by {holder}. Applies wait until the lock is released. If that run has ended, \
+             use `terraform force-unlock`."
+        );
+        Err(self.problem(ReplicaPhase::Locked, message))
+    }
+
+    /// Writes the state that was saved last.
+    pub(super) async fn update(&self, store: &KubeStore) -> ReplicaReport {
+        Box::pin(self.try_update(store))
+            .await
+            .unwrap_or_else(|problem| problem)
+    }
+
+    async fn try_update(&self, store: &KubeStore) -> Result<ReplicaReport, ReplicaReport> {
+        let bytes = store
+            .state_file()
+            .await
+            .map_err(|diags| self.store_problem(&diags))?;
+        let Some(bytes) = bytes.filter(|bytes| !bytes.is_empty()) else {
+            let none = State::default();
+            return self.check(store, &none).await.map(|_| self.current(&none));
+        };
+        let own = ashlar_state::read(&bytes).map_err(|diags| self.store_problem(&diags))?;
+        let location = self.external.location();
+        for _ in 0..MAX_WRITE_ATTEMPTS {
+            let (found, mut ledger) = self.check(store, &own).await?;
+            self.require_plaintext()?;
+            ledger.add(Version::of(location, &bytes));
+            self.save(store, &ledger).await?;
+            // Equal content is written too, because an interrupted write can leave an outdated DynamoDB digest.
+            let write = self.external.write(&bytes, found.as_ref());
+            if matches!(self.wait(TRANSFER_TIMEOUT, write).await?, WriteOutcome::Written) {
+                return Ok(self.current(&own));
+            }
+        }
+        let message = format!("{location} changed during each of {MAX_WRITE_ATTEMPTS} attempts to write it.");
+        Err(self.problem(ReplicaPhase::Unreachable, message))
+    }
+
+    /// Runs `apply`, and meanwhile replicates the states that it announces through `saved`. The apply never waits for that.
+    pub(in crate::run) async fn follow<T>(
+        &self,
+        store: &KubeStore,
+        saved: &Notify,
+        apply: impl Future<Output = T>,
+    ) -> (T, ReplicaReport) {
+        let ended = StopFlag::new();
+        let apply = async {
+            let result = apply.await;
+            ended.set();
+            result
+        };
+        let updates = async {
+            while until_stopped(&ended, saved.notified()).await.is_some() && !ended.is_set() {
+                let start = Instant::now();
+                let report = self.update(store).await;
+                let pause = match report.phase {
+                    ReplicaPhase::Current => MIN_PAUSE.max(start.elapsed() * 4),
+                    ReplicaPhase::Unreachable | ReplicaPhase::Pending if ended.is_set() => return report,
+                    _ => {
+                        saved.notify_one();
+                        PAUSE_AFTER_PROBLEM
+                    }
+                };
+                until_stopped(&ended, sleep(pause)).await;
+            }
+            self.update(store).await
+        };
+        tokio::join!(apply, updates)
+    }
+
+    fn require_plaintext(&self) -> Result<(), ReplicaReport> {
+        let settings = &self.session.settings;
+        if !settings.is_encrypted
+            || settings
+                .replica
+                .as_ref()
+                .is_some_and(|replica| replica.allow_plaintext)
+        {
+            return Ok(());
+        }
+        let message = "The state is not replicated, because spec.state.encryption would not protect the replica. To write it in \
+                       plain text, set spec.state.replica.allowPlaintext to true.";
+        Err(ReplicaReport {
+            is_checked: true,
+            ..self.problem(ReplicaPhase::Invalid, message.to_owned())
+        })
+    }
+
+    async fn save(&self, store: &KubeStore, ledger: &Ledger) -> Result<(), ReplicaReport> {
+        let saved = store.save_replica_record(ledger.encode()).await;
+        saved.map_err(|diags| self.store_problem(&diags))
+    }
+
+    async fn wait<T>(
+        &self,
+        limit: Duration,
+        request: impl Future<Output = Result<T, BackendError>>,
+    ) -> Result<T, ReplicaReport> {
+        let stop = &self.session.handle.stop;
+        let result = bounded(stop, limit, self.external.location(), request).await;
+        result.map_err(|error| match stop.is_set() {
+            true => self.problem(ReplicaPhase::Pending, String::new()),
+            false => self.located(backend_problem(error)),
+        })
+    }
+
+    pub(super) fn current(&self, state: &State) -> ReplicaReport {
+        self.located(ReplicaReport {
+            phase: ReplicaPhase::Current,
+            version: Some((state.lineage.clone(), api_int(state.serial))),
+            ..ReplicaReport::default()
+        })
+    }
+
+    fn conflict(&self, found: &str) -> ReplicaReport {
+        let WorkspaceRef { namespace, name, .. } = &self.session.workspace;
+        let message = format!(
+            "The replica {} has {found}. It is not overwritten, and applies wait. If it belongs to another stack, correct \
+             spec.state.replica. To continue from it, run `kubectl ashlar recover -n {namespace} {name}`. To keep the \
+             Workspace's state instead, move the object away.",
+            self.external.location()
+        );
+        self.problem(ReplicaPhase::Conflict, message)
+    }
+
+    fn store_problem(&self, diags: &Diags) -> ReplicaReport {
+        self.problem(ReplicaPhase::Unreachable, format_errors(diags))
+    }
+
+    fn problem(&self, phase: ReplicaPhase, message: String) -> ReplicaReport {
+        self.located(ReplicaReport::problem(phase, message))
+    }
+
+    fn located(&self, report: ReplicaReport) -> ReplicaReport {
+        ReplicaReport {
+            location: self.external.location().to_owned(),
+            ..report
+        }
+    }
+}
+
+/// Keeps an earlier configuration from checking or writing a location that the replica has left.
+fn require_known_location(session: &RunSession, location: &str) -> Result<(), ReplicaReport> {
+    match &session.settings.replica_location {
+        Some(known) if *known != truncate(location) => Err(ReplicaReport::problem(
+            ReplicaPhase::Invalid,
+            format!(
+                "{known} is not updated, because the Workspace's inputs are unavailable and the last applied configuration \
+                 names {location}. Restore the inputs."
+            ),
+        )),
+        _ => Ok(()),
+    }
+}
+
+fn backend_problem(error: BackendError) -> ReplicaReport {
+    match error {
+        BackendError::Invalid(message) => ReplicaReport::problem(ReplicaPhase::Invalid, message),
+        BackendError::Unavailable(message) => ReplicaReport::problem(ReplicaPhase::Unreachable, message),
+    }
+}

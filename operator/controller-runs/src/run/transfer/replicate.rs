@@ -1,0 +1,63 @@
+//! The run that checks the replica between applies, and writes the states that no apply has replicated.
+
+use ashlar_controller_model::{
+    replica::ReplicaReport,
+    request::BackendParams,
+    result::{Outcome, RunError, RunResult},
+};
+use ashlar_runner::until_stopped;
+use ashlar_store::kube::pull;
+
+use super::{
+    access::Access,
+    replica::{Contents, Replica},
+};
+use crate::run::{lock::LockedState, session::RunSession};
+
+pub(in crate::run) async fn run(
+    session: &RunSession,
+    params: &BackendParams,
+    is_current: bool,
+) -> Result<RunResult, RunError> {
+    let _permit = session.admit().await.map_err(|_| RunError::Abandoned)?;
+    let opening = Box::pin(Access::open(session, &params.configuration, &params.inputs));
+    let access = until_stopped(&session.handle.stop, opening)
+        .await
+        .ok_or(RunError::Abandoned)??;
+    let replica = match Replica::open(session, &access.bundle, &params.inputs, &access.credentials) {
+        Some(Ok(replica)) => Some(Box::pin(update(session, &replica, is_current)).await?),
+        Some(Err(problem)) => Some(problem),
+        None => None,
+    };
+    Ok(RunResult {
+        replica,
+        ..Ok(Outcome::ReplicaChecked).into()
+    })
+}
+
+/// Neither an outage nor a routine check locks the state.
+async fn update(
+    session: &RunSession,
+    replica: &Replica<'_>,
+    is_current: bool,
+) -> Result<ReplicaReport, RunError> {
+    match replica.read().await {
+        Err(problem) => return Ok(problem),
+        Ok(Contents {
+            object: Some(object),
+            lock: Ok(None),
+        }) if is_current => {
+            if let Ok(slot) = session.slot()
+                && let Ok(own) = pull(session.cached_client(), &slot).await
+                && own.bytes.as_ref() == Some(&object.bytes)
+            {
+                return Ok(replica.current(&own.recovered.state));
+            }
+        }
+        Ok(_) => {}
+    }
+    let locked = LockedState::acquire(session, "OperationTypeReplicate").await?;
+    let report = replica.update(&locked.store).await;
+    locked.unlock().await;
+    Ok(report)
+}

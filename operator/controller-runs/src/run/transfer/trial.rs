@@ -1,0 +1,45 @@
+//! Reads the state in the module's backend for a `PlanOnly` Workspace that has no state of its own.
+
+use ashlar_api::{BackendStatus, Reason, escape_line};
+use ashlar_controller_model::{
+    message::truncate,
+    request::PlanParams,
+    result::RunError,
+    state::{is_absent, state_identity},
+};
+use ashlar_store::Recovered;
+
+use super::access::{Access, decode, missing};
+use crate::run::session::{RunSession, require_inputs};
+
+/// Returns the state to plan against instead of `own`, if this plan is a trial. That state is never saved.
+pub(in crate::run) async fn read(
+    session: &RunSession,
+    own: &Recovered,
+    params: &PlanParams,
+) -> Result<Option<(Recovered, BackendStatus)>, RunError> {
+    if !session.settings.allows_trial() || !is_absent(own) {
+        return Ok(None);
+    }
+    let inputs = require_inputs(&params.inputs, Reason::PlanFailed)?;
+    let access = Access::open(session, &params.configuration, inputs).await?;
+    let backend = access.backend()?;
+    let location = backend.location();
+    let object = access.read(&backend).await?.ok_or_else(|| missing(location))?;
+    let found = Recovered {
+        state: decode(location, &object.bytes)?,
+        ..Recovered::default()
+    };
+    // Terraform leaves an empty state at any location that it reads, including a mistyped one.
+    if found.state.is_empty() {
+        return Err(missing(location));
+    }
+    let identity = state_identity(&found);
+    let status = BackendStatus {
+        location: truncate(location),
+        lineage: format!("{:.64}", escape_line(&identity.lineage)),
+        serial: identity.serial,
+        resource_count: identity.resource_count,
+    };
+    Ok(Some((found, status)))
+}

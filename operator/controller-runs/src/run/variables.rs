@@ -1,0 +1,258 @@
+//! Parses variable values according to the root module's declarations.
+//!
+//! A value from a Secret is marked sensitive whatever its declaration says, and errors never quote it.
+
+use std::{collections::BTreeMap, sync::Arc};
+
+use ashlar_config::{Files, Input, InputValue, Module, Origin, parse_values_file};
+use ashlar_controller_model::{
+    bundle::Bundle,
+    inputs::RunInputs,
+    variables::{Precedence, RawValue, RawValues, Syntax},
+};
+use ashlar_diag::{Diag, Diags, Sources};
+use ashlar_plan::Plan;
+use ashlar_runner::{load_module, with_evaluation_limits};
+use ashlar_value::{Data, Dialect, Marks, Type, Value, convert::convert, json};
+
+pub type ParsedValues = BTreeMap<Arc<str>, Input>;
+
+/// Parses the values from the spec and from the variable files of the source.
+pub fn parse(
+    configuration: &Files,
+    dialect: Dialect,
+    values: &RawValues,
+    tfvars: Files,
+) -> Result<ParsedValues, Diags> {
+    let (parsed, diags) = parse_valid(configuration, dialect, values, tfvars);
+    if diags.has_errors() {
+        Err(diags)
+    } else {
+        Ok(parsed)
+    }
+}
+
+/// The values of the plan's ephemeral variables, which are not stored with it.
+pub(super) fn ephemeral(plan: &Plan, values: &RawValues, tfvars: Files) -> Result<ParsedValues, Diags> {
+    if plan.given_again.is_empty() {
+        return Ok(BTreeMap::new());
+    }
+    let mut parsed = parse(&plan.config, plan.options.dialect, values, tfvars)?;
+    parsed.retain(|name, _| plan.given_again.contains(name));
+    Ok(parsed)
+}
+
+/// The values that `spec.variableFiles` gives the plan's ephemeral variables, as text to hash.
+pub(super) fn listed_ephemeral(plan: &Plan, bundle: &Bundle) -> BTreeMap<Arc<str>, String> {
+    if bundle.variable_files.is_empty() {
+        return BTreeMap::new();
+    }
+    let values = ephemeral(plan, &RawValues::new(), bundle.listed_tfvars()).unwrap_or_default();
+    let texts = values.into_iter().filter_map(|(name, input)| match input.value {
+        InputValue::Value(value, _) => Some((name, ashlar_eval::source_text(&value))),
+        InputValue::Text(_) => None,
+    });
+    texts.collect()
+}
+
+/// Like [`ephemeral`], but a missing value becomes unknown. That suffices for a destroy in which no provider needs it.
+pub(super) fn remaining_ephemeral(plan: &Plan, values: &RawValues, tfvars: Files) -> ParsedValues {
+    let (mut parsed, _) = parse_valid(&plan.config, plan.options.dialect, values, tfvars);
+    let unknown = || Input {
+        value: InputValue::Value(Value::dynamic(), None),
+        origin: Origin::Shared,
+    };
+    plan.given_again
+        .iter()
+        .map(|name| (name.clone(), parsed.remove(name).unwrap_or_else(unknown)))
+        .collect()
+}
+
+/// The current values that the spec still provides for the variables of an earlier plan, such as a rotated token.
+pub(super) fn available(plan: &Plan, inputs: &RunInputs, tfvars: Files) -> ParsedValues {
+    let parse = |tfvars| parse_valid(&plan.config, plan.options.dialect, &inputs.variables, tfvars).0;
+    let (of_spec, mut parsed) = (parse(Files::new()), parse(tfvars));
+    // If a value is unavailable, do not substitute a value of lower precedence.
+    parsed.retain(|name, input| {
+        // The variable's type may have changed since the earlier plan.
+        let fits = match (&input.value, plan.variables.get(name)) {
+            (InputValue::Value(value, _), Some(stored)) => convert(value, &stored.ty()).is_ok(),
+            (_, stored) => stored.is_some(),
+        };
+        let is_highest = inputs
+            .variables
+            .get(&**name)
+            .is_some_and(|raw| raw.precedence == Precedence::Variables);
+        fits && of_spec.contains_key(name)
+            && !inputs.unavailable.contains(&**name)
+            && (is_highest || !inputs.unavailable.contains(""))
+    });
+    parsed
+}
+
+/// Whether [`remaining_ephemeral`] found no value.
+pub(super) fn is_unavailable(input: &Input) -> bool {
+    matches!(&input.value, InputValue::Value(value, _) if !value.is_wholly_known())
+}
+
+/// Returns the valid values and the errors of the others. Errors in the configuration are left to the caller that loads it.
+fn parse_valid(
+    configuration: &Files,
+    dialect: Dialect,
+    values: &RawValues,
+    tfvars: Files,
+) -> (ParsedValues, Diags) {
+    let (tree, _, _) = load_module(
+        configuration,
+        dialect,
+        &BTreeMap::new(),
+        &mut (),
+        &mut Sources::new(),
+    );
+    let files: Vec<RawValue> = tfvars
+        .into_iter()
+        .enumerate()
+        .map(|(index, (name, text))| RawValue {
+            text: text.to_string(),
+            syntax: if name.ends_with(".json") {
+                Syntax::JsonObject
+            } else {
+                Syntax::Tfvars
+            },
+            sensitive: false,
+            is_from_secret: false,
+            location: name.to_string(),
+            precedence: Precedence::File(index),
+            is_selected: false,
+        })
+        .collect();
+    let mut ordered: Vec<_> = values
+        .iter()
+        .chain(files.iter().map(|file| (&file.location, file)))
+        .collect();
+    ordered.sort_by_key(|(_, raw)| raw.precedence);
+    let (mut parsed, mut diags) = (BTreeMap::new(), Diags::new());
+    with_evaluation_limits(|| {
+        for (name, raw) in ordered {
+            match parse_one(name, raw, tree.root()) {
+                Ok(values) => {
+                    parsed.extend(values.into_iter().map(|(name, value)| (name, input(value, raw))))
+                }
+                Err(problem) => diags.push(Diag::error(
+                    "Invalid value for input variable",
+                    format!("The value in {} {problem}.", raw.location),
+                )),
+            }
+        }
+    });
+    (parsed, diags)
+}
+
+fn input(value: Value, raw: &RawValue) -> Input {
+    let value = if raw.sensitive {
+        value.with_marks(Marks::SENSITIVE)
+    } else {
+        value
+    };
+    let origin = match raw.precedence {
+        _ if raw.is_selected => Origin::File(format!("The {}", raw.location).into()),
+        Precedence::Environment | Precedence::VariablesFrom(_) => Origin::Shared,
+        Precedence::File(_) => Origin::File(raw.location.as_str().into()),
+        Precedence::Variables => Origin::Direct,
+    };
+    Input {
+        value: InputValue::Value(value, None),
+        origin,
+    }
+}
+
+/// Completes a sentence about a value. The variants hold only summaries and positions, which never quote the value.
+#[derive(Debug, thiserror::Error)]
+enum Problem {
+    #[error(
+        "is not a constant HCL expression ({0}). Write a list as [\"a\", \"b\"] and a map as {{ a = 1 }}"
+    )]
+    Expression(String),
+    #[error("contains more than one expression")]
+    SeveralExpressions,
+    #[error("is not valid tfvars syntax at line {line}: {summary}")]
+    Tfvars { line: String, summary: String },
+    #[error("is not valid JSON{0}")]
+    Json(String),
+    #[error("must be a JSON object with one property per variable")]
+    NotAnObject,
+    #[error("is not valid UTF-8. Store binary data as base64 text")]
+    Binary,
+}
+
+type Values = BTreeMap<Arc<str>, Value>;
+
+fn parse_one(name: &str, raw: &RawValue, module: &Module) -> Result<Values, Problem> {
+    let (text, mut sources) = (raw.text.as_str(), Sources::new());
+    let not_expression = |diag: Diag| Problem::Expression(diag.summary.into_owned());
+    let value = match (raw.syntax, module.variables.get(name)) {
+        (Syntax::Text, Some(variable)) => {
+            first_error(variable.parse_text(text, &mut sources)).map_err(not_expression)?
+        }
+        (Syntax::Text, None) => Value::string(text),
+        (Syntax::Binary, Some(_)) => return Err(Problem::Binary),
+        (Syntax::Binary, None) => return Ok(Values::new()),
+        (Syntax::Expression, _) => {
+            let mut values =
+                parse_tfvars(&format!("value = (\n{text}\n)\n"), &mut sources).map_err(not_expression)?;
+            values
+                .remove("value")
+                .filter(|_| values.is_empty())
+                .ok_or(Problem::SeveralExpressions)?
+        }
+        (Syntax::Json, _) => parse_json(text)?,
+        (Syntax::Typed, _) => {
+            json::decode(text.as_bytes(), &Type::Dynamic).map_err(|_| Problem::Json(String::new()))?
+        }
+        (Syntax::Tfvars, _) => {
+            return parse_tfvars(text, &mut sources).map_err(|diag| {
+                let position = diag.subject.and_then(|span| sources.resolve(span));
+                Problem::Tfvars {
+                    line: position.map_or(1, |position| position.start.line).to_string(),
+                    summary: diag.summary.into_owned(),
+                }
+            });
+        }
+        (Syntax::JsonObject, _) => {
+            return match parse_json(text)?.data() {
+                Data::Object(members) => Ok(members
+                    .iter()
+                    .map(|(name, value)| (Arc::from(&**name), value.clone()))
+                    .collect()),
+                _ => Err(Problem::NotAnObject),
+            };
+        }
+    };
+    Ok([(name.into(), value)].into())
+}
+
+fn parse_json(text: &str) -> Result<Value, Problem> {
+    json::decode_implied(text.as_bytes()).map_err(|_| {
+        Problem::Json(match serde_json::from_str::<serde::de::IgnoredAny>(text) {
+            _ if text.starts_with('\u{feff}') => ", because it starts with a byte order mark".to_owned(),
+            Err(error) => format!(" at line {}, column {}", error.line(), error.column()),
+            Ok(_) => String::new(),
+        })
+    })
+}
+
+fn parse_tfvars(text: &str, sources: &mut Sources) -> Result<Values, Diag> {
+    let inputs = first_error(parse_values_file("values.tfvars".to_owned(), text, sources))?;
+    let values = inputs.into_iter().filter_map(|(name, input)| match input.value {
+        InputValue::Value(value, _) => Some((name, value)),
+        InputValue::Text(_) => None,
+    });
+    Ok(values.collect())
+}
+
+fn first_error<T>((value, diags): (T, Diags)) -> Result<T, Diag> {
+    diags.into_iter().find(Diag::is_error).map_or(Ok(value), Err)
+}
+
+#[cfg(test)]
+mod tests;
