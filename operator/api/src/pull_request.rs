@@ -13,7 +13,10 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use sha2::{Digest, Sha256};
 
-use crate::{hold::ChangeSet, plan::PlanRef, policy::RuleResult, repository::HostUser, status::Basis};
+use crate::{
+    hold::ChangeSet, obstacle::Obstacle, plan::PlanRef, policy::RuleResult, repository::HostUser,
+    status::Basis,
+};
 
 /// Identifies the pull request. It cannot be changed.
 #[derive(CustomResource, KubeSchema, Clone, Debug, Default, Deserialize, Serialize, PartialEq)]
@@ -202,6 +205,11 @@ pub struct WorkspacePreview {
     /// First 5 results of PlanPolicy rules, denials first.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub rules: Vec<RuleResult>,
+    /// What would keep this plan from being applied if the pull request were merged now. If the phase is `Planned` and there
+    /// is none, the merge applies it.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schemars(length(max = 24))]
+    pub obstacles: Vec<Obstacle>,
     /// Why the plan after the merge may differ, such as a merge conflict.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub notes: Vec<String>,

@@ -7,6 +7,7 @@ pub mod approval;
 pub mod diff;
 pub mod drift;
 pub mod error;
+pub mod obstacles;
 pub mod operation;
 pub mod plan;
 pub mod user;

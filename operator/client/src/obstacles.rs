@@ -1,0 +1,57 @@
+//! Reads the obstacles that the operator publishes. A front end has no rules of its own. Pure.
+
+use ashlar_api::{ApprovalProgress, Obstacle, Workspace};
+use k8s_openapi::{api::authentication::v1::UserInfo, apimachinery::pkg::apis::meta::v1::Condition};
+
+/// The Workspace's obstacles, or none if its status describes an earlier spec.
+pub fn current(workspace: &Workspace) -> &[Obstacle] {
+    let status = workspace.status.as_ref();
+    let status = status.filter(|status| Some(status.observed_generation) == workspace.metadata.generation);
+    status.map_or(&[], |status| &status.obstacles)
+}
+
+/// The `Applied` condition, if the last apply failed. It remains until an apply succeeds or a plan is empty.
+pub fn failed_apply(workspace: &Workspace) -> Option<&Condition> {
+    let mut conditions = workspace.status.as_ref()?.conditions.iter();
+    conditions.find(|condition| condition.type_ == "Applied" && condition.status == "False")
+}
+
+/// The requirement that lacks the most approvals.
+pub fn progress(obstacles: &[Obstacle]) -> Option<&ApprovalProgress> {
+    requirements(obstacles).max_by_key(|progress| progress.required - progress.present)
+}
+
+/// Explains why the user's approval would meet none of the open requirements, and who can approve.
+pub fn why_ignored(obstacles: &[Obstacle], user: &UserInfo) -> Option<String> {
+    let objection = |progress: &ApprovalProgress| {
+        let is_member = user
+            .groups
+            .iter()
+            .flatten()
+            .any(|group| progress.groups.contains(group));
+        let others = match progress.groups.is_empty() {
+            true => "Another approver".to_owned(),
+            false => format!("A member of the group {}", progress.groups.join(" or ")),
+        };
+        if user
+            .username
+            .as_ref()
+            .is_some_and(|name| progress.excluded_users.contains(name))
+        {
+            Some(format!(
+                "Your approval would not count, because you are an author of the change. {others} who is not an author must approve."
+            ))
+        } else {
+            (!progress.groups.is_empty() && !is_member)
+                .then(|| format!("Your approval would not count. {others} must approve."))
+        }
+    };
+    let objections: Option<Vec<_>> = requirements(obstacles).map(objection).collect();
+    objections?.into_iter().next()
+}
+
+fn requirements(obstacles: &[Obstacle]) -> impl Iterator<Item = &ApprovalProgress> {
+    obstacles
+        .iter()
+        .filter_map(|obstacle| obstacle.approvals.as_ref())
+}
