@@ -35,6 +35,9 @@ fn two_people_sign_in_and_approve_and_others_see_only_what_rbac_allows() -> Resu
     browser.type_text("textarea", "Looks right.")?;
     browser.click("#approve")?;
     browser.wait_for("#decisions", "1 of 2 approvals")?;
+    browser.open(&console.url(&format!("/?namespace={}", namespace.name)))?;
+    browser.wait_for("#results h2", "Waiting for other approvers")?;
+    browser.wait_for(".rows", "1 of 2 approvals")?;
 
     // The same person approves with the plugin too, and counts once.
     User::new(namespace, &email("first")).approve(&digest)?;
@@ -158,9 +161,9 @@ fn check_read_only(
     console.sign_in(browser, "second", &app_path(namespace, "/plan"))?;
     browser.wait_for(".change", VALUE)?;
     assert_eq!(
-        browser.text(".command")?,
+        browser.text("#decisions .command")?,
         format!(
-            "kubectl ashlar approve {APP} -n {} --digest {digest}",
+            "kubectl ashlar approve {APP} --digest {digest} -n {}",
             namespace.name
         )
     );

@@ -128,6 +128,9 @@ fn every_page_is_accessible_live_and_shows_markup_as_text() -> Result<()> {
     create_workspaces(namespace, &gate.to_string_lossy())?;
     browser.wait_for("main", "Needs approval")?;
     browser.wait_for("main", "Reference to undeclared input variable")?;
+    browser.wait_for(".rows", "0 of 1 approval")?;
+    let groups = browser.text("#results h2")?;
+    assert!(groups.trim_start().starts_with("Failed"), "{groups}");
     check_page(&browser)?;
 
     browser.open(&console.url(&app_path(namespace, "/plan")))?;

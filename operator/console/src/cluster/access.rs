@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use ashlar_client::error::api_error;
+use ashlar_client::{error::api_error, user::current_user};
 use axum::http::{HeaderValue, Request, Response, header::AUTHORIZATION};
 use k8s_openapi::{
     NamespaceResourceScope,
@@ -83,6 +83,15 @@ impl Access {
 
     pub(crate) fn is_read_only(&self) -> bool {
         matches!(self.credentials, Credentials::Console)
+    }
+
+    /// The user as an approval records them. A hosted session has no groups, so this asks the API server.
+    /// A read-only console does not know the name that the user has in kubectl.
+    pub(crate) async fn approver(&self) -> Result<Option<UserInfo>> {
+        match self.is_read_only() {
+            true => Ok(None),
+            false => Ok(Some(current_user(&self.client("default")).await?)),
+        }
     }
 
     pub(super) async fn send(self, mut request: Request<Body>) -> kube::Result<Response<Body>> {

@@ -137,7 +137,7 @@ impl Diffs {
             Problem::new(
                 StatusCode::CONFLICT,
                 "The diff is too large",
-                "It is too large for the console. Read it with kubectl ashlar plan.",
+                "It is too large for the console. Read it with the kubectl plugin.",
             )
         })
     }

@@ -3,14 +3,15 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use ashlar_api::{
-    ApprovalState, DriftStatus, PlanSummary, Reason, RunPhase, Standing, Workspace, WorkspaceKey,
+    ApprovalState, DriftStatus, Obstacle, PlanSummary, Reason, RunPhase, Standing, Workspace, WorkspaceKey,
     WorkspaceStatus,
 };
-use ashlar_client::{drift, plan, workspace};
+use ashlar_client::{drift, obstacles, plan, workspace};
 use jiff::Timestamp;
+use k8s_openapi::api::authentication::v1::UserInfo;
 use kube::{ResourceExt, api::ObjectMeta};
 
-use super::text::{clip, words};
+use super::text::{clip, count, words};
 
 const MAX_MESSAGE_CHARACTERS: usize = 240;
 
@@ -18,9 +19,9 @@ const MAX_MESSAGE_CHARACTERS: usize = 240;
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Health {
     Uncertain,
-    Approval,
     Failed,
     Blocked,
+    Approval,
     Drifted,
     Running,
     Waiting,
@@ -31,9 +32,9 @@ pub(crate) enum Health {
 impl Health {
     pub(crate) const ALL: [Self; 9] = [
         Self::Uncertain,
-        Self::Approval,
         Self::Failed,
         Self::Blocked,
+        Self::Approval,
         Self::Drifted,
         Self::Running,
         Self::Waiting,
@@ -73,44 +74,33 @@ impl Health {
     }
 
     fn of(workspace: &Workspace, status: &WorkspaceStatus) -> Self {
-        let has = |ty: &str, value: &str| {
-            status
-                .conditions
-                .iter()
-                .any(|own| own.type_ == ty && own.status == value)
-        };
+        let has = |ty: &str, value: &str| find_condition(status, ty, value).is_some();
         let reason = workspace::ready(status).and_then(|ready| Reason::parse(&ready.reason));
         let approval = status.approval.as_ref().map(|approval| approval.state);
         let run = status.run.as_ref();
-        use Reason::{
-            AwaitingWindow, ChangesDeferred, DependencyNotReady, DependentsExist, Frozen, LockHeld, PlanOnly,
-        };
-        let is_waiting = matches!(
-            reason,
-            Some(
-                AwaitingWindow
-                    | Frozen
-                    | PlanOnly
-                    | DependencyNotReady
-                    | DependentsExist
-                    | LockHeld
-                    | ChangesDeferred
-            )
-        );
+        // An intended wait has neither condition, unless the operator polls for its end.
+        let is_failing = (has("Stalled", "True") || has("Reconciling", "True"))
+            && !matches!(
+                reason,
+                Some(Reason::DependencyNotReady | Reason::LockHeld | Reason::ChangesDeferred)
+            );
         match () {
+            _ if reason == Some(Reason::UncertainChanges) => Self::Uncertain,
             _ if run.is_some_and(|run| run.phase == RunPhase::Ended && !run.uncertain.is_empty()) => {
                 Self::Uncertain
             }
             _ if run.is_some_and(|run| matches!(run.phase, RunPhase::Applying | RunPhase::Stopping)) => {
                 Self::Running
             }
+            _ if obstacles::failed_apply(workspace).is_some() => Self::Failed,
             _ if has("AwaitingApproval", "True") => Self::Approval,
             _ if workspace.spec.suspend => Self::Suspended,
-            // A retry replaces the failure in `Ready`. After a failed apply, the next plan clears `lastFailure`.
+            // A retry replaces the failure in `Ready`.
             _ if status.last_failure.is_some() && !has("Ready", "True") => Self::Failed,
             _ if matches!(approval, Some(ApprovalState::Denied | ApprovalState::Rejected)) => Self::Blocked,
+            _ if reason == Some(Reason::DependentsExist) => Self::Blocked,
             _ if workspace::is_working(workspace) => Self::Running,
-            _ if (has("Ready", "False") && !is_waiting) || has("SourceReady", "False") => Self::Failed,
+            _ if (has("Ready", "False") && is_failing) || has("SourceReady", "False") => Self::Failed,
             _ if has("Drifted", "True") => Self::Drifted,
             _ if has("Ready", "True") => Self::Ready,
             _ => Self::Waiting,
@@ -165,8 +155,12 @@ pub(crate) struct Summary {
     pub(crate) since: Option<Timestamp>,
     /// The digest and the counts of a plan that is not applied yet.
     pub(crate) pending: Option<(String, Counts)>,
-    /// The approvals that count towards every requirement.
-    pub(crate) approvals: usize,
+    /// Why the pending plan was created, and why it waits.
+    pub(crate) causes: Vec<String>,
+    /// The obstacles that approvals would remove.
+    pub(super) requirements: Vec<Obstacle>,
+    pub(super) approvers: Vec<String>,
+    pub(crate) has_failed_apply: bool,
     pub(crate) is_deleted: bool,
     pub(crate) resources: i64,
     pub(crate) dependencies: BTreeSet<WorkspaceKey>,
@@ -178,10 +172,24 @@ impl Summary {
         let absent = WorkspaceStatus::default();
         let status = workspace.status.as_ref().unwrap_or(&absent);
         let (key, health) = (workspace::key(workspace), Health::of(workspace, status));
-        let (reason, message) = explanation(status, health);
+        let (obstacles, failure) = (obstacles::current(workspace), obstacles::failed_apply(workspace));
+        let (reason, message) = match (health, failure, obstacles.first()) {
+            (Health::Failed | Health::Uncertain, Some(failure), _) => (&*failure.reason, &*failure.message),
+            (Health::Approval, _, Some(first)) => (&*first.reason, &*first.message),
+            _ => explanation(status, health),
+        };
         let plan = plan::current(workspace).ok();
         let pending = plan.filter(|plan| plan.standing == Standing::Pending);
         let changed_at = workspace::ready(status).map(|ready| ready.last_transition_time.0);
+        let drift = drift::pending(workspace).filter(|drift| drift.count > 0);
+        let origin = drift
+            .map(|_| "Drift")
+            .or(pending.and_then(|plan| plan.cause.as_deref()));
+        let reasons = obstacles.iter().map(|obstacle| &*obstacle.reason);
+        let mut causes = Vec::from_iter(origin.into_iter().chain(reasons).map(words));
+        causes.dedup();
+        let approvers = status.approval.iter().flat_map(|approval| &approval.approvers);
+        let requirements = obstacles.iter().filter(|obstacle| obstacle.approvals.is_some());
         Self {
             labels: workspace.labels().clone(),
             health,
@@ -189,17 +197,14 @@ impl Summary {
             message: clip(message, MAX_MESSAGE_CHARACTERS),
             since: changed_at.max(pending.map(|plan| plan.created_at.0)),
             pending: pending.map(|plan| (plan.digest.clone(), Counts::of(&plan.summary))),
-            approvals: status.approval.as_ref().map_or(0, |approval| {
-                approval
-                    .approvers
-                    .iter()
-                    .filter(|approver| approver.message.is_none())
-                    .count()
-            }),
+            causes,
+            requirements: requirements.cloned().collect(),
+            approvers: approvers.map(|approver| approver.username.clone()).collect(),
+            has_failed_apply: failure.is_some(),
             is_deleted: workspace.metadata.deletion_timestamp.is_some(),
             resources: status.state.as_ref().map_or(0, |state| state.resource_count),
             dependencies: workspace.spec.dependencies(&key.namespace),
-            drift: drift::pending(workspace).filter(|drift| drift.count > 0).cloned(),
+            drift: drift.cloned(),
             key,
         }
     }
@@ -216,38 +221,54 @@ impl Summary {
                 .to_owned(),
             since: None,
             pending: None,
-            approvals: 0,
+            causes: Vec::new(),
+            requirements: Vec::new(),
+            approvers: Vec::new(),
+            has_failed_apply: false,
             is_deleted: metadata.deletion_timestamp.is_some(),
             resources: 0,
             dependencies: BTreeSet::new(),
             drift: None,
         }
     }
+
+    /// Such as `1 of 3 approvals`.
+    pub(crate) fn progress(&self) -> Option<String> {
+        let progress = obstacles::progress(&self.requirements)?;
+        Some(format!(
+            "{} of {}",
+            progress.present,
+            count(progress.required, "approval")
+        ))
+    }
+
+    /// Whether `user` has approved the plan already, or the approval would not count.
+    pub(crate) fn waits_for_others(&self, user: &UserInfo) -> bool {
+        user.username
+            .as_ref()
+            .is_some_and(|name| self.approvers.contains(name))
+            || obstacles::why_ignored(&self.requirements, user).is_some()
+    }
+}
+
+/// The reason and message of a condition, if it has the status `value`.
+fn find_condition<'a>(status: &'a WorkspaceStatus, ty: &str, value: &str) -> Option<(&'a str, &'a str)> {
+    let condition = status
+        .conditions
+        .iter()
+        .find(|own| own.type_ == ty && own.status == value)?;
+    Some((&condition.reason, &condition.message))
 }
 
 /// The reason and message that explain `health`. `Ready` can be true despite a failed poll, and unknown during a retry.
 pub(crate) fn explanation(status: &WorkspaceStatus, health: Health) -> (&str, &str) {
-    let find = |ty: &str, value: &str| {
-        let condition = status
-            .conditions
-            .iter()
-            .find(|own| own.type_ == ty && own.status == value)?;
-        Some((&*condition.reason, &*condition.message))
-    };
+    let find = |ty: &str, value: &str| find_condition(status, ty, value);
     let failure = status
         .last_failure
         .as_ref()
         .map(|failure| (&*failure.reason, &*failure.message));
     let specific = match health {
-        // The rest of the message explains how to approve without the console.
-        Health::Approval => find("AwaitingApproval", "True").map(|(reason, message)| {
-            (
-                reason,
-                message
-                    .rsplit_once(" Use `kubectl")
-                    .map_or(message, |(start, _)| start),
-            )
-        }),
+        Health::Approval => find("AwaitingApproval", "True"),
         Health::Uncertain => Some((
             "UncertainChanges",
             "A run was interrupted, and some of its changes may have taken effect.",
@@ -268,56 +289,4 @@ pub(crate) fn explanation(status: &WorkspaceStatus, health: Health) -> (&str, &s
 }
 
 #[cfg(test)]
-mod tests {
-    use ashlar_api::WorkspaceSpec;
-    use serde_json::json;
-
-    use super::*;
-
-    #[test]
-    fn conditions_determine_what_a_workspace_needs() {
-        for (conditions, expected) in [
-            ("", Health::Running),
-            ("Ready=True:NoChanges", Health::Ready),
-            ("Ready=Unknown:Planning", Health::Running),
-            (
-                "Ready=False:AwaitingApproval AwaitingApproval=True:ManualApproval",
-                Health::Approval,
-            ),
-            ("Ready=False:InputMissing", Health::Failed),
-            ("Ready=False:AReasonOfALaterRelease", Health::Failed),
-            (
-                "Ready=True:NoChanges SourceReady=False:SourceFailed",
-                Health::Failed,
-            ),
-            (
-                "Ready=True:DriftDetected Drifted=True:DriftDetected",
-                Health::Drifted,
-            ),
-            ("Ready=False:AwaitingWindow", Health::Waiting),
-        ] {
-            let parsed = conditions.split_whitespace().map(|text| {
-                let parts = Vec::from_iter(text.split(['=', ':']));
-                json!({"type": parts[0], "status": parts[1], "reason": parts[2], "message": "", "lastTransitionTime": "2026-01-01T00:00:00Z"})
-            });
-            let mut workspace = Workspace::new("app", WorkspaceSpec::default());
-            workspace.status = serde_json::from_value(json!({"conditions": Vec::from_iter(parsed)})).unwrap();
-            assert_eq!(Summary::of(&workspace).health, expected, "{conditions}");
-        }
-    }
-
-    #[test]
-    fn a_summary_loses_no_words() {
-        for (text, expected) in [
-            ("+1 ~20 -3", (1, 20, 3, "")),
-            ("+0 ~0 -0, 2 imported", (0, 0, 0, "2 imported")),
-            ("1 to move", (0, 0, 0, "1 to move")),
-        ] {
-            let counts = Counts::parse(text);
-            assert_eq!(
-                (counts.add, counts.change, counts.destroy, &*counts.others),
-                expected
-            );
-        }
-    }
-}
+mod tests;

@@ -132,18 +132,29 @@ impl Listing {
 struct Inbox<'a> {
     layout: Layout,
     listing: &'a Listing,
-    groups: Vec<(Health, Vec<&'a Summary>)>,
+    /// The title, the status and the Workspaces of each section.
+    sections: Vec<(&'static str, Health, Vec<&'a Summary>)>,
 }
 
 pub(super) async fn inbox(listing: Listing) -> Result<Response> {
-    let mut groups = listing.groups();
-    groups
-        .iter_mut()
-        .for_each(|(_, summaries)| summaries.sort_by_key(|summary| summary.since));
+    let (mut sections, mut others) = (Vec::new(), Vec::new());
+    for (health, mut summaries) in listing.groups() {
+        summaries.sort_by_key(|summary| summary.since);
+        if health == Health::Approval
+            && let Some(user) = listing.visitor.access.approver().await?
+        {
+            (others, summaries) = summaries
+                .into_iter()
+                .partition(|summary| summary.waits_for_others(&user));
+        }
+        sections.push((health.label(), health, summaries));
+    }
+    sections.push(("Waiting for other approvers", Health::Approval, others));
+    sections.retain(|(_, health, summaries)| health.needs_person() && !summaries.is_empty());
     listing.respond(Inbox {
         layout: listing.layout("/", "Inbox"),
         listing: &listing,
-        groups,
+        sections,
     })
 }
 

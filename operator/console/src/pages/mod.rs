@@ -28,6 +28,7 @@ pub(crate) fn router(console: Console) -> Router {
     let workspace = Router::new()
         .route("/", get(workspace::overview))
         .route("/runs", get(workspace::runs))
+        .route("/failed-apply", get(workspace::failed_apply))
         .route("/resources", get(workspace::resources))
         .route("/outputs", get(workspace::outputs))
         .route("/pull-requests", get(workspace::pull_requests))

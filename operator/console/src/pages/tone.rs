@@ -1,6 +1,6 @@
 //! The CSS class that gives a status its color.
 
-use ashlar_api::{MergePhase, PreviewPhase, PullRequestState, RuleEffect, RunOutcome};
+use ashlar_api::{MergePhase, ObstacleEffect, PreviewPhase, PullRequestState, RuleEffect, RunOutcome};
 
 pub(super) trait Tone {
     fn tone(&self) -> &'static str;
@@ -23,6 +23,16 @@ impl Tone for RuleEffect {
             Self::Deny => "danger",
             Self::RequireApproval => "warning",
             Self::Warn => "neutral",
+        }
+    }
+}
+
+impl Tone for ObstacleEffect {
+    fn tone(&self) -> &'static str {
+        match self {
+            Self::Deny => "danger",
+            Self::NeedsApproval => "warning",
+            Self::Delay => "neutral",
         }
     }
 }

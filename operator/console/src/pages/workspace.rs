@@ -3,12 +3,15 @@
 use std::cmp::Reverse;
 
 use ashlar_api::{
-    PreviewPhase, PullRequest, PullRequestStatus, Run, WORKSPACE_LABEL, Workspace, WorkspacePreview,
-    WorkspaceStatus,
+    Obstacle, PreviewPhase, PullRequest, PullRequestStatus, Run, RunOutcome, RunType, WORKSPACE_LABEL,
+    Workspace, WorkspacePreview, WorkspaceStatus,
 };
-use ashlar_client::workspace;
+use ashlar_client::{obstacles, workspace};
 use askama::Template;
-use axum::{Extension, response::Response};
+use axum::{
+    Extension,
+    response::{Redirect, Response},
+};
 use kube::ResourceExt;
 
 use super::{
@@ -83,8 +86,36 @@ impl Header {
         TABS
     }
 
+    fn reason(&self) -> String {
+        text::words(explanation(&self.status, self.summary.health).0)
+    }
+
     pub(super) fn message(&self) -> &str {
         explanation(&self.status, self.summary.health).1
+    }
+
+    fn obstacles(&self) -> &[Obstacle] {
+        obstacles::current(&self.workspace)
+    }
+
+    /// The error of the last apply, if it failed.
+    pub(super) fn apply_error(&self) -> Option<&str> {
+        obstacles::failed_apply(&self.workspace).map(|failure| &*failure.message)
+    }
+
+    /// Whether `message` only repeats the error that leads the page.
+    pub(super) fn is_apply_error(&self, message: &str) -> bool {
+        self.apply_error() == Some(message)
+    }
+
+    /// Whether the overview shows the status message as an obstacle or as the failed apply.
+    fn is_message_listed(&self) -> bool {
+        let message = self.message();
+        self.is_apply_error(message)
+            || self
+                .obstacles()
+                .iter()
+                .any(|obstacle| message.contains(&obstacle.message))
     }
 
     /// The selector for the Workspace's Runs and PlanApprovals.
@@ -155,6 +186,19 @@ pub(super) async fn runs(Extension(visitor): Extension<Visitor>, target: Target)
         layout,
         header,
     })
+}
+
+/// Leads to the newest apply that failed, so that a page can link to it without listing Runs.
+pub(super) async fn failed_apply(Extension(visitor): Extension<Visitor>, target: Target) -> Result<Redirect> {
+    let (layout, header) = Header::read(&visitor, &target, "/runs").await?;
+    let failed = header.runs(&visitor.access).await?.into_iter().find(|run| {
+        let outcome = run.status.as_ref().map(|status| status.outcome);
+        run.spec.ty == RunType::Apply && matches!(outcome, Some(RunOutcome::Failed | RunOutcome::Interrupted))
+    });
+    Ok(Redirect::to(&match failed {
+        Some(run) => layout.urls.run(&target.namespace, &run.name_any()),
+        None => format!("{}/runs", header.url),
+    }))
 }
 
 #[derive(Template)]

@@ -53,7 +53,7 @@ pub(in crate::pages) async fn decide(
 ) -> Result<Redirect> {
     if access.is_read_only() {
         return Err(Problem::forbidden(
-            "This console is read-only. Use kubectl ashlar approve or reject.",
+            "This console is read-only. Approve or reject with the kubectl plugin.",
         ));
     }
     let (client, urls) = (access.client(&namespace), ConsoleUrl::default());

@@ -9,7 +9,7 @@ mod view;
 use std::sync::Arc;
 
 use ashlar_api::PlanApproval;
-use ashlar_client::plan;
+use ashlar_client::{obstacles, plan};
 use askama::Template;
 use axum::{
     Extension,
@@ -148,11 +148,26 @@ pub(super) async fn page(
         && plan::earlier(&header.workspace, Some(&digest)).is_some();
     let may_decide =
         (subject.is_decidable() || is_rejectable) && decide::is_allowed(access, &header.workspace).await?;
+    let user = if may_decide {
+        access.approver().await?
+    } else {
+        None
+    };
+    let objection = user.and_then(|user| obstacles::why_ignored(subject.obstacles, &user));
+    let decisions = decisions::of(&digest, &approvals, &Verdict::of(&subject, verdict));
+    // An approval withdraws the user's rejection, even if it does not count.
+    let has_rejected = decisions
+        .iter()
+        .any(|decision| decision.user == access.user.name && !decision.is_approval);
     let url = layout.urls.plan(namespace, &target.name, &digest);
     render(Review {
         selection: Selection::of(&list, &query, &url),
-        decisions: decisions::of(&digest, &approvals, &Verdict::of(&subject, verdict)),
-        may_approve: may_decide && obstacle.is_none() && subject.stage == Stage::Open,
+        decisions,
+        may_approve: may_decide
+            && obstacle.is_none()
+            && subject.stage == Stage::Open
+            && (objection.is_none() || has_rejected),
+        objection,
         may_decide,
         layout,
         header: &header,

@@ -1,10 +1,10 @@
 //! Finds the plan that a digest names: the Workspace's own, a preview, or one that only a Run records.
 
 use ashlar_api::{
-    Basis, Mode, PlanKind, PlanRef, PlanStatus, PreviewPhase, PullRequest, PullRequestState, RuleResult, Run,
-    RunApproval, RunOutcome, RunType, Standing, Workspace,
+    Basis, Mode, Obstacle, PlanKind, PlanRef, PlanStatus, PreviewPhase, PullRequest, PullRequestState,
+    RuleResult, Run, RunApproval, RunOutcome, RunType, Standing, Workspace,
 };
-use ashlar_client::{plan, workspace};
+use ashlar_client::{obstacles, plan, workspace};
 use jiff::Timestamp;
 use kube::ResourceExt;
 
@@ -43,6 +43,8 @@ pub(super) struct Subject<'a> {
     pub(super) counts: Counts,
     pub(super) kind: PlanKind,
     pub(super) created_at: Option<Timestamp>,
+    /// Empty unless the plan is pending. An older operator publishes none.
+    pub(super) obstacles: &'a [Obstacle],
     pub(super) rules: &'a [RuleResult],
     pub(super) warnings: &'a [String],
     pub(super) basis: Option<&'a Basis>,
@@ -120,6 +122,10 @@ impl<'a> Records<'a> {
                 .iter()
                 .rfind(has_digest)
                 .map(|run| run.spec.requested_at.0)),
+            obstacles: match stage {
+                Stage::Open | Stage::Denied | Stage::PlanOnly => obstacles::current(self.workspace),
+                _ => &[],
+            },
             rules: plan
                 .and_then(|plan| plan.rules.as_ref())
                 .map_or(&[], |rules| &rules.results),
@@ -164,6 +170,11 @@ impl<'a> Records<'a> {
             counts: Counts::parse(&plan.summary),
             kind: PlanKind::Apply,
             created_at: plan.published_at.as_ref().map(|time| time.0),
+            obstacles: if is_latest && stage != Stage::Closed {
+                &entry.obstacles
+            } else {
+                &[]
+            },
             rules: if is_latest { &entry.rules } else { &[] },
             warnings: if is_latest { &entry.notes } else { &[] },
             basis: Some(&plan.basis),

@@ -2,7 +2,8 @@
 
 use std::sync::Arc;
 
-use ashlar_api::{ApprovalState, PlanKind};
+use ashlar_api::{ApprovalState, PlanKind, RuleResult, plugin_command};
+use ashlar_client::workspace;
 use askama::Template;
 use kube::ResourceExt;
 
@@ -48,6 +49,8 @@ pub(super) struct Review<'a> {
     pub(super) comparison: Option<Comparison>,
     pub(super) may_decide: bool,
     pub(super) may_approve: bool,
+    /// Why the user's approval would not count, and who can approve.
+    pub(super) objection: Option<String>,
 }
 
 /// How the plan differs from an earlier one.
@@ -95,19 +98,20 @@ impl Review<'_> {
         }
     }
 
-    /// What the plan is waiting for, without the rule results, which the summary has.
+    /// The count of approvals, or else what happens to the plan.
     fn outlook(&self) -> String {
-        let rules = self.subject.rules.iter();
-        rules.fold(self.full_outlook().to_owned(), |text, rule| {
-            text.replace(&format!(" {}", rule.message), "")
-        })
+        let is_counted = self.subject.stage == Stage::Open && self.subject.pull_request.is_none();
+        match self.header.summary.progress().filter(|_| is_counted) {
+            Some(progress) => format!("The plan has {progress}."),
+            None => self.describe_stage().to_owned(),
+        }
     }
 
-    fn full_outlook(&self) -> &str {
+    fn describe_stage(&self) -> &str {
         match (self.subject.stage, self.subject.pull_request) {
             (Stage::Open, Some(_)) => "An approval counts after the merge, if the plan is then the same.",
             (Stage::Denied, _) => "A PlanPolicy denies this plan, so it cannot be approved.",
-            (Stage::Open, None) => self.header.message(),
+            (Stage::Open, None) => workspace::ready(&self.header.status).map_or("", |ready| &ready.message),
             (Stage::PlanOnly, _) => "The Workspace is in PlanOnly mode, so it applies no plan.",
             (Stage::NoChanges, _) => "There is nothing to approve.",
             (Stage::Started, _) => "The apply has started, which uses up the approvals.",
@@ -124,11 +128,15 @@ impl Review<'_> {
         }
     }
 
-    fn has_checks(&self) -> bool {
-        let status = &self.header.status;
-        let has_obstacles =
-            self.subject.is_decidable() && !(status.holds.is_empty() && status.delays.is_empty());
-        has_obstacles || !self.subject.rules.is_empty() || !self.subject.warnings.is_empty()
+    /// The rule results that no obstacle includes, such as warnings and requirements that are met.
+    fn other_results(&self) -> Vec<&RuleResult> {
+        let Subject { rules, obstacles, .. } = self.subject;
+        let is_listed = |result: &RuleResult| {
+            obstacles
+                .iter()
+                .any(|obstacle| obstacle.message.contains(&result.message))
+        };
+        rules.iter().filter(|result| !is_listed(result)).collect()
     }
 
     /// A long list shows only its headings, except for a few destructions.
@@ -178,24 +186,18 @@ impl Review<'_> {
         )
     }
 
-    /// For a user who cannot approve here. Each part has been validated, so it needs no quotes.
-    fn command(&self) -> String {
-        let key = &self.header.summary.key;
-        let preview = self
-            .subject
-            .pull_request
-            .map(|object| format!(" --pull-request {}", object.spec.number));
-        let digest = String::from_iter(
-            self.subject
-                .digest
-                .chars()
-                .filter(|c| c.is_ascii_alphanumeric() || *c == ':'),
-        );
-        format!(
-            "kubectl ashlar approve {} -n {}{} --digest {digest}",
-            key.name,
-            key.namespace,
-            preview.unwrap_or_default()
-        )
+    /// For a user who cannot approve here. The operator suggests none while an approval would be premature.
+    fn command(&self) -> Option<String> {
+        let Some(object) = self.subject.pull_request else {
+            let mut obstacles = self.subject.obstacles.iter();
+            return obstacles
+                .find(|obstacle| obstacle.approvals.is_some())?
+                .commands
+                .last()
+                .cloned();
+        };
+        let number = object.spec.number.to_string();
+        let arguments = ["--pull-request", &number, "--digest", self.subject.digest];
+        Some(plugin_command("approve", &self.header.summary.key, &arguments))
     }
 }
