@@ -24,13 +24,6 @@ pub mod shelf {
 }
 
 #[doc(hidden)]
-impl FetchError {
-    pub fn is_passing(&self) -> bool {
-        self.is_transient()
-    }
-}
-
-#[doc(hidden)]
 impl EgressPolicy {
     pub fn everything() -> Self {
         Self::unrestricted()

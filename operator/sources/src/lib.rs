@@ -22,7 +22,7 @@
 //! | `registry` | Service discovery and the choice of public registry |
 //! | `http`, `ssh` | Connections: proxies, TLS, redirects, retries and host keys |
 //! | `auth` | Credentials and their scope |
-//! | `address`, `egress`, `hash`, `limits`, `semver_range` | URLs, the egress policy and other basic types |
+//! | `egress`, `hash`, `limits`, `semver_range` | The egress policy and other basic types |
 //! | `error` | [`FetchError`] |
 //!
 //! A module imports only modules below it in this table.
@@ -36,7 +36,6 @@
 //! - Cloud credentials come only from the caller, never from the identity of this process.
 //! - A cache entry is complete or absent, even if several processes share the cache.
 
-mod address;
 mod archive;
 mod auth;
 mod backend;
@@ -61,8 +60,9 @@ mod semver_range;
 mod ssh;
 mod tree;
 
-pub use address::redacted;
 pub use archive::{unpack_into, zip::check_zip};
+use ashlar_net::address;
+pub use ashlar_net::{address::redacted, proxy::kubernetes_proxy};
 pub use auth::{Credentials, ExchangeProgress, GitHubApp, Keyring, TokenExchange, rsa_key};
 pub use backend::{BackendClient, BackendEnvironment, BackendLock, ObjectVersion, StateObject, WriteOutcome};
 pub use cache::{Content, content_store};
@@ -78,7 +78,6 @@ pub use egress::EgressPolicy;
 pub use error::{FetchError, FetchErrorKind};
 pub use fetcher::{Fetcher, module::DownloadCallback};
 pub use git::{GitSource, refs::Reference};
-pub use http::kubernetes_proxy;
 pub use limits::Limits;
 pub use module::{
     error::{ModuleError, ModuleErrorKind},

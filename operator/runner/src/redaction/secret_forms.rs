@@ -10,6 +10,9 @@ use serde_json::Value as Json;
 /// Matches the end of a credential's name.
 const NAME: &str = "(?:pass(?:words?|wd|phrase)?|pwd|secret(?:[_-]?id)?|tokens?|key(?:-data)?|credentials?|auth|sig(?:nature)?\
                     |dsn|salt|webhook(?:[_-]?url)?)";
+/// Also match the name of an environment variable. In documents, they would match fields such as `author` and `keyspace`.
+const VARIABLE_NAME: &str =
+    "secret|token|pass|key|credential|auth|private|connection|(?:certificate|pat|pwd)(?:_|$)";
 /// Suffixes of names that denote ordinary settings.
 const SETTINGS: [&str; 19] = [
     "account",
@@ -50,6 +53,8 @@ const UNRESERVED: &AsciiSet = &NON_ALPHANUMERIC
 
 static CREDENTIAL_NAME: LazyLock<Option<Regex>> =
     LazyLock::new(|| Regex::new(&format!("(?i-u:{NAME})$")).ok());
+static SECRET_NAME: LazyLock<Option<Regex>> =
+    LazyLock::new(|| Regex::new(&format!("{VARIABLE_NAME}|{NAME}$")).ok());
 
 /// Each group other than `name` is a credential.
 static PATTERNS: LazyLock<Vec<Regex>> = LazyLock::new(|| {
@@ -112,6 +117,13 @@ pub fn json_fields(text: &str) -> Vec<String> {
         fields.extend(is_field(path).then(|| value.to_owned()))
     });
     fields
+}
+
+/// Whether the name of an environment variable suggests that its value is a credential, in any case.
+pub fn is_secret_name(name: &str) -> bool {
+    // `compat` ends like the abbreviation of a personal access token.
+    let name = name.to_ascii_lowercase().replace("compat", "-");
+    SECRET_NAME.as_ref().is_none_or(|pattern| pattern.is_match(&name))
 }
 
 /// Whether `name` denotes a setting that is often stored with credentials, such as a region or a user.
@@ -282,6 +294,18 @@ mod tests {
             let forms = secret_forms(secret);
             assert!(forms.iter().any(|form| form == credential), "{secret}: {forms:?}");
             assert!(forms.iter().all(|form| form != "north"), "{secret}: {forms:?}");
+        }
+    }
+
+    #[test]
+    fn names_of_credentials_are_recognized() {
+        let secret = "SLACK_WEBHOOK_URL SENTRY_DSN GITHUB_PAT MYSQL_PWD ARM_CLIENT_CERTIFICATE AWS_ACCESS_KEY_ID \
+                      pg_connection_string HASH_SALT clientSecret GOOGLE_KEYFILE_JSON";
+        for name in secret.split(' ') {
+            assert!(is_secret_name(name), "{name}");
+        }
+        for name in "AWS_REGION PATH TF_LOG S3_COMPAT SIGNATURE_VERSION SALT_MASTER WEBHOOK_PORT".split(' ') {
+            assert!(!is_secret_name(name), "{name}");
         }
     }
 

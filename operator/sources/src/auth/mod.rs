@@ -2,6 +2,7 @@
 
 mod credentials;
 mod github_app;
+pub(crate) mod google;
 mod keyring;
 pub mod rsa_key;
 mod token_exchange;

@@ -8,7 +8,7 @@ use http::{HeaderMap, HeaderValue, Method, header};
 use serde_json::Value;
 
 use crate::{
-    address::{Address, encode},
+    address::{Address, encode_pairs},
     auth::{CredentialScope, Credentials},
     error::{FetchError, Result},
     http::{HttpClient, Request, Response},
@@ -130,13 +130,6 @@ pub(super) fn with_bearer(mut request: Request, token: &str) -> Result<Request> 
 }
 
 /// Encodes a form or a query.
-pub(super) fn encode_pairs<'a>(pairs: impl Iterator<Item = (&'a str, &'a str)>) -> String {
-    let pairs: Vec<String> = pairs
-        .map(|(name, value)| format!("{}={}", encode(name), encode(value)))
-        .collect();
-    pairs.join("&")
-}
-
 pub(super) fn is_identifier(text: &str) -> bool {
     let is_allowed = |byte: u8| byte.is_ascii_alphanumeric() || b"-_".contains(&byte);
     (1..=63).contains(&text.len()) && text.bytes().all(is_allowed)

@@ -1,11 +1,13 @@
 //! The JSON API of Google Cloud Storage. Requests use a token or a service account, or are anonymous.
 
+use http::{Method, header};
 use serde::Deserialize;
+use serde_json::Value;
 
-use super::{gcs_token, path_segments};
+use super::path_segments;
 use crate::{
-    address::{Address, encode},
-    auth::{CredentialScope, Credentials},
+    address::{Address, encode, encode_pairs},
+    auth::{CredentialScope, Credentials, google},
     context::FetchContext,
     error::{FetchError, Result},
     http::{Request, Response},
@@ -13,6 +15,7 @@ use crate::{
 
 /// Replaces any `googleapis.com` host in a source URL.
 const API_HOST: &str = "storage.googleapis.com";
+const READ_ONLY_SCOPE: &str = "https://www.googleapis.com/auth/devstorage.read_only";
 
 /// A bucket, with the key or prefix to download.
 pub(crate) struct GcsBucket {
@@ -43,7 +46,7 @@ impl GcsBucket {
         }
         let token = match (&credentials.bearer_token, &credentials.service_account) {
             (Some(token), _) => Some(token.clone()),
-            (None, Some(account)) => Some(gcs_token::exchange(context, account, &credentials).await?),
+            (None, Some(account)) => Some(access_token(context, account, &credentials).await?),
             (None, None) => None,
         };
         Ok(Self {
@@ -78,6 +81,35 @@ impl GcsBucket {
         let request = Request::get(self.context.deadline);
         self.context.http.send(&address, &self.auth, request).await
     }
+}
+
+/// Exchanges a service account key for a read-only token.
+async fn access_token(context: &FetchContext, key: &str, credentials: &Credentials) -> Result<String> {
+    // The parser's error is omitted because it can quote the key.
+    let key: Value = serde_json::from_str(key).map_err(|_| {
+        FetchError::invalid(
+            "The credentials key serviceaccount must contain a Google service account key in JSON.",
+        )
+    })?;
+    let url = google::required(&key, "token_uri")?;
+    let (address, fields) = (
+        Address::parse(url)?,
+        google::token_form(&key, READ_ONLY_SCOPE, url)?,
+    );
+    let request = Request {
+        method: Method::POST,
+        body: encode_pairs(fields.iter().map(|(name, value)| (*name, &**value))).into(),
+        ..Request::get(context.deadline).with(header::CONTENT_TYPE, "application/x-www-form-urlencoded")
+    };
+    let auth = CredentialScope::for_origin(&address, credentials.ca_only());
+    let response = context
+        .http
+        .send_without_redirects(&address, &auth, &request)
+        .await?;
+    let body = response.error_for_status()?.read_limited(1 << 20).await?;
+    let document: Value = serde_json::from_slice(&body).unwrap_or_default();
+    let token = google::optional(&document, "access_token").map(str::to_owned);
+    token.ok_or_else(|| FetchError::denied(format!("{address} did not return a valid access token.")))
 }
 
 fn malformed(address: &Address) -> FetchError {

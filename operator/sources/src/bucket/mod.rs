@@ -1,7 +1,6 @@
 //! Downloads a package from S3 or Google Cloud Storage: either one archive, or all objects under a prefix.
 
 pub(crate) mod gcs;
-mod gcs_token;
 pub(crate) mod s3;
 
 use std::io::Seek;

@@ -2,7 +2,6 @@
 //!
 //! Redirects are followed here, so that each hop gets its own address check, proxy decision and credentials.
 
-mod proxy;
 mod response;
 mod retry;
 pub(crate) mod sigv4;
@@ -14,12 +13,12 @@ use std::{
     time::{Duration, Instant},
 };
 
+use ashlar_net::proxy::Proxies;
 use bytes::Bytes;
 use http::{HeaderMap, HeaderName, HeaderValue, Method, header};
 
-pub use self::proxy::kubernetes_proxy;
-use self::{proxy::Proxies, retry::Attempts, tls::TrustStore, transport::Transport};
 pub(crate) use self::{response::Response, retry::parse_delay};
+use self::{retry::Attempts, tls::TrustStore, transport::Transport};
 use crate::{
     address::Address,
     auth::CredentialScope,

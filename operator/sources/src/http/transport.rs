@@ -2,6 +2,7 @@
 
 use std::{net::IpAddr, sync::Arc, time::Duration};
 
+use ashlar_net::proxy::Proxies;
 use reqwest::{
     Client, ClientBuilder, Proxy,
     dns::{Addrs, Name, Resolve, Resolving},
@@ -9,7 +10,7 @@ use reqwest::{
 };
 use url::{Host, Url};
 
-use super::{proxy::Proxies, tls::TrustStore};
+use super::tls::TrustStore;
 use crate::{
     egress::{CONNECT_TIMEOUT, EgressPolicy},
     error::{FetchError, FetchErrorKind, Result, chain},

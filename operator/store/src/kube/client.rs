@@ -19,7 +19,7 @@ const RETRY_DELAYS_MS: [u64; 11] = [10, 20, 40, 80, 160, 320, 640, 1000, 1000, 1
 pub enum ClientError {
     /// A proxy environment variable is invalid.
     #[error(transparent)]
-    Proxy(ashlar_sources::FetchError),
+    Proxy(ashlar_net::error::FetchError),
     /// The configuration is invalid, for example its certificates.
     #[error("Failed to create the Kubernetes client")]
     Config(#[source] Box<::kube::Error>),
@@ -40,7 +40,7 @@ pub fn watch_client(mut config: Config) -> Result<Client, ClientError> {
 }
 
 fn connect(mut config: Config) -> Result<Client, ClientError> {
-    config.proxy_url = ashlar_sources::kubernetes_proxy(&config.cluster_url, config.proxy_url.take())
+    config.proxy_url = ashlar_net::proxy::kubernetes_proxy(&config.cluster_url, config.proxy_url.take())
         .map_err(ClientError::Proxy)?;
     Client::try_from(config).map_err(|error| ClientError::Config(Box::new(error)))
 }

@@ -7,10 +7,8 @@ use md5::{Digest, Md5};
 use sha2::Sha256;
 
 use crate::{
-    backend::{
-        BackendEnvironment,
-        connection::{encode_pairs, set_header},
-    },
+    address::encode_pairs,
+    backend::{BackendEnvironment, connection::set_header},
     error::{FetchError, Result},
 };
 

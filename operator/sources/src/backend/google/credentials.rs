@@ -7,7 +7,7 @@ use serde_json::{Value, json};
 use super::settings::{DEFAULT_DOMAIN, Settings};
 use crate::{
     address::{Address, encode},
-    auth::rsa_key::sign_jwt,
+    auth::google::{assertion, optional, required, token_form},
     backend::{
         connection::{Connection, with_bearer},
         parse_url, read_required,
@@ -106,11 +106,8 @@ impl Exchange<'_> {
                 return assertion(document, scope, ("sub", required(document, "client_email")?));
             }
             "service_account" => {
-                let assertion = assertion(document, scope, ("aud", oauth_url))?;
-                let fields = [
-                    ("grant_type", "urn:ietf:params:oauth:grant-type:jwt-bearer"),
-                    ("assertion", &*assertion),
-                ];
+                let fields = token_form(document, scope, oauth_url)?;
+                let fields = fields.each_ref().map(|(name, value)| (*name, &**value));
                 (token_address(oauth_url)?, self.connection.form(&fields))
             }
             "authorized_user" => {
@@ -209,24 +206,6 @@ fn resource_name(account: &str) -> String {
     format!("{PREFIX}{}", account.trim_start_matches(PREFIX))
 }
 
-/// Signs a service account's JWT, which has one additional claim. It is backdated in case the clocks differ.
-fn assertion(key: &Value, scope: &str, (claim, value): (&str, &str)) -> Result<String> {
-    let issued = jiff::Timestamp::now().as_second() - 10;
-    let mut claims =
-        json!({"iss": required(key, "client_email")?, "scope": scope, "iat": issued, "exp": issued + 3600});
-    claims[claim] = value.into();
-    sign_jwt(
-        required(key, "private_key")?,
-        optional(key, "private_key_id"),
-        &claims,
-    )
-    .ok_or_else(|| {
-        FetchError::invalid(
-            "The private_key of the Google credentials must be an unencrypted RSA key in PEM format.",
-        )
-    })
-}
-
 fn token_address(url: &str) -> Result<Address> {
     parse_url(
         &SecretString(url.to_owned()),
@@ -241,17 +220,5 @@ fn sts_address(document: &Value, domain: &str) -> Result<Address> {
         user: optional(document, "client_id").map(str::to_owned),
         password: optional(document, "client_secret").map(str::to_owned),
         ..token_address(optional(document, "token_url").unwrap_or(&default))?
-    })
-}
-
-fn optional<'a>(document: &'a Value, name: &str) -> Option<&'a str> {
-    document[name].as_str().filter(|text| !text.is_empty())
-}
-
-fn required<'a>(document: &'a Value, name: &str) -> Result<&'a str> {
-    optional(document, name).ok_or_else(|| {
-        FetchError::invalid(format!(
-            "The Google credentials lack the field {name}. Use the file that gcloud creates."
-        ))
     })
 }

@@ -13,11 +13,11 @@ use sha2::Sha256;
 use self::{credentials::Authorization, settings::Settings};
 use super::{
     BackendEnvironment,
-    connection::{Connection, Download, encode_pairs, json_error, set_header, with_bearer},
+    connection::{Connection, Download, json_error, set_header, with_bearer},
     lock::{BackendLock, printable},
 };
 use crate::{
-    address::{Address, encode},
+    address::{Address, encode, encode_pairs},
     error::Result,
     http::{Request, Response},
 };

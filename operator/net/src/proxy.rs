@@ -16,16 +16,16 @@ use crate::{
 
 /// The proxy settings. An invalid proxy URL is reported only when a request needs it.
 #[derive(Default)]
-pub(super) struct Proxies {
-    pub(super) http: Option<Result<Address>>,
-    pub(super) https: Option<Result<Address>>,
+pub struct Proxies {
+    pub http: Option<Result<Address>>,
+    pub https: Option<Result<Address>>,
     no_proxy: String,
 }
 
 type Lookup<'a> = &'a dyn Fn(&str) -> Option<String>;
 
 impl Proxies {
-    pub(super) fn from_env() -> Self {
+    pub fn from_env() -> Self {
         Self::read(&|name| std::env::var(name).ok())
     }
 
@@ -39,7 +39,7 @@ impl Proxies {
     }
 
     /// Returns the proxy for a URL, or `None` for a direct connection.
-    pub(super) fn select(&self, url: &Url) -> Result<Option<Address>> {
+    pub fn select(&self, url: &Url) -> Result<Option<Address>> {
         let (host, port) = (
             bare_host(url.host_str().unwrap_or_default()),
             url.port_or_known_default(),

@@ -19,25 +19,25 @@ const RESERVED: &AsciiSet = &NON_ALPHANUMERIC
 
 /// A parsed URL.
 #[derive(Clone, PartialEq, Eq, Hash)]
-pub(crate) struct Address {
+pub struct Address {
     /// In lower case.
-    pub(crate) scheme: String,
-    pub(crate) user: Option<String>,
-    pub(crate) password: Option<String>,
+    pub scheme: String,
+    pub user: Option<String>,
+    pub password: Option<String>,
     /// In lower case; an IPv6 address without brackets. Empty for files.
-    pub(crate) host: String,
-    pub(crate) port: Option<u16>,
+    pub host: String,
+    pub port: Option<u16>,
     /// Percent-encoded, with a leading slash.
-    pub(crate) path: String,
+    pub path: String,
     /// Without the question mark.
-    pub(crate) query: Option<String>,
+    pub query: Option<String>,
 }
 
 /// Scheme, host and port: the scope of a credential.
-pub(crate) type Origin = (String, String, u16);
+pub type Origin = (String, String, u16);
 
 impl Address {
-    pub(crate) fn parse(text: &str) -> Result<Self> {
+    pub fn parse(text: &str) -> Result<Self> {
         if text.chars().any(|c| c.is_control() || c == ' ') {
             return Err(invalid("it contains a space or a control character"));
         }
@@ -77,7 +77,7 @@ impl Address {
     }
 
     /// The normalized URL that is requested. Address checks and signatures must use this form.
-    pub(crate) fn http_url(&self) -> Result<Url> {
+    pub fn http_url(&self) -> Result<Url> {
         if !matches!(&*self.scheme, "http" | "https") {
             return Err(FetchError::invalid(format!(
                 "{self} is not an HTTP or HTTPS URL."
@@ -89,7 +89,7 @@ impl Address {
 
     /// Resolves an absolute or relative URL, such as a redirect target. The result does not inherit the user or
     /// password.
-    pub(crate) fn join(&self, text: &str) -> Result<Self> {
+    pub fn join(&self, text: &str) -> Result<Self> {
         if text
             .split_once("://")
             .is_some_and(|(scheme, _)| is_scheme(scheme))
@@ -116,7 +116,7 @@ impl Address {
     }
 
     /// The root URL of the same server, without credentials or query.
-    pub(crate) fn root(&self) -> Self {
+    pub fn root(&self) -> Self {
         Self {
             user: None,
             password: None,
@@ -126,7 +126,7 @@ impl Address {
         }
     }
 
-    pub(crate) fn port(&self) -> u16 {
+    pub fn port(&self) -> u16 {
         self.port.unwrap_or(match &*self.scheme {
             "http" => 80,
             "ssh" => 22,
@@ -134,12 +134,12 @@ impl Address {
         })
     }
 
-    pub(crate) fn origin(&self) -> Origin {
+    pub fn origin(&self) -> Origin {
         (self.scheme.clone(), self.host.clone(), self.port())
     }
 
     /// `HOST[:PORT]`, as in a Host header.
-    pub(crate) fn authority(&self) -> String {
+    pub fn authority(&self) -> String {
         let host = if self.host.contains(':') {
             format!("[{}]", self.host)
         } else {
@@ -152,7 +152,7 @@ impl Address {
     }
 
     /// `HOST`, or `HOST:PORT` if the port is not 443.
-    pub(crate) fn host_and_port(&self) -> String {
+    pub fn host_and_port(&self) -> String {
         match self.port() {
             443 => self.host.clone(),
             port => format!("{}:{port}", self.host),
@@ -160,7 +160,7 @@ impl Address {
     }
 
     /// The URL with its query, but without the user and password.
-    pub(crate) fn without_userinfo(&self) -> String {
+    pub fn without_userinfo(&self) -> String {
         let query = self
             .query
             .as_ref()
@@ -169,7 +169,7 @@ impl Address {
     }
 
     /// The complete URL. It may contain a password, so it must not appear in messages.
-    pub(crate) fn with_userinfo(&self) -> String {
+    pub fn with_userinfo(&self) -> String {
         let text = self.without_userinfo();
         let Some(user) = &self.user else { return text };
         let userinfo = match &self.password {
@@ -180,7 +180,7 @@ impl Address {
     }
 
     /// The decoded value of a query parameter.
-    pub(crate) fn parameter(&self, name: &str) -> Option<String> {
+    pub fn parameter(&self, name: &str) -> Option<String> {
         let query = self.query.as_deref()?;
         let mut pairs = query
             .split('&')
@@ -190,7 +190,7 @@ impl Address {
     }
 
     /// Removes a parameter from the query and returns its value.
-    pub(crate) fn take_parameter(&mut self, name: &str) -> Option<String> {
+    pub fn take_parameter(&mut self, name: &str) -> Option<String> {
         let value = self.parameter(name)?;
         let query = self.query.take().unwrap_or_default();
         let rest: Vec<&str> = query
@@ -231,7 +231,7 @@ pub fn redacted(text: &str) -> String {
     }
 }
 
-pub(crate) fn split_query(text: &str) -> (&str, Option<&str>) {
+pub fn split_query(text: &str) -> (&str, Option<&str>) {
     text.split_once('?')
         .map_or((text, None), |(rest, query)| (rest, Some(query)))
 }
@@ -247,17 +247,25 @@ fn invalid(reason: impl fmt::Display) -> FetchError {
 }
 
 /// Decodes percent escapes, leaving invalid ones unchanged.
-pub(crate) fn decode(text: &str) -> String {
+pub fn decode(text: &str) -> String {
     percent_decode_str(text).decode_utf8_lossy().into_owned()
 }
 
 /// Percent-encodes everything except letters, digits and `-._~`.
-pub(crate) fn encode(text: &str) -> String {
+pub fn encode(text: &str) -> String {
     utf8_percent_encode(text, RESERVED).to_string()
 }
 
+/// Encodes a query or a form.
+pub fn encode_pairs<'a>(pairs: impl Iterator<Item = (&'a str, &'a str)>) -> String {
+    let pairs: Vec<String> = pairs
+        .map(|(name, value)| format!("{}={}", encode(name), encode(value)))
+        .collect();
+    pairs.join("&")
+}
+
 /// Percent-encodes each path segment, as AWS signatures require.
-pub(crate) fn encode_path(path: &str) -> String {
+pub fn encode_path(path: &str) -> String {
     path.split('/').map(encode).collect::<Vec<_>>().join("/")
 }
 

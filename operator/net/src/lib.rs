@@ -1,0 +1,12 @@
+//! URLs, proxy selection and the error type of downloads, which `ashlar-sources` and `ashlar-store` share.
+//!
+//! This crate is internal. `ashlar-sources` exports its stable items.
+
+#![expect(
+    missing_docs,
+    reason = "the crate is internal, so only items that need an explanation have one"
+)]
+
+pub mod address;
+pub mod error;
+pub mod proxy;

@@ -1,0 +1,47 @@
+//! The request with which a Google service account obtains an access token. The caller sends it.
+
+use serde_json::{Value, json};
+
+use super::rsa_key::sign_jwt;
+use crate::error::{FetchError, Result};
+
+/// The form fields for the token endpoint `url`.
+pub(crate) fn token_form(key: &Value, scope: &str, url: &str) -> Result<[(&'static str, String); 2]> {
+    Ok([
+        (
+            "grant_type",
+            "urn:ietf:params:oauth:grant-type:jwt-bearer".to_owned(),
+        ),
+        ("assertion", assertion(key, scope, ("aud", url))?),
+    ])
+}
+
+/// Signs a service account's JWT, which has one additional claim. It is backdated in case the clocks differ.
+pub(crate) fn assertion(key: &Value, scope: &str, (claim, value): (&str, &str)) -> Result<String> {
+    let issued = jiff::Timestamp::now().as_second() - 10;
+    let mut claims =
+        json!({"iss": required(key, "client_email")?, "scope": scope, "iat": issued, "exp": issued + 3600});
+    claims[claim] = value.into();
+    sign_jwt(
+        required(key, "private_key")?,
+        optional(key, "private_key_id"),
+        &claims,
+    )
+    .ok_or_else(|| {
+        FetchError::invalid(
+            "The private_key of the Google credentials must be an unencrypted RSA key in PEM format.",
+        )
+    })
+}
+
+pub(crate) fn optional<'a>(document: &'a Value, name: &str) -> Option<&'a str> {
+    document[name].as_str().filter(|text| !text.is_empty())
+}
+
+pub(crate) fn required<'a>(document: &'a Value, name: &str) -> Result<&'a str> {
+    optional(document, name).ok_or_else(|| {
+        FetchError::invalid(format!(
+            "The Google credentials lack the field {name}. Use the file that gcloud creates."
+        ))
+    })
+}
