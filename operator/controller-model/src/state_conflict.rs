@@ -4,7 +4,7 @@
 
 use std::collections::BTreeMap;
 
-use ashlar_api::{ACCEPT_STATE, STATE_LOST, StateStatus, WorkspaceStatus};
+use ashlar_api::{ACCEPT_STATE, STATE_LOST, StateStatus, WorkspaceKey, WorkspaceStatus, plugin_command};
 use sha2::{Digest, Sha256};
 
 /// How a stored state departs from the expected one.
@@ -48,6 +48,7 @@ pub fn divergence(expected: &StateStatus, found: &StateStatus) -> Option<Diverge
 
 /// The conflict between the status and the stored state, unless an annotation accepts it.
 pub fn conflict(
+    workspace: &WorkspaceKey,
     status: &WorkspaceStatus,
     found: &StateStatus,
     annotations: &BTreeMap<String, String>,
@@ -77,8 +78,11 @@ pub fn conflict(
         )
     };
     let copies = match status.replica {
-        Some(_) => "copy the replica with `kubectl ashlar recover`",
-        None => "see `kubectl ashlar state history`",
+        Some(_) => format!(
+            "copy the replica with `{}`",
+            plugin_command("recover", workspace, &[])
+        ),
+        None => format!("see `{}`", plugin_command("state history", workspace, &[])),
     };
     let message = match divergence {
         Divergence::Missing => format!(
@@ -108,6 +112,29 @@ fn token(status: &WorkspaceStatus, expected: &StateStatus, found: &StateStatus) 
 #[cfg(test)]
 mod tests {
     use super::{Divergence::*, *};
+
+    fn conflict(
+        status: &WorkspaceStatus,
+        found: &StateStatus,
+        annotations: &BTreeMap<String, String>,
+    ) -> Option<Conflict> {
+        super::conflict(
+            &WorkspaceKey::new("app", None, "team"),
+            status,
+            found,
+            annotations,
+        )
+    }
+
+    #[test]
+    fn the_suggested_command_names_the_workspace() {
+        let missing = conflict(&status(state("a", 5, 2), &[]), &state("", 0, 0), &BTreeMap::new());
+        let message = missing.unwrap().message;
+        assert!(
+            message.contains("`kubectl ashlar state history app -n team`"),
+            "{message}"
+        );
+    }
 
     fn state(lineage: &str, serial: i64, resource_count: i64) -> StateStatus {
         StateStatus {

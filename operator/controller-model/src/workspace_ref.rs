@@ -1,6 +1,6 @@
 //! Identifies a Workspace and the location of its state.
 
-use ashlar_api::Workspace;
+use ashlar_api::{Workspace, WorkspaceKey, plugin_command};
 use ashlar_diag::Diags;
 use ashlar_store::kube::{Keyring, Slot};
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::OwnerReference;
@@ -102,6 +102,15 @@ impl WorkspaceRef {
             uid: self.uid.clone(),
             ..OwnerReference::default()
         }
+    }
+
+    /// A command of the kubectl plugin for this Workspace, as a user can run it.
+    pub fn command(&self, verb: &str, arguments: &[&str]) -> String {
+        plugin_command(
+            verb,
+            &WorkspaceKey::new(&self.name, None, &self.namespace),
+            arguments,
+        )
     }
 }
 

@@ -1,11 +1,8 @@
 //! The gauge of the states that no Workspace uses.
 
-use std::{
-    collections::BTreeMap,
-    fmt,
-    sync::{Arc, Mutex, PoisonError},
-};
+use std::{collections::BTreeMap, fmt, sync::Arc};
 
+use parking_lot::Mutex;
 use prometheus_client::{
     collector::Collector,
     encoding::{DescriptorEncoder, EncodeMetric},
@@ -22,13 +19,13 @@ pub struct RetainedStatesGauge(Arc<Mutex<BTreeMap<String, i64>>>);
 impl RetainedStatesGauge {
     /// Replaces the counts of all namespaces.
     pub fn set(&self, counts: BTreeMap<String, i64>) {
-        *self.0.lock().unwrap_or_else(PoisonError::into_inner) = counts;
+        *self.0.lock() = counts;
     }
 }
 
 impl Collector for RetainedStatesGauge {
     fn encode(&self, mut encoder: DescriptorEncoder<'_>) -> fmt::Result {
-        let counts = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let counts = self.0.lock();
         if counts.is_empty() {
             return Ok(());
         }

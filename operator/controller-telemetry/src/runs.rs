@@ -1,10 +1,6 @@
 //! Counters and histograms of finished runs and approval decisions.
 
-use std::{
-    collections::BTreeMap,
-    fmt,
-    sync::{Arc, Mutex, PoisonError},
-};
+use std::{collections::BTreeMap, fmt, sync::Arc};
 
 use ashlar_api::{ApprovalMethod, ApprovalState, WorkspaceStatus};
 use ashlar_controller_model::{
@@ -13,6 +9,7 @@ use ashlar_controller_model::{
     result::{Outcome, RunError, RunResult},
     run_state::Run,
 };
+use parking_lot::Mutex;
 use prometheus_client::{
     encoding::{EncodeMetric, MetricEncoder, NoLabelSet},
     metrics::{MetricType, counter::Counter, family::Family, histogram::Histogram},
@@ -206,7 +203,7 @@ struct OperationDurations(Arc<Mutex<BTreeMap<&'static str, Durations>>>);
 impl OperationDurations {
     /// Ignores unknown actions, so that a Job cannot add label values.
     fn merge(&self, reported: &BTreeMap<String, Durations>) {
-        for (action, total) in self.0.lock().unwrap_or_else(PoisonError::into_inner).iter_mut() {
+        for (action, total) in self.0.lock().iter_mut() {
             if let Some(durations) = reported.get(*action) {
                 total.merge(durations);
             }
@@ -216,7 +213,7 @@ impl OperationDurations {
 
 impl EncodeMetric for OperationDurations {
     fn encode(&self, mut encoder: MetricEncoder<'_>) -> fmt::Result {
-        for (action, durations) in self.0.lock().unwrap_or_else(PoisonError::into_inner).iter() {
+        for (action, durations) in self.0.lock().iter() {
             let buckets = durations.buckets();
             let count = buckets.iter().map(|(_, count)| count).sum();
             encoder
@@ -257,7 +254,7 @@ mod tests {
         durations.observe(2000);
         let reported = ["create", "a.b"].map(|action| (action.to_owned(), durations.clone()));
         metrics.operations.merge(&reported.into());
-        let totals = metrics.operations.0.lock().unwrap();
+        let totals = metrics.operations.0.lock();
         assert_eq!((totals.len(), &totals["create"]), (ACTIONS.len(), &durations));
     }
 }

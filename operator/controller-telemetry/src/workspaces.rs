@@ -1,14 +1,11 @@
 //! The gauges of each Workspace that this replica manages. They are derived from its spec and status.
 
-use std::{
-    collections::BTreeMap,
-    fmt,
-    sync::{Arc, Mutex, MutexGuard, PoisonError},
-};
+use std::{collections::BTreeMap, fmt, sync::Arc};
 
 use ashlar_api::{Reason, RunPhase, Standing, Workspace, WorkspaceStatus};
 use jiff::Timestamp;
 use kube::ResourceExt;
+use parking_lot::{Mutex, MutexGuard};
 use prometheus_client::{
     collector::Collector,
     encoding::{DescriptorEncoder, EncodeMetric},
@@ -206,7 +203,7 @@ impl WorkspaceGauges {
     }
 
     fn lock(&self) -> MutexGuard<'_, Summaries> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+        self.0.lock()
     }
 }
 

@@ -1,11 +1,11 @@
 //! The Kubernetes operator: its flags, watches, HTTP endpoints and shutdown, and the process of a Job.
 //!
-//! `manager` connects the internal `ashlar-controller-*` crates, which do the work. `preview` resolves a manifest without a
+//! `manager` connects the internal `ashlar-controller-*` crates, which do the work. `manifest` resolves a Workspace without a
 //! cluster, for `ashlar plan -f`. The names of those crates begin with this one's, so that a log filter for
 //! `ashlar_controller` covers them.
 
 mod manager;
-mod preview;
+mod manifest;
 
 pub use ashlar_controller_reconciler::{
     cluster::{
@@ -21,4 +21,4 @@ pub use manager::{
     run,
     uninstall::{StopOperatorArgs, stop_operator},
 };
-pub use preview::{Preview, PreviewError};
+pub use manifest::{Preview, PreviewError};

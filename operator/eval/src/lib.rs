@@ -14,6 +14,7 @@
 //! Imports point downward in this list.
 //!
 //! - `variable`, `condition`, `console`: input variables, custom conditions and console input
+//! - [`paths`]: finds the file paths that expressions can use
 //! - `decode`: evaluates a body to an object
 //! - `expr`: evaluates an expression to a value
 //! - `scope`: the values, cache and limits that callers supply
@@ -38,6 +39,7 @@ mod display;
 mod expr;
 #[cfg(test)]
 mod fixture;
+pub mod paths;
 mod reference;
 mod scope;
 mod suggest;

@@ -78,7 +78,7 @@ pub async fn reconcile_if_owned(
     uid: &str,
 ) -> Result<Action, ReconcileError> {
     let is_owner = context.ownership.owns(namespace, name) && !context.draining.load(Ordering::SeqCst);
-    if is_owner || context.executor.holds(uid) {
+    if is_owner || context.executor.has_local_run(uid) {
         return reconcile(context, namespace, name).await;
     }
     context.executor.reject_orphans(namespace, name, Some(uid)).await;

@@ -39,8 +39,8 @@ impl Executor for Dispatcher {
         }
     }
 
-    fn holds(&self, workspace_uid: &str) -> bool {
-        self.local.holds(workspace_uid)
+    fn has_local_run(&self, workspace_uid: &str) -> bool {
+        self.local.has_local_run(workspace_uid)
     }
 
     async fn current(&self, namespace: &str, name: &str, uid: &str) -> Result<Option<Run>, ExecutorError> {

@@ -1,10 +1,6 @@
 //! Executes runs as tasks of this process.
 
-use std::{
-    collections::BTreeMap,
-    sync::{Arc, Mutex, MutexGuard, PoisonError},
-    time::Duration,
-};
+use std::{collections::BTreeMap, sync::Arc, time::Duration};
 
 use ashlar_api::{PlanKind, Reason};
 use ashlar_controller_model::{
@@ -16,6 +12,7 @@ use ashlar_controller_model::{
 use ashlar_controller_telemetry::{otlp::TraceSpan, spans, trace::RunTrace};
 use ashlar_store::kube::WorkspaceKeys;
 use async_trait::async_trait;
+use parking_lot::{Mutex, MutexGuard};
 use tokio::{
     sync::{Notify, mpsc::Sender},
     time::timeout,
@@ -64,7 +61,7 @@ struct Entry {
 
 impl Runs {
     fn lock(&self) -> MutexGuard<'_, BTreeMap<String, Entry>> {
-        self.by_workspace.lock().unwrap_or_else(PoisonError::into_inner)
+        self.by_workspace.lock()
     }
 
     fn handle(&self, id: &RunId) -> Option<Arc<RunHandle>> {
@@ -220,7 +217,7 @@ impl Executor for InProcessExecutor {
         Ok(())
     }
 
-    fn holds(&self, workspace_uid: &str) -> bool {
+    fn has_local_run(&self, workspace_uid: &str) -> bool {
         self.runs.lock().contains_key(workspace_uid)
     }
 

@@ -22,7 +22,7 @@ pub trait Executor: Send + Sync {
     async fn start(&self, request: RunRequest, keys: WorkspaceKeys) -> Result<(), ExecutorError>;
 
     /// Whether this process has a run or a result for the Workspace, which no other replica can report.
-    fn holds(&self, workspace_uid: &str) -> bool;
+    fn has_local_run(&self, workspace_uid: &str) -> bool;
 
     /// The run of a Workspace. A finished run is returned until it is removed, so that its result cannot be lost.
     async fn current(&self, namespace: &str, name: &str, uid: &str) -> Result<Option<Run>, ExecutorError>;

@@ -10,7 +10,7 @@ use ashlar_controller_model::{
     replica::ReplicaReport,
     request::{ApplyParams, Configuration, Inputs, SourceFiles},
     result::{Outcome, RunError, RunResult},
-    state::{is_absent, plan_basis},
+    state::plan_basis,
 };
 use ashlar_diag::Sources;
 use ashlar_plan::{Action, Change};
@@ -26,7 +26,7 @@ use tokio::sync::Notify;
 
 use super::{
     backend_warning::without_migration_advice,
-    external_state,
+    elsewhere::{self, Evidence},
     handle::RunHandle,
     hooks::RunHooks,
     kept_files::{self, AppliedDirectory},
@@ -36,7 +36,7 @@ use super::{
     remote_states::RemoteStates,
     session::{Admission, RunSession, cancelled_in_queue, require_inputs, run_blocking},
     stored_plan::{self, StoredPlan},
-    transfer::{replica::Replica, vacancy},
+    transfer::replica::Replica,
     variables,
     workdir::{Changes, Snapshot, format_1_name},
 };
@@ -105,7 +105,7 @@ async fn check_backends(
     params: &ApplyParams,
 ) -> Result<Option<ReplicaReport>, RunError> {
     let settings = &session.settings;
-    if settings.replica.is_none() && !(settings.requires_vacancy() && is_absent(&locked.stored)) {
+    if settings.replica.is_none() && !Evidence::Occupied.counts_in(session, &locked.stored) {
         return Ok(None);
     }
     let bundle = match load_verified(session, &locked.stored, params).await {
@@ -114,7 +114,7 @@ async fn check_backends(
         Err(error) => return locked.confirm(session).await.and(Err(error)),
     };
     let planned = Configuration::Current(SourceFiles::Inline(bundle.clone()));
-    vacancy::check(session, &locked.stored, &planned, &params.inputs).await?;
+    elsewhere::check_vacancy(session, &locked.stored, &planned, &params.inputs).await?;
     let inputs = require_inputs(&params.inputs, Reason::ApplyFailed)?;
     let credentials = session.credentials(inputs, Reason::ApplyFailed).await?;
     let Some(Ok(replica)) = Replica::open(session, &bundle, inputs, &credentials) else {
@@ -208,7 +208,7 @@ async fn apply(
     plan.previous_state.share_objects(&locked.stored.state);
     plan.prior_state.share_objects(&plan.previous_state);
     // The plan may have been created in PlanOnly mode, which skips this check.
-    external_state::check(session, &locked.slot, &locked.stored, &plan, &bundle).await?;
+    elsewhere::check_plan(session, &locked.slot, &locked.stored, &plan, &bundle).await?;
     let inputs = require_inputs(&params.inputs, Reason::ApplyFailed)?;
     let ephemeral = match params.inputs {
         Inputs::Complete(_) => variables::ephemeral(&plan, &inputs.variables, bundle.tfvars_files())

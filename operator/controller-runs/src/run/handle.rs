@@ -1,10 +1,7 @@
 //! The link between a run and its executor: state and progress go out, confirmation and cancellation come in.
 
 use std::{
-    sync::{
-        Mutex, MutexGuard, PoisonError,
-        atomic::{AtomicUsize, Ordering},
-    },
+    sync::atomic::{AtomicUsize, Ordering},
     time::Duration,
 };
 
@@ -25,6 +22,7 @@ use ashlar_controller_telemetry::{
 use ashlar_port::{Activity, Event, Progress, StopFlag, Task};
 use ashlar_runner::until_stopped;
 use jiff::Timestamp;
+use parking_lot::{Mutex, MutexGuard};
 use tokio::{sync::Notify, time::timeout};
 
 use super::log_line::log_line;
@@ -328,7 +326,7 @@ impl RunHandle {
     }
 
     fn inner(&self) -> MutexGuard<'_, Inner> {
-        self.inner.lock().unwrap_or_else(PoisonError::into_inner)
+        self.inner.lock()
     }
 }
 

@@ -1,15 +1,13 @@
 //! The controller's engine hooks: the attributes that a plan leaves alone, and the arguments that its providers receive.
 
-use std::{
-    collections::{BTreeMap, BTreeSet},
-    sync::Mutex,
-};
+use std::collections::{BTreeMap, BTreeSet};
 
 use ashlar_addr::{ProviderConfig, ResourceInstance};
 use ashlar_api::DriftIgnore;
 use ashlar_controller_model::ignored_drift::selects;
-use ashlar_plan::{Hooks, lock};
+use ashlar_plan::Hooks;
 use ashlar_value::Value;
+use parking_lot::Mutex;
 use serde::{Deserialize, Serialize};
 
 /// The attributes that keep their current values. It is stored with the plan, because the apply plans each instance again.
@@ -49,7 +47,7 @@ impl<'a> RunHooks<'a> {
 
     /// The arguments of each provider configuration that the run used.
     pub(super) fn provider_arguments(&self) -> BTreeMap<ProviderConfig, Value> {
-        lock(&self.arguments).clone()
+        self.arguments.lock().clone()
     }
 }
 
@@ -82,6 +80,6 @@ impl Hooks for RunHooks<'_> {
     }
 
     fn provider_evaluated(&self, config: &ProviderConfig, arguments: &Value) {
-        lock(&self.arguments).insert(config.clone(), arguments.clone());
+        self.arguments.lock().insert(config.clone(), arguments.clone());
     }
 }

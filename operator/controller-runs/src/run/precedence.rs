@@ -5,10 +5,11 @@
 use std::{
     collections::BTreeMap,
     path::{Path, PathBuf},
-    sync::{Arc, Mutex, MutexGuard, PoisonError},
+    sync::Arc,
 };
 
 use ashlar_port::StopFlag;
+use parking_lot::{Mutex, MutexGuard};
 
 #[derive(Clone, Default)]
 pub struct Precedence(Arc<Mutex<Table>>);
@@ -62,7 +63,7 @@ impl Precedence {
     }
 
     fn table(&self) -> MutexGuard<'_, Table> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+        self.0.lock()
     }
 }
 

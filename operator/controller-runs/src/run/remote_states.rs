@@ -6,10 +6,7 @@
 mod last_known;
 pub(crate) mod shared;
 
-use std::{
-    collections::BTreeMap,
-    sync::{Arc, Mutex},
-};
+use std::{collections::BTreeMap, sync::Arc};
 
 use ashlar_controller_model::{
     message::{api_error, format_errors},
@@ -17,7 +14,6 @@ use ashlar_controller_model::{
     withheld::NamedSecret,
     workspace_ref::{Relocation, WorkspaceRef},
 };
-use ashlar_plan::lock;
 use ashlar_port::{ClusterAccess, RemoteStateLocation, RemoteStateReader};
 use ashlar_runner::until_stopped;
 use ashlar_state::State;
@@ -29,6 +25,7 @@ use ashlar_value::Value;
 use async_trait::async_trait;
 use k8s_openapi::api::core::v1::Namespace;
 use kube::{Api, Client};
+use parking_lot::Mutex;
 
 use self::last_known::LastKnown;
 use super::{handle::RunHandle, session::RunSession, stored_plan};
@@ -108,7 +105,7 @@ impl RemoteStates {
     }
 
     pub(super) fn withheld(&self) -> Vec<NamedSecret> {
-        lock(&self.withheld).clone()
+        self.withheld.lock().clone()
     }
 
     async fn read_shared(&self, name: &StateName) -> Result<Option<StateOutputs>, String> {
@@ -215,12 +212,13 @@ impl RemoteStateReader for RemoteStates {
         };
         let mut outputs = last_known.unwrap_or_default();
         outputs.extend(found.values()?);
-        lock(&self.withheld).extend(found.withheld);
+        self.withheld.lock().extend(found.withheld);
         Ok(Some(outputs))
     }
 
     fn unmarked_secrets(&self) -> Vec<String> {
-        lock(&self.withheld)
+        self.withheld
+            .lock()
             .iter()
             .map(|secret| secret.text.clone())
             .collect()

@@ -3,7 +3,7 @@
 use std::{
     collections::{BTreeMap, btree_map::Entry},
     path::{Path, PathBuf},
-    sync::{Arc, Mutex, PoisonError},
+    sync::Arc,
     time::{Duration, Instant},
 };
 
@@ -27,6 +27,7 @@ use ashlar_store::kube::{PlanStore, Slot};
 use ashlar_value::Dialect;
 use jiff::Timestamp;
 use kube::Client;
+use parking_lot::Mutex;
 
 use super::{
     credentials::Credentials,
@@ -250,7 +251,7 @@ impl RunSession {
         on_error: Reason,
     ) -> Result<Arc<Workdir>, RunError> {
         let (shared, uid, stop) = (&self.env.shared, &self.workspace.uid, &self.handle.stop);
-        let mut claims = self.claims.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut claims = self.claims.lock();
         if let Entry::Vacant(entry) = claims.entry(name.to_owned()) {
             entry.insert(match self.preview {
                 Some(_) => shared.precedence.borrow(name, stop).ok_or(RunError::Abandoned)?,

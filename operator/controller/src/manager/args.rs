@@ -313,6 +313,14 @@ impl OperatorArgs {
     pub(crate) fn offered_sidecars(&self) -> anyhow::Result<BTreeMap<Provider, Sidecar>> {
         Sidecar::parse_config(&self.sidecars).map_err(|error| anyhow::anyhow!("invalid --sidecars: {error}"))
     }
+
+    /// The watched namespaces, or `None` for all.
+    pub(crate) fn scopes(&self) -> Vec<Option<String>> {
+        let mut scopes: Vec<_> = self.namespaces.iter().cloned().map(Some).collect();
+        scopes.sort();
+        scopes.dedup();
+        if scopes.is_empty() { vec![None] } else { scopes }
+    }
 }
 
 impl SourceArgs {

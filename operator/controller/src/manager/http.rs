@@ -3,7 +3,7 @@
 use std::{
     collections::{BTreeMap, BTreeSet},
     net::{Ipv4Addr, Ipv6Addr, SocketAddr},
-    sync::{Arc, Mutex, PoisonError},
+    sync::Arc,
 };
 
 use anyhow::Context as _;
@@ -13,6 +13,7 @@ use axum::{
     http::{StatusCode, header},
     routing::get,
 };
+use parking_lot::Mutex;
 use tokio::{net::TcpListener, task::JoinSet};
 
 /// The namespaces whose Workspaces have not been listed yet; `None` stands for the whole cluster.
@@ -27,18 +28,11 @@ impl Readiness {
     }
 
     pub(super) fn listed(&self, namespace: &Option<String>) {
-        self.0
-            .lock()
-            .unwrap_or_else(PoisonError::into_inner)
-            .remove(namespace);
+        self.0.lock().remove(namespace);
     }
 
     pub(super) fn is_listed(&self, namespace: &Option<String>) -> bool {
-        !self
-            .0
-            .lock()
-            .unwrap_or_else(PoisonError::into_inner)
-            .contains(namespace)
+        !self.0.lock().contains(namespace)
     }
 
     /// Waits until all Workspaces are listed.
@@ -49,7 +43,7 @@ impl Readiness {
     }
 
     fn response(&self) -> (StatusCode, &'static str) {
-        if self.0.lock().unwrap_or_else(PoisonError::into_inner).is_empty() {
+        if self.0.lock().is_empty() {
             (StatusCode::OK, "ok")
         } else {
             (

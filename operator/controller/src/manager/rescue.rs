@@ -5,7 +5,7 @@
 
 use std::{
     collections::BTreeMap,
-    sync::{Arc, Mutex, MutexGuard, PoisonError},
+    sync::Arc,
     time::{Duration, Instant},
 };
 
@@ -25,6 +25,7 @@ use ashlar_store::kube::{
 };
 use k8s_openapi::api::rbac::v1::RoleBinding;
 use kube::{Api, Client, api::ObjectMeta};
+use parking_lot::{Mutex, MutexGuard};
 
 const INTERVAL: Duration = Duration::from_secs(2);
 const MAX_INTERVAL: Duration = Duration::from_secs(30);
@@ -194,7 +195,7 @@ impl StateRescue {
     }
 
     fn pending(&self) -> MutexGuard<'_, BTreeMap<String, String>> {
-        self.pending.lock().unwrap_or_else(PoisonError::into_inner)
+        self.pending.lock()
     }
 }
 

@@ -45,7 +45,7 @@ pub enum Omission {
 
 impl SourceView {
     /// Matches any text in a path, including slashes. The names in a source contain no control characters.
-    pub const WILDCARD: char = '\u{1}';
+    pub const WILDCARD: char = ashlar_eval::paths::UNKNOWN;
 
     /// Adds everything that the source has at or below `path`, which may contain [`Self::WILDCARD`].
     pub fn add_path(&mut self, path: &str) {

@@ -8,6 +8,7 @@ use ashlar_controller_model::{
     state::{adoption, has_provider_objects},
     state_record::StateRecord,
 };
+use ashlar_controller_runs::run::elsewhere::{Evidence, OwnState};
 use ashlar_store::kube::{StateEntry, peek};
 use kube::api::ListParams;
 
@@ -20,14 +21,13 @@ use crate::{
 pub(crate) async fn find(context: &Context, observed: &Observed) -> Result<Option<Elsewhere>, String> {
     let (workspace, reference, observation) =
         (&observed.workspace, &observed.reference, &observed.observation);
-    let is_new = observed.status.last_applied_plan.is_none()
-        && !observation.state.has_managed_resources
-        && !observation.deleting;
-    let Some(slot) = reference
-        .slot()
-        .ok()
-        .filter(|_| is_new && RunSettings::of(&workspace.spec).check_external_state)
-    else {
+    let own = match observation.state.has_managed_resources {
+        true => OwnState::WithResources,
+        false => OwnState::WithoutResources,
+    };
+    let has_applied = observed.status.last_applied_plan.is_some();
+    let counts = Evidence::Cluster.counts(&RunSettings::of(&workspace.spec), own, has_applied);
+    let Some(slot) = reference.slot().ok().filter(|_| counts && !observation.deleting) else {
         return Ok(None);
     };
     let mut states = list(context, &reference.namespace).await?;
@@ -68,9 +68,8 @@ pub(crate) async fn find(context: &Context, observed: &Observed) -> Result<Optio
         Some(state) => {
             let secret = format!("{}/{}", state.slot.namespace(), state.slot.secret());
             format!(
-                "the retained state in Secret {secret} has the same source and variables. To adopt it, run `kubectl ashlar state adopt {} \
-                 --from {secret} -n {}`",
-                reference.name, reference.namespace
+                "the retained state in Secret {secret} has the same source and variables. To adopt it, run `{}`",
+                reference.command("state adopt", &["--from", &secret])
             )
         }
         None if origin::has_own_marker(workspace) => format!(

@@ -98,7 +98,13 @@ pub(crate) fn merge(
         if is_result_of_latest_operation(status, &stored) {
             status.state = state_status(&read.slot, &stored);
         }
-        found.conflict = state_conflict::conflict(status, &state_identity(&stored), workspace.annotations());
+        let key = ashlar_api::WorkspaceKey::new(
+            &workspace.name_any(),
+            None,
+            &workspace.namespace().unwrap_or_default(),
+        );
+        found.conflict =
+            state_conflict::conflict(&key, status, &state_identity(&stored), workspace.annotations());
     }
     // The status keeps describing the expected state until a conflict is resolved.
     if found.error.is_none() && found.conflict.is_none() {

@@ -65,13 +65,13 @@ impl Executor for FakeExecutor {
         Ok(())
     }
 
-    fn holds(&self, workspace_uid: &str) -> bool {
+    fn has_local_run(&self, workspace_uid: &str) -> bool {
         self.run()
             .is_some_and(|run| run.request.info.id.workspace_uid == workspace_uid)
     }
 
     async fn current(&self, _: &str, _: &str, uid: &str) -> Result<Option<Run>, ExecutorError> {
-        Ok(self.run().filter(|_| self.holds(uid)).map(|run| Run {
+        Ok(self.run().filter(|_| self.has_local_run(uid)).map(|run| Run {
             info: run.request.info.clone(),
             state: run.state,
             transcript: Default::default(),

@@ -11,7 +11,7 @@ use ashlar_value::{Type, convert::convert};
 use kube::Client;
 
 use super::{arguments::Arguments, error::BackendError};
-use crate::run::{external_state::CLUSTER_ARGUMENTS, session::RunSession};
+use crate::run::{elsewhere::source::CLUSTER_ARGUMENTS, session::RunSession};
 
 pub(super) struct SecretBackend {
     slot: Slot,

@@ -10,7 +10,7 @@ use std::{
     ffi::OsString,
     fs, io,
     path::{Path, PathBuf},
-    sync::{Arc, Mutex, MutexGuard, PoisonError},
+    sync::Arc,
 };
 
 use ashlar_addr::Provider;
@@ -24,6 +24,7 @@ use ashlar_controller_model::{
 use ashlar_provider::{DEFAULT_KUBECONFIG, PrivateInputs};
 use ashlar_runner::CredentialFiles;
 use kube::{Api, Client, Config};
+use parking_lot::{Mutex, MutexGuard};
 use serde_json::{Value as Json, json};
 use tokio::task::JoinSet;
 
@@ -299,7 +300,7 @@ impl Writer {
     }
 
     fn contents(&self) -> MutexGuard<'_, Contents> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+        self.0.lock()
     }
 }
 

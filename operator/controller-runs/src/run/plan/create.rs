@@ -2,6 +2,7 @@
 
 use std::{
     collections::{BTreeMap, BTreeSet},
+    fmt::Display,
     sync::Arc,
 };
 
@@ -12,21 +13,21 @@ use ashlar_controller_model::{
     bundle::Bundle,
     inputs::CREDENTIALS_VERSION,
     message::Redactor,
-    request::{Configuration, PlanParams},
+    request::{Configuration, PlanParams, PlanScope},
     result::RunError,
 };
 use ashlar_diag::{Diag, DiagKind, Diags, Sources};
-use ashlar_plan::{Plan, Schemas};
+use ashlar_plan::{Options, Plan, Schemas};
 use ashlar_port::{NoProgress, Progress};
 use ashlar_provider::Purpose;
-use ashlar_runner::{Extensions, PlanOutcome, PlanRequest, is_limit_error, is_memory_shortage, plan_with};
+use ashlar_runner::{Extensions, PlanRequest, is_limit_error, is_memory_shortage, plan_with};
 use ashlar_store::{Recovered, kube::Slot};
-use ashlar_value::Value;
+use ashlar_value::{Dialect, Value};
 
 use super::{options::plan_options, prepare::prepare, provider_inputs};
 use crate::run::{
     backend_warning::without_migration_advice,
-    external_state,
+    elsewhere,
     fetch::variable_files,
     hooks::{Preserved, RunHooks},
     kept_files,
@@ -82,23 +83,10 @@ pub(super) async fn create(
     params: &PlanParams,
     variant: Variant,
 ) -> Result<Created, RunError> {
-    let PlanParams {
-        scope,
-        configuration,
-        inputs,
-        ..
-    } = params;
-    let inputs = require_inputs(inputs, Reason::PlanFailed)?;
-    let from_current_spec = matches!(configuration, Configuration::Current(_));
-    let prepared = prepare(session, configuration, inputs, stored, scope.deleting).await?;
+    let (scope, inputs) = (&params.scope, require_inputs(&params.inputs, Reason::PlanFailed)?);
+    let prepared = prepare(session, &params.configuration, inputs, stored, scope.deleting).await?;
     let lacks_variables = prepared.variables.values().any(is_unavailable);
-    let mut options = plan_options(
-        &session.settings.plan,
-        scope,
-        &session.workspace.terraform_workspace,
-        prepared.dialect,
-    )
-    .map_err(|error| RunError::failed(Reason::InvalidConfiguration, error.to_string()))?;
+    let mut options = options(session, scope, prepared.dialect)?;
     options.refresh &= !variant.is_hypothetical;
     let bundle = prepared.bundle;
     let source_files = Snapshot::of(&bundle);
@@ -108,28 +96,26 @@ pub(super) async fn create(
     let workdir = session.workdir(&workdir_name, &initial_files, Reason::PlanFailed)?;
 
     let own_credentials;
-    let (credentials, env, mut settings, purpose) = match &variant.shared {
-        Some(membership) => {
-            let Membership {
-                credentials, group, ..
-            } = &**membership;
-            let mut env = credentials.env(inputs);
+    let credentials = match &variant.shared {
+        Some(membership) => &membership.credentials,
+        None => {
+            own_credentials = session.credentials(inputs, Reason::PlanFailed).await?;
+            &own_credentials
+        }
+    };
+    let mut env = credentials.env(inputs);
+    let (mut settings, purpose) = match variant.shared.as_deref() {
+        Some(Membership { group, .. }) => {
             env.retain(|(name, _)| name != CREDENTIALS_VERSION);
             (
-                credentials,
-                env,
                 session.shared_settings(inputs, group, credentials),
                 group.purpose(),
             )
         }
-        None => {
-            own_credentials = session.credentials(inputs, Reason::PlanFailed).await?;
-            let settings = session.runner_settings(inputs, &workdir, &own_credentials);
-            let purpose = params.check.map_or(Purpose::Change, |_| Purpose::Check {
-                inputs: params.inputs_digest.as_str().into(),
-            });
-            (&own_credentials, own_credentials.env(inputs), settings, purpose)
-        }
+        None => (
+            session.runner_settings(inputs, &workdir, credentials),
+            purpose(params),
+        ),
     };
     let is_reported = !variant.is_hypothetical && variant.shared.is_none();
 
@@ -160,74 +146,29 @@ pub(super) async fn create(
         .with_hooks(&hooks)
         .with_purpose(&purpose)
         .with_unknown_time(variant.is_hypothetical);
-    let progress: &dyn Progress = if is_reported {
-        &*session.handle
-    } else {
-        &NoProgress
-    };
-    let PlanOutcome {
-        plan,
-        schemas,
-        sources,
-        mut diags,
-        redact,
-    } = plan_with(&settings, request, progress, extensions).await;
+    let outcome = plan_with(&settings, request, progress(session, is_reported), extensions).await;
+    let (schemas, sources, mut diags) = (outcome.schemas, outcome.sources, outcome.diags);
     diags.extend(kept.warnings());
-    variable_files::suggest(&mut diags, &bundle.root, &bundle.variable_files, || {
-        bundle.files.keys().chain(&bundle.other_files).cloned().collect()
-    });
-    if !stored.state.lineage.is_empty()
-        || session.settings.ignore_external
-        || session.settings.backend.is_some()
-    {
-        diags = without_migration_advice(diags);
-    }
-    if bundle.is_reduced {
-        diags.push(Diag::warning(
-            "Some files of the source are not available",
-            "The paths that scripts and arguments may refer to exceed 32 MiB, so Ashlar left out the uncertain ones. If a \
-             script or provider needs such a path, name it in a local value.",
-        ));
-    }
-    let redactor = inputs.redactor.with_engine(redact);
+    let diags = with_advice(diags, session, stored, &bundle);
+    let redactor = inputs.redactor.with_engine(outcome.redact);
     if is_reported {
-        session
-            .handle
-            .set_diagnostics(redactor.diagnostics(&diags, &sources));
+        let diagnostics = redactor.diagnostics(&diags, &sources);
+        session.handle.set_diagnostics(diagnostics);
     }
-    let Some((plan, encoded)) = plan.filter(|_| !diags.has_errors()) else {
-        let first_kind = diags.iter().find(|diag| diag.is_error()).and_then(Diag::kind);
-        let mut message = match (first_kind, variant.undeclared_import_message) {
-            (Some(DiagKind::UndeclaredImportTarget), Some(message)) => message,
-            _ => redactor.errors(&diags, &sources),
-        };
-        if lacks_variables {
-            message.insert_str(
-                0,
-                "Some ephemeral variables are missing. If the error below concerns them, restore them.\n",
-            );
-        }
-        // The missing inputs of a deleted Workspace can come back, so its errors are never permanent.
-        let reason = if from_current_spec {
-            classify(&diags)
-        } else {
-            Reason::PlanFailed
-        };
-        return Err(RunError::failed(reason, message));
+    let Some((plan, encoded)) = outcome.plan.filter(|_| !diags.has_errors()) else {
+        let errors = redactor.errors(&diags, &sources);
+        let message = variant
+            .undeclared_import_message
+            .filter(|_| is_undeclared_import(&diags));
+        let message = message.unwrap_or(errors);
+        return Err(failure(params, &diags, message, lacks_variables));
     };
-    external_state::check(session, slot, stored, &plan, &bundle).await?;
+    elsewhere::check_plan(session, slot, stored, &plan, &bundle).await?;
 
     let mut written = Changes::default();
     if plan.wants_approval() && is_reported {
-        written = workdir
-            .changes(&initial_files, session.env.shared.plan_files_limit)
-            .map_err(|error| {
-                let diag = Diag::error(
-                    "Failed to store the files written during plan",
-                    format!("{error}."),
-                );
-                RunError::failed(Reason::PlanFailed, redactor.errors(&diag.into(), &sources))
-            })?;
+        let changes = workdir.changes(&initial_files, session.env.shared.plan_files_limit);
+        written = changes.map_err(|error| storage_failure(&error, &redactor, &sources))?;
     }
     let of_providers = providers::storable(&hooks.provider_arguments(), &schemas);
     let unmarked = [inputs.withheld.clone(), remote_states.withheld(), of_providers].concat();
@@ -251,6 +192,75 @@ pub(super) async fn create(
         redactor,
         refreshes_all,
     })
+}
+
+fn options(session: &RunSession, scope: &PlanScope, dialect: Dialect) -> Result<Options, RunError> {
+    let workspace = &session.workspace.terraform_workspace;
+    plan_options(&session.settings.plan, scope, workspace, dialect)
+        .map_err(|error| RunError::failed(Reason::InvalidConfiguration, error.to_string()))
+}
+
+fn purpose(params: &PlanParams) -> Purpose {
+    params.check.map_or(Purpose::Change, |_| Purpose::Check {
+        inputs: params.inputs_digest.as_str().into(),
+    })
+}
+
+fn progress(session: &RunSession, is_reported: bool) -> &dyn Progress {
+    if is_reported {
+        &*session.handle
+    } else {
+        &NoProgress
+    }
+}
+
+/// Adapts the advice in the engine's diagnostics to the Workspace.
+fn with_advice(mut diags: Diags, session: &RunSession, stored: &Recovered, bundle: &Bundle) -> Diags {
+    variable_files::suggest(&mut diags, &bundle.root, &bundle.variable_files, || {
+        bundle.files.keys().chain(&bundle.other_files).cloned().collect()
+    });
+    if !stored.state.lineage.is_empty()
+        || session.settings.ignore_external
+        || session.settings.backend.is_some()
+    {
+        diags = without_migration_advice(diags);
+    }
+    if bundle.is_reduced {
+        diags.push(Diag::warning(
+            "Some files of the source are not available",
+            "The paths that scripts and arguments may refer to exceed 32 MiB, so Ashlar left out the uncertain ones. If a \
+             script or provider needs such a path, name it in a local value.",
+        ));
+    }
+    diags
+}
+
+fn is_undeclared_import(diags: &Diags) -> bool {
+    let first_kind = diags.iter().find(|diag| diag.is_error()).and_then(Diag::kind);
+    matches!(first_kind, Some(DiagKind::UndeclaredImportTarget))
+}
+
+fn failure(params: &PlanParams, diags: &Diags, mut message: String, lacks_variables: bool) -> RunError {
+    if lacks_variables {
+        let hint = "Some ephemeral variables are missing. If the error below concerns them, restore them.\n";
+        message.insert_str(0, hint);
+    }
+    // The missing inputs of a deleted Workspace can come back, so its errors are never permanent.
+    let is_current = matches!(params.configuration, Configuration::Current(_));
+    let reason = if is_current {
+        classify(diags)
+    } else {
+        Reason::PlanFailed
+    };
+    RunError::failed(reason, message)
+}
+
+fn storage_failure(error: &dyn Display, redactor: &Redactor, sources: &Sources) -> RunError {
+    let diag = Diag::error(
+        "Failed to store the files written during plan",
+        format!("{error}."),
+    );
+    RunError::failed(Reason::PlanFailed, redactor.errors(&diag.into(), sources))
 }
 
 /// Distinguishes errors in the configuration, which a retry cannot fix, from those that may be transient.

@@ -5,6 +5,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use ashlar_addr::ConfigResource;
 use ashlar_api::{ChangeCause, ChangeSet, DriftStatus, Reason};
 use ashlar_controller_model::{
     baseline::Baseline, change_set, moves::follow_drift, request::PlanParams, result::RunError,
@@ -95,17 +96,7 @@ pub(super) async fn explain(
         drift: memory.after(plan, schemas, unconfigured, &always.rules),
         providers: verified(plan, &created.provider_inputs, &earlier.providers),
         protected: match &created.tree {
-            Some(tree) if !created.is_from_last_applied => {
-                let planned = plan.changes.iter().map(|change| change.address.resource.config());
-                protected_resource(
-                    tree,
-                    plan.prior_state
-                        .resources
-                        .keys()
-                        .map(|address| address.config())
-                        .chain(planned),
-                )
-            }
+            Some(tree) if !created.is_from_last_applied => protected_resource(tree, resources(plan)),
             _ => earlier.protected.clone(),
         },
         is_from_flux: match plan.is_complete() && plan.options.mode == Mode::Normal {
@@ -165,6 +156,13 @@ pub(super) async fn explain(
         lost_objects,
         baseline,
     })
+}
+
+/// The resources in the prior state and in the changes of a plan.
+fn resources(plan: &Plan) -> impl Iterator<Item = ConfigResource> {
+    let planned = plan.changes.iter().map(|change| &change.address.resource);
+    let all = plan.prior_state.resources.keys().chain(planned);
+    all.map(|address| address.config())
 }
 
 fn preserving(always: &Preserved, drift: &[Drifted]) -> Preserved {

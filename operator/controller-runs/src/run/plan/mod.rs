@@ -45,10 +45,11 @@ use self::{
     state::PlanState,
 };
 use super::{
+    elsewhere,
     queue::Priority,
     session::{RunSession, run_blocking},
     stored_plan,
-    transfer::{superseded, trial, vacancy},
+    transfer::trial,
 };
 
 pub(super) async fn run(session: &RunSession, params: PlanParams) -> Result<RunResult, RunError> {
@@ -73,9 +74,9 @@ async fn run_admitted(session: &RunSession, params: PlanParams) -> Result<RunRes
     let mut backend = None;
     let outcome = async {
         let deadline = Instant::now() + session.timeout;
-        let work = vacancy::check(session, state.stored(), &params.configuration, &params.inputs);
+        let work = elsewhere::check_vacancy(session, state.stored(), &params.configuration, &params.inputs);
         run_until(session, deadline, Box::pin(work))?;
-        let work = superseded::check(session, state.stored(), &params);
+        let work = elsewhere::check_superseded(session, state.stored(), &params);
         run_until(session, deadline, Box::pin(work))?;
         let work = Box::pin(trial::read(session, state.stored(), &params));
         let external;

@@ -25,10 +25,11 @@ use super::{
     summary::{plan_status, plan_warnings},
 };
 use crate::run::{
+    elsewhere,
     lock::diverges,
     session::{RunSession, require_inputs},
     stored_plan,
-    transfer::{trial, vacancy},
+    transfer::trial,
 };
 
 pub(in crate::run) async fn run(session: &RunSession, params: &PreviewParams) -> Result<RunResult, RunError> {
@@ -50,7 +51,7 @@ async fn plan(session: &RunSession, params: &PreviewParams) -> Result<Outcome, R
             "The stored state is not the one that the Workspace expects. See the Workspace's status.";
         return Err(RunError::failed(Reason::StateConflict, message));
     }
-    Box::pin(vacancy::check(
+    Box::pin(elsewhere::check_vacancy(
         session,
         &stored,
         &request.configuration,

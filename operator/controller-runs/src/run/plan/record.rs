@@ -10,7 +10,7 @@ use ashlar_controller_model::{
     kept_files,
     message::format_errors,
     request::{Configuration, PlanParams},
-    result::{Outcome, PlanContents, RunError},
+    result::{Outcome, RunError},
     state::{entry_count, has_managed_resources, plan_basis},
     state_record::StateRecord,
     workspace_ref::RETAINED_INPUTS,
@@ -87,14 +87,8 @@ pub(super) async fn record(
         lost_objects,
         baseline,
     } = explained;
-    let Created {
-        plan,
-        bundle,
-        written,
-        sources,
-        redactor,
-        ..
-    } = &created;
+    let (plan, bundle, written) = (&created.plan, &created.bundle, &created.written);
+    let (redactor, sources) = (&created.redactor, &created.sources);
     let failed = |diags: Diags| RunError::failed(Reason::PlanFailed, redactor.errors(&diags, sources));
     let (has_changes, providers) = (plan.wants_approval(), provider_versions(plan));
     if let PlanState::Locked(locked) = state {
@@ -122,70 +116,47 @@ pub(super) async fn record(
         let review = review::of_plan(session, &digest, &created, &applied_inputs).await;
         pending = Some((review, applied_inputs));
     }
-    let Created {
-        plan,
-        encoded,
-        bundle,
-        written,
-        restored,
-        preserved,
-        exposure,
-        tree,
-        schemas,
-        sources,
-        diags,
-        redactor,
-        refreshes_all,
-        ..
-    } = created;
     let (review, applied_inputs) = pending.unzip();
-    // After a handover, a restore or an adoption, no applied plan is stored.
-    let history = &session.history;
-    let is_wanted = history.last_applied.is_none() || (history.has_only_fallback && !params.defer_lock);
-    // A fallback plan must find the objects, or a destroy would orphan them. A replacement fallback must find all.
-    let finds_objects = !has_changes
-        || !has_managed_resources(stored)
-        || (refreshes_all
-            && plan.is_complete()
-            && plan.options.mode == Mode::Normal
-            && lost_objects.is_empty()
-            && (history.last_applied.is_none() || plan.vanished().is_empty()));
-    // A plan that was created from the fallback must not replace it, which would invalidate the plan itself.
-    let is_fallback = is_wanted
-        && matches!(params.configuration, Configuration::Current(_))
-        && finds_objects
-        && session.settings.mode.changes_infrastructure()
-        && entry_count(stored) > 0;
+    let is_fallback = is_fallback(session, params, stored, &created, &lost_objects);
     if has_changes || is_fallback {
         let notes = PlanNotes {
-            preserved,
+            preserved: created.preserved,
             baseline: Some(baseline),
             binding,
             inputs: applied_inputs,
-            restored,
-            exposure,
+            restored: created.restored,
+            exposure: created.exposure,
         };
-        stored_plan::save(session, &digest, encoded, bundle, written, notes)
-            .await
-            .map_err(|diags| RunError::failed(Reason::PlanFailed, redactor.errors(&diags, &sources)))?;
+        stored_plan::save(
+            session,
+            &digest,
+            created.encoded,
+            created.bundle,
+            created.written,
+            notes,
+        )
+        .await
+        .map_err(failed)?;
     }
     if state.holds_lock() {
         prune_plans(session, stored, (has_changes || is_fallback).then_some(&digest)).await;
     }
 
+    let (plan, tree, schemas) = (created.plan, created.tree, created.schemas);
     let mut warnings = stored.warnings.clone();
     warnings.extend(warning);
     warnings.extend(unmatched_rules(&plan, &session.settings.ignored_drift));
+    let is_current = matches!(params.configuration, Configuration::Current(_)) && !params.scope.deleting;
+    let (current, rules) = (tree.as_ref().filter(|_| is_current), &params.rules);
     warnings.extend(unmatched::warnings(
         &plan,
-        tree.as_ref()
-            .filter(|_| matches!(params.configuration, Configuration::Current(_)) && !params.scope.deleting),
+        current,
         &schemas,
         inputs,
         &session.settings,
-        &params.rules,
+        rules,
     ));
-    warnings.extend(plan_warnings(&plan).chain(diags));
+    warnings.extend(plan_warnings(&plan).chain(created.diags));
     let mut status = plan_status(
         &plan,
         &schemas,
@@ -193,39 +164,59 @@ pub(super) async fn record(
         digest,
         plan_basis(&params.inputs_digest, stored),
         &session.settings.plan,
-        redactor.warnings(&warnings, &sources),
+        redactor.warnings(&warnings, sources),
     );
     status.basis.references = (has_changes && !keeps_digest).then(|| binding::references(inputs, keys));
     status.drift = drift.filter(|_| has_changes);
     add_causes(&mut status, &plan, &causes);
-    let contents = changes::contents(
-        &plan,
-        &stored.state,
-        session.settings.mode,
-        &lost_objects,
-        &session.history.record.holds,
-    );
+    let (mode, holds) = (session.settings.mode, &session.history.record.holds);
+    let mut contents = changes::contents(&plan, &stored.state, mode, &lost_objects, holds);
+    contents.is_fallback = is_fallback;
     if let Some(review) = review {
         let rendered = diff::render(
             plan,
             tree.as_ref(),
             &schemas,
-            &redactor,
+            redactor,
             &causes,
-            !params.rules.is_empty(),
+            !rules.is_empty(),
         );
-        publish::submit(session, &mut status, &review, rendered, &params.rules).await;
+        publish::submit(session, &mut status, &review, rendered, rules).await;
     }
     Ok(Outcome::Planned {
         plan: Box::new(status),
         outputs,
         providers,
         remainder_of,
-        contents: Some(PlanContents {
-            is_fallback,
-            ..contents
-        }),
+        contents: Some(contents),
     })
+}
+
+/// Whether the plan is stored in place of an applied plan.
+fn is_fallback(
+    session: &RunSession,
+    params: &PlanParams,
+    stored: &Recovered,
+    created: &Created,
+    lost_objects: &BTreeSet<String>,
+) -> bool {
+    // After a handover, a restore or an adoption, no applied plan is stored.
+    let (plan, history) = (&created.plan, &session.history);
+    let is_wanted = history.last_applied.is_none() || (history.has_only_fallback && !params.defer_lock);
+    // A fallback plan must find the objects, or a destroy would orphan them. A replacement fallback must find all.
+    let finds_objects = !plan.wants_approval()
+        || !has_managed_resources(stored)
+        || (created.refreshes_all
+            && plan.is_complete()
+            && plan.options.mode == Mode::Normal
+            && lost_objects.is_empty()
+            && (history.last_applied.is_none() || plan.vanished().is_empty()));
+    // A plan that was created from the fallback must not replace it, which would invalidate the plan itself.
+    is_wanted
+        && matches!(params.configuration, Configuration::Current(_))
+        && finds_objects
+        && session.settings.mode.changes_infrastructure()
+        && entry_count(stored) > 0
 }
 
 /// The digest of the interrupted plan, if it includes everything that this plan does.

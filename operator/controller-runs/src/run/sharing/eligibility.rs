@@ -1,12 +1,10 @@
 //! Decides, from a Workspace's earlier checks, whether its next one tries shared processes.
 
-use std::{
-    collections::HashMap,
-    sync::{Mutex, MutexGuard, PoisonError},
-};
+use std::collections::HashMap;
 
 use ashlar_controller_model::request::Check;
 use jiff::{SignedDuration, Timestamp};
+use parking_lot::{Mutex, MutexGuard};
 
 /// A shared process lacks the Workspace's files, so a private one verifies its results at this interval.
 const PRIVATE_INTERVAL: SignedDuration = SignedDuration::from_hours(24);
@@ -85,7 +83,7 @@ impl Eligibility {
     }
 
     fn lock(&self) -> MutexGuard<'_, HashMap<String, Record>> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+        self.0.lock()
     }
 }
 

@@ -9,7 +9,7 @@ use std::{
     collections::HashMap,
     path::{Path, PathBuf},
     sync::{
-        Arc, Mutex, PoisonError, Weak,
+        Arc, Weak,
         atomic::{AtomicU64, Ordering},
     },
 };
@@ -18,6 +18,7 @@ use ashlar_api::Dialect;
 use ashlar_controller_model::inputs::{CREDENTIALS_VERSION, RunInputs};
 use ashlar_provider::Purpose;
 use kube::Client;
+use parking_lot::Mutex;
 use serde_json::json;
 use sha2::{Digest, Sha256};
 use tokio::sync::OwnedMutexGuard;
@@ -126,7 +127,7 @@ impl Sharing {
     }
 
     fn group(&self, resources: Resources<'_>, key: GroupKey) -> Option<Arc<Group>> {
-        let mut groups = self.groups.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut groups = self.groups.lock();
         if let Some(group) = groups.get(&key).and_then(Weak::upgrade) {
             return Some(group);
         }

@@ -25,12 +25,12 @@ use crate::run::{
 /// The time limit of a transfer that a run cannot do without.
 pub(super) const TRANSFER_TIMEOUT: Duration = Duration::from_secs(120);
 /// How long an unresponsive backend can delay a run that only checks it.
-pub(super) const CHECK_TIMEOUT: Duration = Duration::from_secs(20);
+pub(in crate::run) const CHECK_TIMEOUT: Duration = Duration::from_secs(20);
 /// Lets a stopped apply replicate its last save, and still release the state lock before its process is killed.
 const STOP_GRACE: Duration = Duration::from_secs(3);
 
 /// All credentials of a run share one directory, so drop this before the run writes them again.
-pub(super) struct Access<'a> {
+pub(in crate::run) struct Access<'a> {
     session: &'a RunSession,
     inputs: &'a RunInputs,
     pub(super) bundle: Bundle,
@@ -38,7 +38,7 @@ pub(super) struct Access<'a> {
 }
 
 impl<'a> Access<'a> {
-    pub(super) async fn open(
+    pub(in crate::run) async fn open(
         session: &'a RunSession,
         configuration: &Configuration,
         inputs: &'a RunInputs,
@@ -72,11 +72,11 @@ impl<'a> Access<'a> {
         })
     }
 
-    pub(super) fn backend(&self) -> Result<ExternalState, RunError> {
+    pub(in crate::run) fn backend(&self) -> Result<ExternalState, RunError> {
         ExternalState::backend(self.session, &self.bundle, self.inputs, &self.credentials).map_err(run_error)
     }
 
-    pub(super) fn replica(&self) -> Result<ExternalState, RunError> {
+    pub(in crate::run) fn replica(&self) -> Result<ExternalState, RunError> {
         ExternalState::replica(self.session, &self.bundle, self.inputs, &self.credentials).map_err(run_error)
     }
 
@@ -87,7 +87,7 @@ impl<'a> Access<'a> {
     }
 
     /// Whether the location has anything but an empty state.
-    pub(super) async fn is_occupied(&self, external: &ExternalState) -> Result<bool, RunError> {
+    pub(in crate::run) async fn is_occupied(&self, external: &ExternalState) -> Result<bool, RunError> {
         let object = self.read(external).await?;
         Ok(object
             .is_some_and(|object| !ashlar_state::read(&object.bytes).is_ok_and(|state| state.is_empty())))
@@ -114,7 +114,7 @@ fn run_error(error: BackendError) -> RunError {
 }
 
 /// Abandons `request` after `limit`, or shortly after the run is stopped.
-pub(super) async fn bounded<T>(
+pub(in crate::run) async fn bounded<T>(
     stop: &StopFlag,
     limit: Duration,
     location: &str,

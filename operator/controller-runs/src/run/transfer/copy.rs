@@ -16,28 +16,24 @@ use super::{
 use crate::run::{backend::ExternalState, session::RunSession};
 
 /// Explains why an Operation of this type cannot be carried out, whatever the backend contains.
-pub(in crate::run) fn obstacle(
-    session: &RunSession,
-    ty: OperationType,
-    own: &Recovered,
-) -> Option<&'static str> {
-    match ty {
-        OperationType::Cutover if !is_absent(own) => Some(
-            "The Workspace already has a state, which a cut-over never replaces. To replace it with its replica, run `kubectl ashlar recover`.",
+pub(in crate::run) fn obstacle(session: &RunSession, ty: OperationType, own: &Recovered) -> Option<String> {
+    let message: &str = match ty {
+        OperationType::Cutover if !is_absent(own) => &format!(
+            "The Workspace already has a state, which a cut-over never replaces. To replace it with its replica, run `{}`.",
+            session.workspace.command("recover", &[])
         ),
         OperationType::Cutover if session.settings.backend.is_none() => {
-            Some("spec.state.backend is not set. Set it to {} to use the backend block of the root module.")
+            "spec.state.backend is not set. Set it to {} to use the backend block of the root module."
         }
         OperationType::Recover if session.settings.replica.is_none() => {
-            Some("spec.state.replica is not set. Set it to the location to recover from.")
+            "spec.state.replica is not set. Set it to the location to recover from."
         }
         OperationType::Recover if session.history.is_read_only && own.owner.is_none() && !is_absent(own) => {
-            Some(
-                "Another tool may be managing this state Secret. Stop that tool, and set spec.mode to Manage first.",
-            )
+            "Another tool may be managing this state Secret. Stop that tool, and set spec.mode to Manage first."
         }
-        _ => None,
-    }
+        _ => return None,
+    };
+    Some(message.to_owned())
 }
 
 fn source(access: &Access<'_>, ty: OperationType) -> Result<ExternalState, RunError> {
@@ -61,9 +57,9 @@ pub(in crate::run) async fn read(
         let replica = access.replica()?;
         if replica.location() != location && access.is_occupied(&replica).await? {
             let message = format!(
-                "The replica {} already has a state, so {location} may be outdated. Run `kubectl ashlar recover`, or move \
-                 the replica away first.",
-                replica.location()
+                "The replica {} already has a state, so {location} may be outdated. Run `{}`, or move the replica away first.",
+                replica.location(),
+                session.workspace.command("recover", &[])
             );
             return Err(RunError::failed(Reason::StateElsewhere, message));
         }

@@ -3,11 +3,9 @@
 //! `trial` reads the module's backend for a plan, `copy` serves the `Cutover` and `Recover` Operations, and `replica` writes
 //! saved states out. None of them takes the backend's lock.
 
-mod access;
+pub(super) mod access;
 pub(super) mod copy;
 pub(super) mod ledger;
 pub(super) mod replica;
 pub(super) mod replicate;
-pub(super) mod superseded;
 pub(super) mod trial;
-pub(super) mod vacancy;

@@ -12,7 +12,6 @@ use ashlar_controller_model::{
     message::{format_errors, truncate},
     replica::ReplicaReport,
     state::api_int,
-    workspace_ref::WorkspaceRef,
 };
 use ashlar_diag::Diags;
 use ashlar_port::StopFlag;
@@ -222,10 +221,10 @@ impl<'a> Replica<'a> {
     }
 
     fn conflict(&self, found: &str) -> ReplicaReport {
-        let WorkspaceRef { namespace, name, .. } = &self.session.workspace;
+        let recover = self.session.workspace.command("recover", &[]);
         let message = format!(
             "The replica {} has {found}. It is not overwritten, and applies wait. If it belongs to another stack, correct \
-             spec.state.replica. To continue from it, run `kubectl ashlar recover -n {namespace} {name}`. To keep the \
+             spec.state.replica. To continue from it, run `{recover}`. To keep the \
              Workspace's state instead, move the object away.",
             self.external.location()
         );

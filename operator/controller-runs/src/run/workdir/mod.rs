@@ -14,7 +14,7 @@ use std::{
     num::NonZeroU32,
     path::{Path, PathBuf},
     sync::{
-        Arc, Mutex, MutexGuard, PoisonError, Weak,
+        Arc, Weak,
         atomic::{AtomicU64, Ordering},
     },
 };
@@ -22,6 +22,7 @@ use std::{
 use ashlar_controller_model::bundle::Bundle;
 use ashlar_port::StopFlag;
 use jiff::Timestamp;
+use parking_lot::{Mutex, MutexGuard};
 use sha2::{Digest, Sha256};
 
 pub use self::disk::remove;
@@ -117,7 +118,7 @@ impl Workdirs {
     }
 
     fn live(&self) -> MutexGuard<'_, BTreeMap<PathBuf, Weak<Workdir>>> {
-        self.live.lock().unwrap_or_else(PoisonError::into_inner)
+        self.live.lock()
     }
 
     /// A unique name. It starts with a dot, so that it cannot collide with a namespace or Workspace.

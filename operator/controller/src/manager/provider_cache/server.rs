@@ -4,7 +4,7 @@ use std::{
     collections::{BTreeMap, VecDeque},
     io,
     pin::pin,
-    sync::{Arc, Mutex, PoisonError, Weak},
+    sync::{Arc, Weak},
     time::Duration,
 };
 
@@ -19,6 +19,7 @@ use ashlar_runner::AllowedProviders;
 use jiff::Timestamp;
 use k8s_openapi::api::core::v1::Secret;
 use kube::{Api, Client};
+use parking_lot::Mutex;
 use serde::Serialize;
 use serde_bytes::ByteBuf;
 use tokio::{
@@ -76,7 +77,7 @@ impl Default for Slots {
 impl Slots {
     /// Returns the slots of a namespace, unless it has too many connections.
     fn of_namespace(&self, namespace: &str) -> Option<Arc<Semaphore>> {
-        let mut namespaces = self.namespaces.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut namespaces = self.namespaces.lock();
         namespaces.retain(|_, slots| slots.strong_count() > 0);
         let slots = namespaces.get(namespace).and_then(Weak::upgrade);
         let slots = slots.unwrap_or_else(|| Arc::new(Semaphore::new(MAX_ACTIVE_PER_NAMESPACE)));

@@ -3,15 +3,13 @@
 use std::fs;
 
 use ashlar_controller_model::path::prefix;
+use ashlar_eval::paths::{MAX_DIRECTORIES, UNKNOWN};
 
 use super::{
     MAX_WORDS, Mention, Selector, is_script,
     words::{is_only_parents, join_parents, parent, resolve, words},
 };
-use crate::run::fetch::{
-    error::MAX_BUNDLE_BYTES,
-    paths::{MAX_DIRECTORIES, UNKNOWN},
-};
+use crate::run::fetch::error::MAX_BUNDLE_BYTES;
 
 /// Larger files are not searched for paths.
 const MAX_TEXT_BYTES: u64 = 1 << 20;

@@ -15,6 +15,7 @@ use std::{
 };
 
 use ashlar_diag::Sources;
+use ashlar_eval::paths::{Argument, MAX_DIRECTORIES, UNKNOWN, Uses};
 use ashlar_funcs::{FunctionContext, clean_path};
 use ashlar_runner::{Omission, SourceView};
 use ashlar_sources::{missing_submodules, omitted_entries};
@@ -25,7 +26,6 @@ use super::{
     collect::{Mount, find_mount},
     error::FetchError,
     files::EarlyFiles,
-    paths::{Argument, MAX_DIRECTORIES, UNKNOWN, Uses},
 };
 
 /// If more paths are selected, or more words are tested, the whole source is selected.

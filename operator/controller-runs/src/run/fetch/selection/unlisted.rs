@@ -5,10 +5,10 @@
 use std::collections::BTreeSet;
 
 use ashlar_controller_model::{bundle::Bundle, listed_files::ListedFiles};
+use ashlar_eval::paths::{UNKNOWN, Uses};
 use ashlar_runner::{Omission, SourceView};
 
 use super::words::{resolve, words};
-use crate::run::fetch::paths::{UNKNOWN, Uses};
 
 /// The files that `listed` excludes and that the configuration does not use.
 pub(in crate::run::fetch) fn unused(bundle: &Bundle, listed: &ListedFiles, uses: &Uses) -> BTreeSet<String> {

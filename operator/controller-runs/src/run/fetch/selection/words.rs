@@ -1,9 +1,8 @@
 //! Finds paths in commands and other text, and resolves them. No I/O.
 
 use ashlar_controller_model::path::{escapes, prefix};
+use ashlar_eval::paths::{TOP, UNKNOWN};
 use ashlar_funcs::clean_path;
-
-use crate::run::fetch::paths::{TOP, UNKNOWN};
 
 const MAX_PATH_BYTES: usize = 4096;
 /// Enough for `$(dirname "$(readlink -f "$0")")`.

@@ -9,13 +9,13 @@ use ashlar_value::Value;
 
 use super::error::Error;
 use crate::run::{
+    elsewhere,
     lock::LockedState,
     plan::{
         create::{Variant, create},
         diff,
     },
     session::RunSession,
-    transfer::vacancy,
 };
 
 /// Returns a state that contains the object, and a diff that shows only its import.
@@ -26,7 +26,8 @@ pub(super) async fn read(
     address: &ResourceInstance,
     id: &str,
 ) -> Result<(State, diff::Rendered), Error> {
-    let vacant = vacancy::check(session, &locked.stored, &params.configuration, &params.inputs).await;
+    let vacant =
+        elsewhere::check_vacancy(session, &locked.stored, &params.configuration, &params.inputs).await;
     vacant.map_err(|error| Error::of_read(session, error))?;
     let block = format!(
         "import {{\n  to = {address}\n  id = {}\n}}\n",

@@ -36,7 +36,7 @@ pub(in crate::run) async fn run(
         && let Ok(stored) = peek(session.client(), &slot).await
         && let Some(message) = copy::obstacle(session, params.operation.spec.ty, &stored)
     {
-        return Ok(Ok(Outcome::OperationFailed(message.to_owned())).into());
+        return Ok(Ok(Outcome::OperationFailed(message)).into());
     }
     let locked = LockedState::acquire_confirmed(session, "OperationTypePlan").await?;
     let work = async {
@@ -58,7 +58,7 @@ async fn plan(
     let (operation, stored) = (&params.operation, &locked.stored);
     let failed = |diags| Error::Run(RunError::with_reason(Reason::PlanFailed)(diags));
     if let Some(message) = copy::obstacle(session, operation.spec.ty, stored) {
-        return Err(Error::Invalid(message.to_owned()));
+        return Err(Error::Invalid(message));
     }
     let (mut import_diff, mut copied) = (None, None);
     let source = match (&params.import, &params.backend) {

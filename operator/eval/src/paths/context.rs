@@ -10,10 +10,10 @@ use std::{
     time::Duration,
 };
 
-use ashlar_eval::ConstantContext;
 use ashlar_funcs::{Budget, FileError, FileKind, FunctionContext, Timer, clean_path};
 
 use super::values::{TOP, Text, Values, live_bytes};
+use crate::scope::constant::ConstantContext;
 
 /// The evaluation limits of the process apply too.
 const MAX_CREATED_BYTES: usize = 128 << 20;
@@ -25,16 +25,17 @@ const MAX_LOCAL_ARGUMENT_BYTES: usize = 512;
 
 /// How a configuration uses paths. Relative paths start in the root module, and absolute ones with [`TOP`].
 #[derive(Debug, Default)]
-pub(in crate::run::fetch) struct Uses {
+pub struct Uses {
     /// The paths that functions read or test.
-    pub(in crate::run::fetch) files: BTreeSet<Arc<str>>,
+    pub files: BTreeSet<Arc<str>>,
     /// The patterns of `fileset`, including their directories.
-    pub(in crate::run::fetch) searches: BTreeSet<String>,
-    pub(in crate::run::fetch) arguments: BTreeSet<Argument>,
+    pub searches: BTreeSet<String>,
+    /// The commands, and the arguments that can leave their directory.
+    pub arguments: BTreeSet<Argument>,
     /// The other arguments that could be paths. They cannot leave the root module's directory.
-    pub(in crate::run::fetch) local_arguments: BTreeSet<Arc<str>>,
+    pub local_arguments: BTreeSet<Arc<str>>,
     /// Whether a limit stopped the analysis.
-    pub(in crate::run::fetch) is_incomplete: bool,
+    pub is_incomplete: bool,
 }
 
 impl Uses {
@@ -50,12 +51,13 @@ impl Uses {
 
 /// A string that a provider or provisioner receives.
 #[derive(Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(in crate::run::fetch) struct Argument {
-    pub(in crate::run::fetch) text: Text,
+pub struct Argument {
+    /// The value of the argument.
+    pub text: Text,
     /// Whether it is executed in the working directory.
-    pub(in crate::run::fetch) is_command: bool,
+    pub is_command: bool,
     /// The values of the block's `working_dir` argument.
-    pub(in crate::run::fetch) directories: Rc<BTreeSet<Text>>,
+    pub directories: Rc<BTreeSet<Text>>,
 }
 
 /// What built-in functions can access during an analysis.

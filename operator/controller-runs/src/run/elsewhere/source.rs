@@ -1,72 +1,11 @@
-//! Looks for evidence that a Workspace without state has its resources recorded somewhere else.
-//!
-//! Applying against an empty state would then create every resource a second time.
+//! Finds a state file or a backend block in the root module.
 
-use ashlar_api::Reason;
-use ashlar_config::{Module, backend_type, read_root};
-use ashlar_controller_model::{
-    bundle::{Bundle, engine_dialect},
-    path::prefix,
-    result::RunError,
-    state::{adoption, has_managed_resources},
-};
+use ashlar_config::{Module, read_root};
+use ashlar_controller_model::{bundle::Bundle, path::prefix, state::adoption};
 use ashlar_diag::Sources;
 use ashlar_eval::evaluate_constant;
-use ashlar_plan::{Action, Plan};
-use ashlar_runner::with_evaluation_limits;
-use ashlar_store::{Recovered, kube::Slot};
+use ashlar_store::kube::Slot;
 use ashlar_value::Dialect;
-
-use super::{session::RunSession, stored_plan};
-
-/// Fails if the plan creates resources that a state stored elsewhere may already track.
-pub(super) async fn check(
-    session: &RunSession,
-    slot: &Slot,
-    stored: &Recovered,
-    plan: &Plan,
-    bundle: &Bundle,
-) -> Result<(), RunError> {
-    let creates = plan.changes.iter().any(|change| change.action == Action::Create);
-    if !creates || !session.settings.check_external_state || has_managed_resources(stored) {
-        return Ok(());
-    }
-    let search = |bundle: &Bundle| {
-        with_evaluation_limits(|| in_source(bundle, engine_dialect(session.settings.dialect), slot))
-    };
-    let evidence = match session.history.applied_plan() {
-        None => in_cluster(session, plan).or_else(|| search(bundle)),
-        // A Workspace that has destroyed its resources can create them again. Only evidence added since then counts.
-        Some(digest) => {
-            let stored = stored_plan::load(session, digest).await.ok().flatten();
-            search(bundle).filter(|_| stored.is_none_or(|stored| search(&stored.bundle).is_none()))
-        }
-    };
-    let Some(evidence) = evidence else { return Ok(()) };
-    let mut message = format!(
-        "Nothing is applied, because existing resources could be created again: this Workspace's state is empty, \
-         but {evidence}. If no resources exist yet, set spec.state.ignoreExternal to true instead."
-    );
-    let dialect = engine_dialect(session.settings.dialect);
-    let backend = backend_type(&bundle.root_files(dialect), dialect);
-    if session.settings.backend.is_none()
-        && matches!(backend.as_deref(), Some("s3" | "gcs" | "azurerm" | "http"))
-    {
-        message +=
-            " To copy the state without an export, set spec.state.backend and run `kubectl ashlar cutover`.";
-    }
-    Err(RunError::failed(Reason::StateElsewhere, message))
-}
-
-fn in_cluster(session: &RunSession, plan: &Plan) -> Option<String> {
-    let found = session.history.elsewhere.as_ref()?;
-    let mut created = plan
-        .changes
-        .iter()
-        .filter(|change| change.action == Action::Create);
-    let duplicates = created.any(|change| !change.provider.provider.is_builtin());
-    (duplicates || !found.is_of_provider_objects).then(|| found.text.clone())
-}
 
 fn migration(slot: &Slot) -> String {
     format!(
@@ -79,7 +18,7 @@ fn migration(slot: &Slot) -> String {
 }
 
 /// Describes a state file or a backend in the root module, and how to adopt its state.
-fn in_source(bundle: &Bundle, dialect: Dialect, slot: &Slot) -> Option<String> {
+pub(super) fn in_source(bundle: &Bundle, dialect: Dialect, slot: &Slot) -> Option<String> {
     let state_file = match slot.workspace() {
         "default" => format!("{}terraform.tfstate", prefix(&bundle.root)),
         name => format!(
@@ -126,7 +65,7 @@ fn in_source(bundle: &Bundle, dialect: Dialect, slot: &Slot) -> Option<String> {
 }
 
 /// The arguments with which a kubernetes backend selects a cluster.
-pub(super) const CLUSTER_ARGUMENTS: [&str; 3] = ["host", "config_context", "config_context_cluster"];
+pub(in crate::run) const CLUSTER_ARGUMENTS: [&str; 3] = ["host", "config_context", "config_context_cluster"];
 
 /// The `secret_suffix` of a kubernetes backend that names this namespace and no particular cluster.
 fn suffix_in_namespace(root: &Module, namespace: &str) -> Option<String> {

@@ -7,13 +7,12 @@ use std::{
     sync::Arc,
 };
 
-use ashlar_runner::SourceView;
 use ashlar_value::{Data, Type, Value, convert};
 
 /// Stands for a part of a string that is not known.
-pub(in crate::run::fetch) const UNKNOWN: char = SourceView::WILDCARD;
+pub const UNKNOWN: char = '\u{1}';
 /// The absolute path of the source, which differs between runs.
-pub(in crate::run::fetch) const TOP: &str = "/\u{2}";
+pub const TOP: &str = "/\u{2}";
 /// The only segment of [`TOP`].
 pub(super) const TOP_NAME: char = '\u{2}';
 /// The key of all elements of a list or set.
@@ -26,10 +25,11 @@ const MAX_DEPTH: usize = 32;
 
 /// A string, number or bool.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(in crate::run::fetch) struct Text {
-    pub(in crate::run::fetch) text: Arc<str>,
+pub struct Text {
+    /// The string, which can contain [`UNKNOWN`].
+    pub text: Arc<str>,
     /// Whether it derives from the content of a file, which is usually a document and not a command.
-    pub(in crate::run::fetch) is_from_file: bool,
+    pub is_from_file: bool,
 }
 
 impl Text {
@@ -45,7 +45,7 @@ impl Text {
     }
 
     /// Whether it can be part of a path outside the directory in which that path starts.
-    pub(in crate::run::fetch) fn can_leave(&self) -> bool {
+    pub fn can_leave(&self) -> bool {
         self.text.contains("..") || self.text.contains(TOP)
     }
 }
@@ -54,7 +54,7 @@ impl Text {
 ///
 /// Indexing retains the strings, so a collection whose structure is lost can be represented by its strings alone.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Values(Rc<Node>);
+pub struct Values(Rc<Node>);
 
 #[derive(Debug, Default)]
 struct Node {
@@ -114,19 +114,23 @@ impl Values {
         Self::new(texts.into_iter().collect(), BTreeMap::new())
     }
 
-    pub(super) fn text(text: &str) -> Self {
+    /// One string.
+    pub fn text(text: &str) -> Self {
         Self::of_texts([Text::new(text)])
     }
 
-    pub(super) fn unknown() -> Self {
+    /// Any value.
+    pub fn unknown() -> Self {
         Self::text(UNKNOWN.encode_utf8(&mut [0; 4]))
     }
 
-    pub(super) fn list(elements: Self) -> Self {
+    /// A list or set of any of `elements`.
+    pub fn list(elements: Self) -> Self {
         Self::object([(ELEMENT, elements)])
     }
 
-    pub(super) fn object<'a>(attributes: impl IntoIterator<Item = (&'a str, Self)>) -> Self {
+    /// An object with these attributes.
+    pub fn object<'a>(attributes: impl IntoIterator<Item = (&'a str, Self)>) -> Self {
         let entries = attributes
             .into_iter()
             .map(|(name, value)| (Text::new(name), value));
@@ -134,7 +138,7 @@ impl Values {
     }
 
     /// A map in which each of the keys can have any of the values.
-    pub(super) fn map(keys: &Self, values: &Self) -> Self {
+    pub fn map(keys: &Self, values: &Self) -> Self {
         let limit = if values.bytes() > NODE_BYTES * MAX_COMBINATIONS {
             1
         } else {
@@ -144,7 +148,8 @@ impl Values {
         Self::new(BTreeSet::new(), entries.collect())
     }
 
-    pub(super) fn of_value(value: &Value, is_from_file: bool) -> Self {
+    /// The strings of a value, in its structure.
+    pub fn of_value(value: &Value, is_from_file: bool) -> Self {
         let nested = |value| Self::of_value(value, is_from_file);
         match (value.data(), value.as_items(), value.as_entries()) {
             (Data::Null(_), ..) => Self::default(),
@@ -159,7 +164,8 @@ impl Values {
         }
     }
 
-    pub(super) fn union(all: impl IntoIterator<Item = Self>) -> Self {
+    /// Any of `all`.
+    pub fn union(all: impl IntoIterator<Item = Self>) -> Self {
         let mut all: Vec<Self> = all.into_iter().filter(|values| values.bytes() > 0).collect();
         all.dedup_by(|a, b| Rc::ptr_eq(&a.0, &b.0));
         if all.len() <= 1 {

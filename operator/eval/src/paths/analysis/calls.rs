@@ -8,7 +8,7 @@ use ashlar_syntax::{Call, ExprKind, parse_template};
 use ashlar_value::{Dialect, Value};
 
 use super::{Analysis, Scope};
-use crate::run::fetch::paths::{
+use crate::paths::{
     strings::{self, combinations, concatenate},
     values::{TOP, Text, Values},
 };
@@ -16,8 +16,8 @@ use crate::run::fetch::paths::{
 /// The content of a larger file is unknown.
 const MAX_FILE_BYTES: usize = 1 << 20;
 
-impl<'a> Analysis<'a> {
-    pub(super) fn call(&mut self, call: &Call, scope: &Scope<'a>) -> Values {
+impl Analysis<'_> {
+    pub(super) fn call(&mut self, call: &Call, scope: &Scope<'_>) -> Values {
         if let Some(joined) = self.join(call, scope) {
             return joined;
         }
@@ -27,9 +27,9 @@ impl<'a> Analysis<'a> {
         {
             *last = last.elements();
         }
-        let Some(builtin) = ashlar_funcs::find(&call.name.name, scope.member.module.dialect) else {
+        let Some(builtin) = ashlar_funcs::find(&call.name.name, scope.dialect) else {
             let result = Values::transformed(&args);
-            self.pass(&result, false, &BTreeSet::new());
+            self.pass(&result);
             return result;
         };
         let arg = |index: usize| args.get(index).cloned().unwrap_or_default();
@@ -50,7 +50,7 @@ impl<'a> Analysis<'a> {
     }
 
     /// A call of `join` with a literal list, in which the order of the elements is known.
-    fn join(&mut self, call: &Call, scope: &Scope<'a>) -> Option<Values> {
+    fn join(&mut self, call: &Call, scope: &Scope<'_>) -> Option<Values> {
         let ("join", [separator, list]) = (&*call.name.name, &call.args[..]) else {
             return None;
         };
@@ -110,8 +110,8 @@ impl<'a> Analysis<'a> {
         }))
     }
 
-    fn render(&mut self, templates: &Values, variables: &Values, scope: &Scope<'a>) -> Values {
-        let mut scope = Scope::of((scope.module, scope.member));
+    fn render(&mut self, templates: &Values, variables: &Values, scope: &Scope<'_>) -> Values {
+        let mut scope = Scope::new(scope.module, scope.dialect);
         for name in variables.keys().texts() {
             let values = self
                 .context

@@ -1,0 +1,233 @@
+//! Stops a Workspace whose resources may be recorded in another state, because it would create them a second time.
+//!
+//! The reconciler looks for [`Evidence::Cluster`], because a run cannot list states. A run looks for the other kinds.
+
+pub(super) mod source;
+
+use ashlar_api::Reason;
+use ashlar_config::backend_type;
+use ashlar_controller_model::{
+    bundle::{Bundle, engine_dialect},
+    request::{Configuration, Inputs, PlanParams, RunSettings},
+    result::RunError,
+    state::{has_managed_resources, is_absent},
+};
+use ashlar_plan::{Action, Plan};
+use ashlar_runner::with_evaluation_limits;
+use ashlar_state::same_content;
+use ashlar_store::{Recovered, kube::Slot};
+
+use self::source::in_source;
+use super::{
+    session::{RunSession, require_inputs},
+    stored_plan,
+    transfer::access::{Access, CHECK_TIMEOUT, bounded},
+};
+
+/// A sign of another state.
+#[derive(Clone, Copy, Debug)]
+pub enum Evidence {
+    /// A state Secret with the same name or origin, or an annotation that shows that the Workspace had a state.
+    Cluster,
+    /// A state file or a backend block in the root module.
+    Source,
+    /// Any state in the backend or the replica. `spec.state.ignoreExternal` does not disable this check.
+    Occupied,
+    /// A later version of the Workspace's own state in the backend, which Terraform has written since the cut-over.
+    Superseded,
+}
+
+/// What a Workspace has of its own.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum OwnState {
+    Absent,
+    WithoutResources,
+    WithResources,
+}
+
+impl Evidence {
+    /// Whether this kind of evidence stops a Workspace.
+    pub fn counts(self, settings: &RunSettings, own: OwnState, has_applied: bool) -> bool {
+        let may_duplicate = settings.check_external_state && own != OwnState::WithResources;
+        match self {
+            Self::Cluster => may_duplicate && !has_applied,
+            Self::Source => may_duplicate,
+            Self::Occupied => settings.requires_vacancy() && own == OwnState::Absent,
+            Self::Superseded => settings.backend.is_some() && own != OwnState::Absent && !has_applied,
+        }
+    }
+
+    pub(super) fn counts_in(self, session: &RunSession, stored: &Recovered) -> bool {
+        let own = match has_managed_resources(stored) {
+            true => OwnState::WithResources,
+            false if is_absent(stored) => OwnState::Absent,
+            false => OwnState::WithoutResources,
+        };
+        self.counts(&session.settings, own, session.history.applied_plan().is_some())
+    }
+}
+
+/// Fails if the plan creates resources despite evidence in the cluster or the source.
+pub(super) async fn check_plan(
+    session: &RunSession,
+    slot: &Slot,
+    stored: &Recovered,
+    plan: &Plan,
+    bundle: &Bundle,
+) -> Result<(), RunError> {
+    let created = || {
+        plan.changes
+            .iter()
+            .filter(|change| change.action == Action::Create)
+    };
+    if created().next().is_none() || !Evidence::Source.counts_in(session, stored) {
+        return Ok(());
+    }
+    let dialect = engine_dialect(session.settings.dialect);
+    let search = |bundle: &Bundle| with_evaluation_limits(|| in_source(bundle, dialect, slot));
+    let evidence = match session.history.applied_plan() {
+        None => {
+            let uses_provider = created().any(|change| !change.provider.provider.is_builtin());
+            let in_cluster = session.history.elsewhere.as_ref();
+            let in_cluster = in_cluster.filter(|found| uses_provider || !found.is_of_provider_objects);
+            in_cluster
+                .map(|found| found.text.clone())
+                .or_else(|| search(bundle))
+        }
+        // A Workspace that has destroyed its resources can create them again. Only evidence added since then counts.
+        Some(digest) => {
+            let stored = stored_plan::load(session, digest).await.ok().flatten();
+            search(bundle).filter(|_| stored.is_none_or(|stored| search(&stored.bundle).is_none()))
+        }
+    };
+    let Some(evidence) = evidence else { return Ok(()) };
+    let mut message = format!(
+        "Nothing is applied, because existing resources could be created again: this Workspace's state is empty, \
+         but {evidence}. If no resources exist yet, set spec.state.ignoreExternal to true instead."
+    );
+    let backend = backend_type(&bundle.root_files(dialect), dialect);
+    if session.settings.backend.is_none()
+        && matches!(backend.as_deref(), Some("s3" | "gcs" | "azurerm" | "http"))
+    {
+        let cutover = session.workspace.command("cutover", &[]);
+        message +=
+            &format!(" To copy the state without an export, set spec.state.backend and run `{cutover}`.");
+    }
+    Err(RunError::failed(Reason::StateElsewhere, message))
+}
+
+/// Fails if the Workspace has no state, and its backend or replica has one or cannot be read.
+pub(super) async fn check_vacancy(
+    session: &RunSession,
+    own: &Recovered,
+    configuration: &Configuration,
+    inputs: &Inputs,
+) -> Result<(), RunError> {
+    if !Evidence::Occupied.counts_in(session, own) {
+        return Ok(());
+    }
+    let inputs = require_inputs(inputs, Reason::PlanFailed)?;
+    let access = Access::open(session, configuration, inputs).await?;
+    let (reason, message) = match Box::pin(find_occupied(session, &access)).await {
+        Ok(Some(found)) => (
+            Reason::StateElsewhere,
+            format!(
+                "Nothing is planned or applied, because existing resources could be created again: this Workspace has no state, but {found}"
+            ),
+        ),
+        Err(RunError::Failed { reason, message }) => (
+            reason,
+            format!(
+                "This Workspace has no state, and waits until it can check whether its backend or replica has one. {message}"
+            ),
+        ),
+        result => return result.map(drop),
+    };
+    Err(RunError::failed(reason, message))
+}
+
+/// Describes the state that was found, and the command that copies it.
+async fn find_occupied(session: &RunSession, access: &Access<'_>) -> Result<Option<String>, RunError> {
+    let [cutover, recover] = ["cutover", "recover"].map(|verb| session.workspace.command(verb, &[]));
+    let backend = session.settings.backend.as_ref().map(|_| access.backend());
+    // The replica comes first, because a backend at another location is outdated after the cut-over.
+    if session.settings.replica.is_some() {
+        let replica = access.replica()?;
+        if access.is_occupied(&replica).await? {
+            let location = replica.location();
+            let mut text = format!("its replica {location} has one. To recover it, run `{recover}`.");
+            if matches!(&backend, Some(Ok(backend)) if backend.location() == location) {
+                text += &format!(" If Terraform has managed it until now, run `{cutover}` instead.");
+            }
+            return Ok(Some(text));
+        }
+    }
+    let Some(backend) = backend.transpose()? else {
+        return Ok(None);
+    };
+    let (is_occupied, location) = (access.is_occupied(&backend).await?, backend.location());
+    Ok(is_occupied.then(|| format!("its backend {location} has one. To take it over, run `{cutover}`.")))
+}
+
+/// Fails if the backend has a later version of the state. An unreadable backend is ignored, because it may have been retired.
+pub(super) async fn check_superseded(
+    session: &RunSession,
+    own: &Recovered,
+    params: &PlanParams,
+) -> Result<(), RunError> {
+    if params.scope.deleting || !Evidence::Superseded.counts_in(session, own) {
+        return Ok(());
+    }
+    let inputs = require_inputs(&params.inputs, Reason::PlanFailed)?;
+    let access = Access::open(session, &params.configuration, inputs).await?;
+    let Ok(backend) = access.backend() else {
+        return Ok(());
+    };
+    let location = backend.location();
+    // A replica at this location has its own check, which also finds locks and other lineages.
+    let has_replica = session.settings.replica.is_some() && !session.history.is_read_only;
+    if has_replica
+        && access
+            .replica()
+            .is_ok_and(|replica| replica.location() == location)
+    {
+        return Ok(());
+    }
+    let object = bounded(&session.handle.stop, CHECK_TIMEOUT, location, backend.read()).await;
+    let later = object
+        .ok()
+        .flatten()
+        .and_then(|object| ashlar_state::read(&object.bytes).ok())
+        .filter(|found| found.lineage == own.state.lineage && found.serial >= own.state.serial)
+        .filter(|found| !same_content(found, &own.state));
+    let Some(later) = later else { return Ok(()) };
+    let message = format!(
+        "Nothing is planned, because {location} has changes (serial {}) that the state Secret (serial {}) lacks. Stop \
+         applying with Terraform. Then set spec.state.replica to {{}} and run `{}`, or copy the state with \
+         `ashlar state push`. To discard those changes instead, remove spec.state.backend.",
+        later.serial,
+        own.state.serial,
+        session.workspace.command("recover", &[])
+    );
+    Err(RunError::failed(Reason::BackendFailed, message))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::{Evidence::*, OwnState::*, *};
+
+    #[test]
+    fn only_evidence_in_the_source_counts_after_an_apply() {
+        let mut spec = serde_json::json!({"source": {"inline": {"files": {}}}, "state": {"backend": {}}});
+        let counted = |spec: &serde_json::Value, own, has_applied| {
+            let settings = RunSettings::of(&serde_json::from_value(spec.clone()).unwrap());
+            [Cluster, Source, Superseded].map(|evidence| evidence.counts(&settings, own, has_applied))
+        };
+        assert_eq!(counted(&spec, Absent, false), [true, true, false]);
+        assert_eq!(counted(&spec, WithoutResources, false), [true, true, true]);
+        assert_eq!(counted(&spec, WithoutResources, true), [false, true, false]);
+        assert_eq!(counted(&spec, WithResources, false), [false, false, true]);
+        spec["state"]["ignoreExternal"] = true.into();
+        assert_eq!(counted(&spec, WithoutResources, false), [false, false, true]);
+    }
+}

@@ -1,0 +1,172 @@
+//! Runs the watches and background tasks of a started operator, and stops them in order.
+
+use std::{
+    sync::{Arc, atomic::Ordering},
+    time::Duration,
+};
+
+use ashlar_controller_integrations::task::Services;
+use ashlar_controller_model::workspace_ref::WorkspaceRef;
+use ashlar_controller_reconciler::{
+    cluster::{
+        cache::ApiCache,
+        membership::Membership,
+        service_accounts::ServiceAccountMode,
+        trigger::{ReconcileTrigger, Requests, Scope},
+    },
+    resolve::execution::JobMode,
+    workspace::{context::Context, reconcile},
+};
+use ashlar_controller_runs::{executor::in_process::InProcessExecutor, run::queue::FairQueue};
+use ashlar_provider::WarmPool;
+use ashlar_store::kube::{OperatorKey, Presence};
+use kube::Client;
+use tokio::{sync::watch, task::JoinSet};
+
+use super::{
+    args::OperatorArgs,
+    http::Readiness,
+    process::{self, store_error},
+    rescue, retained_states,
+    watches::Watches,
+};
+
+pub(super) struct Operator {
+    pub(super) args: OperatorArgs,
+    /// The name of this replica.
+    pub(super) name: String,
+    pub(super) services: Arc<Services>,
+    pub(super) watch_client: Client,
+    pub(super) cache: ApiCache,
+    pub(super) key: OperatorKey,
+    pub(super) presence: Presence,
+    pub(super) readiness: Arc<Readiness>,
+    pub(super) executor: Arc<InProcessExecutor>,
+    pub(super) plans: Arc<FairQueue>,
+    pub(super) pool: Option<Arc<WarmPool>>,
+}
+
+impl Operator {
+    /// Returns after `shutdown` is set, once the results of all runs are recorded.
+    pub(super) async fn serve(
+        self,
+        trigger: ReconcileTrigger,
+        requests: Vec<(Scope, Requests)>,
+        mut shutdown: watch::Receiver<bool>,
+    ) -> anyhow::Result<()> {
+        let Self {
+            args,
+            name,
+            services,
+            watch_client,
+            cache,
+            key,
+            presence,
+            readiness,
+            executor,
+            plans,
+            pool,
+        } = self;
+        let (context, scopes) = (&services.context, &args.scopes());
+        let (client, protection) = (&context.client, &context.options.namespace_protection);
+        tracing::info!(replica = presence.id(), "starting the operator");
+        let mut maintenance: JoinSet<_> = pool.iter().map(|pool| pool.clone().run_eviction()).collect();
+        maintenance.spawn(plans.adapt(pool.clone()));
+        maintenance.spawn(process::release_free_memory());
+        if args.metrics_address.is_some() {
+            maintenance.spawn(retained_states::report(context.clone(), scopes.to_vec()));
+        }
+        let _protection_watches = protection
+            .as_ref()
+            .map(|protection| protection.watch(&watch_client));
+        let annotating: JoinSet<_> = protection
+            .iter()
+            .map(|protection| protection.clone().maintain())
+            .collect();
+        let mut membership = Membership::new(client, &args.operator_namespace, &group(&args, scopes), &name);
+        // Find the other replicas first, or this replica would briefly claim every Workspace.
+        membership.observe(&context.ownership).await;
+        let (stop_watches, watches_stopped) = watch::channel(false);
+        let watches = Watches {
+            context: context.clone(),
+            client: watch_client,
+            cache,
+            trigger,
+            readiness: readiness.clone(),
+            service_accounts: args.service_accounts != ServiceAccountMode::Disabled,
+            jobs: args.jobs.jobs != JobMode::Disabled,
+            rescue: args.protect_namespaces.then(|| {
+                Arc::new(rescue::StateRescue {
+                    client: client.clone(),
+                    key,
+                    presence: presence.clone(),
+                    operator_namespace: args.operator_namespace.clone(),
+                    binding: args.rescue_binding.clone(),
+                    scopes: scopes.to_vec(),
+                    pending: Default::default(),
+                })
+            }),
+            label_selector: args.watch_label_selector.clone(),
+            shutdown: watches_stopped,
+        };
+        let grace = args
+            .shutdown_grace
+            .map(|seconds| Duration::from_secs(seconds.into()));
+        let (stop_tasks, tasks_stopped) = watch::channel(false);
+        let tasks = watches.serve_integrations(&services, scopes, &tasks_stopped);
+        let lifecycle = async {
+            let serve = async {
+                // A replica that cannot list Workspaces must not take any from the others.
+                tokio::select! {
+                    () = readiness.wait() => {}
+                    () = membership.follow(&context.ownership) => {}
+                }
+                membership.maintain(&context.ownership).await
+            };
+            tokio::select! {
+                () = serve => {}
+                _ = shutdown.wait_for(|requested| *requested) => {}
+            }
+            tracing::info!("shutting down; waiting for active runs");
+            // Stop annotating namespaces now, to avoid competing with a new replica that has other settings.
+            drop(annotating);
+            let hand_over = async {
+                context.draining.store(true, Ordering::SeqCst);
+                stop_tasks.send_replace(true);
+                membership.leave().await;
+                tasks.join_all().await;
+            };
+            // The reconciler keeps running meanwhile, and publishes each result when its run finishes.
+            tokio::join!(biased; executor.drain(grace), hand_over);
+            stop_watches.send_replace(true);
+        };
+        tokio::join!(watches.run(requests), lifecycle);
+
+        // A reconcile that was in progress may have started another run.
+        executor.drain(grace).await;
+        if let Some(pool) = &pool {
+            pool.close().await;
+        }
+        for workspace in executor.workspaces() {
+            report_last_run(context, &workspace).await;
+        }
+        if let Some(protection) = protection {
+            protection.flush().await;
+        }
+        presence.leave().await.map_err(store_error)
+    }
+}
+
+/// Identifies the group of replicas that watch the same Workspaces and divide them among themselves.
+fn group(args: &OperatorArgs, scopes: &[Scope]) -> String {
+    serde_json::json!([args.key_secret, scopes, args.watch_label_selector]).to_string()
+}
+
+async fn report_last_run(context: &Context, WorkspaceRef { namespace, name, .. }: &WorkspaceRef) {
+    for _ in 0..3 {
+        let Err(error) = reconcile(context, namespace, name).await else {
+            return;
+        };
+        tracing::warn!(%error, namespace, name, "failed to record the result of a run");
+    }
+}
