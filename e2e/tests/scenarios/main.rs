@@ -25,6 +25,7 @@ mod encryption;
 mod error_locations;
 mod evaluation_limits;
 mod events;
+mod explain;
 mod failure;
 mod fleet;
 mod freshness;

@@ -62,7 +62,9 @@ pub async fn create(client: &Client, object: &PlanApproval, dry_run: bool) -> an
         && status.message.contains("is being terminated")
     {
         anyhow::bail!(
-            "A PlanApproval cannot be created in a terminating namespace. To approve the plan, set spec.approval.approvedPlan to its digest."
+            "A PlanApproval cannot be created in a terminating namespace. For the remedy, run: kubectl ashlar explain {} -n {}",
+            object.spec.workspace,
+            client.default_namespace()
         );
     }
     created

@@ -1,10 +1,10 @@
 //! Selects the plan of a Workspace that a user can review or decide on. Pure.
 
 use anyhow::{Context, bail, ensure};
-use ashlar_api::{ApprovalState, Mode, PlanStatus, Standing, Workspace};
+use ashlar_api::{ApprovalState, Mode, PlanStatus, Standing, Workspace, plugin_command};
 use kube::ResourceExt;
 
-use crate::workspace::describe;
+use crate::workspace::{describe, key};
 
 /// The latest plan, unless the inputs have changed since it was created.
 pub fn current(workspace: &Workspace) -> anyhow::Result<&PlanStatus> {
@@ -42,9 +42,9 @@ pub fn pending<'a>(workspace: &'a Workspace, wanted: Option<&String>) -> anyhow:
     );
     if let Some(digest) = wanted.filter(|digest| **digest != plan.digest) {
         bail!(
-            "The pending plan is {}, not {digest:?}. Review it with: kubectl ashlar plan {}",
+            "The pending plan is {}, not {digest:?}. Review it with: {}",
             plan.digest,
-            workspace.name_any()
+            plugin_command("plan", &key(workspace), &[])
         );
     }
     Ok(plan)

@@ -3,7 +3,7 @@
 use clap::{Parser, Subcommand};
 
 use super::{
-    connection::ConnectionArgs, create, decide, drift, edit, graph, logs, onboard, operation,
+    connection::ConnectionArgs, create, decide, drift, edit, explain, graph, logs, onboard, operation,
     output::ListArgs, output_values, plan, policy, transfer,
 };
 
@@ -41,6 +41,8 @@ pub(super) enum Command {
     Ui(super::ui::Args),
     /// List Workspaces with their plans and approvers.
     Get(ListArgs),
+    /// Show why a Workspace is not applied: every obstacle, who can remove it, and how.
+    Explain(explain::Args),
     /// Show the latest plan of a Workspace, with sensitive values masked.
     ///
     /// With --pull-request, the command fails if a preview failed, was skipped or has not finished. Unless you name exactly one
@@ -48,8 +50,9 @@ pub(super) enum Command {
     Plan(plan::Args),
     /// Show the pending plan of a Workspace, ask for confirmation, and approve it in your name.
     ///
-    /// The command fails if the operator reports within ten seconds that the approval does not count. The approval of a
-    /// pull request's preview counts after the merge, if the plan is the same.
+    /// If your approval would not count, the command fails before the review, unless you pass --yes or withdraw a
+    /// rejection. It also fails if the operator reports within ten seconds that the approval does not count. The approval
+    /// of a pull request's preview counts after the merge, if the plan is the same.
     Approve(decide::Args),
     /// Reject the pending plan of a Workspace. The plan is not applied unless you approve it later.
     Reject(decide::Args),
@@ -59,7 +62,7 @@ pub(super) enum Command {
     Graph(graph::Args),
     /// List the recorded plans and applies, oldest first. Previews of pull requests are omitted.
     Runs(ListArgs),
-    /// Print the log and the diagnostics of a Workspace's latest Run.
+    /// Print the log and the diagnostics of a Workspace's latest Run, and name the Run of a failed apply.
     Logs(logs::Args),
     /// Print the outputs of a Workspace.
     ///

@@ -2,17 +2,21 @@
 
 use anyhow::{Context, bail, ensure};
 use ashlar_api::{
-    ApprovalDecision, Approver, PlanApproval, PlanApprovalSpec, PlanStatus, Workspace, escape_line,
+    ApprovalDecision, Approver, Obstacle, PlanApproval, PlanApprovalSpec, PlanStatus, Workspace, escape_line,
+    plugin_command,
 };
 use ashlar_client::{
     approval::{self, create},
+    obstacles,
     plan::{earlier, ensure_approvable, pending},
+    workspace::key,
 };
+use k8s_openapi::api::authentication::v1::UserInfo;
 use kube::{Api, Client, ResourceExt};
 
 use super::{
     cluster::{self, POLL_INTERVAL, api_error, current_user, describe},
-    differences, plan,
+    differences, explain, plan,
     selection::Selection,
 };
 use crate::ui::Printer;
@@ -57,15 +61,22 @@ pub(super) async fn run(
     );
     let wanted = args.digest.first();
     let workspace = cluster::workspace(&client, args.selection.single()?).await?;
+    if decision == ApprovalDecision::Approve {
+        explain::print_failed_apply(&client, &workspace, printer).await;
+    }
     let (digest, plan) = match (pending(&workspace, wanted), earlier(&workspace, wanted)) {
         (Err(_), Some(digest)) if decision == ApprovalDecision::Reject => (digest, None),
         (plan, _) => plan.map(|plan| (&plan.digest, Some(plan)))?,
     };
-    let mut object = new_decision(&client, &workspace, decision, digest, plan).await?;
+    let user = current_user(&client).await?;
+    let basis = plan.map(|plan| &plan.basis);
+    let mut object = approval::new(&workspace, None, &user, decision, digest, basis);
     object.spec.comment.clone_from(&args.comment);
     if let Some(plan) = plan.filter(|_| decision == ApprovalDecision::Approve) {
-        // A missing permission is reported before the user spends time on the review.
-        create(&client, &object, true).await?;
+        check_approver(&client, &workspace, &object, &user, args.yes, printer)
+            .await
+            .and_then(|()| ensure_approvable(&workspace))
+            .inspect_err(|_| explain::print(obstacles::current(&workspace), printer))?;
         review(&client, &workspace, plan, args.yes, printer).await?;
     }
     let created = create(&client, &object, false).await?;
@@ -114,15 +125,9 @@ pub(super) async fn offer(
         printer.result(&plan::review_text(workspace, &diff));
     }
     plan::print_context(workspace, plan, printer);
-    let object = new_decision(
-        client,
-        workspace,
-        ApprovalDecision::Approve,
-        &plan.digest,
-        Some(plan),
-    )
-    .await?;
-    if let Err(error) = create(client, &object, true).await {
+    let (user, decision) = (current_user(client).await?, ApprovalDecision::Approve);
+    let object = approval::new(workspace, None, &user, decision, &plan.digest, Some(&plan.basis));
+    if let Err(error) = check_approver(client, workspace, &object, &user, yes, printer).await {
         printer.note(&escape_line(&format!(
             "Another user must approve the plan. {error:#}"
         )));
@@ -143,16 +148,34 @@ pub(super) async fn offer(
     Ok(Offer::Approved)
 }
 
-async fn new_decision(
+/// Fails if the user may not create the approval or if it would not count, so that no time is spent on the review.
+async fn check_approver(
     client: &Client,
     workspace: &Workspace,
-    decision: ApprovalDecision,
-    digest: &str,
-    plan: Option<&PlanStatus>,
-) -> anyhow::Result<PlanApproval> {
-    let user = current_user(client).await?;
-    let basis = plan.map(|plan| &plan.basis);
-    Ok(approval::new(workspace, None, &user, decision, digest, basis))
+    object: &PlanApproval,
+    user: &UserInfo,
+    yes: bool,
+    printer: &Printer,
+) -> anyhow::Result<()> {
+    create(client, object, true).await?;
+    let approval = workspace.status.iter().flat_map(|status| &status.approval);
+    let mut rejections = approval.flat_map(|approval| &approval.rejected_by);
+    let has_rejected = rejections.any(|rejection| rejection.username == object.spec.approver);
+    check_counts(obstacles::current(workspace), user, yes || has_rejected, printer)
+}
+
+/// Fails if the user's approval would not count. With `only_warn`, for a script or to withdraw a rejection, it warns instead.
+pub(super) fn check_counts(
+    obstacles: &[Obstacle],
+    user: &UserInfo,
+    only_warn: bool,
+    printer: &Printer,
+) -> anyhow::Result<()> {
+    if let Some(reason) = obstacles::why_ignored(obstacles, user) {
+        ensure!(only_warn, "{reason}");
+        printer.note(&escape_line(&format!("Warning: {reason}")));
+    }
+    Ok(())
 }
 
 /// Verifies the published diff, shows it and asks for confirmation. The diff is verified even with `--yes`, because the
@@ -164,7 +187,6 @@ async fn review(
     yes: bool,
     printer: &Printer,
 ) -> anyhow::Result<()> {
-    ensure_approvable(workspace)?;
     if yes && plan.diff.is_none() {
         return Ok(());
     }
@@ -215,8 +237,9 @@ async fn await_effect(client: &Client, object: &PlanApproval, plan: &PlanStatus)
             && status.spent_plans.contains(&plan.digest)
         {
             return Ok(format!(
-                "The plan of Operation {} was approved. See its result with: kubectl get operations",
-                operation.name
+                "The plan of Operation {0} was approved. See its result with: kubectl get operation {0} -n {1}",
+                operation.name,
+                client.default_namespace()
             ));
         }
         let state = format!("Workspace status: {}", describe(&workspace).replace('\n', " "));
@@ -247,7 +270,8 @@ async fn await_effect(client: &Client, object: &PlanApproval, plan: &PlanStatus)
         if status.spent_plans.contains(&object.spec.digest) {
             ensure!(
                 object.spec.decision == ApprovalDecision::Approve,
-                "The rejection came too late: the apply has started. To stop it, run `kubectl ashlar cancel`. {state}"
+                "The rejection came too late: the apply has started. To stop it, run `{}`. {state}",
+                plugin_command("cancel", &key(&workspace), &[])
             );
             return Ok(state);
         }
@@ -275,8 +299,9 @@ async fn await_effect(client: &Client, object: &PlanApproval, plan: &PlanStatus)
             "The plan was superseded, so your decision has no effect. {state}"
         );
     }
-    Ok(
-        "The operator has not processed the decision yet. Check it with: kubectl ashlar get -o wide"
-            .to_owned(),
-    )
+    Ok(format!(
+        "The operator has not processed the decision yet. Check it with: kubectl ashlar explain {} -n {}",
+        object.spec.workspace,
+        client.default_namespace()
+    ))
 }

@@ -3,12 +3,14 @@
 use std::time::Duration;
 
 use anyhow::{Context, bail, ensure};
-use ashlar_api::{PULL_REQUEST_LABEL, Reason, Run, RunOutcome, RunReport, escape_line, escape_message};
+use ashlar_api::{
+    PULL_REQUEST_LABEL, Reason, Run, RunOutcome, RunReport, RunType, escape_line, escape_message,
+};
 use kube::{Api, Client, ResourceExt};
 
 use super::{
     cluster::{self, api_error, ready},
-    names,
+    explain, names,
     pull_request::lookup,
     runs,
     selection::parse_number,
@@ -39,7 +41,7 @@ pub(super) async fn run(client: Client, args: &Args, printer: &Printer) -> anyho
         (None, Some(number)) => preview(&client, number, args, printer).await?,
         (None, None) => latest(&client, args, printer).await?,
     };
-    let api: Api<Run> = Api::default_namespaced(client);
+    let api: Api<Run> = Api::default_namespaced(client.clone());
     let mut run = api
         .get(&name)
         .await
@@ -60,6 +62,14 @@ pub(super) async fn run(client: Client, args: &Args, printer: &Printer) -> anyho
         print_new_lines(&report, &mut printed, printer);
         if report.outcome != RunOutcome::Running || !args.follow {
             printer.result(&conclusion(&report));
+            // The plan that follows a failed apply succeeds, and would hide the failure.
+            if run.spec.ty == RunType::Plan
+                && args.run.is_none()
+                && args.pull_request.is_none()
+                && let Ok(workspace) = cluster::workspace(&client, &args.name).await
+            {
+                explain::print_failed_apply(&client, &workspace, printer).await;
+            }
             return Ok(());
         }
         tokio::time::sleep(POLL_INTERVAL).await;

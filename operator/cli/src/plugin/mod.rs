@@ -13,6 +13,7 @@ mod decide;
 mod differences;
 mod drift;
 mod edit;
+mod explain;
 mod generated;
 mod get;
 mod graph;
@@ -107,6 +108,7 @@ async fn run(Cli { connection, command }: Cli, printer: &Printer) -> anyhow::Res
         Command::Recover(args) => transfer::recover::run(client.await?, &args, printer).await?,
         Command::Completion { shell } => complete::script(shell, printer),
         Command::Get(args) => get::run(client.await?, &args, printer).await?,
+        Command::Explain(args) => explain::run(client.await?, &args, printer).await?,
         Command::Plan(args) => match args.selection.pull_request {
             Some(number) => pull_request::plan::run(client.await?, number, &args, printer).await?,
             None => plan::run(client.await?, &args, printer).await?,

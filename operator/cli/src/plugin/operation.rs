@@ -43,18 +43,14 @@ pub(super) enum Command {
     /// Remove the mark that would replace a resource instance.
     Untaint(Instance),
     /// Record the outcome of an uncertain change, after you have checked it.
+    #[command(group = clap::ArgGroup::new("outcome").args(["import", "absent"]).required(true))]
     Resolve {
         #[command(flatten)]
         request: Request,
         /// Address from the Workspace's `status.run.uncertain`.
         address: String,
         /// The object was created: import it with this ID.
-        #[arg(
-            long,
-            value_name = "ID",
-            required_unless_present = "absent",
-            conflicts_with = "absent"
-        )]
+        #[arg(long, value_name = "ID")]
         import: Option<String>,
         /// The change left no object that is missing from the state.
         #[arg(long)]

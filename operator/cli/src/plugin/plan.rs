@@ -4,23 +4,18 @@ use std::time::{Duration, Instant};
 
 use anyhow::Context;
 use ashlar_api::{
-    PlanDiff, PlanReview, PlanStatus, RuleResult, Standing, Workspace, escape_controls, escape_line,
-    escape_message,
+    Obstacle, PlanDiff, PlanReview, PlanStatus, RuleResult, Standing, Workspace, escape_controls,
+    escape_line, escape_message,
 };
-use ashlar_client::diff;
 pub(super) use ashlar_client::plan::current;
+use ashlar_client::{diff, obstacles};
 use kube::Client;
 
-use super::{
-    cluster::{self, describe},
-    differences,
-    output::document,
-    selection::Selection,
-};
+use super::{cluster, differences, explain, output::document, selection::Selection};
 use crate::ui::Printer;
 
-/// After this time without a response to an edit, the earlier plan is shown.
-const EDIT_TIMEOUT: Duration = Duration::from_secs(5);
+/// After this time without a response to an edit, the earlier status is shown.
+pub(super) const EDIT_TIMEOUT: Duration = Duration::from_secs(5);
 
 #[derive(clap::Args)]
 pub(super) struct Args {
@@ -49,8 +44,12 @@ pub(super) async fn run(client: Client, args: &Args, printer: &Printer) -> anyho
         None => current(workspace).is_ok() && start.elapsed() >= EDIT_TIMEOUT,
     };
     let workspace = cluster::wait_until(&client, name, args.timeout, printer, is_planned).await?;
-    let plan = current(&workspace)?;
-    let diff = read_diff(&client, name, plan).await?;
+    explain::print_failed_apply(&client, &workspace, printer).await;
+    let print_obstacles = |_: &anyhow::Error| explain::print(obstacles::current(&workspace), printer);
+    let plan = current(&workspace).inspect_err(print_obstacles)?;
+    let diff = read_diff(&client, name, plan)
+        .await
+        .inspect_err(print_obstacles)?;
     printer.result(&match args.output {
         Format::Text => review_text(&workspace, &diff),
         format => encode(&diff.json, format)?,
@@ -89,42 +88,27 @@ pub(super) fn print_context(workspace: &Workspace, plan: &PlanStatus, printer: &
         printer.note(&format!("Warning: {}", escape_message(warning)));
     }
     let results = plan.rules.iter().flat_map(|rules| &rules.results);
-    print_rules_and_holds(results, workspace, printer);
+    print_other_rules(results, obstacles::current(workspace), printer);
     if plan.standing == Standing::Applied {
         printer.note("This plan has already been applied.");
     }
     printer.note(&escape_line(&format!("Digest: {}", plan.digest)));
-    printer.note(&escape_line(&format!(
-        "Workspace status: {}",
-        describe(workspace).replace('\n', " ")
-    )));
+    printer.note(&format!("\n{}", explain::describe(workspace).trim_end()));
 }
 
-pub(super) fn print_rules_and_holds<'a>(
+/// Prints the results that no obstacle reports, such as warnings.
+pub(super) fn print_other_rules<'a>(
     results: impl IntoIterator<Item = &'a RuleResult>,
-    workspace: &Workspace,
+    obstacles: &[Obstacle],
     printer: &Printer,
 ) {
     for result in results {
-        printer.note(&escape_line(&format!("{:?}: {}", result.effect, result.message)));
-    }
-    for hold in workspace.status.iter().flat_map(|status| &status.holds) {
-        let changes = hold.changes.iter().map(|(action, addresses)| {
-            format!(
-                "{action} {}",
-                Vec::from_iter(addresses.iter().cloned()).join(", ")
-            )
-        });
-        let user = hold
-            .user
-            .as_ref()
-            .map(|user| format!(", {user}"))
-            .unwrap_or_default();
-        printer.note(&escape_line(&format!(
-            "Hold ({}{user}): {}",
-            hold.reason,
-            Vec::from_iter(changes).join("; ")
-        )));
+        if !obstacles
+            .iter()
+            .any(|obstacle| obstacle.message.contains(&result.message))
+        {
+            printer.note(&escape_line(&format!("{:?}: {}", result.effect, result.message)));
+        }
     }
 }
 

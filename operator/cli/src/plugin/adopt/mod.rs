@@ -63,8 +63,8 @@ pub(super) async fn run(client: &Client, args: &Args, printer: &Printer) -> anyh
         };
         ensure!(
             is_done,
-            "Secret {from} does not exist, or is not a state that a Workspace has used. Run `kubectl ashlar state adopt` \
-             to list the retained states."
+            "Secret {from} does not exist, or is not a state that a Workspace has used. Run `kubectl ashlar state adopt \
+             -n {namespace}` to list the retained states."
         );
         printer.result(&format!("workspace.ashlar.dev/{name} already has this state\n"));
         return Ok(());

@@ -16,9 +16,8 @@ const CLOUDS: [(&str, &str, &str); 3] = [
     ("google", "gcs", "GOOGLE_"),
     ("azurerm", "azurerm", "ARM_"),
 ];
-/// A variable is treated as a credential if a word of its name ends with one of these.
-const SECRET_WORDS: &str = "AUTH CERTIFICATE CREDENTIALS KEY KEYFILE PASS PASSPHRASE PASSWD PASSWORD PAT PWD SECRET \
-             TOKEN";
+/// Words that only resemble a credential's name. For the operator a match masks a value, but here it rejects an option.
+const ORDINARY_WORDS: [&str; 5] = ["AUTH0", "AUTHORITY", "KEYCLOAK", "KEYSPACE", "KEYVAULT"];
 
 #[derive(clap::Args)]
 #[command(next_help_heading = "Credential options")]
@@ -153,9 +152,8 @@ fn is_variable_name(name: &str) -> bool {
 }
 
 fn is_secret_name(name: &str) -> bool {
-    name.to_ascii_uppercase()
-        .split('_')
-        .any(|word| SECRET_WORDS.split(' ').any(|secret| word.ends_with(secret)))
+    let words = name.split('_').filter(|word| !ORDINARY_WORDS.contains(word));
+    ashlar_runner::is_secret_name(&Vec::from_iter(words).join("_"))
 }
 
 /// Whether a value has a URL with a user, query or fragment, a private key, or the external ID of an AWS role.

@@ -177,6 +177,8 @@ fn credentials_are_rejected_without_being_repeated() {
             "--env-from",
         ),
         ("--env PGPASSWORD=CANARY", "--env-from"),
+        ("--env SENTRY_DSN=CANARY", "--env-from"),
+        ("--env AWS_ACCESS_KEY_ID=CANARY", "--env-from"),
         ("--env HTTPS_PROXY=me:CANARY@proxy.test", "--env-from"),
         ("--env-from aws:TOKEN=CANARY", "names of environment variables"),
         ("--url https://me:CANARY/1@git.test/a", "--url"),

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use anyhow::ensure;
+use anyhow::{Context, ensure};
 use ashlar_api::{ApprovalDecision, PreviewPhase, PullRequestState, escape_message};
 use ashlar_client::approval;
 use kube::Client;
@@ -15,7 +15,7 @@ use super::{
 use crate::{
     plugin::{
         cluster::current_user,
-        decide::{Args, QUESTION, announce, confirm},
+        decide::{Args, QUESTION, announce, check_counts, confirm},
     },
     ui::Printer,
 };
@@ -33,7 +33,12 @@ pub(in crate::plugin) async fn run(
     previews.check_digests(&candidates, &args.digest, args.yes)?;
     let user = current_user(&client).await?;
     let mut objects = Vec::new();
-    for Candidate { workspace, plan, .. } in &candidates {
+    for Candidate {
+        workspace,
+        entry,
+        plan,
+    } in &candidates
+    {
         let pull_request = Some(&previews.object);
         let mut object = approval::new(
             workspace,
@@ -46,6 +51,13 @@ pub(in crate::plugin) async fn run(
         object.spec.comment.clone_from(&args.comment);
         // A missing permission is reported before the review, and before any decision is recorded.
         approval::create(&client, &object, true).await?;
+        if decision == ApprovalDecision::Approve {
+            let rejecters = previews.users(&plan.digest, ApprovalDecision::Reject);
+            let only_warn = args.yes || rejecters.contains(&&*object.spec.approver);
+            check_counts(&entry.obstacles, &user, only_warn, printer).with_context(|| {
+                format!("No decision was recorded, because of Workspace {:?}", entry.name)
+            })?;
+        }
         objects.push(object);
     }
     for omission in omissions {

@@ -11,7 +11,10 @@ use serde_json::Value as Json;
 
 use super::{lookup, previews::Previews};
 use crate::{
-    plugin::plan::{Args, Format, encode, print_rules_and_holds, review_text},
+    plugin::{
+        explain,
+        plan::{Args, Format, encode, print_other_rules, review_text},
+    },
     ui::Printer,
 };
 
@@ -31,7 +34,7 @@ pub(in crate::plugin) async fn run(
             Format::Text => review_text(workspace, &diff),
             format => encode(&diff.json, format)?,
         });
-        print_context(&previews, workspace, entry, printer);
+        print_context(&previews, entry, printer);
         return Ok(());
     }
     if workspaces.is_empty() {
@@ -47,7 +50,7 @@ pub(in crate::plugin) async fn run(
             }
             Ok((entry, diff)) => {
                 printer.note(&format!("=== Workspace {name} ==="));
-                print_context(&previews, workspace, entry, printer);
+                print_context(&previews, entry, printer);
                 printer.note("");
                 members.push(format!("{}:{}", Json::from(name), diff.json));
             }
@@ -104,20 +107,21 @@ pub(super) fn print_titled(
 ) {
     let (name, text) = (workspace.name_any(), review_text(workspace, diff));
     printer.result(&format!("=== Workspace {name} ===\n{text}"));
-    print_context(previews, workspace, entry, printer);
+    print_context(previews, entry, printer);
     printer.note("");
 }
 
 /// Prints what a reviewer needs to know in addition to the diff.
-fn print_context(previews: &Previews, workspace: &Workspace, entry: &WorkspacePreview, printer: &Printer) {
+fn print_context(previews: &Previews, entry: &WorkspacePreview, printer: &Printer) {
     let status = &previews.status;
     let print = |line: String| printer.note(&escape_line(&line));
     printer.note("");
     for note in &entry.notes {
         printer.note(&format!("Note: {}", escape_message(note)));
     }
-    print_rules_and_holds(&entry.rules, workspace, printer);
-    if entry.phase == PreviewPhase::Denied {
+    print_other_rules(&entry.rules, &entry.obstacles, printer);
+    explain::print(&entry.obstacles, printer);
+    if entry.phase == PreviewPhase::Denied && entry.obstacles.is_empty() {
         print(previews.describe(entry));
     }
     let state = match status.state {

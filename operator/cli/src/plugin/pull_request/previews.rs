@@ -219,14 +219,14 @@ impl Previews {
                     ApprovalDecision::Approve => "approve",
                     ApprovalDecision::Reject => "reject",
                 };
-                let name = match workspaces {
-                    [workspace] => workspace.name_any(),
-                    _ => "NAME".to_owned(),
-                };
-                bail!(
-                    "Pull request {number} was merged. To {verb} the Workspace's own plan, run: kubectl ashlar {verb} {name} -n {}",
-                    self.namespace()
-                )
+                let commands = String::from_iter(workspaces.iter().map(|workspace| {
+                    format!(
+                        "\nkubectl ashlar {verb} {} -n {}",
+                        workspace.name_any(),
+                        self.namespace()
+                    )
+                }));
+                bail!("Pull request {number} was merged, so {verb} each Workspace's own plan.{commands}")
             }
         }
     }

@@ -126,14 +126,12 @@ impl Transfer<'_> {
     async fn follow(&self, name: &str, is_new: bool) -> anyhow::Result<()> {
         let api = Api::<Operation>::default_namespaced(self.client.clone());
         // Repeating a recovery that has finished in the meantime would start another one.
+        let object = format!("operation -n {} {name}", self.client.default_namespace());
         let next = match self.ty {
-            OperationType::Cutover => "Repeat this command to continue",
-            _ => "It continues without this command. Follow it with `kubectl get operations`",
+            OperationType::Cutover => "Repeat this command to continue".to_owned(),
+            _ => format!("It continues without this command. Follow it with `kubectl get {object}`"),
         };
-        let advice = format!(
-            "{next}, or withdraw the Operation with: kubectl delete operation -n {} {name}",
-            self.client.default_namespace()
-        );
+        let advice = format!("{next}, or withdraw the Operation with: kubectl delete {object}");
         let (mut start, mut offered, mut shown) = (Instant::now(), None, String::new());
         loop {
             let operation = api

@@ -71,7 +71,8 @@ async fn recover(transfer: &Transfer<'_>, name: &str, is_named: bool) -> anyhow:
     if is_trial && !is_named {
         transfer.printer.note(&format!(
             "Workspace {name} is skipped, because it only plans against its backend. To take that state over, use \
-             `kubectl ashlar cutover`."
+             `kubectl ashlar cutover {name} -n {}`.",
+            transfer.client.default_namespace()
         ));
         return Ok(());
     }

@@ -86,11 +86,11 @@ fn an_approval_of_all_workspaces_leaves_out_only_those_with_nothing_to_apply() {
 
 #[test]
 fn a_merged_pull_request_refers_to_the_workspace() {
-    let (mut previews, workspaces) = fixture(&[Planned]);
+    let (mut previews, workspaces) = fixture(&[Planned, Planned]);
     previews.status.state = PullRequestState::Merged;
     assert_fails(
         previews.candidates(&workspaces, Approve, true),
-        "kubectl ashlar approve w0 -n team",
+        "kubectl ashlar approve w0 -n team\nkubectl ashlar approve w1 -n team",
     );
 }
 

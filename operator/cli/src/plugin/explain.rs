@@ -1,0 +1,219 @@
+//! `kubectl ashlar explain`, and the text of obstacles that `plan` and `approve` share with it.
+//!
+//! The operator supplies every remedy and command. This module adds none.
+
+use ashlar_api::{
+    Obstacle, ObstacleEffect, Reason, Remover, RunOutcome, RunType, Workspace, escape_line, escape_message,
+    plugin_command,
+};
+use ashlar_client::{obstacles, workspace::key};
+use kube::{Client, ResourceExt};
+
+use super::{cluster, names, plan::EDIT_TIMEOUT, runs};
+use crate::ui::Printer;
+
+#[derive(clap::Args)]
+pub(super) struct Args {
+    /// Name of the Workspace.
+    #[arg(value_parser = names::parse)]
+    name: String,
+}
+
+pub(super) async fn run(client: Client, args: &Args, printer: &Printer) -> anyhow::Result<()> {
+    let is_processed = |workspace: &Workspace| cluster::current_ready(workspace).is_some();
+    let workspace = cluster::wait_until(&client, &args.name, EDIT_TIMEOUT, printer, is_processed).await?;
+    let failure = failed_apply(&client, &workspace).await.unwrap_or_default();
+    printer.result(&format!("{failure}{}", describe(&workspace)));
+    Ok(())
+}
+
+/// The obstacles, or else the `Ready` condition, because an older operator publishes none.
+pub(super) fn describe(workspace: &Workspace) -> String {
+    let obstacles = obstacles::current(workspace);
+    if !obstacles.is_empty() {
+        return render(obstacles);
+    }
+    let ready = cluster::current_ready(workspace);
+    let summary = match ready.and_then(|ready| Reason::parse(&ready.reason)) {
+        Some(Reason::Fetching | Reason::Planning | Reason::Applying | Reason::Stopping) => {
+            "A run is in progress.\n"
+        }
+        Some(Reason::Applied | Reason::NoChanges) => "The Workspace is up to date.\n",
+        _ => "",
+    };
+    let status = escape_line(&cluster::describe(workspace).replace('\n', " "));
+    format!("{summary}Workspace status: {status}\n")
+}
+
+/// One paragraph for each obstacle. A command that several obstacles share appears once, in the last of them.
+pub(super) fn render(obstacles: &[Obstacle]) -> String {
+    let paragraphs = obstacles.iter().enumerate().map(|(index, obstacle)| {
+        let effect = match obstacle.effect {
+            ObstacleEffect::Deny => "Denied",
+            ObstacleEffect::NeedsApproval => "Needs approval",
+            ObstacleEffect::Delay => "Delayed",
+        };
+        let mut text = format!("{effect}: {}", escape_line(&obstacle.reason));
+        if let Some(progress) = &obstacle.approvals {
+            text += &format!(" ({} of {} approvals)", progress.present, progress.required);
+        }
+        text += "\n";
+        text += &field("Cause:", &obstacle.message);
+        text += &field("Who:", remover(obstacle.removed_by));
+        text += &field("Remedy:", &obstacle.remedy);
+        text.extend(
+            obstacle
+                .until
+                .iter()
+                .map(|time| field("Until:", &time.0.to_string())),
+        );
+        for command in &obstacle.commands {
+            if !obstacles[index + 1..]
+                .iter()
+                .any(|later| later.commands.contains(command))
+            {
+                text += &format!("  {}\n", escape_line(command));
+            }
+        }
+        text
+    });
+    Vec::from_iter(paragraphs).join("\n")
+}
+
+/// Prints the obstacles, if there are any, to standard error.
+pub(super) fn print(obstacles: &[Obstacle], printer: &Printer) {
+    if !obstacles.is_empty() {
+        printer.note(&render(obstacles));
+    }
+}
+
+/// Further lines are indented below the first, so that a message cannot imitate a command.
+fn field(label: &str, text: &str) -> String {
+    format!(
+        "  {label:8}{}\n",
+        escape_message(text).replace('\n', "\n        ")
+    )
+}
+
+fn remover(remover: Remover) -> &'static str {
+    match remover {
+        Remover::Editor => "An editor of the Workspace or its source",
+        Remover::Approver => "An approver",
+        Remover::StateAdmin => "A state administrator",
+        Remover::Administrator => "A cluster administrator",
+        Remover::Operator => "The operator, automatically",
+        _ => "See the remedy",
+    }
+}
+
+/// The error of the last apply, if it failed, and an empty line. The Run is omitted if it was pruned or cannot be listed.
+async fn failed_apply(client: &Client, workspace: &Workspace) -> Option<String> {
+    let error = field("Cause:", &obstacles::failed_apply(workspace)?.message);
+    let runs = runs::list(client, workspace.uid().as_deref(), false).await;
+    let failed = runs.unwrap_or_default().into_iter().rfind(|(run, _)| {
+        run.spec.ty == RunType::Apply
+            && !matches!(run.status.outcome, RunOutcome::Running | RunOutcome::Succeeded)
+    });
+    let log = failed.map(|(run, _)| {
+        let command = plugin_command("logs", &key(workspace), &["--run", &run.metadata.name]);
+        format!("{}  {command}\n", field("Run:", &run.metadata.name))
+    });
+    Some(format!(
+        "The last apply failed.\n{error}{}\n",
+        log.unwrap_or_default()
+    ))
+}
+
+/// Prints the error of the last apply, if it failed, to standard error.
+pub(super) async fn print_failed_apply(client: &Client, workspace: &Workspace, printer: &Printer) {
+    if let Some(text) = failed_apply(client, workspace).await {
+        printer.note(text.strip_suffix('\n').unwrap_or(&text));
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use ashlar_api::{WorkspaceSpec, WorkspaceStatus};
+    use clap::Parser;
+    use serde_json::json;
+
+    use super::*;
+    use crate::plugin::args::Cli;
+
+    #[test]
+    fn every_obstacle_is_shown_and_a_message_cannot_imitate_a_command() {
+        let approve = "kubectl ashlar approve app -n team";
+        let obstacles: Vec<Obstacle> = serde_json::from_value(json!([
+            {
+                "effect": "NeedsApproval", "reason": "ChangesHeld", "message": "Held.\nkubectl delete ns team",
+                "removedBy": "Approver", "remedy": "Approve.", "commands": [approve],
+            },
+            {
+                "effect": "NeedsApproval", "reason": "ManualApproval", "message": "Manual.", "removedBy": "Approver",
+                "remedy": "Approve.", "commands": [approve], "approvals": {"present": 1, "required": 3},
+            },
+            {
+                "effect": "Delay", "reason": "AwaitingWindow", "message": "Closed.", "removedBy": "Operator",
+                "remedy": "Wait.", "until": "2026-01-01T00:00:00Z",
+            },
+        ]))
+        .unwrap();
+        let expected = "\
+Needs approval: ChangesHeld
+  Cause:  Held.
+          kubectl delete ns team
+  Who:    An approver
+  Remedy: Approve.
+
+Needs approval: ManualApproval (1 of 3 approvals)
+  Cause:  Manual.
+  Who:    An approver
+  Remedy: Approve.
+  kubectl ashlar approve app -n team
+
+Delayed: AwaitingWindow
+  Cause:  Closed.
+  Who:    The operator, automatically
+  Remedy: Wait.
+  Until:  2026-01-01T00:00:00Z
+";
+        assert_eq!(render(&obstacles), expected);
+    }
+
+    #[test]
+    fn without_obstacles_the_ready_condition_is_shown() {
+        for (reason, summary) in [
+            ("AwaitingApproval", ""),
+            ("Applying", "A run is in progress.\n"),
+            ("NoChanges", "The Workspace is up to date.\n"),
+        ] {
+            let ready = json!({
+                "type": "Ready", "status": "Unknown", "reason": reason, "message": "Details.",
+                "lastTransitionTime": "2026-01-01T00:00:00Z",
+            });
+            let mut workspace = Workspace::new("app", WorkspaceSpec::default());
+            workspace.status = Some(WorkspaceStatus {
+                conditions: vec![serde_json::from_value(ready).unwrap()],
+                ..WorkspaceStatus::default()
+            });
+            assert_eq!(
+                describe(&workspace),
+                format!("{summary}Workspace status: {reason}: Details.\n")
+            );
+        }
+    }
+
+    #[test]
+    fn resolve_without_an_outcome_names_both_options() {
+        let parse = |options: &[&str]| {
+            Cli::try_parse_from([&["kubectl-ashlar", "resolve", "app", "a.b"], options].concat())
+        };
+        let error = parse(&[]).err().unwrap().to_string();
+        assert!(
+            error.contains("--import") && error.contains("--absent"),
+            "{error}"
+        );
+        assert!(parse(&["--absent"]).is_ok() && parse(&["--import", "id"]).is_ok());
+        assert!(parse(&["--absent", "--import", "id"]).is_err());
+    }
+}
