@@ -37,7 +37,7 @@ fn a_trial_only_reads_and_its_plan_is_never_applied() -> Result<()> {
     stack.request("author", "copy", "Cutover")?;
     stack
         .team
-        .wait_held("After adopting another tool's state, it would delete", 1)?;
+        .wait_held("After adopting another tool's state, the plan would delete", 1)?;
     let requests = stack.objects.requests();
     assert!(
         requests

@@ -110,7 +110,7 @@ fn another_writer_holds_the_apply_until_a_user_chooses_a_state() -> Result<()> {
     stack.request("admin", "recover", "Recover")?;
     stack
         .team
-        .wait_held("After a recovery by admin, it would delete", 3)?;
+        .wait_held("After a recovery by admin, the plan would delete", 3)?;
     stack.assert_replicated(4)?;
 
     // Other changes than those of the first plan need approval too, and the approval outlasts a lock.

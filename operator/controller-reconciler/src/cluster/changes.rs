@@ -2,9 +2,10 @@
 
 use std::{
     collections::BTreeSet,
-    sync::{Arc, Mutex, MutexGuard, PoisonError, Weak},
+    sync::{Arc, Weak},
 };
 
+use parking_lot::Mutex;
 use tokio::sync::Notify;
 
 use super::index::ObjectKey;
@@ -30,17 +31,17 @@ impl ChangeFeed {
             keys: Mutex::default(),
             changed: Notify::new(),
         });
-        lock(&self.0).push(Arc::downgrade(&subscription));
+        self.0.lock().push(Arc::downgrade(&subscription));
         subscription
     }
 
     pub fn publish(&self, key: &ObjectKey) {
-        lock(&self.0).retain(|subscription| {
+        self.0.lock().retain(|subscription| {
             let Some(subscription) = subscription.upgrade() else {
                 return false;
             };
             if (subscription.is_wanted)(key) {
-                lock(&subscription.keys).insert(key.clone());
+                subscription.keys.lock().insert(key.clone());
                 subscription.changed.notify_one();
             }
             true
@@ -51,19 +52,15 @@ impl ChangeFeed {
 impl Subscription {
     /// Waits until [`Self::take`] has something to return. It is safe to cancel.
     pub async fn changed(&self) {
-        while lock(&self.keys).is_empty() {
+        while self.keys.lock().is_empty() {
             self.changed.notified().await;
         }
     }
 
     /// The objects that changed since the last call.
     pub fn take(&self) -> BTreeSet<ObjectKey> {
-        std::mem::take(&mut lock(&self.keys))
+        std::mem::take(&mut self.keys.lock())
     }
-}
-
-fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
-    mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
 #[cfg(test)]

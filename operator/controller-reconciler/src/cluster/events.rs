@@ -2,10 +2,7 @@
 //!
 //! kube's `Recorder` is not used: it merges events whose messages differ, and its event names can exceed the length limit.
 
-use std::{
-    collections::BTreeMap,
-    sync::{Mutex, MutexGuard, PoisonError},
-};
+use std::collections::BTreeMap;
 
 use ashlar_api::{Reason, Workspace};
 use ashlar_controller_model::{
@@ -25,6 +22,7 @@ use kube::{
     Api, Client, Resource, ResourceExt,
     api::{ObjectMeta, Patch},
 };
+use parking_lot::Mutex;
 use serde_json::{Value, json};
 use tokio::sync::mpsc;
 
@@ -88,7 +86,8 @@ impl Events {
         }
         let uid = workspace.uid().unwrap_or_default();
         let repeated = self
-            .latest()
+            .latest
+            .lock()
             .remove(&uid)
             .filter(|series| series.notice == notice);
         if let Some(notifications) = &self.notifications
@@ -106,7 +105,7 @@ impl Events {
         }
         match self.write(workspace.object_ref(&()), notice, repeated).await {
             Ok(series) => {
-                self.latest().insert(uid, series);
+                self.latest.lock().insert(uid, series);
             }
             Err(error) => tracing::debug!(error = api_error(&error), "failed to publish an event"),
         }
@@ -200,10 +199,6 @@ impl Events {
     }
 
     pub fn forget(&self, uid: &str) {
-        self.latest().remove(uid);
-    }
-
-    fn latest(&self) -> MutexGuard<'_, BTreeMap<String, Series>> {
-        self.latest.lock().unwrap_or_else(PoisonError::into_inner)
+        self.latest.lock().remove(uid);
     }
 }

@@ -2,7 +2,6 @@
 
 use std::{
     collections::BTreeMap,
-    sync::{Mutex, MutexGuard, PoisonError},
     time::{Duration, Instant},
 };
 
@@ -14,6 +13,7 @@ use kube::{
     discovery,
     error::DiscoveryError,
 };
+use parking_lot::Mutex;
 
 const GROUP: &str = "source.toolkit.fluxcd.io";
 /// How often discovery is repeated while a kind is not installed.
@@ -33,7 +33,7 @@ impl FluxSources {
     /// The most stable version of a kind, or `None` if it is not installed.
     pub async fn discover(&self, client: &Client, kind: SourceKind) -> kube::Result<Option<ApiResource>> {
         {
-            let cache = self.cache();
+            let cache = self.0.lock();
             if cache.kinds.contains_key(&kind)
                 || cache
                     .refreshed
@@ -47,7 +47,7 @@ impl FluxSources {
             Err(kube::Error::Discovery(DiscoveryError::MissingApiGroup(_))) => None,
             Err(error) => return Err(error),
         };
-        let mut cache = self.cache();
+        let mut cache = self.0.lock();
         cache.refreshed = Some(Instant::now());
         // The kinds reached v1 in different Flux releases, so the group's preferred version can lack some.
         let resources = group.iter().flat_map(|group| group.resources_by_stability());
@@ -64,7 +64,7 @@ impl FluxSources {
 
     /// Removes a kind that the API server no longer serves.
     pub fn invalidate(&self, kind: SourceKind) {
-        self.cache().kinds.remove(&kind);
+        self.0.lock().kinds.remove(&kind);
     }
 
     /// Reads the latest artifact of a source. The inner error explains why it has none.
@@ -102,10 +102,6 @@ impl FluxSources {
             }),
             Err(problem) => Err(InputError::SourceNotReady(describe(problem))),
         })
-    }
-
-    fn cache(&self) -> MutexGuard<'_, Discovery> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 

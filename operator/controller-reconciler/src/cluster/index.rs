@@ -5,9 +5,9 @@
 use std::{
     collections::{BTreeMap, BTreeSet},
     fmt,
-    sync::{Mutex, PoisonError},
 };
 
+use parking_lot::Mutex;
 /// Identifies an object. A cluster-scoped one has an empty namespace.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct ObjectKey {
@@ -51,7 +51,7 @@ pub struct ReferenceIndex(Mutex<Tables>);
 impl ReferenceIndex {
     /// Replaces the references of a Workspace. An empty set removes the Workspace.
     pub fn set(&self, namespace: &str, workspace: &str, objects: BTreeSet<ObjectKey>) {
-        let mut tables = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut tables = self.0.lock();
         let reader = (namespace.to_owned(), workspace.to_owned());
         if tables.reads.get(&reader) == Some(&objects) {
             return;
@@ -78,7 +78,7 @@ impl ReferenceIndex {
 
     /// Adds a reference that was found in an object other than the Workspace. The next [`Self::set`] removes it.
     pub fn add(&self, namespace: &str, workspace: &str, object: ObjectKey) {
-        let mut tables = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut tables = self.0.lock();
         let reader = (namespace.to_owned(), workspace.to_owned());
         tables
             .readers
@@ -90,7 +90,7 @@ impl ReferenceIndex {
 
     /// The Workspaces that reference the object.
     pub fn readers(&self, object: &ObjectKey) -> Vec<Reader> {
-        let tables = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let tables = self.0.lock();
         let found = tables.readers.get(object);
         found
             .map(|readers| readers.iter().cloned().collect())

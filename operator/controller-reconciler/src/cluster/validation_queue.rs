@@ -2,11 +2,11 @@
 
 use std::{
     collections::BTreeMap,
-    sync::{Mutex, MutexGuard, PoisonError},
     time::{Duration, Instant},
 };
 
 use ashlar_api::{PlanStatus, WorkspaceStatus};
+use parking_lot::Mutex;
 
 use super::index::{ObjectKey, ReferenceIndex};
 
@@ -39,7 +39,7 @@ impl ValidationQueue {
     /// A task that is already scheduled runs once, at the earlier time.
     pub fn schedule(&self, task: Task, delay: Duration) {
         let time = Instant::now() + delay;
-        let mut due = lock(&self.due);
+        let mut due = self.due.lock();
         let scheduled = due.entry(task).or_insert(time);
         *scheduled = time.min(*scheduled);
     }
@@ -56,7 +56,7 @@ impl ValidationQueue {
     }
 
     pub fn take_due(&self, now: Instant) -> Vec<Task> {
-        let mut due = lock(&self.due);
+        let mut due = self.due.lock();
         due.extract_if(.., |_, time| *time <= now)
             .map(|(task, _)| task)
             .collect()
@@ -76,7 +76,7 @@ impl ValidationQueue {
     }
 
     pub fn add_matches(&self, more: Matches) {
-        let mut matches = lock(&self.matches);
+        let mut matches = self.matches.lock();
         for (policy, rules) in more {
             let counts = matches.entry(policy).or_default();
             for (rule, count) in rules {
@@ -86,7 +86,7 @@ impl ValidationQueue {
     }
 
     pub fn take_matches(&self) -> Matches {
-        std::mem::take(&mut *lock(&self.matches))
+        std::mem::take(&mut *self.matches.lock())
     }
 }
 
@@ -97,8 +97,4 @@ fn matching_rules(plan: &PlanStatus) -> Vec<(&str, &str)> {
         .filter(|result| !result.inconclusive)
         .filter_map(|result| Some((result.policy.as_deref()?, &*result.rule)))
         .collect()
-}
-
-fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
-    mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use ashlar_api::{OutputRef, Workspace, WorkspaceKey, WorkspaceSpec};
+use ashlar_api::{OutputRef, Workspace, WorkspaceKey, WorkspaceSpec, plugin_command};
 use ashlar_controller_model::{
     message::format_errors,
     sharing::{is_current, shares_with},
@@ -13,6 +13,9 @@ use ashlar_controller_model::{
 use ashlar_state::OutputState;
 use ashlar_store::kube::peek;
 use kube::Client;
+
+/// Follows the Workspace's name in the error for an `outputRef`, and precedes the cause.
+pub(crate) const UNREADABLE: &str = "has outputs that cannot be read.";
 
 /// The outputs of each dependency whose state is readable, or else why it is not.
 pub(crate) type DependencyOutputs =
@@ -49,10 +52,10 @@ pub(crate) async fn read(
                     .as_ref()
                     .is_some_and(|status| status.backend.is_some()) =>
             {
-                Err(
-                    "Its state is still in its backend. Run `kubectl ashlar cutover` for it first."
-                        .to_owned(),
-                )
+                Err(format!(
+                    "Its state is still in its backend. Run `{}` first.",
+                    plugin_command("cutover", &key, &[])
+                ))
             }
             Ok(stored) if !is_current(producer, &stored) => {
                 Err("Its state is missing, or is not the one in its status.".to_owned())
@@ -78,13 +81,41 @@ pub(crate) async fn read(
                 Ok(stored.state.outputs)
             }
             Err(_) if key.namespace != namespace => Err("Its state cannot be read.".to_owned()),
-            Err(diags) if !is_shared && spec.service_account_name.is_some() => Err(format!(
-                "If the ServiceAccount may not read its state, add {namespace:?} to its spec.outputs.shareWith. {}",
-                format_errors(&diags)
-            )),
-            Err(diags) => Err(format_errors(&diags)),
+            Err(diags) => {
+                let account = spec.service_account_name.as_deref().filter(|_| !is_shared);
+                Err(explain(format_errors(&diags), account, namespace))
+            }
         };
         outputs.insert(key, read);
     }
     (outputs, secrets)
+}
+
+/// `account` is the ServiceAccount that failed to read the state. Sharing grants it less than access to the Secrets would.
+fn explain(error: String, account: Option<&str>, namespace: &str) -> String {
+    match account.filter(|_| error.contains(" is forbidden: ")) {
+        Some(account) => format!(
+            "ServiceAccount {account:?} may not read its state. Add {namespace:?} to spec.outputs.shareWith of that Workspace."
+        ),
+        None => error,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn sharing_is_the_remedy_only_if_the_service_account_was_denied() {
+        let denied =
+            r#"secrets "s" is forbidden: User "u" cannot get resource "secrets". Grant this RBAC permission"#;
+        let message = explain(denied.to_owned(), Some("infra"), "team");
+        assert!(
+            message.contains(r#"Add "team" to spec.outputs.shareWith"#) && !message.contains("RBAC"),
+            "{message}"
+        );
+        for (error, account) in [(denied, None), ("The state is corrupt.", Some("infra"))] {
+            assert_eq!(explain(error.to_owned(), account, "team"), error);
+        }
+    }
 }

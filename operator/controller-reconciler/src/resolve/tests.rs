@@ -110,6 +110,8 @@ fn only_secret_environment_values_are_redacted() {
         ("ENDPOINT", "https://h.test", false),
         ("AWS_SECRET_ACCESS_KEY", "abcdef", true),
         ("TF_VAR_password", "abcdef", true),
+        ("SLACK_WEBHOOK_URL", "https://h.test/abcdef", true),
+        ("SENTRY_DSN", "abcdef", true),
         ("HTTPS_PROXY", "http://u:p@h.test", true),
     ] {
         let inputs = resolved(json!({"env": [{"name": name, "value": value}]}))

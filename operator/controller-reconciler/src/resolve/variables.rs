@@ -8,23 +8,14 @@ use ashlar_controller_model::{
     message::Redactor,
     variables::{Precedence, RawValue, Syntax},
 };
-use ashlar_runner::credential_fields;
+use ashlar_runner::{credential_fields, is_secret_name};
 use ashlar_state::OutputState;
 use ashlar_value::{Type, json};
 
-use super::objects::{ReferencedObjects, key_reference};
-
-/// An environment variable whose name contains one of these is redacted even if its value is in the spec.
-const CREDENTIAL_WORDS: [&str; 8] = [
-    "SECRET",
-    "TOKEN",
-    "PASS",
-    "KEY",
-    "CREDENTIAL",
-    "AUTH",
-    "PRIVATE",
-    "CONNECTION",
-];
+use super::{
+    objects::{ReferencedObjects, key_reference},
+    outputs::UNREADABLE,
+};
 
 /// What to do if a variable cannot be resolved. An unresolved environment variable is always an error.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -182,7 +173,7 @@ fn output<'a>(
             None if !reference.optional => format!("has no output {:?}, or it is null.", reference.output),
             output => return Ok(output),
         },
-        Some(Err(cause)) => format!("has outputs that cannot be read. {cause}"),
+        Some(Err(cause)) => format!("{UNREADABLE} {cause}"),
         None => "is not available.".to_owned(),
     };
     Err(InputError::Missing(format!("Workspace {key} {problem}")))
@@ -248,10 +239,10 @@ pub(super) fn env_var(
     }))
 }
 
+/// Such an environment variable is redacted even if its value is in the spec.
 fn looks_like_credential(name: &str, value: &str) -> bool {
-    let name = name.to_ascii_uppercase();
     let has_user_info = value
         .split_once("://")
         .is_some_and(|(_, rest)| rest.contains('@'));
-    has_user_info || CREDENTIAL_WORDS.iter().any(|word| name.contains(word))
+    has_user_info || is_secret_name(name)
 }

@@ -1,10 +1,6 @@
 //! Scheduling facts that are held in memory, because writing them to the status would change it constantly.
 
-use std::{
-    collections::BTreeMap,
-    sync::{Mutex, PoisonError},
-    time::Duration,
-};
+use std::{collections::BTreeMap, time::Duration};
 
 use ashlar_api::Workspace;
 use ashlar_controller_model::{
@@ -14,6 +10,7 @@ use ashlar_controller_model::{
 };
 use jiff::Timestamp;
 use kube::ResourceExt;
+use parking_lot::Mutex;
 
 use super::observation::LockWait;
 
@@ -75,7 +72,7 @@ pub(super) struct Memos(Mutex<BTreeMap<String, Memo>>);
 impl Memos {
     /// Records `run` if it has finished, and returns the memo.
     pub(super) fn update(&self, workspace: &Workspace, run: Option<&Run>, now: Timestamp) -> Memo {
-        let mut memos = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut memos = self.0.lock();
         let memo = memos
             .entry(workspace.uid().unwrap_or_default())
             .or_insert_with(|| Memo::new(workspace, now));
@@ -104,7 +101,7 @@ impl Memos {
 
     /// Whether the run has logged anything since the last call.
     pub(super) fn take_new_lines(&self, run: &Run) -> bool {
-        let mut memos = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut memos = self.0.lock();
         let current = (run.info.id.clone(), run.transcript.line_count());
         let memo = memos.get_mut(&run.info.id.workspace_uid);
         current.1 > 0 && memo.is_some_and(|memo| memo.logged.replace(current.clone()) != Some(current))
@@ -112,7 +109,7 @@ impl Memos {
 
     /// The retry delay while `is_blocked` is true. It starts short, because no watch reports a corrected permission.
     pub(super) fn early_retry(&self, uid: &str, is_blocked: bool, now: Timestamp) -> Option<Duration> {
-        let mut memos = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut memos = self.0.lock();
         let since = &mut memos.get_mut(uid)?.blocked_since;
         *since = since.or(Some(now)).filter(|_| is_blocked);
         Some(FIRST_RETRY.max(now.duration_since((*since)?).unsigned_abs() / 8))
@@ -120,19 +117,19 @@ impl Memos {
 
     /// Prevents a loop of applies that each take the lock and are cancelled.
     pub(super) fn distrust_reviews(&self, uid: &str, now: Timestamp) {
-        if let Some(memo) = self.0.lock().unwrap_or_else(PoisonError::into_inner).get_mut(uid) {
+        if let Some(memo) = self.0.lock().get_mut(uid) {
             memo.unconfirmed_reviews = now.checked_add(REVIEW_RETRY).ok();
         }
     }
 
     pub(super) fn forget_lock(&self, uid: &str) {
-        if let Some(memo) = self.0.lock().unwrap_or_else(PoisonError::into_inner).get_mut(uid) {
+        if let Some(memo) = self.0.lock().get_mut(uid) {
             memo.lock = None;
         }
     }
 
     pub(super) fn forget(&self, uid: &str) {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner).remove(uid);
+        self.0.lock().remove(uid);
     }
 }
 

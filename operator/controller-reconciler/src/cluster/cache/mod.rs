@@ -7,12 +7,13 @@
 mod path;
 mod table;
 
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::Arc;
 
 use ashlar_controller_model::impersonation::IMPERSONATE_USER;
 use bytes::Bytes;
 use http::{Method, Request, Response, StatusCode, header::ACCEPT};
 use kube::{Client, Resource, client::Body, runtime::watcher};
+use parking_lot::Mutex;
 
 use self::{
     path::ApiPath,
@@ -46,7 +47,8 @@ impl ApiCache {
         CacheFeed {
             cache: self.clone(),
             watch: self
-                .table()
+                .0
+                .lock()
                 .register(&ApiPath::parse(url).unwrap_or_default(), is_complete),
         }
     }
@@ -69,7 +71,7 @@ impl ApiCache {
         let method = request.method().clone();
         let is_read = method == Method::GET;
         if is_read && may_answer {
-            let lookup = self.table().lookup(&path);
+            let lookup = self.0.lock().lookup(&path);
             match lookup {
                 Lookup::Found(body) => return respond(StatusCode::OK, body.into()),
                 Lookup::Absent => {
@@ -85,7 +87,7 @@ impl ApiCache {
             .get(ACCEPT)
             .is_none_or(|accept| accept == "application/json");
         let is_status = request.uri().path().ends_with("/status");
-        let ticket = self.table().begin(path, is_read);
+        let ticket = self.0.lock().begin(path, is_read);
         let response = client.send(request).await?;
         match ticket {
             // The object may exist, with an older CRD that has no status subresource.
@@ -100,15 +102,11 @@ impl ApiCache {
         let body = body.collect_bytes().await?;
         if parts.status.is_success() {
             // The response can be a slice of a much larger receive buffer.
-            self.table().found(ticket, Bytes::copy_from_slice(&body));
+            self.0.lock().found(ticket, Bytes::copy_from_slice(&body));
         } else if parts.status == StatusCode::NOT_FOUND {
-            self.table().not_found(&ticket);
+            self.0.lock().not_found(&ticket);
         }
         Ok(Response::from_parts(parts, body.into()))
-    }
-
-    fn table(&self) -> MutexGuard<'_, Table> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 
@@ -138,13 +136,13 @@ impl CacheFeed {
             Ok(watcher::Event::Delete(object)) => Change::Deleted(object.meta()),
             Err(_) => Change::Failed,
         };
-        self.cache.table().observe(&self.watch, change);
+        self.cache.0.lock().observe(&self.watch, change);
     }
 }
 
 impl Drop for CacheFeed {
     fn drop(&mut self) {
-        self.cache.table().observe(&self.watch, Change::ListStarted);
+        self.cache.0.lock().observe(&self.watch, Change::ListStarted);
     }
 }
 
@@ -172,6 +170,6 @@ mod tests {
         }
         assert!(api.replace_status("p", &post_params(), &policy).await.is_err());
         let collection = ApiPath::parse(api.resource_url()).unwrap();
-        assert_eq!(cache.table().lookup(&collection), Lookup::Unknown);
+        assert_eq!(cache.0.lock().lookup(&collection), Lookup::Unknown);
     }
 }

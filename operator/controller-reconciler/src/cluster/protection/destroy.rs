@@ -34,7 +34,7 @@ pub(super) struct Destroy {
 /// The facts outside the Workspace object that affect its destroy.
 pub(super) struct DestroyContext<'a> {
     pub(super) jobs_by_default: bool,
-    /// The rules that cover the namespace and pass [`may_hold_destroys`], with the names of their policies.
+    /// The rules that cover the namespace and pass [`may_block_destroys`], with the names of their policies.
     pub(super) rules: &'a [(&'a str, &'a PolicyRule)],
     /// The resource types in the state, if they are known.
     pub(super) types: Option<&'a BTreeSet<String>>,
@@ -157,7 +157,7 @@ fn token_use(spec: &WorkspaceSpec, status: &WorkspaceStatus) -> Option<&'static 
 }
 
 /// Whether the rule can deny some destroy plan, or require PlanApprovals for it.
-pub(super) fn may_hold_destroys(rule: &PolicyRule) -> bool {
+pub(super) fn may_block_destroys(rule: &PolicyRule) -> bool {
     let removes = |action: &ChangeAction| matches!(action, ChangeAction::Delete | ChangeAction::Forget);
     match (rule.effect, &rule.changes) {
         (RuleEffect::Warn, _) => false,

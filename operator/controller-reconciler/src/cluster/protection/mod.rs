@@ -19,7 +19,7 @@ mod watches;
 use std::{
     collections::BTreeSet,
     sync::{
-        Arc, Mutex,
+        Arc,
         atomic::{AtomicBool, Ordering},
     },
     time::{Duration, Instant},
@@ -34,13 +34,14 @@ use kube::{
     Api, Client,
     api::{ListParams, Patch},
 };
+use parking_lot::Mutex;
 use serde_json::json;
 use tokio::task::JoinSet;
 
 pub use self::view::ProtectionSettings;
 use self::{
     object::Lenient,
-    view::{HAS_WORKSPACES, RELEASE_TIME, View, lock},
+    view::{HAS_WORKSPACES, RELEASE_TIME, View},
     watches::DELAY,
 };
 use super::identity::Identity;
@@ -84,13 +85,13 @@ impl NamespaceProtection {
         };
         let reads = async {
             loop {
-                let next = lock(&self.view).take_unread(Instant::now());
+                let next = self.view.lock().take_unread(Instant::now());
                 let Some(destroy) = next else {
                     tokio::time::sleep(TICK).await;
                     continue;
                 };
                 let types = self.resource_types(&destroy.workspace).await;
-                lock(&self.view).set_types(destroy, types, Instant::now());
+                self.view.lock().set_types(destroy, types, Instant::now());
             }
         };
         tokio::select! {
@@ -102,13 +103,13 @@ impl NamespaceProtection {
     /// Updates the annotations as if the Workspace were gone. Call it just before removing the finalizer, so that the namespace
     /// can be deleted immediately afterwards, even if the operator stops. A failure is retried in the background.
     pub async fn release(&self, workspace: &WorkspaceRef) {
-        lock(&self.view).release(&workspace.uid, Instant::now());
+        self.view.lock().release(&workspace.uid, Instant::now());
         self.update(&workspace.namespace).await;
     }
 
     /// Writes what is still pending, before the process exits.
     pub async fn flush(&self) {
-        lock(&self.view).schedule_all(Instant::now());
+        self.view.lock().schedule_all(Instant::now());
         if tokio::time::timeout(FLUSH_TIMEOUT, self.update_due())
             .await
             .is_err()
@@ -118,7 +119,7 @@ impl NamespaceProtection {
     }
 
     async fn update_due(&self) {
-        let due = lock(&self.view).take_due(Instant::now());
+        let due = self.view.lock().take_due(Instant::now());
         for batch in due.chunks(MAX_CONCURRENT_UPDATES) {
             let mut updates = Vec::new();
             for namespace in batch {
@@ -152,12 +153,12 @@ impl NamespaceProtection {
                 RETRY
             }
         };
-        lock(&self.view).schedule(namespace, Instant::now() + delay);
+        self.view.lock().schedule(namespace, Instant::now() + delay);
     }
 
     /// Returns the delay after which the namespace must be checked again, even if no watch reports a change.
     async fn try_update(&self, namespace: &str) -> kube::Result<Option<Duration>> {
-        let update = lock(&self.view).update(&self.settings, namespace, Instant::now());
+        let update = self.view.lock().update(&self.settings, namespace, Instant::now());
         let Some(mut update) = update else {
             return Ok(None);
         };

@@ -2,7 +2,6 @@
 
 use std::{
     collections::{BTreeMap, BTreeSet},
-    sync::{Mutex, MutexGuard, PoisonError},
     time::{Duration, Instant},
 };
 
@@ -11,7 +10,7 @@ use ashlar_policy::covers;
 use kube::api::ObjectMeta;
 
 use super::{
-    destroy::{Destroy, DestroyContext, may_hold_destroys, rejection, type_patterns},
+    destroy::{Destroy, DestroyContext, may_block_destroys, rejection, type_patterns},
     mirror::{Key, Mirror},
 };
 use crate::cluster::trigger::Scope;
@@ -90,10 +89,6 @@ pub(super) struct Update {
     pub(super) changes: BTreeMap<String, Option<String>>,
     /// The UIDs of the Workspaces that still exist, but were counted as gone.
     pub(super) released: Vec<String>,
-}
-
-pub(super) fn lock(view: &Mutex<View>) -> MutexGuard<'_, View> {
-    view.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
 impl ProtectionSettings {
@@ -292,8 +287,8 @@ impl View {
         let mut rules = Vec::new();
         for (name, policy) in self.policies.within("") {
             if covers(policy, &labels) == Ok(true) {
-                let holding = policy.rules.iter().filter(|rule| may_hold_destroys(rule));
-                rules.extend(holding.map(|rule| (name, rule)));
+                let blocking = policy.rules.iter().filter(|rule| may_block_destroys(rule));
+                rules.extend(blocking.map(|rule| (name, rule)));
             }
         }
         rules

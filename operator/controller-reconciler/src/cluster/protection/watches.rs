@@ -3,7 +3,7 @@
 use std::{
     fmt::Debug,
     future::ready,
-    sync::{Arc, Mutex},
+    sync::Arc,
     time::{Duration, Instant},
 };
 
@@ -17,6 +17,7 @@ use kube::{
     core::NamespaceResourceScope,
     runtime::{WatchStreamExt, watcher},
 };
+use parking_lot::Mutex;
 use serde::de::DeserializeOwned;
 use tokio::task::JoinSet;
 
@@ -24,7 +25,7 @@ use super::{
     destroy::{Destroy, foreign_dependencies, has_token},
     mirror::{Changed, Mirror},
     object::Lenient,
-    view::{Member, ProtectionSettings, StateFacts, View, lock},
+    view::{Member, ProtectionSettings, StateFacts, View},
 };
 use crate::cluster::{identity::Identity, trigger::Scope};
 
@@ -144,7 +145,7 @@ impl Watches {
         let (view, scope) = (self.view.clone(), scope.clone());
         let events = watcher(api, config).default_backoff().boxed();
         self.tasks.spawn(events.for_each(move |event| {
-            feed.observe(&mut lock(&view), &scope, event);
+            feed.observe(&mut view.lock(), &scope, event);
             ready(())
         }));
     }

@@ -21,8 +21,7 @@ use sha2::{Digest, Sha256};
 use crate::workspace::{
     decide::is_low_priority,
     decision::Decision,
-    observation::task::PlanFrom,
-    observation::{Observation, ObservedState},
+    observation::{Observation, ObservedState, task::PlanFrom},
     observe::{Observed, holds::state_edits::hold_operation, replica::settings_hash},
     obstacles::assess,
     schedule::Schedule,
@@ -78,44 +77,7 @@ pub(crate) fn run_request(observed: &Observed, decision: &Decision) -> Option<Ru
             settings.retained_states = settings.retained_states.max(1);
         }
     }
-    let (inputs_digest, precondition) = match &action {
-        RunAction::Plan(params) => Some((params.inputs_digest.clone(), unchanged(workspace))),
-        RunAction::Apply(params) => {
-            // A queued apply must not write to a replica that has since been removed or changed.
-            let replica = annotations.replica_check.as_deref();
-            let replica = replica.map(|token| (&b"\0replica"[..], settings_hash(token).as_bytes()));
-            let values_hash = params.inputs.get().ok().map(|inputs| {
-                observed.keys.keyed_hash(&canonical(
-                    value_parts(&inputs.variables)
-                        .chain(inputs.env_parts())
-                        .chain(replica),
-                ))
-            });
-            let approved = Precondition::Approved {
-                digest: params.digest.clone(),
-                values_hash,
-                approval: approval(&observed.observation),
-            };
-            Some((params.inputs_digest.clone(), approved))
-        }
-        RunAction::PlanOperation(params) => Some((params.inputs_digest.clone(), unchanged(workspace))),
-        RunAction::ApplyOperation(params) => {
-            let approved = Precondition::Approved {
-                digest: params.digest.clone(),
-                values_hash: None,
-                approval: approval(&observed.observation),
-            };
-            Some((params.inputs_digest.clone(), approved))
-        }
-        RunAction::Fetch(_)
-        | RunAction::Preview(_)
-        | RunAction::Reencrypt
-        | RunAction::StoreHolds
-        | RunAction::Replicate { .. }
-        | RunAction::Settle { .. }
-        | RunAction::Finalize { .. } => None,
-    }
-    .unzip();
+    let (inputs_digest, precondition) = precondition(observed, &action).unzip();
     if uses_earlier_configuration(observed, &action) {
         let location = observed
             .status
@@ -159,6 +121,48 @@ pub(crate) fn run_request(observed: &Observed, decision: &Decision) -> Option<Ru
         history,
         timeout: Schedule::of(workspace).timeout,
     })
+}
+
+/// The input digest of a plan or apply, and what must still be true when it has the lock.
+fn precondition(observed: &Observed, action: &RunAction) -> Option<(String, Precondition)> {
+    let workspace = &observed.workspace;
+    match action {
+        RunAction::Plan(params) => Some((params.inputs_digest.clone(), unchanged(workspace))),
+        RunAction::Apply(params) => {
+            // A queued apply must not write to a replica that has since been removed or changed.
+            let replica = observed.annotations.replica_check.as_deref();
+            let replica = replica.map(|token| (&b"\0replica"[..], settings_hash(token).as_bytes()));
+            let values_hash = params.inputs.get().ok().map(|inputs| {
+                observed.keys.keyed_hash(&canonical(
+                    value_parts(&inputs.variables)
+                        .chain(inputs.env_parts())
+                        .chain(replica),
+                ))
+            });
+            let approved = Precondition::Approved {
+                digest: params.digest.clone(),
+                values_hash,
+                approval: approval(&observed.observation),
+            };
+            Some((params.inputs_digest.clone(), approved))
+        }
+        RunAction::PlanOperation(params) => Some((params.inputs_digest.clone(), unchanged(workspace))),
+        RunAction::ApplyOperation(params) => {
+            let approved = Precondition::Approved {
+                digest: params.digest.clone(),
+                values_hash: None,
+                approval: approval(&observed.observation),
+            };
+            Some((params.inputs_digest.clone(), approved))
+        }
+        RunAction::Fetch(_)
+        | RunAction::Preview(_)
+        | RunAction::Reencrypt
+        | RunAction::StoreHolds
+        | RunAction::Replicate { .. }
+        | RunAction::Settle { .. }
+        | RunAction::Finalize { .. } => None,
+    }
 }
 
 fn history(

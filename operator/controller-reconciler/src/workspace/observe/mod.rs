@@ -111,3 +111,49 @@ fn publishes_outputs(observed: &Observation) -> bool {
     let is_own = !observed.state.lineage.is_empty() && !observed.state.foreign;
     observed.is_reliable() && !observed.deleting && !observed.suspended && (is_own || is_in_sync)
 }
+
+#[cfg(test)]
+mod tests {
+    use ashlar_controller_model::state_record::StateRecord;
+    use ashlar_store::kube::OperatorKey;
+    use jiff::Timestamp;
+    use serde_json::json;
+
+    use super::*;
+    use crate::workspace::{memo::Memos, read::Subject, schedule::Schedule};
+
+    #[test]
+    fn a_workspace_is_new_to_flux_only_after_applying_another_source() {
+        let flux = json!({"sourceRef": {"kind": "GitRepository", "name": "all"}});
+        let git = json!({"git": {"url": "https://git.test/all.git"}});
+        for (was_from_flux, source, expected) in [
+            (Some(false), &flux, true),
+            (Some(false), &git, false),
+            (Some(true), &flux, false),
+            // An earlier release recorded no source.
+            (None, &flux, false),
+        ] {
+            let workspace = Workspace::new("app", serde_json::from_value(json!({"source": source})).unwrap());
+            let now = Timestamp::UNIX_EPOCH;
+            let subject = Subject {
+                schedule: Schedule::of(&workspace),
+                now,
+                reference: WorkspaceRef::of(&workspace),
+                run: None,
+                memo: Memos::default().update(&workspace, None, now),
+                draining: false,
+                keys: OperatorKey::new([1; 32]).workspace("uid"),
+                capabilities: &Default::default(),
+                admission: &Default::default(),
+                workspace,
+            };
+            let (mut status, mut resolved) = (WorkspaceStatus::default(), contents::Resolved::default());
+            let record = json!({"baseline": {"is_from_flux": was_from_flux}}).to_string();
+            resolved.stored.record = StateRecord::parse(Some(&record));
+            let operations = requests::merge(&subject, &mut status, &mut resolved, Ok(Vec::new()));
+            let mut tracked = tracking::update(&subject, &mut status, &mut resolved, &operations);
+            let observed = facts::collect(&subject, &mut status, &resolved, &operations, &mut tracked);
+            assert_eq!(observed.is_new_to_flux, expected, "{was_from_flux:?} {source}");
+        }
+    }
+}

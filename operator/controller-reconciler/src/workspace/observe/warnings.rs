@@ -13,6 +13,11 @@ use ashlar_controller_model::{
 use ashlar_policy::{Rules, window_mistakes};
 use ashlar_state::OutputState;
 
+/// How many of a dependency's outputs a warning lists.
+const MAX_LISTED_OUTPUTS: usize = 10;
+
+pub(crate) type OutputNames = BTreeMap<WorkspaceKey, Vec<Arc<str>>>;
+
 pub(crate) struct Facts<'a> {
     pub(crate) namespace: &'a str,
     /// Whether an editor of the Workspace cannot remove the need for an approval.
@@ -20,6 +25,8 @@ pub(crate) struct Facts<'a> {
     /// The outputs in the state.
     pub(crate) outputs: &'a BTreeMap<Arc<str>, OutputState>,
     pub(crate) missing_dependencies: &'a [WorkspaceKey],
+    /// The outputs that this Workspace may read from each dependency. `None` while a dependency is not ready.
+    pub(crate) dependency_outputs: Option<&'a OutputNames>,
     pub(crate) missing_repository: Option<&'a str>,
     /// The downloaded modules of the current source. `None` while the inputs are incomplete.
     pub(crate) modules: Option<&'a [ModulePin]>,
@@ -63,6 +70,7 @@ pub(crate) fn find(spec: &WorkspaceSpec, status: &WorkspaceStatus, facts: &Facts
         )
     }));
     warnings.extend(dependencies(spec, facts));
+    warnings.extend(optional_outputs(spec, status, facts));
     warnings.extend(facts.missing_repository.map(|name| {
         format!("spec.pullRequests.repositoryRef names Repository {name:?}, which does not exist. No pull request is previewed.")
     }));
@@ -101,6 +109,38 @@ fn dependencies(spec: &WorkspaceSpec, facts: &Facts<'_>) -> Vec<String> {
     keys.filter(|key| facts.missing_dependencies.contains(key))
         .map(describe)
         .collect()
+}
+
+/// While a dependency is not ready, its outputs may still change, so the previous warnings remain.
+fn optional_outputs(spec: &WorkspaceSpec, status: &WorkspaceStatus, facts: &Facts<'_>) -> Vec<String> {
+    let optional = spec.output_refs().filter(|reference| reference.optional);
+    Vec::from_iter(optional.filter_map(|reference| {
+        let key = WorkspaceKey::new(&reference.name, reference.namespace.as_deref(), facts.namespace);
+        let lead = format!(
+            "An optional outputRef names the output {:?} of Workspace {key}, which",
+            reference.output
+        );
+        let Some(outputs) = facts.dependency_outputs else {
+            let lead = entry(&lead);
+            return status
+                .warnings
+                .iter()
+                .find(|text| text.starts_with(&lead))
+                .cloned();
+        };
+        let names = outputs
+            .get(&key)
+            .filter(|names| !names.iter().any(|name| **name == *reference.output))?;
+        let existing = match names.len() {
+            0 => "That Workspace has no outputs".to_owned(),
+            1..=MAX_LISTED_OUTPUTS => format!("The outputs are {}", names.join(", ")),
+            count => format!(
+                "The first of {count} outputs are {}",
+                names[..MAX_LISTED_OUTPUTS].join(", ")
+            ),
+        };
+        Some(format!("{lead} does not exist or is null. {existing}."))
+    }))
 }
 
 fn outputs(spec: &WorkspaceSpec, status: &WorkspaceStatus, facts: &Facts<'_>) -> Vec<Candidate> {
@@ -167,6 +207,48 @@ fn without_default_port(host: &str) -> &str {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_missing_optional_output_is_reported_with_those_that_exist() {
+        let reference = serde_json::json!({"name": "net", "output": "id", "optional": true});
+        let variable = serde_json::json!({"name": "v", "valueFrom": {"outputRef": reference}});
+        let spec =
+            serde_json::from_value(serde_json::json!({"source": {}, "variables": [variable]})).unwrap();
+        let check = |outputs: Option<&OutputNames>, previous: &[String]| {
+            let facts = Facts {
+                namespace: "team",
+                is_gate_enforced: false,
+                outputs: &BTreeMap::new(),
+                missing_dependencies: &[],
+                dependency_outputs: outputs,
+                missing_repository: None,
+                modules: None,
+            };
+            let status = WorkspaceStatus {
+                warnings: previous.to_vec(),
+                ..WorkspaceStatus::default()
+            };
+            find(&spec, &status, &facts)
+        };
+        let names = |list: &str| {
+            OutputNames::from([(
+                WorkspaceKey::new("net", None, "team"),
+                Vec::from_iter(list.split(' ').map(Arc::from)),
+            )])
+        };
+        let warnings = check(Some(&names("ids vpc")), &[]);
+        assert!(warnings[0].ends_with("The outputs are ids, vpc."), "{warnings:?}");
+        let many = check(Some(&names("a b c d e f g h i j k")), &[]);
+        assert!(
+            many[0].contains("of 11 outputs") && many[0].ends_with("i, j."),
+            "{many:?}"
+        );
+        assert!(check(Some(&names("id vpc")), &warnings).is_empty());
+        // The state is unreadable, or the dependency is not ready.
+        assert!(check(Some(&OutputNames::new()), &[]).is_empty());
+        assert!(check(None, &[]).is_empty());
+        assert_eq!(check(None, &warnings), warnings);
+    }
 
     #[test]
     fn credentials_are_unused_only_if_no_source_can_need_them() {

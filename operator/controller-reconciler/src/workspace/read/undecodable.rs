@@ -182,7 +182,10 @@ impl Undecodable {
                  \"$serde_json\". Simplify the value"
             )
         } else if let Some((key, _)) = self.status.iter().find(is_invalid_status) {
-            format!("status.{key} is invalid. Correct it with `kubectl edit --subresource=status`")
+            let Metadata { name, namespace, .. } = &self.metadata;
+            format!(
+                "status.{key} is invalid. Correct it with `kubectl edit workspaces.ashlar.dev {name} -n {namespace} --subresource=status`"
+            )
         } else {
             "spec or metadata.managedFields has an unsupported value. Check that the CRD and the operator have the same version".to_owned()
         }

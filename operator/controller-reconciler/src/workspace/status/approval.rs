@@ -28,6 +28,8 @@ pub(super) fn after(
         stops => matches!(stops, Stops::Gate | Stops::Apply),
     };
     Some(match (decision, decision.subject()) {
+        // The destroy is not at the gate until no successor can take over the state.
+        _ if decision.waits_for(Reason::Progressing) => return None,
         (Decision::Wait(obstacle), _) if is_at_gate(obstacle.stops) => {
             at_gate(assessment, obstacle.awaits_approval())
         }
@@ -36,6 +38,9 @@ pub(super) fn after(
         // The status continues to show how the applied plan passed the gate.
         (Decision::Idle(_), _) if standing == Some(Standing::Applied) => return None,
         (Decision::Idle(_), _) => ApprovalState::NotRequired.into(),
+        _ if decision.waits_for(Reason::UncertainChanges) && standing != Some(Standing::Applied) => {
+            ApprovalState::NotRequired.into()
+        }
         (Decision::Cancel(_), _)
         | (_, Some(RunKind::Plan(_, Cause::Interval | Cause::Deferred | Cause::PolicyChanged))) => {
             return None;

@@ -210,7 +210,10 @@ fn describe_approval(
     let ordinary = waiting
         .map(|obstacle| obstacle.reason)
         .find(|reason| is_ordinary(*reason));
+    let rules = &observed.findings.rules;
     let reason = match (&assessment.approvals.refused, assessment.at_gate()) {
+        // A rule remains the reason after its own requirement is met.
+        (None, _) if rules.iter().any(|rule| rule.requirement.is_some()) => Reason::PolicyRequiresApproval,
         (None, Some(first)) => ordinary.unwrap_or(first.reason),
         _ => Reason::DigestRefused,
     };
@@ -221,8 +224,12 @@ fn describe_approval(
 
 fn describe_wait(conditions: &mut Conditions<'_>, obstacle: &Obstacle, observed: &Observation) {
     let (reason, mut message) = (obstacle.reason, obstacle.text());
-    if !obstacle.is_complete && !obstacle.commands.is_empty() {
-        message += &format!(" For the commands, run `{}`.", observed.command("explain", &[]));
+    match &obstacle.commands[..] {
+        [command] if !obstacle.is_complete => message += &format!(" Run `{command}`."),
+        [_, ..] if !obstacle.is_complete => {
+            message += &format!(" For the commands, run `{}`.", observed.command("explain", &[]));
+        }
+        _ => {}
     }
     let blocks_destroy = observed.deleting
         && observed.deletion_policy == DeletionPolicy::Destroy

@@ -142,7 +142,7 @@ fn should_report(observed: &Observed, decision: &Decision) -> bool {
         // A fetch takes no lock, and every replica gets the same result.
         Decision::Watch(kind) | Decision::Cancel(kind) => {
             matches!(kind, RunKind::Fetch(_))
-                || holds_lock(observed)
+                || has_lock(observed)
                 || observed.run.as_ref().is_some_and(|run| run.is_job)
         }
         Decision::Idle(Idle::Draining) => observed.result().is_some(),
@@ -155,7 +155,7 @@ fn awaited_lock<'a>(observed: &'a Observed, decision: &Decision) -> Option<&'a H
     decision.waits_for(Reason::LockHeld).then_some(&*wait.lock)
 }
 
-fn holds_lock(observed: &Observed) -> bool {
+fn has_lock(observed: &Observed) -> bool {
     observed
         .run
         .as_ref()
@@ -167,7 +167,7 @@ async fn is_running_elsewhere(context: &Context, observed: &Observed) -> bool {
     let has_result = observed
         .result()
         .is_some_and(|result| !matches!(result.outcome, Err(RunError::LockHeld(_) | RunError::Abandoned)));
-    if has_result || holds_lock(observed) {
+    if has_result || has_lock(observed) {
         return false;
     }
     let Ok(slot) = observed.reference.slot() else {

@@ -93,8 +93,8 @@ pub(crate) fn merge_cancellation(status: &mut WorkspaceStatus, run: Option<&RunI
     let current = status.inputs.as_ref().map(|inputs| inputs.digest.clone());
     status.last_failure = Some(FailureStatus {
         reason: Reason::Cancelled.as_str().to_owned(),
-        message: "A user cancelled the run. Completed changes are in the state, and status.holds lists any that wait. To continue, \
-                  run `kubectl ashlar reconcile`. Otherwise the next plan starts when an input changes, or in one hour."
+        message: "A user cancelled the run. Completed changes are in the state, and status.holds lists any that wait. The next \
+                  plan starts when an input changes, or in one hour."
             .to_owned(),
         inputs: inputs.or(current).unwrap_or_default(),
     });

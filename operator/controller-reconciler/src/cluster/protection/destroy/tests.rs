@@ -17,8 +17,8 @@ fn obstacle(spec: Value, status: Value, rule: Option<Value>, jobs_by_default: bo
         }
     }
     let rule: Option<PolicyRule> = rule.map(|rule| serde_json::from_value(rule).unwrap());
-    let holding = rule.iter().filter(|rule| may_hold_destroys(rule));
-    let rules = Vec::from_iter(holding.map(|rule| ("p", rule)));
+    let blocking = rule.iter().filter(|rule| may_block_destroys(rule));
+    let rules = Vec::from_iter(blocking.map(|rule| ("p", rule)));
     let types = BTreeSet::from(["aws_vpc".to_owned()]);
     let Some(destroy) = Destroy::of(&serde_json::from_str(&object.to_string()).unwrap()) else {
         return String::new();

@@ -14,6 +14,7 @@ use crate::{
             annotations::reconcile_request,
             backend, drift,
             stored::{self, Stored},
+            warnings::OutputNames,
         },
         read::{Contents, Decisions, Subject, neighbors::Neighbors},
     },
@@ -31,6 +32,7 @@ pub(crate) struct Resolved {
     pub(crate) unreadable: Option<String>,
     pub(crate) retainable: Option<RetainedInputs>,
     pub(crate) has_unreadable_outputs: bool,
+    pub(crate) dependency_outputs: OutputNames,
     pub(crate) decisions: Option<Decisions>,
     pub(crate) missing_repository: Option<String>,
     /// The reconcile requests, as they were before the state's record was restored.
@@ -126,6 +128,10 @@ fn resolve_inputs(
         .is_none()
         .then(|| RetainedInputs::of(spec, objects, configs));
     found.has_unreadable_outputs = objects.outputs.values().any(Result::is_err);
+    let outputs = objects.outputs.iter();
+    found.dependency_outputs = outputs
+        .filter_map(|(key, read)| Some((key.clone(), read.as_ref().ok()?.keys().cloned().collect())))
+        .collect();
     found.resolution = Some(resolution);
 }
 

@@ -120,6 +120,8 @@ fn update_warnings(subject: &Subject<'_>, status: &mut WorkspaceStatus, resolved
             namespace: &subject.reference.namespace,
             outputs,
             missing_dependencies: &resolved.neighbors.missing_dependencies,
+            dependency_outputs: Some(&resolved.dependency_outputs)
+                .filter(|_| resolved.neighbors.blocker.is_none()),
             missing_repository: resolved.missing_repository.as_deref(),
             modules: resolution.current.is_ok().then_some(modules),
         };

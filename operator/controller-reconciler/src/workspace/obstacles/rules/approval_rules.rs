@@ -8,7 +8,7 @@ use crate::{
 };
 
 pub(super) fn find(observed: &Observation) -> Vec<Obstacle> {
-    let holding = observed
+    let matched = observed
         .findings
         .rules
         .iter()
@@ -17,7 +17,7 @@ pub(super) fn find(observed: &Observation) -> Vec<Obstacle> {
             RuleEffect::Warn => rule.result.inconclusive,
             RuleEffect::RequireApproval => true,
         });
-    Vec::from_iter(holding.map(
+    Vec::from_iter(matched.map(
         |MatchedRule {
              result,
              requirement,

@@ -19,7 +19,7 @@ pub(super) fn find(observed: &Observation) -> Vec<Obstacle> {
     let failure = failure.filter(|failure| failure.inputs == inputs && failure.until > observed.now);
     Vec::from_iter(failure.map(|failure| {
         let (effect, remedy) = match failure.reason {
-            Reason::Cancelled => (Effect::Deny, "To continue, request a new plan."),
+            Reason::Cancelled => (Effect::Deny, "To continue now, request a new plan."),
             reason if is_permanent(reason) => (
                 Effect::Deny,
                 "Fix the cause. If that changes no input, request a new plan.",
@@ -30,7 +30,7 @@ pub(super) fn find(observed: &Observation) -> Vec<Obstacle> {
             ),
         };
         Obstacle {
-            is_complete: true,
+            is_complete: failure.reason != Reason::Cancelled,
             commands: Vec::from_iter(
                 observed
                     .is_converging()

@@ -3,16 +3,24 @@
 use ashlar_api::{ObstacleEffect as Effect, Remover};
 use ashlar_controller_model::inputs::InputError;
 
-use crate::workspace::{
-    observation::Observation,
-    obstacles::obstacle::{Event, Obstacle, Poll, Stops},
+use crate::{
+    resolve::outputs::UNREADABLE,
+    workspace::{
+        observation::Observation,
+        obstacles::obstacle::{Event, Obstacle, Poll, Stops},
+    },
 };
 
 pub(super) fn find(observed: &Observation) -> Vec<Obstacle> {
     let Some(Err(error)) = observed.task_inputs() else {
         return Vec::new();
     };
+    let is_absent = matches!(error, InputError::Missing(message) if !message.contains(UNREADABLE));
     let (effect, remedy) = match error {
+        InputError::Missing(_) if !is_absent => (
+            Effect::Delay,
+            "Fix this cause. The operator then reads the outputs again.",
+        ),
         InputError::Missing(_) => (Effect::Delay, "Add the missing input or correct the reference."),
         InputError::Invalid(_) => (Effect::Deny, "Correct the spec or the object that it references."),
         InputError::SourceNotReady(_) => (Effect::Delay, "Check the Flux source's own conditions."),
@@ -22,7 +30,7 @@ pub(super) fn find(observed: &Observation) -> Vec<Obstacle> {
         ),
     };
     vec![Obstacle {
-        is_complete: !matches!(error, InputError::Missing(_)),
+        is_complete: !is_absent,
         event: if matches!(error, InputError::SourceFailed(_)) {
             Event::None
         } else {

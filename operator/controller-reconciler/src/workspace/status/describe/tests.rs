@@ -1,6 +1,9 @@
 //! The conditions for each decision, and for sequences of decisions.
 
-use ashlar_api::{ApprovalPolicy, FailureStatus, SourceStatus};
+use ashlar_api::{
+    ApprovalDecision, ApprovalPolicy, ApprovalRequirement, ApprovalState, FailureStatus, RuleEffect,
+    SourceStatus,
+};
 use ashlar_controller_model::{inputs::InputError, result::HeldLock};
 use jiff::Timestamp;
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::Condition;
@@ -9,6 +12,7 @@ use super::*;
 use crate::workspace::{
     decide::{decide, tests::pending},
     observation::{Failure, LockWait, ObservedSource, task::PlanFrom},
+    obstacles::tests::{review, rule},
     status::conditions::{READY, RECONCILING, STALLED},
     tests::plan,
 };
@@ -351,4 +355,65 @@ fn a_blocked_destroy_has_the_retain_advice_whatever_the_error_says() {
         .iter()
         .find(|condition| condition.type_ == READY);
     assert!(ready.unwrap().message.ends_with(RETAIN_ADVICE));
+}
+
+/// The status after the decision for `observed`.
+fn described(mut status: WorkspaceStatus, observed: &Observation) -> WorkspaceStatus {
+    describe(&mut status, observed, &decide(observed), 1);
+    status
+}
+
+fn ready_message(observed: &Observation) -> String {
+    let conditions = described(status(Standing::Pending), observed).conditions;
+    let ready = conditions.into_iter().find(|condition| condition.type_ == READY);
+    ready.unwrap().message
+}
+
+#[test]
+fn a_rule_remains_the_reason_while_only_the_spec_requires_more_approvals() {
+    let mut observed = pending();
+    observed.approval.require = Some(ApprovalRequirement {
+        count: 2,
+        ..ApprovalRequirement::default()
+    });
+    rule(&mut observed, RuleEffect::RequireApproval, false);
+    review(&mut observed, "alice", ApprovalDecision::Approve);
+    let summary = summary(&described(status(Standing::Pending), &observed));
+    assert!(
+        summary.contains("AwaitingApproval=True/PolicyRequiresApproval"),
+        "{summary}"
+    );
+}
+
+#[test]
+fn an_empty_destroy_plan_needs_no_approval_although_a_change_is_uncertain() {
+    let mut observed = pending();
+    (observed.deleting, observed.deletion_policy) = (true, DeletionPolicy::Destroy);
+    observed.state.uncertain = vec!["a.b".to_owned()];
+    let plan = observed.plan.as_mut().unwrap();
+    (plan.kind, plan.standing) = (PlanKind::Destroy, Standing::Empty);
+    assert!(decide(&observed).waits_for(Reason::UncertainChanges));
+    let approval = described(status(Standing::Empty), &observed).approval;
+    assert_eq!(approval, Some(ApprovalState::NotRequired.into()));
+}
+
+#[test]
+fn the_commands_in_conditions_name_the_workspace() {
+    let mut observed = pending();
+    assert!(ready_message(&observed).contains("`kubectl ashlar approve app -n team`"));
+    backoff(&mut observed, Reason::Cancelled, "A user cancelled the run.");
+    assert!(ready_message(&observed).contains("`kubectl ashlar reconcile app -n team`"));
+}
+
+#[test]
+fn unreadable_outputs_are_not_reported_as_a_wrong_reference() {
+    for (problem, has_advice) in [
+        (crate::resolve::outputs::UNREADABLE, false),
+        ("has no output \"id\", or it is null.", true),
+    ] {
+        let mut observed = pending();
+        observed.inputs = Some(Err(InputError::Missing(format!("Workspace team/net {problem}"))));
+        let message = ready_message(&observed);
+        assert_eq!(message.contains("correct the reference"), has_advice, "{message}");
+    }
 }
