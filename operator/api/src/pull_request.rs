@@ -109,7 +109,7 @@ pub struct PullRequestStatus {
     /// The comment and the commit status that the operator has posted.
     #[serde(default)]
     pub report: PublishedReport,
-    /// Authentication code over this object. For internal use: if it does not match, the operator discards the status.
+    /// Authentication code over this object, except its obstacles. For internal use: if it does not match, the operator discards the status.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub mac: Option<String>,
 }
@@ -202,11 +202,11 @@ pub struct WorkspacePreview {
     /// Addresses of the first 10 resource instances that the plan destroys or replaces.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub destructions: Vec<String>,
-    /// First 5 results of PlanPolicy rules, denials first.
+    /// Results of PlanPolicy rules, denials first. Warnings beyond the first 5 results are omitted.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub rules: Vec<RuleResult>,
-    /// What would keep this plan from being applied if the pull request were merged now. If the phase is `Planned` and there
-    /// is none, the merge applies it.
+    /// What would keep this plan from being applied if the open pull request were merged now. If the phase is `Planned` and
+    /// there is none, the merge applies it, unless the operator or the CRD is too old to have this field.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(length(max = 24))]
     pub obstacles: Vec<Obstacle>,

@@ -1,7 +1,8 @@
 //! Authenticates the status of a PullRequest, and compares a preview with the plan after the merge.
 
 use ashlar_api::{
-    PlanStatus, PreviewPlan, PullRequest, PullRequestStatus, WorkspacePreview, WorkspaceStatus,
+    ApprovalProgress, Obstacle, PlanStatus, PreviewPlan, PullRequest, PullRequestStatus, WorkspacePreview,
+    WorkspaceStatus,
 };
 use ashlar_store::kube::WorkspaceKeys;
 use serde_json::json;
@@ -11,11 +12,16 @@ pub const MAX_ADDRESSES: usize = 10;
 const MAX_NAMED: usize = 3;
 
 /// Binds a status to one object. The gate relies on it to learn of a merge, so no Job has these `keys`.
+///
+/// The obstacles are left out, because an older CRD prunes them. The operator recomputes them, and the gate never reads them.
 pub fn mac(object: &PullRequest, status: &PullRequestStatus, keys: &WorkspaceKeys) -> String {
-    let unsigned = PullRequestStatus {
+    let mut unsigned = PullRequestStatus {
         mac: None,
         ..status.clone()
     };
+    for entry in &mut unsigned.workspaces {
+        entry.obstacles.clear();
+    }
     let covered = json!([object.metadata.uid, owner_uid(object), object.spec, unsigned]);
     keys.keyed_hash(covered.to_string().as_bytes())
 }
@@ -33,6 +39,14 @@ pub fn owner_uid(object: &PullRequest) -> Option<&str> {
 
 pub fn entry<'a>(status: &'a PullRequestStatus, workspace: &str) -> Option<&'a WorkspacePreview> {
     status.workspaces.iter().find(|entry| entry.name == workspace)
+}
+
+/// The requirement that lacks the most approvals.
+pub fn progress(obstacles: &[Obstacle]) -> Option<&ApprovalProgress> {
+    let requirements = obstacles
+        .iter()
+        .filter_map(|obstacle| obstacle.approvals.as_ref());
+    requirements.max_by_key(|progress| progress.required.saturating_sub(progress.present))
 }
 
 /// The first addresses with drift that a plan acts on.
@@ -89,6 +103,25 @@ pub fn difference(preview: &PreviewPlan, head: &str, status: &WorkspaceStatus, p
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_status_stays_authentic_if_its_obstacles_are_pruned() {
+        let keys = ashlar_store::kube::OperatorKey::new([1; 32]).workspace("pull-requests");
+        let obstacle = json!({"effect": "Delay", "reason": "Frozen", "message": "", "removedBy": "Operator", "remedy": ""});
+        let mut object = PullRequest::new("infra-7", ashlar_api::PullRequestSpec::default());
+        let mut status = PullRequestStatus::default();
+        status.workspaces.push(WorkspacePreview {
+            obstacles: vec![serde_json::from_value(obstacle).unwrap()],
+            ..WorkspacePreview::default()
+        });
+        status.mac = Some(mac(&object, &status, &keys));
+        status.workspaces[0].obstacles.clear();
+        object.status = Some(status.clone());
+        assert!(verified(&object, &keys).is_some());
+        status.workspaces[0].name = "other".to_owned();
+        object.status = Some(status);
+        assert!(verified(&object, &keys).is_none());
+    }
 
     #[test]
     fn the_difference_names_each_cause() {

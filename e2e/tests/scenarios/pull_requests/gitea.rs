@@ -130,7 +130,18 @@ fn a_shared_module_is_previewed_and_approved_once() -> Result<()> {
     let planned = BTreeSet::from_iter(previews.filter_map(|run| run["spec"]["workspace"].as_str()));
     assert_eq!(planned, BTreeSet::from(AFFECTED));
 
+    fixture.wait_comment(
+        number,
+        &["| Needs 1 approval (0 of 1) |", "kubectl ashlar approve"],
+    )?;
     approve(&fixture.user("bob", "approver")?, number)?;
+    eventually("the comment asks for no further approval", || {
+        let text = fixture.wait_comment(number, &[])?.text;
+        Ok(
+            text.matches("| Applies automatically |").count() == AFFECTED.len()
+                && !text.contains("ashlar approve"),
+        )
+    })?;
     assert_eq!(fixture.list("planapprovals")?.len(), AFFECTED.len());
     assert_eq!(state_versions(&fixture)?, states);
     fixture.wait_status(&third, StatusState::Success)?;
@@ -331,12 +342,16 @@ fn check_outdated_approvals(fixture: &Fixture, bob: &User<'_>) -> Result<()> {
             "{review}"
         );
         let row = format!("| `{name}` | **Needs approval** | An approval does not count: {reason}");
-        fixture.wait_comment(number, &[&row])?;
+        fixture.wait_comment(number, &[&row, &format!("kubectl ashlar approve {name} -n ")])?;
         assert_eq!(
             world.pot(&format!("pot-{name}-1"))?["attributes"]["glaze"],
             "blue"
         );
     }
+
+    // A later pull request carries the update that still awaits approval.
+    let pending = "already pending on the target branch: `update kiln_pot.main`";
+    fixture.wait_comment(open_other("drifted")?.0, &[pending])?;
     Ok(())
 }
 

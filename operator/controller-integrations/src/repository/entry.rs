@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use ashlar_api::{
     ApprovalDecision, ChangeSet, PlanStatus, PreviewPhase, PreviewPlan, PullRequestStatus, Reason,
-    RuleEffect, Standing, Workspace, WorkspacePreview, escape_line,
+    RuleEffect, RuleResult, Standing, Workspace, WorkspacePreview, escape_line,
 };
 use ashlar_controller_model::{
     change_set::{self, DELETE},
@@ -20,7 +20,10 @@ use sha2::{Digest, Sha256};
 
 use super::target::Target;
 
-const MAX_RULES: usize = 5;
+/// How many rule results a comment lists. An entry also records all others that can stop the plan.
+pub(super) const MAX_RULES: usize = 5;
+/// Ends the basis of an entry whose rule results are not limited to `MAX_RULES`, as those of earlier releases were.
+const ALL_RESULTS: &str = ".all";
 const MAX_DECIDED_PLANS: usize = 4;
 const MAX_CHANGES_BYTES: usize = 2 << 10;
 const SHORT_RETRY: Duration = Duration::from_secs(2);
@@ -109,7 +112,7 @@ impl WorkspaceBasis {
     /// The value of `basis` for a pull request with the hash `request`.
     pub(super) fn with(&self, request: &str, is_allowed: bool) -> String {
         format!(
-            "{request}{}{}.{}.{}",
+            "{request}{}{}.{}.{}{ALL_RESULTS}",
             self.files,
             u8::from(is_allowed),
             self.plan,
@@ -130,6 +133,11 @@ pub(super) fn is_current(entry: &WorkspacePreview, basis: &str) -> bool {
         .split('.')
         .take(parts)
         .eq(basis.split('.').take(parts))
+}
+
+/// Whether the entry has every rule result that can stop its plan.
+pub(super) fn has_all_results(entry: &WorkspacePreview) -> bool {
+    entry.rules.len() != MAX_RULES || entry.basis.ends_with(ALL_RESULTS)
 }
 
 /// Discards an outdated result. Its plan remains for comparison, as do earlier plans with one of the `decisions`.
@@ -220,17 +228,7 @@ fn record_plan(entry: &mut WorkspacePreview, planned: Planned) {
         entry.phase = PreviewPhase::NoChanges;
         return;
     }
-    let mut rules = plan.rules.clone().map(|rules| rules.results).unwrap_or_default();
-    rules.sort_by_key(|result| {
-        (
-            result.effect != RuleEffect::Deny,
-            result.effect == RuleEffect::Warn,
-        )
-    });
-    rules.truncate(MAX_RULES);
-    for result in &mut rules {
-        result.message = truncate_to(&result.message, 400);
-    }
+    let rules = select_results(plan.rules.clone().map(|rules| rules.results).unwrap_or_default());
     let is_denied = rules.iter().any(|result| result.effect == RuleEffect::Deny);
     entry.phase = if is_denied {
         PreviewPhase::Denied
@@ -271,6 +269,21 @@ fn record_plan(entry: &mut WorkspacePreview, planned: Planned) {
         superseded_at: None,
         changes: change_set::bounded(&planned.changes, MAX_CHANGES_BYTES),
     });
+}
+
+/// Orders the results by urgency, and drops the warnings that a comment would not list.
+fn select_results(mut results: Vec<RuleResult>) -> Vec<RuleResult> {
+    let is_warning = |result: &RuleResult| result.effect == RuleEffect::Warn && !result.inconclusive;
+    results.sort_by_key(|result| (result.effect != RuleEffect::Deny, is_warning(result)));
+    results.truncate(
+        results
+            .partition_point(|result| !is_warning(result))
+            .max(MAX_RULES),
+    );
+    for result in &mut results {
+        result.message = truncate_to(&result.message, 400);
+    }
+    results
 }
 
 /// Corrects the entries of a pull request that has just been merged. `has_moved` is set if its last commit was not previewed.
@@ -361,6 +374,32 @@ mod tests {
             restore_after_merge(&mut status, false);
             assert_eq!(status.workspaces[0].phase, expected);
         }
+    }
+
+    #[test]
+    fn every_result_that_can_stop_the_plan_is_recorded() {
+        let result = |effect, inconclusive| RuleResult {
+            policy: None,
+            rule: "r".to_owned(),
+            effect,
+            inconclusive,
+            message: String::new(),
+        };
+        let mut stopping = vec![result(RuleEffect::RequireApproval, false); 6];
+        stopping.push(result(RuleEffect::Warn, true));
+        let warnings = vec![result(RuleEffect::Warn, false); 6];
+        assert_eq!(select_results([&warnings[..], &stopping].concat()), stopping);
+
+        let mut entry = WorkspacePreview {
+            phase: PreviewPhase::Failed,
+            basis: "files.plan.commit".to_owned(),
+            rules: select_results(warnings),
+            ..WorkspacePreview::default()
+        };
+        let current = format!("{}{ALL_RESULTS}", entry.basis);
+        assert!(is_current(&entry, &current) && !has_all_results(&entry));
+        entry.basis = current;
+        assert!(has_all_results(&entry));
     }
 
     #[test]

@@ -4,6 +4,7 @@
 //! |---|---|
 //! | `poll` | One PullRequest for each open pull request, and its state after a merge or close |
 //! | `previews` | For each Workspace, a task (`evaluate`) that compares its files and plans them |
+//! | `forecasts` | The obstacles that each preview would meet after a merge |
 //! | `outcome` | What the Workspaces did after a merge |
 //! | `publish`, `report` | The comment and the commit status |
 //!
@@ -13,6 +14,7 @@ mod comment;
 mod connection;
 mod entry;
 mod evaluate;
+mod forecasts;
 mod outcome;
 mod poll;
 mod previews;
@@ -34,8 +36,8 @@ use tokio::time::{Instant, sleep_until};
 
 pub use self::connection::HostReviews;
 use self::{
-    connection::Connection, previews::Previews, publish::Publisher, status::Health, store::Store,
-    target::Targets,
+    connection::Connection, forecasts::Forecasts, previews::Previews, publish::Publisher, status::Health,
+    store::Store, target::Targets,
 };
 use crate::{condition::Problem, task::Task};
 
@@ -50,6 +52,7 @@ struct Worker<'a> {
     targets: Targets,
     store: Store,
     previews: Previews,
+    forecasts: Forecasts,
     publisher: Publisher,
 }
 
@@ -72,6 +75,7 @@ async fn run(task: &Task, repository: Repository) {
         targets: Targets::new(&repository),
         store: Store::default(),
         previews: Previews::default(),
+        forecasts: Forecasts::default(),
         publisher: Publisher::default(),
         repository,
     };
@@ -116,7 +120,10 @@ fn filter(task: &Task, repository: &Repository) -> impl Fn(&ObjectKey) -> bool +
         _ if key.namespace != namespace => false,
         "Repository" => key.name == name,
         "Secret" => secrets.contains(&key.name),
-        kind => matches!(kind, "Workspace" | "PullRequest" | "Operation" | "GitRepository"),
+        kind => matches!(
+            kind,
+            "Workspace" | "PlanApproval" | "PullRequest" | "Operation" | "GitRepository"
+        ),
     }
 }
 
@@ -124,6 +131,7 @@ impl Worker<'_> {
     /// Does whatever is due, and returns when to continue. After an error, it is repeated with the same changes.
     async fn step(&mut self, changed: &BTreeSet<ObjectKey>) -> kube::Result<Instant> {
         let task = self.task;
+        self.forecasts.expire(&task.namespace, changed);
         if let Some(current) = task.object::<Repository>().await? {
             // The spec is that of this task's generation.
             self.repository.status = current.status;
@@ -167,6 +175,7 @@ impl Worker<'_> {
             targets,
             store,
             previews,
+            forecasts,
             publisher,
         } = self;
         // A new revision is often a merge, which must be known before its pull request is previewed again.
@@ -185,6 +194,8 @@ impl Worker<'_> {
         let retry_at = previews
             .update(task, repository, connection, targets, store)
             .await?;
+        let has_host = connection.healthy_host().is_some();
+        forecasts.update(task, targets, store, has_host).await;
         outcome::follow(connection, targets, store).await;
         store.save(task).await?;
         let publish_at = publisher

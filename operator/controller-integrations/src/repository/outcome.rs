@@ -1,10 +1,10 @@
 //! Follows the Workspaces of a merged pull request until they have applied it.
 
 use ashlar_api::{
-    ApprovalState, MergeOutcome, MergePhase, Mode, PlanKind, PullRequestState, Reason, Standing, Workspace,
-    WorkspacePreview, escape_line,
+    MergeOutcome, MergePhase, PlanKind, PullRequestState, Reason, Standing, Workspace, WorkspacePreview,
+    escape_line,
 };
-use ashlar_controller_model::pull_request::difference;
+use ashlar_controller_model::pull_request::{difference, progress};
 use ashlar_githost::{Host, HostError, HostErrorKind};
 
 use super::{
@@ -83,7 +83,22 @@ fn of_workspace(workspace: &Workspace, entry: &WorkspacePreview, head: &str) -> 
     let applied = entry.plans().find(|preview| {
         preview.head_commit == head && status.last_applied_plan.as_ref() == Some(&preview.digest)
     });
-    let approval = status.approval.as_ref().map(|approval| approval.state);
+    // An older CRD prunes the obstacles, so the condition's reason counts as one.
+    let find = |wanted: &[Reason]| {
+        let reasons = status
+            .obstacles
+            .iter()
+            .map(|obstacle| &*obstacle.reason)
+            .chain([reason]);
+        reasons
+            .filter_map(Reason::parse)
+            .find(|found| wanted.contains(found))
+    };
+    let veto = find(&[
+        Reason::PolicyDenied,
+        Reason::PolicyInconclusive,
+        Reason::ApprovalRejected,
+    ]);
     // These phases are final and settle a rejection. A Workspace that is not ready may still have the plan from before the merge.
     let is_ready = ready.is_some_and(|ready| ready.status == "True") && reason != Reason::Suspended.as_str();
     match (plan, applied) {
@@ -108,16 +123,17 @@ fn of_workspace(workspace: &Workspace, entry: &WorkspacePreview, head: &str) -> 
         (Some(plan), _) if is_ready && plan.standing == Standing::Empty => {
             outcome(MergePhase::UpToDate, "There is nothing to apply.")
         }
-        (Some(plan), _) if plan.standing == Standing::Pending && workspace.spec.mode == Mode::PlanOnly => {
+        (Some(plan), _) if plan.standing == Standing::Pending && find(&[Reason::PlanOnly]).is_some() => {
             outcome(MergePhase::NotApplied, "The Workspace is in PlanOnly mode.")
         }
-        (Some(_), _) if matches!(approval, Some(ApprovalState::Denied | ApprovalState::Rejected)) => {
+        (Some(_), _) if veto.is_some() => {
+            let reason = veto.map_or(reason, |veto| veto.as_str());
             outcome(MergePhase::Blocked, &format!("The plan is blocked ({reason})."))
         }
         (Some(plan), _) if reason == Reason::AwaitingApproval.as_str() => {
             let same = entry.plans().any(|preview| preview.digest == plan.digest);
             let mut ignored = status.approval.iter().flat_map(|approval| &approval.ignored);
-            let message = match (entry.plans().next().filter(|_| !same), ignored.next()) {
+            let mut message = match (entry.plans().next().filter(|_| !same), ignored.next()) {
                 (_, Some(ignored)) => format!("An approval does not count: {}.", ignored.message),
                 (Some(preview), _) => format!(
                     "The plan differs from the preview: {}.",
@@ -125,6 +141,9 @@ fn of_workspace(workspace: &Workspace, entry: &WorkspacePreview, head: &str) -> 
                 ),
                 _ => format!("The plan ({}) needs approval.", plan.summary.text),
             };
+            if let Some(progress) = progress(&status.obstacles) {
+                message += &format!(" Approvals: {} of {}.", progress.present, progress.required);
+            }
             outcome(MergePhase::AwaitingApproval, &message)
         }
         _ if is_failing => outcome(MergePhase::Failed, &format!("The Workspace reports {reason}.")),
@@ -146,4 +165,53 @@ fn is_input_problem(reason: &str) -> bool {
         Reason::parse(reason),
         Some(InputMissing | InvalidConfiguration | SourceFailed | SourceNotReady | Unreadable)
     )
+}
+
+#[cfg(test)]
+mod tests {
+    use ashlar_api::{Basis, PlanSummary, WorkspaceSpec};
+    use serde_json::{Value, json};
+
+    use super::*;
+
+    fn describe(reason: &str, obstacles: Value) -> MergeOutcome {
+        const TIME: &str = "2026-01-01T00:00:00Z";
+        let summary = PlanSummary {
+            text: "+1 ~0 -0".to_owned(),
+            ..PlanSummary::default()
+        };
+        let basis = Basis::default();
+        let status = json!({
+            "conditions": [{"type": "Ready", "status": "False", "reason": reason, "message": "", "lastTransitionTime": TIME}],
+            "inputs": {"digest": basis.inputs},
+            "plan": {"digest": "a", "kind": "Apply", "standing": "Pending", "createdAt": TIME, "summary": summary, "basis": basis},
+            "obstacles": obstacles,
+        });
+        let mut workspace = Workspace::new("app", WorkspaceSpec::default());
+        workspace.status = Some(serde_json::from_value(status).unwrap());
+        of_workspace(&workspace, &WorkspacePreview::default(), "head")
+    }
+
+    #[test]
+    fn the_outcome_counts_approvals_and_quotes_no_obstacle() {
+        let obstacle = json!({
+            "effect": "NeedsApproval", "reason": "PolicyRequiresApproval", "message": "private", "removedBy": "Approver",
+            "remedy": "private", "approvals": {"present": 1, "required": 2},
+        });
+        assert_eq!(
+            describe("AwaitingApproval", json!([obstacle])).message,
+            "The plan (+1 ~0 -0) needs approval. Approvals: 1 of 2."
+        );
+    }
+
+    #[test]
+    fn without_obstacles_the_condition_decides() {
+        for (reason, phase) in [
+            ("AwaitingApproval", MergePhase::AwaitingApproval),
+            ("ApprovalRejected", MergePhase::Blocked),
+            ("PlanOnly", MergePhase::NotApplied),
+        ] {
+            assert_eq!(describe(reason, json!([])).phase, phase);
+        }
+    }
 }

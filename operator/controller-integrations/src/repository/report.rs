@@ -173,6 +173,7 @@ impl<'a> Reporter<'a> {
                 status,
                 is_detailed: mode == CommentMode::Diff,
                 diffs,
+                overlaps: &tracked.overlaps,
                 dependents: &dependents,
                 link: link.as_deref(),
             })

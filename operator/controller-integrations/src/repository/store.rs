@@ -26,7 +26,7 @@ use kube::{
 use serde::de::DeserializeOwned;
 use tokio::time::Instant;
 
-use super::entry::is_followed;
+use super::{comment::Overlap, entry::is_followed};
 use crate::{condition::Problem, task::Task};
 
 /// How long a pull request remains after everything about it has been reported, or has failed to be.
@@ -42,6 +42,8 @@ pub(super) struct Tracked {
     /// The status to store. Its head commit is empty until the host has reported the pull request.
     pub(super) status: PullRequestStatus,
     pub(super) progress: Progress,
+    /// For each Workspace, the previewed changes that are held or already pending.
+    pub(super) overlaps: BTreeMap<String, Overlap>,
     /// Whether each revision of a Workspace contains the merge.
     pub(super) contains_merge: BTreeMap<String, bool>,
     /// Whether Plans or Runs may have become obsolete.
@@ -77,6 +79,7 @@ impl Tracked {
             status: object.status.clone().unwrap_or_default(),
             object,
             progress: Progress::default(),
+            overlaps: BTreeMap::new(),
             contains_merge: BTreeMap::new(),
             needs_pruning: true,
             reviews_read_at: None,
@@ -102,7 +105,11 @@ impl Tracked {
         if !self.is_known() || self.object.status.as_ref() == Some(&self.status) {
             return Ok(());
         }
+        // The obstacles are recomputed in every step, so the shortened status may be the stored one.
         fit(&mut self.status);
+        if self.object.status.as_ref() == Some(&self.status) {
+            return Ok(());
+        }
         self.status.mac = Some(mac(
             &self.object,
             &self.status,
@@ -183,9 +190,10 @@ impl Store {
                 Some(current) if current.resource_version() == tracked.object.resource_version() => {}
                 Some(current) => {
                     let current = Tracked::new(task, current);
+                    let known = tracked.object.status.as_ref().map(|status| &status.mac);
                     match &current.object.status {
-                        // Another replica has written the status.
-                        Some(status) if Some(status) != tracked.object.status.as_ref() => *tracked = current,
+                        // Another replica has written the status. An older CRD changes only the obstacles, which the MAC omits.
+                        Some(status) if Some(&status.mac) != known => *tracked = current,
                         _ => tracked.object = current.object,
                     }
                 }
@@ -307,11 +315,16 @@ fn fit(status: &mut PullRequestStatus) {
         let before = size(serde_json::json!(entry));
         (
             entry.destructions,
-            entry.rules,
             entry.notes,
             entry.earlier_plans,
             entry.message,
         ) = Default::default();
+        // What the merge does still follows from the rest of the results and obstacles.
+        entry.rules.iter_mut().for_each(|result| result.message.clear());
+        for obstacle in &mut entry.obstacles {
+            (obstacle.message, obstacle.remedy) = Default::default();
+            obstacle.commands.truncate(1);
+        }
         excess = excess.saturating_sub(before - size(serde_json::json!(entry)));
     }
 }

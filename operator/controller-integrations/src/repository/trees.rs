@@ -2,10 +2,11 @@
 
 use std::{
     collections::BTreeMap,
-    sync::{Arc, Mutex, PoisonError, Weak},
+    sync::{Arc, Weak},
 };
 
 use ashlar_sources::{Content, Credentials, FetchError, Fetcher, GitSource, Reference};
+use parking_lot::Mutex;
 use tokio::sync::{OnceCell, Semaphore};
 
 use super::target::FluxFilter;
@@ -57,7 +58,7 @@ impl Default for Downloads {
 
 impl Downloads {
     pub(super) fn share(&self, request: TreeRequest) -> Arc<Download> {
-        let mut shared = self.shared.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut shared = self.shared.lock();
         shared.retain(|_, downloads| {
             downloads.retain(|download| download.strong_count() > 0);
             !downloads.is_empty()

@@ -2,7 +2,7 @@
 
 use std::{
     collections::{BTreeMap, BTreeSet, btree_map::Entry},
-    sync::{Arc, Mutex, MutexGuard, PoisonError},
+    sync::Arc,
     time::Duration,
 };
 
@@ -23,6 +23,7 @@ use axum::{
 use jiff::Timestamp;
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::MicroTime;
 use kube::{Api, ResourceExt, api::Patch};
+use parking_lot::Mutex;
 use serde_json::json;
 use sha2::{Digest, Sha256};
 use tokio::{sync::Semaphore, time::timeout};
@@ -159,7 +160,7 @@ impl Receiver {
     }
 
     fn add(self: &Arc<Self>, repository: Repository, event: &Event, token: String) {
-        let mut hints = self.hints();
+        let mut hints = self.hints.lock();
         let entry = hints.entry(repository.uid().unwrap_or_default());
         let is_idle = matches!(entry, Entry::Vacant(_));
         let hint = entry.or_default();
@@ -207,7 +208,7 @@ impl Receiver {
     }
 
     fn take(&self, uid: &str) -> Option<Hint> {
-        let mut hints = self.hints();
+        let mut hints = self.hints.lock();
         let hint = std::mem::take(hints.get_mut(uid)?);
         if !hint.needs_poll && hint.pushes.is_empty() {
             return hints.remove(uid).and(None);
@@ -237,10 +238,6 @@ impl Receiver {
                 .map_err(|error| error.to_string())?;
         }
         Ok(())
-    }
-
-    fn hints(&self) -> MutexGuard<'_, BTreeMap<String, Hint>> {
-        self.hints.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 

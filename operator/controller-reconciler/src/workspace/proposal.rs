@@ -1,5 +1,7 @@
 //! Builds the request that plans other files with a Workspace's settings and state. It writes nothing.
 
+mod forecast;
+
 use ashlar_api::{PreviewSettings, Reason, Workspace, WorkspaceSpec, WorkspaceStatus};
 use ashlar_controller_model::{
     binding,
@@ -18,6 +20,7 @@ use ashlar_state::State;
 use ashlar_store::kube::WorkspaceKeys;
 use jiff::Timestamp;
 
+pub use self::forecast::{Forecast, ForecastFacts};
 use super::{
     context::Context,
     read::{StoredState, inputs::read_objects, read_state, state_keys},

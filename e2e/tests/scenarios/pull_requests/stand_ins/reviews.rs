@@ -76,12 +76,14 @@ fn a_policy_and_a_dismissal_prevent_the_apply(fixture: &Fixture<StandIn>) -> Res
     )?;
     let (number, head) = propose_resource(host, "third")?;
     let digest = wait_published(fixture, number, &head)?;
+    fixture.wait_comment(number, &["| Needs 1 approval (0 of 1) |"])?;
     let review = host.review(number, LISTED, Verdict::Approve)?;
     merge(host, number)?;
     fixture.wait_request(number, "the reviewed plan needs approval", |status| {
         status["reviews"][0]["approved"] == true
             && entry(status, APP)["outcome"]["phase"] == "AwaitingApproval"
     })?;
+    fixture.wait_comment(number, &["Approvals: 0 of 1."])?;
     wait_message(namespace, &format!("for rule {}/approver", namespace.name))?;
 
     // Only an approved plan is reported as frozen, so the review counts without the rule.

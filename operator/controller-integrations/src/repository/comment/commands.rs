@@ -2,7 +2,7 @@
 
 use ashlar_api::{MergePhase, PreviewPhase, WorkspacePreview};
 
-use super::{budget::Section, markdown::plain_name};
+use super::{budget::Section, forecast::is_approvable, markdown::plain_name};
 
 /// With longer names, a command selects all affected Workspaces instead of listing them.
 const MAX_NAMES_BYTES: usize = 60;
@@ -26,16 +26,9 @@ impl Commands {
     }
 
     pub(super) fn before_merge(&self, entries: &[&WorkspacePreview]) -> Section {
-        let select = |phases: &[PreviewPhase]| {
-            Vec::from_iter(
-                entries
-                    .iter()
-                    .copied()
-                    .filter(|entry| phases.contains(&entry.phase)),
-            )
-        };
-        let plans = select(&[PreviewPhase::Planned, PreviewPhase::Denied]);
-        let approvable = select(&[PreviewPhase::Planned]);
+        let mut plans = entries.to_vec();
+        plans.retain(|entry| matches!(entry.phase, PreviewPhase::Planned | PreviewPhase::Denied));
+        let approvable = Vec::from_iter(plans.iter().copied().filter(|entry| is_approvable(entry)));
         let plan = self.for_previews("plan", &plans);
         let text = match approvable.is_empty() {
             true => format!("```shell\n{plan}\n```\n"),
@@ -49,19 +42,14 @@ impl Commands {
 
     /// After the merge, users approve the Workspace's own plan.
     pub(super) fn after_merge(&self, entries: &[&WorkspacePreview]) -> Section {
-        let waiting = Vec::from_iter(entries.iter().filter(|entry| {
+        let waiting = entries.iter().filter(|entry| {
             entry.outcome.as_ref().map(|outcome| outcome.phase) == Some(MergePhase::AwaitingApproval)
-        }));
-        let name = match waiting.as_slice() {
-            [entry] => plain_name(&entry.name),
-            _ => "NAME".to_owned(),
-        };
-        let target = format!("{name} -n {}", self.namespace);
-        let text = format!("```shell\nkubectl ashlar plan {target}\nkubectl ashlar approve {target}\n```\n");
-        Section::new(
-            "#### Review the plan after the merge\n\n",
-            (!waiting.is_empty()).then_some(text),
-        )
+        });
+        let items = waiting.map(|entry| {
+            let target = format!("{} -n {}", plain_name(&entry.name), self.namespace);
+            format!("```shell\nkubectl ashlar plan {target}\nkubectl ashlar approve {target}\n```\n")
+        });
+        Section::new("#### Review the plan after the merge\n\n", items)
     }
 
     fn for_previews(&self, verb: &str, entries: &[&WorkspacePreview]) -> String {

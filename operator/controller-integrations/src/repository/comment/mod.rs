@@ -6,6 +6,7 @@ mod blocks;
 mod budget;
 mod commands;
 mod diffs;
+mod forecast;
 mod markdown;
 mod merge;
 mod sections;
@@ -15,8 +16,8 @@ use std::collections::BTreeMap;
 
 use ashlar_api::{PlanDiff, PullRequestState, PullRequestStatus};
 
-pub(super) use self::tally::summarize;
 use self::{budget::Section, commands::Commands};
+pub(super) use self::{forecast::Overlap, tally::summarize};
 
 /// GitHub accepts 65,536 characters, and the other hosts more.
 const MAX_BYTES: usize = 60_000;
@@ -32,6 +33,8 @@ pub(super) struct Report<'a> {
     pub(super) is_detailed: bool,
     /// The diffs by Workspace name. An entry can be missing.
     pub(super) diffs: &'a BTreeMap<String, PlanDiff>,
+    /// By Workspace name. An entry can be missing.
+    pub(super) overlaps: &'a BTreeMap<String, Overlap>,
     /// Unaffected Workspaces that depend on an affected one whose outputs change.
     pub(super) dependents: &'a [String],
     /// The pull request's page in the console.
@@ -83,12 +86,12 @@ pub(super) fn render(report: &Report<'_>) -> String {
     summary.extend([
         sections::destructions(&entries),
         sections::rules(&entries),
-        sections::workspaces(&entries),
+        sections::workspaces(&entries, status.state == PullRequestState::Open),
         match report.is_detailed {
             true => sections::errors(&entries),
             false => sections::failures(&entries, &commands),
         },
-        sections::notes(&entries),
+        sections::notes(&entries, report.overlaps),
         sections::dependents(report.dependents),
         next_steps,
     ]);

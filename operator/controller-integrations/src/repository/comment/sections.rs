@@ -1,14 +1,18 @@
 //! The sections of a comment that summarize the previews. Only [`errors`] shows diagnostics.
 
+use std::collections::BTreeMap;
+
 use ashlar_api::{PreviewPhase, RuleEffect, WorkspacePreview, escape_controls};
 use ashlar_controller_model::message::truncate_to;
 
 use super::{
     budget::Section,
     commands::Commands,
+    forecast::{self, Overlap},
     markdown::{code, count, fenced_line, name, prose, row, short_hash},
     tally::destroys,
 };
+use crate::repository::entry::MAX_RULES;
 
 const MAX_ADDRESSES: usize = 10;
 const MAX_DEPENDENTS: usize = 20;
@@ -41,7 +45,11 @@ pub(super) fn rules(entries: &[&WorkspacePreview]) -> Section {
         (RuleEffect::Warn, "has a warning"),
     ] {
         for entry in entries {
-            let results = entry.rules.iter().filter(|result| result.effect == effect);
+            let results = entry
+                .rules
+                .iter()
+                .take(MAX_RULES)
+                .filter(|result| result.effect == effect && !result.message.is_empty());
             items.extend(
                 results
                     .map(|result| format!("- {} {label}: {}\n", name(&entry.name), prose(&result.message))),
@@ -51,7 +59,8 @@ pub(super) fn rules(entries: &[&WorkspacePreview]) -> Section {
     Section::new("#### Policy rules\n\n", items)
 }
 
-pub(super) fn workspaces(entries: &[&WorkspacePreview]) -> Section {
+/// After the merge, the outcomes replace the last column.
+pub(super) fn workspaces(entries: &[&WorkspacePreview], is_open: bool) -> Section {
     let rows = entries.iter().map(|entry| {
         let phase = match entry.phase {
             PreviewPhase::Pending => "Pending",
@@ -68,17 +77,22 @@ pub(super) fn workspaces(entries: &[&WorkspacePreview]) -> Section {
             0 => code(&plan.summary),
             outputs => format!("{}, {}", code(&plan.summary), count(outputs, "output")),
         });
-        row(&[
+        let mut cells = vec![
             name(&entry.name),
             phase.to_owned(),
             changes.unwrap_or_default(),
             plan.map(|plan| short_hash(&plan.digest)).unwrap_or_default(),
-        ])
+        ];
+        cells.extend(is_open.then(|| forecast::effect(entry)));
+        row(&cells)
     });
-    Section::new(
-        "#### Workspaces\n\n| Workspace | Result | Changes | Digest |\n|---|---|---|---|\n",
-        rows,
-    )
+    let heading = match is_open {
+        true => {
+            "#### Workspaces\n\n| Workspace | Result | Changes | Digest | If merged |\n|---|---|---|---|---|\n"
+        }
+        false => "#### Workspaces\n\n| Workspace | Result | Changes | Digest |\n|---|---|---|---|\n",
+    };
+    Section::new(heading, rows)
 }
 
 /// The failures with their diagnostics.
@@ -119,12 +133,17 @@ fn failure(entry: &WorkspacePreview) -> String {
     }
 }
 
-pub(super) fn notes(entries: &[&WorkspacePreview]) -> Section {
+pub(super) fn notes(entries: &[&WorkspacePreview], overlaps: &BTreeMap<String, Overlap>) -> Section {
     let mut items = Vec::new();
     for entry in entries {
         let message = entry.message.as_ref().filter(|_| !is_failed(entry));
-        let notes = message.into_iter().chain(&entry.notes);
-        items.extend(notes.map(|note| format!("- {}: {}\n", name(&entry.name), prose(note))));
+        let notes = message.into_iter().chain(&entry.notes).map(|note| prose(note));
+        let overlap = overlaps.get(&entry.name).into_iter().flat_map(Overlap::notes);
+        items.extend(
+            overlap
+                .chain(notes)
+                .map(|note| format!("- {}: {note}\n", name(&entry.name))),
+        );
     }
     Section::new("#### Notes\n\n", items)
 }

@@ -1,13 +1,13 @@
 //! Typical comments and commit statuses.
 
 use ashlar_api::{
-    MergeOutcome, MergePhase, PlanReview, PreviewPhase, PreviewResult, PullRequestState, RuleEffect,
-    RuleResult, WorkspacePreview,
+    MergeOutcome, MergePhase, ObstacleEffect, PlanReview, PreviewPhase, PreviewResult, PullRequestState,
+    RuleEffect, RuleResult, WorkspacePreview,
 };
 use expect_test::expect;
 use serde_json::json;
 
-use super::{super::summarize, Fixture, entry, planned};
+use super::{super::summarize, Fixture, entry, obstacle, planned};
 
 const DIFF: &str = r#"This plan uses the following symbols:
   ~ update in-place
@@ -39,6 +39,7 @@ fn denied() -> WorkspacePreview {
             inconclusive: false,
             message: "Rule prod/data matches aws_db_instance.main: Databases must stay.".to_owned(),
         }],
+        obstacles: vec![obstacle(ObstacleEffect::Deny, "PolicyDenied")],
         ..planned("db", "+0 ~0 -2", 2)
     }
 }
@@ -87,12 +88,12 @@ fn a_summary_leads_with_destructions_and_omits_diagnostics() {
 
         #### Workspaces
 
-        | Workspace | Result | Changes | Digest |
-        |---|---|---|---|
-        | `db` | **Denied** | `+0 ~0 -2` | `ab12ab12ab12` |
-        | `dns` | **Failed** |  |  |
-        | `app` | Planned | `+1 ~2 -0`, 1 output | `ab12ab12ab12` |
-        | `cache` | Waiting |  |  |
+        | Workspace | Result | Changes | Digest | If merged |
+        |---|---|---|---|---|
+        | `db` | **Denied** | `+0 ~0 -2` | `ab12ab12ab12` | Never applied (`PolicyDenied`) |
+        | `dns` | **Failed** |  |  |  |
+        | `app` | Planned | `+1 ~2 -0`, 1 output | `ab12ab12ab12` | Needs 1 approval (0 of 1) |
+        | `cache` | Waiting |  |  |  |
 
         #### Errors
 
@@ -146,11 +147,11 @@ fn a_detailed_comment_adds_errors_and_diffs() {
 
         #### Workspaces
 
-        | Workspace | Result | Changes | Digest |
-        |---|---|---|---|
-        | `dns` | **Failed** |  |  |
-        | `app` | Planned | `+0 ~1 -1` | `ab12ab12ab12` |
-        | `web` | Planned | `+1 ~0 -0` | `ab12ab12ab12` |
+        | Workspace | Result | Changes | Digest | If merged |
+        |---|---|---|---|---|
+        | `dns` | **Failed** |  |  |  |
+        | `app` | Planned | `+0 ~1 -1` | `ab12ab12ab12` | Needs 1 approval (0 of 1) |
+        | `web` | Planned | `+1 ~0 -0` | `ab12ab12ab12` | Needs 1 approval (0 of 1) |
 
         #### Errors
 

@@ -1,15 +1,19 @@
 //! Fixtures for the tests of whole comments.
 
 mod examples;
+mod forecasts;
 mod limits;
 mod untrusted;
 
 use std::collections::BTreeMap;
 
-use ashlar_api::{PlanDiff, PlanReview, PreviewPhase, PreviewPlan, PullRequestStatus, WorkspacePreview};
+use ashlar_api::{
+    ApprovalProgress, Obstacle, ObstacleEffect, PlanDiff, PlanReview, PreviewPhase, PreviewPlan,
+    PullRequestStatus, Remover, WorkspacePreview,
+};
 use serde_json::json;
 
-use super::{Report, render};
+use super::{Overlap, Report, render};
 
 const MARKER: &str = "<!-- ashlar:team/infra -->";
 
@@ -18,6 +22,7 @@ struct Fixture {
     status: PullRequestStatus,
     is_detailed: bool,
     diffs: BTreeMap<String, PlanDiff>,
+    overlaps: BTreeMap<String, Overlap>,
     dependents: Vec<String>,
 }
 
@@ -49,6 +54,7 @@ impl Fixture {
             status: &self.status,
             is_detailed: self.is_detailed,
             diffs: &self.diffs,
+            overlaps: &self.overlaps,
             dependents: &self.dependents,
         })
     }
@@ -62,6 +68,33 @@ fn entry(name: &str, phase: PreviewPhase) -> WorkspacePreview {
     }
 }
 
+fn obstacle(effect: ObstacleEffect, reason: &str) -> Obstacle {
+    Obstacle {
+        effect,
+        reason: reason.to_owned(),
+        message: "private".to_owned(),
+        removed_by: Remover::Editor,
+        remedy: "private".to_owned(),
+        commands: Vec::new(),
+        until: None,
+        approvals: None,
+    }
+}
+
+fn needs_approvals(present: i32, required: i32) -> Obstacle {
+    Obstacle {
+        commands: vec!["private".to_owned()],
+        approvals: Some(ApprovalProgress {
+            present,
+            required,
+            excluded_users: vec!["private".to_owned()],
+            ..ApprovalProgress::default()
+        }),
+        ..obstacle(ObstacleEffect::NeedsApproval, "ManualApproval")
+    }
+}
+
+/// A plan that needs one approval.
 fn planned(name: &str, summary: &str, destroys: i64) -> WorkspacePreview {
     WorkspacePreview {
         plan: Some(PreviewPlan {
@@ -70,6 +103,7 @@ fn planned(name: &str, summary: &str, destroys: i64) -> WorkspacePreview {
             destroys,
             ..PreviewPlan::default()
         }),
+        obstacles: vec![needs_approvals(0, 1)],
         ..entry(name, PreviewPhase::Planned)
     }
 }

@@ -111,6 +111,12 @@ impl Random {
                 "actions": self.texts(3),
             }))
             .unwrap();
+            let changes = ashlar_api::ChangeSet::from([(self.text(), self.texts(12).into_iter().collect())]);
+            let overlap = super::Overlap {
+                held: changes.clone(),
+                pending: changes,
+            };
+            fixture.overlaps.insert(entry.name.clone(), overlap);
             fixture.add_diff(&entry.name, &review, &self.texts(200).concat());
         }
         fixture.is_detailed = self.pick(&[true, true, false]);

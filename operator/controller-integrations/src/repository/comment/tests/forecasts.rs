@@ -1,0 +1,83 @@
+//! What a comment says about the effect of the merge.
+
+use ashlar_api::{
+    ChangeSet, MergeOutcome, MergePhase,
+    ObstacleEffect::{Delay, Deny, NeedsApproval},
+    PullRequestState, WorkspacePreview,
+};
+
+use super::{Fixture, Overlap, needs_approvals, obstacle, planned};
+
+#[test]
+fn a_row_says_what_the_merge_does_and_approval_is_offered_only_if_needed() {
+    let frozen = || obstacle(Delay, "Frozen");
+    for (obstacles, cell, is_approvable) in [
+        (vec![], "Applies automatically", false),
+        (vec![needs_approvals(1, 2)], "Needs 2 approvals (1 of 2)", true),
+        (
+            vec![needs_approvals(0, 1), frozen()],
+            "Needs 1 approval (0 of 1), and is delayed (`Frozen`)",
+            true,
+        ),
+        (
+            vec![obstacle(NeedsApproval, "UncertainChanges")],
+            "Needs approval (`UncertainChanges`)",
+            false,
+        ),
+        (vec![frozen()], "Delayed (`Frozen`)", false),
+        (
+            vec![frozen(), obstacle(Deny, "PlanOnly")],
+            "Never applied (`PlanOnly`)",
+            false,
+        ),
+        (vec![obstacle(Delay, "Unreadable")], "Unknown", false),
+    ] {
+        let entry = WorkspacePreview {
+            obstacles,
+            ..planned("app", "+0 ~0 -1", 1)
+        };
+        let text = Fixture::new([entry]).render();
+        assert!(
+            text.contains(&format!("| {cell} |\n")) && !text.contains("private"),
+            "{text}"
+        );
+        assert_eq!(text.contains("kubectl ashlar approve"), is_approvable, "{text}");
+    }
+}
+
+#[test]
+fn held_and_pending_changes_are_named() {
+    let changes = |address: &str| ChangeSet::from([("update".to_owned(), [address.to_owned()].into())]);
+    let mut fixture = Fixture::new([planned("app", "+1 ~2 -0", 0)]);
+    let overlap = Overlap {
+        held: changes("a.db"),
+        pending: changes("a.web"),
+    };
+    fixture.overlaps.insert("app".to_owned(), overlap);
+    let text = fixture.render();
+    for expected in [
+        "- `app`: These changes are **held**, and an approval of this plan releases them: `update a.db`.\n",
+        "- `app`: These changes are already pending on the target branch: `update a.web`.\n",
+    ] {
+        assert!(text.contains(expected), "{text}");
+    }
+}
+
+#[test]
+fn each_workspace_has_its_own_commands_after_the_merge() {
+    let mut fixture = Fixture::new(["app", "web"].map(|name| WorkspacePreview {
+        outcome: Some(MergeOutcome {
+            phase: MergePhase::AwaitingApproval,
+            message: String::new(),
+        }),
+        ..planned(name, "+1 ~0 -0", 0)
+    }));
+    fixture.status.state = PullRequestState::Merged;
+    let text = fixture.render();
+    for name in ["app", "web"] {
+        assert!(
+            text.contains(&format!("kubectl ashlar approve {name} -n team\n")),
+            "{text}"
+        );
+    }
+}
