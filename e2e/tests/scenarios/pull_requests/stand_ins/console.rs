@@ -56,7 +56,7 @@ fn a_comment_links_to_the_console_whose_approval_survives_the_merge() -> Result<
     // A page that stays open during the merge approves the Workspace's own plan.
     let (number, digest) = review("late")?;
     merge(host, number)?;
-    browser.wait_for("#summary", "Needs approval")?;
+    browser.wait_for("#summary .title", "Needs approval")?;
     browser.click("#approve")?;
     fixture.wait_applied(APP, &digest)?;
 
