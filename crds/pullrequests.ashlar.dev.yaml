@@ -93,7 +93,7 @@ spec:
                 description: Latest commit of the pull request.
                 type: string
               mac:
-                description: "Authentication code over this object. For internal use: if it does not match, the operator discards the status."
+                description: "Authentication code over this object, except its obstacles. For internal use: if it does not match, the operator discards the status."
                 type: string
               mergeBase:
                 description: Latest commit that the head has in common with the target branch.
@@ -335,6 +335,86 @@ spec:
                       items:
                         type: string
                       type: array
+                    obstacles:
+                      description: >-
+                        What would keep this plan from being applied if the open pull request were
+                        merged now. If the phase is `Planned` and there is none, the merge applies it, unless
+                        the operator or the CRD is too old to have this field.
+                      items:
+                        description: One reason for which a plan is not applied.
+                        properties:
+                          approvals:
+                            description: The approvals that would remove the obstacle.
+                            properties:
+                              excludedUsers:
+                                description: Authors of the change, if their approvals do not count.
+                                items:
+                                  type: string
+                                type: array
+                              groups:
+                                description: Groups whose members may approve. If empty, every approver may.
+                                items:
+                                  type: string
+                                maxItems: 32
+                                type: array
+                              present:
+                                description: Number of approvals that count.
+                                format: int32
+                                type: integer
+                              required:
+                                description: Number of approvals that are required.
+                                format: int32
+                                type: integer
+                            required:
+                            - present
+                            - required
+                            type: object
+                          commands:
+                            description: Shell commands for the remedy. None of them skips a review or a check.
+                            items:
+                              type: string
+                            maxItems: 16
+                            type: array
+                          effect:
+                            description: The schema takes this field's description from its type.
+                            enum:
+                            - Deny
+                            - NeedsApproval
+                            - Delay
+                            type: string
+                          message:
+                            description: What is in the way.
+                            type: string
+                          reason:
+                            description: Condition reason, such as `PolicyDenied` or `AwaitingWindow`.
+                            type: string
+                          remedy:
+                            description: What to do or to edit.
+                            type: string
+                          removedBy:
+                            description: The schema takes this field's description from its type.
+                            enum:
+                            - Editor
+                            - Approver
+                            - StateAdmin
+                            - Administrator
+                            - Operator
+                            type: string
+                          until:
+                            description: >-
+                              Time at which the obstacle ends, or at which the operator tries again. Absent
+                              if unknown.
+                            format: date-time
+                            type: string
+                        required:
+                        - effect
+                        - message
+                        - reason
+                        - remedy
+                        - removedBy
+                        type: object
+                      maxItems: 24
+                      type: array
                     outcome:
                       description: What the Workspace did after the merge. Absent until it has fetched the merge.
                       properties:
@@ -487,7 +567,9 @@ spec:
                       format: date-time
                       type: string
                     rules:
-                      description: First 5 results of PlanPolicy rules, denials first.
+                      description: >-
+                        Results of PlanPolicy rules, denials first. Warnings beyond the first 5 results
+                        are omitted.
                       items:
                         description: A rule that matched or could not be evaluated.
                         properties:

@@ -2400,6 +2400,86 @@ spec:
                   reconciliation.
                 format: int64
                 type: integer
+              obstacles:
+                description: >-
+                  Everything that keeps the Workspace from planning, applying or being deleted,
+                  with the remedies. The first entry is the one that `Ready` reports. Absent during
+                  a plan or apply, other than a periodic check.
+                items:
+                  description: One reason for which a plan is not applied.
+                  properties:
+                    approvals:
+                      description: The approvals that would remove the obstacle.
+                      properties:
+                        excludedUsers:
+                          description: Authors of the change, if their approvals do not count.
+                          items:
+                            type: string
+                          type: array
+                        groups:
+                          description: Groups whose members may approve. If empty, every approver may.
+                          items:
+                            type: string
+                          maxItems: 32
+                          type: array
+                        present:
+                          description: Number of approvals that count.
+                          format: int32
+                          type: integer
+                        required:
+                          description: Number of approvals that are required.
+                          format: int32
+                          type: integer
+                      required:
+                      - present
+                      - required
+                      type: object
+                    commands:
+                      description: Shell commands for the remedy. None of them skips a review or a check.
+                      items:
+                        type: string
+                      maxItems: 16
+                      type: array
+                    effect:
+                      description: The schema takes this field's description from its type.
+                      enum:
+                      - Deny
+                      - NeedsApproval
+                      - Delay
+                      type: string
+                    message:
+                      description: What is in the way.
+                      type: string
+                    reason:
+                      description: Condition reason, such as `PolicyDenied` or `AwaitingWindow`.
+                      type: string
+                    remedy:
+                      description: What to do or to edit.
+                      type: string
+                    removedBy:
+                      description: The schema takes this field's description from its type.
+                      enum:
+                      - Editor
+                      - Approver
+                      - StateAdmin
+                      - Administrator
+                      - Operator
+                      type: string
+                    until:
+                      description: >-
+                        Time at which the obstacle ends, or at which the operator tries again. Absent
+                        if unknown.
+                      format: date-time
+                      type: string
+                  required:
+                  - effect
+                  - message
+                  - reason
+                  - remedy
+                  - removedBy
+                  type: object
+                maxItems: 24
+                type: array
               otherHandledReconcileAt:
                 description: >-
                   If both `requestedAt` annotations were set, the handled value that is not in
