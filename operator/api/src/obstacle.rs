@@ -9,13 +9,15 @@ use serde::{Deserialize, Serialize};
 #[derive(KubeSchema, Clone, Debug, Deserialize, Serialize, PartialEq)]
 #[serde(rename_all = "camelCase")]
 pub struct Obstacle {
-    /// The schema takes this field's description from its type.
+    /// `Deny` (no approval helps, so something must change), `NeedsApproval`, or `Delay` (the work continues when the
+    /// obstacle ends).
     pub effect: ObstacleEffect,
     /// Condition reason, such as `PolicyDenied` or `AwaitingWindow`.
     pub reason: String,
     /// What is in the way.
     pub message: String,
-    /// The schema takes this field's description from its type.
+    /// Who can remove the obstacle: an `Editor` of the Workspace or its source, an `Approver`, a `StateAdmin`, a cluster
+    /// `Administrator`, or the `Operator` if it ends without a person.
     pub removed_by: Remover,
     /// What to do or to edit.
     pub remedy: String,
@@ -31,8 +33,7 @@ pub struct Obstacle {
     pub approvals: Option<ApprovalProgress>,
 }
 
-/// `Deny` (no approval helps, so something must change), `NeedsApproval`, or `Delay` (the work continues when the
-/// obstacle ends).
+/// What an obstacle means for the plan.
 #[derive(Clone, Copy, Debug, Deserialize, Serialize, PartialEq, Eq, JsonSchema)]
 pub enum ObstacleEffect {
     /// Something must change.
@@ -43,8 +44,7 @@ pub enum ObstacleEffect {
     Delay,
 }
 
-/// Who can remove the obstacle: an `Editor` of the Workspace or its source, an `Approver`, a `StateAdmin`, a cluster
-/// `Administrator`, or the `Operator` if it ends without a person.
+/// Who can remove an obstacle.
 #[derive(Clone, Copy, Debug, Deserialize, Serialize, PartialEq, Eq, JsonSchema)]
 #[non_exhaustive]
 pub enum Remover {

@@ -1,7 +1,8 @@
 //! Downloads the artifacts that Flux's source-controller serves.
 
+use ashlar_net::address::Address;
+
 use crate::{
-    address::Address,
     archive::{ArchiveFormat, Compression},
     auth::{CredentialScope, Credentials},
     cache::Content,

@@ -61,7 +61,6 @@ mod ssh;
 mod tree;
 
 pub use archive::{unpack_into, zip::check_zip};
-use ashlar_net::address;
 pub use ashlar_net::{address::redacted, proxy::kubernetes_proxy};
 pub use auth::{Credentials, ExchangeProgress, GitHubApp, Keyring, TokenExchange, rsa_key};
 pub use backend::{BackendClient, BackendEnvironment, BackendLock, ObjectVersion, StateObject, WriteOutcome};

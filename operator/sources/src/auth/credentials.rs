@@ -2,13 +2,11 @@
 
 use std::{collections::BTreeMap, fmt};
 
+use ashlar_net::address::Address;
 use base64::{Engine, engine::general_purpose::STANDARD};
 
 use super::github_app::GitHubApp;
-use crate::{
-    address::Address,
-    error::{FetchError, Result},
-};
+use crate::error::{FetchError, Result};
 
 /// The credentials and trust settings for one server. The default is anonymous access.
 #[derive(Clone, Default, PartialEq, Eq)]

@@ -2,13 +2,11 @@
 
 use std::collections::BTreeMap;
 
+use ashlar_net::address::Address;
 use serde_json::json;
 
 use super::rsa_key;
-use crate::{
-    address::Address,
-    error::{FetchError, Result},
-};
+use crate::error::{FetchError, Result};
 
 const DEFAULT_API: &str = "https://api.github.com";
 

@@ -3,7 +3,7 @@
 use std::{collections::BTreeMap, fmt, sync::Arc};
 
 use super::credentials::Credentials;
-use crate::address::{Address, Origin};
+use ashlar_net::address::{Address, Origin};
 
 /// Credentials for module downloads, by host.
 #[derive(Clone, Default)]

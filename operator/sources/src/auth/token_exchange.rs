@@ -1,11 +1,11 @@
 //! The steps with which a GitHub App obtains an installation token. The caller sends the requests.
 
+use ashlar_net::address::encode;
 use jiff::Timestamp;
 use serde::Deserialize;
 use serde_json::{Value, json};
 
 use super::github_app::{GitHubApp, Installation};
-use crate::address::encode;
 
 /// The exchange of a GitHub App's key for an installation token, in at most three requests.
 ///

@@ -3,12 +3,12 @@
 
 use std::time::Instant;
 
+use ashlar_net::address::{Address, encode_pairs};
 use bytes::Bytes;
 use http::{HeaderMap, HeaderValue, Method, header};
 use serde_json::Value;
 
 use crate::{
-    address::{Address, encode_pairs},
     auth::{CredentialScope, Credentials},
     error::{FetchError, Result},
     http::{HttpClient, Request, Response},

@@ -13,6 +13,7 @@ mod objects;
 
 use std::time::Instant;
 
+use ashlar_net::address::Address;
 use ashlar_port::SecretString;
 
 use self::connection::Connection;
@@ -21,7 +22,6 @@ pub use self::{
     objects::{ObjectVersion, StateObject, WriteOutcome},
 };
 use crate::{
-    address::Address,
     auth::Credentials,
     egress::EgressPolicy,
     error::{FetchError, Result, quoted},

@@ -1,12 +1,12 @@
 //! The JSON API of Google Cloud Storage. Requests use a token or a service account, or are anonymous.
 
+use ashlar_net::address::{Address, encode, encode_pairs};
 use http::{Method, header};
 use serde::Deserialize;
 use serde_json::Value;
 
 use super::path_segments;
 use crate::{
-    address::{Address, encode, encode_pairs},
     auth::{CredentialScope, Credentials, google},
     context::FetchContext,
     error::{FetchError, Result},

@@ -6,8 +6,9 @@ pub(crate) mod s3;
 use std::io::Seek;
 
 use self::{gcs::GcsBucket, s3::S3Bucket};
+use ashlar_net::address::decode;
+
 use crate::{
-    address::decode,
     archive::ArchiveFormat,
     cache::Content,
     context::{FetchContext, run_blocking},

@@ -1,10 +1,10 @@
 //! Amazon S3 and compatible stores. Requests are signed with the caller's access key, or sent anonymously.
 
+use ashlar_net::address::{Address, encode, encode_path};
 use serde::Deserialize;
 
 use super::path_segments;
 use crate::{
-    address::{Address, encode, encode_path},
     auth::{CredentialScope, Credentials},
     context::FetchContext,
     error::{FetchError, Result},

@@ -8,11 +8,11 @@ use std::{
     time::{Duration, Instant, SystemTime},
 };
 
+use ashlar_net::address::Address;
 use http::{HeaderMap, HeaderName, HeaderValue, Method, Uri, header};
 use parking_lot::Mutex;
 
 use crate::{
-    address::Address,
     auth::{CredentialScope, Credentials},
     egress::EgressPolicy,
     error::{FetchError, Result},

@@ -8,10 +8,10 @@ use std::{
     time::{Duration, Instant},
 };
 
+use ashlar_net::address::Address;
 use http::header;
 
 use crate::{
-    address::Address,
     auth::{CredentialScope, Keyring},
     egress::EgressPolicy,
     error::{FetchError, Result},

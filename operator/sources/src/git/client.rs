@@ -2,6 +2,7 @@
 
 use std::path::Path;
 
+use ashlar_net::address::Address;
 use gix_hash::ObjectId;
 use tokio::runtime::Handle;
 
@@ -16,7 +17,6 @@ use super::{
     remote::Remote,
 };
 use crate::{
-    address::Address,
     auth::CredentialScope,
     cache::{Content, Staging},
     context::FetchContext,

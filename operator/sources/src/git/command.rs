@@ -9,13 +9,13 @@ use std::{
     time::{Duration, Instant},
 };
 
+use ashlar_net::address::{Address, encode};
 use ashlar_port::explain_spawn_error;
 use gix_hash::ObjectId;
 use tempfile::NamedTempFile;
 
 use super::refs::{Ref, Refs};
 use crate::{
-    address::{Address, encode},
     context::FetchContext,
     error::{FetchError, Result},
     limits::timeout_error,

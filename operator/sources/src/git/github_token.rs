@@ -1,9 +1,9 @@
 //! Exchanges a GitHub App's private key for an installation token that can only read repository contents.
 
+use ashlar_net::address::Address;
 use http::{Method, StatusCode, header};
 
 use crate::{
-    address::Address,
     auth::{CredentialScope, Credentials, ExchangeProgress, GitHubApp, TokenExchange},
     context::FetchContext,
     error::{FetchError, Result},

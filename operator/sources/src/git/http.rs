@@ -7,6 +7,7 @@ use std::{
     sync::Arc,
 };
 
+use ashlar_net::address::Address;
 use bytes::{Buf, Bytes};
 use gix_error::ErrorExt;
 use gix_transport::{
@@ -21,7 +22,6 @@ use parking_lot::Mutex;
 
 use super::monitor::TransferMonitor;
 use crate::{
-    address::Address,
     auth::CredentialScope,
     error::{FetchError, Result},
     http::{HttpClient, Request, Response},

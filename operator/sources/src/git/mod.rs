@@ -14,10 +14,9 @@ mod remote;
 mod ssh;
 
 use self::refs::Reference;
-use crate::{
-    address::{Address, redacted},
-    error::Result,
-};
+use ashlar_net::address::{Address, redacted};
+
+use crate::error::Result;
 
 /// A git repository and the revision to download.
 #[derive(Clone, PartialEq, Eq)]

@@ -2,6 +2,7 @@
 
 use std::io::{self, Read, Write};
 
+use ashlar_net::address::{Address, decode};
 use bytes::{Buf, Bytes};
 use gix_transport::{
     Protocol,
@@ -17,7 +18,6 @@ use russh::{
 
 use super::monitor::TransferMonitor;
 use crate::{
-    address::{Address, decode},
     auth::{CredentialScope, Credentials},
     error::{FetchError, Result, quoted},
     http::HttpClient,

@@ -13,6 +13,7 @@ use std::{
     time::{Duration, Instant},
 };
 
+use ashlar_net::address::Address;
 use ashlar_net::proxy::Proxies;
 use bytes::Bytes;
 use http::{HeaderMap, HeaderName, HeaderValue, Method, header};
@@ -20,7 +21,6 @@ use http::{HeaderMap, HeaderName, HeaderValue, Method, header};
 pub(crate) use self::{response::Response, retry::parse_delay};
 use self::{retry::Attempts, tls::TrustStore, transport::Transport};
 use crate::{
-    address::Address,
     auth::CredentialScope,
     egress::EgressPolicy,
     error::{FetchError, Result},

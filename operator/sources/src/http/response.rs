@@ -5,12 +5,12 @@ use std::{
     io::{Seek, SeekFrom, Write},
 };
 
+use ashlar_net::address::Address;
 use bytes::Bytes;
 use http::{HeaderMap, StatusCode, header::AsHeaderName};
 
 use super::retry::{Attempts, retry_after};
 use crate::{
-    address::Address,
     error::{FetchError, FetchErrorKind, Result, storage_error},
     limits::format_bytes,
 };

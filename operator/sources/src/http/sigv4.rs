@@ -1,14 +1,12 @@
 //! Signs requests to AWS services with Signature Version 4.
 
+use ashlar_net::address::Address;
 use reqsign_aws_v4::{Credential, RequestSigner};
 use reqsign_core::{Context, SignRequest};
 use sha2::{Digest, Sha256};
 
 use super::Request;
-use crate::{
-    address::Address,
-    error::{FetchError, Result},
-};
+use crate::error::{FetchError, Result};
 
 /// Adds a signature that covers the request's headers and body. It is valid only for `address`.
 pub(crate) async fn sign(

@@ -1,5 +1,6 @@
 //! HTTP module sources: archives, and pages that redirect to a package with `X-Terraform-Get`.
 
+use ashlar_net::address::Address;
 use http::header::CONTENT_TYPE;
 use quick_xml::{
     events::attributes::Attributes,
@@ -8,7 +9,6 @@ use quick_xml::{
 
 use super::{checksum::Checksum, package::PackageFetch};
 use crate::{
-    address::Address,
     archive::ArchiveFormat,
     cache::Content,
     context::run_blocking,

@@ -2,8 +2,9 @@
 
 use std::{fs::File, path::PathBuf};
 
+use ashlar_net::address::{Address, decode};
+
 use crate::{
-    address::{Address, decode},
     archive::{self, ArchiveFormat},
     cache::Content,
     context::{FetchContext, run_blocking},

@@ -1,11 +1,11 @@
 //! Selects the download method for a package address, and interprets its query parameters as Terraform does.
 
 use ashlar_config::source::{ModuleSource, RemotePackage, SourceError};
+use ashlar_net::address::{Address, redacted, split_query};
 use base64::{Engine, engine::general_purpose::STANDARD};
 
 use super::{local::fetch_local, subdir::extract_subdir};
 use crate::{
-    address::{Address, redacted, split_query},
     auth::{CredentialScope, Credentials, Keyring},
     bucket::{self, Bucket, gcs::GcsBucket, s3::S3Bucket},
     cache::Content,

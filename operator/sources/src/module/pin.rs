@@ -1,13 +1,11 @@
 //! The record that makes a module download repeatable.
 
 use ashlar_config::source::ModuleSource;
+use ashlar_net::address::{Address, encode};
 use serde::{Deserialize, Serialize};
 
 use super::registry::module_path;
-use crate::{
-    address::{Address, encode},
-    hash::hash_parts,
-};
+use crate::hash::hash_parts;
 
 /// The resolved version and content of a module source. It contains no credentials.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]

@@ -5,6 +5,7 @@
 
 use ashlar_addr::{Constraints, Version};
 use ashlar_config::source::{RegistryModule, RemotePackage};
+use ashlar_net::address::Address;
 use http::header;
 use serde::Deserialize;
 
@@ -13,7 +14,6 @@ use super::{
     package::{has_scheme, parse_package_location},
 };
 use crate::{
-    address::Address,
     auth::{CredentialScope, Keyring},
     context::FetchContext,
     error::{FetchError, Result},

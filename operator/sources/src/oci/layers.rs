@@ -2,10 +2,10 @@
 
 use std::collections::BTreeMap;
 
+use ashlar_net::address::Address;
 use serde::Deserialize;
 
 use crate::{
-    address::Address,
     archive::{ArchiveFormat, Compression},
     error::{FetchError, Result, quoted},
 };

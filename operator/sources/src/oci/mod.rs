@@ -9,8 +9,9 @@ use self::{
     layers::{LayerAction, select_layers},
     repository::Repository,
 };
+use ashlar_net::address::redacted;
+
 use crate::{
-    address::redacted,
     archive,
     auth::Credentials,
     cache::Content,

@@ -2,13 +2,13 @@
 
 use std::{collections::BTreeMap, fs::File};
 
+use ashlar_net::address::{Address, encode};
 use http::{StatusCode, header};
 use serde::Deserialize;
 use sha2::{Digest, Sha256};
 
 use super::{OciReference, layers::Manifest};
 use crate::{
-    address::{Address, encode},
     auth::{CredentialScope, Credentials, DOCKER_HUB, registry_host},
     error::{FetchError, Result, quoted},
     hash::is_sha256_digest,

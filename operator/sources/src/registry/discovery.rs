@@ -4,10 +4,10 @@
 
 use std::{collections::BTreeMap, time::Instant};
 
+use ashlar_net::address::Address;
 use http::header;
 
 use crate::{
-    address::Address,
     auth::{CredentialScope, Keyring},
     error::{FetchError, FetchErrorKind, Result},
     http::{HttpClient, Request},

@@ -4,13 +4,13 @@ mod known_hosts;
 
 use std::{sync::Arc, time::Duration};
 
+use ashlar_net::address::Address;
 use russh::{
     client::{self, AuthResult},
     keys::{Algorithm, HashAlg, PrivateKeyWithHashAlg, PublicKey, PublicKeyOrCertificate, decode_secret_key},
 };
 
 use crate::{
-    address::Address,
     auth::{Credentials, rsa_key},
     egress::EgressPolicy,
     error::{FetchError, Result, chain, wrapped_error},

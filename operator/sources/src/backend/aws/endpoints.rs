@@ -2,11 +2,11 @@
 
 use std::net::IpAddr;
 
+use ashlar_net::address::{Address, encode, encode_path};
 use ashlar_port::{S3Backend, S3Storage, SecretString};
 
 use super::{is_identifier, profiles::Profile};
 use crate::{
-    address::{Address, encode, encode_path},
     backend::{BackendEnvironment, parse_url},
     error::{FetchError, Result, quoted},
 };

@@ -1,5 +1,6 @@
 //! Computes the encryption, ACL and tag headers of S3 requests.
 
+use ashlar_net::address::encode_pairs;
 use ashlar_port::{S3Backend, S3Storage};
 use base64::{Engine, engine::general_purpose::STANDARD};
 use http::HeaderMap;
@@ -7,7 +8,6 @@ use md5::{Digest, Md5};
 use sha2::Sha256;
 
 use crate::{
-    address::encode_pairs,
     backend::{BackendEnvironment, connection::set_header},
     error::{FetchError, Result},
 };

@@ -7,6 +7,7 @@ mod headers;
 mod profiles;
 mod sts;
 
+use ashlar_net::address::Address;
 use ashlar_port::{AccessKey, S3Backend, S3Storage};
 use bytes::Bytes;
 use http::{HeaderMap, Method};
@@ -19,7 +20,6 @@ use super::{
     read_required,
 };
 use crate::{
-    address::Address,
     auth::Credentials,
     error::{FetchError, Result, quoted},
     http::{Request, Response, sigv4::sign},

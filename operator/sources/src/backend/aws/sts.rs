@@ -1,5 +1,6 @@
 //! Calls AWS STS to assume roles and to identify the account.
 
+use ashlar_net::address::{Address, encode};
 use ashlar_port::{AccessKey, AssumeRole, SecretString};
 use http::{Method, header};
 use serde::Deserialize;
@@ -10,7 +11,6 @@ use super::{
     error_code, send_signed, service_error,
 };
 use crate::{
-    address::{Address, encode},
     error::{FetchError, Result},
     http::Request,
 };

@@ -1,5 +1,6 @@
 //! Finds the endpoint of a storage account and the credentials for it, through Entra ID and Resource Manager.
 
+use ashlar_net::address::{Address, encode};
 use ashlar_port::SecretString;
 use http::Method;
 use serde_json::Value;
@@ -9,7 +10,6 @@ use super::{
     shared_key::SharedKey,
 };
 use crate::{
-    address::{Address, encode},
     backend::{
         connection::{Connection, invalid_response, with_bearer},
         parse_url,

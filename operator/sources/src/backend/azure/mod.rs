@@ -4,6 +4,7 @@ mod account;
 mod settings;
 mod shared_key;
 
+use ashlar_net::address::Address;
 use ashlar_port::AzureBackend;
 use base64::{Engine, engine::general_purpose::STANDARD};
 use bytes::Bytes;
@@ -17,7 +18,6 @@ use super::{
     lock::BackendLock,
 };
 use crate::{
-    address::Address,
     error::{FetchError, Result},
     http::{Request, Response},
 };

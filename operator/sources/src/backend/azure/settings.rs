@@ -1,9 +1,9 @@
 //! Combines the arguments of the `azurerm` backend with their variables and files. Sends no requests.
 
+use ashlar_net::address::{encode, encode_path};
 use ashlar_port::AzureBackend;
 
 use crate::{
-    address::{encode, encode_path},
     backend::{BackendEnvironment, Setting, read_required},
     error::{FetchError, Result},
 };

@@ -1,12 +1,12 @@
 //! Exchanges Google credentials for an access token.
 
+use ashlar_net::address::{Address, encode};
 use ashlar_port::SecretString;
 use http::{Method, header};
 use serde_json::{Value, json};
 
 use super::settings::{DEFAULT_DOMAIN, Settings};
 use crate::{
-    address::{Address, encode},
     auth::google::{assertion, optional, required, token_form},
     backend::{
         connection::{Connection, with_bearer},

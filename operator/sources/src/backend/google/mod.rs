@@ -3,6 +3,7 @@
 mod credentials;
 mod settings;
 
+use ashlar_net::address::{Address, encode, encode_pairs};
 use ashlar_port::GcsBackend;
 use base64::{Engine, engine::general_purpose::STANDARD};
 use http::{HeaderMap, Method};
@@ -17,7 +18,6 @@ use super::{
     lock::{BackendLock, printable},
 };
 use crate::{
-    address::{Address, encode, encode_pairs},
     error::Result,
     http::{Request, Response},
 };

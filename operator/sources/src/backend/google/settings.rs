@@ -1,5 +1,6 @@
 //! Combines the arguments of the `gcs` backend with their variables and files. Sends no requests.
 
+use ashlar_net::address::Address;
 use ashlar_port::{GcsBackend, SecretString};
 use base64::{Engine, engine::general_purpose::STANDARD};
 use http::HeaderMap;
@@ -7,7 +8,6 @@ use serde_json::Value;
 use sha2::{Digest, Sha256};
 
 use crate::{
-    address::Address,
     backend::{BackendEnvironment, Setting, connection::set_header, parse_url},
     error::{FetchError, Result},
 };
