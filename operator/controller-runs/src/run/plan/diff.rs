@@ -7,7 +7,7 @@ use ashlar_config::Tree;
 use ashlar_controller_model::message::{REDACTED, Redactor};
 use ashlar_diag::Style;
 use ashlar_plan::{
-    Plan, Schemas,
+    Mode, Plan, Schemas,
     show::{is_visible, plan_json},
     text::render_with_config,
 };
@@ -49,7 +49,7 @@ pub(super) fn render(
     let text = render_with_config(&plan, config, schemas, Style::Plain);
     plan.changes.retain(is_visible);
     Rendered {
-        text: text.trim_start_matches('\n').to_owned() + &describe_causes(causes),
+        text: text.trim_start_matches('\n').to_owned() + &describe_causes(causes, plan.options.mode),
         json: document(&plan, true),
         for_rules,
     }
@@ -111,7 +111,7 @@ fn add_causes(plan: &mut Json, causes: &BTreeMap<String, ChangeCause>) {
 }
 
 /// The section that follows Terraform's text. It lists addresses only if the causes differ.
-fn describe_causes(causes: &BTreeMap<String, ChangeCause>) -> String {
+fn describe_causes(causes: &BTreeMap<String, ChangeCause>, mode: Mode) -> String {
     let mut by_cause = BTreeMap::<_, Vec<_>>::new();
     for (address, cause) in causes {
         by_cause.entry(cause).or_default().push(address.as_str());
@@ -121,7 +121,9 @@ fn describe_causes(causes: &BTreeMap<String, ChangeCause>) -> String {
             ChangeCause::Configuration => "the configuration, its variables or its data sources",
             ChangeCause::Drift => "drift",
             ChangeCause::Missing => "a missing object",
-            ChangeCause::Request => "a tainted object, or a request to replace or destroy",
+            // Both the deletion of the Workspace and `spec.mode: Destroy` are such a request.
+            ChangeCause::Request if mode == Mode::Destroy => "a request to destroy the Workspace's resources",
+            ChangeCause::Request => "a tainted object, or a request to replace an object",
             ChangeCause::StateEdit => "a state edit",
         };
         match by_cause.len() {
@@ -247,6 +249,19 @@ fn elements<'a>(object: &'a mut Json, member: &str) -> impl Iterator<Item = &'a 
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn only_a_destroy_plan_names_a_request_to_destroy_as_its_cause() {
+        let causes = BTreeMap::from([("random_pet.name".to_owned(), ChangeCause::Request)]);
+        assert_eq!(
+            describe_causes(&causes, Mode::Destroy),
+            "\nAll changes are caused by a request to destroy the Workspace's resources.\n"
+        );
+        assert_eq!(
+            describe_causes(&causes, Mode::Normal),
+            "\nAll changes are caused by a tainted object, or a request to replace an object.\n"
+        );
+    }
 
     #[test]
     fn no_sensitive_value_or_key_remains_in_the_json() {
