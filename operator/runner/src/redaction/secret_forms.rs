@@ -10,9 +10,11 @@ use serde_json::Value as Json;
 /// Matches the end of a credential's name.
 const NAME: &str = "(?:pass(?:words?|wd|phrase)?|pwd|secret(?:[_-]?id)?|tokens?|key(?:-data)?|credentials?|auth|sig(?:nature)?\
                     |dsn|salt|webhook(?:[_-]?url)?)";
-/// Also match the name of an environment variable. In documents, they would match fields such as `author` and `keyspace`.
-const VARIABLE_NAME: &str =
-    "secret|token|pass|key|credential|auth|private|connection|(?:certificate|pat|pwd)(?:_|$)";
+/// Matches the name of an environment variable that holds a credential, mostly by the end of one of its words.
+const CREDENTIAL_VARIABLE: &str = "(?i-u:(?:auth|certificate|credentials|key(?:file)?|pass(?:phrase|wd|word)?|pat|pwd|secret|token)(?:_|$)\
+     |(?:sentry_dsn|slack_webhook(?:_url)?)$)";
+/// Parts of a variable's name that only suggest a credential. They also match settings such as `CONNECTION_TIMEOUT`.
+const VARIABLE_HINTS: &str = "secret|token|pass|key|credential|auth|private|connection";
 /// Suffixes of names that denote ordinary settings.
 const SETTINGS: [&str; 19] = [
     "account",
@@ -53,8 +55,10 @@ const UNRESERVED: &AsciiSet = &NON_ALPHANUMERIC
 
 static CREDENTIAL_NAME: LazyLock<Option<Regex>> =
     LazyLock::new(|| Regex::new(&format!("(?i-u:{NAME})$")).ok());
-static SECRET_NAME: LazyLock<Option<Regex>> =
-    LazyLock::new(|| Regex::new(&format!("{VARIABLE_NAME}|{NAME}$")).ok());
+static CREDENTIAL_VARIABLE_NAME: LazyLock<Option<Regex>> =
+    LazyLock::new(|| Regex::new(CREDENTIAL_VARIABLE).ok());
+static HINTED_NAME: LazyLock<Option<Regex>> =
+    LazyLock::new(|| Regex::new(&format!("{VARIABLE_HINTS}|{NAME}$")).ok());
 
 /// Each group other than `name` is a credential.
 static PATTERNS: LazyLock<Vec<Regex>> = LazyLock::new(|| {
@@ -119,11 +123,21 @@ pub fn json_fields(text: &str) -> Vec<String> {
     fields
 }
 
-/// Whether the name of an environment variable suggests that its value is a credential, in any case.
+/// Whether an environment variable may hold a credential, so that its value is masked. The name can be in any case.
+///
+/// This also matches ordinary settings, so it is no reason to reject a value.
 pub fn is_secret_name(name: &str) -> bool {
-    // `compat` ends like the abbreviation of a personal access token.
-    let name = name.to_ascii_lowercase().replace("compat", "-");
-    SECRET_NAME.as_ref().is_none_or(|pattern| pattern.is_match(&name))
+    let name = name.to_ascii_lowercase();
+    // `compat` ends like the abbreviation of a personal access token, and masking a switch would hide its value everywhere.
+    is_credential_variable(&name.replace("compat", "-"))
+        || HINTED_NAME.as_ref().is_none_or(|pattern| pattern.is_match(&name))
+}
+
+/// Whether the name of an environment variable says that it holds a credential. The name can be in any case.
+fn is_credential_variable(name: &str) -> bool {
+    CREDENTIAL_VARIABLE_NAME
+        .as_ref()
+        .is_none_or(|pattern| pattern.is_match(name))
 }
 
 /// Whether `name` denotes a setting that is often stored with credentials, such as a region or a user.
@@ -307,6 +321,21 @@ mod tests {
         for name in "AWS_REGION PATH TF_LOG S3_COMPAT SIGNATURE_VERSION SALT_MASTER WEBHOOK_PORT".split(' ') {
             assert!(!is_secret_name(name), "{name}");
         }
+    }
+
+    #[test]
+    fn a_hint_anywhere_in_a_name_masks_its_value() {
+        for hint in "SECRET TOKEN PASS KEY CREDENTIAL AUTH PRIVATE CONNECTION".split(' ') {
+            for name in [
+                hint.to_owned(),
+                format!("A{hint}B"),
+                format!("a_{hint}_b").to_lowercase(),
+            ] {
+                assert!(is_secret_name(&name), "{name}");
+            }
+        }
+        assert!(is_secret_name("COMPATOKEN_A"));
+        assert!(is_secret_name("CONNECTION_TIMEOUT") && !is_credential_variable("CONNECTION_TIMEOUT"));
     }
 
     #[test]

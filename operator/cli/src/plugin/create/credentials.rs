@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use anyhow::{Context, ensure};
 use k8s_openapi::api::core::v1::Secret;
 use kube::{Api, Client};
+use regex::Regex;
 use serde_json::{Value as Json, json};
 
 use super::module::RootModule;
@@ -16,8 +17,9 @@ const CLOUDS: [(&str, &str, &str); 3] = [
     ("google", "gcs", "GOOGLE_"),
     ("azurerm", "azurerm", "ARM_"),
 ];
-/// Words that only resemble a credential's name. For the operator a match masks a value, but here it rejects an option.
-const ORDINARY_WORDS: [&str; 5] = ["AUTH0", "AUTHORITY", "KEYCLOAK", "KEYSPACE", "KEYVAULT"];
+/// Matches the name of an environment variable that holds a credential, mostly by the end of one of its words.
+const CREDENTIAL_VARIABLE: &str = "(?i-u:(?:auth|certificate|credentials|key(?:file)?|pass(?:phrase|wd|word)?|pat|pwd|secret|token)(?:_|$)\
+     |(?:sentry_dsn|slack_webhook(?:_url)?)$)";
 
 #[derive(clap::Args)]
 #[command(next_help_heading = "Credential options")]
@@ -97,7 +99,8 @@ impl CredentialArgs {
             let parts = option.split_once('=').filter(|(name, _)| is_variable_name(name));
             let (name, value) = parts.context("--env expects NAME=VALUE.")?;
             ensure!(
-                matches!(value, "true" | "false") || !(is_secret_name(name) || embeds_credentials(value)),
+                matches!(value, "" | "true" | "false")
+                    || !(is_credential_variable(name) || embeds_credentials(value)),
                 "--env: {name} may contain a credential. Store it in a Secret under that key, and pass \
              --env-from SECRET."
             );
@@ -131,9 +134,9 @@ impl CredentialArgs {
     pub(super) fn missing(&self, module: &RootModule, env: &BTreeMap<String, Json>) -> Vec<String> {
         let is_supplied = |prefix: &str| {
             !self.provider_config.is_empty()
-                || env
-                    .keys()
-                    .any(|name| name.starts_with(prefix) && (is_secret_name(name) || name == "AWS_ROLE_ARN"))
+                || env.keys().any(|name| {
+                    name.starts_with(prefix) && (is_credential_variable(name) || name == "AWS_ROLE_ARN")
+                })
         };
         CLOUDS.into_iter()
             .filter(|(provider, backend, _)| module.providers.contains(*provider) || module.backend.as_deref() == Some(*backend))
@@ -151,9 +154,11 @@ fn is_variable_name(name: &str) -> bool {
             .all(|byte| byte.is_ascii_alphanumeric() || byte == b'_')
 }
 
-fn is_secret_name(name: &str) -> bool {
-    let words = name.split('_').filter(|word| !ORDINARY_WORDS.contains(word));
-    ashlar_runner::is_secret_name(&Vec::from_iter(words).join("_"))
+/// The operator masks more names than these, including ordinary settings such as `CONNECTION_TIMEOUT`.
+fn is_credential_variable(name: &str) -> bool {
+    Regex::new(CREDENTIAL_VARIABLE)
+        .ok()
+        .is_none_or(|pattern| pattern.is_match(name))
 }
 
 /// Whether a value has a URL with a user, query or fragment, a private key, or the external ID of an AWS role.

@@ -191,6 +191,37 @@ fn credentials_are_rejected_without_being_repeated() {
 }
 
 #[test]
+fn a_setting_is_accepted_although_its_name_resembles_a_credential() {
+    let repository = Repository::new(&[]);
+    let names = "CONNECTION_TIMEOUT PRIVATE_SUBNET KEYCLOAK_URL auth0_domain ARM_AUTHORITY_HOST TF_VAR_keyspace \
+                 MAX_TOKENS PASSTHROUGH_MODE SECRETS_ENGINE AWS_CREDENTIAL_SOURCE TF_VAR_keypair ODBC_DSN \
+                 TF_VAR_webhook_url TF_VAR_basalt TF_VAR_signature";
+    for name in names.split(' ') {
+        let spec = repository.spec(&format!("--env {name}=30"), "");
+        assert_eq!(spec["env"], json!([{"name": name, "value": "30"}]));
+    }
+    assert_eq!(repository.spec("--env SENTRY_DSN=", "")["env"][0]["value"], "");
+}
+
+#[test]
+fn a_variable_is_rejected_if_any_word_ends_like_a_credential() {
+    let repository = Repository::new(&[]);
+    let words =
+        "AUTH CERTIFICATE CREDENTIALS KEY KEYFILE PASS PASSPHRASE PASSWD PASSWORD PAT PWD SECRET TOKEN";
+    let names = words
+        .split(' ')
+        .flat_map(|word| [word.to_owned(), format!("a_b{word}_c").to_lowercase()]);
+    for name in names.chain(["S3_COMPAT", "SLACK_WEBHOOK_URL"].map(str::to_owned)) {
+        repository.assert_fails(&format!("--env {name}=CANARY"), "may contain a credential");
+    }
+}
+
+#[test]
+fn a_setting_does_not_count_as_the_credentials_of_a_cloud() {
+    Repository::new(&[]).spec("--env AWS_CONNECTION_TIMEOUT=30", "no credentials for aws");
+}
+
+#[test]
 fn missing_inputs_are_named() {
     let repository = Repository::new(&[]);
     repository.write("terraform.tfvars", "size = \"CANARY\"");
