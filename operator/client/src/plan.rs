@@ -1,7 +1,10 @@
 //! Selects the plan of a Workspace that a user can review or decide on. Pure.
 
 use anyhow::{Context, bail, ensure};
-use ashlar_api::{ApprovalState, Mode, PlanStatus, Standing, Workspace, plugin_command};
+use ashlar_api::{
+    ApprovalState, Mode, Obstacle, PlanStatus, PreviewPhase, PullRequestState, RuleResult, Standing,
+    Workspace, WorkspacePreview, plugin_command,
+};
 use kube::ResourceExt;
 
 use crate::workspace::{describe, key};
@@ -75,4 +78,50 @@ pub fn ensure_approvable(workspace: &Workspace) -> anyhow::Result<()> {
         describe(workspace)
     );
     Ok(())
+}
+
+/// The rule results that no obstacle includes, such as warnings and requirements that are met.
+pub fn other_results<'a>(results: &'a [RuleResult], obstacles: &[Obstacle]) -> Vec<&'a RuleResult> {
+    let is_listed = |result: &RuleResult| {
+        obstacles
+            .iter()
+            .any(|obstacle| obstacle.message.contains(&result.message))
+    };
+    results.iter().filter(|result| !is_listed(result)).collect()
+}
+
+/// The note to show in place of a planned preview's empty list of obstacles, which does not prove that the merge applies the plan.
+pub fn preview_caveat(state: PullRequestState, entry: &WorkspacePreview) -> Option<&'static str> {
+    let is_planned = state == PullRequestState::Open && entry.phase == PreviewPhase::Planned;
+    (is_planned && entry.obstacles.is_empty()).then_some(
+        "The preview lists no obstacles. An older operator or CRD never lists any, so the plan may still wait after the merge.",
+    )
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+
+    #[test]
+    fn a_preview_without_obstacles_is_not_promised_an_apply() {
+        let mut entry = WorkspacePreview {
+            phase: PreviewPhase::Planned,
+            ..WorkspacePreview::default()
+        };
+        assert!(
+            preview_caveat(PullRequestState::Open, &entry)
+                .is_some_and(|note| note.contains("may still wait"))
+        );
+        assert_eq!(preview_caveat(PullRequestState::Merged, &entry), None);
+
+        let frozen = json!({"effect": "Delay", "reason": "Frozen", "message": "", "removedBy": "Administrator", "remedy": ""});
+        entry.obstacles.push(serde_json::from_value(frozen).unwrap());
+        assert_eq!(preview_caveat(PullRequestState::Open, &entry), None);
+
+        entry.obstacles.clear();
+        entry.phase = PreviewPhase::NoChanges;
+        assert_eq!(preview_caveat(PullRequestState::Open, &entry), None);
+    }
 }

@@ -8,7 +8,7 @@ use ashlar_api::{
     escape_line, escape_message,
 };
 pub(super) use ashlar_client::plan::current;
-use ashlar_client::{diff, obstacles};
+use ashlar_client::{diff, obstacles, plan::other_results};
 use kube::Client;
 
 use super::{cluster, differences, explain, output::document, selection::Selection};
@@ -87,7 +87,7 @@ pub(super) fn print_context(workspace: &Workspace, plan: &PlanStatus, printer: &
     for warning in &plan.warnings {
         printer.note(&format!("Warning: {}", escape_message(warning)));
     }
-    let results = plan.rules.iter().flat_map(|rules| &rules.results);
+    let results = plan.rules.as_ref().map_or(&[][..], |rules| &rules.results);
     print_other_rules(results, obstacles::current(workspace), printer);
     if plan.standing == Standing::Applied {
         printer.note("This plan has already been applied.");
@@ -97,18 +97,9 @@ pub(super) fn print_context(workspace: &Workspace, plan: &PlanStatus, printer: &
 }
 
 /// Prints the results that no obstacle reports, such as warnings.
-pub(super) fn print_other_rules<'a>(
-    results: impl IntoIterator<Item = &'a RuleResult>,
-    obstacles: &[Obstacle],
-    printer: &Printer,
-) {
-    for result in results {
-        if !obstacles
-            .iter()
-            .any(|obstacle| obstacle.message.contains(&result.message))
-        {
-            printer.note(&escape_line(&format!("{:?}: {}", result.effect, result.message)));
-        }
+pub(super) fn print_other_rules(results: &[RuleResult], obstacles: &[Obstacle], printer: &Printer) {
+    for result in other_results(results, obstacles) {
+        printer.note(&escape_line(&format!("{:?}: {}", result.effect, result.message)));
     }
 }
 

@@ -3,8 +3,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use ashlar_api::{
-    ApprovalState, DriftStatus, Obstacle, PlanSummary, Reason, RunPhase, Standing, Workspace, WorkspaceKey,
-    WorkspaceStatus,
+    ApprovalState, DriftStatus, Obstacle, ObstacleEffect, PlanSummary, Reason, Remover, RunPhase, Standing,
+    Workspace, WorkspaceKey, WorkspaceStatus,
 };
 use ashlar_client::{drift, obstacles, plan, workspace};
 use jiff::Timestamp;
@@ -75,17 +75,21 @@ impl Health {
 
     fn of(workspace: &Workspace, status: &WorkspaceStatus) -> Self {
         let has = |ty: &str, value: &str| find_condition(status, ty, value).is_some();
-        let reason = workspace::ready(status).and_then(|ready| Reason::parse(&ready.reason));
         let approval = status.approval.as_ref().map(|approval| approval.state);
-        let run = status.run.as_ref();
+        let (run, obstacles) = (status.run.as_ref(), obstacles::current(workspace));
+        let needs_check = |obstacle: &Obstacle| {
+            obstacle.effect == ObstacleEffect::NeedsApproval && obstacle.removed_by == Remover::StateAdmin
+        };
         // An intended wait has neither condition, unless the operator polls for its end.
-        let is_failing = (has("Stalled", "True") || has("Reconciling", "True"))
-            && !matches!(
-                reason,
-                Some(Reason::DependencyNotReady | Reason::LockHeld | Reason::ChangesDeferred)
-            );
-        match () {
-            _ if reason == Some(Reason::UncertainChanges) => Self::Uncertain,
+        let is_stuck = has("Stalled", "True") || has("Reconciling", "True");
+        let stopped = find_condition(status, "Ready", "False").and_then(|(reason, _)| {
+            match obstacles.iter().find(|obstacle| obstacle.reason == reason) {
+                Some(obstacle) => is_stuck.then(|| Self::of_obstacle(obstacle, status)),
+                None => Self::of_ready(reason, is_stuck),
+            }
+        });
+        match stopped {
+            _ if obstacles.iter().any(needs_check) => Self::Uncertain,
             _ if run.is_some_and(|run| run.phase == RunPhase::Ended && !run.uncertain.is_empty()) => {
                 Self::Uncertain
             }
@@ -98,12 +102,31 @@ impl Health {
             // A retry replaces the failure in `Ready`.
             _ if status.last_failure.is_some() && !has("Ready", "True") => Self::Failed,
             _ if matches!(approval, Some(ApprovalState::Denied | ApprovalState::Rejected)) => Self::Blocked,
-            _ if reason == Some(Reason::DependentsExist) => Self::Blocked,
             _ if workspace::is_working(workspace) => Self::Running,
-            _ if (has("Ready", "False") && is_failing) || has("SourceReady", "False") => Self::Failed,
-            _ if has("Drifted", "True") => Self::Drifted,
-            _ if has("Ready", "True") => Self::Ready,
-            _ => Self::Waiting,
+            _ if has("SourceReady", "False") => Self::Failed,
+            Some(health) => health,
+            None if has("Drifted", "True") => Self::Drifted,
+            None if has("Ready", "True") => Self::Ready,
+            None => Self::Waiting,
+        }
+    }
+
+    /// For the obstacle on which the operator has stalled or is retrying.
+    fn of_obstacle(obstacle: &Obstacle, status: &WorkspaceStatus) -> Self {
+        match obstacle.removed_by {
+            Remover::Operator if status.lock.is_some() => Self::Waiting,
+            Remover::Operator => Self::Failed,
+            _ => Self::Blocked,
+        }
+    }
+
+    /// The fallback if `Ready` is false and no obstacle explains it, as with an older operator.
+    fn of_ready(reason: &str, is_stuck: bool) -> Option<Self> {
+        match Reason::parse(reason) {
+            Some(Reason::UncertainChanges) => Some(Self::Uncertain),
+            Some(Reason::DependentsExist) => Some(Self::Blocked),
+            Some(Reason::DependencyNotReady | Reason::LockHeld | Reason::ChangesDeferred) => None,
+            _ => is_stuck.then_some(Self::Failed),
         }
     }
 }

@@ -5,7 +5,7 @@ use ashlar_api::{
     ApprovalDecision, PlanDiff, PreviewPhase, PreviewPlan, PullRequestState, Workspace, WorkspacePreview,
     escape_line, escape_message,
 };
-use ashlar_client::diff;
+use ashlar_client::{diff, plan::preview_caveat};
 use kube::{Client, ResourceExt};
 use serde_json::Value as Json;
 
@@ -121,6 +121,9 @@ fn print_context(previews: &Previews, entry: &WorkspacePreview, printer: &Printe
     }
     print_other_rules(&entry.rules, &entry.obstacles, printer);
     explain::print(&entry.obstacles, printer);
+    if let Some(caveat) = preview_caveat(status.state, entry) {
+        printer.note(caveat);
+    }
     if entry.phase == PreviewPhase::Denied && entry.obstacles.is_empty() {
         print(previews.describe(entry));
     }

@@ -71,6 +71,33 @@ fn conditions_determine_what_a_workspace_needs() {
 }
 
 #[test]
+fn an_obstacle_is_classified_without_its_reason() {
+    let lock = json!({"id": "1", "holder": "bob", "operation": "OperationTypeApply", "acquiredAt": ""});
+    for (condition, effect, remover, lock, expected) in [
+        ("Stalled", "Deny", "Editor", Value::Null, Health::Blocked),
+        ("Reconciling", "Delay", "Editor", Value::Null, Health::Blocked),
+        ("Reconciling", "Delay", "Operator", Value::Null, Health::Failed),
+        ("Reconciling", "Delay", "Operator", lock, Health::Waiting),
+        ("Planned", "Delay", "Administrator", Value::Null, Health::Waiting),
+        ("Planned", "Deny", "Editor", Value::Null, Health::Waiting),
+        (
+            "Planned",
+            "NeedsApproval",
+            "StateAdmin",
+            Value::Null,
+            Health::Uncertain,
+        ),
+    ] {
+        for reason in ["ALaterReason", "LockHeld", "DependentsExist", "UncertainChanges"] {
+            let obstacle = json!({"effect": effect, "reason": reason, "message": "", "removedBy": remover, "remedy": ""});
+            let conditions = format!("Ready=False:{reason} {condition}=True:{reason}");
+            let summary = summarize(&conditions, json!({"obstacles": [obstacle], "lock": lock}));
+            assert_eq!(summary.health, expected, "{conditions}: {effect} by {remover}");
+        }
+    }
+}
+
+#[test]
 fn failures_come_before_approvals() {
     assert!(Health::ALL.is_sorted() && Health::Failed < Health::Approval);
     assert!(Health::Blocked.needs_person() && Health::Approval.needs_person());

@@ -2,8 +2,8 @@
 
 use std::sync::Arc;
 
-use ashlar_api::{ApprovalState, PlanKind, RuleResult, plugin_command};
-use ashlar_client::workspace;
+use ashlar_api::{ApprovalState, Obstacle, ObstacleEffect, PlanKind, RuleResult, plugin_command};
+use ashlar_client::{plan, workspace};
 use askama::Template;
 use kube::ResourceExt;
 
@@ -18,7 +18,6 @@ use crate::{
         action::cause_names,
         changes::{ChangeList, Entry, split_module},
         diff_lines::excerpt,
-        summary::Health,
         text,
     },
     pages::{
@@ -70,11 +69,17 @@ impl Review<'_> {
             .status
             .and(self.header.status.approval.as_ref())
             .map(|approval| approval.state);
+        let needs_approval = |obstacle: &Obstacle| obstacle.effect == ObstacleEffect::NeedsApproval;
         match (self.subject.stage, state) {
             (Stage::Open, None) if self.subject.pull_request.is_some() => ("Preview", "accent"),
             (Stage::Open, Some(ApprovalState::Approved)) => ("Approved", "success"),
             (Stage::Open, Some(ApprovalState::Rejected)) => ("Rejected", "danger"),
-            (Stage::Open, _) if self.header.summary.health == Health::Uncertain => ("Blocked", "danger"),
+            // No approval is asked for, but an obstacle remains.
+            (Stage::Open, Some(ApprovalState::NotRequired))
+                if self.subject.obstacles.iter().any(needs_approval) =>
+            {
+                ("Blocked", "danger")
+            }
             (Stage::Open, Some(ApprovalState::NotRequired)) => ("Needs no approval", "info"),
             (Stage::Open, _) => ("Needs approval", "warning"),
             (Stage::Denied, _) => ("Denied", "danger"),
@@ -128,15 +133,8 @@ impl Review<'_> {
         }
     }
 
-    /// The rule results that no obstacle includes, such as warnings and requirements that are met.
     fn other_results(&self) -> Vec<&RuleResult> {
-        let Subject { rules, obstacles, .. } = self.subject;
-        let is_listed = |result: &RuleResult| {
-            obstacles
-                .iter()
-                .any(|obstacle| obstacle.message.contains(&result.message))
-        };
-        rules.iter().filter(|result| !is_listed(result)).collect()
+        plan::other_results(self.subject.rules, self.subject.obstacles)
     }
 
     /// A long list shows only its headings, except for a few destructions.
@@ -188,9 +186,11 @@ impl Review<'_> {
 
     /// For a user who cannot approve here. The operator suggests none while an approval would be premature.
     fn command(&self) -> Option<String> {
-        let Some(object) = self.subject.pull_request else {
-            let mut obstacles = self.subject.obstacles.iter();
+        let obstacles = self.subject.obstacles;
+        // Only a preview without obstacles, as an older operator writes it, has no command to show.
+        let Some(object) = self.subject.pull_request.filter(|_| obstacles.is_empty()) else {
             return obstacles
+                .iter()
                 .find(|obstacle| obstacle.approvals.is_some())?
                 .commands
                 .last()
