@@ -45,7 +45,8 @@ pub struct FuncError {
 }
 
 impl FuncError {
-    pub(crate) fn call(message: impl Into<String>) -> Self {
+    /// Creates an error for the call as a whole.
+    pub fn call(message: impl Into<String>) -> Self {
         Self {
             fault: FuncErrorKind::Call,
             arg: None,
@@ -53,7 +54,8 @@ impl FuncError {
         }
     }
 
-    pub(crate) fn argument(index: usize, message: impl Into<String>) -> Self {
+    /// Creates an error for one argument.
+    pub fn argument(index: usize, message: impl Into<String>) -> Self {
         Self {
             fault: FuncErrorKind::Argument,
             arg: Some(index),

@@ -35,24 +35,6 @@ pub(crate) fn argument_diagnostic(expr: &Expr, call: &Call, param: &str, reason:
         .with_context(expr.span)
 }
 
-/// Creates an error for the call as a whole.
-pub(crate) fn call_error(message: impl Into<String>) -> FuncError {
-    FuncError {
-        fault: FuncErrorKind::Call,
-        arg: None,
-        message: message.into(),
-    }
-}
-
-/// Creates an error for one argument.
-pub(crate) fn arg_error(index: usize, message: impl Into<String>) -> FuncError {
-    FuncError {
-        fault: FuncErrorKind::Argument,
-        arg: Some(index),
-        message: message.into(),
-    }
-}
-
 pub(super) fn null_argument(index: usize) -> FuncError {
-    arg_error(index, "null is not accepted here")
+    FuncError::argument(index, "null is not accepted here")
 }

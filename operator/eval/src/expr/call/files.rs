@@ -13,7 +13,7 @@ use ashlar_funcs::{Builtin, FileCall, FileWatch, FuncError, Purity};
 use ashlar_syntax::{Expr, ExprKind};
 use ashlar_value::{Mark, Marks, Type, Value, convert, describe};
 
-use super::{effects::Effects, errors::call_error};
+use super::effects::Effects;
 use crate::expr::{
     evaluator::{Evaluator, FunctionSet},
     resolve::Frame,
@@ -111,7 +111,7 @@ impl Evaluator<'_> {
             effects.add_unrepeatable();
             self.file_calls.changed.update(|count| count + 1);
             let path = describe::string(&call.args.join("/"), marks);
-            let error = call_error(format!(
+            let error = FuncError::call(format!(
                 "inconsistent result: {path} changed after planning. Create a new plan. To read a file that the \
                  run itself writes, use a data source with depends_on"
             ));
@@ -184,7 +184,7 @@ impl Evaluator<'_> {
 
     /// Reads the text of a template, with the checks of the `file` function.
     pub(crate) fn read_template(&self, path: &Value, is_early: bool) -> Result<Value, FuncError> {
-        let unavailable = || call_error("file access is not available in this context");
+        let unavailable = || FuncError::call("file access is not available in this context");
         let file = ashlar_funcs::find("file", self.dialect()).ok_or_else(unavailable)?;
         let read = || self.call_file_function(file, std::slice::from_ref(path));
         let result = if is_early {

@@ -20,7 +20,7 @@ use ashlar_syntax::{Call, Expr};
 use ashlar_value::{Dialect, Type, Value};
 
 use self::arguments::{Parameters, check_each_argument};
-use self::errors::{argument_diagnostic, call_diagnostic, call_error};
+use self::errors::{argument_diagnostic, call_diagnostic};
 use self::provider::PROVIDER_PREFIX;
 use super::evaluator::{Evaluator, FunctionSet};
 use super::resolve::Frame;
@@ -162,7 +162,7 @@ impl Evaluator<'_> {
             "call {} outside the template and pass the result in as a variable, because {reason}",
             builtin.name
         );
-        Some(call_error(message))
+        Some(FuncError::call(message))
     }
 
     /// Returns the error for a name that is neither a built-in nor a provider function, unless the scope tolerates it.

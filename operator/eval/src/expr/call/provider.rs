@@ -18,7 +18,7 @@ use ashlar_value::{
 };
 
 use super::arguments::{Parameters, check_each_argument};
-use super::errors::{arg_error, argument_diagnostic, call_diagnostic, call_error, null_argument};
+use super::errors::{argument_diagnostic, call_diagnostic, null_argument};
 use crate::expr::{evaluator::Evaluator, limits::untimed, resolve::Frame};
 use crate::scope::Scope;
 use crate::suggest::did_you_mean;
@@ -136,7 +136,7 @@ impl Evaluator<'_> {
     fn assign_to_argument(&self, error: FuncError, provider: &Provider) -> FuncError {
         match error.fault {
             FuncErrorKind::Call if self.dialect() == Dialect::OpenTofu && !provider.is_builtin() => {
-                arg_error(0, error.message)
+                FuncError::argument(0, error.message)
             }
             _ => error,
         }
@@ -202,7 +202,7 @@ impl Evaluator<'_> {
 /// Attributes an error to the whole call if the provider names a parameter that does not exist.
 fn check_argument_index(signature: &Function, error: FuncError) -> FuncError {
     match error.arg {
-        Some(index) if signature.param(index).is_none() => call_error(error.message),
+        Some(index) if signature.param(index).is_none() => FuncError::call(error.message),
         _ => error,
     }
 }

@@ -11,7 +11,6 @@ use ashlar_funcs::FuncError;
 use ashlar_syntax::{Expr, is_identifier, parse_template};
 use ashlar_value::{Dialect, Marks, Value, describe};
 
-use super::errors::{arg_error, call_error};
 use crate::expr::{
     evaluator::{Evaluator, FunctionSet},
     resolve::Frame,
@@ -86,16 +85,16 @@ impl Template {
         let _redaction = eval.redact(marks.union(self.marks));
         let names = self
             .bindings(&vars, eval.inherited.get())
-            .map_err(|message| arg_error(1, message))?;
+            .map_err(|message| FuncError::argument(1, message))?;
         let mut diags = Diags::new();
         let inner = eval.for_template(names, functions, &self.cache);
         let result = inner.expr(&self.expr, &Frame::EMPTY, &mut diags);
         eval.total_work
             .update(|total| total.saturating_add(inner.total_work.get()));
         match (diags.iter().find(|diag| diag.is_error()), eval.dialect()) {
-            (Some(error), _) => Err(call_error(format_error(error, &self.sources, self.marks))),
+            (Some(error), _) => Err(FuncError::call(format_error(error, &self.sources, self.marks))),
             (None, Dialect::Terraform) if result.is_null() => {
-                Err(call_error("the template result must not be null"))
+                Err(FuncError::call("the template result must not be null"))
             }
             (None, _) => Ok(result),
         }

@@ -11,7 +11,7 @@ use ashlar_syntax::{Call, Expr};
 use ashlar_value::{Type, Value};
 
 use super::arguments::{Arg, Parameters};
-use super::errors::{arg_error, call_diagnostic, call_error};
+use super::errors::call_diagnostic;
 use crate::display::type_value::type_of;
 use crate::expr::{evaluator::Evaluator, resolve::Frame, type_constraint};
 
@@ -183,7 +183,7 @@ impl FormCall<'_> {
         let mut value = self
             .eval
             .convert(&value, &ty)
-            .map_err(|error| arg_error(0, error.message))?;
+            .map_err(|error| FuncError::argument(0, error.message))?;
         if let Some(defaults) = &defaults {
             value = defaults.apply(&value);
         }
@@ -203,13 +203,13 @@ enum Attempts<'c> {
 
 fn try_error(errors: &Diags) -> FuncError {
     if errors.is_empty() {
-        return call_error("pass one or more expressions as arguments");
+        return FuncError::call("pass one or more expressions as arguments");
     }
     let bullets = errors.iter().map(|error| match &*error.detail {
         "" => format!("\n- {}", error.summary),
         detail => format!("\n- {detail} ({})", error.summary),
     });
-    call_error(format!(
+    FuncError::call(format!(
         "every argument failed, so add a fallback or fix one of these errors:{}",
         String::from_iter(bullets)
     ))

@@ -13,7 +13,7 @@ use ashlar_funcs::FuncError;
 use ashlar_syntax::ExprKind;
 use ashlar_value::{Data, Dialect, Type, Value, convert, ops};
 
-use super::errors::{arg_error, call_error, null_argument};
+use super::errors::null_argument;
 use super::render::{STRING_TEMPLATE_NAME, Template};
 use super::special::{FormCall, FormError, LazyArg};
 use crate::expr::evaluator::FunctionSet;
@@ -71,7 +71,7 @@ impl FormCall<'_> {
         diags: &mut Diags,
     ) -> Result<Inputs, FormError> {
         let first = convert(&self.evaluate_arg(first, diags), &Type::String)
-            .map_err(|error| arg_error(0, error.message))?;
+            .map_err(|error| FuncError::argument(0, error.message))?;
         let vars = self.evaluate_arg(vars, diags);
         let is_file = source == Source::File;
         let unknown = match (first.data(), vars.data()) {
@@ -106,7 +106,10 @@ impl FormCall<'_> {
             (_, Some(error)) => return Err(error.into()),
             (Data::Unknown(Type::Dynamic, _), _) => Type::Dynamic,
             (Data::Unknown(..), _) => Type::String,
-            _ => match self.dereference(first).map_err(|message| arg_error(0, message))? {
+            _ => match self
+                .dereference(first)
+                .map_err(|message| FuncError::argument(0, message))?
+            {
                 Some(text) => return Ok(Continue([text, vars])),
                 None => Type::String,
             },
@@ -140,9 +143,9 @@ impl FormCall<'_> {
         self.eval
             .parse_template(name, text, marks)
             .map_err(|reason| match source {
-                Source::File => call_error(format!("invalid template {name}: {reason}")),
-                Source::Reference => arg_error(0, format!("invalid template: {reason}")),
-                Source::Text => call_error(format!("invalid template: {reason}")),
+                Source::File => FuncError::call(format!("invalid template {name}: {reason}")),
+                Source::Reference => FuncError::argument(0, format!("invalid template: {reason}")),
+                Source::Text => FuncError::call(format!("invalid template: {reason}")),
             })
     }
 }
@@ -154,7 +157,7 @@ impl Source {
             Self::Reference => convert(&result, &Type::String)
                 .map(ops::refine_not_null)
                 .map_err(|error| {
-                    call_error(format!("the template result must be a string: {}", error.message))
+                    FuncError::call(format!("the template result must be a string: {}", error.message))
                 }),
         }
     }
