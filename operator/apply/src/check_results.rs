@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use ashlar_addr::ResourceInstance;
-use ashlar_plan::{Check, CheckStatus, parse_check_address};
+use ashlar_plan::{Check, CheckStatus, check_address, parse_check_address};
 use serde_json::{Value as Json, json};
 
 /// Builds the `check_results` field of the state file from results keyed by address. Returns `None` if there are none.
@@ -12,11 +12,7 @@ pub fn check_results(checks: &BTreeMap<String, Check>) -> Option<Json> {
     let mut groups: BTreeMap<(&str, String), Vec<(&String, &Check)>> = BTreeMap::new();
     for (address, check) in checks {
         let key = match (parse_check_address(address), address.parse::<ResourceInstance>()) {
-            (Some((module, keyword, name)), _) => {
-                let module = module.config();
-                let dot = if module.is_root() { "" } else { "." };
-                (keyword, format!("{module}{dot}{keyword}.{name}"))
-            }
+            (Some((module, keyword, name)), _) => (keyword, check_address(&module.config(), keyword, name)),
             (None, Ok(instance)) => ("resource", instance.resource.config().to_string()),
             // A resource without instances is keyed by its configuration address.
             (None, Err(_)) => ("resource", address.clone()),

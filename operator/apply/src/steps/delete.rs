@@ -17,7 +17,6 @@ use ashlar_state::{Object, Status};
 use ashlar_value::{Value, schema::Schema};
 
 use super::context::{ApplyContext, StepResult, step_result};
-use super::instance::with_stored_metadata;
 
 impl ApplyContext<'_> {
     pub(super) async fn delete(&self, change: &Change) -> StepResult {
@@ -41,7 +40,7 @@ impl ApplyContext<'_> {
         } else {
             change.before.clone()
         };
-        let decoded = with_stored_metadata(&object, value, identity);
+        let decoded = DecodedObject::from_stored(&object, value, identity);
         let mut diags = Diags::new();
         // Destroy-time provisioners do not run for deposed or tainted objects.
         if deposed.is_none() && object.status != Status::Tainted {

@@ -5,13 +5,11 @@ use std::sync::Arc;
 use ashlar_addr::{AbsResource, ProviderConfig, ResourceInstance};
 use ashlar_config::ResourceConfig;
 use ashlar_diag::{Diag, Diags};
-use ashlar_plan::instance::{DecodedObject, Instance};
+use ashlar_plan::instance::Instance;
 use ashlar_plan::{Change, Expansion, ModuleValues, ProgressReporter, expand_resource};
 use ashlar_port::{
     Activity, AppliedObject, ApplyRequest, DisplayId, Intent, Provider, ProviderResponse, Subject,
 };
-use ashlar_state::Object;
-use ashlar_value::Value;
 
 use super::context::ApplyContext;
 
@@ -117,18 +115,5 @@ impl<'a> ApplyContext<'a> {
             .engine
             .start_progress(&change.address, deposed, activity, display_id);
         Ok((provider.apply(request).await, progress))
-    }
-}
-
-/// Combines a decoded value and identity with the metadata of the stored object.
-pub(super) fn with_stored_metadata(object: &Object, value: Value, identity: Option<Value>) -> DecodedObject {
-    DecodedObject {
-        value,
-        private: object.private.clone(),
-        status: object.status,
-        dependencies: object.dependencies.clone(),
-        create_before_destroy: object.create_before_destroy,
-        skip_destroy: object.skip_destroy,
-        identity,
     }
 }

@@ -8,7 +8,7 @@ use ashlar_diag::{Diag, Diags};
 use ashlar_plan::{
     Action, Change, display_id,
     instance::{
-        Instance,
+        DecodedObject, Instance,
         change::{ChangeOverrides, PlannedInstance},
         conditions::{check_postconditions, check_preconditions},
         stored::to_object,
@@ -21,7 +21,6 @@ use ashlar_state::Status;
 use ashlar_value::{Value, ops};
 
 use super::context::{ApplyContext, StepResult, step_result};
-use super::instance::with_stored_metadata;
 use super::response::{new_object, runs_provisioners};
 
 impl ApplyContext<'_> {
@@ -55,7 +54,7 @@ impl ApplyContext<'_> {
         let creates = change.action != Action::Update;
         let stored = (!creates).then(|| self.state_writer.object(&change.address, None));
         let prior = stored.flatten().map(|object| {
-            with_stored_metadata(&object, change.before.clone(), change.before_identity.clone())
+            DecodedObject::from_stored(&object, change.before.clone(), change.before_identity.clone())
         });
         let overrides = ChangeOverrides {
             force_replace: None,

@@ -10,7 +10,7 @@ use foldhash::fast::RandomState;
 use serde::{Deserialize, Serialize};
 
 use super::{
-    convert::{decode_variant, encode_variant, parse},
+    convert::{decode_variant, encode_variant, parse, parse_cached},
     dependencies::{DependenciesWire, DependencyCache},
 };
 use crate::model::{
@@ -195,7 +195,7 @@ impl ChangeDecoder {
                 Some(ImportingWire::Id(id)) => Some(Importing::Id(decode_value(id)?)),
                 Some(ImportingWire::Identity(identity)) => Some(Importing::Identity(decode_value(identity)?)),
             },
-            provider: self.provider(&wire.provider)?,
+            provider: parse_cached(&mut self.providers, &wire.provider)?,
             action: decode_variant(&ACTIONS, wire.action)?,
             reason: wire
                 .reason
@@ -215,17 +215,6 @@ impl ChangeDecoder {
             dependencies: self.dependencies.parse(&wire.dependencies)?,
             create_before_destroy: wire.create_before_destroy,
         })
-    }
-
-    fn provider(&mut self, text: &str) -> Result<ProviderConfig, Diags> {
-        if let Some(provider) = self.providers.get(text) {
-            return Ok(provider.clone());
-        }
-        Ok(self
-            .providers
-            .entry(text.to_owned())
-            .or_insert(parse(text)?)
-            .clone())
     }
 
     fn value(&mut self, wire: &ValueWire) -> Result<Value, Diags> {

@@ -1,9 +1,14 @@
 //! Conversions of addresses, enums and maps to and from their stored form.
 
-use std::{collections::BTreeMap, str::FromStr, sync::Arc};
+use std::{
+    collections::{BTreeMap, HashMap},
+    str::FromStr,
+    sync::Arc,
+};
 
 use ashlar_addr::{Module, ParseError};
 use ashlar_diag::Diags;
+use foldhash::fast::RandomState;
 
 use crate::model::encoding::corrupt_plan_error;
 
@@ -23,6 +28,17 @@ pub(super) fn decode_variant<T: Copy>(table: &[T], code: u8) -> Result<T, Diags>
 
 pub(super) fn parse<T: FromStr<Err = ParseError>>(text: &str) -> Result<T, Diags> {
     T::from_str(text).map_err(|error| corrupt_plan_error(&error.to_string()))
+}
+
+/// Parses each distinct text only once.
+pub(super) fn parse_cached<T: FromStr<Err = ParseError> + Clone>(
+    cache: &mut HashMap<String, T, RandomState>,
+    text: &str,
+) -> Result<T, Diags> {
+    if let Some(parsed) = cache.get(text) {
+        return Ok(parsed.clone());
+    }
+    Ok(cache.entry(text.to_owned()).or_insert(parse(text)?).clone())
 }
 
 pub(super) fn parse_all<T: FromStr<Err = ParseError>>(texts: &[String]) -> Result<Vec<T>, Diags> {

@@ -11,7 +11,7 @@ use serde::{
     ser::SerializeSeq as _,
 };
 
-use super::convert::parse;
+use super::convert::parse_cached;
 
 pub(crate) enum DependenciesWire {
     Parsed(Arc<[ConfigResource]>),
@@ -78,20 +78,9 @@ impl DependencyCache {
         }
         let list: Arc<[_]> = lines
             .lines()
-            .map(|line| self.address(line))
+            .map(|line| parse_cached(&mut self.addresses, line))
             .collect::<Result<_, _>>()?;
         self.lists.insert(lines.clone(), list.clone());
         Ok(list)
-    }
-
-    fn address(&mut self, text: &str) -> Result<ConfigResource, Diags> {
-        if let Some(address) = self.addresses.get(text) {
-            return Ok(address.clone());
-        }
-        Ok(self
-            .addresses
-            .entry(text.to_owned())
-            .or_insert(parse(text)?)
-            .clone())
     }
 }

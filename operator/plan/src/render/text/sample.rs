@@ -122,29 +122,14 @@ pub(crate) fn change(address: &str, action: Action, before: &str, after: &str) -
         "" => Value::null(block().ty()),
         text => object(text),
     };
-    Change {
-        address: address.parse().unwrap(),
-        deposed: None,
-        previous_address: None,
-        importing: None,
-        provider: ProviderConfig {
-            module: Module::root(),
-            provider: Provider::implied("kiln"),
-            alias: None,
-            key: ashlar_addr::InstanceKey::None,
-        },
-        action,
-        reason: None,
-        before: side(before),
-        after: side(after),
-        replace_paths: Vec::new(),
-        private: Arc::default(),
-        before_identity: None,
-        after_identity: None,
-        depose_as: None,
-        dependencies: Arc::default(),
-        create_before_destroy: false,
-    }
+    let provider = ProviderConfig {
+        module: Module::root(),
+        provider: Provider::implied("kiln"),
+        alias: None,
+        key: ashlar_addr::InstanceKey::None,
+    };
+    let address = address.parse().unwrap();
+    Change::new(address, provider, action, side(before), side(after))
 }
 
 pub(crate) fn plan(changes: Vec<Change>) -> Plan {

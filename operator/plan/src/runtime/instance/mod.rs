@@ -20,7 +20,7 @@ use ashlar_config::ResourceConfig;
 use ashlar_diag::Diags;
 use ashlar_eval::{Scope, decode_block};
 use ashlar_port::ProviderDiag;
-use ashlar_state::Status;
+use ashlar_state::{Object, Status};
 use ashlar_value::{Value, schema::Schema};
 
 use super::{BlockRef, Engine, ModuleValues, Repetition, extend_or_fail, limits::arguments_size, locate_all};
@@ -116,6 +116,19 @@ impl DecodedObject {
             create_before_destroy: false,
             skip_destroy: false,
             identity: None,
+        }
+    }
+
+    /// Combines a decoded value and identity with the metadata of the stored object.
+    pub fn from_stored(object: &Object, value: Value, identity: Option<Value>) -> Self {
+        Self {
+            value,
+            private: object.private.clone(),
+            status: object.status,
+            dependencies: object.dependencies.clone(),
+            create_before_destroy: object.create_before_destroy,
+            skip_destroy: object.skip_destroy,
+            identity,
         }
     }
 

@@ -55,15 +55,7 @@ pub async fn read_stored(
     object: &Object,
     body: Option<&Body>,
 ) -> Result<(DecodedObject, Diags), Diags> {
-    let mut decoded = DecodedObject {
-        value: Value::null(Type::Dynamic),
-        private: object.private.clone(),
-        status: object.status,
-        dependencies: object.dependencies.clone(),
-        create_before_destroy: object.create_before_destroy,
-        skip_destroy: object.skip_destroy,
-        identity: None,
-    };
+    let mut decoded = DecodedObject::from_stored(object, Value::null(Type::Dynamic), None);
     let mut warnings = Diags::new();
     for (document, version, json) in documents(object, schema) {
         let (name, current) = match document {
