@@ -63,7 +63,7 @@ impl InstanceState {
 }
 
 impl ResourceState {
-    fn new(provider: ProviderConfig) -> Self {
+    pub(crate) fn new(provider: ProviderConfig) -> Self {
         Self {
             provider,
             instances: BTreeMap::new(),
@@ -267,16 +267,8 @@ impl State {
         let Some(instance) = self.instance_mut(address) else {
             return;
         };
-        let object = match from {
-            None => instance.current.take(),
-            Some(key) => instance.deposed.remove(&key),
-        };
-        match (to, object) {
-            (None, object @ Some(_)) => instance.current = object,
-            (Some(key), Some(object)) => {
-                instance.deposed.insert(key, object);
-            }
-            (_, None) => {}
+        if let Some(object) = instance.replace(from, None) {
+            instance.replace(to, Some(object));
         }
     }
 

@@ -29,10 +29,7 @@ pub(crate) fn read_into<'a>(
     };
     // A resource without instances is retained, because Terraform writes such resources after a failed run.
     let stored = state.resources.entry(address.clone());
-    let stored = stored.or_insert_with(|| ResourceState {
-        provider,
-        instances: Default::default(),
-    });
+    let stored = stored.or_insert_with(|| ResourceState::new(provider));
     for instance in &entry.instances {
         let Some((key, deposed, object)) = diags.take(read_instance(&address, instance, cache)) else {
             continue;

@@ -14,17 +14,13 @@ use serde::{
 use serde_json::value::RawValue;
 
 /// Unparsed JSON.
+#[derive(Serialize)]
+#[serde(transparent)]
 pub(crate) struct Raw<'a>(pub(crate) Cow<'a, RawValue>);
 
 impl<'de: 'a, 'a> Deserialize<'de> for Raw<'a> {
     fn deserialize<D: serde::Deserializer<'de>>(from: D) -> Result<Self, D::Error> {
         <&'de RawValue>::deserialize(from).map(|raw| Raw(Cow::Borrowed(raw)))
-    }
-}
-
-impl Serialize for Raw<'_> {
-    fn serialize<S: serde::Serializer>(&self, to: S) -> Result<S::Ok, S::Error> {
-        self.0.serialize(to)
     }
 }
 
