@@ -12,7 +12,7 @@ use crate::{
     credentials::{FileContent, FileRequest},
     hash::canonical,
     message::Redactor,
-    variables::RawValues,
+    variables::{Precedence, RawValues},
     withheld::NamedSecret,
 };
 
@@ -85,6 +85,13 @@ impl RunInputs {
             || self
                 .all_files()
                 .any(|file| matches!(file.content, FileContent::Token { .. }))
+    }
+
+    /// Whether a destroy can no longer read the variable, or a whole Secret or ConfigMap that could override its value.
+    pub fn may_lack_variable(&self, name: &str) -> bool {
+        let value = self.variables.get(name);
+        let is_highest = value.is_some_and(|value| value.precedence == Precedence::Variables);
+        self.unavailable.contains(name) || (self.unavailable.contains("") && !is_highest)
     }
 
     pub fn all_files(&self) -> impl Iterator<Item = &FileRequest> {

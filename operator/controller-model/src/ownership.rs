@@ -7,18 +7,13 @@ use sha2::{Digest, Sha256};
 use tokio::sync::watch;
 
 /// The live replicas, as this one last saw them. By default it owns every Workspace.
+#[derive(Default)]
 pub struct Ownership(watch::Sender<Members>);
 
 #[derive(Default, PartialEq)]
 struct Members {
     own: String,
     others: BTreeSet<String>,
-}
-
-impl Default for Ownership {
-    fn default() -> Self {
-        Self(watch::Sender::new(Members::default()))
-    }
 }
 
 impl Ownership {

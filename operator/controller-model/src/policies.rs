@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use ashlar_api::PlanPolicySpec;
 
-#[derive(Default)]
+#[derive(Clone, Default)]
 pub struct Policies {
     pub by_name: BTreeMap<String, PlanPolicySpec>,
     /// The labels of the Workspace's namespace. They are read only if a policy has a selector.

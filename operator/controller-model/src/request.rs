@@ -209,23 +209,19 @@ pub enum Precondition {
 
 /// The annotation values and other requests that a run responds to.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
 pub struct HandledAnnotations {
     pub requested_at: Option<String>,
     /// The value of the other of the two annotations that request a reconcile.
-    #[serde(default)]
     pub other_requested_at: Option<String>,
     pub settled: Option<String>,
     /// Set only while a new value of `ashlar.dev/upgradeProviders` is unhandled.
-    #[serde(default)]
     pub provider_upgrade: Option<String>,
     /// The value of `status.source.checkedFor` that a fetch establishes.
-    #[serde(default)]
     pub source_check: Option<String>,
     /// The value of `status.plannedDependencies` that a plan establishes.
-    #[serde(default)]
     pub dependencies: Option<String>,
     /// The value of `status.replica.checkedFor` that a report about the replica establishes.
-    #[serde(default)]
     pub replica_check: Option<String>,
 }
 

@@ -16,9 +16,10 @@ pub struct Run {
     pub pending: Option<String>,
 }
 
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub enum RunState {
     /// Does not hold the state lock: waiting for a concurrency slot or the lock, or fetching.
+    #[default]
     Started,
     /// The run waits for the reconciler to confirm its precondition. Only a plan run can wait without the lock.
     AwaitingConfirmation {

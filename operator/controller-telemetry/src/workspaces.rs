@@ -5,7 +5,7 @@ use std::{collections::BTreeMap, fmt, sync::Arc};
 use ashlar_api::{Reason, RunPhase, Standing, Workspace, WorkspaceStatus};
 use jiff::Timestamp;
 use kube::ResourceExt;
-use parking_lot::{Mutex, MutexGuard};
+use parking_lot::Mutex;
 use prometheus_client::{
     collector::Collector,
     encoding::{DescriptorEncoder, EncodeMetric},
@@ -179,7 +179,7 @@ impl WorkspaceGauges {
         status: Option<&WorkspaceStatus>,
         now: Timestamp,
     ) {
-        let mut summaries = self.lock();
+        let mut summaries = self.0.lock();
         let summary = summaries.entry(key(namespace, name)).or_default();
         let wait_start = summary.locked_out_since.unwrap_or(now);
         *summary = Summary::new(
@@ -195,15 +195,11 @@ impl WorkspaceGauges {
             conditions: [("Ready".to_owned(), "False"), ("Stalled".to_owned(), "True")].into(),
             ..Summary::default()
         };
-        self.lock().insert(key(namespace, name), summary);
+        self.0.lock().insert(key(namespace, name), summary);
     }
 
     pub fn remove(&self, namespace: &str, name: &str) {
-        self.lock().remove(&key(namespace, name));
-    }
-
-    fn lock(&self) -> MutexGuard<'_, Summaries> {
-        self.0.lock()
+        self.0.lock().remove(&key(namespace, name));
     }
 }
 
@@ -213,7 +209,7 @@ fn key(namespace: &str, name: &str) -> (String, String) {
 
 impl Collector for WorkspaceGauges {
     fn encode(&self, mut encoder: DescriptorEncoder<'_>) -> fmt::Result {
-        let summaries = self.lock();
+        let summaries = self.0.lock();
         if summaries.is_empty() {
             return Ok(());
         }
@@ -251,7 +247,7 @@ mod tests {
         let status = serde_json::from_value(status).unwrap();
         gauges.set("team", "app", false, Some(&status), at(second));
         let gauge = GAUGES.iter().find(|gauge| gauge.name == name).unwrap();
-        let summaries = gauges.lock();
+        let summaries = gauges.0.lock();
         let samples = (gauge.samples)(&summaries[&key("team", "app")], at(second));
         samples.into_iter().map(|(_, value)| value).collect()
     }

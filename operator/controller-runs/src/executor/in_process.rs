@@ -124,13 +124,9 @@ impl InProcessExecutor {
     }
 
     pub fn run(&self, workspace_uid: &str) -> Option<Run> {
-        self.runs.lock().get(workspace_uid).map(|entry| Run {
-            info: entry.info.clone(),
-            state: entry.handle.state(),
-            transcript: entry.handle.transcript(),
-            is_job: false,
-            pending: None,
-        })
+        let runs = self.runs.lock();
+        let entry = runs.get(workspace_uid)?;
+        Some(entry.handle.to_run(entry.info.clone()))
     }
 
     /// Holds the result of a run that another executor could not start.

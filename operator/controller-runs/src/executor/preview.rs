@@ -86,13 +86,7 @@ impl PreviewExecutor {
             let message = "The preview failed because of an internal error. See the operator's log.";
             Err(RunError::failed(Reason::Interrupted, message)).into()
         }));
-        Run {
-            info,
-            state: handle.state(),
-            transcript: handle.transcript(),
-            is_job: false,
-            pending: None,
-        }
+        handle.to_run(info)
     }
 }
 

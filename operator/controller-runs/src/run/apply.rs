@@ -145,7 +145,7 @@ async fn admit(
 async fn is_large(session: &RunSession, params: &ApplyParams) -> bool {
     let evaluation = &session.env.shared.runner.evaluation;
     container_memory_limit().is_some()
-        && matches!(stored_plan::size(session, &params.digest).await, Ok(Some(size)) if evaluation.is_large_plan(size))
+        && matches!(stored_plan::size(session, &params.digest).await, Some(size) if evaluation.is_large_plan(size))
 }
 
 /// Waits for exclusive use of the plan's sidecars. Errors are reported later, under the lock.

@@ -9,9 +9,9 @@ use ashlar_api::{ChangeSet, ProgressStatus, RunDiagnostic};
 use ashlar_controller_model::{
     change_set::{self, CREATE, DELETE, INVOKE, UPDATE},
     measurements::Measurements,
-    request::RunKind,
+    request::{RunInfo, RunKind},
     result::{RunError, RunResult},
-    run_state::{RunState, StopCause},
+    run_state::{Run, RunState, StopCause},
     state::api_int,
     transcript::Transcript,
 };
@@ -22,7 +22,7 @@ use ashlar_controller_telemetry::{
 use ashlar_port::{Activity, Event, Progress, StopFlag, Task};
 use ashlar_runner::until_stopped;
 use jiff::Timestamp;
-use parking_lot::{Mutex, MutexGuard};
+use parking_lot::Mutex;
 use tokio::{sync::Notify, time::timeout};
 
 use super::log_line::log_line;
@@ -44,6 +44,7 @@ pub(crate) struct RunHandle {
     trace: Option<RunTrace>,
 }
 
+#[derive(Default)]
 struct Inner {
     state: RunState,
     /// The progress that the next report copies to `state`.
@@ -61,15 +62,7 @@ impl RunHandle {
         Self {
             stop: StopFlag::new(),
             kind,
-            inner: Mutex::new(Inner {
-                state: RunState::Started,
-                progress: ProgressStatus::default(),
-                timed_out: false,
-                shut_down: false,
-                transcript: Transcript::default(),
-                reported_lines: 0,
-                completed: ChangeSet::new(),
-            }),
+            inner: Mutex::default(),
             confirmed: Notify::new(),
             on_change: Box::new(on_change),
             provisioner_log_bytes: AtomicUsize::new(0),
@@ -82,38 +75,42 @@ impl RunHandle {
     }
 
     pub(crate) fn state(&self) -> RunState {
-        self.inner().state.clone()
+        self.inner.lock().state.clone()
     }
 
-    pub(crate) fn transcript(&self) -> Transcript {
-        self.inner().transcript.clone()
+    /// The run as the reconciler sees it now.
+    pub(crate) fn to_run(&self, info: RunInfo) -> Run {
+        let inner = self.inner.lock();
+        Run {
+            info,
+            state: inner.state.clone(),
+            transcript: inner.transcript.clone(),
+            is_job: false,
+            pending: None,
+        }
     }
 
     /// The changes to current objects that have succeeded.
     pub(super) fn completed(&self) -> ChangeSet {
-        change_set::bounded(&self.inner().completed, change_set::MAX_BYTES)
+        change_set::bounded(&self.inner.lock().completed, change_set::MAX_BYTES)
     }
 
     /// Adds a line to the log of the Run.
     pub(super) fn log(&self, line: &str) {
-        self.inner().transcript.push(Timestamp::now(), line);
+        self.inner.lock().transcript.push(Timestamp::now(), line);
     }
 
     pub(super) fn set_diagnostics(&self, diagnostics: Vec<RunDiagnostic>) {
-        self.inner().transcript.diagnostics = diagnostics;
+        self.inner.lock().transcript.diagnostics = diagnostics;
     }
 
-    pub(super) fn record_lock_takeover(&self) {
-        self.inner().transcript.measurements.took_over_lock = true;
-    }
-
-    pub(super) fn measure_check(&self, record: impl FnOnce(&mut Measurements)) {
-        record(&mut self.inner().transcript.measurements);
+    pub(super) fn measure(&self, record: impl FnOnce(&mut Measurements)) {
+        record(&mut self.inner.lock().transcript.measurements);
     }
 
     /// Publishes the progress if it changed. It is not published continuously, because each change is a status update.
     pub(crate) fn report(&self) {
-        let inner = &mut *self.inner();
+        let inner = &mut *self.inner.lock();
         let RunState::Running {
             progress, stopping, ..
         } = &mut inner.state
@@ -139,14 +136,14 @@ impl RunHandle {
 
     /// Stops the run because of `spec.timeout`, unless it is already stopping.
     pub(super) fn time_out(&self) {
-        self.inner().timed_out = !self.stop.is_set();
+        self.inner.lock().timed_out = !self.stop.is_set();
         self.stop.set();
         self.report();
     }
 
     /// Stops the run because its process is shutting down. `grace` is the time until the process is killed, if it is known.
     pub(crate) fn shut_down(&self, grace: Option<Duration>) {
-        self.inner().shut_down = true;
+        self.inner.lock().shut_down = true;
         match grace {
             Some(grace) => {
                 let [ask, end] = shutdown_periods(u64::try_from(grace.as_millis()).unwrap_or(u64::MAX));
@@ -157,15 +154,15 @@ impl RunHandle {
     }
 
     pub(super) fn was_shut_down(&self) -> bool {
-        self.inner().shut_down
+        self.inner.lock().shut_down
     }
 
     pub(super) fn timed_out(&self) -> bool {
-        self.inner().timed_out
+        self.inner.lock().timed_out
     }
 
     pub(crate) fn is_finished(&self) -> bool {
-        matches!(self.inner().state, RunState::Finished(_))
+        matches!(self.inner.lock().state, RunState::Finished(_))
     }
 
     pub(crate) fn finish(&self, result: RunResult) {
@@ -173,13 +170,13 @@ impl RunHandle {
         if let Some(trace) = &self.trace {
             trace.finish(&result, now);
         }
-        self.inner().transcript.finished_at = Some(now);
+        self.inner.lock().transcript.finished_at = Some(now);
         self.transition(RunState::Finished(Box::new(result)));
     }
 
     /// Confirms the run. The state changes before the run wakes up, so that the reconciler never confirms twice.
     pub(crate) fn confirm(&self) {
-        let mut inner = self.inner();
+        let mut inner = self.inner.lock();
         if let RunState::AwaitingConfirmation { lock_id } = &inner.state {
             inner.state = RunState::Running {
                 lock_id: lock_id.clone(),
@@ -193,7 +190,7 @@ impl RunHandle {
 
     /// Starts a run that needs no confirmation.
     pub(super) fn begin(&self) {
-        self.inner().transcript.started_at = Some(Timestamp::now());
+        self.inner.lock().transcript.started_at = Some(Timestamp::now());
         self.transition(RunState::Running {
             lock_id: None,
             progress: ProgressStatus::default(),
@@ -224,30 +221,25 @@ impl RunHandle {
 
     /// Sets the expected number of operations.
     pub(super) fn set_total(&self, total: usize) {
-        self.update(|progress| progress.total = api_int(total));
+        self.inner.lock().progress.total = api_int(total);
         self.report();
     }
 
     fn transition(&self, state: RunState) {
-        self.inner().state = state;
+        self.inner.lock().state = state;
         (self.on_change)();
     }
 
-    fn update(&self, change: impl FnOnce(&mut ProgressStatus)) {
-        change(&mut self.inner().progress);
-    }
-
     fn started(&self, operation: String) {
-        self.update(|progress| progress.current.push(operation));
+        self.inner.lock().progress.current.push(operation);
     }
 
     fn ended(&self, operation: String, counts: bool) {
-        self.update(|progress| {
-            if let Some(index) = progress.current.iter().position(|current| *current == operation) {
-                progress.current.swap_remove(index);
-            }
-            progress.done += i64::from(counts);
-        });
+        let progress = &mut self.inner.lock().progress;
+        if let Some(index) = progress.current.iter().position(|current| *current == operation) {
+            progress.current.swap_remove(index);
+        }
+        progress.done += i64::from(counts);
     }
 
     fn record_completed(&self, task: &Task) {
@@ -257,7 +249,7 @@ impl RunHandle {
             (Activity::Delete, None) => DELETE,
             _ => return,
         };
-        change_set::insert(&mut self.inner().completed, action, &task.address);
+        change_set::insert(&mut self.inner.lock().completed, action, &task.address);
     }
 
     fn record_step(&self, event: &Event) {
@@ -279,7 +271,7 @@ impl RunHandle {
             } => (invoked.to_string(), INVOKE, Some((*failed, *elapsed_ms))),
             _ => return,
         };
-        let transcript = &mut self.inner().transcript;
+        let transcript = &mut self.inner.lock().transcript;
         match end {
             Some((failed, elapsed_ms)) => transcript.timeline.end(&address, action, failed, elapsed_ms),
             None => {
@@ -303,11 +295,11 @@ impl RunHandle {
         }
     }
 
-    fn measure(&self, operation: &Operation<'_>) {
+    fn measure_operation(&self, operation: &Operation<'_>) {
         if let Some(trace) = &self.trace {
             trace.record(operation, Timestamp::now());
         }
-        let operations = &mut self.inner().transcript.measurements.operations;
+        let operations = &mut self.inner.lock().transcript.measurements.operations;
         let durations = operations.entry(operation.action().to_owned()).or_default();
         durations.observe(operation.elapsed_ms);
     }
@@ -324,10 +316,6 @@ impl RunHandle {
             );
         }
     }
-
-    fn inner(&self) -> MutexGuard<'_, Inner> {
-        self.inner.lock()
-    }
 }
 
 /// Providers get all of the grace period except 30 seconds to cancel their operations and 15 to save the state.
@@ -343,10 +331,10 @@ impl Progress for RunHandle {
     fn tell(&self, event: Event) {
         log_change(&event);
         if let Some(operation) = Operation::ended_by(&event) {
-            self.measure(&operation);
+            self.measure_operation(&operation);
         }
         if let Some(line) = log_line(&event) {
-            self.inner().transcript.push(Timestamp::now(), &line);
+            self.log(&line);
         }
         self.record_step(&event);
         if let Event::Completed { task, .. } = &event {
@@ -402,7 +390,7 @@ mod tests {
     fn progress_is_published_only_by_a_report_that_finds_a_change() {
         let (sender, changes) = std::sync::mpsc::channel();
         let handle = RunHandle::new(RunKind::Apply(PlanKind::Apply), move || sender.send(()).unwrap());
-        handle.inner().state = RunState::AwaitingConfirmation { lock_id: None };
+        handle.inner.lock().state = RunState::AwaitingConfirmation { lock_id: None };
         handle.confirm();
         let before = handle.state();
         (0..100).for_each(|index| handle.started(format!("a.b[{index}]")));

@@ -79,11 +79,7 @@ impl LockedState {
 
     /// Waits until the reconciler confirms that the run is still wanted.
     pub(super) async fn confirm(&self, session: &RunSession) -> Result<(), RunError> {
-        session.handle.await_confirmation(Some(&self.lock_id)).await?;
-        // The previous run may have crashed its replica, so fail now and retry with a backoff. This does not apply to a
-        // lost Job, which the operator has already reported.
-        let lost = self.lock.previous_holder().filter(|holder| !holder.is_job());
-        lost.map(lost_holder).map_or(Ok(()), Err)
+        confirm_under_lock(session, &self.lock, &self.lock_id).await
     }
 
     /// Archives the state, and records that the apply of this plan starts. That consumes its approval, whatever happens next.
@@ -208,9 +204,18 @@ pub(super) async fn take_lock(
         LockAttempt::Busy(holder) => return Err(RunError::lock_held(holder, &session.workspace)),
     };
     if lock.previous_holder().is_some() {
-        session.handle.record_lock_takeover();
+        session.handle.measure(|measured| measured.took_over_lock = true);
     }
     Ok((slot, lock, lock_id))
+}
+
+/// Waits until the reconciler confirms the run that holds `lock`. Fails if the lock's previous holder was lost.
+pub(super) async fn confirm_under_lock(session: &RunSession, lock: &Lock, id: &str) -> Result<(), RunError> {
+    session.handle.await_confirmation(Some(id)).await?;
+    // The previous run may have crashed its replica, so fail now and retry with a backoff. This does not apply to a
+    // lost Job, which the operator has already reported.
+    let lost = lock.previous_holder().filter(|holder| !holder.is_job());
+    lost.map(lost_holder).map_or(Ok(()), Err)
 }
 
 pub(super) fn result_with_state(
@@ -225,7 +230,7 @@ pub(super) fn result_with_state(
     }
 }
 
-pub(super) fn lost_holder(holder: &Holder) -> RunError {
+fn lost_holder(holder: &Holder) -> RunError {
     let run = if holder.info.operation == "OperationTypeApply" {
         "apply"
     } else {

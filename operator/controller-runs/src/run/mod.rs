@@ -87,14 +87,10 @@ pub(crate) async fn execute(env: RunEnv, request: RunRequest, handle: Arc<RunHan
             delete_state,
             state_exists,
             successor,
-        } => Ok(Box::pin(state_ops::finalize(
-            &session,
-            delete_state,
-            state_exists,
-            successor,
-        ))
-        .await
-        .into()),
+        } => {
+            let finalize = state_ops::finalize(&session, delete_state, state_exists, successor);
+            Ok(Box::pin(finalize).await.into())
+        }
     };
     let mut result = result.unwrap_or_else(|error| Err(error).into());
     session.expire_providers(info.kind, check, &result.outcome);

@@ -3,74 +3,58 @@
 //! A preview is stopped, and later repeated, if another run needs its memory or the Workspace's working directory.
 
 use std::{
-    collections::BTreeMap,
     path::{Path, PathBuf},
-    sync::Arc,
+    sync::{Arc, Weak},
 };
 
 use ashlar_port::StopFlag;
-use parking_lot::{Mutex, MutexGuard};
-
-#[derive(Clone, Default)]
-pub struct Precedence(Arc<Mutex<Table>>);
+use parking_lot::Mutex;
 
 #[derive(Default)]
-struct Table {
-    next: u64,
-    users: BTreeMap<u64, User>,
-}
+pub struct Precedence(Mutex<Vec<Weak<Claim>>>);
 
-struct User {
+/// Registers a run as a user of a working directory until it is dropped.
+pub(super) struct Claim {
     directory: PathBuf,
     /// Set for a preview.
     stop: Option<StopFlag>,
 }
 
-/// Registers a run until it is dropped.
-pub(super) struct Claim {
-    all: Precedence,
-    id: u64,
-}
-
 impl Precedence {
     /// Claims a working directory for a run, and stops the preview that uses it.
-    pub(super) fn claim(&self, directory: &Path) -> Claim {
-        let mut table = self.table();
-        let others = table.users.values().filter(|user| user.directory == directory);
-        others.flat_map(|user| &user.stop).for_each(StopFlag::set);
-        self.insert(&mut table, directory, None)
+    pub(super) fn claim(&self, directory: &Path) -> Arc<Claim> {
+        let mut claims = self.0.lock();
+        stop_all(active(&claims).filter(|claim| claim.directory == directory));
+        insert(&mut claims, directory, None)
     }
 
     /// Claims a working directory for a preview, unless it is in use.
-    pub(super) fn borrow(&self, directory: &Path, stop: &StopFlag) -> Option<Claim> {
-        let mut table = self.table();
-        let is_free = table.users.values().all(|user| user.directory != directory);
-        is_free.then(|| self.insert(&mut table, directory, Some(stop.clone())))
+    pub(super) fn borrow(&self, directory: &Path, stop: &StopFlag) -> Option<Arc<Claim>> {
+        let mut claims = self.0.lock();
+        let is_free = active(&claims).all(|claim| claim.directory != directory);
+        is_free.then(|| insert(&mut claims, directory, Some(stop.clone())))
     }
 
     pub(super) fn stop_previews(&self) {
-        let table = self.table();
-        let previews = table.users.values().flat_map(|user| &user.stop);
-        previews.for_each(StopFlag::set);
-    }
-
-    fn insert(&self, table: &mut Table, directory: &Path, stop: Option<StopFlag>) -> Claim {
-        let (id, directory) = (table.next, directory.to_owned());
-        table.next += 1;
-        table.users.insert(id, User { directory, stop });
-        let all = self.clone();
-        Claim { all, id }
-    }
-
-    fn table(&self) -> MutexGuard<'_, Table> {
-        self.0.lock()
+        stop_all(active(&self.0.lock()));
     }
 }
 
-impl Drop for Claim {
-    fn drop(&mut self) {
-        self.all.table().users.remove(&self.id);
-    }
+fn active(claims: &[Weak<Claim>]) -> impl Iterator<Item = Arc<Claim>> {
+    claims.iter().filter_map(Weak::upgrade)
+}
+
+/// Stops the previews among `claims`.
+fn stop_all(claims: impl Iterator<Item = Arc<Claim>>) {
+    claims.for_each(|claim| claim.stop.iter().for_each(StopFlag::set));
+}
+
+fn insert(claims: &mut Vec<Weak<Claim>>, directory: &Path, stop: Option<StopFlag>) -> Arc<Claim> {
+    let directory = directory.to_owned();
+    let claim = Arc::new(Claim { directory, stop });
+    claims.retain(|claim| claim.strong_count() > 0);
+    claims.push(Arc::downgrade(&claim));
+    claim
 }
 
 #[cfg(test)]

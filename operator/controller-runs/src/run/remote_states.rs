@@ -38,24 +38,12 @@ pub(super) struct RemoteStates {
     client: Client,
     /// Present in a Job, which waits for the operator's response until the run is stopped.
     job: Option<Arc<RunHandle>>,
-    /// Present if the namespace is terminating.
-    moved: Option<MovedStates>,
     /// Empty unless the run destroys.
     last_known: LastKnown,
     withheld: Mutex<Vec<NamedSecret>>,
     /// For an untrusted preview, the states that the Workspace reads already. Only its ServiceAccount can read others.
     known: Option<LastKnown>,
     has_account: bool,
-}
-
-/// The states that have left a terminating namespace.
-struct MovedStates {
-    /// Has the operator's permissions.
-    client: Client,
-    namespace: String,
-    operator_namespace: String,
-    /// False for a Workspace with a ServiceAccount, which may lack access to the original key Secret.
-    may_decrypt: bool,
 }
 
 impl RemoteStates {
@@ -93,12 +81,6 @@ impl RemoteStates {
                 .is_some()
                 .then(|| session.handle.clone()),
             states: SecretStates::OfNamespace(session.tenant_client(), workspace.namespace.clone()),
-            moved: workspace.relocation.as_ref().map(|relocation| MovedStates {
-                client: session.client().clone(),
-                namespace: workspace.namespace.clone(),
-                operator_namespace: relocation.namespace.clone(),
-                may_decrypt: session.settings.service_account.is_none(),
-            }),
             last_known,
             withheld: Mutex::default(),
         })
@@ -118,32 +100,37 @@ impl RemoteStates {
 
     /// Tries the original location first. That checks the Workspace's permission, and a move deletes the original last.
     async fn read(&self, place: &RemoteStateLocation, workspace: &str) -> Result<Option<Recovered>, String> {
-        match (self.states.read(place, workspace).await?, &self.moved, place) {
-            (None, Some(moved), RemoteStateLocation::Kubernetes { suffix, .. }) => {
-                moved.read(suffix, workspace).await
+        let stored = self.states.read(place, workspace).await?;
+        match (stored, &self.reader.relocation, place) {
+            (None, Some(relocation), RemoteStateLocation::Kubernetes { suffix, .. }) => {
+                self.read_moved(&relocation.namespace, suffix, workspace).await
             }
             (stored, ..) => Ok(stored),
         }
     }
-}
 
-impl MovedStates {
-    /// An unreadable state counts as missing, because it cannot be repaired in its own namespace.
-    async fn read(&self, suffix: &str, workspace: &str) -> Result<Option<Recovered>, String> {
+    /// Reads a state that has left the terminating namespace. An unreadable state counts as missing, because it cannot be
+    /// repaired in its own namespace.
+    async fn read_moved(
+        &self,
+        operator_namespace: &str,
+        suffix: &str,
+        workspace: &str,
+    ) -> Result<Option<Recovered>, String> {
         let namespaces = Api::<Namespace>::all(self.client.clone());
-        let namespace = namespaces.get_metadata(&self.namespace).await;
+        let namespace = namespaces.get_metadata(&self.reader.namespace).await;
         let namespace =
             namespace.map_err(|error| format!("Failed to read the namespace: {}.", api_error(&error)))?;
         let uid = namespace.metadata.uid.unwrap_or_default();
-        let target = Slot::new(&self.namespace, workspace, suffix, BTreeMap::new())
-            .and_then(|original| Relocation::of(&self.operator_namespace, &uid, &original).slot(workspace))
+        let target = Slot::new(&self.reader.namespace, workspace, suffix, BTreeMap::new())
+            .and_then(|original| Relocation::of(operator_namespace, &uid, &original).slot(workspace))
             .map_err(|diags| format_errors(&diags))?;
         let place = RemoteStateLocation::Kubernetes {
             namespace: None,
             suffix: target.suffix().to_owned(),
             access: ClusterAccess::default(),
         };
-        let states = SecretStates::OfNamespace(self.client.clone(), self.operator_namespace.clone());
+        let states = SecretStates::OfNamespace(self.client.clone(), operator_namespace.to_owned());
         let stored = states.read(&place, workspace).await.unwrap_or_else(|error| {
             tracing::warn!(
                 error,
@@ -151,7 +138,8 @@ impl MovedStates {
             );
             None
         });
-        Ok(stored.filter(|stored| self.may_decrypt || stored.encryption_key.is_none()))
+        // A ServiceAccount may lack access to the original key Secret.
+        Ok(stored.filter(|stored| !self.has_account || stored.encryption_key.is_none()))
     }
 }
 

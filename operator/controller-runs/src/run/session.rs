@@ -61,7 +61,7 @@ pub(super) struct RunSession {
     pub(super) preview: Option<PreviewInfo>,
     pub(super) is_low_priority: bool,
     /// The working directories that the run has used, by name.
-    pub(super) claims: Mutex<BTreeMap<PathBuf, Claim>>,
+    pub(super) claims: Mutex<BTreeMap<PathBuf, Arc<Claim>>>,
 }
 
 impl RunSession {
@@ -162,10 +162,7 @@ impl RunSession {
 
     /// The client for objects that the Workspace's author selects, as opposed to its own state and plans.
     pub(super) fn tenant_client(&self) -> Client {
-        self.as_tenant(self.client())
-    }
-
-    pub(super) fn as_tenant(&self, client: &Client) -> Client {
+        let client = self.client();
         match (&self.env.shared.account_client, &self.settings.service_account) {
             (Some(own), _) => own.clone(),
             (None, Some(account)) => impersonate(client, &self.workspace.namespace, account),
@@ -180,15 +177,9 @@ impl RunSession {
         on_error: Reason,
     ) -> Result<Credentials, RunError> {
         let (store, workspace) = (&self.env.shared.credentials, &self.workspace);
-        let written = match &self.preview {
-            Some(preview) => {
-                let directory = preview.directory(&workspace.uid);
-                store
-                    .write_temporary(&directory, self.client(), workspace, inputs)
-                    .await
-            }
-            None => store.write(self.client(), workspace, inputs).await,
-        };
+        let written = store
+            .write(self.client(), workspace, self.preview.as_ref(), inputs)
+            .await;
         written.map_err(|error| RunError::failed(on_error, error.to_string()))
     }
 

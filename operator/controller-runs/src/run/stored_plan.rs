@@ -82,21 +82,16 @@ async fn load_bytes(session: &RunSession, digest: &str) -> Result<Option<Vec<u8>
     }
 }
 
-pub(super) async fn load_notes(session: &RunSession, digest: &str) -> Result<Option<PlanNotes>, Diags> {
-    let Some(bytes) = load_bytes(session, digest).await? else {
-        return Ok(None);
-    };
-    let envelope = Envelope::decode(&bytes)?;
-    Ok(Some(envelope.notes))
+/// Returns `None` if the plan is missing or unreadable.
+pub(super) async fn load_notes(session: &RunSession, digest: &str) -> Option<PlanNotes> {
+    let bytes = load_bytes(session, digest).await.ok()??;
+    Some(Envelope::decode(&bytes).ok()?.notes)
 }
 
-/// The size of the plan in the engine's format, which includes the state.
-pub(super) async fn size(session: &RunSession, digest: &str) -> Result<Option<u64>, Diags> {
-    let Some(bytes) = load_bytes(session, digest).await? else {
-        return Ok(None);
-    };
-    let (encoded, _) = Envelope::decode(&bytes)?.open();
-    Ok(Some(encoded.len() as u64))
+/// The size of a readable plan in the engine's format, which includes the state.
+pub(super) async fn size(session: &RunSession, digest: &str) -> Option<u64> {
+    let bytes = load_bytes(session, digest).await.ok()??;
+    Some(Envelope::decode(&bytes).ok()?.plan.len() as u64)
 }
 
 pub(super) async fn load(session: &RunSession, digest: &str) -> Result<Option<StoredPlan>, Diags> {

@@ -58,10 +58,6 @@ pub(super) fn listed_ephemeral(plan: &Plan, bundle: &Bundle) -> BTreeMap<Arc<str
 /// Like [`ephemeral`], but a missing value becomes unknown. That suffices for a destroy in which no provider needs it.
 pub(super) fn remaining_ephemeral(plan: &Plan, values: &RawValues, tfvars: Files) -> ParsedValues {
     let (mut parsed, _) = parse_valid(&plan.config, plan.options.dialect, values, tfvars);
-    let unknown = || Input {
-        value: InputValue::Value(Value::dynamic(), None),
-        origin: Origin::Shared,
-    };
     plan.given_again
         .iter()
         .map(|name| (name.clone(), parsed.remove(name).unwrap_or_else(unknown)))
@@ -79,15 +75,17 @@ pub(super) fn available(plan: &Plan, inputs: &RunInputs, tfvars: Files) -> Parse
             (InputValue::Value(value, _), Some(stored)) => convert(value, &stored.ty()).is_ok(),
             (_, stored) => stored.is_some(),
         };
-        let is_highest = inputs
-            .variables
-            .get(&**name)
-            .is_some_and(|raw| raw.precedence == Precedence::Variables);
-        fits && of_spec.contains_key(name)
-            && !inputs.unavailable.contains(&**name)
-            && (is_highest || !inputs.unavailable.contains(""))
+        fits && of_spec.contains_key(name) && !inputs.may_lack_variable(name)
     });
     parsed
+}
+
+/// Replaces a value that is unavailable.
+pub(super) fn unknown() -> Input {
+    Input {
+        value: InputValue::Value(Value::dynamic(), None),
+        origin: Origin::Shared,
+    }
 }
 
 /// Whether [`remaining_ephemeral`] found no value.

@@ -3,12 +3,11 @@
 use std::{collections::BTreeMap, sync::Arc};
 
 use ashlar_api::{BackendSettings, ReplicaSettings};
-use ashlar_config::{BackendBlock, Input, InputValue, Origin};
+use ashlar_config::BackendBlock;
 use ashlar_controller_model::{
     bundle::{Bundle, engine_dialect, text_file},
     inputs::RunInputs,
     message::Redactor,
-    variables::Precedence,
     withheld,
 };
 use ashlar_diag::{Diags, Sources};
@@ -172,31 +171,17 @@ impl<'a> ModuleBackend<'a> {
 
     /// A value that may be missing is unknown, because its default could select the state of another environment.
     fn variables(&self, block: &BackendBlock) -> (ParsedValues, Diags) {
-        let (raw, unavailable) = (&self.inputs.variables, &self.inputs.unavailable);
         let mut diags = Diags::new();
         let parsed = variables::parse(
             &self.bundle.root_files(self.dialect),
             self.dialect,
-            raw,
+            &self.inputs.variables,
             self.bundle.tfvars_files(),
         );
         let mut values = diags.take(parsed).unwrap_or_default();
         for name in block.module().variables.keys() {
-            let is_highest = raw
-                .get(&**name)
-                .is_some_and(|raw| raw.precedence == Precedence::Variables);
-            if diags.has_errors()
-                || unavailable.contains(&**name)
-                || (unavailable.contains("") && !is_highest)
-            {
-                let value = InputValue::Value(Value::dynamic(), None);
-                values.insert(
-                    name.clone(),
-                    Input {
-                        value,
-                        origin: Origin::Shared,
-                    },
-                );
+            if diags.has_errors() || self.inputs.may_lack_variable(name) {
+                values.insert(name.clone(), variables::unknown());
             }
         }
         (values, diags)

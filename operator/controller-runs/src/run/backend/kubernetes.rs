@@ -79,9 +79,7 @@ impl SecretBackend {
     }
 
     pub(super) async fn read(&self) -> Result<Option<Vec<u8>>, BackendError> {
-        let pulled = pull(&self.secret_client, &self.slot)
-            .await
-            .map_err(|diags| unavailable(&diags))?;
+        let pulled = pull(&self.secret_client, &self.slot).await.map_err(unavailable)?;
         match pulled.recovered.owner {
             // With a copy, two Workspaces would manage the same resources.
             Some(owner) if !self.is_own && owner.name != self.workspace_name => {
@@ -103,11 +101,11 @@ impl SecretBackend {
         }
         let holder = lock_holder(&self.lease_client, &self.slot)
             .await
-            .map_err(|diags| unavailable(&diags))?;
+            .map_err(unavailable)?;
         Ok(holder.map(|holder| BackendLock::parse(&serde_json::to_vec(&holder.info).unwrap_or_default())))
     }
 }
 
-fn unavailable(diags: &Diags) -> BackendError {
-    BackendError::Unavailable(format_errors(diags))
+fn unavailable(diags: Diags) -> BackendError {
+    BackendError::Unavailable(format_errors(&diags))
 }

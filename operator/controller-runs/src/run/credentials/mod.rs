@@ -19,12 +19,13 @@ use ashlar_controller_model::{
     inputs::RunInputs,
     kubeconfig::{cluster_entry, kubeconfig},
     message::Redactor,
+    preview::PreviewInfo,
     workspace_ref::WorkspaceRef,
 };
 use ashlar_provider::{DEFAULT_KUBECONFIG, PrivateInputs};
 use ashlar_runner::CredentialFiles;
 use kube::{Api, Client, Config};
-use parking_lot::{Mutex, MutexGuard};
+use parking_lot::Mutex;
 use serde_json::{Value as Json, json};
 use tokio::task::JoinSet;
 
@@ -73,41 +74,23 @@ impl CredentialStore {
         }
     }
 
+    /// Writes the files of a run. Those of a preview have a separate directory, which is removed with them.
     pub(super) async fn write(
         &self,
         client: &Client,
         workspace: &WorkspaceRef,
+        preview: Option<&PreviewInfo>,
         inputs: &RunInputs,
     ) -> Result<Credentials, CredentialError> {
-        let base = self.base.join(&workspace.namespace);
-        self.write_below(
-            Credentials::default(),
-            (&base, &workspace.name),
-            client,
-            &workspace.namespace,
-            inputs,
-        )
-        .await
-    }
-
-    /// Writes the files apart from those of the Workspace's own runs, in a directory that is removed with them.
-    pub(super) async fn write_temporary(
-        &self,
-        directory: &str,
-        client: &Client,
-        workspace: &WorkspaceRef,
-        inputs: &RunInputs,
-    ) -> Result<Credentials, CredentialError> {
-        let (mut credentials, base) = (Credentials::default(), self.base.join(directory));
-        credentials.temporary = Some(base.clone());
-        self.write_below(
-            credentials,
-            (&base, &workspace.name),
-            client,
-            &workspace.namespace,
-            inputs,
-        )
-        .await
+        let (namespace, name) = (&workspace.namespace, &workspace.name);
+        let mut credentials = Credentials::default();
+        credentials.temporary = preview.map(|preview| self.path(&preview.directory(&workspace.uid)));
+        let base = credentials
+            .temporary
+            .clone()
+            .unwrap_or_else(|| self.path(namespace));
+        self.write_below(credentials, (&base, name), client, namespace, inputs)
+            .await
     }
 
     /// Writes the files of checks that share providers. The caller removes `directory`, which is a [`Self::path`].
@@ -143,17 +126,12 @@ impl CredentialStore {
         if inputs.files.is_empty() && inputs.providers.is_empty() {
             return Ok(credentials);
         }
+        let shared = base.join(owner);
         credentials.variables = self
-            .fill(
-                &mut credentials,
-                &base.join(owner),
-                client,
-                namespace,
-                &inputs.files,
-            )
+            .fill(&mut credentials, &shared, client, namespace, &inputs.files)
             .await?;
         if let Some(name) = default_kubeconfig(inputs) {
-            let path = base.join(owner).join(name);
+            let path = shared.join(name);
             credentials.variables.push((DEFAULT_KUBECONFIG.to_owned(), path));
         }
         for private in &inputs.providers {
@@ -166,16 +144,11 @@ impl CredentialStore {
             let paths = self
                 .fill(&mut credentials, &directory, client, namespace, &private.files)
                 .await?;
-            for variable in private
-                .env
-                .iter()
-                .filter(|variable| inputs.redactor.finds_secret(&variable.value))
-            {
-                credentials
-                    .writer
-                    .contents()
-                    .redactor
-                    .add_with_parts(&variable.value);
+            for variable in &private.env {
+                if inputs.redactor.finds_secret(&variable.value) {
+                    let mut contents = credentials.writer.0.lock();
+                    contents.redactor.add_with_parts(&variable.value);
+                }
             }
             let values = private
                 .env
@@ -263,14 +236,14 @@ impl Credentials {
         Some(CredentialFiles {
             directory: self.directories.first()?.clone(),
             providers: self.providers.clone(),
-            redact: Arc::new(move |text: &str| writer.contents().redactor.redact(text)),
+            redact: Arc::new(move |text: &str| writer.0.lock().redactor.redact(text)),
         })
     }
 }
 
 impl Drop for Credentials {
     fn drop(&mut self) {
-        self.writer.contents().closed = true;
+        self.writer.0.lock().closed = true;
         for entry in self.directories.iter().flat_map(fs::read_dir).flatten().flatten() {
             if let Err(error) = fs::remove_file(entry.path()) {
                 tracing::warn!(%error, "failed to remove a credential file");
@@ -285,7 +258,7 @@ impl Drop for Credentials {
 impl Writer {
     /// Replaces a file atomically, unless the run has ended.
     fn write(&self, path: &Path, text: &str) -> io::Result<()> {
-        let contents = self.contents();
+        let contents = self.0.lock();
         if contents.closed {
             return Ok(());
         }
@@ -295,12 +268,8 @@ impl Writer {
     }
 
     fn write_secret(&self, path: &Path, text: &str) -> io::Result<()> {
-        add_secret_file(&mut self.contents().redactor, text);
+        add_secret_file(&mut self.0.lock().redactor, text);
         self.write(path, text)
-    }
-
-    fn contents(&self) -> MutexGuard<'_, Contents> {
-        self.0.lock()
     }
 }
 

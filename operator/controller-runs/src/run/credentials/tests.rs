@@ -27,7 +27,7 @@ async fn only_a_kubeconfig_that_was_not_requested_is_marked_as_a_default() {
         },
     });
     let env = store
-        .write(&client, &workspace, &inputs)
+        .write(&client, &workspace, None, &inputs)
         .await
         .unwrap()
         .env(&inputs);
@@ -38,7 +38,7 @@ async fn only_a_kubeconfig_that_was_not_requested_is_marked_as_a_default() {
         .settings
         .insert("providers.kubeconfig".to_owned(), requested);
     let explicit = store
-        .write(&client, &workspace, &inputs)
+        .write(&client, &workspace, None, &inputs)
         .await
         .unwrap()
         .env(&inputs);
@@ -92,6 +92,7 @@ async fn tokens_are_renewed_redacted_and_removed() {
         .write(
             &client,
             &workspace,
+            None,
             &RunInputs {
                 files,
                 ..RunInputs::default()

@@ -17,7 +17,7 @@ use std::{
 use ashlar_config::{Files, Tree, source::clean};
 use ashlar_controller_model::{
     bundle::{Bundle, auto_tfvars_order, text_file},
-    path::{prefix, relative_to},
+    path::{parents, prefix, relative_to},
 };
 use ashlar_runner::SourceView;
 
@@ -87,10 +87,7 @@ pub(super) fn collect(
     let starts: BTreeSet<&str> = view.paths().map(known_prefix).collect();
     for start in &starts {
         // A path below another one is read with it.
-        let mut ancestors = start
-            .match_indices('/')
-            .map(|(end, _)| &start[..end])
-            .chain((*start != ".").then_some("."));
+        let mut ancestors = parents(start).chain((*start != ".").then_some("."));
         if ancestors.any(|ancestor| starts.contains(ancestor)) {
             continue;
         }

@@ -14,9 +14,10 @@ pub mod proposed;
 mod selection;
 pub mod variable_files;
 
-use ashlar_api::SourceStatus;
+use ashlar_api::{Reason, SourceStatus};
 use ashlar_controller_model::{
     bundle::Bundle,
+    request::SourceFiles,
     result::{Outcome, RunError},
     source::{FetchRequest, SourceLocation},
     source_mac::FetchedRevision,
@@ -26,7 +27,7 @@ use tokio::time::{Instant, timeout};
 
 pub(super) use self::load::module_directories;
 use self::{
-    download::{Download, RootPackage, download, latest_revision},
+    download::{RootPackage, download, latest_revision},
     error::FetchError,
     load::{Loaded, Scope, load_blocking, load_matching},
 };
@@ -76,28 +77,30 @@ async fn fetch(
         || request.location.clone(),
         |revision| request.location.at(revision),
     );
-    let Download {
-        package,
-        revision,
-        digest,
-    } = download(
-        &session.env.shared.fetcher,
-        &location,
-        &request.source_credentials()?,
-    )
-    .await?;
-    let loaded = load_modules(session, package, request, Scope::Readable).await?;
+    let credentials = request.source_credentials()?;
+    let download = download(&session.env.shared.fetcher, &location, &credentials).await?;
+    let loaded = load_modules(session, download.package, request, Scope::Readable).await?;
     let fetched = FetchedRevision {
-        revision,
-        digest,
+        revision: download.revision,
+        digest: download.digest,
         config_digest: loaded.config_digest(|content| keys.keyed_hash(content)),
         depends_on_variables: loaded.depends_on_variables,
     };
     Ok(request.key.sign(&fetched, loaded.pins, keys))
 }
 
+/// Loads the current files of the Workspace.
+pub(super) async fn load_source(session: &RunSession, files: &SourceFiles) -> Result<Bundle, RunError> {
+    let loaded = match files {
+        SourceFiles::Inline(bundle) => return Ok(bundle.clone()),
+        SourceFiles::Fetched(request, fetched) => Box::pin(load_fetched(session, request, fetched)).await,
+    };
+    let message = |error| format!("Failed to load the source: {error}");
+    loaded.map_err(|error| RunError::failed(Reason::SourceFailed, message(error)))
+}
+
 /// Loads the files of an earlier fetch and verifies them against its digests.
-pub(super) async fn load_fetched(
+async fn load_fetched(
     session: &RunSession,
     request: &FetchRequest,
     fetched: &FetchedRevision,

@@ -157,15 +157,12 @@ impl<'a> ModuleLoader<'a> {
 
 impl ModuleResolver for ModuleLoader<'_> {
     fn files(&self) -> Option<Arc<dyn FunctionContext>> {
-        let inline = match self.root {
-            RootPackage::Inline(bundle) => Some(bundle.clone()),
-            RootPackage::Cached(_) => None,
-        };
-        Some(Arc::new(EarlyFiles::new(
+        let files = EarlyFiles::new(
             &self.request.path,
-            inline,
+            self.root.inline().cloned(),
             self.mounts.clone(),
-        )))
+        );
+        Some(Arc::new(files))
     }
 
     fn find(&mut self, call: &ModuleRequest<'_>) -> Result<ResolvedModule, Diags> {

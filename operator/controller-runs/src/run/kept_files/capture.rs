@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use ashlar_controller_model::{bundle::Bundle, path::parents};
 
 use super::paths::SourcePaths;
-use crate::run::workdir::{Changes, Snapshot, Workdir};
+use crate::run::workdir::{Changes, Snapshot, Workdir, list_below, read_files};
 
 const MAX_FILES: usize = 10_000;
 /// Bounds the search of named directories, which also finds subdirectories and the files of the source.
@@ -26,9 +26,9 @@ impl AppliedDirectory<'_> {
     ///
     /// Other files and Git clones are discarded, because commands such as `git clone` fail if they find their earlier output.
     pub(super) fn capture(&self, named: &BTreeSet<String>, limit: u64) -> (Changes, Vec<String>) {
-        let source = SourcePaths::of(self.bundle);
+        let (top, source) = (self.workdir.path(), SourcePaths::of(self.bundle));
         let directories = named.iter().filter(|path| source.is_kept_whole(path));
-        let mut contents = self.workdir.list_below(directories, MAX_LISTED);
+        let mut contents = list_below(top, directories, MAX_LISTED);
         let is_listed = contents.len() < MAX_LISTED;
         let clones = contents.iter().filter_map(|path| path.strip_suffix("/.git"));
         let clones = BTreeSet::from_iter(clones.map(str::to_owned));
@@ -42,8 +42,8 @@ impl AppliedDirectory<'_> {
         allowed.retain(|path| self.restored.contains(*path) || !self.initial.contains(path));
         // A large directory must not displace a named file, and a new file must not displace an earlier one.
         allowed.sort_by_key(|path| (!named.contains(*path), !self.restored.contains(*path)));
-        let (files, is_complete) = self.workdir.read_files(allowed.into_iter(), limit, MAX_FILES);
-        let (taken, _) = self.workdir.read_files(taken.into_iter(), limit, MAX_FILES);
+        let (files, is_complete) = read_files(top, allowed.into_iter(), limit, MAX_FILES);
+        let (taken, _) = read_files(top, taken.into_iter(), limit, MAX_FILES);
         let rejected = taken.new_contents(self.initial).next().map(rejection);
         (
             files,

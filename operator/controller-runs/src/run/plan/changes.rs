@@ -12,14 +12,14 @@ use ashlar_plan::{Action, Change, Mode, Plan, show::is_visible};
 use ashlar_state::State;
 
 use super::moves;
+use crate::run::session::RunSession;
 
 /// `lost_objects` are the addresses of the objects that a provider with changed inputs did not find.
 pub(super) fn contents(
+    session: &RunSession,
     plan: &Plan,
     stored: &State,
-    mode: ashlar_api::Mode,
     lost_objects: &BTreeSet<String>,
-    holds: &[Hold],
 ) -> PlanContents {
     let changes = match plan.wants_approval() {
         true => of_plan(plan, stored),
@@ -35,11 +35,11 @@ pub(super) fn contents(
     PlanContents {
         changes: change_set::bounded(&changes, MAX_BYTES),
         lost_objects: change_set::bounded(&lost, MAX_BYTES),
-        dropped_objects: dropped_objects(holds, stored),
+        dropped_objects: dropped_objects(&session.history.record.holds, stored),
         moves: bounded(moves),
         is_exhaustive: plan.options.refresh && plan.options.invoke.is_empty() && plan.is_complete(),
         is_fallback: false,
-        is_managing: mode == ashlar_api::Mode::Manage && plan.options.mode == Mode::Normal,
+        is_managing: session.settings.mode == ashlar_api::Mode::Manage && plan.options.mode == Mode::Normal,
     }
 }
 

@@ -103,10 +103,7 @@ pub(super) async fn explain(
             true => Some(session.history.is_from_flux),
             false => earlier.is_from_flux,
         },
-        former_owners: earlier.former_owners.clone(),
-        withheld: earlier.withheld.clone(),
-        once_withheld: earlier.once_withheld.clone(),
-        suspected: earlier.suspected.clone(),
+        ..earlier.clone()
     };
     if let Some(owner) = session.former_owner(stored) {
         baseline.add_former_owner(owner);

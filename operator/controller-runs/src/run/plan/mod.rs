@@ -63,7 +63,7 @@ pub(super) async fn run(session: &RunSession, params: PlanParams) -> Result<RunR
         let delay = u64::try_from(Timestamp::now().duration_since(check.due).as_millis());
         session
             .handle
-            .measure_check(|measured| measured.check_delay_ms = Some(delay.unwrap_or(0)));
+            .measure(|measured| measured.check_delay_ms = Some(delay.unwrap_or(0)));
     }
     // Thousands of runs can be queued, so the large future is allocated only now.
     Box::pin(run_admitted(session, params)).await
@@ -101,14 +101,10 @@ async fn run_admitted(session: &RunSession, params: PlanParams) -> Result<RunRes
         shared_check::record_private_plan(session, &explained.created.plan);
         let work = retained_plan(session, &state, &params, &explained.created);
         if let Some(pending) = run_until(session, deadline, work)? {
+            let contents =
+                changes::contents(session, &pending, &state.stored().state, &explained.lost_objects);
             return Ok(Outcome::Rechecked {
-                contents: Some(changes::contents(
-                    &pending,
-                    &state.stored().state,
-                    session.settings.mode,
-                    &explained.lost_objects,
-                    &session.history.record.holds,
-                )),
+                contents: Some(contents),
                 drift: explained.drift,
             });
         }

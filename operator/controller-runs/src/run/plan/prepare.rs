@@ -8,7 +8,7 @@ use ashlar_config::{Files, Input, InputValue, Origin, Tree};
 use ashlar_controller_model::{
     bundle::{Bundle, engine_dialect},
     inputs::RunInputs,
-    request::{Configuration, SourceFiles},
+    request::Configuration,
     result::RunError,
     state_record::StateRecord,
 };
@@ -57,17 +57,7 @@ pub(super) async fn prepare(
 ) -> Result<Prepared, RunError> {
     let bundle = match configuration {
         Configuration::LastApplied(digest) => return from_stored_plan(session, digest, inputs, stored).await,
-        Configuration::Current(SourceFiles::Inline(bundle)) => bundle.clone(),
-        Configuration::Current(SourceFiles::Fetched(request, fetched)) => {
-            fetch::load_fetched(session, request, fetched)
-                .await
-                .map_err(|error| {
-                    RunError::failed(
-                        Reason::SourceFailed,
-                        format!("Failed to load the source: {error}"),
-                    )
-                })?
-        }
+        Configuration::Current(files) => fetch::load_source(session, files).await?,
     };
     let dialect = engine_dialect(session.settings.dialect);
     match (

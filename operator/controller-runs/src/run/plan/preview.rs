@@ -66,13 +66,8 @@ async fn plan(session: &RunSession, params: &PreviewParams) -> Result<Outcome, R
         return Err(RunError::Abandoned);
     }
     let explained = explained?;
-    let contents = changes::contents(
-        &explained.created.plan,
-        &stored.state,
-        session.settings.mode,
-        &explained.lost_objects,
-        &session.history.record.holds,
-    );
+    let (plan, lost_objects) = (&explained.created.plan, &explained.lost_objects);
+    let contents = changes::contents(session, plan, &stored.state, lost_objects);
     Ok(Outcome::Planned {
         plan: Box::new(report(session, params, &stored, explained).await?),
         outputs: None,

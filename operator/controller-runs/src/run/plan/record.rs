@@ -169,8 +169,7 @@ pub(super) async fn record(
     status.basis.references = (has_changes && !keeps_digest).then(|| binding::references(inputs, keys));
     status.drift = drift.filter(|_| has_changes);
     add_causes(&mut status, &plan, &causes);
-    let (mode, holds) = (session.settings.mode, &session.history.record.holds);
-    let mut contents = changes::contents(&plan, &stored.state, mode, &lost_objects, holds);
+    let mut contents = changes::contents(session, &plan, &stored.state, &lost_objects);
     contents.is_fallback = is_fallback;
     if let Some(review) = review {
         let rendered = diff::render(

@@ -13,7 +13,7 @@ pub(super) async fn of_operation(session: &RunSession, digest: &str) -> PlanRevi
 /// Returns `None` if the last applied plan cannot be read, or recorded no inputs.
 async fn last_applied(session: &RunSession) -> Option<AppliedInputs> {
     let digest = session.history.applied_plan()?;
-    stored_plan::load_notes(session, digest).await.ok()??.inputs
+    stored_plan::load_notes(session, digest).await?.inputs
 }
 
 fn context(session: &RunSession, digest: &str, earlier: Option<&AppliedInputs>) -> PlanReview {
@@ -40,27 +40,17 @@ pub(super) async fn of_plan(
     let mut review = context(session, digest, earlier.as_ref());
     review.has_earlier_inputs = earlier.is_some();
     review.inputs = inputs.changes_since(&earlier.unwrap_or_default(), &created.redactor);
-    let Created {
-        plan,
-        tree,
-        tree_sources,
-        redactor,
-        ..
-    } = created;
-    if let Some(tree) = tree {
-        review.provisioners = provisioners::of_plan(
-            plan,
-            &Configuration {
-                tree,
-                sources: tree_sources,
-                redactor,
-                inputs,
-            },
-        );
+    if let Some(tree) = &created.tree {
+        let configuration = Configuration {
+            tree,
+            sources: &created.tree_sources,
+            redactor: &created.redactor,
+            inputs,
+        };
+        review.provisioners = provisioners::of_plan(&created.plan, &configuration);
     }
-    review.actions = plan
-        .invocations
-        .iter()
+    let invocations = created.plan.invocations.iter();
+    review.actions = invocations
         .map(|invocation| invocation.action.to_string())
         .collect();
     review

@@ -64,7 +64,7 @@ pub(super) async fn finds_no_change(session: &RunSession, state: &PlanState, par
     sharing.eligibility.record_attempt(uid, is_unchanged);
     session
         .handle
-        .measure_check(|measured| measured.shared_check = Some(is_unchanged));
+        .measure(|measured| measured.shared_check = Some(is_unchanged));
     is_unchanged
 }
 

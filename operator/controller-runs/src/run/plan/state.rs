@@ -8,7 +8,7 @@ use ashlar_store::{
 };
 
 use crate::run::{
-    lock::{LockedState, diverges, lost_holder, lost_run, release, result_with_state, take_lock},
+    lock::{LockedState, confirm_under_lock, diverges, lost_run, release, result_with_state, take_lock},
     marker::RunMarker,
     session::RunSession,
 };
@@ -32,31 +32,26 @@ impl PlanState {
     /// Reads the state and waits until the reconciler confirms that the plan is still wanted.
     pub(super) async fn open(session: &RunSession, defer_lock: bool) -> Result<Self, RunError> {
         let (marker, was_lost) = RunMarker::create(&session.env.shared.markers, &session.workspace.uid);
-        if defer_lock && let Some((slot, stored)) = read_if_idle(session).await {
+        let (slot, lock, stored) = if defer_lock && let Some((slot, stored)) = read_if_idle(session).await {
             session.handle.await_confirmation(None).await?;
             if was_lost {
                 return Err(lost_run("plan", "the operator restarted"));
             }
-            return Ok(Self::Unopened(Box::new(UnopenedState {
-                slot,
-                stored,
-                lock: None,
-                _marker: marker,
-            })));
-        }
-        if session.history.is_read_only {
+            (slot, None, stored)
+        } else if session.history.is_read_only {
             let (slot, lock, stored) = read_under_lock(session, true).await?;
-            return Ok(Self::Unopened(Box::new(UnopenedState {
-                slot,
-                stored,
-                lock: Some(lock),
-                _marker: marker,
-            })));
-        }
-        drop(marker);
-        Ok(Self::Locked(Box::new(
-            LockedState::acquire_confirmed(session, OPERATION).await?,
-        )))
+            (slot, Some(lock), stored)
+        } else {
+            drop(marker);
+            let locked = LockedState::acquire_confirmed(session, OPERATION).await?;
+            return Ok(Self::Locked(Box::new(locked)));
+        };
+        Ok(Self::Unopened(Box::new(UnopenedState {
+            slot,
+            stored,
+            lock,
+            _marker: marker,
+        })))
     }
 
     pub(super) fn slot(&self) -> &Slot {
@@ -130,15 +125,9 @@ async fn read_under_lock(session: &RunSession, confirms: bool) -> Result<(Slot, 
             return Err(RunError::Abandoned);
         }
         if confirms {
-            session.handle.await_confirmation(Some(&lock_id)).await?;
+            confirm_under_lock(session, &lock, &lock_id).await?;
         }
-        match lock
-            .previous_holder()
-            .filter(|holder| confirms && !holder.is_job())
-        {
-            Some(holder) => Err(lost_holder(holder)),
-            None => Ok(stored),
-        }
+        Ok(stored)
     };
     match read.await {
         Ok(stored) => Ok((slot, lock, stored)),

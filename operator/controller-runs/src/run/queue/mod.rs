@@ -12,7 +12,7 @@ use std::{
 use ashlar_controller_telemetry::queue::QueueMetrics;
 use ashlar_provider::{WarmPool, has_spare_memory};
 use jiff::Timestamp;
-use parking_lot::{Mutex, MutexGuard};
+use parking_lot::Mutex;
 use tokio::sync::oneshot;
 
 pub(crate) use self::slots::Priority;
@@ -122,8 +122,8 @@ impl FairQueue {
         let mut earlier = CpuSample::read();
         loop {
             tokio::time::sleep(MEASUREMENT_INTERVAL).await;
-            if self.lock().waiting(Priority::Check).next().is_none() {
-                self.lock().slots.close_unused();
+            if self.state.lock().waiting(Priority::Check).next().is_none() {
+                self.state.lock().slots.close_unused();
                 continue;
             }
             let sample = CpuSample::read();
@@ -135,13 +135,9 @@ impl FairQueue {
         }
     }
 
-    fn lock(&self) -> MutexGuard<'_, State> {
-        self.state.lock()
-    }
-
     /// Changes the state, then fills the free slots.
     fn update(self: &Arc<Self>, change: impl FnOnce(&mut State)) {
-        let state = &mut *self.lock();
+        let state = &mut *self.state.lock();
         change(state);
         while let Some(lane) = state.next_lane() {
             let share = state.lanes.entry(lane.clone()).or_default();

@@ -4,7 +4,7 @@ use std::collections::HashMap;
 
 use ashlar_controller_model::request::Check;
 use jiff::{SignedDuration, Timestamp};
-use parking_lot::{Mutex, MutexGuard};
+use parking_lot::Mutex;
 
 /// A shared process lacks the Workspace's files, so a private one verifies its results at this interval.
 const PRIVATE_INTERVAL: SignedDuration = SignedDuration::from_hours(24);
@@ -37,7 +37,7 @@ impl Record {
 impl Eligibility {
     /// Whether this check should try shared processes. Call it once for each check.
     pub(in crate::run) fn allows_attempt(&self, uid: &str, check: Check, now: Timestamp) -> bool {
-        let mut all = self.lock();
+        let mut all = self.0.lock();
         let unknown = || {
             // The daily private check may have become due while no replica had this Workspace.
             let previous = check.due.saturating_sub(check.interval).unwrap_or(check.due);
@@ -55,14 +55,14 @@ impl Eligibility {
     }
 
     pub(in crate::run) fn skips_next(&self, uid: &str, now: Timestamp) -> bool {
-        let all = self.lock();
+        let all = self.0.lock();
         all.get(uid)
             .is_some_and(|record| record.checks_to_skip > 0 || now >= record.shares_until)
     }
 
     /// One miss skips nothing, because the failure of a process affects all of its checks.
     pub(in crate::run) fn record_attempt(&self, uid: &str, is_unchanged: bool) {
-        if let Some(record) = self.lock().get_mut(uid) {
+        if let Some(record) = self.0.lock().get_mut(uid) {
             (record.checks_to_skip, record.misses) = match is_unchanged {
                 true => (0, 0),
                 false => ((1 << record.misses) - 1, (record.misses + 1).min(MAX_DOUBLINGS)),
@@ -73,17 +73,13 @@ impl Eligibility {
     /// While a condition fails, every check is private, so that the status shows when it passes again.
     pub(in crate::run) fn record_private_plan(&self, uid: &str, conditions_pass: bool, now: Timestamp) {
         let next = next_private_check(uid, now + MIN_SHARED_PERIOD);
-        let mut all = self.lock();
+        let mut all = self.0.lock();
         let record = all.entry(uid.to_owned()).or_insert(Record::until(now));
         record.shares_until = if conditions_pass { next } else { now };
     }
 
     pub(in crate::run) fn forget(&self, uid: &str) {
-        self.lock().remove(uid);
-    }
-
-    fn lock(&self) -> MutexGuard<'_, HashMap<String, Record>> {
-        self.0.lock()
+        self.0.lock().remove(uid);
     }
 }
 

@@ -3,12 +3,7 @@
 use std::time::Duration;
 
 use ashlar_api::Reason;
-use ashlar_controller_model::{
-    bundle::Bundle,
-    inputs::RunInputs,
-    request::{Configuration, SourceFiles},
-    result::RunError,
-};
+use ashlar_controller_model::{bundle::Bundle, inputs::RunInputs, request::Configuration, result::RunError};
 use ashlar_port::StopFlag;
 use ashlar_runner::until_stopped;
 use ashlar_state::State;
@@ -44,16 +39,7 @@ impl<'a> Access<'a> {
         inputs: &'a RunInputs,
     ) -> Result<Self, RunError> {
         let bundle = match configuration {
-            Configuration::Current(SourceFiles::Inline(bundle)) => bundle.clone(),
-            Configuration::Current(SourceFiles::Fetched(request, fetched)) => {
-                let loaded = Box::pin(fetch::load_fetched(session, request, fetched)).await;
-                loaded.map_err(|error| {
-                    RunError::failed(
-                        Reason::SourceFailed,
-                        format!("Failed to load the source: {error}"),
-                    )
-                })?
-            }
+            Configuration::Current(files) => fetch::load_source(session, files).await?,
             Configuration::LastApplied(digest) => {
                 let stored = stored_plan::load(session, digest).await;
                 let stored = stored.map_err(RunError::with_reason(Reason::BackendFailed))?;

@@ -133,7 +133,7 @@ pub(super) fn scan(top: &Path, initial: &Snapshot, limit: u64) -> Result<Scan, S
 }
 
 /// Lists up to `count` entries below those of `paths` that are directories, and skips unreadable ones.
-pub(super) fn list_below<'a>(
+pub(crate) fn list_below<'a>(
     top: &Path,
     paths: impl Iterator<Item = &'a String>,
     count: usize,
@@ -163,7 +163,7 @@ pub(super) fn list_below<'a>(
 }
 
 /// Reads the files and links at `paths`, and skips those that are unreadable or no longer fit. Also returns whether all fit.
-pub(super) fn read_files<'a>(
+pub(crate) fn read_files<'a>(
     top: &Path,
     paths: impl Iterator<Item = &'a String>,
     limit: u64,

@@ -9,7 +9,7 @@ mod layers;
 mod snapshot;
 
 use std::{
-    collections::{BTreeMap, BTreeSet},
+    collections::BTreeMap,
     fs, io,
     num::NonZeroU32,
     path::{Path, PathBuf},
@@ -22,12 +22,12 @@ use std::{
 use ashlar_controller_model::bundle::Bundle;
 use ashlar_port::StopFlag;
 use jiff::Timestamp;
-use parking_lot::{Mutex, MutexGuard};
+use parking_lot::Mutex;
 use sha2::{Digest, Sha256};
 
 pub use self::disk::remove;
 pub(crate) use self::{
-    disk::ScanError,
+    disk::{ScanError, list_below, read_files},
     snapshot::{Changes, Snapshot},
 };
 
@@ -82,7 +82,7 @@ impl Workdirs {
         stop: &StopFlag,
     ) -> io::Result<Arc<Workdir>> {
         let path = self.path(name);
-        let existing = self.live().get(&path).and_then(Weak::upgrade);
+        let existing = self.live.lock().get(&path).and_then(Weak::upgrade);
         if let Some(existing) = existing
             && existing.user == user
             && disk::scan(&path, files, 0)
@@ -95,7 +95,7 @@ impl Workdirs {
             path.with_file_name(self.unused_name()),
         );
         let prepared = disk::write(&draft, files, self.owner).and_then(|()| {
-            let mut live = self.live();
+            let mut live = self.live.lock();
             if stop.is_set() {
                 return Err(io::ErrorKind::Interrupted.into());
             }
@@ -115,10 +115,6 @@ impl Workdirs {
         remove(&draft);
         remove(&replaced);
         prepared
-    }
-
-    fn live(&self) -> MutexGuard<'_, BTreeMap<PathBuf, Weak<Workdir>>> {
-        self.live.lock()
     }
 
     /// A unique name. It starts with a dot, so that it cannot collide with a namespace or Workspace.
@@ -141,32 +137,13 @@ impl Workdir {
     pub fn changes(&self, initial: &Snapshot, limit: u64) -> Result<Changes, ScanError> {
         disk::scan(&self.path, initial, limit).map(|scan| scan.changes)
     }
-
-    /// Reads the first `count` files at `paths` that fit into `limit` bytes, and returns whether that is all of them. Blocks.
-    pub(crate) fn read_files<'a>(
-        &self,
-        paths: impl Iterator<Item = &'a String>,
-        limit: u64,
-        count: usize,
-    ) -> (Changes, bool) {
-        disk::read_files(&self.path, paths, limit, count)
-    }
-
-    /// Lists up to `count` entries below those of `paths` that are directories. Blocks.
-    pub(crate) fn list_below<'a>(
-        &self,
-        paths: impl Iterator<Item = &'a String>,
-        count: usize,
-    ) -> BTreeSet<String> {
-        disk::list_below(&self.path, paths, count)
-    }
 }
 
 impl Drop for Workdir {
     fn drop(&mut self) {
         let retired = self.path.with_file_name(self.all.unused_name());
         {
-            let mut live = self.all.live();
+            let mut live = self.all.live.lock();
             // A newer directory may have taken over the path.
             if live.get(&self.path).is_some_and(|newer| newer.strong_count() > 0) {
                 return;
@@ -178,7 +155,7 @@ impl Drop for Workdir {
         }
         remove(&retired);
         if let Some(namespace) = self.path.parent().filter(|parent| *parent != self.all.base) {
-            let _live = self.all.live();
+            let _live = self.all.live.lock();
             // Fails while other Workspaces of the namespace have a directory.
             let _ = fs::remove_dir(namespace);
         }
