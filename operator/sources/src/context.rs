@@ -7,6 +7,7 @@ use crate::{
     cache::{Cache, Content, Staging},
     error::{FetchError, FetchErrorKind, Result},
     http::HttpClient,
+    limits::timeout_error,
     tree::TreeBuilder,
 };
 
@@ -31,6 +32,13 @@ impl FetchContext {
         Self::new(&self.http, &self.cache)
     }
 
+    pub(crate) fn check_deadline(&self) -> Result<()> {
+        if Instant::now() > self.deadline {
+            return Err(timeout_error(&self.http.limits));
+        }
+        Ok(())
+    }
+
     pub(crate) fn tree_builder(&self, staging: &Staging) -> TreeBuilder {
         TreeBuilder::new(&staging.tree_dir, &self.http.limits, self.deadline)
     }
@@ -45,7 +53,7 @@ impl FetchContext {
     ) -> Result<Content> {
         let mut tree = self.tree_builder(staging);
         archive::unpack(file, format, &mut tree)?;
-        self.cache.insert(staging, &tree.finish()?, revision)
+        self.cache.insert(staging, tree.finish()?, revision)
     }
 }
 

@@ -11,9 +11,9 @@ use crate::error::{FetchError, Result};
 pub(crate) struct SemverRange(Vec<Vec<Condition>>);
 
 #[derive(Clone, Debug)]
-enum Condition {
-    Is(Comparator),
-    IsNot(Comparator),
+struct Condition {
+    comparator: Comparator,
+    is_negated: bool,
 }
 
 impl SemverRange {
@@ -31,17 +31,15 @@ impl SemverRange {
 
     pub(crate) fn allows(&self, version: &Version) -> bool {
         self.0.iter().any(|conditions| {
-            let has_prerelease = |comparator: &Comparator| !comparator.pre.is_empty();
-            let allows_prereleases = conditions.iter().any(|condition| match condition {
-                Condition::Is(comparator) | Condition::IsNot(comparator) => has_prerelease(comparator),
-            });
+            let allows_prereleases = conditions
+                .iter()
+                .any(|condition| !condition.comparator.pre.is_empty());
             if !version.pre.is_empty() && !allows_prereleases {
                 return false;
             }
-            conditions.iter().all(|condition| match condition {
-                Condition::Is(comparator) => satisfies(comparator, version),
-                Condition::IsNot(comparator) => !satisfies(comparator, version),
-            })
+            conditions
+                .iter()
+                .all(|condition| satisfies(&condition.comparator, version) != condition.is_negated)
         })
     }
 
@@ -145,16 +143,18 @@ fn parse_condition(word: &str) -> Option<Condition> {
     if version.is_empty() {
         return matches!(operator, "" | "=" | "^" | "~" | ">=").then(|| parse_condition(">=0"))?;
     }
-    let parse = |operator: &str| format!("{operator}{version}").parse::<Comparator>().ok();
-    Some(match operator {
-        // A partial version matches every version with that prefix.
-        "" | "=" | "==" => Condition::Is(parse("=")?),
-        "!=" => Condition::IsNot(parse("=")?),
-        "~" | "~>" => Condition::Is(parse("~")?),
-        "^" | "<" | ">" | "<=" | ">=" => Condition::Is(parse(operator)?),
-        "=<" => Condition::Is(parse("<=")?),
-        "=>" => Condition::Is(parse(">=")?),
+    // A partial version matches every version with that prefix.
+    let standard = match operator {
+        "" | "=" | "==" | "!=" => "=",
+        "~" | "~>" => "~",
+        "^" | "<" | ">" | "<=" | ">=" => operator,
+        "=<" => "<=",
+        "=>" => ">=",
         _ => return None,
+    };
+    Some(Condition {
+        comparator: format!("{standard}{version}").parse().ok()?,
+        is_negated: operator == "!=",
     })
 }
 

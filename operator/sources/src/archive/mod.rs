@@ -97,7 +97,7 @@ pub fn unpack_into(dir: &Path, format: &str, archive: File, limits: &Limits) -> 
     let format = ArchiveFormat::parse(format).map_err(|error| FetchError::refused(error.text))?;
     let mut tree = TreeBuilder::new(dir, limits, Instant::now() + limits.time);
     unpack(archive, format, &mut tree)?;
-    let digest = tree.finish()?;
+    let digest = tree.finish()?.digest;
     check_unpacked(dir)?;
     Ok(digest)
 }

@@ -16,7 +16,7 @@ fn unpack_and_list(bytes: &[u8], kind: ArchiveFormat, limits: &Limits) -> Result
     file.write_all(bytes).unwrap();
     file.seek(SeekFrom::Start(0)).unwrap();
     let mut tree = TreeBuilder::new(&dir, limits, Instant::now() + Duration::from_secs(60));
-    let outcome = unpack(file, kind, &mut tree).and_then(|()| tree.finish());
+    let outcome = unpack(file, kind, &mut tree).and_then(|()| Ok(tree.finish()?.digest));
     assert_eq!(
         fs::read_dir(root.path()).unwrap().count(),
         1,

@@ -8,7 +8,10 @@ use std::{
 
 use zip::ZipArchive;
 
-use super::{decode_name, read_header, zip_directory::central_directory_start};
+use super::{
+    decode_name, read_header,
+    zip_directory::{central_directory_start, invalid_zip},
+};
 use crate::{
     error::{FetchError, Result, quoted},
     limits::{Limits, file_count_error},
@@ -28,9 +31,6 @@ pub(super) fn unzip(mut reader: impl Read + Seek, tree: &mut TreeBuilder) -> Res
         inner: reader,
         position: 0,
         masked_until: masked_until.clone(),
-    };
-    let invalid_zip = |error: zip::result::ZipError| {
-        FetchError::refused(format!("The package is not a valid zip file: {error}."))
     };
     let mut archive = ZipArchive::new(reader).map_err(invalid_zip)?;
     masked_until.set(0);

@@ -1,6 +1,9 @@
 //! Locates and validates the central directory of a zip file before the `zip` crate loads it into memory.
 
-use std::io::{Read, Seek, SeekFrom};
+use std::{
+    fmt::Display,
+    io::{Read, Seek, SeekFrom},
+};
 
 use crate::{
     error::{FetchError, Result, corrupt_package},
@@ -16,7 +19,7 @@ const MIN_ENTRY_BYTES: u64 = 46;
 
 const END_SIGNATURE: &[u8] = b"PK\x05\x06";
 
-fn invalid_zip(reason: &str) -> FetchError {
+pub(super) fn invalid_zip(reason: impl Display) -> FetchError {
     FetchError::refused(format!("The package is not a valid zip file: {reason}."))
 }
 

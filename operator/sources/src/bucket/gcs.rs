@@ -1,7 +1,6 @@
 //! The JSON API of Google Cloud Storage. Requests use a token or a service account, or are anonymous.
 
 use ashlar_net::address::{Address, encode, encode_pairs};
-use http::{Method, header};
 use serde::Deserialize;
 use serde_json::Value;
 
@@ -92,15 +91,10 @@ async fn access_token(context: &FetchContext, key: &str, credentials: &Credentia
         )
     })?;
     let url = google::required(&key, "token_uri")?;
-    let (address, fields) = (
-        Address::parse(url)?,
-        google::token_form(&key, READ_ONLY_SCOPE, url)?,
-    );
-    let request = Request {
-        method: Method::POST,
-        body: encode_pairs(fields.iter().map(|(name, value)| (*name, &**value))).into(),
-        ..Request::get(context.deadline).with(header::CONTENT_TYPE, "application/x-www-form-urlencoded")
-    };
+    let address = Address::parse(url)?;
+    let fields = google::token_form(&key, READ_ONLY_SCOPE, url)?;
+    let body = encode_pairs(fields.iter().map(|(name, value)| (*name, &**value)));
+    let request = Request::get(context.deadline).into_post("application/x-www-form-urlencoded", body);
     let auth = CredentialScope::for_origin(&address, credentials.ca_only());
     let response = context
         .http

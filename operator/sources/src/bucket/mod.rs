@@ -74,8 +74,9 @@ pub(crate) async fn fetch(context: &FetchContext, bucket: Bucket, archive: Optio
         .await?;
     }
     run_blocking(context, move |context| {
-        let digest = tree.finish()?;
-        context.cache.insert(&staging, &digest, &digest)
+        let tree = tree.finish()?;
+        let revision = tree.digest.clone();
+        context.cache.insert(&staging, tree, &revision)
     })
     .await
 }

@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 use super::{Cache, Content, digest_hex};
 use crate::{
     error::Result,
-    tree::{digest::digest_of_files, substitutions::Substitutions},
+    tree::{Tree, digest::digest_of_files, substitutions::Substitutions},
 };
 
 const ATTACHMENT_FILE: &str = "attachment.json";
@@ -90,13 +90,16 @@ impl Cache {
             return Ok(None);
         }
         let staging = self.staging()?;
-        let dir = &staging.tree_dir.path;
+        let dir = &staging.tree_dir;
         let attempt = || {
             fs::write(dir.join(ATTACHMENT_FILE), serde_json::to_vec(attachment)?)?;
             digest_of_files(dir)
         };
-        let digest = attempt().map_err(|error| self.access_error(&error))?;
-        Ok(Some(self.insert(&staging, &digest, "")?.digest))
+        let tree = Tree {
+            digest: attempt().map_err(|error| self.access_error(&error))?,
+            substitutions: Substitutions::default(),
+        };
+        Ok(Some(self.insert(&staging, tree, "")?.digest))
     }
 
     fn read_attachment(&self, digest: &str) -> Option<Attachment> {

@@ -24,10 +24,7 @@ use crate::{
     error::{FetchError, Result, quoted, storage_error},
     hash::is_sha256_digest,
     limits::Limits,
-    tree::{
-        digest::digest_of_files,
-        substitutions::{Substitutions, TreeDir},
-    },
+    tree::{Tree, digest::digest_of_files, substitutions::Substitutions},
 };
 
 /// A downloaded, immutable directory of regular files. It cannot be evicted from the cache while this value exists.
@@ -57,7 +54,7 @@ pub(crate) struct Cache {
 
 /// The temporary directory of one download. It is removed on drop.
 pub(crate) struct Staging {
-    pub(crate) tree_dir: TreeDir,
+    pub(crate) tree_dir: PathBuf,
     root: StagingDir,
 }
 
@@ -95,31 +92,32 @@ impl Cache {
     pub(crate) fn staging(&self) -> Result<Staging> {
         let attempt = || {
             let root = self.store.staging_dir()?;
-            let dir = root.path().join("tree");
-            fs::create_dir(&dir)?;
-            Ok(Staging {
-                tree_dir: TreeDir::from(&dir),
-                root,
-            })
+            let tree_dir = root.path().join("tree");
+            fs::create_dir(&tree_dir)?;
+            Ok(Staging { tree_dir, root })
         };
         attempt().map_err(|error: io::Error| self.access_error(&error))
     }
 
     /// Moves a finished tree into the cache. The rename is atomic, so an entry is either complete or absent.
-    pub(crate) fn insert(&self, staging: &Staging, digest: &str, revision: &str) -> Result<Content> {
-        let target = self.entry_path(digest)?;
+    pub(crate) fn insert(&self, staging: &Staging, tree: Tree, revision: &str) -> Result<Content> {
+        let Tree {
+            digest,
+            substitutions,
+        } = tree;
+        let target = self.entry_path(&digest)?;
         let attempt = || {
             let mut in_use = self.store.lock(&target)?;
             if target.is_dir() && digest_of_files(&target).is_ok_and(|actual| actual == digest) {
                 return Ok(in_use);
             }
-            let size = disk_usage(&staging.tree_dir.path)?;
+            let size = disk_usage(&staging.tree_dir)?;
             if target.is_dir() {
                 // The existing entry is corrupt. Moving it does not affect files that are already open.
                 let trash = staging.scratch().join("damaged");
                 fs::rename(&target, trash)?;
             }
-            match fs::rename(&staging.tree_dir.path, &target) {
+            match fs::rename(&staging.tree_dir, &target) {
                 // A concurrent download inserted the same content first.
                 Err(_) if target.is_dir() => {}
                 renamed => renamed?,
@@ -132,9 +130,9 @@ impl Cache {
         self.clean();
         Ok(Content {
             folder: target,
-            digest: digest.to_owned(),
+            digest,
             revision: revision.to_owned(),
-            substitutions: staging.tree_dir.substitutions(),
+            substitutions: Arc::new(substitutions),
             _in_use: Arc::new(in_use),
         })
     }

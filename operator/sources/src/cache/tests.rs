@@ -16,8 +16,7 @@ fn insert(cache: &Cache, text: &str) -> Content {
     let deadline = Instant::now() + Duration::from_secs(60);
     let mut tree = TreeBuilder::new(&staging.tree_dir, &Limits::default(), deadline);
     tree.add_file("sub/a", false, &mut text.as_bytes()).unwrap();
-    let digest = tree.finish().unwrap();
-    cache.insert(&staging, &digest, text).unwrap()
+    cache.insert(&staging, tree.finish().unwrap(), text).unwrap()
 }
 
 /// Sets the time of the entry's last use to `seconds` ago.
@@ -136,7 +135,7 @@ fn only_abandoned_staging_directories_are_removed() {
         File::open(dir).unwrap().set_modified(before).unwrap();
     }
     insert(&cache, "x");
-    assert!(!old.exists() && active.tree_dir.path.exists());
+    assert!(!old.exists() && active.tree_dir.exists());
     let scratch = active.scratch().to_owned();
     drop(active);
     assert!(!scratch.exists());
@@ -180,7 +179,7 @@ fn an_index_entry_is_found_only_with_its_substitutions() {
     let mut tree = TreeBuilder::new(&staging.tree_dir, &Limits::default(), deadline);
     tree.add_file("sub/a", false, &mut &b"x"[..]).unwrap();
     tree.add_link("dangling", "nothing").unwrap();
-    let linked = cache.insert(&staging, &tree.finish().unwrap(), "x").unwrap();
+    let linked = cache.insert(&staging, tree.finish().unwrap(), "x").unwrap();
     let plain = insert(&cache, "x");
     assert_eq!(linked.folder, plain.folder);
     cache.write_index(&["linked"], &linked).unwrap();

@@ -13,6 +13,7 @@ use crate::{
     tree::{
         TreeBuilder,
         digest::{FileEntry, list_files},
+        split_path,
     },
 };
 
@@ -88,18 +89,6 @@ pub(super) fn identity(content: &Content) -> String {
 pub(super) fn with_revision(mut content: Content, revision: &str) -> Content {
     revision.clone_into(&mut content.revision);
     content
-}
-
-/// Splits a path into its directory, which is empty for the root, and its name.
-pub(super) fn split_path(path: &str) -> (&str, &str) {
-    path.rsplit_once('/').unwrap_or(("", path))
-}
-
-/// Whether `paths` has an entry below `dir`, which must not be the root.
-pub(super) fn has_directory<T>(paths: &BTreeMap<String, T>, dir: &str) -> bool {
-    let prefix = format!("{dir}/");
-    let first = paths.range(prefix.clone()..).next();
-    first.is_some_and(|(path, _)| path.starts_with(&prefix))
 }
 
 /// Reads a cached file, or returns `None` if it is larger than `max_bytes`.

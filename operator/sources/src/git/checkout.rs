@@ -2,8 +2,6 @@
 //!
 //! Files are written as committed, without filters, line ending conversion or LFS downloads.
 
-use std::time::Instant;
-
 use gix_hash::{ObjectId, oid};
 use gix_object::{CommitRefIter, Kind, TagRefIter, TreeRefIter, tree::EntryKind};
 use gix_pack::Bundle;
@@ -11,7 +9,7 @@ use gix_pack::Bundle;
 use crate::{
     context::FetchContext,
     error::{FetchError, Result, quoted},
-    limits::{timeout_error, unpacked_size_error},
+    limits::unpacked_size_error,
     tree::{TreeBuilder, gitmodules::submodule_urls, join_path},
 };
 
@@ -48,9 +46,7 @@ impl<'a> ObjectDatabase<'a> {
         let corrupt = |reason: String| {
             FetchError::refused(format!("Git object {id} from the server is corrupt: {reason}."))
         };
-        if Instant::now() > self.context.deadline {
-            return Err(timeout_error(&self.context.http.limits));
-        }
+        self.context.check_deadline()?;
         for bundle in &self.bundles {
             let mut data = Vec::new();
             let object = bundle

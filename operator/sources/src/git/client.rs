@@ -78,7 +78,7 @@ impl GitClient {
         for submodule in nested.iter().filter(|_| source.submodules) {
             self.fetch_submodule(&address, submodule, 1, &staging, &mut tree)?;
         }
-        let content = cache.insert(&staging, &tree.finish()?, &commit.to_string())?;
+        let content = cache.insert(&staging, tree.finish()?, &commit.to_string())?;
         if !source.submodules || nested.is_empty() {
             let key = ["git", &repository, &content.revision, submodules];
             cache.write_index(&key, &content)?;

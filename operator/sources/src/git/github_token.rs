@@ -1,7 +1,7 @@
 //! Exchanges a GitHub App's private key for an installation token that can only read repository contents.
 
 use ashlar_net::address::Address;
-use http::{Method, StatusCode, header};
+use http::{StatusCode, header};
 
 use crate::{
     auth::{CredentialScope, Credentials, ExchangeProgress, GitHubApp, TokenExchange},
@@ -33,11 +33,7 @@ pub(super) async fn installation_credentials(
         let (path, body) = exchange.request();
         let mut request = Request::get(context.deadline).with(header::ACCEPT, "application/vnd.github+json");
         if let Some(body) = body {
-            request = Request {
-                method: Method::POST,
-                body: body.into(),
-                ..request.with(header::CONTENT_TYPE, "application/json")
-            };
+            request = request.into_post("application/json", body);
         }
         let address = app.api.join(&path)?;
         let mut response = context

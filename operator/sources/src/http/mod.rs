@@ -66,6 +66,14 @@ impl Request {
         self.headers.insert(name, HeaderValue::from_static(value));
         self
     }
+
+    pub(crate) fn into_post(self, content_type: &'static str, body: impl Into<Bytes>) -> Self {
+        Self {
+            method: Method::POST,
+            body: body.into(),
+            ..self.with(header::CONTENT_TYPE, content_type)
+        }
+    }
 }
 
 impl HttpClient {

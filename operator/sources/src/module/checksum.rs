@@ -42,28 +42,18 @@ impl Checksum {
         })
     }
 
-    fn new(algorithm: Option<&str>, hex: &str) -> Option<Self> {
-        let hex = hex.to_ascii_lowercase();
-        let by_length = match hex.len() {
-            32 => Algorithm::Md5,
-            40 => Algorithm::Sha1,
-            64 => Algorithm::Sha256,
-            128 => Algorithm::Sha512,
+    fn new(declared: Option<&str>, hex: &str) -> Option<Self> {
+        let (algorithm, name) = match hex.len() {
+            32 => (Algorithm::Md5, "md5"),
+            40 => (Algorithm::Sha1, "sha1"),
+            64 => (Algorithm::Sha256, "sha256"),
+            128 => (Algorithm::Sha512, "sha512"),
             _ => return None,
         };
-        let declared = match algorithm.map(str::to_ascii_lowercase).as_deref() {
-            None => by_length,
-            Some("md5") => Algorithm::Md5,
-            Some("sha1") => Algorithm::Sha1,
-            Some("sha256") => Algorithm::Sha256,
-            Some("sha512") => Algorithm::Sha512,
-            Some(_) => return None,
-        };
-        let is_valid = declared == by_length && hex.bytes().all(|byte| byte.is_ascii_hexdigit());
-        is_valid.then_some(Self {
-            algorithm: declared,
-            hex,
-        })
+        let is_valid = declared.is_none_or(|declared| declared.eq_ignore_ascii_case(name))
+            && hex.bytes().all(|byte| byte.is_ascii_hexdigit());
+        let hex = hex.to_ascii_lowercase();
+        is_valid.then_some(Self { algorithm, hex })
     }
 
     /// Finds the entry for `file` in a checksum list.

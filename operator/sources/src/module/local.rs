@@ -39,8 +39,9 @@ pub(super) async fn fetch_local(context: &FetchContext, mut address: Address) ->
                 "{address} is not a directory or an archive. Check the path."
             )));
         }
-        let digest = tree.finish()?;
-        context.cache.insert(&staging, &digest, &digest)
+        let tree = tree.finish()?;
+        let revision = tree.digest.clone();
+        context.cache.insert(&staging, tree, &revision)
     })
     .await
 }

@@ -76,7 +76,7 @@ impl<'a> ModuleRegistry<'a> {
             version: String,
         }
         let (host, name) = (&module.host, module_path(module));
-        let mut response = self.get(module, "versions").await.map_err(inaccessible)?;
+        let response = self.get(module, "versions").await.map_err(inaccessible)?;
         if response.status == http::StatusCode::NOT_FOUND {
             let text = format!(
                 "{host} returned HTTP 404 for module {name}. Check the source address, and the credentials if \
@@ -87,9 +87,7 @@ impl<'a> ModuleRegistry<'a> {
                 FetchError::absent(text),
             ));
         }
-        if !response.status.is_success() {
-            return Err(inaccessible(response.failure()));
-        }
+        let mut response = response.error_for_status().map_err(inaccessible)?;
         let body = response
             .read_limited(MAX_RESPONSE_BYTES)
             .await
@@ -138,10 +136,8 @@ impl<'a> ModuleRegistry<'a> {
     ) -> Result<RemotePackage, ModuleError> {
         let (host, name) = (&module.host, module_path(module));
         let path = format!("{version}/download");
-        let mut response = self.get(module, &path).await.map_err(inaccessible)?;
-        if !response.status.is_success() {
-            return Err(inaccessible(response.failure()));
-        }
+        let response = self.get(module, &path).await.map_err(inaccessible)?;
+        let mut response = response.error_for_status().map_err(inaccessible)?;
         let header = response.header("x-terraform-get");
         let location = match header {
             Some(location) => location.to_owned(),

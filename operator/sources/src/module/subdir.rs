@@ -75,8 +75,7 @@ pub(crate) async fn extract_subdir(context: &FetchContext, content: Content, dir
             )));
         }
         tree.copy_dir(&from, "", &[])?;
-        let digest = tree.finish()?;
-        context.cache.insert(&staging, &digest, &content.revision)
+        context.cache.insert(&staging, tree.finish()?, &content.revision)
     })
     .await
 }

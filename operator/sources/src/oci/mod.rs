@@ -89,7 +89,7 @@ pub(crate) async fn fetch(
             }
             std::fs::remove_file(&path).map_err(storage_error)?;
         }
-        let content = context.cache.insert(&staging, &tree.finish()?, &digest)?;
+        let content = context.cache.insert(&staging, tree.finish()?, &digest)?;
         context.cache.write_index(&["oci", &base, &digest], &content)?;
         Ok(content)
     })

@@ -45,13 +45,8 @@ pub(crate) async fn discover(
         Some(services) => (services.clone(), url, false),
         None => {
             let request = Request::get(deadline).with(header::ACCEPT, "application/json");
-            let mut response = http
-                .send(
-                    &url,
-                    &CredentialScope::for_origin(&url, credentials.clone()),
-                    request,
-                )
-                .await?;
+            let auth = CredentialScope::for_origin(&url, credentials.clone());
+            let mut response = http.send(&url, &auth, request).await?;
             if !response.status.is_success() {
                 let error = response.failure();
                 return Err(match error.kind {

@@ -6,7 +6,7 @@ use std::{sync::Arc, time::Duration};
 
 use ashlar_net::address::Address;
 use russh::{
-    client::{self, AuthResult},
+    client,
     keys::{Algorithm, HashAlg, PrivateKeyWithHashAlg, PublicKey, PublicKeyOrCertificate, decode_secret_key},
 };
 
@@ -91,18 +91,12 @@ async fn log_in(
                 ))
             })?;
             let key = PrivateKeyWithHashAlg::new(Arc::new(key), Some(HashAlg::Sha256));
-            session
-                .authenticate_publickey(user, key)
-                .await
-                .map_err(connection_error)?
+            session.authenticate_publickey(user, key).await
         }
-        (None, Some(password)) => session
-            .authenticate_password(user, password.clone())
-            .await
-            .map_err(connection_error)?,
-        (None, None) => session.authenticate_none(user).await.map_err(connection_error)?,
+        (None, Some(password)) => session.authenticate_password(user, password.clone()).await,
+        (None, None) => session.authenticate_none(user).await,
     };
-    Ok(matches!(result, AuthResult::Success))
+    Ok(result.map_err(connection_error)?.success())
 }
 
 /// Accepts only the listed host keys. The check precedes authentication, so an unknown server never receives

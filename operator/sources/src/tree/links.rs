@@ -3,8 +3,9 @@
 use std::{collections::BTreeMap, fs};
 
 use super::{
-    TreeBuilder,
+    Tree, TreeBuilder,
     digest::{FileEntry, tree_digest},
+    has_directory, parents, split_path,
 };
 use crate::error::{FetchError, Result, quoted};
 
@@ -12,8 +13,8 @@ use crate::error::{FetchError, Result, quoted};
 const MAX_LINK_DEPTH: usize = 40;
 
 impl TreeBuilder {
-    /// Replaces links with copies of their targets, and returns the tree digest.
-    pub(crate) fn finish(mut self) -> Result<String> {
+    /// Replaces links with copies of their targets, and computes the tree digest.
+    pub(crate) fn finish(mut self) -> Result<Tree> {
         let mut pending = std::mem::take(&mut self.links);
         self.substitutions.links.clone_from(&pending);
         // A link can point to another link, or to a directory with links, so this takes several passes. Dangling links
@@ -32,8 +33,10 @@ impl TreeBuilder {
             }
             wait_for_links = pending.len() < before;
         }
-        self.dir.set_substitutions(self.substitutions);
-        Ok(tree_digest(&self.files))
+        Ok(Tree {
+            digest: tree_digest(&self.files),
+            substitutions: self.substitutions,
+        })
     }
 
     /// Copies a link's target to `path`, or omits an unsafe link. Returns false if the target does not exist yet or,
@@ -45,12 +48,9 @@ impl TreeBuilder {
         pending: &BTreeMap<String, String>,
         wait_for_links: bool,
     ) -> Result<bool> {
-        let dir = path.rsplit_once('/').map_or("", |(dir, _)| dir);
+        let (dir, _) = split_path(path);
         let is_omitted = |target: &String| {
-            let ends = target.match_indices('/').map(|(end, _)| end);
-            ends.chain([target.len()])
-                .filter_map(|end| target.get(..end))
-                .any(|prefix| self.omitted_links.contains(prefix))
+            self.omitted_links.contains(target) || parents(target).any(|dir| self.omitted_links.contains(dir))
         };
         let Some(target) = resolve_link(dir, target).filter(|target| !is_omitted(target)) else {
             let problem = format!("points outside the package, through {}", quoted(target));
@@ -62,11 +62,7 @@ impl TreeBuilder {
         }
         let dir_prefix = format!("{target}/");
         let is_dir = target.is_empty() || self.dirs.contains(&target);
-        let has_pending_links = pending
-            .range(dir_prefix.clone()..)
-            .next()
-            .is_some_and(|(name, _)| name.starts_with(&dir_prefix));
-        if is_dir && has_pending_links && wait_for_links {
+        if is_dir && wait_for_links && has_directory(pending, &target) {
             return Ok(false);
         }
         if is_dir {
@@ -97,12 +93,12 @@ impl TreeBuilder {
             "The symbolic link {} {problem}. Remove the link, or replace it with a copy of its target.",
             quoted(path)
         );
-        let (dir, name) = path.rsplit_once('/').unwrap_or(("", path));
+        let (dir, name) = split_path(path);
         self.write_marker(dir, name, &message)
     }
 
     fn copy_file(&mut self, from: &str, to: &str, executable: bool) -> Result<()> {
-        let mut content = fs::File::open(self.dir.path.join(from))
+        let mut content = fs::File::open(self.dir.join(from))
             .map_err(|error| FetchError::local("Failed to unpack the package", &error))?;
         self.add_file(to, executable, &mut content)
     }

@@ -14,7 +14,7 @@ use std::{
     fs,
     io::{self, Read, Write},
     os::unix::fs::{OpenOptionsExt, PermissionsExt},
-    path::Path,
+    path::{Path, PathBuf},
     time::Instant,
 };
 
@@ -23,7 +23,7 @@ use sha2::{Digest, Sha256};
 use self::{
     digest::FileEntry,
     omitted::{OMITTED_MARKER, OMITTED_NAMES_DIR},
-    substitutions::{Substitutions, TreeDir},
+    substitutions::Substitutions,
 };
 use crate::{
     error::{FetchError, Result, corrupt_package, quoted},
@@ -36,9 +36,15 @@ const MAX_PATH_BYTES: usize = 4096;
 /// Bounds the memory that the paths of a package occupy.
 const MAX_AVERAGE_PATH_BYTES: usize = 512;
 
+/// The description of a finished directory tree.
+pub(crate) struct Tree {
+    pub(crate) digest: String,
+    pub(crate) substitutions: Substitutions,
+}
+
 /// Builds a directory tree and computes its digest.
 pub(crate) struct TreeBuilder {
-    dir: TreeDir,
+    dir: PathBuf,
     pub(crate) limits: Limits,
     deadline: Instant,
     files: BTreeMap<String, FileEntry>,
@@ -55,9 +61,9 @@ pub(crate) struct TreeBuilder {
 
 impl TreeBuilder {
     /// `dir` must exist and be empty.
-    pub(crate) fn new(dir: impl Into<TreeDir>, limits: &Limits, deadline: Instant) -> Self {
+    pub(crate) fn new(dir: &Path, limits: &Limits, deadline: Instant) -> Self {
         Self {
-            dir: dir.into(),
+            dir: dir.to_owned(),
             limits: limits.clone(),
             deadline,
             files: BTreeMap::new(),
@@ -99,7 +105,7 @@ impl TreeBuilder {
         }
         self.count_entry()?;
         self.reserve_path(&path)?;
-        let target = self.dir.path.join(&path);
+        let target = self.dir.join(&path);
         let unwritable = |error: io::Error| FetchError::local("Failed to unpack the package", &error);
         let mut output = fs::OpenOptions::new()
             .write(true)
@@ -196,7 +202,7 @@ impl TreeBuilder {
             "The package contains a path that includes a control character: {}. Rename it.",
             quoted(path)
         );
-        let dir = before.rsplit_once('/').map_or("", |(dir, _)| dir);
+        let (dir, _) = split_path(before);
         let name = path.split('/').find(|name| name.contains(char::is_control));
         self.omit(dir, name.unwrap_or_default(), &message)?;
         Ok(true)
@@ -313,15 +319,8 @@ impl TreeBuilder {
     }
 
     fn create_dirs(&mut self, path: &str) -> Result<()> {
-        let ends = path
-            .char_indices()
-            .filter(|(_, c)| *c == '/')
-            .map(|(index, _)| index);
-        for end in ends.chain([path.len()]) {
-            let Some(dir) = path.get(..end).filter(|dir| !dir.is_empty()) else {
-                continue;
-            };
-            if self.dirs.contains(dir) {
+        for dir in parents(path).chain([path]) {
+            if dir.is_empty() || self.dirs.contains(dir) {
                 continue;
             }
             self.count_entry()?;
@@ -332,7 +331,7 @@ impl TreeBuilder {
                     "The package contains {path} both as a directory and as a file or link."
                 )));
             }
-            fs::create_dir(self.dir.path.join(dir)).map_err(|error| creation_failed(dir, &error))?;
+            fs::create_dir(self.dir.join(dir)).map_err(|error| creation_failed(dir, &error))?;
             self.dirs.insert(dir.to_owned());
         }
         Ok(())
@@ -364,6 +363,18 @@ pub(crate) fn join_path(dir: &str, name: &str) -> String {
 pub(crate) fn parents(path: &str) -> impl Iterator<Item = &str> {
     path.match_indices('/')
         .filter_map(move |(end, _)| path.get(..end))
+}
+
+/// Splits a path into its directory, which is empty for the root, and its name.
+pub(crate) fn split_path(path: &str) -> (&str, &str) {
+    path.rsplit_once('/').unwrap_or(("", path))
+}
+
+/// Whether `paths` has an entry below `dir`. Always false for the root.
+pub(crate) fn has_directory<T>(paths: &BTreeMap<String, T>, dir: &str) -> bool {
+    let prefix = format!("{dir}/");
+    let first = paths.range(prefix.clone()..).next();
+    first.is_some_and(|(path, _)| path.starts_with(&prefix))
 }
 
 #[cfg(test)]

@@ -3,13 +3,8 @@
 //! The record is stored outside the tree. A package with a link and a package with a copy in its place have the same
 //! digest, and therefore share one cache entry.
 
-use std::{
-    collections::{BTreeMap, BTreeSet},
-    path::{Path, PathBuf},
-    sync::Arc,
-};
+use std::collections::{BTreeMap, BTreeSet};
 
-use parking_lot::Mutex;
 use serde::{Deserialize, Serialize};
 
 use super::parents;
@@ -46,37 +41,5 @@ impl Substitutions {
             .flat_map(|(path, message)| ["omitted", path.as_str(), message.as_str()]);
         let markers = self.markers.iter().flat_map(|path| ["marker", path.as_str()]);
         hash_parts(&links.chain(omitted).chain(markers).collect::<Vec<_>>())
-    }
-}
-
-/// The directory of a tree. The builder reports its substitutions to every clone when it finishes.
-#[derive(Clone)]
-pub(crate) struct TreeDir {
-    pub(crate) path: PathBuf,
-    substitutions: Arc<Mutex<Arc<Substitutions>>>,
-}
-
-impl TreeDir {
-    pub(crate) fn substitutions(&self) -> Arc<Substitutions> {
-        self.substitutions.lock().clone()
-    }
-
-    pub(super) fn set_substitutions(&self, substitutions: Substitutions) {
-        *self.substitutions.lock() = Arc::new(substitutions);
-    }
-}
-
-impl<P: AsRef<Path> + ?Sized> From<&P> for TreeDir {
-    fn from(path: &P) -> Self {
-        Self {
-            path: path.as_ref().to_owned(),
-            substitutions: Arc::default(),
-        }
-    }
-}
-
-impl From<&TreeDir> for TreeDir {
-    fn from(dir: &TreeDir) -> Self {
-        dir.clone()
     }
 }

@@ -20,7 +20,7 @@ fn build_with_limits(
     let dir = root.path().join("tree");
     fs::create_dir(&dir).unwrap();
     let mut tree = TreeBuilder::new(&dir, limits, Instant::now() + Duration::from_secs(60));
-    let built = build(&mut tree).and_then(|()| tree.finish());
+    let built = build(&mut tree).and_then(|()| Ok(tree.finish()?.digest));
     // Nothing may be written outside the tree, even after an error.
     assert_eq!(fs::read_dir(root.path()).unwrap().count(), 1);
     let on_disk = digest_of_files(&dir).unwrap();

@@ -23,17 +23,10 @@ pub(super) fn customer_key(backend: &S3Backend, environment: &dyn BackendEnviron
     let invalid = || FetchError::invalid("The SSE customer key must be 32 bytes, encoded in base64.");
     let bytes = STANDARD.decode(key).ok().filter(|bytes| bytes.len() == 32);
     let digest = STANDARD.encode(Md5::digest(bytes.ok_or_else(invalid)?));
-    set_header(
-        &mut headers,
-        "x-amz-server-side-encryption-customer-algorithm",
-        "AES256",
-    )?;
-    set_header(&mut headers, "x-amz-server-side-encryption-customer-key", key)?;
-    set_header(
-        &mut headers,
-        "x-amz-server-side-encryption-customer-key-md5",
-        &digest,
-    )?;
+    let mut set = |name: &'static str, value: &str| set_header(&mut headers, name, value);
+    set("x-amz-server-side-encryption-customer-algorithm", "AES256")?;
+    set("x-amz-server-side-encryption-customer-key", key)?;
+    set("x-amz-server-side-encryption-customer-key-md5", &digest)?;
     Ok(headers)
 }
 

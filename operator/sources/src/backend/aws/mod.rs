@@ -170,12 +170,7 @@ impl S3Object {
         }
         match error_code(&mut response).await.as_deref() {
             Some("NoSuchKey") => Ok(None),
-            code => Err(s3_error(
-                &response,
-                code,
-                &self.endpoints.region,
-                READ_PERMISSIONS,
-            )),
+            code => Err(self.error(&response, code, READ_PERMISSIONS)),
         }
     }
 
@@ -185,18 +180,30 @@ impl S3Object {
         match (response.status.as_u16(), code.as_deref()) {
             (200, None) => Ok(true),
             (412, _) | (_, Some("NoSuchKey" | "ConditionalRequestConflict")) => Ok(false),
-            (_, code) => Err(s3_error(
-                &response,
-                code,
-                &self.endpoints.region,
-                WRITE_PERMISSIONS,
-            )),
+            (_, code) => Err(self.error(&response, code, WRITE_PERMISSIONS)),
         }
     }
 
     async fn send(&self, address: &Address, request: Request) -> Result<Response> {
         let scope = ("s3", &*self.endpoints.region);
         send_signed(&self.connection, address, request, scope, Some(&self.key)).await
+    }
+
+    fn error(&self, response: &Response, code: Option<&str>, permissions: &str) -> FetchError {
+        let actual = response.header("x-amz-bucket-region");
+        let advice = match actual.filter(|actual| *actual != self.endpoints.region && is_identifier(actual)) {
+            Some(actual) => format!("The bucket is in the region {actual}. Set the region argument."),
+            None if code == Some("NoSuchBucket") => "Check the bucket argument.".to_owned(),
+            None if response.status == 403 => {
+                format!("Check the credentials, the key, and the permissions {permissions}.")
+            }
+            None if response.status == 501 => {
+                "The service must support conditional writes. If it lacks checksums, set skip_s3_checksum."
+                    .to_owned()
+            }
+            None => "Check the region, the endpoint and the encryption settings.".to_owned(),
+        };
+        service_error(response, code, &advice)
     }
 }
 
@@ -256,21 +263,4 @@ async fn error_code(response: &mut Response) -> Option<String> {
     let document: Document = quick_xml::de::from_reader(&*body).ok()?;
     let code = document.code.or(document.error.map(|error| error.code))?;
     is_identifier(&code).then_some(code)
-}
-
-fn s3_error(response: &Response, code: Option<&str>, region: &str, permissions: &str) -> FetchError {
-    let actual = response.header("x-amz-bucket-region");
-    let advice = match actual.filter(|actual| *actual != region && is_identifier(actual)) {
-        Some(actual) => format!("The bucket is in the region {actual}. Set the region argument."),
-        None if code == Some("NoSuchBucket") => "Check the bucket argument.".to_owned(),
-        None if response.status == 403 => {
-            format!("Check the credentials, the key, and the permissions {permissions}.")
-        }
-        None if response.status == 501 => {
-            "The service must support conditional writes. If it lacks checksums, set skip_s3_checksum."
-                .to_owned()
-        }
-        None => "Check the region, the endpoint and the encryption settings.".to_owned(),
-    };
-    service_error(response, code, &advice)
 }

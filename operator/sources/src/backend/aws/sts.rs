@@ -2,7 +2,6 @@
 
 use ashlar_net::address::{Address, encode};
 use ashlar_port::{AccessKey, AssumeRole, SecretString};
-use http::{Method, header};
 use serde::Deserialize;
 
 use super::{
@@ -10,10 +9,7 @@ use super::{
     credentials::{CredentialChain, CredentialSource},
     error_code, send_signed, service_error,
 };
-use crate::{
-    error::{FetchError, Result},
-    http::Request,
-};
+use crate::error::{FetchError, Result};
 
 const DEFAULT_SESSION_NAME: &str = "ashlar";
 
@@ -102,12 +98,10 @@ impl Sts<'_> {
                 .iter()
                 .map(|(name, value)| format!("&{name}={}", encode(value))),
         );
-        let request = Request {
-            method: Method::POST,
-            body: body.into(),
-            ..Request::get(self.connection.deadline)
-                .with(header::CONTENT_TYPE, "application/x-www-form-urlencoded")
-        };
+        let request = self
+            .connection
+            .get()
+            .into_post("application/x-www-form-urlencoded", body);
         let scope = ("sts", self.region);
         let mut response = send_signed(self.connection, self.address, request, scope, key).await?;
         if response.status != 200 {

@@ -69,11 +69,8 @@ impl AzureBlob {
         let mut request = self.connection.request(Method::PUT, bytes.clone());
         set_header(&mut request.headers, "x-ms-blob-type", "BlockBlob")?;
         set_header(&mut request.headers, "x-ms-blob-content-type", "application/json")?;
-        set_header(
-            &mut request.headers,
-            "content-md5",
-            &STANDARD.encode(Md5::digest(bytes)),
-        )?;
+        let digest = STANDARD.encode(Md5::digest(bytes));
+        set_header(&mut request.headers, "content-md5", &digest)?;
         if let Some(Download { headers, .. }) = current {
             if let Some(holder) = lease_holder(headers) {
                 return Err(FetchError::unreachable(format!(
@@ -96,15 +93,11 @@ impl AzureBlob {
     }
 
     async fn get(&self, method: Method) -> Result<Option<Response>> {
-        let response = self
-            .send(
-                None,
-                Request {
-                    method,
-                    ..self.connection.get()
-                },
-            )
-            .await?;
+        let request = Request {
+            method,
+            ..self.connection.get()
+        };
+        let response = self.send(None, request).await?;
         match (response.status.as_u16(), response.header(ERROR_CODE)) {
             (200, _) => Ok(Some(response)),
             (404, Some("BlobNotFound")) => Ok(None),

@@ -42,16 +42,12 @@ pub(super) async fn authorize(connection: &Connection, settings: &Settings<'_>) 
     } else if let Some((document, variable)) = settings.credentials()? {
         exchange.variable = variable;
         quota_project = quota_project.or(optional(&document, "quota_project_id").map(str::to_owned));
-        exchange
-            .token(
-                &document,
-                if account.is_some() {
-                    PLATFORM_SCOPE
-                } else {
-                    STORAGE_SCOPE
-                },
-            )
-            .await?
+        let scope = if account.is_some() {
+            PLATFORM_SCOPE
+        } else {
+            STORAGE_SCOPE
+        };
+        exchange.token(&document, scope).await?
     } else {
         return Err(FetchError::denied(
             "No Google credentials were found for the gcs backend. Set GOOGLE_APPLICATION_CREDENTIALS, \

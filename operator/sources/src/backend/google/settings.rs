@@ -119,11 +119,8 @@ impl Settings<'_> {
         })?;
         set_header(&mut headers, "x-goog-encryption-algorithm", "AES256")?;
         set_header(&mut headers, "x-goog-encryption-key", &STANDARD.encode(&key))?;
-        set_header(
-            &mut headers,
-            "x-goog-encryption-key-sha256",
-            &STANDARD.encode(Sha256::digest(&key)),
-        )?;
+        let digest = STANDARD.encode(Sha256::digest(&key));
+        set_header(&mut headers, "x-goog-encryption-key-sha256", &digest)?;
         Ok(headers)
     }
 

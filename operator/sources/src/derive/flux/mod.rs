@@ -5,17 +5,16 @@
 
 mod ignore;
 
-use std::{collections::BTreeMap, fs::File, time::Instant};
+use std::{collections::BTreeMap, fs::File};
 
 use self::ignore::IgnoreRules;
-use super::listing::{
-    Blobs, Entry, Listing, has_directory, identity, read_bounded, read_error, split_path, with_revision,
-};
+use super::listing::{Blobs, Entry, Listing, identity, read_bounded, read_error, with_revision};
 use crate::{
     cache::Content,
     context::FetchContext,
     error::{FetchError, Result, quoted},
-    limits::{format_bytes, timeout_error},
+    limits::format_bytes,
+    tree::{has_directory, split_path},
 };
 
 const IGNORE_FILE: &str = ".sourceignore";
@@ -41,16 +40,14 @@ pub(crate) fn flux_artifact(
     let staging = context.cache.staging()?;
     let mut tree = context.tree_builder(&staging);
     for (path, entry) in &listing {
-        if Instant::now() > context.deadline {
-            return Err(timeout_error(&context.http.limits));
-        }
+        context.check_deadline()?;
         if !matches!(entry, Entry::Link(_)) && !rules.excludes(path) {
             blobs.unpack(path, entry, &mut tree)?;
         }
     }
     let content = context
         .cache
-        .insert(&staging, &tree.finish()?, &checkout.revision)?;
+        .insert(&staging, tree.finish()?, &checkout.revision)?;
     context.cache.write_index(&key, &content)?;
     Ok(content)
 }

@@ -4,8 +4,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::renames;
 use crate::{
-    derive::listing::{Entry, Listing, has_directory},
-    tree::{digest::FileEntry, parents},
+    derive::listing::{Entry, Listing},
+    tree::{digest::FileEntry, has_directory, parents},
 };
 
 pub(super) enum Resolution {

@@ -4,7 +4,7 @@ mod entries;
 mod lines;
 mod renames;
 
-use std::{collections::BTreeSet, thread, time::Instant};
+use std::{collections::BTreeSet, thread};
 
 use self::entries::{Resolution, resolve};
 use super::listing::{Blobs, Entry, identity, with_revision};
@@ -12,7 +12,6 @@ use crate::{
     cache::Content,
     context::FetchContext,
     error::{FetchError, FetchErrorKind, Result},
-    limits::timeout_error,
     tree::digest::FileEntry,
 };
 
@@ -75,9 +74,7 @@ fn build(
     let staging = context.cache.staging()?;
     let mut tree = context.tree_builder(&staging);
     for (path, resolution) in resolutions {
-        if Instant::now() > context.deadline {
-            return Err(timeout_error(&context.http.limits));
-        }
+        context.check_deadline()?;
         match resolution {
             Resolution::Take(entry) => blobs.unpack(&path, &entry, &mut tree)?,
             Resolution::MergeLines { versions, executable } => match merge_text(&blobs, &versions)? {
@@ -90,7 +87,7 @@ fn build(
             },
         }
     }
-    let content = context.cache.insert(&staging, &tree.finish()?, &head.revision)?;
+    let content = context.cache.insert(&staging, tree.finish()?, &head.revision)?;
     Ok((content, conflicts))
 }
 

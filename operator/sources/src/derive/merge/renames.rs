@@ -11,8 +11,8 @@ use std::{
 use sha2::{Digest, Sha256};
 
 use crate::{
-    derive::listing::{Entry, Listing, has_directory, split_path},
-    tree::parents,
+    derive::listing::{Entry, Listing},
+    tree::{has_directory, parents, split_path},
 };
 
 /// The new path of each renamed entry, by its old path.
