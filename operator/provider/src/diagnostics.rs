@@ -52,14 +52,8 @@ pub(crate) fn plugin_error(detail: String) -> Vec<ProviderDiag> {
 
 /// Formats an error with its chain of sources.
 pub(crate) fn error_chain(error: &dyn Error) -> String {
-    let mut text = error.to_string();
-    let mut next = error.source();
-    while let Some(source) = next {
-        text.push_str(": ");
-        text.push_str(&source.to_string());
-        next = source.source();
-    }
-    text
+    let causes = std::iter::successors(Some(error), |&error| error.source());
+    Vec::from_iter(causes.map(ToString::to_string)).join(": ")
 }
 
 pub(crate) fn to_function_error(diags: &[ProviderDiag]) -> ProviderFunctionError {

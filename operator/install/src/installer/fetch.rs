@@ -103,10 +103,10 @@ impl Installer {
         let key = IndexKey::new(location, request).0.join("\n");
         let mut package_locks = self.0.package_locks.lock();
         package_locks.retain(|_, mutex| mutex.strong_count() > 0);
-        if let Some(mutex) = package_locks.get(&key).and_then(Weak::upgrade) {
-            return mutex;
-        }
-        let mutex = Arc::default();
+        let mutex = package_locks
+            .get(&key)
+            .and_then(Weak::upgrade)
+            .unwrap_or_default();
         package_locks.insert(key, Arc::downgrade(&mutex));
         mutex
     }

@@ -296,9 +296,9 @@ impl Installer {
             let package = packages
                 .remove(&request.version)
                 .ok_or_else(|| request.not_found(format!("the directory {origin}")))?;
-            let (files, hashes) = mirrors.open(&package, &installer.0.digests)?;
-            request.check(&hashes)?;
-            Ok(request.installed(files.dir, hashes, Hashes::new(), files.in_use))
+            let files = mirrors.open(&package, &installer.0.digests)?;
+            request.check(&files.hashes)?;
+            Ok(request.installed(files.dir, files.hashes, Hashes::new(), files.in_use))
         })
         .await
     }

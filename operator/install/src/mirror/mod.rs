@@ -37,6 +37,7 @@ pub struct Mirrors {
 #[derive(Clone, Debug)]
 pub(crate) struct PackageFiles {
     pub(crate) dir: PathBuf,
+    pub(crate) hashes: Hashes,
     pub(crate) in_use: Option<InUse>,
 }
 
@@ -75,7 +76,7 @@ impl Mirrors {
         provider: &Provider,
         platform: &Platform,
     ) -> Result<BTreeMap<Version, Package>, MirrorError> {
-        let mut packages = BTreeMap::new();
+        let mut layouts = BTreeMap::new();
         let platform_name = platform.to_string();
         for mirror in &self.folders {
             let dir = provider_dir(mirror, provider);
@@ -93,26 +94,20 @@ impl Mirrors {
                 if let Ok(version) = name.parse::<Version>() {
                     let package = entry.path().join(&platform_name);
                     if package.is_dir() {
-                        let package = Package {
-                            version: version.clone(),
-                            layout: Layout::Unpacked(package),
-                        };
-                        packages.entry(version).or_insert(package);
+                        layouts.entry(version).or_insert(Layout::Unpacked(package));
                     }
                 } else if let Some((version, archive_platform)) = parse_archive_name(name, &provider.name)
                     && archive_platform == *platform
                 {
-                    zips.push(Package {
-                        version,
-                        layout: Layout::Zip(entry.path()),
-                    });
+                    zips.push((version, entry.path()));
                 }
             }
-            for package in zips {
-                packages.entry(package.version.clone()).or_insert(package);
+            for (version, zip) in zips {
+                layouts.entry(version).or_insert(Layout::Zip(zip));
             }
         }
-        Ok(packages)
+        let package = |(version, layout): (Version, Layout)| (version.clone(), Package { version, layout });
+        Ok(layouts.into_iter().map(package).collect())
     }
 
     /// The newest package that meets the constraints.
@@ -141,21 +136,14 @@ impl Mirrors {
 
     /// Returns the executable of a package. This blocks if the package must be unpacked.
     pub fn binary(&self, provider: &Provider, package: &Package) -> Result<PathBuf, MirrorError> {
-        find_binary(&self.open(package, &Digests::default())?.0.dir, &provider.name)
+        find_binary(&self.open(package, &Digests::default())?.dir, &provider.name)
     }
 
     /// Unpacks a package if necessary. Returns its files with their `h1:` hash and, for an archive, its `zh:` hash.
-    pub(crate) fn open(
-        &self,
-        package: &Package,
-        digests: &Digests,
-    ) -> Result<(PackageFiles, Hashes), MirrorError> {
+    pub(crate) fn open(&self, package: &Package, digests: &Digests) -> Result<PackageFiles, MirrorError> {
         let mut hashes = Hashes::new();
-        let files = match &package.layout {
-            Layout::Unpacked(dir) => PackageFiles {
-                dir: dir.clone(),
-                in_use: None,
-            },
+        let (dir, in_use) = match &package.layout {
+            Layout::Unpacked(dir) => (dir.clone(), None),
             Layout::Zip(zip) => {
                 let unpack = || {
                     let file = fs::File::open(zip).map_err(UnpackError::Read)?;
@@ -165,15 +153,12 @@ impl Mirrors {
                 let (cached, sum) = unpack().map_err(|error| MirrorError::Unpack(zip.clone(), error))?;
                 cached.share_digests(digests);
                 hashes.insert(sum);
-                PackageFiles {
-                    dir: cached.dir,
-                    in_use: Some(cached.in_use),
-                }
+                (cached.dir, Some(cached.in_use))
             }
         };
-        let unreadable = |error| MirrorError::Read(files.dir.clone(), error);
-        hashes.insert(hash::dir_h1(&files.dir, |path| digests.sha256(path)).map_err(unreadable)?);
-        Ok((files, hashes))
+        let unreadable = |error| MirrorError::Read(dir.clone(), error);
+        hashes.insert(hash::dir_h1(&dir, |path| digests.sha256(path)).map_err(unreadable)?);
+        Ok(PackageFiles { dir, hashes, in_use })
     }
 }
 

@@ -24,19 +24,12 @@ pub(super) fn signatures() -> BTreeMap<Arc<str>, Function> {
         variadic: None,
         result,
     };
+    let decode = function("src", Type::String, false, Type::Dynamic);
+    let encode = || function("value", Type::Dynamic, true, Type::String);
     BTreeMap::from([
-        (
-            "decode_tfvars".into(),
-            function("src", Type::String, false, Type::Dynamic),
-        ),
-        (
-            "encode_expr".into(),
-            function("value", Type::Dynamic, true, Type::String),
-        ),
-        (
-            "encode_tfvars".into(),
-            function("value", Type::Dynamic, true, Type::String),
-        ),
+        ("decode_tfvars".into(), decode),
+        ("encode_expr".into(), encode()),
+        ("encode_tfvars".into(), encode()),
     ])
 }
 

@@ -278,10 +278,7 @@ impl Plugins {
 
     /// Returns `None` if the provider's processes are not pooled.
     fn validations(&self, provider: &ashlar_addr::Provider) -> Option<&Arc<ValidationCache>> {
-        let (warm, slot) = self.warm.as_ref().zip(self.slots.get(provider))?;
-        let Backend::Local(binary) = &slot.backend else {
-            return None;
-        };
+        let (warm, (slot, binary)) = self.warm.as_ref().zip(self.local(provider))?;
         Some(slot.validations.get_or_init(|| {
             let key = warm.key(provider, binary, None);
             let pooled = || warm.pool.validations(&key).unwrap_or_default();
@@ -300,6 +297,15 @@ impl Plugins {
             );
             Diag::error("Missing provider", detail).into()
         })
+    }
+
+    /// The slot and executable of a provider, unless it runs as a sidecar.
+    fn local(&self, provider: &ashlar_addr::Provider) -> Option<(&ProviderSlot, &Binary)> {
+        let slot = self.slots.get(provider)?;
+        match &slot.backend {
+            Backend::Local(binary) => Some((slot, binary)),
+            Backend::Sidecar(..) => None,
+        }
     }
 }
 
@@ -355,8 +361,7 @@ impl Providers for Plugins {
         config: &Value,
     ) -> Result<Arc<dyn Provider>, Diags> {
         let mut options = self.options_for(provider);
-        if let Some(slot) = self.slots.get(provider)
-            && let Backend::Local(binary) = &slot.backend
+        if let Some((slot, binary)) = self.local(provider)
             && default_kubeconfig::withhold(&mut options.launch.environment, config)
         {
             let mut spare = slot.spare.lock().await;

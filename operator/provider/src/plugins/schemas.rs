@@ -23,18 +23,17 @@ impl Plugins {
         if let Some(loaded) = slot.loaded.get() {
             return Ok(loaded.clone());
         }
-        let binary = match &slot.backend {
-            Backend::Local(binary) => binary,
+        let loaded = match &slot.backend {
+            Backend::Local(binary) => self.binary_schema(provider, binary, spare).await?,
             Backend::Sidecar(sidecar, config) => {
                 // A sidecar can be replaced between runs, so its schema is not cached.
                 let plugin = self.attach(provider, sidecar, config).await?;
                 let (loaded, _) = plugin.fetch_schema().await.map_err(to_diags)?;
                 plugin.set_schema(loaded.clone());
                 *spare = Some(Arc::new(plugin));
-                return Ok(slot.loaded.get_or_init(|| loaded).clone());
+                loaded
             }
         };
-        let loaded = self.binary_schema(provider, binary, spare).await?;
         Ok(slot.loaded.get_or_init(|| loaded).clone())
     }
 

@@ -133,10 +133,7 @@ impl Plugins {
         config: Option<Configuration<'_>>,
     ) -> Option<Arc<dyn Provider>> {
         let warm = self.warm.as_ref().filter(|_| self.purpose.is_shared())?;
-        let slot = self.slots.get(provider)?;
-        let Backend::Local(binary) = &slot.backend else {
-            return None;
-        };
+        let (slot, binary) = self.local(provider)?;
         let digest = config.map(|config| config.digest);
         let obtain = async {
             if let Some((lease, _)) = self.take_pooled(provider, digest) {
@@ -178,10 +175,7 @@ impl Plugins {
         provider: &ashlar_addr::Provider,
         config: Option<[u8; 32]>,
     ) -> Option<(Lease, Vec<ProviderDiag>)> {
-        let (warm, slot) = self.warm.as_ref().zip(self.slots.get(provider))?;
-        let Backend::Local(binary) = &slot.backend else {
-            return None;
-        };
+        let (warm, (slot, binary)) = self.warm.as_ref().zip(self.local(provider))?;
         let mut process = warm
             .pool
             .take(&warm.key(provider, binary, config), self.purpose.is_check())?;

@@ -38,44 +38,40 @@ impl PrivateDirectory {
             std::fs::set_permissions(scratch, std::fs::Permissions::from_mode(0o711))?;
         }
         builder.recursive(false);
-        loop {
-            let directory = scratch.join(format!(
-                "p{}-{}",
-                std::process::id(),
-                NEXT.fetch_add(1, Ordering::Relaxed)
-            ));
-            match builder.create(&directory) {
+        let path = loop {
+            let number = NEXT.fetch_add(1, Ordering::Relaxed);
+            let path = scratch.join(format!("p{}-{number}", std::process::id()));
+            match builder.create(&path) {
+                Ok(()) => break path,
                 // An earlier process with the same ID left this directory behind.
                 Err(error) if error.kind() == io::ErrorKind::AlreadyExists => {}
                 Err(error) => return Err(error),
-                Ok(()) => {
-                    let mut directory = Self {
-                        path: directory,
-                        network_env: Vec::new(),
-                    };
-                    if let Environment::Only(own) = &options.environment {
-                        let own = [own, extra_env].concat();
-                        directory.network_env =
-                            network_env::prepare(|name| std::env::var_os(name), &own, &directory.path)?;
-                    }
-                    builder.create(directory.home())?;
-                    builder.create(directory.tmp())?;
-                    if directory.tmp().as_os_str().len() > MAX_SOCKET_DIRECTORY_BYTES {
-                        return Err(io::Error::other(
-                            "the path is too long for a Unix socket; use a shorter temporary directory",
-                        ));
-                    }
-                    let owner = owner.map(NonZeroU32::get);
-                    // Change the parent last, so that its new owner cannot replace a subdirectory with a link first.
-                    for own in [directory.home(), directory.tmp(), directory.path.clone()] {
-                        if owner.is_some() {
-                            chown(own, owner, owner)?;
-                        }
-                    }
-                    return Ok(directory);
-                }
+            }
+        };
+        let mut directory = Self {
+            path,
+            network_env: Vec::new(),
+        };
+        if let Environment::Only(own) = &options.environment {
+            let own = [own, extra_env].concat();
+            directory.network_env =
+                network_env::prepare(|name| std::env::var_os(name), &own, &directory.path)?;
+        }
+        builder.create(directory.home())?;
+        builder.create(directory.tmp())?;
+        if directory.tmp().as_os_str().len() > MAX_SOCKET_DIRECTORY_BYTES {
+            return Err(io::Error::other(
+                "the path is too long for a Unix socket; use a shorter temporary directory",
+            ));
+        }
+        let owner = owner.map(NonZeroU32::get);
+        // Change the parent last, so that its new owner cannot replace a subdirectory with a link first.
+        for own in [directory.home(), directory.tmp(), directory.path.clone()] {
+            if owner.is_some() {
+                chown(own, owner, owner)?;
             }
         }
+        Ok(directory)
     }
 }
 

@@ -1,6 +1,9 @@
 //! Gives one run at a time access to a sidecar, because a provider process has only one configuration.
 
-use std::{collections::BTreeMap, sync::Arc};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    sync::Arc,
+};
 
 use parking_lot::Mutex;
 use tokio::sync::{Mutex as AsyncMutex, OwnedMutexGuard};
@@ -20,18 +23,13 @@ pub struct SidecarGuard(
 impl SidecarLocks {
     /// Locks the sidecars that need exclusive use. All runs lock in the same order, which prevents deadlock.
     pub async fn lock<'s>(&self, sidecars: impl Iterator<Item = &'s Sidecar>) -> SidecarGuard {
-        let mut addresses: Vec<String> = sidecars
+        let addresses: BTreeSet<String> = sidecars
             .filter(|sidecar| sidecar.is_exclusive)
             .map(ToString::to_string)
             .collect();
-        addresses.sort();
-        addresses.dedup();
         let mut guards = Vec::new();
         for address in addresses {
-            let lock = {
-                let mut locks = self.0.lock();
-                locks.entry(address).or_default().clone()
-            };
+            let lock = self.0.lock().entry(address).or_default().clone();
             guards.push(lock.lock_owned().await);
         }
         SidecarGuard(guards)

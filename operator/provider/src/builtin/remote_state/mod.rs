@@ -12,7 +12,7 @@ mod gcs;
 mod http;
 mod s3;
 
-use std::{collections::BTreeMap, sync::Arc};
+use std::collections::BTreeMap;
 
 use ashlar_port::{
     BackendLocation, ClusterAccess, Deferred, ObjectBackend, ProviderDiag, ProviderResponse,
@@ -217,10 +217,7 @@ async fn try_read(
         ));
     };
     let defaults = get(config, "defaults");
-    let mut outputs: BTreeMap<Arc<str>, Value> = BTreeMap::new();
-    for (name, value) in defaults.as_entries().into_iter().flatten() {
-        outputs.insert(name.clone(), value.clone());
-    }
+    let mut outputs = defaults.as_entries().cloned().unwrap_or_default();
     outputs.extend(stored);
     let mut read = config.as_entries().cloned().unwrap_or_default();
     read.insert("outputs".into(), Value::object_of(outputs));
@@ -229,6 +226,8 @@ async fn try_read(
 
 #[cfg(test)]
 mod tests {
+    use std::sync::Arc;
+
     use async_trait::async_trait;
 
     use super::*;
