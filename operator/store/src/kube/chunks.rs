@@ -14,7 +14,7 @@ use sha2::{Digest, Sha256};
 use super::{
     guarded::{GuardedSecret, into_entry},
     names::{GROUP, hash_parts, new_secret},
-    request::{StoreError, StoreResult, remove, send, with_retries, write_params},
+    request::{StoreError, StoreResult, list_metadata, remove, send, with_retries, write_params},
 };
 
 /// A Secret is limited to 1 MiB. This leaves space for its other contents.
@@ -193,14 +193,12 @@ impl Chunks {
         let params = ListParams::default()
             .labels(&format!("{GROUP}={}", self.group))
             .match_any();
-        let object = format!("Secrets in {}", self.namespace);
-        let listed = with_retries("list", &object, || self.api.list_metadata(&params)).await?;
         let mut obsolete = Vec::new();
-        for secret in listed.items {
-            let name = secret.metadata.name.unwrap_or_default();
+        for secret in list_metadata(&self.api, &params).await? {
+            let name = secret.name.unwrap_or_default();
             if !referenced.contains(name.as_str()) {
                 obsolete.push(name);
-            } else if self.owner.is_none() && secret.metadata.owner_references.is_some() {
+            } else if self.owner.is_none() && secret.owner_references.is_some() {
                 disown(&self.api, &name).await?;
             }
         }

@@ -32,10 +32,8 @@ pub(super) async fn read(client: &Client, slot: &Slot, name: &str) -> StoreResul
 /// Replaces or creates a Secret in the slot's namespace.
 pub(super) async fn write(client: &Client, slot: &Slot, secret: Secret) -> StoreResult<()> {
     let api = slot.secrets(client);
-    let (name, params) = (
-        secret.metadata.name.as_deref().unwrap_or_default(),
-        write_params(),
-    );
+    let name = secret.metadata.name.as_deref().unwrap_or_default();
+    let params = write_params();
     let object = slot.describe("Secret", name);
     // Unlike a creation, an update succeeds in a namespace that is at its quota.
     match with_retries("write", &object, || api.replace(name, &params, &secret)).await {

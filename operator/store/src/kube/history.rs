@@ -7,7 +7,7 @@ mod write;
 
 use std::{cmp::Reverse, collections::BTreeMap};
 
-use ::kube::{Api, Client, ResourceExt, api::ListParams};
+use ::kube::{Api, Client, api::ListParams};
 use ashlar_diag::Diags;
 use ashlar_state::State;
 use jiff::Timestamp;
@@ -20,8 +20,9 @@ use super::{
     blob,
     chunks::Chunks,
     guarded::{GuardedSecret, into_entry, remove_version},
+    listing::{annotation, label},
     names::{GROUP, Slot, short_hash},
-    request::{OrDiags, StoreResult, remove, with_retries},
+    request::{OrDiags, StoreResult, list_metadata, remove, with_retries},
     state::decode,
 };
 
@@ -212,22 +213,14 @@ impl History {
     /// Also returns the chunks that an interrupted write has left without a version.
     async fn entries(&self) -> StoreResult<(Vec<Entry>, Vec<String>)> {
         let params = ListParams::default().labels(&format!("{LABEL}={}", self.group()));
-        let object = format!("Secrets in {}", self.slot.namespace());
-        let secrets = with_retries("list", &object, || self.api.list_metadata(&params)).await?;
+        let secrets = list_metadata(&self.api, &params).await?;
         let entries = secrets.iter().filter_map(|secret| {
-            let annotations = secret.annotations();
-            let state = serde_json::from_str(annotations.get(DESCRIPTION)?).ok()?;
+            let state = serde_json::from_str(annotation(secret, DESCRIPTION)?).ok()?;
             Some(Entry {
-                name: secret
-                    .metadata
-                    .name
-                    .clone()
-                    .filter(|name| *name == self.name(&state))?,
-                purpose: annotations
-                    .get(PURPOSE)
-                    .and_then(|text| serde_json::from_str(text).ok()),
-                is_chunked: annotations.contains_key(CHUNKED),
-                resource_version: secret.resource_version(),
+                name: secret.name.clone().filter(|name| *name == self.name(&state))?,
+                purpose: annotation(secret, PURPOSE).and_then(|text| serde_json::from_str(text).ok()),
+                is_chunked: annotation(secret, CHUNKED).is_some(),
+                resource_version: secret.resource_version.clone(),
                 state,
             })
         });
@@ -245,12 +238,12 @@ impl History {
                 .map(|entry| self.slot.chunk_group(&entry.name)),
         );
         let orphans = secrets.iter().filter(|secret| {
-            secret
-                .labels()
-                .get(GROUP)
-                .is_some_and(|group| !groups.contains(group))
+            label(secret, GROUP).is_some_and(|group| !groups.iter().any(|used| used == group))
         });
-        Ok((entries, orphans.map(ResourceExt::name_any).collect()))
+        Ok((
+            entries,
+            orphans.filter_map(|secret| secret.name.clone()).collect(),
+        ))
     }
 
     /// The state file in an entry.

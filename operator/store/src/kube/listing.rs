@@ -57,10 +57,8 @@ pub(super) async fn list_once(
 
 /// Like [`list_once`], for a label selector and with retries.
 pub(super) async fn list(client: &Client, namespace: &str, selector: &str) -> StoreResult<Vec<ObjectMeta>> {
-    let (params, object) = (
-        ListParams::default().labels(selector),
-        format!("Secrets in {namespace}"),
-    );
+    let params = ListParams::default().labels(selector);
+    let object = format!("Secrets in {namespace}");
     with_retries("list", &object, || list_once(client, Some(namespace), &params)).await
 }
 

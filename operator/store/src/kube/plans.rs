@@ -101,9 +101,7 @@ impl PlanStore {
 
     /// Deletes one plan.
     pub async fn remove(&self, digest: &str) -> Result<(), Diags> {
-        self.delete_plan(&self.name(digest), &self.chunks(digest))
-            .await
-            .or_diags(STORE_FAILED)
+        self.delete_plan(&self.name(digest)).await.or_diags(STORE_FAILED)
     }
 
     /// The workspace's keys.
@@ -121,7 +119,9 @@ impl PlanStore {
     }
 
     async fn write(&self, digest: &str, envelope: Envelope, pieces: &[Vec<u8>]) -> StoreResult<()> {
-        let manifest = self.chunks(digest).put(pieces).await?;
+        let name = self.name(digest);
+        let chunks = self.chunks(&name);
+        let manifest = chunks.put(pieces).await?;
         let stored = StoredPlan {
             digest: digest.to_owned(),
             seal: envelope,
@@ -129,7 +129,6 @@ impl PlanStore {
         };
         let json = serde_json::to_vec(&stored)
             .map_err(|_| StoreError::unusable("the manifest", "JSON encoding failed"))?;
-        let name = self.name(digest);
         let object = self.describe(&name);
         let mut secret = new_secret(&name, self.is_owned.then_some(&self.owner), KEY, json);
         let labels = secret.metadata.labels.get_or_insert_default();
@@ -144,13 +143,13 @@ impl PlanStore {
             }
             // After a definite rejection, such as by a quota, nothing refers to the chunks.
             Err(error) if !error.is_transient() => {
-                self.chunks(digest).remove(&stored.manifest).await;
+                chunks.remove(&stored.manifest).await;
                 return Err(error);
             }
             // Other chunks of this plan are deleted with it. They may belong to a writer that is about to replace the manifest.
             result => return result.map(drop),
         }
-        if let Err(error) = self.chunks(digest).sweep(&[&stored.manifest]).await {
+        if let Err(error) = chunks.sweep(&[&stored.manifest]).await {
             tracing::warn!(%error, "failed to delete the chunks of an earlier plan");
         }
         Ok(())
@@ -184,7 +183,7 @@ impl PlanStore {
                 "it contains a plan with a different digest",
             ));
         }
-        let pieces = self.chunks(digest).get(&stored.manifest).await?;
+        let pieces = self.chunks(&name).get(&stored.manifest).await?;
         let plan = envelope::decrypt(&self.keys, self.binding(digest), &stored.seal, &pieces);
         plan.map(Some)
             .map_err(|error| StoreError::unusable(object, error.to_string()))
@@ -199,7 +198,7 @@ impl PlanStore {
         let keep: Vec<String> = digests.iter().map(|digest| self.name(digest)).collect();
         for name in self.names_with_label(PLANS_OF).await? {
             if !keep.contains(&name) {
-                self.delete_plan(&name, &self.chunks_of(&name)).await?;
+                self.delete_plan(&name).await?;
             }
         }
         // Otherwise, a chunk without a manifest may belong to a save in progress, which needs no lock.
@@ -218,8 +217,8 @@ impl PlanStore {
     }
 
     /// The manifest is deleted last, so that an interrupted deletion is repeated.
-    async fn delete_plan(&self, name: &str, chunks: &Chunks) -> StoreResult<()> {
-        chunks.sweep(&[]).await?;
+    async fn delete_plan(&self, name: &str) -> StoreResult<()> {
+        self.chunks(name).sweep(&[]).await?;
         remove(&self.api, name).await
     }
 
@@ -239,11 +238,7 @@ impl PlanStore {
         format!("Secret {}/{name}", self.namespace)
     }
 
-    fn chunks(&self, digest: &str) -> Chunks {
-        self.chunks_of(&self.name(digest))
-    }
-
-    fn chunks_of(&self, name: &str) -> Chunks {
+    fn chunks(&self, name: &str) -> Chunks {
         Chunks::new(
             &self.client,
             &self.namespace,

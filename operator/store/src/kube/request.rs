@@ -222,11 +222,20 @@ pub(super) async fn get_metadata<K: Object>(api: &Api<K>, name: &str) -> StoreRe
     Ok(partial.map(|partial| partial.metadata))
 }
 
-/// Lists the names of the matching objects, with retries.
-pub(super) async fn list_names<K: Object>(api: &Api<K>, params: &ListParams) -> StoreResult<Vec<String>> {
+/// Lists the metadata of the matching objects, with retries.
+pub(super) async fn list_metadata<K: Object>(
+    api: &Api<K>,
+    params: &ListParams,
+) -> StoreResult<Vec<ObjectMeta>> {
     let object = format!("{}s in {}", K::kind(&()), api.namespace().unwrap_or_default());
     let list = with_retries("list", &object, || api.list_metadata(params)).await?;
-    Ok(list.into_iter().filter_map(|item| item.metadata.name).collect())
+    Ok(list.into_iter().map(|item| item.metadata).collect())
+}
+
+/// Lists the names of the matching objects, with retries.
+pub(super) async fn list_names<K: Object>(api: &Api<K>, params: &ListParams) -> StoreResult<Vec<String>> {
+    let list = list_metadata(api, params).await?;
+    Ok(list.into_iter().filter_map(|metadata| metadata.name).collect())
 }
 
 /// Tries once to replace the resource version that `desired` names, or to create the object if it names none.

@@ -1,6 +1,6 @@
 //! Deletes the Leases that runs leave next to moved states.
 
-use ::kube::{Api, Client, ResourceExt, api::ListParams};
+use ::kube::{Api, Client, api::ListParams};
 use ashlar_diag::Diags;
 use ashlar_port::StopFlag;
 use k8s_openapi::api::coordination::v1::Lease;
@@ -12,7 +12,7 @@ use crate::{
         lease::{LockAttempt, acquire, is_unlocked},
         names::Slot,
         presence::Presence,
-        request::{OrDiags, remove_unchanged, with_retries},
+        request::{OrDiags, list_metadata, remove_unchanged},
     },
 };
 
@@ -28,17 +28,12 @@ pub async fn delete_unused_leases(
     suffix_prefix: &str,
 ) -> Result<bool, Diags> {
     let api: Api<Lease> = Api::namespaced(client.clone(), namespace);
-    let (params, object) = (
-        ListParams::default().labels(STATES),
-        format!("Leases in {namespace}"),
-    );
-    let leases = with_retries("list", &object, || api.list_metadata(&params))
-        .await
-        .or_diags(SUMMARY)?;
+    let params = ListParams::default().labels(STATES);
+    let leases = list_metadata(&api, &params).await.or_diags(SUMMARY)?;
     let mut is_complete = true;
-    for lease in leases.items {
-        let name = lease.name_any();
-        let Some(slot) = labeled_slot(&lease.metadata) else {
+    for lease in leases {
+        let name = lease.name.clone().unwrap_or_default();
+        let Some(slot) = labeled_slot(&lease) else {
             continue;
         };
         if !slot.suffix().starts_with(suffix_prefix) || slot.lease() != name {
@@ -53,7 +48,7 @@ pub async fn delete_unused_leases(
             continue;
         }
         // Acquiring a free lock first could make a destroy wait.
-        match remove_unchanged(&api, &name, &lease.metadata).await {
+        match remove_unchanged(&api, &name, &lease).await {
             Err(error) if error.is_conflict() => is_complete = false,
             Err(error) if !error.is_not_found() => return Err(error.diags(SUMMARY)),
             _ => {}
