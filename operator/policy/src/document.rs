@@ -69,25 +69,19 @@ impl Document {
             .chain(dropped_objects(plan).map(Change::from_dropped_object))
             .chain(items(&plan["action_invocations"]).map(Change::of_action))
             .collect();
-        let counts = COUNTS.map(|(field, action)| {
-            (
-                field,
-                changes
-                    .iter()
-                    .filter(|change| change.actions.contains(&action))
-                    .count(),
-            )
-        });
+        let count = |action| {
+            changes
+                .iter()
+                .filter(|change| change.actions.contains(&action))
+                .count()
+        };
+        let counts = COUNTS.map(|(field, action)| (field, count(action)));
         let outputs = plan["output_changes"].as_object().into_iter().flatten();
+        let outputs = outputs.filter(|(_, output)| output["actions"] != json!(["no-op"]));
         let missing =
             items(&plan["resource_drift"]).filter(|drift| drift["change"]["actions"] == json!(["delete"]));
         let others = [
-            (
-                "outputs",
-                outputs
-                    .filter(|(_, output)| output["actions"] != json!(["no-op"]))
-                    .count(),
-            ),
+            ("outputs", outputs.count()),
             ("drift", items(&plan["resource_drift"]).count()),
             ("missing", missing.count()),
             ("deferred", items(&plan["deferred_changes"]).count()),

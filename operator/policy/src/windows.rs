@@ -174,11 +174,8 @@ impl<'a> Window<'a> {
     }
 
     fn whole_second(&self, time: Timestamp) -> Option<jiff::Zoned> {
-        Some(
-            Timestamp::from_second(time.as_second())
-                .ok()?
-                .to_zoned(self.zone.clone()),
-        )
+        let time = Timestamp::from_second(time.as_second()).ok()?;
+        Some(time.to_zoned(self.zone.clone()))
     }
 }
 

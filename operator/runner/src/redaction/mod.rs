@@ -3,7 +3,7 @@
 mod secret_forms;
 
 use std::{
-    collections::HashSet,
+    collections::{BTreeMap, HashSet},
     ffi::OsString,
     ops::Range,
     sync::{Arc, Weak},
@@ -234,17 +234,13 @@ fn collect_secrets(value: &Value, sensitive: bool, secrets: &mut Vec<String>) {
     match value.data() {
         Data::String(text) if sensitive => secrets.push(text.to_string()),
         Data::Number(number) if sensitive => secrets.push(number.to_string()),
-        Data::List(_, items) | Data::Set(_, items) | Data::Tuple(items) => {
-            items
-                .iter()
-                .for_each(|item| collect_secrets(item, sensitive, secrets));
+        _ => {
+            let items = value.as_items().into_iter().flatten();
+            let entries = value.as_entries().into_iter().flat_map(BTreeMap::values);
+            for element in items.chain(entries) {
+                collect_secrets(element, sensitive, secrets);
+            }
         }
-        Data::Map(_, entries) | Data::Object(entries) => {
-            entries
-                .values()
-                .for_each(|entry| collect_secrets(entry, sensitive, secrets));
-        }
-        _ => {}
     }
 }
 
