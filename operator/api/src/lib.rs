@@ -76,7 +76,9 @@ pub use notifier::{
     FailedNotification, Notification, NotifiedChanges, Notifier, NotifierEvent, NotifierSpec, NotifierStatus,
     NotifierType,
 };
-pub use obstacle::{ApprovalProgress, Obstacle, ObstacleEffect, Remover, plugin_command, shell_word};
+pub use obstacle::{
+    ApprovalProgress, Obstacle, ObstacleEffect, Remover, approval_progress, plugin_command, shell_word,
+};
 pub use operation::{Operation, OperationPhase, OperationRef, OperationSpec, OperationStatus, OperationType};
 pub use plan::{HistoryLimits, Plan, PlanRef, PlanSpec};
 pub use plan_comparison::{DifferenceKind, PlanDifference, compare_plans};

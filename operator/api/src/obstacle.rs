@@ -77,6 +77,14 @@ pub struct ApprovalProgress {
     pub excluded_users: Vec<String>,
 }
 
+/// The requirement that lacks the most approvals.
+pub fn approval_progress(obstacles: &[Obstacle]) -> Option<&ApprovalProgress> {
+    let requirements = obstacles
+        .iter()
+        .filter_map(|obstacle| obstacle.approvals.as_ref());
+    requirements.max_by_key(|progress| progress.required.saturating_sub(progress.present))
+}
+
 /// Formats `kubectl ashlar VERB NAME ARGUMENTS -n NAMESPACE` for a POSIX shell.
 pub fn plugin_command(verb: &str, workspace: &crate::dependency::WorkspaceKey, arguments: &[&str]) -> String {
     let words = [&[&*workspace.name], arguments, &["-n", &workspace.namespace]].concat();
@@ -97,6 +105,26 @@ pub fn shell_word(text: &str) -> String {
 mod tests {
     use super::*;
     use crate::dependency::WorkspaceKey;
+
+    #[test]
+    fn progress_is_that_of_the_requirement_with_the_most_missing_approvals() {
+        let obstacles = [None, Some((4, 5)), Some((1, 3)), Some((0, 1))].map(|counts| Obstacle {
+            effect: ObstacleEffect::NeedsApproval,
+            reason: String::new(),
+            message: String::new(),
+            removed_by: Remover::Approver,
+            remedy: String::new(),
+            commands: Vec::new(),
+            until: None,
+            approvals: counts.map(|(present, required)| ApprovalProgress {
+                present,
+                required,
+                ..ApprovalProgress::default()
+            }),
+        });
+        assert_eq!(approval_progress(&obstacles), obstacles[2].approvals.as_ref());
+        assert_eq!(approval_progress(&obstacles[..1]), None);
+    }
 
     #[test]
     fn a_command_names_its_workspace_and_quotes_its_arguments() {

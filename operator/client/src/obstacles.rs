@@ -1,5 +1,6 @@
 //! Reads the obstacles that the operator publishes. A front end has no rules of its own. Pure.
 
+pub use ashlar_api::approval_progress as progress;
 use ashlar_api::{ApprovalProgress, Obstacle, Workspace};
 use k8s_openapi::{api::authentication::v1::UserInfo, apimachinery::pkg::apis::meta::v1::Condition};
 
@@ -14,11 +15,6 @@ pub fn current(workspace: &Workspace) -> &[Obstacle] {
 pub fn failed_apply(workspace: &Workspace) -> Option<&Condition> {
     let mut conditions = workspace.status.as_ref()?.conditions.iter();
     conditions.find(|condition| condition.type_ == "Applied" && condition.status == "False")
-}
-
-/// The requirement that lacks the most approvals.
-pub fn progress(obstacles: &[Obstacle]) -> Option<&ApprovalProgress> {
-    requirements(obstacles).max_by_key(|progress| progress.required - progress.present)
 }
 
 /// Explains why the user's approval would meet none of the open requirements, and who can approve.
@@ -46,12 +42,9 @@ pub fn why_ignored(obstacles: &[Obstacle], user: &UserInfo) -> Option<String> {
                 .then(|| format!("Your approval would not count. {others} must approve."))
         }
     };
-    let objections: Option<Vec<_>> = requirements(obstacles).map(objection).collect();
-    objections?.into_iter().next()
-}
-
-fn requirements(obstacles: &[Obstacle]) -> impl Iterator<Item = &ApprovalProgress> {
-    obstacles
+    let requirements = obstacles
         .iter()
-        .filter_map(|obstacle| obstacle.approvals.as_ref())
+        .filter_map(|obstacle| obstacle.approvals.as_ref());
+    let objections: Option<Vec<_>> = requirements.map(objection).collect();
+    objections?.into_iter().next()
 }

@@ -1,8 +1,7 @@
 //! Authenticates the status of a PullRequest, and compares a preview with the plan after the merge.
 
 use ashlar_api::{
-    ApprovalProgress, Obstacle, PlanStatus, PreviewPlan, PullRequest, PullRequestStatus, WorkspacePreview,
-    WorkspaceStatus,
+    PlanStatus, PreviewPlan, PullRequest, PullRequestStatus, WorkspacePreview, WorkspaceStatus,
 };
 use ashlar_store::kube::WorkspaceKeys;
 use serde_json::json;
@@ -39,14 +38,6 @@ pub fn owner_uid(object: &PullRequest) -> Option<&str> {
 
 pub fn entry<'a>(status: &'a PullRequestStatus, workspace: &str) -> Option<&'a WorkspacePreview> {
     status.workspaces.iter().find(|entry| entry.name == workspace)
-}
-
-/// The requirement that lacks the most approvals.
-pub fn progress(obstacles: &[Obstacle]) -> Option<&ApprovalProgress> {
-    let requirements = obstacles
-        .iter()
-        .filter_map(|obstacle| obstacle.approvals.as_ref());
-    requirements.max_by_key(|progress| progress.required.saturating_sub(progress.present))
 }
 
 /// The first addresses with drift that a plan acts on.

@@ -138,7 +138,7 @@ fn a_shared_module_is_previewed_and_approved_once() -> Result<()> {
     eventually("the comment asks for no further approval", || {
         let text = fixture.wait_comment(number, &[])?.text;
         Ok(
-            text.matches("| Applies automatically |").count() == AFFECTED.len()
+            text.matches("| Expected to apply automatically |").count() == AFFECTED.len()
                 && !text.contains("ashlar approve"),
         )
     })?;

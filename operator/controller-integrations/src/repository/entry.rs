@@ -3,8 +3,8 @@
 use std::time::Duration;
 
 use ashlar_api::{
-    ApprovalDecision, ChangeSet, PlanStatus, PreviewPhase, PreviewPlan, PullRequestStatus, Reason,
-    RuleEffect, RuleResult, Standing, Workspace, WorkspacePreview, escape_line,
+    ApprovalDecision, ChangeSet, DriftStatus, PlanStatus, PreviewPhase, PreviewPlan, PullRequestStatus,
+    Reason, RuleEffect, RuleResult, Standing, Workspace, WorkspacePreview, escape_line,
 };
 use ashlar_controller_model::{
     change_set::{self, DELETE},
@@ -22,8 +22,9 @@ use super::target::Target;
 
 /// How many rule results a comment lists. An entry also records all others that can stop the plan.
 pub(super) const MAX_RULES: usize = 5;
-/// Ends the basis of an entry whose rule results are not limited to `MAX_RULES`, as those of earlier releases were.
-const ALL_RESULTS: &str = ".all";
+/// Follows the hashes in the basis of an entry that records everything that a forecast needs. Earlier releases omitted the
+/// kind of drift, and rule results beyond `MAX_RULES`.
+const COMPLETE: &str = ".all";
 const MAX_DECIDED_PLANS: usize = 4;
 const MAX_CHANGES_BYTES: usize = 2 << 10;
 const SHORT_RETRY: Duration = Duration::from_secs(2);
@@ -47,12 +48,17 @@ pub(super) enum Evaluation {
 pub(super) struct Planned {
     pub(super) plan: PlanStatus,
     pub(super) changes: ChangeSet,
+    pub(super) origin: Origin,
+    pub(super) run: Option<String>,
+}
+
+/// The files that were planned.
+pub(super) struct Origin {
     pub(super) head_commit: String,
     pub(super) base_commit: String,
     pub(super) config_digest: String,
     pub(super) uses_other_files: bool,
     pub(super) notes: Vec<String>,
-    pub(super) run: Option<String>,
 }
 
 /// Hashes of what a Workspace contributes to its previews.
@@ -112,7 +118,7 @@ impl WorkspaceBasis {
     /// The value of `basis` for a pull request with the hash `request`.
     pub(super) fn with(&self, request: &str, is_allowed: bool) -> String {
         format!(
-            "{request}{}{}.{}.{}{ALL_RESULTS}",
+            "{request}{}{}.{}.{}{COMPLETE}",
             self.files,
             u8::from(is_allowed),
             self.plan,
@@ -135,9 +141,31 @@ pub(super) fn is_current(entry: &WorkspacePreview, basis: &str) -> bool {
         .eq(basis.split('.').take(parts))
 }
 
-/// Whether the entry has every rule result that can stop its plan.
-pub(super) fn has_all_results(entry: &WorkspacePreview) -> bool {
-    entry.rules.len() != MAX_RULES || entry.basis.ends_with(ALL_RESULTS)
+/// Whether the entry records everything about its plan that can stop it.
+pub(super) fn is_complete(entry: &WorkspacePreview) -> bool {
+    entry.basis.contains(COMPLETE)
+}
+
+/// Appends the kind of drift to the basis. An older CRD would prune a separate field, and so invalidate the status's MAC.
+fn record_drift(entry: &mut WorkspacePreview, drift: &DriftStatus) {
+    let [explains, edit, ignored] =
+        [drift.explains_plan, drift.accompanies_edit, drift.reverts_ignored].map(u8::from);
+    entry.basis += &format!(".{explains}{edit}{ignored}");
+}
+
+/// The drift in the entry's plan, as far as the gate depends on it.
+pub(super) fn recorded_drift(entry: &WorkspacePreview) -> Option<DriftStatus> {
+    let (_, flags) = entry.basis.split_once(COMPLETE)?;
+    let &[b'.', explains, edit, ignored] = flags.as_bytes() else {
+        return None;
+    };
+    Some(DriftStatus {
+        count: i64::try_from(entry.plan.as_ref()?.drift.len()).ok()?,
+        explains_plan: explains == b'1',
+        accompanies_edit: edit == b'1',
+        reverts_ignored: ignored == b'1',
+        ..DriftStatus::default()
+    })
 }
 
 /// Discards an outdated result. Its plan remains for comparison, as do earlier plans with one of the `decisions`.
@@ -221,9 +249,9 @@ fn backoff(first: Duration, failures: i32) -> Duration {
 }
 
 fn record_plan(entry: &mut WorkspacePreview, planned: Planned) {
-    let plan = planned.plan;
-    entry.uses_other_files = planned.uses_other_files;
-    entry.notes = Vec::from_iter(planned.notes.iter().map(|note| escape_line(note)));
+    let (plan, origin) = (planned.plan, planned.origin);
+    entry.uses_other_files = origin.uses_other_files;
+    entry.notes = Vec::from_iter(origin.notes.iter().map(|note| escape_line(note)));
     if plan.standing != Standing::Pending {
         entry.phase = PreviewPhase::NoChanges;
         return;
@@ -243,13 +271,16 @@ fn record_plan(entry: &mut WorkspacePreview, planned: Planned) {
         .take(MAX_ADDRESSES);
     entry.destructions = Vec::from_iter(destroyed.map(|address| format!("{address:.200}")));
     (entry.rules, entry.run) = (rules, planned.run);
+    if let Some(drift) = &plan.drift {
+        record_drift(entry, drift);
+    }
     // Reviews remain valid if the same commit has had no other result in between.
     let same = entry
         .earlier_plans
         .iter()
         .find(|earlier| earlier.digest == plan.digest);
     let published_at = (same
-        .filter(|same| same.head_commit == planned.head_commit && same.superseded_at.is_none()))
+        .filter(|same| same.head_commit == origin.head_commit && same.superseded_at.is_none()))
     .and_then(|same| same.published_at.clone());
     entry
         .earlier_plans
@@ -260,9 +291,9 @@ fn record_plan(entry: &mut WorkspacePreview, planned: Planned) {
         destroys: plan.summary.deletes + plan.summary.replaces,
         outputs: plan.summary.outputs,
         summary: plan.summary.text,
-        head_commit: planned.head_commit,
-        base_commit: planned.base_commit,
-        config_digest: planned.config_digest,
+        head_commit: origin.head_commit,
+        base_commit: origin.base_commit,
+        config_digest: origin.config_digest,
         basis: plan.basis,
         diff: plan.diff,
         published_at,
@@ -396,10 +427,38 @@ mod tests {
             rules: select_results(warnings),
             ..WorkspacePreview::default()
         };
-        let current = format!("{}{ALL_RESULTS}", entry.basis);
-        assert!(is_current(&entry, &current) && !has_all_results(&entry));
+        let current = format!("{}{COMPLETE}", entry.basis);
+        assert!(is_current(&entry, &current) && !is_complete(&entry));
         entry.basis = current;
-        assert!(has_all_results(&entry));
+        assert!(is_complete(&entry));
+    }
+
+    #[test]
+    fn the_kind_of_drift_is_recorded_without_outdating_the_entry() {
+        let basis = format!("files.plan.commit{COMPLETE}");
+        for flags in 0..8 {
+            let mut entry = WorkspacePreview {
+                phase: PreviewPhase::Planned,
+                basis: basis.clone(),
+                uses_other_files: true,
+                plan: Some(PreviewPlan {
+                    drift: vec!["a.b".to_owned()],
+                    ..plan('a')
+                }),
+                ..WorkspacePreview::default()
+            };
+            assert_eq!(recorded_drift(&entry), None);
+            let drift = DriftStatus {
+                count: 1,
+                explains_plan: flags & 1 != 0,
+                accompanies_edit: flags & 2 != 0,
+                reverts_ignored: flags & 4 != 0,
+                ..DriftStatus::default()
+            };
+            record_drift(&mut entry, &drift);
+            assert_eq!(recorded_drift(&entry), Some(drift));
+            assert!(is_current(&entry, &basis) && is_complete(&entry));
+        }
     }
 
     #[test]

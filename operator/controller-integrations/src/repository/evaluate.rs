@@ -30,7 +30,7 @@ use kube::{Api, ResourceExt};
 use tokio::sync::watch;
 
 use super::{
-    entry::{Evaluation, Planned},
+    entry::{Evaluation, Origin, Planned},
     target::{Branch, Target},
     trees::{Downloads, TreeRequest, Trees},
 };
@@ -59,14 +59,6 @@ struct Comparison {
     conflict: Option<String>,
 }
 
-/// What a plan needs to be interpreted.
-struct Origin {
-    base_commit: String,
-    config_digest: String,
-    uses_other_files: bool,
-    notes: Vec<String>,
-}
-
 pub(super) async fn run(subject: Subject, mut cancel: watch::Receiver<()>) -> Evaluation {
     let context = &subject.services.context;
     let prepare = async {
@@ -89,11 +81,7 @@ pub(super) async fn run(subject: Subject, mut cancel: watch::Receiver<()>) -> Ev
         Some(Ok(Outcome::Planned { plan, contents, .. })) => Evaluation::Planned(Box::new(Planned {
             plan: *plan,
             changes: contents.unwrap_or_default().changes,
-            head_commit: subject.head,
-            base_commit: origin.base_commit,
-            config_digest: origin.config_digest,
-            uses_other_files: origin.uses_other_files,
-            notes: origin.notes,
+            origin,
             run: name,
         })),
         Some(Err(RunError::Failed { reason, message })) => {
@@ -150,6 +138,7 @@ impl Subject {
             }
         };
         let origin = Origin {
+            head_commit: self.head.clone(),
             base_commit: trees.base.revision.clone(),
             config_digest: files.config_digest.clone(),
             uses_other_files: comparison.uses_other_files,

@@ -6,48 +6,55 @@ use std::{
 };
 
 use ashlar_api::{
-    Obstacle, ObstacleEffect, PreviewPhase, PullRequest, PullRequestStatus, Reason, Remover, WorkspacePreview,
+    Obstacle, ObstacleEffect, PreviewPhase, PullRequest, PullRequestStatus, Reason, Remover, Workspace,
+    WorkspacePreview,
 };
 use ashlar_controller_model::pull_request::entry;
 use ashlar_controller_reconciler::{
     cluster::{approvals, index::ObjectKey},
-    workspace::proposal::ForecastFacts,
+    workspace::{
+        context::Context,
+        proposal::{ForecastFacts, ForecastSubject, Proposal, Upstream},
+    },
 };
 use ashlar_policy::Review;
 use jiff::Timestamp;
+use kube::ResourceExt;
 use tokio::time::Instant;
 
 use super::{
-    comment::Overlap,
-    entry::has_all_results,
+    entry::{is_complete, recorded_drift},
     store::{Store, Tracked},
     target::Targets,
 };
 use crate::task::Task;
 
-/// Verifying PlanApprovals costs several requests, so they are reused for this long unless one changes.
-const REVIEWS_LIFETIME: Duration = Duration::from_secs(300);
+/// Verifying PlanApprovals and reading a state cost several requests, so the results are reused for this long.
+const CACHE_LIFETIME: Duration = Duration::from_secs(300);
 /// The size limit of an entry's `obstacles`.
 const MAX_OBSTACLES: usize = 24;
 
 #[derive(Default)]
 pub(super) struct Forecasts {
     /// By the name of the Workspace.
-    reviews: BTreeMap<String, CachedReviews>,
+    cache: BTreeMap<String, CachedFacts>,
 }
 
-struct CachedReviews {
-    digests: Vec<String>,
+struct CachedFacts {
+    /// The generation of the Workspace, and the digests of its previews.
+    key: (Option<i64>, Vec<String>),
     read_at: Instant,
-    result: Result<Vec<Review>, String>,
+    reviews: Result<Vec<Review>, String>,
+    is_new_to_flux: Result<bool, String>,
 }
 
 impl Forecasts {
-    /// Discards the PlanApprovals that may be outdated.
+    /// Discards the facts that may be outdated. The next apply or empty plan ends a switch to Flux.
     pub(super) fn expire(&mut self, namespace: &str, changed: &BTreeSet<ObjectKey>) {
-        self.reviews.retain(|name, cached| {
-            cached.result.is_ok()
-                && cached.read_at.elapsed() < REVIEWS_LIFETIME
+        self.cache.retain(|name, cached| {
+            cached.reviews.is_ok()
+                && cached.is_new_to_flux == Ok(false)
+                && cached.read_at.elapsed() < CACHE_LIFETIME
                 && !changed.contains(&approvals::watch_key(namespace, name))
         });
     }
@@ -56,7 +63,7 @@ impl Forecasts {
     pub(super) async fn update(&mut self, task: &Task, targets: &Targets, store: &mut Store, has_host: bool) {
         for tracked in store.requests.values_mut() {
             let is_open = tracked.is_open();
-            tracked.overlaps.clear();
+            tracked.forecasts.clear();
             for entry in &mut tracked.status.workspaces {
                 let obstacle = (is_open && has_forecast(entry)).then(|| {
                     unknown(
@@ -68,47 +75,38 @@ impl Forecasts {
             }
         }
         let (context, now) = (task.context(), Timestamp::now());
-        let mut policies = None;
+        let mut previewed = Vec::new();
         for (name, target) in targets.by_name.iter().filter(|_| has_host) {
             let open = store.requests.values().filter(|tracked| tracked.is_open());
             let entries = open.filter_map(|tracked| entry(&tracked.status, name));
             let entries = Vec::from_iter(entries.filter(|entry| has_forecast(entry)));
-            if entries.is_empty() {
-                continue;
+            if !entries.is_empty() {
+                self.read(context, &target.workspace, &entries).await;
+                previewed.push((
+                    name,
+                    &target.workspace,
+                    Upstream::read(context, &target.workspace).await,
+                ));
             }
-            let digests = Vec::from_iter(
-                entries
-                    .iter()
-                    .flat_map(|entry| &entry.plan)
-                    .map(|plan| &*plan.digest),
-            );
-            if self
-                .reviews
-                .get(name)
-                .is_none_or(|cached| cached.digests != digests)
-            {
-                let cached = CachedReviews {
-                    result: ForecastFacts::read_reviews(context, &target.workspace, &digests).await,
-                    digests: digests.into_iter().map(str::to_owned).collect(),
-                    read_at: Instant::now(),
-                };
-                self.reviews.insert(name.clone(), cached);
-            }
-            if policies.is_none() {
-                policies = Some(
-                    context
-                        .policies
-                        .read(&context.cached_client, &task.namespace)
-                        .await,
-                );
-            }
-            let Some((policies, cached)) = policies.as_ref().zip(self.reviews.get(name)) else {
+        }
+        if previewed.is_empty() {
+            return;
+        }
+        let policies = context
+            .policies
+            .read(&context.cached_client, &task.namespace)
+            .await;
+        previewed.sort_by_key(|(.., upstream)| upstream.as_ref().map_or(0, Upstream::rank));
+        for (name, workspace, upstream) in &previewed {
+            let Some(cached) = self.cache.get(*name) else {
                 continue;
             };
             let facts = ForecastFacts {
-                workspace: &target.workspace,
-                policies,
-                reviews: &cached.result,
+                workspace,
+                policies: &policies,
+                reviews: &cached.reviews,
+                upstream,
+                is_new_to_flux: &cached.is_new_to_flux,
                 requests: Vec::from_iter(
                     store
                         .requests
@@ -118,26 +116,75 @@ impl Forecasts {
                 now,
             };
             for tracked in store.requests.values_mut().filter(|tracked| tracked.is_open()) {
-                let mut entries = tracked.status.workspaces.iter_mut();
-                let Some(entry) = entries.find(|entry| entry.name == *name && has_forecast(entry)) else {
-                    continue;
-                };
-                let forecast = facts.forecast(context, &tracked.object.spec, entry);
-                entry.obstacles = forecast.obstacles;
-                if !has_all_results(entry) {
-                    entry.obstacles.truncate(MAX_OBSTACLES - 1);
-                    entry.obstacles.push(unknown(
-                        "An earlier release recorded only the first rule results of this preview.",
-                        "Push a commit, or request a reconcile of the Workspace.",
-                    ));
-                }
-                let overlap = Overlap {
-                    held: forecast.held,
-                    pending: forecast.pending,
-                };
-                tracked.overlaps.insert(name.clone(), overlap);
+                record(context, &facts, name, tracked);
             }
         }
+    }
+
+    /// Fills the cache for a Workspace with these previews.
+    async fn read(&mut self, context: &Context, workspace: &Workspace, entries: &[&WorkspacePreview]) {
+        let plans = Vec::from_iter(entries.iter().filter_map(|entry| entry.plan.as_ref()));
+        let digests = Vec::from_iter(plans.iter().map(|plan| &*plan.digest));
+        let key = (
+            workspace.metadata.generation,
+            Vec::from_iter(plans.iter().map(|plan| plan.digest.clone())),
+        );
+        let name = workspace.name_any();
+        if self.cache.get(&name).is_some_and(|cached| cached.key == key) {
+            return;
+        }
+        let is_new_to_flux = match workspace.spec.source.source_ref {
+            // The switch matters only to a plan that deletes objects.
+            Some(_) if plans.iter().any(|plan| plan.destroys > 0) => {
+                let read = async {
+                    Proposal::read(context, workspace)
+                        .await?
+                        .was_applied_without_flux()
+                        .await
+                };
+                Box::pin(read).await.map_err(|problem| problem.message)
+            }
+            _ => Ok(false),
+        };
+        let cached = CachedFacts {
+            key,
+            reviews: ForecastFacts::read_reviews(context, workspace, &digests).await,
+            read_at: Instant::now(),
+            is_new_to_flux,
+        };
+        self.cache.insert(name, cached);
+    }
+}
+
+/// Adds one Workspace's forecast to a pull request.
+fn record(context: &Context, facts: &ForecastFacts<'_>, name: &str, tracked: &mut Tracked) {
+    let previews = &mut tracked.status.workspaces;
+    let Some(index) = previews
+        .iter()
+        .position(|entry| entry.name == name && has_forecast(entry))
+    else {
+        return;
+    };
+    let subject = ForecastSubject {
+        request: &tracked.object.spec,
+        entry: &previews[index],
+        drift: recorded_drift(&previews[index]),
+        previews,
+    };
+    let mut forecast = facts.forecast(context, subject);
+    set_obstacles(&mut previews[index], std::mem::take(&mut forecast.obstacles));
+    tracked.forecasts.insert(name.to_owned(), forecast);
+}
+
+/// The plan of an earlier release can have obstacles that its entry does not show.
+fn set_obstacles(entry: &mut WorkspacePreview, obstacles: Vec<Obstacle>) {
+    entry.obstacles = obstacles;
+    if entry.plan.is_some() && !is_complete(entry) {
+        entry.obstacles.truncate(MAX_OBSTACLES - 1);
+        entry.obstacles.push(unknown(
+            "An earlier release created this preview, and did not record everything that can stop its plan.",
+            "Push a commit, or request a reconcile of the Workspace.",
+        ));
     }
 }
 
@@ -174,4 +221,30 @@ fn excerpt(tracked: &Tracked, workspace: &str) -> Option<PullRequest> {
             ..PullRequestStatus::default()
         }),
     })
+}
+
+#[cfg(test)]
+mod tests {
+    use ashlar_api::PreviewPlan;
+
+    use super::*;
+
+    #[test]
+    fn the_plan_of_an_earlier_release_always_has_an_obstacle() {
+        for (basis, expected) in [
+            ("files.plan.commit", &["Unreadable"][..]),
+            ("files.plan.commit.all", &[]),
+        ] {
+            let mut entry = WorkspacePreview {
+                basis: basis.to_owned(),
+                plan: Some(PreviewPlan::default()),
+                ..WorkspacePreview::default()
+            };
+            set_obstacles(&mut entry, Vec::new());
+            assert_eq!(
+                Vec::from_iter(entry.obstacles.iter().map(|obstacle| &*obstacle.reason)),
+                expected
+            );
+        }
+    }
 }

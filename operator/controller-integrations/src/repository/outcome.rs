@@ -2,9 +2,9 @@
 
 use ashlar_api::{
     MergeOutcome, MergePhase, PlanKind, PullRequestState, Reason, Standing, Workspace, WorkspacePreview,
-    escape_line,
+    approval_progress, escape_line,
 };
-use ashlar_controller_model::pull_request::{difference, progress};
+use ashlar_controller_model::pull_request::difference;
 use ashlar_githost::{Host, HostError, HostErrorKind};
 
 use super::{
@@ -141,7 +141,7 @@ fn of_workspace(workspace: &Workspace, entry: &WorkspacePreview, head: &str) -> 
                 ),
                 _ => format!("The plan ({}) needs approval.", plan.summary.text),
             };
-            if let Some(progress) = progress(&status.obstacles) {
+            if let Some(progress) = approval_progress(&status.obstacles) {
                 message += &format!(" Approvals: {} of {}.", progress.present, progress.required);
             }
             outcome(MergePhase::AwaitingApproval, &message)

@@ -109,13 +109,6 @@ impl<'a> Reporter<'a> {
     /// Returns the host's time, if it posted the status.
     async fn write_status(&self, tracked: &mut Tracked) -> Result<Option<Timestamp>, Failure> {
         let (wanted, status) = (self.commit_status(tracked), &mut tracked.status);
-        let digests = Vec::from_iter(
-            status
-                .workspaces
-                .iter()
-                .flat_map(|entry| &entry.plan)
-                .map(|plan| &plan.digest),
-        );
         let facts = hash(&json!([
             status.head_commit,
             wanted.context,
@@ -123,7 +116,7 @@ impl<'a> Reporter<'a> {
             wanted.target_url,
             status.result,
             status.message,
-            digests
+            digests(status)
         ]));
         let must_publish =
             self.repository.spec.pull_requests.comment == CommentMode::None && has_unpublished_plan(status);
@@ -173,19 +166,12 @@ impl<'a> Reporter<'a> {
                 status,
                 is_detailed: mode == CommentMode::Diff,
                 diffs,
-                overlaps: &tracked.overlaps,
+                forecasts: &tracked.forecasts,
                 dependents: &dependents,
                 link: link.as_deref(),
             })
         };
-        let plans = Vec::from_iter(
-            status
-                .workspaces
-                .iter()
-                .flat_map(|entry| &entry.plan)
-                .map(|plan| &plan.digest),
-        );
-        let facts = hash(&json!([text(&BTreeMap::new()), mode, plans]));
+        let facts = hash(&json!([text(&BTreeMap::new()), mode, digests(status)]));
         if status.report.comment_hash.as_ref() == Some(&facts) && !has_unpublished_plan(status) {
             return Ok(None);
         }
@@ -315,6 +301,11 @@ impl<'a> Reporter<'a> {
         }
         Ok(())
     }
+}
+
+fn digests(status: &PullRequestStatus) -> Vec<&String> {
+    let plans = status.workspaces.iter().flat_map(|entry| &entry.plan);
+    plans.map(|plan| &plan.digest).collect()
 }
 
 /// Whether an entry justifies a comment. A pull request can be merged before its preview has finished.

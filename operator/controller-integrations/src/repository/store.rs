@@ -14,8 +14,9 @@ use ashlar_controller_model::{
     field_manager::post_params,
     pull_request::{mac, owner_uid, verified},
 };
-use ashlar_controller_reconciler::cluster::{
-    approvals::StoredApproval, custom, identity::Identity, index::ObjectKey,
+use ashlar_controller_reconciler::{
+    cluster::{approvals::StoredApproval, custom, identity::Identity, index::ObjectKey},
+    workspace::proposal::Forecast,
 };
 use jiff::{SignedDuration, Timestamp};
 use kube::{
@@ -26,7 +27,7 @@ use kube::{
 use serde::de::DeserializeOwned;
 use tokio::time::Instant;
 
-use super::{comment::Overlap, entry::is_followed};
+use super::entry::is_followed;
 use crate::{condition::Problem, task::Task};
 
 /// How long a pull request remains after everything about it has been reported, or has failed to be.
@@ -42,8 +43,8 @@ pub(super) struct Tracked {
     /// The status to store. Its head commit is empty until the host has reported the pull request.
     pub(super) status: PullRequestStatus,
     pub(super) progress: Progress,
-    /// For each Workspace, the previewed changes that are held or already pending.
-    pub(super) overlaps: BTreeMap<String, Overlap>,
+    /// By the name of the Workspace. Their obstacles are moved to the status.
+    pub(super) forecasts: BTreeMap<String, Forecast>,
     /// Whether each revision of a Workspace contains the merge.
     pub(super) contains_merge: BTreeMap<String, bool>,
     /// Whether Plans or Runs may have become obsolete.
@@ -79,7 +80,7 @@ impl Tracked {
             status: object.status.clone().unwrap_or_default(),
             object,
             progress: Progress::default(),
-            overlaps: BTreeMap::new(),
+            forecasts: BTreeMap::new(),
             contains_merge: BTreeMap::new(),
             needs_pruning: true,
             reviews_read_at: None,

@@ -1,6 +1,7 @@
 //! Builds the request that plans other files with a Workspace's settings and state. It writes nothing.
 
 mod forecast;
+mod upstream;
 
 use ashlar_api::{PreviewSettings, Reason, Workspace, WorkspaceSpec, WorkspaceStatus};
 use ashlar_controller_model::{
@@ -20,7 +21,10 @@ use ashlar_state::State;
 use ashlar_store::kube::WorkspaceKeys;
 use jiff::Timestamp;
 
-pub use self::forecast::{Forecast, ForecastFacts};
+pub use self::{
+    forecast::{Forecast, ForecastFacts, ForecastSubject},
+    upstream::Upstream,
+};
 use super::{
     context::Context,
     read::{StoredState, inputs::read_objects, read_state, state_keys},
@@ -100,6 +104,12 @@ impl<'a> Proposal<'a> {
 
     pub fn timeout(&self) -> std::time::Duration {
         Schedule::of(self.workspace).timeout
+    }
+
+    /// Whether the last apply used a source other than Flux. An earlier release did not record it.
+    pub async fn was_applied_without_flux(&self) -> Result<bool, Problem> {
+        let record = StateRecord::read(&self.state().await?.stored);
+        Ok(record.baseline.is_from_flux == Some(false))
     }
 
     /// The request has the preview's credentials, and a description of the Workspace's own for the digest.

@@ -51,6 +51,7 @@ fn a_listed_review_counts(fixture: &Fixture<StandIn>) -> Result<()> {
     let host = &fixture.host;
     let (number, head) = propose_resource(host, "second")?;
     let digest = wait_published(fixture, number, &head)?;
+    fixture.wait_comment(number, &["Reviews on the Git host can also approve the plan."])?;
     host.review(number, LISTED, Verdict::Approve)?;
     merge(host, number)?;
     fixture.wait_applied(APP, &digest)?;

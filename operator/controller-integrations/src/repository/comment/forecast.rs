@@ -1,48 +1,39 @@
 //! The parts of a comment that say what the merge would do. A comment can be public, so they use no obstacle's message, which
 //! can quote errors, users and their comments.
 
-use ashlar_api::{ChangeSet, Obstacle, ObstacleEffect, PreviewPhase, Reason, WorkspacePreview};
-use ashlar_controller_model::{change_set, pull_request::progress};
+use ashlar_api::{
+    ChangeSet, Obstacle, ObstacleEffect, PreviewPhase, Reason, WorkspacePreview, approval_progress,
+};
+use ashlar_controller_model::change_set;
+use ashlar_controller_reconciler::workspace::proposal::Forecast;
 
 use super::markdown::{code, count};
 
 const MAX_CHANGES: usize = 10;
 
-/// The changes of a preview that do not come from its pull request alone.
-#[derive(Default)]
-pub(crate) struct Overlap {
-    pub(crate) held: ChangeSet,
-    pub(crate) pending: ChangeSet,
+/// Names the changes that do not come from the pull request alone, and another way to approve the plan.
+pub(super) fn notes(forecast: &Forecast) -> impl Iterator<Item = String> {
+    let held = "These changes are **held**, and an approval of this plan releases them";
+    let pending = "These changes are already pending on the target branch";
+    let notes = [
+        list(held, &forecast.held),
+        list(pending, &forecast.pending),
+        forecast.accepts_reviews.then(|| Forecast::REVIEWS.to_owned()),
+    ];
+    notes.into_iter().flatten()
 }
 
-impl Overlap {
-    pub(super) fn notes(&self) -> impl Iterator<Item = String> {
-        let kinds = [
-            (
-                "These changes are **held**, and an approval of this plan releases them",
-                &self.held,
-            ),
-            (
-                "These changes are already pending on the target branch",
-                &self.pending,
-            ),
-        ];
-        kinds
-            .into_iter()
-            .filter(|(_, changes)| !changes.is_empty())
-            .map(|(label, changes)| {
-                let pairs = Vec::from_iter(change_set::pairs(changes));
-                let named = pairs
-                    .iter()
-                    .take(MAX_CHANGES)
-                    .map(|(action, address)| code(&format!("{action} {address}")));
-                let mut list = Vec::from_iter(named).join(", ");
-                if pairs.len() > MAX_CHANGES {
-                    list += &format!(" and {} more", pairs.len() - MAX_CHANGES);
-                }
-                format!("{label}: {list}.")
-            })
+fn list(label: &str, changes: &ChangeSet) -> Option<String> {
+    let pairs = Vec::from_iter(change_set::pairs(changes));
+    let named = pairs
+        .iter()
+        .take(MAX_CHANGES)
+        .map(|(action, address)| code(&format!("{action} {address}")));
+    let mut list = Vec::from_iter(named).join(", ");
+    if pairs.len() > MAX_CHANGES {
+        list += &format!(" and {} more", pairs.len() - MAX_CHANGES);
     }
+    (!changes.is_empty()).then(|| format!("{label}: {list}."))
 }
 
 /// The table cell for one Workspace. It is empty if there is no plan and nothing is known to be in the way.
@@ -53,7 +44,7 @@ pub(super) fn effect(entry: &WorkspacePreview) -> String {
         Some(code(&obstacle.reason))
     };
     if let Some(reason) = first(ObstacleEffect::Deny) {
-        return format!("Never applied ({reason})");
+        return format!("Not applied ({reason})");
     }
     if obstacles
         .iter()
@@ -61,7 +52,7 @@ pub(super) fn effect(entry: &WorkspacePreview) -> String {
     {
         return "Unknown".to_owned();
     }
-    let approval = match progress(obstacles) {
+    let approval = match approval_progress(obstacles) {
         Some(progress) => Some(format!(
             "Needs {} ({} of {})",
             count(progress.required, "approval"),
@@ -74,7 +65,7 @@ pub(super) fn effect(entry: &WorkspacePreview) -> String {
         (Some(approval), Some(reason)) => format!("{approval}, and is delayed ({reason})"),
         (Some(approval), None) => approval,
         (None, Some(reason)) => format!("Delayed ({reason})"),
-        (None, None) if entry.phase == PreviewPhase::Planned => "Applies automatically".to_owned(),
+        (None, None) if entry.phase == PreviewPhase::Planned => "Expected to apply automatically".to_owned(),
         (None, None) => String::new(),
     }
 }

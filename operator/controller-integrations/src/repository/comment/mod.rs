@@ -15,9 +15,10 @@ mod tally;
 use std::collections::BTreeMap;
 
 use ashlar_api::{PlanDiff, PullRequestState, PullRequestStatus};
+use ashlar_controller_reconciler::workspace::proposal::Forecast;
 
+pub(super) use self::tally::summarize;
 use self::{budget::Section, commands::Commands};
-pub(super) use self::{forecast::Overlap, tally::summarize};
 
 /// GitHub accepts 65,536 characters, and the other hosts more.
 const MAX_BYTES: usize = 60_000;
@@ -34,7 +35,7 @@ pub(super) struct Report<'a> {
     /// The diffs by Workspace name. An entry can be missing.
     pub(super) diffs: &'a BTreeMap<String, PlanDiff>,
     /// By Workspace name. An entry can be missing.
-    pub(super) overlaps: &'a BTreeMap<String, Overlap>,
+    pub(super) forecasts: &'a BTreeMap<String, Forecast>,
     /// Unaffected Workspaces that depend on an affected one whose outputs change.
     pub(super) dependents: &'a [String],
     /// The pull request's page in the console.
@@ -91,7 +92,7 @@ pub(super) fn render(report: &Report<'_>) -> String {
             true => sections::errors(&entries),
             false => sections::failures(&entries, &commands),
         },
-        sections::notes(&entries, report.overlaps),
+        sections::notes(&entries, report.forecasts),
         sections::dependents(report.dependents),
         next_steps,
     ]);

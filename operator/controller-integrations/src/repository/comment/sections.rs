@@ -4,11 +4,12 @@ use std::collections::BTreeMap;
 
 use ashlar_api::{PreviewPhase, RuleEffect, WorkspacePreview, escape_controls};
 use ashlar_controller_model::message::truncate_to;
+use ashlar_controller_reconciler::workspace::proposal::Forecast;
 
 use super::{
     budget::Section,
     commands::Commands,
-    forecast::{self, Overlap},
+    forecast,
     markdown::{code, count, fenced_line, name, prose, row, short_hash},
     tally::destroys,
 };
@@ -88,7 +89,8 @@ pub(super) fn workspaces(entries: &[&WorkspacePreview], is_open: bool) -> Sectio
     });
     let heading = match is_open {
         true => {
-            "#### Workspaces\n\n| Workspace | Result | Changes | Digest | If merged |\n|---|---|---|---|---|\n"
+            "#### Workspaces\n\nThe last column is a forecast. Each Workspace plans again after the merge, and later changes can still stop its apply.\n\n\
+             | Workspace | Result | Changes | Digest | If merged |\n|---|---|---|---|---|\n"
         }
         false => "#### Workspaces\n\n| Workspace | Result | Changes | Digest |\n|---|---|---|---|\n",
     };
@@ -133,14 +135,14 @@ fn failure(entry: &WorkspacePreview) -> String {
     }
 }
 
-pub(super) fn notes(entries: &[&WorkspacePreview], overlaps: &BTreeMap<String, Overlap>) -> Section {
+pub(super) fn notes(entries: &[&WorkspacePreview], forecasts: &BTreeMap<String, Forecast>) -> Section {
     let mut items = Vec::new();
     for entry in entries {
         let message = entry.message.as_ref().filter(|_| !is_failed(entry));
         let notes = message.into_iter().chain(&entry.notes).map(|note| prose(note));
-        let overlap = overlaps.get(&entry.name).into_iter().flat_map(Overlap::notes);
+        let predicted = forecasts.get(&entry.name).into_iter().flat_map(forecast::notes);
         items.extend(
-            overlap
+            predicted
                 .chain(notes)
                 .map(|note| format!("- {}: {note}\n", name(&entry.name))),
         );

@@ -1,8 +1,9 @@
 //! Predicts what a merge would do, by applying a Workspace's rules to the plan of a preview. The gate never uses the result.
 
 use ashlar_api::{
-    ChangeSet, Obstacle, PlanKind, PlanStatus, PlanSummary, PreviewPlan, PullRequest, PullRequestSpec,
-    PullRequestState, RuleResult, Standing, UnappliedPlan, Workspace, WorkspacePreview, WorkspaceStatus,
+    ApprovalMethod, ChangeSet, DriftStatus, Obstacle, PlanKind, PlanStatus, PlanSummary, PreviewPlan,
+    PullRequest, PullRequestSpec, PullRequestState, RuleResult, RunReviews, Standing, UnappliedPlan,
+    Workspace, WorkspacePreview, WorkspaceStatus,
 };
 use ashlar_controller_model::{
     change_set, policies::Policies, request::plan_kind, rules_mac, time::status_time,
@@ -12,6 +13,7 @@ use ashlar_policy::Review;
 use ashlar_store::kube::{OperatorKey, WorkspaceKeys};
 use jiff::Timestamp;
 
+use super::upstream::Upstream;
 use crate::{
     policy::{
         self,
@@ -36,6 +38,25 @@ pub struct Forecast {
     pub held: ChangeSet,
     /// The changes of the preview that the Workspace's own pending plan also has.
     pub pending: ChangeSet,
+    /// Whether reviews on the Git host could take the place of the missing approval.
+    pub accepts_reviews: bool,
+}
+
+impl Forecast {
+    /// Describes [`Self::accepts_reviews`] to a user.
+    pub const REVIEWS: &str =
+        "Reviews on the Git host can also approve the plan. They are counted after the merge.";
+}
+
+/// The preview of one pull request for one Workspace.
+pub struct ForecastSubject<'a> {
+    pub request: &'a PullRequestSpec,
+    /// Its rule results must be complete, and come from the current rules.
+    pub entry: &'a WorkspacePreview,
+    /// The drift in the entry's plan.
+    pub drift: Option<DriftStatus>,
+    /// All entries of the pull request. Those of the Workspace's dependencies must already have their obstacles.
+    pub previews: &'a [WorkspacePreview],
 }
 
 /// The facts that all previews of one Workspace share.
@@ -43,6 +64,9 @@ pub struct ForecastFacts<'a> {
     pub workspace: &'a Workspace,
     pub policies: &'a Result<Policies, String>,
     pub reviews: &'a Result<Vec<Review>, String>,
+    pub upstream: &'a Result<Upstream, String>,
+    /// Whether the source is a Flux source, and that of the last apply was not.
+    pub is_new_to_flux: &'a Result<bool, String>,
     /// The PullRequests that have a plan for the Workspace. Their statuses must be authentic.
     pub requests: Vec<PullRequest>,
     pub now: Timestamp,
@@ -62,23 +86,17 @@ impl ForecastFacts<'_> {
             .await
     }
 
-    /// The rule results of `entry` must be complete, and come from the current rules.
-    pub fn forecast(
-        &self,
-        context: &Context,
-        request: &PullRequestSpec,
-        entry: &WorkspacePreview,
-    ) -> Forecast {
-        self.forecast_with(&context.options, &context.key, request, entry)
+    pub fn forecast(&self, context: &Context, preview: ForecastSubject<'_>) -> Forecast {
+        self.forecast_with(&context.options, &context.key, preview)
     }
 
-    fn forecast_with(
-        &self,
-        options: &Options,
-        key: &OperatorKey,
-        request: &PullRequestSpec,
-        entry: &WorkspacePreview,
-    ) -> Forecast {
+    fn forecast_with(&self, options: &Options, key: &OperatorKey, preview: ForecastSubject<'_>) -> Forecast {
+        let ForecastSubject {
+            request,
+            entry,
+            drift,
+            previews,
+        } = preview;
         let (workspace, reference) = (self.workspace, WorkspaceRef::of(self.workspace));
         let subject = Subject {
             schedule: Schedule::of(workspace),
@@ -103,9 +121,22 @@ impl ForecastFacts<'_> {
         }
         (status.plan, status.last_failure, status.continuation) = (None, None, None);
         if let Some(preview) = &entry.plan {
-            self.insert_plan(&mut status, preview, &entry.rules, &subject.keys);
+            self.insert_plan(&mut status, preview, &entry.rules, drift, &subject.keys);
         }
-        let observed = Observation::of_preview(&subject, status, self.decisions(request, &entry.name));
+        let mut observed = Observation::of_preview(&subject, status, self.decisions(request, &entry.name));
+        observed.blocker = self
+            .upstream
+            .iter()
+            .find_map(|upstream| upstream.blocker(previews));
+        observed.is_new_to_flux = *self.is_new_to_flux == Ok(true);
+        let errors = [self.upstream.as_ref().err(), self.is_new_to_flux.as_ref().err()];
+        let error = errors.into_iter().flatten().next().cloned();
+        observed.unreadable = error.or_else(|| source_problem(workspace));
+        forecast.accepts_reviews =
+            observed.approval.pull_request_reviews.is_some() && accepts_reviews(observed.clone());
+        if forecast.accepts_reviews {
+            observed.findings.host.explanation = vec![Forecast::REVIEWS.to_owned()];
+        }
         forecast.obstacles = assess(&observed).to_status(&observed, None);
         let Some(plan) = &observed.plan else {
             return forecast;
@@ -133,6 +164,7 @@ impl ForecastFacts<'_> {
         status: &mut WorkspaceStatus,
         preview: &PreviewPlan,
         results: &[RuleResult],
+        drift: Option<DriftStatus>,
         keys: &WorkspaceKeys,
     ) {
         let (spec, digest) = (&self.workspace.spec, &preview.digest);
@@ -155,7 +187,7 @@ impl ForecastFacts<'_> {
             operation: None,
             cause: None,
             diff: None,
-            drift: None,
+            drift,
             changes: Vec::new(),
             truncated: false,
             warnings: Vec::new(),
@@ -184,16 +216,32 @@ impl ForecastFacts<'_> {
             assumed.require_merge(reviews);
             merged.rejected = rejected_previews(&self.requests, workspace, reviews);
         }
-        let policies = self.policies.as_ref().map(|policies| Policies {
-            by_name: policies.by_name.clone(),
-            namespace_labels: policies.namespace_labels.clone(),
-        });
         Decisions {
-            policies: policies.map_err(Clone::clone),
+            policies: self.policies.clone(),
             reviews,
             merged,
         }
     }
+}
+
+/// Asks the rules whether the plan would pass with enough reviews on the Git host.
+fn accepts_reviews(mut observed: Observation) -> bool {
+    observed.findings.host.reviews = Some(RunReviews::default());
+    let assessment = assess(&observed);
+    assessment.approvals.method == ApprovalMethod::PullRequestReviews && assessment.at_gate().is_none()
+}
+
+/// A source that has stopped working keeps the merge from being fetched, unless the merge fixes it. One that never worked
+/// usually lacks a directory that the pull request adds.
+fn source_problem(workspace: &Workspace) -> Option<String> {
+    let status = workspace.status.as_ref()?;
+    let revision = status.source.as_ref()?.revision.as_ref()?;
+    let mut conditions = status.conditions.iter();
+    let is_failing =
+        conditions.any(|condition| condition.type_ == "SourceReady" && condition.status == "False");
+    is_failing.then(|| {
+        format!("The Workspace has fetched no revision after {revision:.150}, and may not fetch the merge. See its SourceReady condition.")
+    })
 }
 
 #[cfg(test)]

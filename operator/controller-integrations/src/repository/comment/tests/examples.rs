@@ -88,9 +88,11 @@ fn a_summary_leads_with_destructions_and_omits_diagnostics() {
 
         #### Workspaces
 
+        The last column is a forecast. Each Workspace plans again after the merge, and later changes can still stop its apply.
+
         | Workspace | Result | Changes | Digest | If merged |
         |---|---|---|---|---|
-        | `db` | **Denied** | `+0 ~0 -2` | `ab12ab12ab12` | Never applied (`PolicyDenied`) |
+        | `db` | **Denied** | `+0 ~0 -2` | `ab12ab12ab12` | Not applied (`PolicyDenied`) |
         | `dns` | **Failed** |  |  |  |
         | `app` | Planned | `+1 ~2 -0`, 1 output | `ab12ab12ab12` | Needs 1 approval (0 of 1) |
         | `cache` | Waiting |  |  |  |
@@ -146,6 +148,8 @@ fn a_detailed_comment_adds_errors_and_diffs() {
           - `kiln_pot.b`
 
         #### Workspaces
+
+        The last column is a forecast. Each Workspace plans again after the merge, and later changes can still stop its apply.
 
         | Workspace | Result | Changes | Digest | If merged |
         |---|---|---|---|---|

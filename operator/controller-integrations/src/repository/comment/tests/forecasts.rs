@@ -6,13 +6,13 @@ use ashlar_api::{
     PullRequestState, WorkspacePreview,
 };
 
-use super::{Fixture, Overlap, needs_approvals, obstacle, planned};
+use super::{Fixture, Forecast, needs_approvals, obstacle, planned};
 
 #[test]
 fn a_row_says_what_the_merge_does_and_approval_is_offered_only_if_needed() {
     let frozen = || obstacle(Delay, "Frozen");
     for (obstacles, cell, is_approvable) in [
-        (vec![], "Applies automatically", false),
+        (vec![], "Expected to apply automatically", false),
         (vec![needs_approvals(1, 2)], "Needs 2 approvals (1 of 2)", true),
         (
             vec![needs_approvals(0, 1), frozen()],
@@ -27,7 +27,7 @@ fn a_row_says_what_the_merge_does_and_approval_is_offered_only_if_needed() {
         (vec![frozen()], "Delayed (`Frozen`)", false),
         (
             vec![frozen(), obstacle(Deny, "PlanOnly")],
-            "Never applied (`PlanOnly`)",
+            "Not applied (`PlanOnly`)",
             false,
         ),
         (vec![obstacle(Delay, "Unreadable")], "Unknown", false),
@@ -46,18 +46,21 @@ fn a_row_says_what_the_merge_does_and_approval_is_offered_only_if_needed() {
 }
 
 #[test]
-fn held_and_pending_changes_are_named() {
+fn held_and_pending_changes_and_host_reviews_are_named() {
     let changes = |address: &str| ChangeSet::from([("update".to_owned(), [address.to_owned()].into())]);
     let mut fixture = Fixture::new([planned("app", "+1 ~2 -0", 0)]);
-    let overlap = Overlap {
+    let forecast = Forecast {
         held: changes("a.db"),
         pending: changes("a.web"),
+        accepts_reviews: true,
+        ..Forecast::default()
     };
-    fixture.overlaps.insert("app".to_owned(), overlap);
+    fixture.forecasts.insert("app".to_owned(), forecast);
     let text = fixture.render();
     for expected in [
         "- `app`: These changes are **held**, and an approval of this plan releases them: `update a.db`.\n",
         "- `app`: These changes are already pending on the target branch: `update a.web`.\n",
+        "- `app`: Reviews on the Git host can also approve the plan. They are counted after the merge.\n",
     ] {
         assert!(text.contains(expected), "{text}");
     }

@@ -13,7 +13,7 @@ use ashlar_api::{
 };
 use serde_json::json;
 
-use super::{Overlap, Report, render};
+use super::{Forecast, Report, render};
 
 const MARKER: &str = "<!-- ashlar:team/infra -->";
 
@@ -22,7 +22,7 @@ struct Fixture {
     status: PullRequestStatus,
     is_detailed: bool,
     diffs: BTreeMap<String, PlanDiff>,
-    overlaps: BTreeMap<String, Overlap>,
+    forecasts: BTreeMap<String, Forecast>,
     dependents: Vec<String>,
 }
 
@@ -54,7 +54,7 @@ impl Fixture {
             status: &self.status,
             is_detailed: self.is_detailed,
             diffs: &self.diffs,
-            overlaps: &self.overlaps,
+            forecasts: &self.forecasts,
             dependents: &self.dependents,
         })
     }

@@ -112,11 +112,12 @@ impl Random {
             }))
             .unwrap();
             let changes = ashlar_api::ChangeSet::from([(self.text(), self.texts(12).into_iter().collect())]);
-            let overlap = super::Overlap {
+            let forecast = super::Forecast {
                 held: changes.clone(),
                 pending: changes,
+                ..Default::default()
             };
-            fixture.overlaps.insert(entry.name.clone(), overlap);
+            fixture.forecasts.insert(entry.name.clone(), forecast);
             fixture.add_diff(&entry.name, &review, &self.texts(200).concat());
         }
         fixture.is_detailed = self.pick(&[true, true, false]);

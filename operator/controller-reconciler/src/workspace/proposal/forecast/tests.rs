@@ -1,11 +1,14 @@
 //! The forecast for pull request 7, which updates `a.db` and creates `a.b`.
 
-use ashlar_api::{ApprovalDecision, Hold, PlanApprovalSpec, PullRequestStatus};
+use ashlar_api::{ApprovalDecision, Hold, PlanApprovalSpec, PreviewPhase, PullRequestStatus, WorkspaceKey};
 use ashlar_controller_model::change_set::parse;
 use serde_json::{Value, json};
 
 use super::*;
-use crate::workspace::tests::plan;
+use crate::{
+    cluster::dependencies::{Blocker, Dependencies, Peer},
+    workspace::tests::plan,
+};
 
 const DIGEST: &str = "sha256:aa";
 
@@ -14,6 +17,12 @@ struct Case {
     policies: Result<Policies, String>,
     reviews: Result<Vec<Review>, String>,
     results: Vec<RuleResult>,
+    changes: ChangeSet,
+    drift: Option<DriftStatus>,
+    upstream: Result<Upstream, String>,
+    is_new_to_flux: Result<bool, String>,
+    /// The entries of other Workspaces.
+    previews: Vec<WorkspacePreview>,
 }
 
 impl Case {
@@ -27,11 +36,39 @@ impl Case {
             policies: Ok(Policies::default()),
             reviews: Ok(Vec::new()),
             results: Vec::new(),
+            changes: parse("update a.db, create a.b"),
+            drift: None,
+            upstream: Ok(Upstream::default()),
+            is_new_to_flux: Ok(false),
+            previews: Vec::new(),
         }
     }
 
     fn auto() -> Self {
         Self::new(json!({"approval": {"policy": "Auto"}}))
+    }
+
+    /// An `Auto` Workspace that has fetched a revision, and has the dependency `db` with the same source.
+    fn with_peer(is_suspended: bool, not_ready_reason: Option<&str>) -> Self {
+        let mut case = Self::auto();
+        case.status().source.get_or_insert_default().revision = Some("new".to_owned());
+        let peer = Peer {
+            key: WorkspaceKey::new("db", None, "team"),
+            generation: None,
+            revision: Some("old".to_owned()),
+            is_suspended,
+            not_ready_reason: not_ready_reason.map(str::to_owned),
+        };
+        let dependencies = Dependencies {
+            peers: vec![peer],
+            ..Dependencies::default()
+        };
+        case.upstream = Ok(Upstream::new(&case.workspace, dependencies));
+        case
+    }
+
+    fn status(&mut self) -> &mut WorkspaceStatus {
+        self.workspace.status.get_or_insert_default()
     }
 
     fn add_policy(&mut self, spec: Value) {
@@ -60,7 +97,7 @@ impl Case {
             name: "app".to_owned(),
             plan: Some(PreviewPlan {
                 digest: DIGEST.to_owned(),
-                changes: parse("update a.db, create a.b"),
+                changes: self.changes.clone(),
                 ..PreviewPlan::default()
             }),
             rules: self.results.clone(),
@@ -80,10 +117,18 @@ impl Case {
             workspace: &self.workspace,
             policies: &self.policies,
             reviews: &self.reviews,
+            upstream: &self.upstream,
+            is_new_to_flux: &self.is_new_to_flux,
             requests: vec![request],
             now: Timestamp::from_second(3600).unwrap(),
         };
-        facts.forecast_with(&Options::default(), &OperatorKey::new([1; 32]), &spec, &entry)
+        let subject = ForecastSubject {
+            request: &spec,
+            entry: &entry,
+            drift: self.drift.clone(),
+            previews: &self.previews,
+        };
+        facts.forecast_with(&Options::default(), &OperatorKey::new([1; 32]), subject)
     }
 
     fn reasons(&self) -> Vec<String> {
@@ -145,6 +190,130 @@ fn unreadable_facts_are_an_obstacle() {
     policies.policies = Err("timeout".to_owned());
     reviews.reviews = Err("timeout".to_owned());
     assert_eq!([policies.reasons(), reviews.reasons()], [["Unreadable"]; 2]);
+    let (mut upstream, mut state) = (Case::auto(), Case::auto());
+    upstream.upstream = Err("timeout".to_owned());
+    state.is_new_to_flux = Err("timeout".to_owned());
+    assert_eq!([upstream.reasons(), state.reasons()], [["Unreadable"]; 2]);
+}
+
+#[test]
+fn dependencies_that_are_not_ready_delay_the_merge() {
+    for (blocker, reason) in [
+        (Blocker::NotReady("Waiting.".to_owned()), "DependencyNotReady"),
+        (Blocker::Cycle(Vec::new()), "DependencyCycle"),
+    ] {
+        let mut case = Case::auto();
+        let dependencies = Dependencies {
+            blocker: Some(blocker),
+            ..Dependencies::default()
+        };
+        case.upstream = Ok(Upstream::new(&case.workspace, dependencies));
+        assert_eq!(case.reasons(), [reason]);
+    }
+    assert_eq!(Case::with_peer(false, None).reasons(), [""; 0]);
+    assert_eq!(Case::with_peer(true, None).reasons(), ["DependencyNotReady"]);
+    assert_eq!(
+        Case::with_peer(false, Some("is not ready")).reasons(),
+        ["DependencyNotReady"]
+    );
+}
+
+#[test]
+fn a_dependency_that_the_same_merge_leaves_waiting_delays_it() {
+    let manual = Case::new(json!({"approval": {"policy": "Manual"}}))
+        .forecast()
+        .obstacles;
+    let plan_only = Case::new(json!({"mode": "PlanOnly"})).forecast().obstacles;
+    for (name, phase, obstacles, expected) in [
+        (
+            "db",
+            PreviewPhase::Planned,
+            manual.clone(),
+            &["DependencyNotReady"][..],
+        ),
+        ("db", PreviewPhase::Failed, Vec::new(), &["DependencyNotReady"]),
+        ("db", PreviewPhase::Planned, Vec::new(), &[]),
+        ("db", PreviewPhase::Planned, plan_only, &["DependencyNotReady"]),
+        ("other", PreviewPhase::Planned, manual, &[]),
+    ] {
+        let mut case = Case::with_peer(false, None);
+        case.previews.push(WorkspacePreview {
+            name: name.to_owned(),
+            phase,
+            obstacles,
+            ..WorkspacePreview::default()
+        });
+        assert_eq!(case.reasons(), expected, "{name} {phase:?}");
+    }
+}
+
+#[test]
+fn drift_needs_approval_as_in_the_plan_after_the_merge() {
+    for (mode, drift, expected) in [
+        (
+            "Report",
+            json!({"count": 1, "explainsPlan": true}),
+            &["DriftDetected"][..],
+        ),
+        ("Report", json!({"count": 1}), &["DriftDetected"]),
+        ("Report", json!({"count": 1, "accompaniesEdit": true}), &[]),
+        ("Correct", json!({"count": 1, "explainsPlan": true}), &[]),
+        (
+            "Correct",
+            json!({"count": 0, "explainsPlan": true}),
+            &["DriftDetected"],
+        ),
+    ] {
+        let mut case = Case::new(json!({"approval": {"policy": "Auto"}, "driftDetection": {"mode": mode}}));
+        case.status().synced_inputs = Some("before the merge".to_owned());
+        case.drift = serde_json::from_value(drift).unwrap();
+        assert_eq!(case.reasons(), expected, "{mode} {:?}", case.drift);
+    }
+}
+
+#[test]
+fn the_first_deletion_from_a_flux_source_needs_approval() {
+    let mut case = Case::auto();
+    case.is_new_to_flux = Ok(true);
+    assert_eq!(case.reasons(), [""; 0]);
+    case.changes = parse("delete a.db");
+    assert_eq!(case.reasons(), ["SourceChanged"]);
+}
+
+#[test]
+fn a_source_that_stopped_working_makes_the_result_unknown() {
+    let mut case = Case::auto();
+    let condition = json!({
+        "type": "SourceReady", "status": "False", "reason": "SourceFailed", "message": "",
+        "lastTransitionTime": "2026-01-01T00:00:00Z",
+    });
+    case.status()
+        .conditions
+        .push(serde_json::from_value(condition).unwrap());
+    assert_eq!(case.reasons(), [""; 0]);
+    case.status().source.get_or_insert_default().revision = Some("abc".to_owned());
+    assert_eq!(case.reasons(), ["Unreadable"]);
+}
+
+#[test]
+fn reviews_on_the_host_are_offered_only_if_they_would_count() {
+    let reviews = json!({"url": "https://git.test/a/b", "users": [1]});
+    for (approval, expected) in [
+        (json!({"policy": "Manual", "pullRequestReviews": reviews}), true),
+        (
+            json!({"policy": "Manual", "pullRequestReviews": reviews, "require": {"count": 1}}),
+            false,
+        ),
+        (json!({"policy": "Auto", "pullRequestReviews": reviews}), false),
+        (json!({"policy": "Manual"}), false),
+    ] {
+        let forecast = Case::new(json!({"approval": approval})).forecast();
+        let is_named = forecast
+            .obstacles
+            .iter()
+            .any(|obstacle| obstacle.message.contains(Forecast::REVIEWS));
+        assert_eq!([forecast.accepts_reviews, is_named], [expected; 2], "{approval}");
+    }
 }
 
 #[test]
