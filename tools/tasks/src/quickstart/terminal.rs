@@ -41,7 +41,7 @@ impl Terminal {
             String::from_utf8_lossy(&output.stdout),
             String::from_utf8_lossy(&output.stderr),
         );
-        for part in [&errors, &text].into_iter().filter(|part| !part.is_empty()) {
+        for part in [&text, &errors].into_iter().filter(|part| !part.is_empty()) {
             self.print(&format!("{}\n", part.trim_end()))?;
         }
         ensure!(output.status.success(), "`{line}` failed: {}", errors.trim());
