@@ -122,6 +122,7 @@ const CASES: &[(&str, Reason, Effect, Edit, Edit)] = &[
     ("former_owner", Reason::Unreadable, Effect::Delay, |o| { destroy(o); o.state.is_owner_deleted = true }, |o| o.state.is_owner_deleted = false),
     ("suspension", Reason::Suspended, Effect::Delay, |o| o.suspended = true, |o| o.suspended = false),
     ("unreadable", Reason::Unreadable, Effect::Delay, |o| o.unreadable = Some("It failed.".to_owned()), |o| o.unreadable = None),
+    ("unreadable", Reason::Unreadable, Effect::Delay, |o| o.inputs = None, restore_inputs),
     ("conflict", Reason::StateConflict, Effect::Deny, |o| o.conflict = Some(Conflict { divergence: Divergence::OlderSerial, message: "It is older.".to_owned() }), |o| o.conflict = None),
     ("conflict", Reason::Unreadable, Effect::Deny, |o| o.conflict = Some(Conflict { divergence: Divergence::Missing, message: "It is missing.".to_owned() }), |o| o.conflict = None),
     ("cycle", Reason::DependencyCycle, Effect::Deny, |o| o.blocker = Some(Blocker::Cycle(vec![o.key.clone(); 2])), |o| o.blocker = None),
@@ -136,7 +137,9 @@ const CASES: &[(&str, Reason, Effect, Edit, Edit)] = &[
     ("denial", Reason::PolicyInconclusive, Effect::Deny, |o| rule(o, RuleEffect::Deny, true), |o| o.findings.rules.clear()),
     ("rejection", Reason::ApprovalRejected, Effect::Deny, |o| review(o, "alice", ApprovalDecision::Reject), approve),
     ("uncertain", Reason::UncertainChanges, Effect::NeedsApproval, |o| o.state.uncertain = vec!["a.b".to_owned()], |o| o.state.uncertain.clear()),
+    ("uncertain", Reason::UncertainChanges, Effect::Deny, |o| { destroy(o); o.plan.as_mut().unwrap().standing = Standing::Applied; o.state.uncertain = vec!["a.b".to_owned()] }, |o| o.state.uncertain.clear()),
     ("holds", Reason::ChangesHeld, Effect::NeedsApproval, hold, approve),
+    ("holds", Reason::ChangesHeld, Effect::NeedsApproval, |o| { hold(o); o.plan.as_mut().unwrap().held[0].0.reason = "Cancelled".to_owned() }, |o| o.plan.as_mut().unwrap().held.clear()),
     ("unverified_source", Reason::SourceUnverified, Effect::NeedsApproval, |o| { delete(o); o.source = Some(ObservedSource { is_unverified: true, ..ObservedSource::default() }) }, approve),
     ("switch_to_flux", Reason::SourceChanged, Effect::NeedsApproval, |o| { delete(o); o.is_new_to_flux = true }, approve),
     ("drift", Reason::DriftDetected, Effect::NeedsApproval, |o| o.correction = Correction::NeedsApproval, approve),
@@ -246,6 +249,23 @@ fn every_rule_has_a_case_and_a_row_in_the_manual() {
                 row.contains(&format!("`{reason:?}`")) && row.contains(&format!("`{effect:?}`")),
                 "{row}: {reason:?} {effect:?}"
             );
+        }
+    }
+}
+
+#[test]
+fn each_command_in_a_text_names_its_workspace_and_namespace() {
+    for (name, _, _, cause, _) in CASES {
+        let mut observed = auto();
+        cause(&mut observed);
+        let assessment = assess(&observed);
+        let texts = assessment.obstacles.iter().map(Obstacle::text);
+        for text in texts.chain([assessment.approvals.instruction.clone()]) {
+            let quoted = text.split('`').skip(1).step_by(2);
+            for command in quoted.filter(|span| span.starts_with("kubectl")) {
+                let has_name = command.contains(" app ") || !command.starts_with("kubectl ashlar");
+                assert!(has_name && command.ends_with(" -n team"), "{name}: {command}");
+            }
         }
     }
 }
