@@ -43,18 +43,13 @@ fn is_general(obstacle: &Obstacle) -> bool {
 pub(super) fn count(observed: &Observation, obstacles: &mut Vec<Obstacle>) -> Approvals {
     let (spec, findings) = (&observed.approval, &observed.findings);
     let is_manual = spec.policy == ApprovalPolicy::Manual || obstacles.iter().any(is_general);
-    if let Some(requirement) = spec
-        .require
-        .as_ref()
-        .filter(|_| obstacles.iter().any(Obstacle::awaits_approval))
+    if let Some(requirement) = &spec.require
+        && obstacles.iter().any(Obstacle::awaits_approval)
     {
         require(obstacles, requirement);
     }
-    let mut requirements = Vec::from_iter(
-        obstacles
-            .iter()
-            .filter_map(|obstacle| Some(obstacle.requirement.clone()?.1)),
-    );
+    let required = obstacles.iter().flat_map(|obstacle| &obstacle.requirement);
+    let mut requirements = Vec::from_iter(required.map(|(_, requirement)| requirement.clone()));
     let is_required = !requirements.is_empty();
     if !is_required {
         requirements.push(ApprovalRequirement::default());
@@ -149,12 +144,8 @@ fn add_progress(
             groups: requirement.groups.clone(),
             excluded_users: Vec::from_iter(authors.filter(|_| requirement.exclude_author).cloned()),
         };
-        let sentence = describe(
-            &progress,
-            origin,
-            requirement.count,
-            observed.findings.has_authorship,
-        );
+        let has_authorship = observed.findings.has_authorship;
+        let sentence = describe(&progress, origin, requirement.count, has_authorship);
         obstacle.message = format!("{} {sentence}", obstacle.message).trim_start().to_owned();
         obstacle.approvals = Some(progress);
         true
@@ -190,25 +181,20 @@ fn add_remarks(
     approvals: &Approvals,
     accepts_reviews: bool,
 ) {
-    let refused = approvals.refused.iter();
-    let ignored = approvals.tally.ignored.iter();
-    let reviews = observed
-        .findings
-        .host
-        .explanation
-        .iter()
-        .filter(|_| accepts_reviews);
-    let remarks = refused
-        .map(|digest| format!("The approval of {digest:.19}… is ignored, because it names another plan."))
-        .chain(ignored.map(|ignored| {
-            format!(
-                "The approval by {} does not count: {}.",
-                ignored.username, ignored.message
-            )
-        }))
-        .chain(reviews.cloned());
-    if let Some(last) = obstacles.iter_mut().rfind(|obstacle| obstacle.awaits_approval()) {
-        remarks.for_each(|remark| last.message += &format!(" {remark}"));
+    let Some(last) = obstacles.iter_mut().rfind(|obstacle| obstacle.awaits_approval()) else {
+        return;
+    };
+    if let Some(digest) = &approvals.refused {
+        last.message += &format!(" The approval of {digest:.19}… is ignored, because it names another plan.");
+    }
+    for ignored in &approvals.tally.ignored {
+        let (user, cause) = (&ignored.username, &ignored.message);
+        last.message += &format!(" The approval by {user} does not count: {cause}.");
+    }
+    if accepts_reviews {
+        for sentence in &observed.findings.host.explanation {
+            last.message += &format!(" {sentence}");
+        }
     }
 }
 
@@ -266,18 +252,14 @@ fn add_remedy(
             obstacle.commands.extend(command.clone());
         }
     }
+    let approve = observed.command("approve", &[]);
     let sentence = match (observed.is_namespace_terminating, is_premature) {
         (true, _) => remedy,
         (false, true) => format!("For the commands, run `{}`.", observed.command("explain", &[])),
-        (false, false) => format!(
-            "Use `{}`{}.",
-            observed.command("approve", &[]),
-            if accepts_digest {
-                " or, if you may change it, spec.approval.approvedPlan"
-            } else {
-                ""
-            }
-        ),
+        (false, false) if accepts_digest => {
+            format!("Use `{approve}` or, if you may change it, spec.approval.approvedPlan.")
+        }
+        (false, false) => format!("Use `{approve}`."),
     };
     format!("{sentence} The digest is {digest}")
 }

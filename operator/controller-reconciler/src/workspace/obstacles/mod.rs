@@ -62,11 +62,8 @@ impl Assessment {
                 && obstacle.stops != Stops::Readiness
                 && observed.mode != Mode::PlanOnly
         });
-        Vec::from_iter(
-            delays
-                .take(MAX_DELAYS)
-                .map(|obstacle| truncate(&obstacle.message)),
-        )
+        let messages = delays.map(|obstacle| truncate(&obstacle.message));
+        Vec::from_iter(messages.take(MAX_DELAYS))
     }
 
     /// The obstacles that concern a user now, starting with `first`.

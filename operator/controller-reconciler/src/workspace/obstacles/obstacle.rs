@@ -111,6 +111,14 @@ impl Obstacle {
         }
     }
 
+    pub(super) fn denial(stops: Stops, reason: Reason, message: impl Into<String>) -> Self {
+        Self::new(Effect::Deny, stops, reason, message)
+    }
+
+    pub(super) fn delay(stops: Stops, reason: Reason, message: impl Into<String>) -> Self {
+        Self::new(Effect::Delay, stops, reason, message)
+    }
+
     /// A reason for which the pending plan needs approval. Approving it is the remedy, after following `advice`.
     pub(super) fn needs_approval(reason: Reason, message: impl Into<String>, advice: &str) -> Self {
         Self::new(Effect::NeedsApproval, Stops::Gate, reason, message).remedy(Remover::Approver, advice)
@@ -121,7 +129,7 @@ impl Obstacle {
         Self {
             is_complete: true,
             poll: Poll::Transient,
-            ..Self::new(Effect::Delay, stops, reason, error).remedy(
+            ..Self::delay(stops, reason, error).remedy(
                 Remover::Operator,
                 "The operator retries. If the error persists, fix its cause.",
             )

@@ -8,40 +8,29 @@ use crate::{
 };
 
 pub(super) fn find(observed: &Observation) -> Vec<Obstacle> {
-    let matched = observed
-        .findings
-        .rules
-        .iter()
-        .filter(|rule| match rule.result.effect {
-            RuleEffect::Deny => false,
-            RuleEffect::Warn => rule.result.inconclusive,
-            RuleEffect::RequireApproval => true,
-        });
-    Vec::from_iter(matched.map(
-        |MatchedRule {
-             result,
-             requirement,
-             is_unconditional,
-         }| {
-            let reason = match result.policy {
-                Some(_) => Reason::PolicyRequiresApproval,
-                None => Reason::AutoRuleNotMet,
-            };
-            // The count of approvals already names a rule that matches every plan.
-            let message = if *is_unconditional && requirement.is_some() {
-                ""
-            } else {
-                &result.message
-            };
-            let origin = format!(
-                "rule {}/{}",
-                result.policy.as_deref().unwrap_or_default(),
-                result.rule
-            );
-            Obstacle {
-                requirement: requirement.clone().map(|requirement| (origin, requirement)),
-                ..Obstacle::needs_approval(reason, message, "")
-            }
-        },
-    ))
+    let rules = observed.findings.rules.iter();
+    let matched = rules.filter(|rule| match rule.result.effect {
+        RuleEffect::Deny => false,
+        RuleEffect::Warn => rule.result.inconclusive,
+        RuleEffect::RequireApproval => true,
+    });
+    Vec::from_iter(matched.map(describe))
+}
+
+fn describe(rule: &MatchedRule) -> Obstacle {
+    let (result, requirement) = (&rule.result, rule.requirement.clone());
+    let (reason, policy) = match result.policy.as_deref() {
+        Some(policy) => (Reason::PolicyRequiresApproval, policy),
+        None => (Reason::AutoRuleNotMet, ""),
+    };
+    // The count of approvals already names a rule that matches every plan.
+    let message = match rule.is_unconditional && requirement.is_some() {
+        true => "",
+        false => &result.message,
+    };
+    let origin = format!("rule {policy}/{}", result.rule);
+    Obstacle {
+        requirement: requirement.map(|requirement| (origin, requirement)),
+        ..Obstacle::needs_approval(reason, message, "")
+    }
 }

@@ -1,6 +1,6 @@
 //! Planning against a missing, replaced or rolled-back state would duplicate resources or destroy unrelated ones.
 
-use ashlar_api::{ObstacleEffect as Effect, Reason, Remover};
+use ashlar_api::{Reason, Remover};
 use ashlar_controller_model::state_conflict::Divergence;
 
 use crate::workspace::{
@@ -21,7 +21,7 @@ pub(super) fn find(observed: &Observation) -> Vec<Obstacle> {
             report,
             event: Event::WarningAs(Reason::StateConflict),
             poll: Poll::Retry,
-            ..Obstacle::new(Effect::Deny, Stops::Work, reason, &conflict.message).remedy(
+            ..Obstacle::denial(Stops::Work, reason, &conflict.message).remedy(
                 Remover::StateAdmin,
                 "Restore the expected state from a backup, its replica or its history.",
             )

@@ -1,6 +1,6 @@
 //! The members of a dependency cycle would wait for each other.
 
-use ashlar_api::{ObstacleEffect as Effect, PlanKind, Reason, Remover};
+use ashlar_api::{PlanKind, Reason, Remover};
 use ashlar_controller_model::message::join_truncated;
 
 use crate::{
@@ -22,7 +22,7 @@ pub(super) fn find(observed: &Observation) -> Vec<Obstacle> {
     );
     vec![Obstacle {
         poll: Poll::Retry,
-        ..Obstacle::new(Effect::Deny, Stops::Task, Reason::DependencyCycle, message).remedy(
+        ..Obstacle::denial(Stops::Task, Reason::DependencyCycle, message).remedy(
             Remover::Editor,
             "Remove one of these dependsOn or outputRef entries.",
         )

@@ -1,7 +1,7 @@
 //! No approval overrides a `Deny` rule, even an inconclusive one. Otherwise an author could escape it by marking a value as
 //! sensitive.
 
-use ashlar_api::{ObstacleEffect as Effect, Reason, Remover, RuleEffect};
+use ashlar_api::{Reason, Remover, RuleEffect};
 use ashlar_controller_model::message::join_truncated;
 
 use crate::workspace::{
@@ -22,24 +22,16 @@ pub(super) fn find(observed: &Observation) -> Vec<Obstacle> {
             "No approval overrides a Deny rule. If a value is unknown or masked, change the configuration; otherwise ask an administrator to correct the rule.",
         ),
     ];
-    Vec::from_iter(
-        outcomes
-            .into_iter()
-            .filter_map(|(is_inconclusive, reason, remedy)| {
-                let results = observed.findings.rules.iter().map(|rule| &rule.result);
-                let denials = results.filter(|result| {
-                    result.effect == RuleEffect::Deny && result.inconclusive == is_inconclusive
-                });
-                let messages = Vec::from_iter(denials.map(|result| &result.message));
-                (!messages.is_empty()).then(|| {
-                    Obstacle::new(
-                        Effect::Deny,
-                        Stops::Gate,
-                        reason,
-                        join_truncated(&messages, " ", 800),
-                    )
-                    .remedy(Remover::Editor, remedy)
-                })
-            }),
-    )
+    let mut obstacles = Vec::new();
+    for (is_inconclusive, reason, remedy) in outcomes {
+        let results = observed.findings.rules.iter().map(|rule| &rule.result);
+        let denials = results
+            .filter(|result| result.effect == RuleEffect::Deny && result.inconclusive == is_inconclusive);
+        let messages = Vec::from_iter(denials.map(|result| &result.message));
+        if !messages.is_empty() {
+            let message = join_truncated(&messages, " ", 800);
+            obstacles.push(Obstacle::denial(Stops::Gate, reason, message).remedy(Remover::Editor, remedy));
+        }
+    }
+    obstacles
 }

@@ -1,6 +1,6 @@
 //! Dependencies are applied first, and destroyed last. A Workspace that is in sync keeps checking for drift.
 
-use ashlar_api::{ObstacleEffect as Effect, PlanKind, Reason, Remover};
+use ashlar_api::{PlanKind, Reason, Remover};
 use ashlar_controller_model::message::join_truncated;
 
 use crate::{
@@ -36,6 +36,6 @@ pub(super) fn find(observed: &Observation) -> Vec<Obstacle> {
         is_complete: true,
         event: Event::Normal,
         poll,
-        ..Obstacle::new(Effect::Delay, Stops::Change, reason, message).remedy(Remover::Editor, remedy)
+        ..Obstacle::delay(Stops::Change, reason, message).remedy(Remover::Editor, remedy)
     }]
 }

@@ -1,6 +1,6 @@
 //! The deleted owner of a state may be handing it to this Workspace, which must then destroy it.
 
-use ashlar_api::{DeletionPolicy, ObstacleEffect as Effect, Reason, Remover};
+use ashlar_api::{DeletionPolicy, Reason, Remover};
 
 use crate::workspace::{
     observation::Observation,
@@ -16,7 +16,7 @@ pub(super) fn find(observed: &Observation) -> Vec<Obstacle> {
     Vec::from_iter(waits.then(|| {
         Obstacle {
             poll: Poll::Transient,
-            ..Obstacle::new(Effect::Delay, Stops::Everything, Reason::Unreadable, message)
+            ..Obstacle::delay(Stops::Everything, Reason::Unreadable, message)
                 .remedy(Remover::Operator, "Waiting until that one is gone.")
         }
     }))

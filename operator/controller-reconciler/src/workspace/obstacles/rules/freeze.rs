@@ -1,6 +1,6 @@
 //! A PlanPolicy can stop all applies. Plans still collect their approvals.
 
-use ashlar_api::{ObstacleEffect as Effect, Reason, Remover};
+use ashlar_api::{Reason, Remover};
 
 use crate::workspace::{
     observation::Observation,
@@ -9,18 +9,11 @@ use crate::workspace::{
 
 pub(super) fn find(observed: &Observation) -> Vec<Obstacle> {
     Vec::from_iter(observed.findings.freezes.iter().map(|name| {
+        let message = format!("PlanPolicy {name} has frozen applies.");
+        let remedy = "The plan is applied when an administrator ends the freeze.";
         Obstacle {
             report: Report::Waiting,
-            ..Obstacle::new(
-                Effect::Delay,
-                Stops::Apply,
-                Reason::Frozen,
-                format!("PlanPolicy {name} has frozen applies."),
-            )
-            .remedy(
-                Remover::Administrator,
-                "The plan is applied when an administrator ends the freeze.",
-            )
+            ..Obstacle::delay(Stops::Apply, Reason::Frozen, message).remedy(Remover::Administrator, remedy)
         }
     }))
 }

@@ -31,15 +31,13 @@ pub(super) fn find(observed: &Observation) -> Vec<Obstacle> {
     };
     vec![Obstacle {
         is_complete: !is_absent,
-        event: if matches!(error, InputError::SourceFailed(_)) {
-            Event::None
-        } else {
-            Event::Warning
+        event: match error {
+            InputError::SourceFailed(_) => Event::None,
+            _ => Event::Warning,
         },
-        poll: if observed.has_unreadable_outputs {
-            Poll::Transient
-        } else {
-            Poll::Interval
+        poll: match observed.has_unreadable_outputs {
+            true => Poll::Transient,
+            false => Poll::Interval,
         },
         ..Obstacle::new(effect, Stops::Task, error.reason(), error.to_string())
             .remedy(Remover::Editor, remedy)

@@ -1,6 +1,6 @@
 //! A state leaves a terminating namespace before anything else happens to it.
 
-use ashlar_api::{ObstacleEffect as Effect, Reason, Remover};
+use ashlar_api::{Reason, Remover};
 
 use crate::workspace::{
     observation::Observation,
@@ -14,11 +14,8 @@ pub(super) fn find(observed: &Observation) -> Vec<Obstacle> {
          CLI command ashlar force-unlock, which also needs the namespace and suffix of the state.",
         observed.key.namespace
     );
-    Vec::from_iter(observed.state.awaits_move.then(|| {
-        Obstacle {
-            poll: Poll::Transient,
-            ..Obstacle::new(Effect::Delay, Stops::Everything, Reason::Unreadable, message)
-                .remedy(Remover::Operator, remedy)
-        }
+    Vec::from_iter(observed.state.awaits_move.then(|| Obstacle {
+        poll: Poll::Transient,
+        ..Obstacle::delay(Stops::Everything, Reason::Unreadable, message).remedy(Remover::Operator, remedy)
     }))
 }

@@ -1,6 +1,6 @@
 //! `PlanOnly` mode applies nothing but Operations.
 
-use ashlar_api::{Mode, ObstacleEffect as Effect, PlanKind, Reason, Remover};
+use ashlar_api::{Mode, PlanKind, Reason, Remover};
 
 use crate::workspace::{
     observation::Observation,
@@ -8,14 +8,13 @@ use crate::workspace::{
 };
 
 pub(super) fn find(observed: &Observation) -> Vec<Obstacle> {
-    let plan = observed
+    let has_plan = observed
         .pending_plan()
-        .filter(|plan| plan.kind != PlanKind::Operation);
+        .is_some_and(|plan| plan.kind != PlanKind::Operation);
+    let applies = has_plan && observed.mode == Mode::PlanOnly && observed.is_converging();
     let message = "No plan is applied, because spec.mode is PlanOnly.";
-    Vec::from_iter(
-        (plan.is_some() && observed.mode == Mode::PlanOnly && observed.is_converging()).then(|| {
-            Obstacle::new(Effect::Deny, Stops::Nothing, Reason::PlanOnly, message)
-                .remedy(Remover::Editor, "To apply plans, set spec.mode to Manage.")
-        }),
-    )
+    Vec::from_iter(applies.then(|| {
+        Obstacle::denial(Stops::Nothing, Reason::PlanOnly, message)
+            .remedy(Remover::Editor, "To apply plans, set spec.mode to Manage.")
+    }))
 }

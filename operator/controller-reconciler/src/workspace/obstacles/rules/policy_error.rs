@@ -1,6 +1,6 @@
 //! A policy or an approval that cannot be read or evaluated might forbid the plan.
 
-use ashlar_api::{ObstacleEffect as Effect, Reason, Remover};
+use ashlar_api::{Reason, Remover};
 
 use crate::{
     policy::Problem,
@@ -18,9 +18,9 @@ pub(super) fn find(observed: &Observation) -> Vec<Obstacle> {
         .filter(|_| observed.pending_plan().is_some());
     Vec::from_iter(problems.map(|Problem { reason, message }| {
         match reason {
-            Reason::Unreadable => Obstacle::new(Effect::Delay, Stops::Gate, *reason, message)
+            Reason::Unreadable => Obstacle::delay(Stops::Gate, *reason, message)
                 .remedy(Remover::Operator, "The plan is blocked until this succeeds."),
-            _ => Obstacle::new(Effect::Deny, Stops::Gate, *reason, message).remedy(
+            _ => Obstacle::denial(Stops::Gate, *reason, message).remedy(
                 Remover::Administrator,
                 "The plan is blocked until this is corrected.",
             ),

@@ -1,6 +1,6 @@
 //! A protected Workspace is not deleted, even with its namespace.
 
-use ashlar_api::{ObstacleEffect as Effect, Reason, Remover};
+use ashlar_api::{Reason, Remover};
 
 use crate::workspace::{
     observation::Observation,
@@ -9,16 +9,9 @@ use crate::workspace::{
 
 pub(super) fn find(observed: &Observation) -> Vec<Obstacle> {
     let message = "The Workspace is being deleted, but is protected.";
+    let remedy = "To continue, set spec.deletionProtection to false.";
     Vec::from_iter((observed.deleting && observed.deletion_protection).then(|| {
-        Obstacle::new(
-            Effect::Deny,
-            Stops::Everything,
-            Reason::DeletionProtected,
-            message,
-        )
-        .remedy(
-            Remover::Editor,
-            "To continue, set spec.deletionProtection to false.",
-        )
+        Obstacle::denial(Stops::Everything, Reason::DeletionProtected, message)
+            .remedy(Remover::Editor, remedy)
     }))
 }

@@ -1,6 +1,6 @@
 //! A rejection stands until the same user approves the plan.
 
-use ashlar_api::{ObstacleEffect as Effect, Reason, Remover};
+use ashlar_api::{Reason, Remover};
 use ashlar_controller_model::message::join_truncated;
 use ashlar_policy::tally;
 
@@ -18,7 +18,7 @@ pub(super) fn find(observed: &Observation) -> Vec<Obstacle> {
     }));
     let message = format!("The plan was rejected by {}.", join_truncated(&users, ", ", 800));
     Vec::from_iter((!users.is_empty()).then(|| {
-        Obstacle::new(Effect::Deny, Stops::Gate, Reason::ApprovalRejected, message).remedy(
+        Obstacle::denial(Stops::Gate, Reason::ApprovalRejected, message).remedy(
             Remover::Editor,
             "Change the configuration, or ask each user who rejected it to approve it.",
         )

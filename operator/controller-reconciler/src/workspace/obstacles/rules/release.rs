@@ -8,9 +8,8 @@ use crate::workspace::{
 };
 
 pub(super) fn find(observed: &Observation) -> Vec<Obstacle> {
-    let error = observed
-        .finalization
-        .iter()
-        .filter_map(|result| result.as_ref().err());
-    Vec::from_iter(error.map(|error| Obstacle::transient(Stops::Release, Reason::Unreadable, error)))
+    match &observed.finalization {
+        Some(Err(error)) => vec![Obstacle::transient(Stops::Release, Reason::Unreadable, error)],
+        _ => Vec::new(),
+    }
 }

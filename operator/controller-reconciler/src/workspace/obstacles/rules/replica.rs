@@ -1,6 +1,6 @@
 //! Another writer's state or lock in the replica means that a second tool may be managing the same resources.
 
-use ashlar_api::{ObstacleEffect as Effect, Reason, Remover};
+use ashlar_api::{Reason, Remover};
 
 use crate::{
     policy::Problem,
@@ -11,11 +11,8 @@ use crate::{
 };
 
 pub(super) fn find(observed: &Observation) -> Vec<Obstacle> {
-    let problem = observed
-        .replica
-        .other_writer
-        .as_ref()
-        .filter(|_| observed.is_converging());
+    let problem = observed.replica.other_writer.as_ref();
+    let problem = problem.filter(|_| observed.is_converging());
     Vec::from_iter(problem.map(|Problem { reason, message }| {
         let (report, remedy) = match reason {
             Reason::ReplicaConflict => (
@@ -31,7 +28,7 @@ pub(super) fn find(observed: &Observation) -> Vec<Obstacle> {
             is_complete: true,
             report,
             event: Event::None,
-            ..Obstacle::new(Effect::Delay, Stops::Apply, *reason, message).remedy(Remover::StateAdmin, remedy)
+            ..Obstacle::delay(Stops::Apply, *reason, message).remedy(Remover::StateAdmin, remedy)
         }
     }))
 }

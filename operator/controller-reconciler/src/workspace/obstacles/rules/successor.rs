@@ -1,6 +1,6 @@
 //! Argo CD prunes a renamed Workspace before it creates the successor.
 
-use ashlar_api::{ObstacleEffect as Effect, Reason, Remover};
+use ashlar_api::{Reason, Remover};
 
 use crate::workspace::{
     observation::Observation,
@@ -20,7 +20,7 @@ pub(super) fn find(observed: &Observation) -> Vec<Obstacle> {
             report: Report::Progressing,
             event: Event::Normal,
             poll: Poll::Soon,
-            ..Obstacle::new(Effect::Delay, Stops::Apply, Reason::Progressing, message)
+            ..Obstacle::delay(Stops::Apply, Reason::Progressing, message)
                 .remedy(Remover::Operator, "Wait for the sync.")
         }
     }))

@@ -1,6 +1,6 @@
 //! Suspending lets a user edit the state and the configuration without a plan in between, so Operations still run.
 
-use ashlar_api::{ObstacleEffect as Effect, Reason, Remover};
+use ashlar_api::{Reason, Remover};
 
 use crate::workspace::{
     observation::{Observation, task::Task},
@@ -17,13 +17,8 @@ pub(super) fn find(observed: &Observation) -> Vec<Obstacle> {
     Vec::from_iter(waits.then(|| {
         Obstacle {
             commands: vec![observed.command("resume", &[])],
-            ..Obstacle::new(
-                Effect::Delay,
-                stops,
-                Reason::Suspended,
-                "The Workspace is suspended.",
-            )
-            .remedy(Remover::Editor, "Set spec.suspend to false to resume.")
+            ..Obstacle::delay(stops, Reason::Suspended, "The Workspace is suspended.")
+                .remedy(Remover::Editor, "Set spec.suspend to false to resume.")
         }
     }))
 }

@@ -8,14 +8,11 @@ use crate::workspace::{
 };
 
 pub(super) fn find(observed: &Observation) -> Vec<Obstacle> {
-    let unread = observed
-        .inputs
-        .is_none()
-        .then_some("The inputs have not been read.");
-    let error = observed
-        .unreadable
-        .as_deref()
-        .or(unread)
-        .filter(|_| observed.task() != Task::Release);
-    Vec::from_iter(error.map(|error| Obstacle::transient(Stops::Work, Reason::Unreadable, error)))
+    let error = match (&observed.unreadable, &observed.inputs) {
+        _ if observed.task() == Task::Release => return Vec::new(),
+        (Some(error), _) => error.as_str(),
+        (None, None) => "The inputs have not been read.",
+        (None, Some(_)) => return Vec::new(),
+    };
+    vec![Obstacle::transient(Stops::Work, Reason::Unreadable, error)]
 }

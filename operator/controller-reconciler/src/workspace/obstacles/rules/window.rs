@@ -1,6 +1,6 @@
 //! An apply starts only while the windows of the Workspace and of every PlanPolicy allow it.
 
-use ashlar_api::{ObstacleEffect as Effect, Reason, Remover};
+use ashlar_api::{Reason, Remover};
 
 use crate::workspace::{
     observation::Observation,
@@ -15,13 +15,8 @@ pub(super) fn find(observed: &Observation) -> Vec<Obstacle> {
             until: closure.opens_at(),
             report: Report::Waiting,
             event: Event::Normal,
-            ..Obstacle::new(
-                Effect::Delay,
-                Stops::Apply,
-                Reason::AwaitingWindow,
-                closure.describe(origin),
-            )
-            .remedy(Remover::Operator, "Wait until the window opens.")
+            ..Obstacle::delay(Stops::Apply, Reason::AwaitingWindow, closure.describe(origin))
+                .remedy(Remover::Operator, "Wait until the window opens.")
         }
     }))
 }
