@@ -73,25 +73,18 @@ where
         dry_run: true,
         ..PostParams::default()
     };
-    Ok(
-        match Api::<K>::namespaced(client.clone(), namespace)
-            .create(&options, &forged)
-            .await
-        {
-            Ok(_) => Enforcement::Absent("does not deny a forged username in this namespace"),
-            Err(kube::Error::Api(status))
-                if status
-                    .message
-                    .contains(&format!("ValidatingAdmissionPolicy '{name}'")) =>
-            {
-                Enforcement::Since(changed.checked_add(ACTIVATION_DELAY).unwrap_or(changed))
-            }
-            Err(kube::Error::Api(status)) if matches!(status.code, 400 | 403 | 422) => Enforcement::Absent(
-                "cannot be tested: the operator needs to create such objects as a dry run",
-            ),
-            Err(error) => return Err(error),
-        },
-    )
+    let api = Api::<K>::namespaced(client.clone(), namespace);
+    let policy = format!("ValidatingAdmissionPolicy '{name}'");
+    Ok(match api.create(&options, &forged).await {
+        Ok(_) => Enforcement::Absent("does not deny a forged username in this namespace"),
+        Err(kube::Error::Api(status)) if status.message.contains(&policy) => {
+            Enforcement::Since(changed.checked_add(ACTIVATION_DELAY).unwrap_or(changed))
+        }
+        Err(kube::Error::Api(status)) if matches!(status.code, 400 | 403 | 422) => {
+            Enforcement::Absent("cannot be tested: the operator needs to create such objects as a dry run")
+        }
+        Err(error) => return Err(error),
+    })
 }
 
 /// The time of the policy's creation or last untrusted edit. It may not have been enforced before then.

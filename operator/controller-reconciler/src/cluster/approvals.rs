@@ -12,7 +12,11 @@ use serde::Deserialize;
 use serde_json::json;
 
 use super::{
-    admission, identity::annotated_metadata, index::ObjectKey, operations::ORIGINAL_UID,
+    admission,
+    api_errors::{failed_to, ignore_not_found},
+    identity::annotated_metadata,
+    index::ObjectKey,
+    operations::ORIGINAL_UID,
     optional_kind::OptionalKind,
 };
 
@@ -68,19 +72,10 @@ impl Approvals {
         if stored.is_empty() {
             return Ok(Vec::new());
         }
-        let enforcement = admission::check(
-            client,
-            &self.admission_policy,
-            &workspace.namespace,
-            &forged_approval(),
-        )
-        .await
-        .map_err(|error| {
-            format!(
-                "Failed to check the admission policy for approvals: {}.",
-                api_error(&error)
-            )
-        })?;
+        let (policy, forged) = (&self.admission_policy, forged_approval());
+        let enforcement = admission::check(client, policy, &workspace.namespace, &forged)
+            .await
+            .map_err(failed_to("check the admission policy for approvals"))?;
         let review = |approval: StoredApproval| {
             let created = approval
                 .creation_timestamp()
@@ -89,8 +84,7 @@ impl Approvals {
                 true => Some("it is a restored copy; approve again".to_owned()),
                 false => enforcement.problem(created).map(|problem| {
                     format!(
-                        "the approver is not verified, because ValidatingAdmissionPolicy {} {problem}",
-                        self.admission_policy
+                        "the approver is not verified, because ValidatingAdmissionPolicy {policy} {problem}"
                     )
                 }),
             };
@@ -125,11 +119,8 @@ impl Approvals {
                 let deleted = api(client, workspace)
                     .delete(&approval.name_any(), &DeleteParams::default())
                     .await;
-                match deleted {
-                    // The garbage collector has already deleted the object.
-                    Err(kube::Error::Api(status)) if status.code == 404 => {}
-                    deleted => drop(deleted.map_err(|error| api_error(&error))?),
-                }
+                // The garbage collector may already have deleted the object.
+                ignore_not_found(deleted).map_err(|error| api_error(&error))?;
             }
         }
         Ok(())
@@ -151,10 +142,7 @@ pub async fn record_uids(client: &Client, namespace: &str, workspace: &str) -> k
         }
         let metadata = json!({"resourceVersion": approval.resource_version(), "annotations": {ORIGINAL_UID: approval.uid()}});
         let patch = Patch::Merge(json!({"metadata": metadata}));
-        match api.patch(&approval.name_any(), &patch_params(), &patch).await {
-            Err(kube::Error::Api(status)) if status.code == 404 => {}
-            patched => drop(patched?),
-        }
+        ignore_not_found(api.patch(&approval.name_any(), &patch_params(), &patch).await)?;
     }
     Ok(())
 }

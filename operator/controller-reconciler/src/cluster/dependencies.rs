@@ -47,11 +47,10 @@ pub(crate) struct Peer {
 }
 
 pub fn key_of(workspace: &Workspace) -> WorkspaceKey {
-    WorkspaceKey::new(
-        &workspace.name_any(),
-        None,
-        &workspace.namespace().unwrap_or_default(),
-    )
+    WorkspaceKey {
+        namespace: workspace.namespace().unwrap_or_default(),
+        name: workspace.name_any(),
+    }
 }
 
 pub(crate) fn watch_key(key: &WorkspaceKey) -> ObjectKey {
@@ -128,12 +127,9 @@ pub(crate) async fn read(client: &Client, workspace: &Workspace) -> Result<Depen
     }
     let prefix = format!("{}/", own.namespace);
     // Include the recorded dependencies: resources may still use a Workspace that was removed from a spec.
-    reached.extend(
-        workspace
-            .status
-            .iter()
-            .flat_map(|status| status.dependencies.clone()),
-    );
+    if let Some(status) = &workspace.status {
+        reached.extend(status.dependencies.clone());
+    }
     for (key, dependency) in &dependencies.workspaces {
         let indirect = dependency.status.iter().flat_map(|status| &status.dependencies);
         let indirect = indirect.filter(|name| name.starts_with(&prefix) || reached.contains(*name));
@@ -154,18 +150,15 @@ fn not_ready_reason(workspace: &Workspace) -> Option<String> {
         ready.status == "True" && ready.observed_generation == workspace.metadata.generation
     });
     let is_destroyed = ready.is_some_and(|ready| ready.reason == ashlar_api::Reason::Destroyed.as_str());
-    let problem = match () {
-        () if workspace.metadata.deletion_timestamp.is_some() => "is being deleted",
-        () if is_destroyed => "has been destroyed",
-        () if !is_ready => {
-            let reason = ready
-                .filter(|ready| ready.status != "True")
-                .map(|ready| format!(" ({:.64})", ready.reason));
-            return Some(format!("is not ready{}", reason.unwrap_or_default()));
-        }
-        () => return None,
-    };
-    Some(problem.to_owned())
+    if workspace.metadata.deletion_timestamp.is_some() {
+        return Some("is being deleted".to_owned());
+    }
+    if is_destroyed {
+        return Some("has been destroyed".to_owned());
+    }
+    let failed = ready.filter(|ready| ready.status != "True");
+    let reason = failed.map(|ready| format!(" ({:.64})", ready.reason));
+    (!is_ready).then(|| format!("is not ready{}", reason.unwrap_or_default()))
 }
 
 /// Visits the dependencies that are visible to `own`, and returns a shortest cycle. It omits the names that other tenants have not shared.

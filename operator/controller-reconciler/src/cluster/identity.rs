@@ -34,25 +34,16 @@ pub(super) fn validated_metadata<'de, D: Deserializer<'de>>(deserializer: D) -> 
         deletion_timestamp: Option<Time>,
         labels: Option<BTreeMap<String, String>>,
     }
-    let Fields {
-        name,
-        namespace,
-        uid,
-        resource_version,
-        generation,
-        creation_timestamp,
-        deletion_timestamp,
-        labels,
-    } = Fields::deserialize(deserializer)?;
+    let fields = Fields::deserialize(deserializer)?;
     Ok(ObjectMeta {
-        name,
-        namespace,
-        uid,
-        resource_version,
-        generation,
-        creation_timestamp,
-        deletion_timestamp,
-        labels,
+        name: fields.name,
+        namespace: fields.namespace,
+        uid: fields.uid,
+        resource_version: fields.resource_version,
+        generation: fields.generation,
+        creation_timestamp: fields.creation_timestamp,
+        deletion_timestamp: fields.deletion_timestamp,
+        labels: fields.labels,
         ..ObjectMeta::default()
     })
 }

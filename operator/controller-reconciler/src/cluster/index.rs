@@ -8,6 +8,7 @@ use std::{
 };
 
 use parking_lot::Mutex;
+
 /// Identifies an object. A cluster-scoped one has an empty namespace.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct ObjectKey {
@@ -44,6 +45,14 @@ struct Tables {
     reads: BTreeMap<Reader, BTreeSet<ObjectKey>>,
 }
 
+impl Tables {
+    fn add(&mut self, reader: Reader, object: ObjectKey) {
+        let readers = self.readers.entry(object.clone()).or_default();
+        readers.insert(reader.clone());
+        self.reads.entry(reader).or_default().insert(object);
+    }
+}
+
 /// Written by reconciles and read by watches.
 #[derive(Default)]
 pub struct ReferenceIndex(Mutex<Tables>);
@@ -64,37 +73,20 @@ impl ReferenceIndex {
                 }
             }
         }
-        for object in &objects {
-            tables
-                .readers
-                .entry(object.clone())
-                .or_default()
-                .insert(reader.clone());
-        }
-        if !objects.is_empty() {
-            tables.reads.insert(reader, objects);
+        for object in objects {
+            tables.add(reader.clone(), object);
         }
     }
 
     /// Adds a reference that was found in an object other than the Workspace. The next [`Self::set`] removes it.
     pub fn add(&self, namespace: &str, workspace: &str, object: ObjectKey) {
-        let mut tables = self.0.lock();
         let reader = (namespace.to_owned(), workspace.to_owned());
-        tables
-            .readers
-            .entry(object.clone())
-            .or_default()
-            .insert(reader.clone());
-        tables.reads.entry(reader).or_default().insert(object);
+        self.0.lock().add(reader, object);
     }
 
     /// The Workspaces that reference the object.
     pub fn readers(&self, object: &ObjectKey) -> Vec<Reader> {
-        let tables = self.0.lock();
-        let found = tables.readers.get(object);
-        found
-            .map(|readers| readers.iter().cloned().collect())
-            .unwrap_or_default()
+        Vec::from_iter(self.0.lock().readers.get(object).into_iter().flatten().cloned())
     }
 }
 

@@ -17,6 +17,8 @@ use kube::{
 };
 use sha2::{Digest, Sha256};
 
+use super::api_errors::ignore_not_found;
+
 const GROUP_LABEL: &str = "ashlar.dev/replica-group";
 const INTERVAL: Duration = Duration::from_secs(3);
 const LEASE_SECONDS: i32 = 15;
@@ -94,13 +96,10 @@ impl Membership {
             }),
         };
         match self.version {
-            Some(_) => self
-                .api
-                .replace(&self.lease_name, &post_params(), &lease)
-                .await
-                .map(drop),
-            None => self.api.create(&post_params(), &lease).await.map(drop),
+            Some(_) => self.api.replace(&self.lease_name, &post_params(), &lease).await,
+            None => self.api.create(&post_params(), &lease).await,
         }
+        .map(drop)
     }
 
     async fn list(&mut self) -> kube::Result<BTreeSet<String>> {
@@ -126,10 +125,7 @@ impl Membership {
     }
 
     async fn delete(&self, name: &str) -> kube::Result<()> {
-        match self.api.delete(name, &DeleteParams::default()).await {
-            Err(kube::Error::Api(status)) if status.code == 404 => Ok(()),
-            result => result.map(drop),
-        }
+        ignore_not_found(self.api.delete(name, &DeleteParams::default()).await)
     }
 }
 

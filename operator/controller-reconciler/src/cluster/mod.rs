@@ -1,6 +1,7 @@
 //! Kubernetes API access for the reconciler. State and stored plans are accessed through `ashlar-store`.
 
 pub(crate) mod admission;
+pub mod api_errors;
 pub mod approvals;
 pub mod cache;
 pub(crate) mod changes;

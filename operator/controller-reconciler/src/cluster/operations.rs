@@ -39,17 +39,11 @@ fn status<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<Operation
 }
 
 impl From<StoredOperation> for Operation {
-    fn from(
-        StoredOperation {
-            metadata,
-            spec,
-            status,
-        }: StoredOperation,
-    ) -> Self {
+    fn from(stored: StoredOperation) -> Self {
         Self {
-            metadata,
-            spec,
-            status,
+            metadata: stored.metadata,
+            spec: stored.spec,
+            status: stored.status,
         }
     }
 }
@@ -88,13 +82,8 @@ impl Operations {
             ..OperationSpec::default()
         };
         let (policy, namespace) = (&self.admission_policy, operation.namespace().unwrap_or_default());
-        let enforcement = admission::check(
-            client,
-            policy,
-            &namespace,
-            &Operation::new("identity-check", forged),
-        )
-        .await?;
+        let forged = Operation::new("identity-check", forged);
+        let enforcement = admission::check(client, policy, &namespace, &forged).await?;
         let created = operation
             .creation_timestamp()
             .map_or(Timestamp::MIN, |time| time.0);
@@ -118,10 +107,8 @@ pub(crate) async fn annotate(
     let metadata = json!({"resourceVersion": operation.resource_version(), "annotations": {key: value}});
     let api = api(client, &operation.namespace().unwrap_or_default());
     let patch = Patch::Merge(json!({"metadata": metadata}));
-    Ok(api
-        .patch(&operation.name_any(), &patch_params(), &patch)
-        .await?
-        .into())
+    let updated = api.patch(&operation.name_any(), &patch_params(), &patch).await?;
+    Ok(updated.into())
 }
 
 pub(crate) async fn set_status(

@@ -1,12 +1,14 @@
 //! Reads PlanPolicies and the namespace labels that they select.
 
 use ashlar_api::{PlanPolicy, PlanPolicySpec};
-use ashlar_controller_model::{message::api_error, policies::Policies};
+use ashlar_controller_model::policies::Policies;
 use k8s_openapi::api::core::v1::Namespace;
 use kube::{Api, Client, Resource, ResourceExt, api::ObjectMeta};
 use serde::Deserialize;
 
-use super::{identity::validated_metadata, index::ObjectKey, optional_kind::OptionalKind};
+use super::{
+    api_errors::failed_to, identity::validated_metadata, index::ObjectKey, optional_kind::OptionalKind,
+};
 
 #[derive(Clone, Debug, Deserialize, Resource)]
 #[resource(inherit = PlanPolicy)]
@@ -37,12 +39,7 @@ impl PolicyReader {
             let object = Api::<Namespace>::all(client.clone())
                 .get_metadata(namespace)
                 .await
-                .map_err(|error| {
-                    format!(
-                        "Failed to read the labels of the namespace: {}.",
-                        api_error(&error)
-                    )
-                })?;
+                .map_err(failed_to("read the labels of the namespace"))?;
             policies.namespace_labels = object.metadata.labels.unwrap_or_default();
         }
         policies.by_name = stored
@@ -51,11 +48,6 @@ impl PolicyReader {
             .collect();
         Ok(policies)
     }
-}
-
-/// The objects that determine the policies of a namespace.
-pub(crate) fn watch_keys(namespace: &str) -> [ObjectKey; 2] {
-    [policy_key(), namespace_key(namespace)]
 }
 
 /// The index key that represents all PlanPolicies.

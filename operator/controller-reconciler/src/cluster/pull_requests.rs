@@ -2,7 +2,6 @@
 
 use ashlar_api::{PullRequest, PullRequestState};
 use ashlar_controller_model::{
-    message::api_error,
     pull_request::{entry, verified},
     workspace_ref::WorkspaceRef,
 };
@@ -10,7 +9,7 @@ use ashlar_store::kube::WorkspaceKeys;
 use kube::{Client, Resource, ResourceExt, api::ObjectMeta};
 use serde::Deserialize;
 
-use super::{custom, identity::validated_metadata, index::ObjectKey};
+use super::{api_errors::failed_to, custom, identity::validated_metadata, index::ObjectKey};
 
 /// What a watch decodes.
 #[derive(Clone, Debug, Deserialize, Resource)]
@@ -45,7 +44,7 @@ pub(crate) async fn read(
         Ok(all) => all,
         // An older installation lacks the CRD or the permission.
         Err(kube::Error::Api(status)) if matches!(status.code, 403 | 404) => Vec::new(),
-        Err(error) => return Err(format!("Failed to list PullRequests: {}.", api_error(&error))),
+        Err(error) => return Err(failed_to("list PullRequests")(error)),
     };
     all.retain(|object| {
         let is_relevant = object.status.as_ref().is_some_and(|status| {

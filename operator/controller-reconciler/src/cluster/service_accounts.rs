@@ -1,6 +1,6 @@
 //! Decides which identity reads the objects that a Workspace references.
 
-use ashlar_api::ALLOW_WORKSPACES;
+use ashlar_api::{ALLOW_WORKSPACES, WorkspaceSpec};
 use ashlar_controller_model::{
     impersonation::{impersonate, username},
     inputs::InputError,
@@ -100,17 +100,20 @@ impl ServiceAccounts {
         let object = Api::<ServiceAccount>::namespaced(client.clone(), namespace)
             .get_metadata_opt(account)
             .await?;
-        Ok(
-            match object
-                .as_ref()
-                .map(|object| object.annotations().get(ALLOW_WORKSPACES))
-            {
-                Some(Some(value)) if value == "true" => Ok(impersonate(client, namespace, account)),
-                Some(_) => Err(InputError::Missing(format!(
-                    "{key} lacks the annotation {ALLOW_WORKSPACES}: \"true\"."
-                ))),
-                None => Err(InputError::Missing(format!("{key} does not exist."))),
-            },
-        )
+        let problem = match object.map(|object| object.annotations().get(ALLOW_WORKSPACES).cloned()) {
+            Some(Some(value)) if value == "true" => return Ok(Ok(impersonate(client, namespace, account))),
+            Some(_) => format!("{key} lacks the annotation {ALLOW_WORKSPACES}: \"true\"."),
+            None => format!("{key} does not exist."),
+        };
+        Ok(Err(InputError::Missing(problem)))
     }
+}
+
+/// Whether providers get a kubeconfig. Without `allows_default`, only `spec.providers.kubeconfig` gives them one.
+pub(crate) fn wants_kubeconfig(spec: &WorkspaceSpec, allows_default: bool) -> bool {
+    let explicit = spec.providers.as_ref().and_then(|providers| providers.kubeconfig);
+    let files = spec.credential_files.iter().filter_map(|file| file.env.as_ref());
+    let mut variables = spec.env.iter().map(|variable| &variable.name).chain(files);
+    let has_own_settings = variables.any(|name| name.starts_with("KUBE_"));
+    explicit.unwrap_or(allows_default && spec.service_account_name.is_some() && !has_own_settings)
 }

@@ -13,11 +13,17 @@ use kube::{
 };
 use serde::Deserialize;
 
-use super::identity::validated_metadata;
+use super::{api_errors::failed_to, identity::validated_metadata};
 
 /// Where a Workspace stores its state, until its namespace is deleted.
 pub fn state_slot(workspace: &Workspace) -> Result<Slot, Diags> {
     WorkspaceRef::of(workspace).slot()
+}
+
+/// The states in a namespace. The error is a message for the status.
+pub(crate) async fn list_states(client: &Client, namespace: &str) -> Result<Vec<StateEntry>, String> {
+    let states = StateEntry::list(client, Some(namespace), ListParams::default()).await;
+    states.map_err(failed_to("list the states"))
 }
 
 /// The Workspaces of the namespaces that have been loaded.

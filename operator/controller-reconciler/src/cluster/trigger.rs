@@ -4,11 +4,21 @@ use std::collections::BTreeMap;
 
 use ashlar_api::Workspace;
 use futures::channel::mpsc::{self, UnboundedReceiver, UnboundedSender};
-use kube::runtime::reflector::ObjectRef;
+use kube::{Api, Client, Resource, core::NamespaceResourceScope, runtime::reflector::ObjectRef};
 
 /// A watched namespace, or `None` for the whole cluster.
 pub type Scope = Option<String>;
 pub type Requests = UnboundedReceiver<ObjectRef<Workspace>>;
+
+pub fn scoped_api<K>(client: &Client, scope: &Scope) -> Api<K>
+where
+    K: Resource<DynamicType = (), Scope = NamespaceResourceScope>,
+{
+    match scope {
+        Some(namespace) => Api::namespaced(client.clone(), namespace),
+        None => Api::all(client.clone()),
+    }
+}
 
 /// The queues are unbounded because the controller drains them continuously and removes duplicates.
 #[derive(Clone)]

@@ -17,6 +17,8 @@ use ashlar_store::kube::WorkspaceKeys;
 use kube::ResourceExt;
 use serde_json::json;
 
+use crate::pattern::matches_any;
+
 /// The size limit of `status.authorship.authors`.
 const MAX_AUTHORS: usize = 32;
 const MAX_USERNAME_CHARS: usize = 512;
@@ -86,14 +88,7 @@ pub(super) fn authors(
     status: &WorkspaceStatus,
     automation_users: &[String],
 ) -> Authors {
-    let is_automated = |user: &String| {
-        automation_users
-            .iter()
-            .any(|pattern| match pattern.strip_suffix('*') {
-                Some(prefix) => user.starts_with(prefix),
-                None => user == pattern,
-            })
-    };
+    let is_automated = |user: &String| matches_any(automation_users, user);
     if let Some(operation) = status.plan.as_ref().and_then(|plan| plan.operation.as_ref()) {
         return Authors {
             known: [operation.requester.clone()].into_iter().collect(),
@@ -149,20 +144,13 @@ fn has_changed_object(workspace: &Workspace, status: &WorkspaceStatus) -> bool {
 /// Whether there may be unapplied changes from before the author annotation was added.
 fn has_earlier_changes(workspace: &Workspace) -> bool {
     let generation = workspace.metadata.generation.unwrap_or_default();
-    match workspace
-        .status
-        .as_ref()
-        .filter(|status| status.observed_generation > 0)
-    {
-        None => generation > 1,
-        Some(stored) => {
-            let was_applied = stored
-                .inputs
-                .as_ref()
-                .is_some_and(|inputs| is_applied(workspace.spec.mode, stored, &inputs.digest));
-            !was_applied || generation > stored.observed_generation + 1
-        }
-    }
+    let stored = workspace.status.as_ref();
+    let Some(stored) = stored.filter(|status| status.observed_generation > 0) else {
+        return generation > 1;
+    };
+    let mut inputs = stored.inputs.iter();
+    let was_applied = inputs.any(|inputs| is_applied(workspace.spec.mode, stored, &inputs.digest));
+    !was_applied || generation > stored.observed_generation + 1
 }
 
 /// Whether the whole configuration is applied. A partial or refresh-only plan can hide changes.

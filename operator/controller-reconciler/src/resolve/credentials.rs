@@ -9,6 +9,7 @@ use ashlar_store::kube::WorkspaceKeys;
 use serde_json::json;
 
 use super::objects::{ReferencedObjects, key_reference};
+use crate::cluster::service_accounts::wants_kubeconfig;
 
 /// No user's file has a name that starts with a dot.
 const KUBERNETES_TOKEN: &str = ".kubernetes-token";
@@ -24,32 +25,20 @@ pub(super) fn add(
 ) -> Result<(), InputError> {
     let account = spec.service_account_name.as_ref();
     inputs.files = files(&spec.credential_files, &spec.env, account, objects)?;
-    if wants_kubeconfig(
-        spec,
-        objects.is_namespace_terminating || objects.missing_account.is_some(),
-    ) {
+    // Without tokens there is no kubeconfig by default, so that a destroy can still succeed.
+    let has_tokens = !objects.is_namespace_terminating && objects.missing_account.is_none();
+    if wants_kubeconfig(spec, has_tokens) {
         let token_file = KUBERNETES_TOKEN.to_owned();
-        let files = [
-            (
-                KUBERNETES_TOKEN,
-                None,
-                token(
-                    "spec.providers.kubeconfig",
-                    account,
-                    ServiceAccountToken::default(),
-                )?,
-            ),
-            (
-                KUBECONFIG,
-                Some("KUBE_CONFIG_PATH".to_owned()),
-                FileContent::Kubeconfig { token_file },
-            ),
-        ];
-        inputs.files.extend(files.map(|(name, env, content)| FileRequest {
-            name: name.to_owned(),
-            env,
-            content,
-        }));
+        inputs.files.push(FileRequest {
+            name: token_file.clone(),
+            env: None,
+            content: token("spec.providers.kubeconfig", account, Default::default())?,
+        });
+        inputs.files.push(FileRequest {
+            name: KUBECONFIG.to_owned(),
+            env: Some("KUBE_CONFIG_PATH".to_owned()),
+            content: FileContent::Kubeconfig { token_file },
+        });
     }
     // As part of the environment, this causes a new plan and new provider processes when the identity or a file changes.
     let mut covered = vec![json!(account), json!(inputs.files)];
@@ -82,10 +71,8 @@ pub(super) fn files(
                 variable.name
             )));
         }
-        let content = match (
-            &file.service_account_token,
-            file.value_from.as_ref().and_then(key_reference),
-        ) {
+        let reference = file.value_from.as_ref().and_then(key_reference);
+        let content = match (&file.service_account_token, reference) {
             (Some(settings), _) => Some(token(&field, account, settings.clone())?),
             (None, Some((kind @ InputKind::Secret, key))) => {
                 objects.text(kind, key)?.map(FileContent::Secret)
@@ -128,18 +115,6 @@ fn check_secret_size(files: &[FileRequest]) -> Result<(), InputError> {
         ))),
         _ => Ok(()),
     }
-}
-
-/// Whether providers get a kubeconfig. If `lacks_tokens`, the default is no, so that a destroy can still succeed.
-fn wants_kubeconfig(spec: &WorkspaceSpec, lacks_tokens: bool) -> bool {
-    let explicit = spec.providers.as_ref().and_then(|providers| providers.kubeconfig);
-    let files = spec.credential_files.iter().filter_map(|file| file.env.as_ref());
-    let mut variables = spec.env.iter().map(|variable| &variable.name).chain(files);
-    explicit.unwrap_or(
-        spec.service_account_name.is_some()
-            && !lacks_tokens
-            && !variables.any(|name| name.starts_with("KUBE_")),
-    )
 }
 
 #[cfg(test)]

@@ -18,7 +18,7 @@ pub(super) fn inputs_digest(
     inputs: &RunInputs,
     keys: &WorkspaceKeys,
 ) -> String {
-    let backend = spec.state.as_ref().and_then(|state| state.backend.as_ref());
+    let backend = spec.backend();
     let backend = backend.map(|backend| json!([backend.config_files, backend.config]).to_string());
     let mut values = Vec::from_iter(value_parts(&inputs.variables));
     values.push((b"env", b""));

@@ -3,6 +3,8 @@
 use ashlar_api::{Execution, ExecutionMode, WorkspaceSpec};
 use ashlar_controller_model::{inputs::InputError, quantity::tiny_sizes};
 
+use crate::pattern::matches_any;
+
 /// Whether Workspaces may or must execute as Jobs.
 #[derive(clap::ValueEnum, Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum JobMode {
@@ -60,7 +62,9 @@ impl JobPolicy {
             }
             _ => {}
         }
-        if let Some(image) = execution.image.as_ref().filter(|image| !self.allows(image)) {
+        if let Some(image) = &execution.image
+            && !matches_any(&self.allowed_images, image)
+        {
             return invalid(&format!(
                 "spec.execution.image {image:?} is not allowed. Remove the field, or ask an administrator to add the image to the chart value jobs.allowedImages."
             ));
@@ -79,15 +83,6 @@ impl JobPolicy {
             return invalid(message.as_str());
         }
         Ok(Some(execution))
-    }
-
-    fn allows(&self, image: &str) -> bool {
-        self.allowed_images
-            .iter()
-            .any(|pattern| match pattern.strip_suffix('*') {
-                Some(prefix) => image.starts_with(prefix),
-                None => image == pattern,
-            })
     }
 }
 

@@ -99,13 +99,11 @@ pub(crate) fn resolve(
     let fetch = |bundle| {
         let variables = inputs.clone().map(|inputs| inputs.variables);
         let source = source::resolve(workspace, history, objects, bundle, variables, keys);
-        (
-            source
-                .as_ref()
-                .map_err(Clone::clone)
-                .and_then(ResolvedSource::files),
-            Some(source),
-        )
+        let files = source
+            .as_ref()
+            .map_err(Clone::clone)
+            .and_then(ResolvedSource::files);
+        (files, Some(source))
     };
     let (files, source) = match (!spec.source.is_fetched()).then(|| inline::bundle(spec, objects)) {
         None => fetch(None),
@@ -154,10 +152,8 @@ fn complete(
     };
     provider_configs::add(&mut inputs, spec, configs)?;
     credentials::add(&mut inputs, spec, objects, keys)?;
-    if let Some(error) = objects
-        .missing_account
-        .as_ref()
-        .filter(|_| inputs.needs_account())
+    if let Some(error) = &objects.missing_account
+        && inputs.needs_account()
     {
         return Err(error.clone());
     }
@@ -203,12 +199,8 @@ pub(crate) fn digest_with(
         config_digest: files.config_digest.clone(),
         ..FetchedRevision::default()
     };
-    digest::inputs_digest(
-        spec,
-        &SourceFiles::Fetched(Box::new(request.clone()), fetched),
-        inputs,
-        keys,
-    )
+    let files = SourceFiles::Fetched(Box::new(request.clone()), fetched);
+    digest::inputs_digest(spec, &files, inputs, keys)
 }
 
 #[cfg(test)]

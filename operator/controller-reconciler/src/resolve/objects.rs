@@ -71,11 +71,10 @@ pub fn input_references(spec: &WorkspaceSpec) -> Vec<Reference<'_>> {
 }
 
 pub(super) fn key_reference(source: &ValueSource) -> Option<(InputKind, &KeyRef)> {
-    let secret = source.secret_key_ref.as_ref().map(|key| (InputKind::Secret, key));
-    secret.or(source
-        .config_map_key_ref
-        .as_ref()
-        .map(|key| (InputKind::ConfigMap, key)))
+    match &source.secret_key_ref {
+        Some(key) => Some((InputKind::Secret, key)),
+        None => Some((InputKind::ConfigMap, source.config_map_key_ref.as_ref()?)),
+    }
 }
 
 /// The name of the Secret with the credentials for a Git or OCI source.
@@ -111,23 +110,16 @@ fn secrets_and_config_maps(spec: &WorkspaceSpec) -> BTreeSet<(InputKind, &str)> 
 
 /// Every referenced object, whether it exists or not.
 pub(crate) fn referenced_keys(namespace: &str, spec: &WorkspaceSpec) -> BTreeSet<ObjectKey> {
-    let source = spec.source.source_ref.as_ref().map(|source| {
-        ObjectKey::new(
-            source.kind.as_str(),
-            source.namespace.as_deref().unwrap_or(namespace),
-            &source.name,
-        )
-    });
-    secrets_and_config_maps(spec)
-        .into_iter()
-        .map(|(kind, name)| ObjectKey::new(kind.as_str(), namespace, name))
-        .chain(source)
-        .chain(
-            spec.service_account_name
-                .iter()
-                .map(|name| ObjectKey::new("ServiceAccount", namespace, name)),
-        )
-        .collect()
+    let key = |(kind, name): (InputKind, &str)| ObjectKey::new(kind.as_str(), namespace, name);
+    let mut keys = BTreeSet::from_iter(secrets_and_config_maps(spec).into_iter().map(key));
+    if let Some(source) = &spec.source.source_ref {
+        let namespace = source.namespace.as_deref().unwrap_or(namespace);
+        keys.insert(ObjectKey::new(source.kind.as_str(), namespace, &source.name));
+    }
+    if let Some(name) = &spec.service_account_name {
+        keys.insert(ObjectKey::new("ServiceAccount", namespace, name));
+    }
+    keys
 }
 
 /// An API request failed, so it is unknown whether the object exists.
@@ -157,6 +149,7 @@ impl ReadError {
 }
 
 /// The referenced objects that exist.
+#[derive(Default)]
 pub struct ReferencedObjects {
     pub namespace: String,
     pub data: BTreeMap<(InputKind, String), ObjectData>,
@@ -195,7 +188,7 @@ impl ReferencedObjects {
                 Err(error) => {
                     return Ok(Self {
                         identity_error: Some(error),
-                        ..Self::of_manifests(namespace, &[], &[])
+                        ..Self::empty(namespace)
                     });
                 }
             };
@@ -204,11 +197,8 @@ impl ReferencedObjects {
         if let Some(source) = &spec.source.source_ref {
             let target = source.namespace.as_deref().unwrap_or(namespace);
             artifact = Some(if target == namespace || allow_cross_namespace {
-                flux.artifact(client, source, target).await.map_err(failed(
-                    source.kind.as_str(),
-                    target,
-                    &source.name,
-                ))?
+                let read = flux.artifact(client, source, target).await;
+                read.map_err(failed(source.kind.as_str(), target, &source.name))?
             } else {
                 Err(InputError::Invalid(format!(
                     "spec.source.sourceRef.namespace is {target:?}, but cross-namespace references are disabled. Use a \
@@ -224,7 +214,7 @@ impl ReferencedObjects {
         namespace: &str,
         names: BTreeSet<(InputKind, &str)>,
     ) -> Result<Self, ReadError> {
-        let mut read = Self::of_manifests(namespace, &[], &[]);
+        let mut read = Self::empty(namespace);
         for (kind, name) in names {
             let object = objects::read(client, kind, namespace, name)
                 .await
@@ -235,31 +225,24 @@ impl ReferencedObjects {
         Ok(read)
     }
 
-    pub fn of_manifests(namespace: &str, config_maps: &[ConfigMap], secrets: &[Secret]) -> Self {
-        let config_maps = config_maps.iter().map(|map| {
-            (
-                (InputKind::ConfigMap, map.name_any()),
-                objects::config_map_data(map.clone()),
-            )
-        });
-        let secrets = secrets.iter().map(|secret| {
-            (
-                (InputKind::Secret, secret.name_any()),
-                objects::secret_data(secret.clone()),
-            )
-        });
+    pub(crate) fn empty(namespace: &str) -> Self {
         Self {
             namespace: namespace.to_owned(),
-            data: config_maps.chain(secrets).collect(),
-            artifact: None,
-            identity_error: None,
-            missing_account: None,
-            is_namespace_terminating: false,
-            earlier: Default::default(),
-            is_forbidden: false,
-            outputs: DependencyOutputs::new(),
-            withheld: Vec::new(),
+            ..Self::default()
         }
+    }
+
+    pub fn of_manifests(namespace: &str, config_maps: &[ConfigMap], secrets: &[Secret]) -> Self {
+        let mut found = Self::empty(namespace);
+        for map in config_maps {
+            let data = objects::config_map_data(map.clone());
+            found.data.insert((InputKind::ConfigMap, map.name_any()), data);
+        }
+        for secret in secrets {
+            let data = objects::secret_data(secret.clone());
+            found.data.insert((InputKind::Secret, secret.name_any()), data);
+        }
+        found
     }
 
     /// Names an object in a message.

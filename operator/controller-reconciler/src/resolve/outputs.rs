@@ -44,19 +44,13 @@ pub(crate) async fn read(
             let slot = WorkspaceRef::of(producer).slot()?;
             peek(if is_shared { operator } else { tenant }, &slot).await
         };
+        let status = producer.status.as_ref();
         let read = match read.await {
             // Report an error, or an optional reference would silently fall back to the variable's default.
-            Ok(_)
-                if producer
-                    .status
-                    .as_ref()
-                    .is_some_and(|status| status.backend.is_some()) =>
-            {
-                Err(format!(
-                    "Its state is still in its backend. Run `{}` first.",
-                    plugin_command("cutover", &key, &[])
-                ))
-            }
+            Ok(_) if status.is_some_and(|status| status.backend.is_some()) => Err(format!(
+                "Its state is still in its backend. Run `{}` first.",
+                plugin_command("cutover", &key, &[])
+            )),
             Ok(stored) if !is_current(producer, &stored) => {
                 Err("Its state is missing, or is not the one in its status.".to_owned())
             }
@@ -65,15 +59,12 @@ pub(crate) async fn read(
                 Err("It does not own a state yet.".to_owned())
             }
             Ok(stored) => {
-                let reported = producer.status.as_ref().map_or(&[][..], |status| &status.outputs);
+                let reported = status.map_or(&[][..], |status| &status.outputs);
                 let withheld =
                     withheld::with_reported(StateRecord::read(&stored).baseline.withheld, reported);
                 for other in spec.output_refs().filter(|other| key_of(other) == key) {
-                    if let Some((output, positions)) = stored
-                        .state
-                        .outputs
-                        .get(&*other.output)
-                        .zip(withheld.get(&other.output))
+                    if let Some(output) = stored.state.outputs.get(&*other.output)
+                        && let Some(positions) = withheld.get(&other.output)
                     {
                         secrets.extend(withheld::secrets(&output.value, positions));
                     }

@@ -34,7 +34,7 @@ impl SharedConfig {
         Self {
             key: ObjectKey::new(ProviderConfigKind::ProviderConfig.as_str(), namespace, name),
             spec,
-            objects: ReferencedObjects::of_manifests(namespace, &[], &[]),
+            objects: ReferencedObjects::empty(namespace),
             allows_jobs: true,
         }
     }

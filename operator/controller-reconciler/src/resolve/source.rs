@@ -36,12 +36,8 @@ pub(crate) struct ResolvedSource {
 
 impl ResolvedSource {
     pub(super) fn files(&self) -> Result<SourceFiles, InputError> {
-        let fetched = self
-            .request
-            .fetched
-            .clone()
-            .filter(|_| !self.outdated)
-            .ok_or_else(|| self.unfetched())?;
+        let fetched = self.request.fetched.clone().filter(|_| !self.outdated);
+        let fetched = fetched.ok_or_else(|| self.unfetched())?;
         Ok(SourceFiles::Fetched(Box::new(self.request.clone()), fetched))
     }
 
@@ -198,15 +194,12 @@ fn remote_location(
     } else if let Some(git) = &spec.source.git {
         let (url, reference) = (git.url.clone(), git.reference.clone().unwrap_or_default());
         let interval = poll(&reference.commit, &git.interval);
-        let submodules = git.recurse_submodules == Some(true);
-        Ok((
-            SourceLocation::Git {
-                url,
-                reference,
-                submodules,
-            },
-            interval,
-        ))
+        let location = SourceLocation::Git {
+            url,
+            reference,
+            submodules: git.recurse_submodules == Some(true),
+        };
+        Ok((location, interval))
     } else if let Some(oci) = &spec.source.oci {
         let (url, reference) = (oci.url.clone(), oci.reference.clone().unwrap_or_default());
         let interval = poll(&reference.digest, &oci.interval);

@@ -98,11 +98,8 @@ fn add_variable(
 ) -> Result<(), InputError> {
     let (mut sensitive, mut is_from_secret) = (variable.sensitive, false);
     let mut location = format!("spec.variables[{}]", variable.name);
-    let (syntax, text) = match (
-        &variable.value,
-        &variable.hcl,
-        variable.value_from.as_ref().and_then(key_reference),
-    ) {
+    let source = variable.value_from.as_ref();
+    let (syntax, text) = match (&variable.value, &variable.hcl, source.and_then(key_reference)) {
         (Some(json), _, _) => (Syntax::Json, json.to_string()),
         (None, Some(hcl), _) => (Syntax::Expression, hcl.clone()),
         (None, None, Some((kind, key))) => {
@@ -115,15 +112,10 @@ fn add_variable(
             (Syntax::Text, text)
         }
         (None, None, None) => {
-            let reference = variable
-                .value_from
-                .as_ref()
-                .and_then(|source| source.output_ref.as_ref());
-            let Some(output) = reference
-                .map(|reference| output(reference, objects))
-                .transpose()?
-                .flatten()
-            else {
+            let Some(reference) = source.and_then(|source| source.output_ref.as_ref()) else {
+                return Ok(());
+            };
+            let Some(output) = output(reference, objects)? else {
                 return Ok(());
             };
             sensitive |= output.sensitive;
@@ -133,12 +125,8 @@ fn add_variable(
             let encoded = json::encode(&output.value, &Type::Dynamic)
                 .ok()
                 .and_then(|bytes| String::from_utf8(bytes).ok());
-            (
-                Syntax::Typed,
-                encoded.ok_or_else(|| {
-                    InputError::Invalid(format!("The output in {location} cannot be encoded."))
-                })?,
-            )
+            let invalid = || InputError::Invalid(format!("The output in {location} cannot be encoded."));
+            (Syntax::Typed, encoded.ok_or_else(invalid)?)
         }
     };
     if sensitive {

@@ -117,13 +117,8 @@ impl Context {
 
     /// Holds the copy of a Workspace's referenced objects, which is encrypted like a plan.
     pub(super) fn retained_store(&self, client: &Client, workspace: &WorkspaceRef) -> PlanStore {
-        PlanStore::new(
-            client,
-            &self.key,
-            &workspace.namespace,
-            workspace.owner_reference(),
-        )
-        .without_owner()
+        let owner = workspace.owner_reference();
+        PlanStore::new(client, &self.key, &workspace.namespace, owner).without_owner()
     }
 
     /// Releases everything that this process holds for a Workspace that is deleted or belongs to another replica.

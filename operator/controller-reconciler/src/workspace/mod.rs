@@ -135,28 +135,23 @@ async fn reconcile_decoded(context: &Context, mut workspace: Workspace) -> Resul
     }
     let is_cancelled = operations::intake::run(context, &mut workspace, run.as_ref()).await?;
     // Cancel a pending Job after an edit of the spec, which may fix whatever prevents its Pod from starting.
-    if let Some(outdated) = run
-        .as_ref()
-        .filter(|run| run.pending.is_some() && Some(run.info.generation) != workspace.metadata.generation)
+    if let Some(outdated) = &run
+        && outdated.pending.is_some()
+        && Some(outdated.info.generation) != workspace.metadata.generation
     {
         context.executor.cancel(&outdated.info).await?;
         return Ok(Action::requeue(Duration::ZERO));
     }
-    if let Some(Run {
-        info,
-        state: RunState::AwaitingConfirmation { .. },
-        is_job,
-        ..
-    }) = &run
+    if let Some(run) = &run
+        && matches!(run.state, RunState::AwaitingConfirmation { .. })
     {
         match is_cancelled {
-            true => context.executor.cancel(info).await?,
-            false => confirm::answer(context, workspace, info, *is_job).await?,
+            true => context.executor.cancel(&run.info).await?,
+            false => confirm::answer(context, workspace, &run.info, run.is_job).await?,
         }
-        return Ok(if *is_job {
-            Action::requeue(JOB_POLL)
-        } else {
-            Action::await_change()
+        return Ok(match run.is_job {
+            true => Action::requeue(JOB_POLL),
+            false => Action::await_change(),
         });
     }
     let now = Timestamp::now();
@@ -166,14 +161,7 @@ async fn reconcile_decoded(context: &Context, mut workspace: Workspace) -> Resul
         && let Some(is_preempted) = preemption_rule(check)
     {
         // A snapshot with an active run has no inputs or approvals, so this one omits the run.
-        let snapshot = read_snapshot(
-            context,
-            Uncached::Nothing,
-            workspace.clone(),
-            None,
-            memo.clone(),
-            now,
-        );
+        let snapshot = read_snapshot(context, Uncached::Nothing, workspace.clone(), None, &memo, now);
         let idle = observe(Box::pin(snapshot).await).observation;
         if is_preempted(&idle) {
             context.executor.cancel(&check.info).await?;
@@ -182,7 +170,7 @@ async fn reconcile_decoded(context: &Context, mut workspace: Workspace) -> Resul
             next_poll = Some(requeue_after(&idle, &waiting, Schedule::of(&workspace)));
         }
     }
-    let mut observed = read_and_observe(context, workspace, run, memo, now).await;
+    let mut observed = read_and_observe(context, workspace, run, &memo, now).await;
     observed.observation.outputs_error = outputs::publish(context, &observed).await.err();
     let decision = decide(&observed.observation);
     tracing::debug!(?decision, "decided");
@@ -233,28 +221,18 @@ async fn read_and_observe(
     context: &Context,
     workspace: Workspace,
     run: Option<Run>,
-    memo: Memo,
+    memo: &Memo,
     now: Timestamp,
 ) -> Observed {
+    let read = |uncached, workspace, run| read_snapshot(context, uncached, workspace, run, memo, now);
     if workspace.metadata.deletion_timestamp.is_some() || run.as_ref().is_some_and(|run| run.is_job) {
-        return observe(read_snapshot(context, Uncached::All, workspace, run, memo, now).await);
+        return observe(read(Uncached::All, workspace, run).await);
     }
-    let observed =
-        observe(read_snapshot(context, Uncached::Nothing, workspace, run, memo.clone(), now).await);
+    let observed = observe(read(Uncached::Nothing, workspace, run).await);
     let is_new_spec = observed.workspace.metadata.generation != Some(observed.status.observed_generation);
     let lacks_inputs = matches!(observed.observation.inputs, Some(Err(_)));
     if observed.observation.conflict.is_some() || (is_new_spec && lacks_inputs) {
-        return observe(
-            read_snapshot(
-                context,
-                Uncached::All,
-                observed.workspace,
-                observed.run,
-                memo,
-                now,
-            )
-            .await,
-        );
+        return observe(read(Uncached::All, observed.workspace, observed.run).await);
     }
     observed
 }

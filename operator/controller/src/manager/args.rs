@@ -314,6 +314,10 @@ impl OperatorArgs {
         Sidecar::parse_config(&self.sidecars).map_err(|error| anyhow::anyhow!("invalid --sidecars: {error}"))
     }
 
+    pub(crate) fn shutdown_period(&self) -> Option<Duration> {
+        Some(Duration::from_secs(self.shutdown_grace?.into()))
+    }
+
     /// The watched namespaces, or `None` for all.
     pub(crate) fn scopes(&self) -> Vec<Option<String>> {
         let mut scopes: Vec<_> = self.namespaces.iter().cloned().map(Some).collect();

@@ -1,9 +1,6 @@
 //! Runs the watches and background tasks of a started operator, and stops them in order.
 
-use std::{
-    sync::{Arc, atomic::Ordering},
-    time::Duration,
-};
+use std::sync::{Arc, atomic::Ordering};
 
 use ashlar_controller_integrations::task::Services;
 use ashlar_controller_model::workspace_ref::WorkspaceRef;
@@ -54,52 +51,41 @@ impl Operator {
         requests: Vec<(Scope, Requests)>,
         mut shutdown: watch::Receiver<bool>,
     ) -> anyhow::Result<()> {
-        let Self {
-            args,
-            name,
-            services,
-            watch_client,
-            cache,
-            key,
-            presence,
-            readiness,
-            executor,
-            plans,
-            pool,
-        } = self;
+        let (args, services, executor, pool) = (&self.args, &self.services, &self.executor, &self.pool);
         let (context, scopes) = (&services.context, &args.scopes());
         let (client, protection) = (&context.client, &context.options.namespace_protection);
-        tracing::info!(replica = presence.id(), "starting the operator");
+        tracing::info!(replica = self.presence.id(), "starting the operator");
         let mut maintenance: JoinSet<_> = pool.iter().map(|pool| pool.clone().run_eviction()).collect();
-        maintenance.spawn(plans.adapt(pool.clone()));
+        maintenance.spawn(self.plans.adapt(pool.clone()));
         maintenance.spawn(process::release_free_memory());
         if args.metrics_address.is_some() {
             maintenance.spawn(retained_states::report(context.clone(), scopes.to_vec()));
         }
         let _protection_watches = protection
             .as_ref()
-            .map(|protection| protection.watch(&watch_client));
+            .map(|protection| protection.watch(&self.watch_client));
         let annotating: JoinSet<_> = protection
             .iter()
             .map(|protection| protection.clone().maintain())
             .collect();
-        let mut membership = Membership::new(client, &args.operator_namespace, &group(&args, scopes), &name);
+        let mut membership =
+            Membership::new(client, &args.operator_namespace, &group(args, scopes), &self.name);
         // Find the other replicas first, or this replica would briefly claim every Workspace.
         membership.observe(&context.ownership).await;
         let (stop_watches, watches_stopped) = watch::channel(false);
         let watches = Watches {
             context: context.clone(),
-            client: watch_client,
-            cache,
+            client: self.watch_client,
+            cache: self.cache,
             trigger,
-            readiness: readiness.clone(),
+            readiness: self.readiness.clone(),
             service_accounts: args.service_accounts != ServiceAccountMode::Disabled,
             jobs: args.jobs.jobs != JobMode::Disabled,
             rescue: args.protect_namespaces.then(|| {
                 Arc::new(rescue::StateRescue {
                     client: client.clone(),
-                    key,
-                    presence: presence.clone(),
+                    key: self.key,
+                    presence: self.presence.clone(),
                     operator_namespace: args.operator_namespace.clone(),
                     binding: args.rescue_binding.clone(),
                     scopes: scopes.to_vec(),
@@ -109,16 +95,14 @@ impl Operator {
             label_selector: args.watch_label_selector.clone(),
             shutdown: watches_stopped,
         };
-        let grace = args
-            .shutdown_grace
-            .map(|seconds| Duration::from_secs(seconds.into()));
+        let grace = args.shutdown_period();
         let (stop_tasks, tasks_stopped) = watch::channel(false);
-        let tasks = watches.serve_integrations(&services, scopes, &tasks_stopped);
+        let tasks = watches.serve_integrations(services, scopes, &tasks_stopped);
         let lifecycle = async {
             let serve = async {
                 // A replica that cannot list Workspaces must not take any from the others.
                 tokio::select! {
-                    () = readiness.wait() => {}
+                    () = self.readiness.wait() => {}
                     () = membership.follow(&context.ownership) => {}
                 }
                 membership.maintain(&context.ownership).await
@@ -144,7 +128,7 @@ impl Operator {
 
         // A reconcile that was in progress may have started another run.
         executor.drain(grace).await;
-        if let Some(pool) = &pool {
+        if let Some(pool) = pool {
             pool.close().await;
         }
         for workspace in executor.workspaces() {
@@ -153,7 +137,7 @@ impl Operator {
         if let Some(protection) = protection {
             protection.flush().await;
         }
-        presence.leave().await.map_err(store_error)
+        self.presence.leave().await.map_err(store_error)
     }
 }
 

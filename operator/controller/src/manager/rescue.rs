@@ -25,7 +25,7 @@ use ashlar_store::kube::{
 };
 use k8s_openapi::api::rbac::v1::RoleBinding;
 use kube::{Api, Client, api::ObjectMeta};
-use parking_lot::{Mutex, MutexGuard};
+use parking_lot::Mutex;
 
 const INTERVAL: Duration = Duration::from_secs(2);
 const MAX_INTERVAL: Duration = Duration::from_secs(30);
@@ -52,10 +52,10 @@ impl StateRescue {
             .iter()
             .any(|scope| scope.as_ref().is_none_or(|scope| *scope == name));
         if namespace.deletion_timestamp.is_some() && is_watched && name != self.operator_namespace {
-            self.pending()
-                .insert(name, namespace.uid.clone().unwrap_or_default());
+            let uid = namespace.uid.clone().unwrap_or_default();
+            self.pending.lock().insert(name, uid);
         } else {
-            self.pending().remove(&name);
+            self.pending.lock().remove(&name);
         }
     }
 
@@ -67,7 +67,7 @@ impl StateRescue {
         let mut cleanup = Some(Instant::now());
         loop {
             tokio::time::sleep(INTERVAL).await;
-            let pending = self.pending().clone();
+            let pending = self.pending.lock().clone();
             retries.retain(|uid, _| pending.values().any(|other| other == uid));
             for (namespace, uid) in pending {
                 let (due, delay) = retries.get(&uid).copied().unwrap_or((Instant::now(), INTERVAL));
@@ -76,7 +76,7 @@ impl StateRescue {
                 }
                 match self.rescue(&namespace, &uid).await {
                     Ok(true) => {
-                        self.pending().remove(&namespace);
+                        self.pending.lock().remove(&namespace);
                         retries.remove(&uid);
                         cleanup = Some(Instant::now());
                         continue;
@@ -100,14 +100,9 @@ impl StateRescue {
 
     /// Deletes the Leases of moved states. Returns true if none remains.
     async fn delete_leases(&self) -> bool {
-        delete_unused_leases(
-            &self.client,
-            &self.presence,
-            &self.operator_namespace,
-            MOVED_PREFIX,
-        )
-        .await
-        .unwrap_or_else(|diags| {
+        let namespace = &self.operator_namespace;
+        let deleted = delete_unused_leases(&self.client, &self.presence, namespace, MOVED_PREFIX).await;
+        deleted.unwrap_or_else(|diags| {
             tracing::warn!(
                 error = format_errors(&diags),
                 "failed to delete the Leases of moved states"
@@ -192,10 +187,6 @@ impl StateRescue {
 
     fn target(&self, namespace_uid: &str, from: &Slot) -> Result<Slot, Diags> {
         Relocation::of(&self.operator_namespace, namespace_uid, from).slot(from.workspace())
-    }
-
-    fn pending(&self) -> MutexGuard<'_, BTreeMap<String, String>> {
-        self.pending.lock()
     }
 }
 

@@ -12,11 +12,15 @@ use std::{
 use ashlar_api::Workspace;
 use ashlar_controller_model::message::api_error;
 use ashlar_controller_reconciler::{
-    cluster::{identity::Identity, state_users::StateUsers, trigger::Scope},
+    cluster::{
+        identity::Identity,
+        state_users::StateUsers,
+        trigger::{Scope, scoped_api},
+    },
     workspace::context::Context,
 };
 use ashlar_store::kube::StateEntry;
-use kube::{Api, Client, ResourceExt, api::ListParams};
+use kube::{Client, ResourceExt, api::ListParams};
 
 const INTERVAL: Duration = Duration::from_secs(300);
 
@@ -39,10 +43,7 @@ async fn count(
     let (mut entries, mut uids) = (Vec::new(), BTreeSet::new());
     let params = ListParams::default().match_any();
     for scope in scopes {
-        let api: Api<Identity<Workspace>> = match scope {
-            Some(namespace) => Api::namespaced(client.clone(), namespace),
-            None => Api::all(client.clone()),
-        };
+        let api = scoped_api::<Identity<Workspace>>(client, scope);
         entries.extend(permitted(
             StateEntry::list(client, scope.as_deref(), params.clone()).await,
         )?);

@@ -4,6 +4,7 @@ use std::time::Duration;
 
 use anyhow::{Context as _, ensure};
 use ashlar_controller_model::{field_manager::patch_params, message::api_error};
+use ashlar_controller_reconciler::cluster::api_errors::ignore_not_found;
 use jiff::Timestamp;
 use k8s_openapi::api::{apps::v1::Deployment, core::v1::Pod};
 use kube::{
@@ -66,18 +67,13 @@ async fn stop(client: &Client, args: &StopOperatorArgs) -> anyhow::Result<()> {
 async fn scale_down(client: &Client, args: &StopOperatorArgs) -> kube::Result<Vec<Pod>> {
     let deployments = Api::<Deployment>::namespaced(client.clone(), &args.namespace);
     let patch = Patch::Merge(json!({"spec": {"replicas": 0}}));
-    match deployments
+    let scaled = deployments
         .patch_scale(&args.deployment, &patch_params(), &patch)
-        .await
-    {
-        Err(kube::Error::Api(status)) if status.code == 404 => {}
-        scaled => drop(scaled?),
-    }
+        .await;
+    ignore_not_found(scaled)?;
     let pods = Api::<Pod>::namespaced(client.clone(), &args.namespace);
-    Ok(pods
-        .list(&ListParams::default().labels(&args.selector))
-        .await?
-        .items)
+    let params = ListParams::default().labels(&args.selector);
+    Ok(pods.list(&params).await?.items)
 }
 
 /// The deletion time is the end of the grace period. A Pod on an unreachable node remains after it.

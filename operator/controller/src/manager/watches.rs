@@ -3,10 +3,10 @@
 use std::{collections::BTreeMap, fmt::Debug, future::ready, sync::Arc, time::Duration};
 
 use ashlar_api::{
-    ClusterProviderConfig, Notifier, PlanPolicy, ProviderConfig, Repository, SourceKind, WORKSPACE_LABEL,
-    Workspace,
+    ClusterProviderConfig, FINALIZER, Notifier, PlanPolicy, ProviderConfig, Repository, SourceKind,
+    WORKSPACE_LABEL, Workspace,
 };
-use ashlar_controller_integrations::{supervisor::supervise, task::Services};
+use ashlar_controller_integrations::{notifier, repository, supervisor::supervise, task::Services};
 use ashlar_controller_reconciler::{
     cluster::{
         approvals::{self, StoredApproval},
@@ -18,7 +18,7 @@ use ashlar_controller_reconciler::{
         operations::{self, StoredOperation},
         policies,
         pull_requests::WatchedPullRequest,
-        trigger::{ReconcileTrigger, Requests, Scope},
+        trigger::{ReconcileTrigger, Requests, Scope, scoped_api},
         validation_queue::Task,
     },
     workspace::{context::Context, error_policy, reconcile_if_owned},
@@ -71,17 +71,16 @@ impl Watches {
             scopes: scopes.iter().map(|(scope, _)| scope.clone()).collect(),
         };
         references.spawn(validator.run());
-        let changes = self.spec_changes(self.api::<Identity<PlanPolicy>>());
+        let changes = self.spec_changes(Api::<Identity<PlanPolicy>>::all(self.client.clone()));
         references.spawn(self.clone().watch_optional(changes, |watches, _| {
             watches.validate(Task::Policies);
             policies::policy_key()
         }));
-        let changes = self.changes(self.api::<Identity<Namespace>>());
+        let changes = self.changes(Api::<Identity<Namespace>>::all(self.client.clone()));
         references.spawn(self.clone().watch_optional(changes, |watches, namespace| {
-            watches
-                .rescue
-                .iter()
-                .for_each(|rescue| rescue.observe(namespace.meta()));
+            if let Some(rescue) = &watches.rescue {
+                rescue.observe(namespace.meta());
+            }
             for task in [Task::Policies, Task::ClusterConfigs] {
                 watches.context.validation.schedule(task, NAMESPACE_DELAY);
             }
@@ -90,24 +89,29 @@ impl Watches {
         if let Some(rescue) = self.rescue.clone() {
             references.spawn(rescue.run());
         }
-        let changes = self.spec_changes(self.api::<Identity<ClusterProviderConfig>>());
+        let changes = self.spec_changes(Api::<Identity<ClusterProviderConfig>>::all(self.client.clone()));
         references.spawn(self.clone().watch_optional(changes, |watches, config| {
             watches.validate(Task::ClusterConfigs);
             object_key(config)
         }));
+        let mut core_kinds = vec![
+            ApiResource::erase::<Secret>(&()),
+            ApiResource::erase::<ConfigMap>(&()),
+        ];
+        if self.service_accounts {
+            core_kinds.push(ApiResource::erase::<ServiceAccount>(&()));
+        }
         for (scope, _) in &scopes {
-            let changes = self.spec_changes(self.scoped_api::<Identity<ProviderConfig>>(scope));
+            let changes = self.spec_changes(scoped_api::<Identity<ProviderConfig>>(&self.client, scope));
             references.spawn(self.clone().watch_optional(changes, |watches, config| {
                 let namespace = config.namespace().unwrap_or_default();
                 watches.validate(Task::Configs { namespace });
                 object_key(config)
             }));
-            let changes = self.changes(self.scoped_api::<StoredApproval>(scope));
+            let changes = self.changes(scoped_api::<StoredApproval>(&self.client, scope));
             references.spawn(self.clone().watch_optional(changes, |watches, approval| {
-                let (namespace, workspace) = (
-                    approval.namespace().unwrap_or_default(),
-                    approval.spec.workspace.clone(),
-                );
+                let namespace = approval.namespace().unwrap_or_default();
+                let workspace = approval.spec.workspace.clone();
                 let key = approvals::watch_key(&namespace, &workspace);
                 // The plugin sets the label, after it has read the Workspace.
                 if !approval.labels().contains_key(WORKSPACE_LABEL) || approval.lacks_original_uid() {
@@ -115,12 +119,10 @@ impl Watches {
                 }
                 key
             }));
-            let changes = self.changes(self.scoped_api::<StoredOperation>(scope));
+            let changes = self.changes(scoped_api::<StoredOperation>(&self.client, scope));
             references.spawn(self.clone().watch_optional(changes, |watches, operation| {
-                let (namespace, workspace) = (
-                    operation.namespace().unwrap_or_default(),
-                    operation.spec.workspace.clone(),
-                );
+                let namespace = operation.namespace().unwrap_or_default();
+                let workspace = operation.spec.workspace.clone();
                 let key = operations::watch_key(&namespace, &workspace);
                 // The Workspace may have been deleted while the operator was not running.
                 let status = operation.status.as_ref();
@@ -129,39 +131,27 @@ impl Watches {
                 }
                 key
             }));
-            let changes = self.changes(self.scoped_api::<WatchedPullRequest>(scope));
+            let changes = self.changes(scoped_api::<WatchedPullRequest>(&self.client, scope));
             references.spawn(self.clone().watch_optional(changes, |watches, request| {
-                request
-                    .readers()
-                    .iter()
-                    .for_each(|key| watches.reconcile_readers(key));
+                if let Some(key) = request.readers() {
+                    watches.reconcile_readers(&key);
+                }
                 object_key(request)
             }));
-            for resource in [
-                ApiResource::erase::<Secret>(&()),
-                ApiResource::erase::<ConfigMap>(&()),
-            ] {
-                references.spawn(self.clone().watch_core(scope.clone(), resource));
+            for resource in &core_kinds {
+                references.spawn(self.clone().watch_core(scope.clone(), resource.clone()));
             }
             if self.jobs {
-                references.spawn(sweep(self.context.clone(), self.scoped_api(scope)));
-            }
-            if self.service_accounts {
-                references.spawn(
-                    self.clone()
-                        .watch_core(scope.clone(), ApiResource::erase::<ServiceAccount>(&())),
-                );
+                references.spawn(sweep(self.context.clone(), scoped_api(&self.client, scope)));
             }
             for kind in SourceKind::ALL {
                 references.spawn(self.clone().watch_flux(scope.clone(), kind));
             }
         }
-        join_all(
-            scopes
-                .into_iter()
-                .map(|(scope, requests)| self.control(scope, requests)),
-        )
-        .await;
+        let controllers = scopes
+            .into_iter()
+            .map(|(scope, requests)| self.control(scope, requests));
+        join_all(controllers).await;
     }
 
     /// Runs the tasks of Repositories and Notifiers until `stop` is set.
@@ -173,18 +163,8 @@ impl Watches {
     ) -> JoinSet<()> {
         let mut supervisors = JoinSet::new();
         for scope in scopes {
-            supervisors.spawn(self.supervise::<Repository>(
-                services,
-                scope,
-                stop,
-                ashlar_controller_integrations::repository::serve,
-            ));
-            supervisors.spawn(self.supervise::<Notifier>(
-                services,
-                scope,
-                stop,
-                ashlar_controller_integrations::notifier::serve,
-            ));
+            supervisors.spawn(self.supervise::<Repository>(services, scope, stop, repository::serve));
+            supervisors.spawn(self.supervise::<Notifier>(services, scope, stop, notifier::serve));
         }
         supervisors
     }
@@ -199,11 +179,8 @@ impl Watches {
     where
         K: Watched<DynamicType = (), Scope = NamespaceResourceScope>,
     {
-        let config = watcher::Config {
-            label_selector: self.label_selector.clone(),
-            ..watcher::Config::default()
-        };
-        let events = self.watch(self.scoped_api::<Identity<K>>(scope), config);
+        let api = scoped_api::<Identity<K>>(&self.client, scope);
+        let events = self.watch(api, self.shard_config());
         let (watches, mut stop) = (self.clone(), stop.clone());
         let events = events.default_backoff().inspect_ok(move |event| {
             if let watcher::Event::InitApply(object)
@@ -227,15 +204,11 @@ impl Watches {
                 std::future::pending::<()>().await;
             }
         });
-        let api = self.scoped_api::<Identity<Workspace>>(&scope);
+        let api = scoped_api::<Identity<Workspace>>(&self.client, &scope);
         let (reader, writer) = reflector::store();
         let (watches, watched) = (self.clone(), scope.clone());
-        let config = watcher::Config {
-            label_selector: self.label_selector.clone(),
-            ..watcher::Config::default()
-        };
         let workspaces = self
-            .watch(api, config)
+            .watch(api, self.shard_config())
             .then(move |event| watches.clone().on_workspace_event(watched.clone(), event))
             .reflect(writer);
         Controller::for_stream(workspaces.applied_objects(), reader)
@@ -245,13 +218,8 @@ impl Watches {
             .graceful_shutdown_on(shutdown)
             .run(
                 |object, context| async move {
-                    reconcile_if_owned(
-                        &context,
-                        &object.namespace().unwrap_or_default(),
-                        &object.name_any(),
-                        &object.uid().unwrap_or_default(),
-                    )
-                    .await
+                    let (key, uid) = (object_key(&*object), object.uid().unwrap_or_default());
+                    reconcile_if_owned(&context, &key.namespace, &key.name, &uid).await
                 },
                 |object, error, _| {
                     error_policy(&object.namespace().unwrap_or_default(), &object.name_any(), error)
@@ -278,18 +246,12 @@ impl Watches {
             .await;
     }
 
-    fn api<K: Resource<DynamicType = ()>>(&self) -> Api<K> {
-        Api::all(self.client.clone())
-    }
-
-    fn scoped_api<K: Resource<DynamicType = (), Scope = NamespaceResourceScope>>(
-        &self,
-        scope: &Scope,
-    ) -> Api<K> {
-        scope.as_ref().map_or_else(
-            || self.api(),
-            |namespace| Api::namespaced(self.client.clone(), namespace),
-        )
+    /// Selects the objects of this shard.
+    fn shard_config(&self) -> watcher::Config {
+        watcher::Config {
+            label_selector: self.label_selector.clone(),
+            ..watcher::Config::default()
+        }
     }
 
     /// Starts a watch that keeps the cache up to date.
@@ -340,46 +302,40 @@ impl Watches {
     }
 
     async fn on_workspace_event(self, scope: Scope, event: WorkspaceEvent) -> WorkspaceEvent {
-        if let Ok(
-            watcher::Event::InitApply(object)
-            | watcher::Event::Apply(object)
-            | watcher::Event::Delete(object),
-        ) = &event
-        {
-            self.reconcile_readers(&object_key(object));
-            if !object
-                .finalizers()
-                .iter()
-                .any(|finalizer| finalizer == ashlar_api::FINALIZER)
-            {
-                self.reconcile_readers(&dependencies::new_workspace_key(
-                    &object.namespace().unwrap_or_default(),
-                ));
-            }
-        }
         match &event {
+            Ok(watcher::Event::InitApply(object) | watcher::Event::Apply(object)) => {
+                self.reconcile_related(object)
+            }
             Ok(watcher::Event::InitDone) => self.readiness.listed(&scope),
             // No reconcile follows if a user or another replica removed the finalizer, or if the Workspace left the shard.
             Ok(watcher::Event::Delete(object)) => {
-                let (namespace, uid) = (
-                    object.namespace().unwrap_or_default(),
-                    object.uid().unwrap_or_default(),
-                );
+                self.reconcile_related(object);
+                let (context, uid) = (&self.context, object.uid().unwrap_or_default());
+                let ObjectKey { namespace, name, .. } = object_key(object);
                 self.validate(Task::Operations {
                     namespace: namespace.clone(),
-                    workspace: object.name_any(),
+                    workspace: name.clone(),
                 });
-                self.context.forget(&namespace, &object.name_any(), &uid).await;
-                if self.context.ownership.owns(&namespace, &object.name_any()) {
-                    self.context
+                context.forget(&namespace, &name, &uid).await;
+                if context.ownership.owns(&namespace, &name) {
+                    context
                         .executor
-                        .discard_orphaned_job(&namespace, &object.name_any(), None)
+                        .discard_orphaned_job(&namespace, &name, None)
                         .await;
                 }
             }
             _ => {}
         }
         event
+    }
+
+    /// Reconciles the Workspaces that depend on this one, or may hand their state over to it.
+    fn reconcile_related(&self, workspace: &Identity<Workspace>) {
+        let key = object_key(workspace);
+        self.reconcile_readers(&key);
+        if !workspace.finalizers().iter().any(|name| name == FINALIZER) {
+            self.reconcile_readers(&dependencies::new_workspace_key(&key.namespace));
+        }
     }
 
     async fn watch_core(self, scope: Scope, resource: ApiResource) {
@@ -443,11 +399,8 @@ impl Watches {
         while let Some(change) = changes.next().await {
             match change {
                 Ok(object) => {
-                    let key = ObjectKey::new(
-                        &resource.kind,
-                        &object.namespace().unwrap_or_default(),
-                        &object.name_any(),
-                    );
+                    let namespace = object.namespace().unwrap_or_default();
+                    let key = ObjectKey::new(&resource.kind, &namespace, &object.name_any());
                     self.reconcile_readers(&key);
                     self.context.validation.schedule_readers(&key);
                 }

@@ -3,12 +3,12 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use ashlar_api::{DeletionPolicy, Mode, Workspace, WorkspaceKey};
-use ashlar_controller_model::{message::api_error, state_record::StateRecord, workspace_ref::WorkspaceRef};
+use ashlar_controller_model::{state_record::StateRecord, workspace_ref::WorkspaceRef};
 use ashlar_store::kube::StateEntry;
-use kube::{Client, ResourceExt, api::ListParams};
+use kube::{Client, ResourceExt};
 
 use super::key_of;
-use crate::cluster::custom;
+use crate::cluster::{api_errors::failed_to, custom, state_users::list_states};
 
 /// A Workspace in the dependency graph that orders destroys.
 #[derive(Clone)]
@@ -95,20 +95,10 @@ pub(crate) async fn find(
         let workspaces = match custom::list::<Workspace>(client, Some(&unread)).await {
             // The operator does not watch that namespace.
             Err(kube::Error::Api(status)) if status.code == 403 => Vec::new(),
-            list => list.map_err(|error| {
-                format!(
-                    "Failed to list the Workspaces of a dependent namespace: {}.",
-                    api_error(&error)
-                )
-            })?,
+            list => list.map_err(failed_to("list the Workspaces of a dependent namespace"))?,
         };
         namespaces.insert(unread, nodes(client, &workspaces, &moved).await?);
     }
-}
-
-async fn list_states(client: &Client, namespace: &str) -> Result<Vec<StateEntry>, String> {
-    let states = StateEntry::list(client, Some(namespace), ListParams::default()).await;
-    states.map_err(|error| format!("Failed to list the states: {}.", api_error(&error)))
 }
 
 /// Builds the nodes of one namespace. After a restore or a handover, only the state Secret lists the dependencies.

@@ -12,6 +12,8 @@ use ashlar_api::{
 };
 use ashlar_controller_model::workspace_ref::WorkspaceRef;
 
+use crate::{cluster::service_accounts::wants_kubeconfig, pattern::matches_any};
+
 /// The types of the providers that read `KUBE_CONFIG_PATH`.
 const KUBERNETES_PROVIDERS: [&str; 3] = ["kubernetes", "helm", "kubectl"];
 /// How many Workspaces a message names. It omits the total, so that it rarely changes in a large namespace.
@@ -141,19 +143,12 @@ fn token_use(spec: &WorkspaceSpec, status: &WorkspaceStatus) -> Option<&'static 
     if has_token(&spec.credential_files) {
         return Some("spec.credentialFiles");
     }
-    let files = spec.credential_files.iter().filter_map(|file| file.env.as_ref());
-    let mut variables = spec.env.iter().map(|variable| &variable.name).chain(files);
     let mut types = status
         .providers
         .iter()
         .filter_map(|provider| provider.source.rsplit('/').next());
-    let by_default = spec.service_account_name.is_some()
-        && !variables.any(|name| name.starts_with("KUBE_"))
-        && types.any(|name| KUBERNETES_PROVIDERS.contains(&name));
-    let explicit = spec.providers.as_ref().and_then(|providers| providers.kubeconfig);
-    explicit
-        .unwrap_or(by_default)
-        .then_some("spec.providers.kubeconfig")
+    let is_read = types.any(|name| KUBERNETES_PROVIDERS.contains(&name));
+    wants_kubeconfig(spec, is_read).then_some("spec.providers.kubeconfig")
 }
 
 /// Whether the rule can deny some destroy plan, or require PlanApprovals for it.
@@ -181,12 +176,7 @@ pub(super) fn type_patterns(rule: &PolicyRule) -> &[String] {
 
 fn may_select(rule: &PolicyRule, types: Option<&BTreeSet<String>>) -> bool {
     let patterns = type_patterns(rule);
-    let is_selected = |name: &String| {
-        patterns.iter().any(|pattern| match pattern.strip_suffix('*') {
-            Some(prefix) => name.starts_with(prefix),
-            None => name == pattern,
-        })
-    };
+    let is_selected = |name: &String| matches_any(patterns, name);
     patterns.is_empty() || types.is_none_or(|types| types.iter().any(is_selected))
 }
 

@@ -121,10 +121,7 @@ impl NamespaceProtection {
     async fn update_due(&self) {
         let due = self.view.lock().take_due(Instant::now());
         for batch in due.chunks(MAX_CONCURRENT_UPDATES) {
-            let mut updates = Vec::new();
-            for namespace in batch {
-                updates.push(self.update(namespace));
-            }
+            let updates = Vec::from_iter(batch.iter().map(|namespace| self.update(namespace)));
             join_all(updates).await;
         }
     }
@@ -199,11 +196,8 @@ impl NamespaceProtection {
     async fn resource_types(&self, workspace: &WorkspaceRef) -> Option<BTreeSet<String>> {
         let slot = workspace.slot().ok()?;
         let stored = peek(&self.client, &slot).await.ok()?;
-        let resources = stored.state.resources.keys();
-        Some(
-            resources
-                .map(|address| address.resource.kind.to_string())
-                .collect(),
-        )
+        let addresses = stored.state.resources.keys();
+        let types = addresses.map(|address| address.resource.kind.to_string());
+        Some(types.collect())
     }
 }

@@ -14,7 +14,6 @@ use futures::StreamExt;
 use k8s_openapi::api::core::v1::{Namespace, Secret};
 use kube::{
     Api, Client, Resource,
-    core::NamespaceResourceScope,
     runtime::{WatchStreamExt, watcher},
 };
 use parking_lot::Mutex;
@@ -27,7 +26,10 @@ use super::{
     object::Lenient,
     view::{Member, ProtectionSettings, StateFacts, View},
 };
-use crate::cluster::{identity::Identity, trigger::Scope};
+use crate::cluster::{
+    identity::Identity,
+    trigger::{Scope, scoped_api},
+};
 
 /// Changes are collected for this long. It also lets another replica remove a finalizer after it has removed the annotations.
 pub(super) const DELAY: Duration = Duration::from_millis(300);
@@ -115,16 +117,6 @@ pub(super) fn state_facts(secret: Lenient<Identity<Secret>>) -> Option<StateFact
         protected: baseline.protected,
         former_owners: baseline.former_owners,
     })
-}
-
-fn scoped_api<K>(client: &Client, scope: &Scope) -> Api<K>
-where
-    K: Resource<DynamicType = (), Scope = NamespaceResourceScope>,
-{
-    match scope {
-        Some(namespace) => Api::namespaced(client.clone(), namespace),
-        None => Api::all(client.clone()),
-    }
 }
 
 impl Watches {

@@ -50,7 +50,7 @@ async fn confirm_apply(context: &Context, run: &RunInfo, is_job: bool) -> Option
     } else {
         Uncached::AllButState
     };
-    let mut snapshot = read_snapshot(context, uncached, workspace, None, memo, now).await;
+    let mut snapshot = read_snapshot(context, uncached, workspace, None, &memo, now).await;
     let reviews = run.approval().and_then(|approval| approval.reviews.as_ref());
     if let (Some(reviews), Contents::Read { decisions, .. }) = (reviews, &mut snapshot.contents) {
         pull_requests::read_again(context, &mut decisions.merged, reviews).await;

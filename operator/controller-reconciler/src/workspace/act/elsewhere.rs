@@ -2,7 +2,6 @@
 
 use ashlar_api::HAS_STATE;
 use ashlar_controller_model::{
-    message::api_error,
     origin,
     request::{Elsewhere, RunSettings},
     state::{adoption, has_provider_objects},
@@ -10,10 +9,12 @@ use ashlar_controller_model::{
 };
 use ashlar_controller_runs::run::elsewhere::{Evidence, OwnState};
 use ashlar_store::kube::{StateEntry, peek};
-use kube::api::ListParams;
 
 use crate::{
-    cluster::state_users::StateUsers,
+    cluster::{
+        api_errors::failed_to,
+        state_users::{StateUsers, list_states},
+    },
     workspace::{context::Context, observe::Observed},
 };
 
@@ -30,7 +31,7 @@ pub(crate) async fn find(context: &Context, observed: &Observed) -> Result<Optio
     let Some(slot) = reference.slot().ok().filter(|_| counts && !observation.deleting) else {
         return Ok(None);
     };
-    let mut states = list(context, &reference.namespace).await?;
+    let mut states = list_states(&context.client, &reference.namespace).await?;
     // An explicit suffix is the user's choice among the states with the same name.
     let related = states
         .iter()
@@ -48,17 +49,12 @@ pub(crate) async fn find(context: &Context, observed: &Observed) -> Result<Optio
     states.retain(|state| state.moved_from.is_none() && state.slot.secret() != slot.secret());
     if context.options.protects_namespaces {
         // Other tenants' states are not evidence.
-        let moved = list(context, &context.options.operator_namespace)
-            .await?
-            .into_iter();
-        states.extend(
-            moved.filter(|state| state.moved_from.is_some() && state.origin() == reference.namespace),
-        );
+        let mut moved = list_states(&context.client, &context.options.operator_namespace).await?;
+        moved.retain(|state| state.moved_from.is_some() && state.origin() == reference.namespace);
+        states.extend(moved);
     }
-    let (own_origin, own_secret) = (
-        origin::of(&workspace.spec),
-        (reference.namespace.clone(), slot.secret()),
-    );
+    let own_origin = origin::of(&workspace.spec);
+    let own_secret = (reference.namespace.clone(), slot.secret());
     states.retain(|state| match StateRecord::parse(state.record.as_deref()).origin {
         Some(origin) => origin == own_origin,
         // An earlier release recorded only the name.
@@ -84,11 +80,6 @@ pub(crate) async fn find(context: &Context, observed: &Observed) -> Result<Optio
     }))
 }
 
-async fn list(context: &Context, namespace: &str) -> Result<Vec<StateEntry>, String> {
-    let states = StateEntry::list(&context.client, Some(namespace), ListParams::default()).await;
-    states.map_err(|error| format!("Failed to list the states: {}.", api_error(&error)))
-}
-
 /// The first state with objects that no Workspace manages any longer.
 async fn first_abandoned(
     context: &Context,
@@ -100,7 +91,7 @@ async fn first_abandoned(
     }
     let mut users = StateUsers::default();
     let loaded = users.load(&context.client, namespace).await;
-    loaded.map_err(|error| format!("Failed to list the Workspaces: {}.", api_error(&error)))?;
+    loaded.map_err(failed_to("list the Workspaces"))?;
     for state in states {
         // A state that cannot be read may have objects.
         if !users.is_managed(&state.slot)

@@ -6,7 +6,7 @@ use kube::{Api, ResourceExt, api::Patch};
 use serde_json::json;
 
 use crate::{
-    cluster::dependencies::key_of,
+    cluster::{api_errors::ignore_not_found, dependencies::key_of},
     workspace::{
         context::Context,
         decision::{Decision, Idle},
@@ -52,10 +52,6 @@ pub async fn annotate(
 ) -> Result<(), ReconcileError> {
     let patch = Patch::Merge(json!({"metadata": {"annotations": {name: value}}}));
     let api = Api::<Workspace>::namespaced(context.client.clone(), &key.namespace);
-    match api.patch(&key.name, &patch_params(), &patch).await {
-        Err(kube::Error::Api(status)) if status.code == 404 => Ok(()),
-        result => result
-            .map(drop)
-            .map_err(ReconcileError::api("annotate the Workspace")),
-    }
+    let patched = api.patch(&key.name, &patch_params(), &patch).await;
+    ignore_not_found(patched).map_err(ReconcileError::api("annotate the Workspace"))
 }

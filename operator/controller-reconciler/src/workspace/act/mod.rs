@@ -21,6 +21,7 @@ use super::{
     observe::Observed,
     status::events::{outdated_replica_notice, retention_notice},
 };
+use crate::cluster::api_errors::ignore_not_found;
 
 /// How the reconcile continues.
 pub(super) enum ActionOutcome {
@@ -37,7 +38,7 @@ pub(super) async fn act(
 ) -> Result<ActionOutcome, ReconcileError> {
     let workspace = &observed.workspace;
     Ok(match decision {
-        Decision::Idle(Idle::Gone) => forget(context, workspace).await,
+        Decision::Idle(Idle::Gone) => forget(context, &observed.reference).await,
         Decision::Watch(_) | Decision::Idle(_) | Decision::Wait(_) => ActionOutcome::PublishStatus,
         Decision::Cancel(_) => {
             if let Some(run) = &observed.run {
@@ -57,17 +58,14 @@ pub(super) async fn act(
             }
             set_finalizer(context, workspace, false).await?;
             // Rejections have no owner, so the garbage collector leaves them.
-            if let Err(error) = context
-                .approvals
-                .prune(&context.cached_client, &WorkspaceRef::of(workspace), &[])
-                .await
-            {
+            let (approvals, client) = (&context.approvals, &context.cached_client);
+            if let Err(error) = approvals.prune(client, &observed.reference, &[]).await {
                 tracing::warn!(error, "failed to delete the PlanApprovals of a deleted Workspace");
             }
             if let Some(notice) = retention_notice(&observed.observation) {
                 context.events.publish(workspace, notice).await;
             }
-            forget(context, workspace).await
+            forget(context, &observed.reference).await
         }
         Decision::Fetch(_) => {
             start(context, observed, decision).await?;
@@ -95,14 +93,8 @@ pub(super) async fn act(
 
 async fn start(context: &Context, observed: &Observed, decision: &Decision) -> Result<(), ReconcileError> {
     let mut request = run_request(observed, decision).ok_or(ReconcileError::Unresolved)?;
-    if let Decision::Plan {
-        kind: PlanKind::Apply,
-        ..
-    }
-    | Decision::Apply {
-        kind: PlanKind::Apply,
-        ..
-    } = decision
+    if let Decision::Plan { kind, .. } | Decision::Apply { kind, .. } = decision
+        && *kind == PlanKind::Apply
     {
         request.history.elsewhere = elsewhere::find(context, observed)
             .await
@@ -111,11 +103,10 @@ async fn start(context: &Context, observed: &Observed, decision: &Decision) -> R
     Ok(context.executor.start(request, observed.keys.clone()).await?)
 }
 
-async fn forget(context: &Context, workspace: &Workspace) -> ActionOutcome {
-    let WorkspaceRef {
-        namespace, name, uid, ..
-    } = WorkspaceRef::of(workspace);
-    context.forget(&namespace, &name, &uid).await;
+async fn forget(context: &Context, workspace: &WorkspaceRef) -> ActionOutcome {
+    context
+        .forget(&workspace.namespace, &workspace.name, &workspace.uid)
+        .await;
     ActionOutcome::Deleted
 }
 
@@ -135,13 +126,8 @@ async fn set_finalizer(
         json!({"metadata": {"resourceVersion": workspace.resource_version(), "finalizers": finalizers}});
     let api: Api<Workspace> =
         Api::namespaced(context.client.clone(), &workspace.namespace().unwrap_or_default());
-    match api
+    let patched = api
         .patch(&workspace.name_any(), &patch_params(), &Patch::Merge(patch))
-        .await
-    {
-        Err(kube::Error::Api(status)) if status.code == 404 => Ok(()),
-        result => result
-            .map(drop)
-            .map_err(ReconcileError::api("update the finalizers")),
-    }
+        .await;
+    ignore_not_found(patched).map_err(ReconcileError::api("update the finalizers"))
 }

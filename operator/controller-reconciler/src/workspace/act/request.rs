@@ -10,7 +10,7 @@ use ashlar_controller_model::{
     request::{
         ApplyParams, BackendParams, Cause, Check, Configuration, FormatVersion, HandledAnnotations, History,
         Inputs, OperationApplyParams, OperationPlanParams, PlanParams, PlanScope, Precondition,
-        ReviewContext, RunAction, RunId, RunInfo, RunRequest, RunSettings,
+        ReviewContext, RunAction, RunId, RunInfo, RunKind, RunRequest, RunSettings,
     },
     state_record::StateRecord,
     variables::value_parts,
@@ -31,15 +31,11 @@ use crate::workspace::{
 /// Returns `None` if the decision starts no run.
 pub(crate) fn run_request(observed: &Observed, decision: &Decision) -> Option<RunRequest> {
     let workspace = &observed.workspace;
-    let action = match decision {
-        Decision::Plan {
-            kind: PlanKind::Operation,
-            ..
+    let kind = decision.run_kind()?;
+    let action = match kind {
+        RunKind::Plan(PlanKind::Operation, _) | RunKind::Apply(PlanKind::Operation) => {
+            operation_action(observed, decision)?
         }
-        | Decision::Apply {
-            kind: PlanKind::Operation,
-            ..
-        } => operation_action(observed, decision)?,
         _ => action(observed, decision)?,
     };
     let mut settings = RunSettings {
@@ -55,8 +51,8 @@ pub(crate) fn run_request(observed: &Observed, decision: &Decision) -> Option<Ru
     // This run does not handle reconcile requests. The Workspace's next regular plan does.
     if operation.is_some()
         || matches!(
-            decision,
-            Decision::Reencrypt | Decision::StoreHolds | Decision::Replicate
+            kind,
+            RunKind::Reencrypt | RunKind::StoreHolds | RunKind::Replicate
         )
     {
         annotations = HandledAnnotations {
@@ -78,19 +74,14 @@ pub(crate) fn run_request(observed: &Observed, decision: &Decision) -> Option<Ru
         }
     }
     let (inputs_digest, precondition) = precondition(observed, &action).unzip();
-    if uses_earlier_configuration(observed, &action) {
-        let location = observed
-            .status
-            .replica
-            .as_ref()
-            .map(|replica| replica.location.clone());
-        settings.replica_location = location.filter(|location| !location.is_empty());
+    if uses_earlier_configuration(observed, &action)
+        && let Some(replica) = &observed.status.replica
+    {
+        settings.replica_location = Some(replica.location.clone()).filter(|location| !location.is_empty());
     }
     let reference = observed.reference.clone();
-    let (cause, revision) = (
-        cause(observed, decision),
-        revision(observed, inputs_digest.as_deref()),
-    );
+    let cause = cause(observed, decision);
+    let revision = revision(observed, inputs_digest.as_deref());
     let latest = observed.status.plan.as_ref();
     Some(RunRequest {
         review: ReviewContext {
@@ -107,7 +98,7 @@ pub(crate) fn run_request(observed: &Observed, decision: &Decision) -> Option<Ru
             },
             workspace: reference,
             generation: workspace.metadata.generation.unwrap_or_default(),
-            kind: decision.run_kind()?,
+            kind,
             cause,
             revision,
             inputs_digest,
@@ -125,74 +116,54 @@ pub(crate) fn run_request(observed: &Observed, decision: &Decision) -> Option<Ru
 
 /// The input digest of a plan or apply, and what must still be true when it has the lock.
 fn precondition(observed: &Observed, action: &RunAction) -> Option<(String, Precondition)> {
-    let workspace = &observed.workspace;
-    match action {
-        RunAction::Plan(params) => Some((params.inputs_digest.clone(), unchanged(workspace))),
+    let approved = |digest: &String, values_hash| Precondition::Approved {
+        digest: digest.clone(),
+        values_hash,
+        approval: approval(&observed.observation),
+    };
+    let (inputs_digest, precondition) = match action {
+        RunAction::Plan(params) => (&params.inputs_digest, unchanged(&observed.workspace)),
+        RunAction::PlanOperation(params) => (&params.inputs_digest, unchanged(&observed.workspace)),
         RunAction::Apply(params) => {
             // A queued apply must not write to a replica that has since been removed or changed.
             let replica = observed.annotations.replica_check.as_deref();
             let replica = replica.map(|token| (&b"\0replica"[..], settings_hash(token).as_bytes()));
             let values_hash = params.inputs.get().ok().map(|inputs| {
-                observed.keys.keyed_hash(&canonical(
-                    value_parts(&inputs.variables)
-                        .chain(inputs.env_parts())
-                        .chain(replica),
-                ))
+                let parts = value_parts(&inputs.variables).chain(inputs.env_parts());
+                observed.keys.keyed_hash(&canonical(parts.chain(replica)))
             });
-            let approved = Precondition::Approved {
-                digest: params.digest.clone(),
-                values_hash,
-                approval: approval(&observed.observation),
-            };
-            Some((params.inputs_digest.clone(), approved))
+            (&params.inputs_digest, approved(&params.digest, values_hash))
         }
-        RunAction::PlanOperation(params) => Some((params.inputs_digest.clone(), unchanged(workspace))),
-        RunAction::ApplyOperation(params) => {
-            let approved = Precondition::Approved {
-                digest: params.digest.clone(),
-                values_hash: None,
-                approval: approval(&observed.observation),
-            };
-            Some((params.inputs_digest.clone(), approved))
-        }
+        RunAction::ApplyOperation(params) => (&params.inputs_digest, approved(&params.digest, None)),
         RunAction::Fetch(_)
         | RunAction::Preview(_)
         | RunAction::Reencrypt
         | RunAction::StoreHolds
         | RunAction::Replicate { .. }
         | RunAction::Settle { .. }
-        | RunAction::Finalize { .. } => None,
-    }
+        | RunAction::Finalize { .. } => return None,
+    };
+    Some((inputs_digest.clone(), precondition))
 }
 
-fn history(
-    Observed {
-        workspace,
-        status,
-        annotations,
-        operations,
-        observation,
-        ..
-    }: &Observed,
-    decision: &Decision,
-) -> History {
+fn history(observed: &Observed, decision: &Decision) -> History {
+    let (spec, status, observation) = (&observed.workspace.spec, &observed.status, &observed.observation);
     let mut history = History::of(status);
     if let Decision::Apply { digest, kind } = decision {
         let mut started = status.clone();
         record_started_apply(&mut started, digest);
-        if let Some(operation) = operations.current().filter(|_| *kind == PlanKind::Operation) {
+        if let Some(operation) = observed.operations.current()
+            && *kind == PlanKind::Operation
+        {
             hold_operation(&mut started, digest, &operation.spec, observation.now);
         }
         history.record = StateRecord::of(&started);
-    } else if annotations.provider_upgrade.is_some() {
+    } else if let Some(upgrade) = &observed.annotations.provider_upgrade {
         history.record.providers.clear();
-        history
-            .record
-            .last_handled_provider_upgrade
-            .clone_from(&annotations.provider_upgrade);
+        history.record.last_handled_provider_upgrade = Some(upgrade.clone());
     }
-    history.record.origin = Some(origin::of(&workspace.spec));
-    history.is_from_flux = workspace.spec.source.source_ref.is_some();
+    history.record.origin = Some(origin::of(spec));
+    history.is_from_flux = spec.source.source_ref.is_some();
     history.is_read_only = observation.is_read_only();
     history
 }
@@ -233,13 +204,8 @@ fn revision(observed: &Observed, inputs_digest: Option<&str>) -> Option<String> 
     // The input digest of an import ends with that of the Workspace.
     let is_current = inputs_digest?.ends_with(observed.observation.inputs_digest()?);
     let is_remote = observed.workspace.spec.source.is_fetched();
-    observed
-        .status
-        .source
-        .as_ref()?
-        .revision
-        .clone()
-        .filter(|_| is_current && is_remote)
+    let revision = observed.observation.revision.clone();
+    revision.filter(|_| is_current && is_remote)
 }
 
 /// The precondition of a plan. It covers the spec and the status fields that another replica's run would change.
@@ -270,19 +236,10 @@ fn defers_lock(observation: &Observation, cause: Cause) -> bool {
     }
 }
 
-fn check(
-    Observed {
-        workspace,
-        status,
-        observation,
-        ..
-    }: &Observed,
-) -> Option<Check> {
-    let (due, schedule) = (observation.due?, Schedule::of(workspace));
-    let is_empty = status
-        .plan
-        .as_ref()
-        .is_some_and(|plan| plan.standing == Standing::Empty);
+fn check(observed: &Observed) -> Option<Check> {
+    let (workspace, status) = (&observed.workspace, &observed.status);
+    let (due, schedule) = (observed.observation.due?, Schedule::of(workspace));
+    let is_empty = status.plan.iter().any(|plan| plan.standing == Standing::Empty);
     let plan = &workspace.spec.plan;
     let is_whole = plan.targets.is_empty() && plan.exclude.is_empty();
     Some(Check {
@@ -298,7 +255,7 @@ fn action(observed: &Observed, decision: &Decision) -> Option<RunAction> {
         observation, status, ..
     } = observed;
     let resolution = observed.resolution.as_ref();
-    let current = resolution.and_then(|resolution| resolution.current.as_ref().ok());
+    let current = observed.current_inputs();
     let inputs = || match current {
         Some(current) => Some(Inputs::Complete(current.inputs.clone())),
         None => resolution?.remaining.clone().map(Inputs::Remaining),
@@ -314,13 +271,10 @@ fn action(observed: &Observed, decision: &Decision) -> Option<RunAction> {
                     current?.status.digest.clone(),
                     Configuration::Current(current?.files.clone()),
                 ),
-                PlanFrom::LastApplied => {
-                    let digest = observation.last_applied.clone()?;
-                    (
-                        observation.last_applied_inputs()?,
-                        Configuration::LastApplied(digest),
-                    )
-                }
+                PlanFrom::LastApplied => (
+                    observation.last_applied_inputs()?,
+                    Configuration::LastApplied(observation.last_applied.clone()?),
+                ),
             };
             let scope = PlanScope {
                 kind: *kind,
@@ -373,9 +327,7 @@ fn action(observed: &Observed, decision: &Decision) -> Option<RunAction> {
 }
 
 fn uses_earlier_configuration(observed: &Observed, action: &RunAction) -> bool {
-    let resolution = observed.resolution.as_ref();
-    let current = resolution.and_then(|resolution| resolution.current.as_ref().ok());
-    current.is_none_or(
+    observed.current_inputs().is_none_or(
         |current| matches!(action, RunAction::Apply(params) if params.inputs_digest != current.status.digest),
     )
 }
@@ -410,15 +362,12 @@ fn operation_action(observed: &Observed, decision: &Decision) -> Option<RunActio
                 .unwrap_or(0),
         })));
     }
-    let import = match operation
-        .spec
-        .import_id
-        .as_ref()
-        .map(|_| action(observed, decision))
-    {
+    let import = match operation.spec.import_id {
+        Some(_) => match action(observed, decision)? {
+            RunAction::Plan(params) => Some(*params),
+            _ => return None,
+        },
         None => None,
-        Some(Some(RunAction::Plan(params))) => Some(*params),
-        Some(_) => return None,
     };
     Some(RunAction::PlanOperation(Box::new(OperationPlanParams {
         operation,

@@ -35,10 +35,8 @@ async fn try_update(context: &Context, observed: &Observed) -> Result<(), Diags>
     let destroys = observation.deletion_policy == DeletionPolicy::Destroy;
     let (mut current, stored) = (current.clone(), store.load(RETAINED_INPUTS).await);
     if observation.inputs_digest().is_none()
-        && let Some(earlier) = stored
-            .as_ref()
-            .ok()
-            .and_then(|bytes| RetainedInputs::decode(bytes.as_ref()?))
+        && let Ok(Some(bytes)) = &stored
+        && let Some(earlier) = RetainedInputs::decode(bytes)
     {
         current = current.or(earlier);
     }
@@ -63,16 +61,10 @@ pub(crate) async fn discard(context: &Context, workspace: &WorkspaceRef) -> Resu
         .iter()
         .map(|relocation| &relocation.namespace);
     for namespace in relocated.chain([&workspace.namespace]) {
-        let store = PlanStore::new(
-            &context.client,
-            &context.key,
-            namespace,
-            workspace.owner_reference(),
-        );
-        store
-            .retain(&[])
-            .await
-            .map_err(|diags| ReconcileError::Cleanup(format_errors(&diags)))?;
+        let owner = workspace.owner_reference();
+        let store = PlanStore::new(&context.client, &context.key, namespace, owner);
+        let cleared = store.retain(&[]).await;
+        cleared.map_err(|diags| ReconcileError::Cleanup(format_errors(&diags)))?;
     }
     Ok(())
 }

@@ -18,11 +18,8 @@ fn mac(continuation: &ContinuationStatus, keys: &WorkspaceKeys) -> String {
         remainder,
         mac: _,
     } = continuation;
-    keys.keyed_hash(
-        json!(["continuation", plans, inputs, serial, remainder])
-            .to_string()
-            .as_bytes(),
-    )
+    let fields = json!(["continuation", plans, inputs, serial, remainder]);
+    keys.keyed_hash(fields.to_string().as_bytes())
 }
 
 fn sign(mut continuation: ContinuationStatus, keys: &WorkspaceKeys) -> ContinuationStatus {

@@ -83,17 +83,13 @@ pub(crate) fn reschedule(
 ) {
     let Some(plan) = &status.plan else { return };
     // An edit that failed has been reverted, so the earlier plan is valid again.
-    let is_planned = plan.basis.inputs == inputs;
-    if status
-        .last_failure
-        .take_if(|failure| {
-            is_planned
-                && !failure.inputs.is_empty()
-                && !failure.inputs.starts_with(OPERATION_PREFIX)
-                && failure.inputs != inputs
-        })
-        .is_some()
+    if let Some(failure) = &status.last_failure
+        && plan.basis.inputs == inputs
+        && !failure.inputs.is_empty()
+        && !failure.inputs.starts_with(OPERATION_PREFIX)
+        && failure.inputs != inputs
     {
+        status.last_failure = None;
         status.next_run_at = Some(status_time_after(now, std::time::Duration::ZERO));
     }
     if status.last_failure.is_some() || plan.kind == PlanKind::Operation {

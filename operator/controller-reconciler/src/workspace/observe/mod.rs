@@ -37,7 +37,7 @@ use super::{
     operations::queue::Queue,
     read::{Snapshot, state_keys::StateKeys},
 };
-use crate::resolve::{Resolution, retained::RetainedInputs};
+use crate::resolve::{Resolution, ResolvedInputs, retained::RetainedInputs};
 
 /// An observation, and the data that is needed to act on it.
 pub(super) struct Observed {
@@ -71,6 +71,11 @@ impl Observed {
     /// The result of a finished run that is not in the stored status yet.
     pub(super) fn result(&self) -> Option<&RunResult> {
         self.run.as_ref()?.result()
+    }
+
+    /// The inputs of the current spec, if they are complete.
+    pub(super) fn current_inputs(&self) -> Option<&ResolvedInputs> {
+        self.resolution.as_ref()?.current.as_ref().ok()
     }
 }
 

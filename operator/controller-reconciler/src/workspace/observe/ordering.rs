@@ -113,13 +113,8 @@ pub(crate) fn await_peers(
     });
     neighbors.blocker = neighbors.blocker.take().or(problem.map(Blocker::NotReady));
     // A dependency without a revision is about to fetch, and Flux reports its revisions to all Workspaces.
-    let others = Vec::from_iter(
-        neighbors
-            .peers
-            .iter()
-            .filter(differs)
-            .filter(|peer| peer.revision.is_some()),
-    );
+    let fetched = neighbors.peers.iter().filter(|peer| peer.revision.is_some());
+    let others = Vec::from_iter(fetched.filter(differs));
     let asked = others
         .iter()
         .map(|peer| (peer.key.to_string(), peer.generation, &peer.revision));

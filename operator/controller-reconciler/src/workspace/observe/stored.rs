@@ -23,11 +23,14 @@ use ashlar_store::{CompletedOperation, Recovered, kube::WorkspaceKeys};
 use jiff::Timestamp;
 use kube::ResourceExt;
 
-use crate::workspace::{
-    observation::ObservedState,
-    observe::{continuation, holds::state_edits},
-    read::{StoredState, state_keys::StateKeys},
-    status::state::{merge_state, take_settled},
+use crate::{
+    cluster::dependencies::key_of,
+    workspace::{
+        observation::ObservedState,
+        observe::{continuation, holds::state_edits},
+        read::{StoredState, state_keys::StateKeys},
+        status::state::{merge_state, take_settled},
+    },
 };
 
 /// The default value means that the state was not read.
@@ -98,11 +101,7 @@ pub(crate) fn merge(
         if is_result_of_latest_operation(status, &stored) {
             status.state = state_status(&read.slot, &stored);
         }
-        let key = ashlar_api::WorkspaceKey::new(
-            &workspace.name_any(),
-            None,
-            &workspace.namespace().unwrap_or_default(),
-        );
+        let key = key_of(workspace);
         found.conflict =
             state_conflict::conflict(&key, status, &state_identity(&stored), workspace.annotations());
     }
@@ -119,10 +118,9 @@ pub(crate) fn merge(
         continuation::merge_state(status, &stored, keys);
         merge_state(status, spec, &read.slot, &stored, now);
         // The status of an earlier release lists no addresses. Only a run adds them, because an older CRD drops them again.
-        if let Some(state) = status
-            .state
-            .as_mut()
-            .filter(|state| run.is_some() && state.addresses.is_empty())
+        if let Some(state) = &mut status.state
+            && run.is_some()
+            && state.addresses.is_empty()
         {
             (state.addresses, state.omitted_addresses) = managed_addresses(&stored);
         }
@@ -140,14 +138,11 @@ pub(crate) fn merge(
         found.is_writable = spec.mode != Mode::PlanOnly && !found.state.foreign && !read.awaits_move;
     }
     let annotation = workspace.annotations().get(SETTLED).cloned();
+    let recorded = StateRecord::read(&stored).baseline.withheld;
+    let withheld = withheld::with_reported(recorded, &status.outputs);
     Stored {
         settled: take_settled(status, workspace.status.as_ref(), annotation),
-        withheld_outputs: withheld::with_reported(
-            StateRecord::read(&stored).baseline.withheld,
-            &status.outputs,
-        )
-        .into_keys()
-        .collect(),
+        withheld_outputs: withheld.into_keys().collect(),
         completed: stored.operations,
         outputs: Some(stored.state.outputs),
         ..found

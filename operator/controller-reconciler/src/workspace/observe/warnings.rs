@@ -51,10 +51,8 @@ pub(crate) fn find(spec: &WorkspaceSpec, status: &WorkspaceStatus, facts: &Facts
                 .to_owned(),
         );
     }
-    if let Some(resources) = spec
-        .execution
-        .as_ref()
-        .and_then(|execution| execution.resources.as_ref())
+    if let Some(execution) = &spec.execution
+        && let Some(resources) = &execution.resources
     {
         warnings.extend(tiny_sizes("requests", &resources.requests));
     }

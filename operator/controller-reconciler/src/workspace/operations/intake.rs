@@ -3,7 +3,7 @@
 use ashlar_api::{
     Operation,
     OperationPhase::{Failed, Pending, Running, Skipped, Succeeded},
-    OperationType, WORKSPACE_LABEL, Workspace, WorkspaceKey, plugin_command,
+    OperationType, WORKSPACE_LABEL, Workspace,
 };
 use ashlar_controller_model::{message::format_errors, run_state::Run, workspace_ref::WorkspaceRef};
 use ashlar_store::kube::{UnlockOutcome, force_unlock, owner_of};
@@ -126,34 +126,29 @@ async fn unlock(
         return Ok((Failed, error.message));
     }
     let id = operation.spec.lock_id.as_deref().unwrap_or_default();
-    Ok(
-        match force_unlock(&context.client, &slot, id).await.map_err(failed)? {
-            UnlockOutcome::Released(holder) => {
-                context.memos.forget_lock(&workspace.uid);
-                (Succeeded, format!("Released the lock of {}.", holder.info))
-            }
-            UnlockOutcome::AlreadyFree => (Succeeded, "The state is not locked.".to_owned()),
-            UnlockOutcome::OtherLock(holder) => (
-                Failed,
-                format!(
-                    "The lock has the ID {:?}, not {id:?}. It is held by {}.",
-                    holder.info.id, holder.info
-                ),
+    let outcome = force_unlock(&context.client, &slot, id).await;
+    Ok(match outcome.map_err(failed)? {
+        UnlockOutcome::Released(holder) => {
+            context.memos.forget_lock(&workspace.uid);
+            (Succeeded, format!("Released the lock of {}.", holder.info))
+        }
+        UnlockOutcome::AlreadyFree => (Succeeded, "The state is not locked.".to_owned()),
+        UnlockOutcome::OtherLock(holder) => (
+            Failed,
+            format!(
+                "The lock has the ID {:?}, not {id:?}. It is held by {}.",
+                holder.info.id, holder.info
             ),
-            UnlockOutcome::Active(_) => (
-                Failed,
-                format!(
-                    "The lock belongs to a run of the operator. Stop the run with `{}`. If its process has ended, the lock is \
+        ),
+        UnlockOutcome::Active(_) => (
+            Failed,
+            format!(
+                "The lock belongs to a run of the operator. Stop the run with `{}`. If its process has ended, the lock is \
                  taken over within two minutes.",
-                    plugin_command(
-                        "cancel",
-                        &WorkspaceKey::new(&workspace.name, None, &workspace.namespace),
-                        &[]
-                    )
-                ),
+                workspace.command("cancel", &[])
             ),
-        },
-    )
+        ),
+    })
 }
 
 /// Deletes the oldest Operations with the Workspace's label. Another tool may manage the others.

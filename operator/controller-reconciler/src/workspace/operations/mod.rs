@@ -32,25 +32,14 @@ pub(super) async fn report(
         return Ok(());
     };
     if let Some(step) = progress::of_current(observed, decision) {
-        let plan = observed
-            .status
-            .plan
-            .as_ref()
-            .filter(|plan| queue::is_for(current, &plan.basis.inputs));
-        advance(
-            context,
-            workspace,
-            current,
-            step,
-            plan.map(|plan| plan.digest.clone()),
-        )
-        .await?;
+        let plan = observed.status.plan.as_ref();
+        let plan = plan.filter(|plan| queue::is_for(current, &plan.basis.inputs));
+        let digest = plan.map(|plan| plan.digest.clone());
+        advance(context, workspace, current, step, digest).await?;
     }
     for operation in waiting {
-        let step = (
-            OperationPhase::Pending,
-            format!("Waiting for Operation {}.", current.name_any()),
-        );
+        let message = format!("Waiting for Operation {}.", current.name_any());
+        let step = (OperationPhase::Pending, message);
         advance(context, workspace, operation, step, None).await?;
     }
     Ok(())
@@ -78,21 +67,12 @@ async fn advance(
         spec.requester,
         status.message
     );
-    match status.phase {
-        OperationPhase::Succeeded => {
-            context
-                .events
-                .publish(workspace, Notice::normal(Reason::OperationSucceeded, event))
-                .await
-        }
-        OperationPhase::Failed => {
-            context
-                .events
-                .publish(workspace, Notice::warning(Reason::OperationFailed, event))
-                .await
-        }
-        _ => {}
-    }
+    let notice = match status.phase {
+        OperationPhase::Succeeded => Notice::normal(Reason::OperationSucceeded, event),
+        OperationPhase::Failed => Notice::warning(Reason::OperationFailed, event),
+        _ => return Ok(updated),
+    };
+    context.events.publish(workspace, notice).await;
     Ok(updated)
 }
 

@@ -27,16 +27,13 @@ pub(crate) async fn read_objects(
     dependencies: Option<&Dependencies>,
 ) -> Result<(ReferencedObjects, SharedConfigs), ReadError> {
     let (options, namespace) = (&context.options, &workspace.namespace);
-    let retained = match metadata.deletion_timestamp {
-        Some(_) => context
-            .retained_store(client, workspace)
-            .load(RETAINED_INPUTS)
-            .await
-            .ok()
-            .flatten(),
-        None => None,
-    };
-    let retained = retained.and_then(|bytes| RetainedInputs::decode(&bytes));
+    let watch = |object| context.index.add(namespace, &workspace.name, object);
+    let mut retained = None;
+    if metadata.deletion_timestamp.is_some() {
+        let store = context.retained_store(client, workspace);
+        let stored = store.load(RETAINED_INPUTS).await.ok().flatten();
+        retained = stored.and_then(|bytes| RetainedInputs::decode(&bytes));
+    }
     let read = ReferencedObjects::read(
         client,
         &options.service_accounts,
@@ -49,11 +46,8 @@ pub(crate) async fn read_objects(
     // After access is lost, use the retained inputs only if the same ServiceAccount read them. Otherwise another
     // account could obtain them.
     let account = spec.service_account_name.as_ref();
-    let mut objects = match account.filter(|_| {
-        retained
-            .as_ref()
-            .is_some_and(|copy| copy.account.as_ref() == account)
-    }) {
+    let retained_by = retained.as_ref().and_then(|copy| copy.account.as_ref());
+    let mut objects = match account.filter(|_| retained_by == account) {
         Some(account) => without_access(client, namespace, account, read).await?,
         None => read?,
     };
@@ -64,16 +58,10 @@ pub(crate) async fn read_objects(
             .await
     {
         // The event for a dependency's status can arrive before the one for its state.
-        for slot in dependencies
-            .workspaces
-            .values()
-            .filter_map(|dependency| WorkspaceRef::of(dependency).slot().ok())
-        {
-            context.index.add(
-                namespace,
-                &workspace.name,
-                ObjectKey::new("Secret", slot.namespace(), &slot.secret()),
-            );
+        for dependency in dependencies.workspaces.values() {
+            if let Ok(slot) = WorkspaceRef::of(dependency).slot() {
+                watch(ObjectKey::new("Secret", slot.namespace(), &slot.secret()));
+            }
         }
         let _permit = context.state_reads.acquire().await;
         (objects.outputs, objects.withheld) =
@@ -83,7 +71,7 @@ pub(crate) async fn read_objects(
         client,
         namespace,
         operator_namespace: &options.operator_namespace,
-        watch: &|object| context.index.add(namespace, &workspace.name, object),
+        watch: &watch,
     };
     let mut configs = configs.read_all(spec).await?;
     if let Some(retained) = retained {
@@ -102,7 +90,7 @@ async fn without_access(
     let gone = |error: InputError| ReferencedObjects {
         artifact: Some(Err(error)),
         is_forbidden: true,
-        ..ReferencedObjects::of_manifests(namespace, &[], &[])
+        ..ReferencedObjects::empty(namespace)
     };
     let objects = match read {
         Err(error) if error.is_forbidden() => return Ok(gone(InputError::Missing(error.to_string()))),

@@ -8,7 +8,7 @@ pub(super) mod undecodable;
 
 use std::{collections::BTreeSet, sync::atomic::Ordering};
 
-use ashlar_api::{FINALIZER, Mode, Operation, PlanKind, PlanStatus, Standing, Workspace, WorkspaceKey};
+use ashlar_api::{FINALIZER, Mode, Operation, PlanKind, PlanStatus, Standing, Workspace};
 use ashlar_controller_model::{
     job,
     message::{api_error, format_errors},
@@ -29,8 +29,8 @@ use self::{inputs::read_objects, neighbors::Neighbors, state_keys::StateKeys};
 use super::{context::Context, memo::Memo, schedule::Schedule, status::conditions::STALLED};
 use crate::{
     cluster::{
-        approvals, dependencies, identity::Identity, index::ObjectKey, namespaces::terminating_uid,
-        operations, policies,
+        api_errors::failed_to, approvals, dependencies, identity::Identity, index::ObjectKey,
+        namespaces::terminating_uid, operations, policies,
     },
     policy::pull_requests::MergedRequests,
     resolve::{
@@ -115,26 +115,21 @@ pub(super) enum Uncached {
     All,
 }
 
-pub(super) async fn read_snapshot(
-    context: &Context,
+pub(super) async fn read_snapshot<'a>(
+    context: &'a Context,
     uncached: Uncached,
     workspace: Workspace,
     run: Option<Run>,
-    memo: Memo,
+    memo: &Memo,
     now: Timestamp,
-) -> Snapshot<'_> {
+) -> Snapshot<'a> {
     let mut reference = WorkspaceRef::of(&workspace);
-    let select = |is_cached| {
-        if is_cached {
-            &context.cached_client
-        } else {
-            &context.client
-        }
+    let select = |is_cached| match is_cached {
+        true => &context.cached_client,
+        false => &context.client,
     };
-    let (client, state_client) = (
-        select(uncached == Uncached::Nothing),
-        select(uncached != Uncached::All),
-    );
+    let client = select(uncached == Uncached::Nothing);
+    let state_client = select(uncached != Uncached::All);
     let is_running = run.as_ref().is_some_and(|run| run.result().is_none());
     let is_finalized = workspace.metadata.deletion_timestamp.is_some() && !has_finalizer(&workspace);
     let contents = match reference.slot() {
@@ -209,7 +204,7 @@ pub(super) async fn read_snapshot(
         now,
         workspace,
         run,
-        memo,
+        memo: memo.clone(),
         draining: is_handed_over || (context.draining.load(Ordering::SeqCst) && !is_running_as_job),
         keys: context.key.workspace(&reference.uid),
         capabilities: &context.options.capabilities,
@@ -283,8 +278,7 @@ async fn read_state_for_deletion(
         return Ok(original);
     }
     let uid = terminating_uid(client, &workspace.namespace).await;
-    let Some(uid) = uid.map_err(|error| format!("Failed to read the namespace: {}.", api_error(&error)))?
-    else {
+    let Some(uid) = uid.map_err(failed_to("read the namespace"))? else {
         return Ok(original);
     };
     if original.stored.owner.is_some() || !original.stored.state.lineage.is_empty() {
@@ -329,12 +323,8 @@ pub(super) async fn other_owner(
 ) -> Option<OtherOwner> {
     let owner = Some(&owner.name).filter(|name| **name != workspace.name)?;
     let api: Api<Identity<Workspace>> = Api::namespaced(context.client.clone(), &workspace.namespace);
-    let key = WorkspaceKey::new(owner, None, &workspace.namespace);
-    context.index.add(
-        &workspace.namespace,
-        &workspace.name,
-        dependencies::watch_key(&key),
-    );
+    let key = ObjectKey::new("Workspace", &workspace.namespace, owner);
+    context.index.add(&workspace.namespace, &workspace.name, key);
     Some(match api.get_opt(owner).await.transpose()? {
         Ok(found) => OtherOwner {
             message: format!(
@@ -358,29 +348,16 @@ pub(super) async fn other_owner(
 /// The objects whose changes trigger a reconcile.
 pub(super) fn watched_objects(workspace: &Workspace) -> BTreeSet<ObjectKey> {
     let reference = WorkspaceRef::of(workspace);
-    let mut objects = referenced_keys(&reference.namespace, &workspace.spec);
-    objects.insert(ObjectKey::new(
-        "Secret",
-        &reference.namespace,
-        &job::secret_name(&reference.name),
-    ));
-    objects.insert(operations::watch_key(&reference.namespace, &reference.name));
-    objects.extend(
-        workspace
-            .spec
-            .dependencies(&reference.namespace)
-            .iter()
-            .map(dependencies::watch_key),
-    );
-    if let Some(outputs) = &workspace.spec.outputs {
-        let secret = outputs.secret_ref.iter().map(|target| ("Secret", &target.name));
-        let targets = secret.chain(
-            outputs
-                .config_map_ref
-                .iter()
-                .map(|target| ("ConfigMap", &target.name)),
-        );
-        objects.extend(targets.map(|(kind, name)| ObjectKey::new(kind, &reference.namespace, name)));
+    let (namespace, name, spec) = (&reference.namespace, &reference.name, &workspace.spec);
+    let secret = |name: &str| ObjectKey::new("Secret", namespace, name);
+    let mut objects = referenced_keys(namespace, spec);
+    objects.insert(secret(&job::secret_name(name)));
+    objects.insert(operations::watch_key(namespace, name));
+    objects.extend(spec.dependencies(namespace).iter().map(dependencies::watch_key));
+    if let Some(outputs) = &spec.outputs {
+        let config_map = |name| ObjectKey::new("ConfigMap", namespace, name);
+        objects.extend(outputs.secret_ref.iter().map(|target| secret(&target.name)));
+        objects.extend(outputs.config_map_ref.iter().map(|map| config_map(&map.name)));
     }
     let mut conditions = workspace.status.iter().flat_map(|status| &status.conditions);
     // Watch the state: restoring, migrating or adopting it unblocks the Workspace, or invalidates its first plan.
@@ -391,13 +368,13 @@ pub(super) fn watched_objects(workspace: &Workspace) -> BTreeSet<ObjectKey> {
     if (lacks_state || conditions.any(|condition| condition.type_ == STALLED))
         && let Ok(slot) = reference.slot()
     {
-        objects.insert(ObjectKey::new("Secret", &reference.namespace, &slot.secret()));
+        objects.insert(secret(&slot.secret()));
     }
     if pending_plan(workspace, None).is_some() || workspace.spec.approval.require.is_some() {
-        objects.extend(policies::watch_keys(&reference.namespace));
+        objects.extend([policies::policy_key(), policies::namespace_key(namespace)]);
     }
     if !reviewable_plans(workspace, None).is_empty() {
-        objects.insert(approvals::watch_key(&reference.namespace, &reference.name));
+        objects.insert(approvals::watch_key(namespace, name));
     }
     objects
 }

@@ -3,13 +3,14 @@
 use std::collections::BTreeSet;
 
 use ashlar_api::{Mode, Workspace, WorkspaceKey};
-use ashlar_controller_model::{message::api_error, workspace_ref::WorkspaceRef};
+use ashlar_controller_model::workspace_ref::WorkspaceRef;
 use ashlar_store::StateOwner;
 use jiff::{SignedDuration, Timestamp};
 use kube::ResourceExt;
 
 use crate::{
     cluster::{
+        api_errors::failed_to,
         custom,
         dependencies::{self, Blocker, Dependencies, Peer, dependents},
     },
@@ -43,38 +44,26 @@ pub(crate) async fn read(
     dependencies: Result<Dependencies, String>,
 ) -> Result<Neighbors, String> {
     let own = dependencies::key_of(workspace);
-    let Dependencies {
-        missing,
-        blocker,
-        used,
-        peers,
-        ..
-    } = dependencies?;
-    let cycle = match &blocker {
+    let watch = |object| context.index.add(&own.namespace, &own.name, object);
+    let found = dependencies?;
+    let cycle = match &found.blocker {
         Some(Blocker::Cycle(path)) => path.clone(),
         _ => Vec::new(),
     };
-    for key in cycle.iter().chain(peers.iter().map(|peer| &peer.key)) {
-        context
-            .index
-            .add(&own.namespace, &own.name, dependencies::watch_key(key));
+    for key in cycle.iter().chain(found.peers.iter().map(|peer| &peer.key)) {
+        watch(dependencies::watch_key(key));
     }
     let mut neighbors = Neighbors {
-        blocker,
-        missing_dependencies: missing,
-        used: Some(used),
-        peers,
+        blocker: found.blocker,
+        missing_dependencies: found.missing,
+        used: Some(found.used),
+        peers: found.peers,
         ..Neighbors::default()
     };
     if dependents::is_destroyed(workspace) {
-        context.index.add(
-            &own.namespace,
-            &own.name,
-            dependencies::new_workspace_key(&own.namespace),
-        );
+        watch(dependencies::new_workspace_key(&own.namespace));
         let local = custom::list::<Workspace>(&context.client, Some(&own.namespace)).await;
-        let local =
-            local.map_err(|error| format!("Failed to list the Workspaces: {}.", api_error(&error)))?;
+        let local = local.map_err(failed_to("list the Workspaces"))?;
         neighbors.successor = successor(workspace, &local);
         let options = &context.options;
         let rescue_namespace = options

@@ -153,9 +153,8 @@ pub(crate) fn wait_notice(
         .approval
         .as_ref()
         .and_then(|approval| approval.refused.as_ref());
-    if let Some((refused, plan)) = refused
-        .zip(new.plan.as_ref())
-        .filter(|_| obstacle.awaits_approval())
+    if let (Some(refused), Some(plan)) = (refused, &new.plan)
+        && obstacle.awaits_approval()
     {
         let message = format!(
             "The approval of {refused} was ignored, because the current plan is {}.",
@@ -184,10 +183,8 @@ pub(crate) fn retention_notice(observed: &Observation) -> Option<Notice> {
     if observed.deletion_policy != DeletionPolicy::Destroy || observed.state.entry_count == 0 {
         return None;
     }
-    if let Some(successor) = observed
-        .successor
-        .as_ref()
-        .filter(|_| !observed.state.foreign || observed.finalization.is_some())
+    if let Some(successor) = &observed.successor
+        && (!observed.state.foreign || observed.finalization.is_some())
     {
         let message = format!(
             "Nothing was destroyed, because Workspace {} names the same state and takes it over.",

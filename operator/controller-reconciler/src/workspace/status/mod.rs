@@ -120,12 +120,11 @@ pub(super) async fn write(
         .replace_status(&workspace.name_any(), &post_params(), &updated)
         .await
         .map_err(ReconcileError::api("update the status"))?;
-    if let Some(status) = stored
-        .status
-        .as_mut()
-        .filter(|stored| outdated_crd::was_pruned(status, stored) && !outdated_crd::is_crd_outdated(stored))
+    if let Some(pruned) = &mut stored.status
+        && outdated_crd::was_pruned(status, pruned)
+        && !outdated_crd::is_crd_outdated(pruned)
     {
-        outdated_crd::report(status, Timestamp::now());
+        outdated_crd::report(pruned, Timestamp::now());
         return api
             .replace_status(&workspace.name_any(), &post_params(), &stored)
             .await
@@ -199,27 +198,26 @@ fn complete(observed: &Observed, decision: &Decision, replica: &str) -> Workspac
     }
     if let Some(run) = &observed.run {
         report_progress(&mut status, run, matches!(decision, Decision::Cancel(_)), replica);
-        if let Some(message) = run
-            .pending
-            .as_ref()
-            .filter(|_| !matches!(run.info.kind, RunKind::Plan(_, Cause::Interval)))
-        {
-            let reason = if run.info.approval().is_some() {
-                Reason::Applying
-            } else {
-                Reason::Planning
-            };
+        if let Some((reason, message)) = delay_of(run, decision) {
             let mut conditions = Conditions::new(&status.conditions, generation, observed.observation.now);
             conditions.progressing(reason, message);
             status.conditions = conditions.finish();
         }
-        if let Some(message) = stop_message(run, decision) {
-            let mut conditions = Conditions::new(&status.conditions, generation, observed.observation.now);
-            conditions.progressing(Reason::Stopping, message);
-            status.conditions = conditions.finish();
-        }
     }
     status
+}
+
+/// Explains a run that is stopping, or whose Pod has not started.
+fn delay_of<'a>(run: &'a Run, decision: &Decision) -> Option<(Reason, &'a str)> {
+    if let Some(message) = stop_message(run, decision) {
+        return Some((Reason::Stopping, message));
+    }
+    let message = run.pending.as_deref()?;
+    match run.info.kind {
+        RunKind::Plan(_, Cause::Interval) => None,
+        _ if run.info.approval().is_some() => Some((Reason::Applying, message)),
+        _ => Some((Reason::Planning, message)),
+    }
 }
 
 /// Explains a stop that the reconciler has not requested.

@@ -225,11 +225,8 @@ impl Merge<'_> {
 
     /// Updates `status.syncedInputs`. Changes after an Operation, invocation or deferral must not look like drift.
     fn note_synced(&mut self) {
-        if let Some(plan) = self
-            .status
-            .plan
-            .as_ref()
-            .filter(|plan| plan.standing != Standing::Pending)
+        if let Some(plan) = &self.status.plan
+            && plan.standing != Standing::Pending
         {
             let is_complete = plan.deferred.is_empty() && plan.invokes.is_empty();
             self.status.synced_inputs = Some(if is_complete {
@@ -337,12 +334,8 @@ impl Merge<'_> {
 
     /// False if another replica has recorded a fetch, possibly of a newer revision, since this one started.
     fn is_latest_fetch(&self, previous_mac: &Option<String>) -> bool {
-        previous_mac.as_ref()
-            == self
-                .status
-                .source
-                .as_ref()
-                .and_then(|source| source.seal.as_ref())
+        let source = self.status.source.as_ref();
+        previous_mac.as_ref() == source.and_then(|source| source.seal.as_ref())
     }
 
     fn fetch_failed(&mut self, failure: &FetchFailure) {

@@ -86,12 +86,7 @@ pub async fn run_job(mut args: OperatorArgs) -> anyhow::Result<()> {
 
     let stop_on_signal = async {
         drop(shutdown.wait_for(|requested| *requested).await);
-        executor
-            .drain(
-                args.shutdown_grace
-                    .map(|seconds| Duration::from_secs(seconds.into())),
-            )
-            .await;
+        executor.drain(args.shutdown_period()).await;
         std::future::pending().await
     };
     let result = tokio::select! {
@@ -140,12 +135,8 @@ async fn resources(
     }
     if request.settings.service_account.is_some() {
         let user = json!({"tokenFile": tokens.join(token_file(&ServiceAccountToken::default()))});
-        let config = load_config(&kubeconfig(
-            &cluster_entry(config),
-            client.default_namespace(),
-            &user,
-        ))
-        .await?;
+        let text = kubeconfig(&cluster_entry(config), client.default_namespace(), &user);
+        let config = load_config(&text).await?;
         resources.account_client = Some(clients(config)?.0);
     }
     Ok(resources)
@@ -159,10 +150,8 @@ struct Mailbox {
 
 impl Mailbox {
     async fn open(client: &Client) -> anyhow::Result<Self> {
-        let (api, name) = (
-            Api::<Secret>::default_namespaced(client.clone()),
-            required(variable::SECRET)?,
-        );
+        let api = Api::<Secret>::default_namespaced(client.clone());
+        let name = required(variable::SECRET)?;
         // A NetworkPolicy or a service mesh can need a moment to admit a new Pod.
         let secret = retry(Duration::from_secs(30), || api.get(&name))
             .await

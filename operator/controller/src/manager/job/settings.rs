@@ -1,6 +1,12 @@
 //! The operator's settings that its Jobs inherit.
 
-use std::{collections::BTreeMap, fs, path::Path, sync::Arc};
+use std::{
+    collections::BTreeMap,
+    fmt::Display,
+    fs,
+    path::{Path, PathBuf},
+    sync::Arc,
+};
 
 use anyhow::{Context as _, ensure};
 use ashlar_controller_runs::executor::job::{JobSettings, Setting};
@@ -104,73 +110,44 @@ fn env(args: &OperatorArgs) -> Vec<Setting> {
         ..
     } = args;
     let optional = |number: Option<u32>| join(number, "");
-    let public = [
-        ("ASHLAR_ALLOWED_PROVIDERS", join(&args.allowed_providers, ",")),
-        ("ASHLAR_ALLOW_LOCAL_EXEC", args.allow_local_exec.to_string()),
-        (
-            "ASHLAR_PLUGIN_MIRROR",
-            join(args.mirrors.iter().map(|path| path.display()), ":"),
-        ),
-        (
-            "ASHLAR_WRITABLE",
-            join(args.writable.iter().map(|path| path.display()), ":"),
-        ),
-        ("ASHLAR_OTLP_ENDPOINT", join(&args.otlp_endpoint, "")),
-        ("ASHLAR_PROVIDER_GRACE", args.provider_grace.to_string()),
-        (
-            "ASHLAR_PROVIDER_DOWNLOADS",
-            providers.provider_downloads.to_string(),
-        ),
-        (
-            "ASHLAR_PROVIDER_CACHE_MIB",
-            providers.provider_cache_mib.to_string(),
-        ),
-        (
-            "ASHLAR_PROVIDER_PACKAGE_MIB",
-            providers.provider_package_mib.to_string(),
-        ),
-        (
-            "ASHLAR_PROVIDER_UNPACKED_MIB",
-            providers.provider_unpacked_mib.to_string(),
-        ),
+    let paths = |paths: &[PathBuf]| join(paths.iter().map(|path| path.display()), ":");
+    let public: &[(&str, &dyn Display)] = &[
+        ("ASHLAR_ALLOWED_PROVIDERS", &join(&args.allowed_providers, ",")),
+        ("ASHLAR_ALLOW_LOCAL_EXEC", &args.allow_local_exec),
+        ("ASHLAR_PLUGIN_MIRROR", &paths(&args.mirrors)),
+        ("ASHLAR_WRITABLE", &paths(&args.writable)),
+        ("ASHLAR_OTLP_ENDPOINT", &join(&args.otlp_endpoint, "")),
+        ("ASHLAR_PROVIDER_GRACE", &args.provider_grace),
+        ("ASHLAR_PROVIDER_DOWNLOADS", &providers.provider_downloads),
+        ("ASHLAR_PROVIDER_CACHE_MIB", &providers.provider_cache_mib),
+        ("ASHLAR_PROVIDER_PACKAGE_MIB", &providers.provider_package_mib),
+        ("ASHLAR_PROVIDER_UNPACKED_MIB", &providers.provider_unpacked_mib),
         (
             "OPENTOFU_ENFORCE_GPG_VALIDATION",
-            providers.require_provider_signatures.to_string(),
+            &providers.require_provider_signatures,
         ),
-        ("ASHLAR_PROVIDER_TIMEOUT", providers.provider_timeout.to_string()),
-        ("ASHLAR_PERMIT_NETWORKS", join(&sources.permit_networks, ",")),
-        ("ASHLAR_PUBLIC_REGISTRY", sources.public_registry.to_string()),
-        ("ASHLAR_SOURCE_CACHE_MIB", sources.source_cache_mib.to_string()),
-        (
-            "ASHLAR_SOURCE_PACKAGE_MIB",
-            sources.source_package_mib.to_string(),
-        ),
-        (
-            "ASHLAR_SOURCE_UNPACKED_MIB",
-            sources.source_unpacked_mib.to_string(),
-        ),
-        ("ASHLAR_SOURCE_FILES", sources.source_files.to_string()),
-        ("ASHLAR_SOURCE_GIT_MIB", sources.source_git_mib.to_string()),
-        ("ASHLAR_SOURCE_TIMEOUT", sources.source_timeout.to_string()),
-        (
-            "ASHLAR_PROVIDER_OPEN_FILES",
-            processes.provider_open_files.to_string(),
-        ),
-        (
-            "ASHLAR_PROVIDER_FILE_MIB",
-            processes.provider_file_mib.to_string(),
-        ),
-        ("ASHLAR_PLAN_FILES_MIB", processes.plan_files_mib.to_string()),
-        ("ASHLAR_MAX_INSTANCES", optional(evaluation.max_instances)),
-        ("ASHLAR_MAX_PLANNED_MIB", optional(evaluation.max_planned_mib)),
+        ("ASHLAR_PROVIDER_TIMEOUT", &providers.provider_timeout),
+        ("ASHLAR_PERMIT_NETWORKS", &join(&sources.permit_networks, ",")),
+        ("ASHLAR_PUBLIC_REGISTRY", &sources.public_registry),
+        ("ASHLAR_SOURCE_CACHE_MIB", &sources.source_cache_mib),
+        ("ASHLAR_SOURCE_PACKAGE_MIB", &sources.source_package_mib),
+        ("ASHLAR_SOURCE_UNPACKED_MIB", &sources.source_unpacked_mib),
+        ("ASHLAR_SOURCE_FILES", &sources.source_files),
+        ("ASHLAR_SOURCE_GIT_MIB", &sources.source_git_mib),
+        ("ASHLAR_SOURCE_TIMEOUT", &sources.source_timeout),
+        ("ASHLAR_PROVIDER_OPEN_FILES", &processes.provider_open_files),
+        ("ASHLAR_PROVIDER_FILE_MIB", &processes.provider_file_mib),
+        ("ASHLAR_PLAN_FILES_MIB", &processes.plan_files_mib),
+        ("ASHLAR_MAX_INSTANCES", &optional(evaluation.max_instances)),
+        ("ASHLAR_MAX_PLANNED_MIB", &optional(evaluation.max_planned_mib)),
         (
             "ASHLAR_MAX_EVALUATION_MIB",
-            optional(evaluation.max_evaluation_mib),
+            &optional(evaluation.max_evaluation_mib),
         ),
-        ("ASHLAR_MAX_VALUE_DEPTH", optional(evaluation.max_value_depth)),
+        ("ASHLAR_MAX_VALUE_DEPTH", &optional(evaluation.max_value_depth)),
         (
             "ASHLAR_MAX_EVALUATION_SECONDS",
-            optional(evaluation.max_evaluation_seconds),
+            &optional(evaluation.max_evaluation_seconds),
         ),
     ];
     let proxies = ["HTTP_PROXY", "HTTPS_PROXY", "NO_PROXY"].map(|name| {
@@ -190,7 +167,8 @@ fn env(args: &OperatorArgs) -> Vec<Setting> {
     };
     let secret = proxies.into_iter().chain([installation]).map(setting(true));
     public
-        .into_iter()
+        .iter()
+        .map(|(name, value)| (*name, value.to_string()))
         .map(setting(false))
         .chain(secret)
         .filter(|setting| !setting.value.is_empty())

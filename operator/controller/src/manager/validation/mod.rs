@@ -22,6 +22,7 @@ use ashlar_api::{
 use ashlar_controller_model::message::api_error;
 use ashlar_controller_reconciler::{
     cluster::{
+        api_errors::ignore_not_found,
         approvals, custom,
         identity::Identity,
         index::ObjectKey,
@@ -197,11 +198,8 @@ impl Validator {
             return Ok(());
         };
         for operation in operations {
-            match report_orphaned_operation(&self.context, operation, &problem).await {
-                // The garbage collector deletes the plugin's Operations with their Workspace.
-                Err(kube::Error::Api(status)) if status.code == 404 => {}
-                result => result?,
-            }
+            // The garbage collector deletes the plugin's Operations with their Workspace.
+            ignore_not_found(report_orphaned_operation(&self.context, operation, &problem).await)?;
         }
         Ok(())
     }
@@ -251,11 +249,7 @@ impl Validator {
     async fn namespaces(&self) -> kube::Result<Vec<Labels>> {
         let api = Api::<Identity<Namespace>>::all(self.context.client.clone());
         let list = api.list(&ListParams::default()).await?;
-        Ok(list
-            .items
-            .iter()
-            .map(|namespace| namespace.labels().clone())
-            .collect())
+        Ok(list.iter().map(|namespace| namespace.labels().clone()).collect())
     }
 
     fn watches(&self, namespace: &Labels) -> bool {

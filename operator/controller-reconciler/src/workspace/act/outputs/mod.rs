@@ -26,10 +26,8 @@ pub(crate) async fn publish(context: &Context, observed: &Observed) -> Result<()
         return Ok(());
     };
     data::check(spec, outputs)?;
-    let (workspace, account) = (
-        &observed.reference,
-        observed.workspace.spec.service_account_name.as_deref(),
-    );
+    let workspace = &observed.reference;
+    let account = observed.workspace.spec.service_account_name.as_deref();
     let write_all = async |client: &Client| {
         let client = context
             .options

@@ -60,17 +60,9 @@ pub(super) fn rejections(
 ) {
     let mut holds = Vec::new();
     for plan in status.unapplied_plans.iter().chain(previews) {
-        let own = Vec::from_iter(
-            reviews
-                .iter()
-                .filter(|review| review.spec.digest == plan.digest)
-                .cloned(),
-        );
-        if let Some(rejection) = tally(&own, &[], &Authors::default(), now)
-            .rejected_by
-            .into_iter()
-            .next()
-        {
+        let own = reviews.iter().filter(|review| review.spec.digest == plan.digest);
+        let counted = tally(&Vec::from_iter(own.cloned()), &[], &Authors::default(), now);
+        if let Some(rejection) = counted.rejected_by.into_iter().next() {
             holds.push(Hold {
                 user: Some(rejection.username),
                 ..new(Reason::ApprovalRejected, None, &plan.changes, rejection.time.0)

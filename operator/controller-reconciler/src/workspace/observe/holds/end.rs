@@ -14,17 +14,10 @@ use super::{begin, recovery};
 pub(super) fn merge_result(status: &mut WorkspaceStatus, run: &Run, now: Timestamp) {
     let Some(result) = run.result() else { return };
     match &result.outcome {
-        Ok(
-            Outcome::Planned {
-                contents: Some(contents),
-                ..
+        Ok(Outcome::Planned { contents, .. } | Outcome::Rechecked { contents, .. }) => {
+            if let Some(contents) = contents {
+                planned(status, contents, now);
             }
-            | Outcome::Rechecked {
-                contents: Some(contents),
-                ..
-            },
-        ) => {
-            planned(status, contents, now);
         }
         Ok(Outcome::Applied { digest, .. } | Outcome::StateEdited { digest, .. }) => applied(status, digest),
         Ok(_) => {}

@@ -22,16 +22,12 @@ pub(super) fn conclude(status: &mut WorkspaceStatus, before: &[Hold]) {
     while holds.len() > MAX_HOLDS {
         merge_oldest_pair(holds);
     }
-    if holds
-        .iter()
-        .map(|hold| change_set::size(&hold.changes))
-        .sum::<usize>()
-        > MAX_TOTAL_BYTES
-    {
+    let total: usize = holds.iter().map(|hold| change_set::size(&hold.changes)).sum();
+    if total > MAX_TOTAL_BYTES {
         let share = MAX_TOTAL_BYTES / holds.len();
-        holds
-            .iter_mut()
-            .for_each(|hold| hold.changes = change_set::bounded(&hold.changes, share));
+        for hold in holds.iter_mut() {
+            hold.changes = change_set::bounded(&hold.changes, share);
+        }
     }
     if holds != before {
         status.holds_version = status.holds_version.saturating_add(1);

@@ -14,73 +14,61 @@ mod recovery;
 pub(crate) mod state_edits;
 
 use ashlar_api::{
-    ChangeSet, Hold, PlanKind, Reason, Safeguards, Standing, UnappliedPlan, Workspace, WorkspaceSpec,
-    WorkspaceStatus,
+    ChangeSet, Hold, PlanKind, Reason, Safeguards, Standing, UnappliedPlan, WorkspaceSpec, WorkspaceStatus,
 };
-use ashlar_controller_model::{change_set, request::RunKind, run_state::Run, state_record::StateRecord};
-use ashlar_policy::Review;
+use ashlar_controller_model::{change_set, request::RunKind};
 use jiff::Timestamp;
 
-/// What a reconcile has learned.
-pub(crate) struct Facts<'a> {
-    pub(crate) workspace: &'a Workspace,
-    /// The current run. Its result, if any, is already in the status.
-    pub(crate) run: Option<&'a Run>,
-    /// Empty if the state was not read.
-    pub(crate) record: &'a StateRecord,
-    pub(crate) reviews: &'a [Review],
-    /// The previews of pull requests that a user has rejected.
-    pub(crate) rejected_previews: &'a [UnappliedPlan],
-    /// Whether another tool has added, removed or moved objects in the state.
-    pub(crate) is_state_edited: bool,
-    /// Whether the Workspace is about to adopt a state from another tool.
-    pub(crate) is_adopting_state: bool,
-    pub(crate) now: Timestamp,
-}
+use super::stored::Stored;
+use crate::workspace::read::{Decisions, Subject};
 
-/// Repeating an update with the same facts changes nothing.
-pub(crate) fn update(status: &mut WorkspaceStatus, facts: &Facts<'_>) {
-    let stored_version = facts.record.holds_version.unwrap_or_default();
+/// The result of a finished run must already be in `status`. Repeating an update with the same arguments changes nothing.
+pub(crate) fn update(
+    status: &mut WorkspaceStatus,
+    subject: &Subject<'_>,
+    stored: &Stored,
+    decisions: Option<&Decisions>,
+) {
+    let (workspace, run, now) = (&subject.workspace, subject.run.as_ref(), subject.now);
+    let record = &stored.record;
+    let stored_version = record.holds_version.unwrap_or_default();
     let mut before = status.holds.clone();
     // The run of an Operation stores its hold while the status continues to change.
-    let has_operation = facts
-        .run
-        .is_some_and(|run| run.info.kind == RunKind::Apply(PlanKind::Operation));
-    let has_diverged = facts.record.holds != status.holds && stored_version == status.holds_version;
+    let has_operation = run.is_some_and(|run| run.info.kind == RunKind::Apply(PlanKind::Operation));
+    let has_diverged = record.holds != status.holds && stored_version == status.holds_version;
     if stored_version > status.holds_version || has_diverged || (has_operation && stored_version > 0) {
-        status.holds.clone_from(&facts.record.holds);
+        status.holds.clone_from(&record.holds);
         status.holds_version = status.holds_version.max(stored_version);
         // Keep the status's holds too, because a state from another Workspace lacks them.
-        for hold in std::mem::replace(&mut before, facts.record.holds.clone()) {
+        for hold in std::mem::replace(&mut before, record.holds.clone()) {
             begin::add(status, hold);
         }
     }
-    if let Some(run) = facts.run {
-        end::merge_result(status, run, facts.now);
+    if let Some(run) = run {
+        end::merge_result(status, run, now);
     }
-    begin::after_upgrade(status, facts.workspace, facts.now);
+    begin::after_upgrade(status, workspace, now);
     // A preview's changes are held once the Workspace plans them, because any earlier plan would end the hold.
     let planned = pending_changes(status)
         .map(change_set::with_implied)
         .unwrap_or_default();
-    let previews = facts.rejected_previews.iter().map(|preview| UnappliedPlan {
+    let rejected = decisions.iter().flat_map(|decisions| &decisions.merged.rejected);
+    let previews = rejected.map(|preview| UnappliedPlan {
         digest: preview.digest.clone(),
         changes: change_set::intersection(&preview.changes, &planned),
     });
     let previews = Vec::from_iter(previews.filter(|preview| !preview.changes.is_empty()));
-    begin::rejections(status, &previews, facts.reviews, facts.now);
-    if facts.is_state_edited {
-        state_edits::hold_external(status, facts.now);
+    let reviews = decisions.and_then(|decisions| decisions.reviews.as_deref().ok());
+    begin::rejections(status, &previews, reviews.unwrap_or_default(), now);
+    if stored.is_edited {
+        state_edits::hold_external(status, now);
     }
-    if facts.is_adopting_state {
+    if stored.is_adopting {
         // The configuration may lack files that the other tool saw. The first complete plan narrows the hold.
         let deletions = change_set::all(&[change_set::DELETE]);
-        begin::add(
-            status,
-            begin::new(Reason::StateAdopted, None, &deletions, facts.now),
-        );
+        begin::add(status, begin::new(Reason::StateAdopted, None, &deletions, now));
     }
-    end::cancellations(status, facts.workspace);
+    end::cancellations(status, workspace);
     limit::conclude(status, &before);
 }
 

@@ -40,13 +40,7 @@ pub(crate) struct Resolved {
 }
 
 pub(crate) fn merge(subject: &Subject<'_>, status: &mut WorkspaceStatus, contents: Contents) -> Resolved {
-    let Subject {
-        workspace,
-        run,
-        keys,
-        now,
-        ..
-    } = subject;
+    let (workspace, run) = (&subject.workspace, subject.run.as_ref());
     let mut found = Resolved {
         requests: reconcile_request(workspace, status),
         ..Resolved::default()
@@ -62,7 +56,7 @@ pub(crate) fn merge(subject: &Subject<'_>, status: &mut WorkspaceStatus, content
             missing_repository,
         } => {
             (found.decisions, found.missing_repository) = (Some(decisions), missing_repository);
-            found.stored = stored::merge(status, workspace, state, run.as_ref(), keys, *now);
+            found.stored = stored::merge(status, workspace, state, run, &subject.keys, subject.now);
             found.unreadable = found.stored.error.take();
             match neighbors {
                 Ok(neighbors) => found.neighbors = neighbors,
@@ -106,23 +100,17 @@ fn resolve_inputs(
     if found.unreadable.is_none() {
         backend::track_trial(status, spec, &found.stored.state, &mut resolution, keys);
     }
-    if let Ok(current) = &resolution.current {
-        status.inputs = Some(current.status.clone());
-        if workspace.metadata.deletion_timestamp.is_none() {
-            drift::reschedule(
-                status,
-                spec,
-                &current.status.digest,
-                subject.schedule,
-                subject.now,
-            );
+    found.inputs = Some(match &resolution.current {
+        Ok(current) => {
+            let digest = &current.status.digest;
+            status.inputs = Some(current.status.clone());
+            if workspace.metadata.deletion_timestamp.is_none() {
+                drift::reschedule(status, spec, digest, subject.schedule, subject.now);
+            }
+            Ok(digest.clone())
         }
-    }
-    let digest = resolution
-        .current
-        .as_ref()
-        .map(|current| current.status.digest.clone());
-    found.inputs = Some(digest.map_err(Clone::clone));
+        Err(error) => Err(error.clone()),
+    });
     found.retainable = objects
         .identity_error
         .is_none()

@@ -34,14 +34,8 @@ pub(crate) fn collect(
     operations: &Queue,
     tracked: &mut Tracked,
 ) -> Observation {
-    let Subject {
-        workspace,
-        run,
-        memo,
-        keys,
-        ..
-    } = subject;
-    let (spec, metadata, run) = (&workspace.spec, &workspace.metadata, run.as_ref());
+    let (workspace, memo, keys) = (&subject.workspace, &subject.memo, &subject.keys);
+    let (spec, metadata, run) = (&workspace.spec, &workspace.metadata, subject.run.as_ref());
     let (stored, neighbors, annotations) = (&resolved.stored, &resolved.neighbors, &mut tracked.annotations);
     let run_inputs = resolved.resolution.as_ref().and_then(Resolution::run_inputs);
     let references = run_inputs.map(|inputs| binding::references(inputs, keys));

@@ -9,22 +9,16 @@ use crate::workspace::{
 };
 
 pub(crate) fn merge(subject: &Subject<'_>) -> WorkspaceStatus {
-    let Subject {
-        workspace,
-        run,
-        keys,
-        schedule,
-        now,
-        ..
-    } = subject;
+    let (workspace, run, keys) = (&subject.workspace, &subject.run, &subject.keys);
+    let (schedule, now) = (subject.schedule, subject.now);
     let (spec, generation) = (&workspace.spec, workspace.metadata.generation);
     let mut status = workspace.status.clone().unwrap_or_default();
     continuation::discard_forged(&mut status, keys);
     if let Some(run) = run
         && let Some(result) = run.result()
     {
-        merge_result(&mut status, &run.info, result, spec, *schedule, *now);
-        replica::merge_result(&mut status, &run.info, result, schedule.retry, *now);
+        merge_result(&mut status, &run.info, result, spec, schedule, now);
+        replica::merge_result(&mut status, &run.info, result, schedule.retry, now);
         if let Ok(outcome) = &result.outcome {
             continuation::merge_outcome(&mut status, outcome, keys);
         }
@@ -33,7 +27,7 @@ pub(crate) fn merge(subject: &Subject<'_>) -> WorkspaceStatus {
         }
     }
     if generation != Some(status.observed_generation) {
-        drift::reset_overdue(&mut status, *now);
+        drift::reset_overdue(&mut status, now);
     }
     // A deletion does not wait for the backoff of an earlier failure. Neither does an edit that may repair a Job.
     let reported = run

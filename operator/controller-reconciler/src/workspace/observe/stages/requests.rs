@@ -40,19 +40,7 @@ pub(crate) fn merge(
     if queue.has_recovered() {
         replica::after_recovery(status);
     }
-    let facts = holds::Facts {
-        workspace,
-        run,
-        record: &stored.record,
-        reviews: decisions
-            .and_then(|decisions| decisions.reviews.as_deref().ok())
-            .unwrap_or_default(),
-        rejected_previews: decisions.map_or(&[], |decisions| &decisions.merged.rejected),
-        is_state_edited: stored.is_edited,
-        is_adopting_state: stored.is_adopting,
-        now,
-    };
-    holds::update(status, &facts);
+    holds::update(status, subject, stored, decisions);
     if is_listed && (run.is_none() || result.is_some()) {
         merge_operations(status, &queue, run, now);
     }

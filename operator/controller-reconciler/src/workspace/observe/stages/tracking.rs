@@ -40,11 +40,8 @@ pub(crate) fn update(
     operations: &Queue,
 ) -> Tracked {
     let Subject { workspace, keys, .. } = subject;
-    let (spec, resolution, inputs) = (
-        &workspace.spec,
-        resolved.resolution.as_ref(),
-        resolved.inputs.as_ref(),
-    );
+    let spec = &workspace.spec;
+    let (resolution, inputs) = (resolved.resolution.as_ref(), resolved.inputs.as_ref());
     let upgrade = workspace.annotations().get(UPGRADE_PROVIDERS);
     let is_new_upgrade = upgrade != status.last_handled_provider_upgrade.as_ref() && !is_crd_outdated(status);
     let mut annotations = HandledAnnotations {
@@ -59,11 +56,8 @@ pub(crate) fn update(
     }
     let source = source
         .map(|source| freshness::observe(source, status, &annotations, &subject.memo, subject.schedule));
-    let correction = drift::correction(
-        spec,
-        status,
-        resolution.and_then(|resolution| resolution.current.as_ref().ok()),
-    );
+    let current = resolution.and_then(|resolution| resolution.current.as_ref().ok());
+    let correction = drift::correction(spec, status, current);
 
     let is_source_verified = source.as_ref().is_none_or(|source| !source.is_unverified);
     let digest = inputs.and_then(|inputs| inputs.as_deref().ok());

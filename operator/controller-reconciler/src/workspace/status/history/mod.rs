@@ -43,12 +43,8 @@ pub(crate) async fn begin_apply(context: &Context, workspace: &Workspace, run: &
         return;
     };
     let api = api(context, workspace);
-    if is_first(workspace, RunType::Apply)
-        && !context
-            .approvals
-            .exist(&context.cached_client, &run.workspace)
-            .await
-    {
+    let (approvals, client) = (&context.approvals, &context.cached_client);
+    if is_first(workspace, RunType::Apply) && !approvals.exist(client, &run.workspace).await {
         return create(&api, &object)
             .await
             .unwrap_or_else(|error| log_failure(&error));
@@ -62,11 +58,7 @@ pub(crate) async fn begin_apply(context: &Context, workspace: &Workspace, run: &
         .filter_map(|run| run.spec.digest.as_deref())
         .collect();
     digests.extend(object.spec.digest.as_deref());
-    if let Err(error) = context
-        .approvals
-        .prune(&context.cached_client, &run.workspace, &digests)
-        .await
-    {
+    if let Err(error) = approvals.prune(client, &run.workspace, &digests).await {
         tracing::warn!(error, "failed to delete old PlanApprovals");
     }
     // This run holds the lock, so no other one is in progress.
