@@ -45,10 +45,21 @@ where
     Ok(list.items)
 }
 
-/// The Workspaces that can be decoded.
-pub(super) async fn workspaces(client: &Client, all_namespaces: bool) -> anyhow::Result<Vec<Workspace>> {
-    let objects = list::<Workspace>(client, all_namespaces, &ListParams::default()).await?;
+/// Lists the objects that can be decoded.
+pub(super) async fn list_decoded<K>(
+    client: &Client,
+    all_namespaces: bool,
+    params: &ListParams,
+) -> anyhow::Result<Vec<K>>
+where
+    K: Resource<DynamicType = (), Scope = NamespaceResourceScope> + DeserializeOwned,
+{
+    let objects = list::<K>(client, all_namespaces, params).await?;
     Ok(objects.iter().filter_map(|object| decode(object)).collect())
+}
+
+pub(super) async fn workspaces(client: &Client, all_namespaces: bool) -> anyhow::Result<Vec<Workspace>> {
+    list_decoded(client, all_namespaces, &ListParams::default()).await
 }
 
 pub(super) fn decode<T: DeserializeOwned>(object: &RawValue) -> Option<T> {

@@ -1,11 +1,12 @@
 //! Shell completion, through kubectl's protocol for plugins or as a script.
 
-use std::{ffi::OsString, time::Duration};
+use std::{ffi::OsString, fmt::Debug, time::Duration};
 
 use ashlar_api::Workspace;
 use clap::{Arg, Command, CommandFactory, FromArgMatches};
 use k8s_openapi::api::core::v1::Namespace;
-use kube::{Api, ResourceExt, api::ListParams};
+use kube::{Api, Resource, ResourceExt, api::ListParams};
+use serde::de::DeserializeOwned;
 
 use super::{args::Cli, connection::ConnectionArgs};
 use crate::ui::Printer;
@@ -62,15 +63,13 @@ pub(super) async fn print_candidates(words: &[OsString], printer: &Printer) {
             .map(|child| child.get_name().to_owned())
             .collect(),
     };
-    let lines = candidates
+    for candidate in candidates
         .iter()
-        .filter(|candidate| candidate.starts_with(partial));
-    printer.result(
-        &(lines
-            .map(|candidate| format!("{candidate}\n"))
-            .collect::<String>()
-            + NO_FILES),
-    );
+        .filter(|candidate| candidate.starts_with(partial))
+    {
+        printer.result(&format!("{candidate}\n"));
+    }
+    printer.result(NO_FILES);
 }
 
 /// The innermost command that `words` name, and the option that is waiting for its value.
@@ -109,22 +108,13 @@ async fn lookup(words: &[String], namespaces: bool) -> Option<Vec<String>> {
         .client()
         .await
         .ok()?;
-    let params = ListParams::default();
-    Some(if namespaces {
-        Api::<Namespace>::all(client)
-            .list_metadata(&params)
-            .await
-            .ok()?
-            .iter()
-            .map(ResourceExt::name_any)
-            .collect()
-    } else {
-        Api::<Workspace>::default_namespaced(client)
-            .list_metadata(&params)
-            .await
-            .ok()?
-            .iter()
-            .map(ResourceExt::name_any)
-            .collect()
-    })
+    match namespaces {
+        true => list_names(Api::<Namespace>::all(client)).await,
+        false => list_names(Api::<Workspace>::default_namespaced(client)).await,
+    }
+}
+
+async fn list_names<K: Resource + Clone + Debug + DeserializeOwned>(api: Api<K>) -> Option<Vec<String>> {
+    let objects = api.list_metadata(&ListParams::default()).await.ok()?;
+    Some(objects.iter().map(ResourceExt::name_any).collect())
 }

@@ -6,7 +6,8 @@ use std::{
 };
 
 use ashlar_api::{Workspace, WorkspaceKey, escape_line};
-use kube::{Client, ResourceExt};
+use ashlar_client::workspace::key;
+use kube::Client;
 
 use super::cluster::{self, ready};
 use crate::ui::Printer;
@@ -52,11 +53,7 @@ pub(super) async fn run(client: Client, args: &Args, printer: &Printer) -> anyho
 fn build(workspaces: &[Workspace]) -> Graph {
     let mut graph = Graph::new();
     for workspace in workspaces {
-        let key = WorkspaceKey::new(
-            &workspace.name_any(),
-            None,
-            &workspace.namespace().unwrap_or_default(),
-        );
+        let key = key(workspace);
         let dependencies = workspace.spec.dependencies(&key.namespace);
         let node = graph.entry(key.clone()).or_default();
         // The API server allows only letters, digits and a few separators in a reason, but the CRD does not check that.

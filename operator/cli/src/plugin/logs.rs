@@ -9,7 +9,7 @@ use ashlar_api::{
 use kube::{Api, Client, ResourceExt};
 
 use super::{
-    cluster::{self, api_error, ready},
+    cluster::{self, api_error},
     explain, names,
     pull_request::lookup,
     runs,
@@ -87,13 +87,11 @@ async fn latest(client: &Client, args: &Args, printer: &Printer) -> anyhow::Resu
     loop {
         let workspace = cluster::workspace(client, &args.name).await?;
         let latest = runs::list(client, workspace.uid().as_deref(), false).await?.pop();
-        let ready = workspace.status.as_ref().and_then(ready);
-        let is_working = ready.is_none_or(|ready| {
-            ready.observed_generation != workspace.metadata.generation
-                || matches!(
-                    Reason::parse(&ready.reason),
-                    Some(Reason::Fetching | Reason::Planning | Reason::Applying)
-                )
+        let is_working = cluster::current_ready(&workspace).is_none_or(|ready| {
+            matches!(
+                Reason::parse(&ready.reason),
+                Some(Reason::Fetching | Reason::Planning | Reason::Applying)
+            )
         });
         let waits = args.follow && is_working;
         match latest {

@@ -59,16 +59,12 @@ pub(super) async fn list(
     Ok(runs)
 }
 
-fn row(
-    (
-        Record {
-            metadata,
-            spec,
-            status,
-        },
-        object,
-    ): (Record, Box<RawValue>),
-) -> Row {
+fn row((record, object): (Record, Box<RawValue>)) -> Row {
+    let Record {
+        metadata,
+        spec,
+        status,
+    } = record;
     let approvers = spec.approval.as_ref().map(approvers);
     let is_running = status.outcome == RunOutcome::Running;
     let end = status

@@ -2,20 +2,10 @@
 
 use std::sync::Arc;
 
-use ashlar_client::{error::api_error, user::current_user};
+use ashlar_client::user::{current_user, is_allowed};
 use axum::http::{HeaderValue, Request, Response, header::AUTHORIZATION};
-use k8s_openapi::{
-    NamespaceResourceScope,
-    api::{
-        authentication::v1::UserInfo,
-        authorization::v1::{ResourceAttributes, SelfSubjectAccessReview, SelfSubjectAccessReviewSpec},
-    },
-};
-use kube::{
-    Api, Client, Resource,
-    api::{ListParams, PostParams},
-    client::Body,
-};
+use k8s_openapi::{NamespaceResourceScope, api::authentication::v1::UserInfo};
+use kube::{Api, Client, Resource, api::ListParams, client::Body};
 use serde::{Deserialize, Serialize, de::DeserializeOwned};
 
 use super::read_only;
@@ -142,20 +132,6 @@ impl Access {
         if self.is_read_only() {
             return Ok(read_only::review(&self.base, &self.user, attributes).await?);
         }
-        Ok(self.review_own(attributes).await.map_err(api_error)?)
-    }
-
-    async fn review_own(&self, attributes: ResourceAttributes) -> kube::Result<bool> {
-        let review = SelfSubjectAccessReview {
-            spec: SelfSubjectAccessReviewSpec {
-                resource_attributes: Some(attributes),
-                ..Default::default()
-            },
-            ..SelfSubjectAccessReview::default()
-        };
-        let review = Api::all(self.client("default"))
-            .create(&PostParams::default(), &review)
-            .await?;
-        Ok(review.status.is_some_and(|status| status.allowed))
+        Ok(is_allowed(&self.client("default"), attributes).await?)
     }
 }

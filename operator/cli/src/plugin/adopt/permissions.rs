@@ -3,12 +3,9 @@
 use std::collections::BTreeMap;
 
 use anyhow::{Context, ensure};
-use k8s_openapi::api::authorization::v1::{
-    ResourceAttributes, SelfSubjectAccessReview, SelfSubjectAccessReviewSpec,
-};
-use kube::{Api, Client, api::PostParams};
-
-use crate::plugin::cluster::api_error;
+use ashlar_client::user::is_allowed;
+use k8s_openapi::api::authorization::v1::ResourceAttributes;
+use kube::Client;
 
 /// An API group and a resource.
 type Kind = (&'static str, &'static str);
@@ -42,10 +39,18 @@ pub(super) fn for_origin(namespace: &str) -> Vec<Rule<'_>> {
 /// The error lists every missing permission.
 pub(super) async fn require(client: &Client, rules: Vec<Rule<'_>>) -> anyhow::Result<()> {
     let mut missing = BTreeMap::<(&str, &str), Vec<&str>>::new();
-    for Rule(namespace, kind, verbs) in rules {
+    for Rule(namespace, (group, resource), verbs) in rules {
         for &verb in verbs {
-            if !is_allowed(client, namespace, kind, verb).await? {
-                let denied = missing.entry((namespace, kind.1)).or_default();
+            let attributes = ResourceAttributes {
+                namespace: Some(namespace.to_owned()),
+                group: Some(group.to_owned()),
+                resource: Some(resource.to_owned()),
+                verb: Some(verb.to_owned()),
+                ..ResourceAttributes::default()
+            };
+            let allowed = is_allowed(client, attributes).await;
+            if !allowed.context("Failed to check your permissions")? {
+                let denied = missing.entry((namespace, resource)).or_default();
                 if !denied.contains(&verb) {
                     denied.push(verb);
                 }
@@ -61,31 +66,4 @@ pub(super) async fn require(client: &Client, rules: Vec<Rule<'_>>) -> anyhow::Re
         Vec::from_iter(described).join("; ")
     );
     Ok(())
-}
-
-async fn is_allowed(
-    client: &Client,
-    namespace: &str,
-    (group, resource): Kind,
-    verb: &str,
-) -> anyhow::Result<bool> {
-    let review = SelfSubjectAccessReview {
-        spec: SelfSubjectAccessReviewSpec {
-            resource_attributes: Some(ResourceAttributes {
-                namespace: Some(namespace.to_owned()),
-                group: Some(group.to_owned()),
-                resource: Some(resource.to_owned()),
-                verb: Some(verb.to_owned()),
-                ..ResourceAttributes::default()
-            }),
-            ..SelfSubjectAccessReviewSpec::default()
-        },
-        ..SelfSubjectAccessReview::default()
-    };
-    let review = Api::<SelfSubjectAccessReview>::all(client.clone())
-        .create(&PostParams::default(), &review)
-        .await
-        .map_err(api_error)
-        .context("Failed to check your permissions")?;
-    Ok(review.status.is_some_and(|status| status.allowed))
 }

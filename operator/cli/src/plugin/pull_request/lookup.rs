@@ -120,11 +120,8 @@ pub(super) async fn read(
             .context("Failed to read the PullRequest")?
             .and_then(Previews::new));
     }
-    let objects = cluster::list::<PullRequest>(client, false, &ListParams::default()).await?;
-    let decoded = objects
-        .iter()
-        .filter_map(|object| cluster::decode::<PullRequest>(object));
-    let mut found = Vec::from_iter(decoded.filter(|object| object.spec.number == number));
+    let mut found = cluster::list_decoded::<PullRequest>(client, false, &ListParams::default()).await?;
+    found.retain(|object| object.spec.number == number);
     ensure!(
         found.len() <= 1,
         "Several Repositories have a pull request {number} ({}). Name the Workspaces.",
@@ -139,13 +136,10 @@ async fn explain_untracked(client: &Client, name: Option<&str>) -> String {
         field_selector: name.map(|name| format!("metadata.name={name}")),
         ..ListParams::default()
     };
-    let Ok(objects) = cluster::list::<Repository>(client, false, &params).await else {
+    let Ok(repositories) = cluster::list_decoded::<Repository>(client, false, &params).await else {
         return "It may be closed, a draft or from a fork. Ask a user who can read its Repository to check it.".to_owned();
     };
-    let repositories = objects
-        .iter()
-        .filter_map(|object| cluster::decode::<Repository>(object));
-    let causes = Vec::from_iter(repositories.map(|repository| possible_causes(&repository)));
+    let causes = Vec::from_iter(repositories.iter().map(possible_causes));
     match (causes.is_empty(), name) {
         (true, Some(name)) => format!("Repository {name:?} does not exist."),
         (true, None) => "The namespace has no Repository.".to_owned(),

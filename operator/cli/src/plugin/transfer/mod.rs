@@ -67,22 +67,14 @@ impl Transfer<'_> {
             "{WORKSPACE_LABEL}={}",
             workspace.uid().unwrap_or_default()
         ));
-        let objects = cluster::list::<Operation>(self.client, false, &params).await?;
-        Ok(objects
-            .iter()
-            .filter_map(|object| cluster::decode::<Operation>(object))
-            .filter(|operation| {
-                operation.spec.ty == self.ty && operation.spec.workspace == workspace.name_any()
-            })
-            .find(|operation| {
-                has_phase(
-                    operation
-                        .status
-                        .as_ref()
-                        .map_or(OperationPhase::Pending, |status| status.phase),
-                )
-            })
-            .map(|operation| operation.name_any()))
+        let operations = cluster::list_decoded::<Operation>(self.client, false, &params).await?;
+        let found = operations.iter().find(|Operation { spec, status, .. }| {
+            let phase = status
+                .as_ref()
+                .map_or(OperationPhase::Pending, |status| status.phase);
+            spec.ty == self.ty && spec.workspace == workspace.name_any() && has_phase(phase)
+        });
+        Ok(found.map(ResourceExt::name_any))
     }
 
     /// Prints a warning, and asks for confirmation if no approval may follow.
@@ -110,12 +102,9 @@ impl Transfer<'_> {
                     ..OperationSpec::default()
                 };
                 let created = operation::create(self.client, workspace, spec).await?;
-                (
-                    created
-                        .context("The namespace is being deleted, so no Operation can be created.")?
-                        .name_any(),
-                    "created",
-                )
+                let created =
+                    created.context("The namespace is being deleted, so no Operation can be created.")?;
+                (created.name_any(), "created")
             }
         };
         self.printer
