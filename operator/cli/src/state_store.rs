@@ -80,28 +80,19 @@ impl LockedState {
         operation: &str,
         printer: &Printer,
     ) -> anyhow::Result<(Self, Recovered)> {
-        let opened = match store {
-            StateLocation::File(file, record) => match FileStore::open(file, operation).await {
-                Ok((store, recovered)) => {
-                    record.save()?;
-                    Ok((Self::File(store), recovered))
-                }
-                Err(diags) => Err(diags),
-            },
-            StateLocation::Cluster(client, slot) => {
-                open_in_cluster(&client, &slot, operation, *printer).await
+        let report = printer.reporter();
+        let (locked, recovered) = match store {
+            StateLocation::File(file, record) => {
+                let (store, recovered) = FileStore::open(file, operation).await.map_err(report)?;
+                record.save()?;
+                (Self::File(store), recovered)
             }
+            StateLocation::Cluster(client, slot) => open_in_cluster(&client, &slot, operation, *printer)
+                .await
+                .map_err(report)?,
         };
-        let (locked, recovered) = opened.map_err(printer.reporter())?;
         printer.diags(&recovered.warnings, &Sources::new());
         Ok((locked, recovered))
-    }
-
-    fn store(&self) -> &dyn RunStore {
-        match self {
-            Self::File(store) => store,
-            Self::Cluster(store, _) => &**store,
-        }
     }
 
     /// Saves `after` with the next serial, unless its content equals `before`.
@@ -118,10 +109,14 @@ impl LockedState {
 
     /// Saves a state with its own lineage and serial.
     pub(crate) async fn save_as_is(&self, state: &State) -> Result<(), Diags> {
-        if let Self::File(store) = self {
-            store.use_timestamped_backup().await?;
-        }
-        self.store()
+        let store: &dyn RunStore = match self {
+            Self::File(store) => {
+                store.use_timestamped_backup().await?;
+                store
+            }
+            Self::Cluster(store, _) => &**store,
+        };
+        store
             .save(ashlar_state::write(state, TERRAFORM_VERSION)?, 0)
             .await
     }
@@ -191,12 +186,8 @@ pub(crate) async fn update<T>(
     printer: &Printer,
     edit: impl FnOnce(&mut State) -> anyhow::Result<T>,
 ) -> anyhow::Result<T> {
-    let (locked, recovered) = LockedState::open(
-        StateLocation::resolve(selector, printer).await?,
-        operation,
-        printer,
-    )
-    .await?;
+    let location = StateLocation::resolve(selector, printer).await?;
+    let (locked, recovered) = LockedState::open(location, operation, printer).await?;
     let mut state = recovered.state.clone();
     let report = printer.reporter();
     let result = match edit(&mut state) {

@@ -1,7 +1,5 @@
 //! `ashlar graph`: prints the dependency graph, either complete or after one construction pass.
 
-use std::process::ExitCode;
-
 use anyhow::bail;
 use ashlar_diag::Sources;
 use ashlar_plan::graph::PASSES;
@@ -10,11 +8,11 @@ use ashlar_runner::{EvaluateRequest, evaluate_state};
 use crate::{
     args::{BackendArgs, GraphArgs},
     local::{inputs, packages::ModuleDownloads, workdir::Workdir, workspace},
-    ui::{Printer, graph_text},
+    ui::{AlreadyReported, Printer, graph_text},
 };
 
 /// Starts the providers, because their schemas are needed to find the references in resource blocks.
-pub(crate) async fn run(args: &GraphArgs, printer: &Printer) -> anyhow::Result<ExitCode> {
+pub(crate) async fn run(args: &GraphArgs, printer: &Printer) -> anyhow::Result<()> {
     if let Some(after) = &args.after
         && !PASSES.iter().any(|(name, _)| name == after)
     {
@@ -44,11 +42,9 @@ pub(crate) async fn run(args: &GraphArgs, printer: &Printer) -> anyhow::Result<E
     let (evaluation, diags) = evaluate_state(&workdir.settings, request, &mut sources).await;
     downloads.save(evaluation.is_some())?;
     printer.diags(&diags, &sources);
-    let Some(evaluation) = evaluation else {
-        return Ok(ExitCode::FAILURE);
-    };
+    let evaluation = evaluation.ok_or(AlreadyReported)?;
     let graph = evaluation.graph(args.after.as_deref());
     evaluation.close().await;
     printer.result(&graph_text::write(&graph, args.format));
-    Ok(ExitCode::SUCCESS)
+    Ok(())
 }

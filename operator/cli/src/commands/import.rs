@@ -5,8 +5,6 @@
 //!
 //! Behavior reference: Terraform `internal/command/import.go`.
 
-use std::process::ExitCode;
-
 use anyhow::bail;
 use ashlar_addr::{Mode, ResourceInstance, Target};
 use ashlar_diag::{DiagKind, Diags};
@@ -50,7 +48,7 @@ fn undeclared_message(address: &ResourceInstance) -> String {
     )
 }
 
-pub(crate) async fn run(args: &ImportArgs, printer: &Printer) -> anyhow::Result<ExitCode> {
+pub(crate) async fn run(args: &ImportArgs, printer: &Printer) -> anyhow::Result<()> {
     let address = &args.address;
     if address.resource.resource.mode != Mode::Managed {
         bail!("Cannot import into {address}: only managed resources can be imported.");
@@ -118,5 +116,5 @@ pub(crate) async fn run(args: &ImportArgs, printer: &Printer) -> anyhow::Result<
     printer.result(&format!(
         "\nImport successful!\n\nThe object is now in the state and is managed as {address}.\n"
     ));
-    Ok(ExitCode::SUCCESS)
+    Ok(())
 }

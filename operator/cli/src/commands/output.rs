@@ -2,8 +2,6 @@
 //!
 //! Behavior reference: Terraform `internal/command/output.go`, `views/output.go`.
 
-use std::process::ExitCode;
-
 use anyhow::bail;
 use ashlar_eval::format_value;
 use ashlar_plan::text;
@@ -13,7 +11,7 @@ use serde_json::{Map, Value as Json, json};
 
 use crate::{args::OutputArgs, local::workspace, ui::Printer};
 
-pub(crate) async fn run(args: &OutputArgs, printer: &Printer) -> anyhow::Result<ExitCode> {
+pub(crate) async fn run(args: &OutputArgs, printer: &Printer) -> anyhow::Result<()> {
     let (_, recovered) = workspace::read_state(&args.root.dir, args.root.backend_args, printer).await?;
     let state = recovered.state;
     if state.outputs.is_empty() && !args.json {
@@ -21,7 +19,7 @@ pub(crate) async fn run(args: &OutputArgs, printer: &Printer) -> anyhow::Result<
             "Warning: No outputs found. If you added outputs to the configuration, run `ashlar apply` to \
             record them in the state.",
         );
-        return Ok(ExitCode::SUCCESS);
+        return Ok(());
     }
     let requested = match &args.name {
         None => None,
@@ -56,7 +54,7 @@ pub(crate) async fn run(args: &OutputArgs, printer: &Printer) -> anyhow::Result<
             printer.result(lines);
         }
     }
-    Ok(ExitCode::SUCCESS)
+    Ok(())
 }
 
 pub(crate) fn value_json(output: &OutputState) -> anyhow::Result<Json> {

@@ -1,6 +1,6 @@
 //! `ashlar show` and `ashlar state show`: print a state, a resource instance or a saved plan, without taking a lock.
 
-use std::{path::Path, process::ExitCode};
+use std::path::Path;
 
 use anyhow::{Context, bail};
 use ashlar_plan::{
@@ -19,17 +19,16 @@ use crate::{
     ui::Printer,
 };
 
-pub(crate) async fn run(args: &ShowArgs, printer: &Printer) -> anyhow::Result<ExitCode> {
+pub(crate) async fn run(args: &ShowArgs, printer: &Printer) -> anyhow::Result<()> {
     let viewer = Viewer::open(&args.root, args.language.dialect, printer)?;
     match &args.file {
-        Some(path) => viewer.print_file(path, args.json).await?,
+        Some(path) => viewer.print_file(path, args.json).await,
         None => {
             let (_, recovered) =
                 workspace::read_state(&args.root.dir, args.root.backend_args, printer).await?;
-            viewer.print_state(&recovered, args.json).await?;
+            viewer.print_state(&recovered, args.json).await
         }
     }
-    Ok(ExitCode::SUCCESS)
 }
 
 /// Runs `ashlar state show`.

@@ -3,8 +3,6 @@
 //! After SIGTERM, open connections are served until they close, because the operator in the same Pod receives the
 //! signal at the same time and still has to finish its operations. A second SIGTERM, or SIGINT, exits immediately.
 
-use std::process::ExitCode;
-
 use anyhow::{Context as _, bail};
 use ashlar_provider::{ProviderLog, RelayOutcome, relay_with_launcher};
 use tokio::{
@@ -14,7 +12,7 @@ use tokio::{
 
 use crate::{args::SidecarArgs, local::workdir::launcher};
 
-pub(crate) async fn run(args: &SidecarArgs) -> anyhow::Result<ExitCode> {
+pub(crate) async fn run(args: &SidecarArgs) -> anyhow::Result<()> {
     let mut terminate = signal(SignalKind::terminate()).context("Failed to install the SIGTERM handler")?;
     let mut interrupt = signal(SignalKind::interrupt()).context("Failed to install the SIGINT handler")?;
     let (stop, stopped) = oneshot::channel::<()>();
@@ -49,10 +47,10 @@ pub(crate) async fn run(args: &SidecarArgs) -> anyhow::Result<ExitCode> {
         served = serve => {
             let program = args.program.display();
             match served.with_context(|| format!("Failed to serve provider {program} at {}", args.listen))? {
-                RelayOutcome::Stopped => Ok(ExitCode::SUCCESS),
+                RelayOutcome::Stopped => Ok(()),
                 RelayOutcome::Ended(status) => bail!("Provider {program} exited: {status}"),
             }
         }
-        () = forced_exit => Ok(ExitCode::SUCCESS),
+        () = forced_exit => Ok(()),
     }
 }

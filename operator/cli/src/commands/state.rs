@@ -2,7 +2,7 @@
 //!
 //! Reading takes no lock. An edit takes the same lock as a run, and fails while a run holds it.
 
-use std::{io::Read, path::Path, process::ExitCode};
+use std::{io::Read, path::Path};
 
 use crate::{
     args::{ListArgs, MoveArgs, PushArgs, RemoveArgs, ReplaceProviderArgs, StateArgs, StateCommand},
@@ -14,17 +14,16 @@ use anyhow::{Context, bail};
 use ashlar_diag::{Diag, DiagKind};
 use ashlar_state::{edit, instances, object_id, select};
 
-pub(crate) async fn run(command: StateCommand, printer: &Printer) -> anyhow::Result<ExitCode> {
+pub(crate) async fn run(command: StateCommand, printer: &Printer) -> anyhow::Result<()> {
     match command {
-        StateCommand::Pull(selector) => pull(&selector, printer).await?,
-        StateCommand::List(args) => list(&args, printer).await?,
-        StateCommand::Show(args) => super::show::run_instance(&args, printer).await?,
-        StateCommand::Mv(args) => relocate(&args, printer).await?,
-        StateCommand::Rm(args) => remove(&args, printer).await?,
-        StateCommand::Push(args) => push(&args, printer).await?,
-        StateCommand::ReplaceProvider(args) => replace_provider(&args, printer).await?,
+        StateCommand::Pull(selector) => pull(&selector, printer).await,
+        StateCommand::List(args) => list(&args, printer).await,
+        StateCommand::Show(args) => super::show::run_instance(&args, printer).await,
+        StateCommand::Mv(args) => relocate(&args, printer).await,
+        StateCommand::Rm(args) => remove(&args, printer).await,
+        StateCommand::Push(args) => push(&args, printer).await,
+        StateCommand::ReplaceProvider(args) => replace_provider(&args, printer).await,
     }
-    Ok(ExitCode::SUCCESS)
 }
 
 async fn pull(selector: &StateArgs, printer: &Printer) -> anyhow::Result<()> {
@@ -35,20 +34,15 @@ async fn pull(selector: &StateArgs, printer: &Printer) -> anyhow::Result<()> {
 }
 
 async fn list(args: &ListArgs, printer: &Printer) -> anyhow::Result<()> {
-    let ListArgs {
-        selector,
-        id,
-        addresses,
-    } = args;
-    let state = state_store::pull(selector, printer).await?.recovered.state;
-    let selected = if addresses.is_empty() {
+    let state = state_store::pull(&args.selector, printer).await?.recovered.state;
+    let selected = if args.addresses.is_empty() {
         instances(&state).collect()
     } else {
-        select(&state, addresses).map_err(printer.reporter())?
+        select(&state, &args.addresses).map_err(printer.reporter())?
     };
     for address in selected {
         let has_id = |id: &String| state.current(&address).and_then(object_id).as_ref() == Some(id);
-        if id.as_ref().is_none_or(has_id) {
+        if args.id.as_ref().is_none_or(has_id) {
             printer.result(&format!("{address}\n"));
         }
     }
@@ -63,24 +57,18 @@ fn with_list_advice(mut diag: Diag) -> Diag {
 }
 
 async fn relocate(args: &MoveArgs, printer: &Printer) -> anyhow::Result<()> {
-    let MoveArgs {
-        selector,
-        dry_run,
-        source,
-        destination,
-    } = args;
-    let moved = state_store::update(selector, "state-mv", printer, |state| {
+    let moved = state_store::update(&args.selector, "state-mv", printer, |state| {
         let before = state.clone();
-        let moved = edit::relocate(state, source, destination)
+        let moved = edit::relocate(state, &args.source, &args.destination)
             .map_err(|diags| diags.map(with_list_advice))
             .map_err(printer.reporter())?;
-        if *dry_run {
+        if args.dry_run {
             *state = before;
         }
         Ok(moved)
     })
     .await?;
-    let verb = if *dry_run { "Would move" } else { "Move" };
+    let verb = if args.dry_run { "Would move" } else { "Move" };
     for entry in &moved {
         printer.result(&format!(
             "{verb} {:?} to {:?}\n",
@@ -88,7 +76,7 @@ async fn relocate(args: &MoveArgs, printer: &Printer) -> anyhow::Result<()> {
             entry.to.to_string()
         ));
     }
-    if !dry_run {
+    if !args.dry_run {
         printer.result(&format!("Successfully moved {} object(s).\n", moved.len()));
     }
     Ok(())
@@ -119,11 +107,7 @@ async fn remove(args: &RemoveArgs, printer: &Printer) -> anyhow::Result<()> {
         (false, 0) => bail!(
             "Invalid target address: no resource instance matches {}. Run `ashlar state list` to see the \
              available addresses.",
-            addresses
-                .iter()
-                .map(ToString::to_string)
-                .collect::<Vec<_>>()
-                .join(", ")
+            Vec::from_iter(addresses.iter().map(ToString::to_string)).join(", ")
         ),
         (false, count) => printer.result(&format!("Successfully removed {count} resource instance(s).\n")),
     }
@@ -131,11 +115,7 @@ async fn remove(args: &RemoveArgs, printer: &Printer) -> anyhow::Result<()> {
 }
 
 async fn push(args: &PushArgs, printer: &Printer) -> anyhow::Result<()> {
-    let PushArgs {
-        selector,
-        force,
-        file,
-    } = args;
+    let file = &args.file;
     let bytes = if file == Path::new("-") {
         let mut bytes = Vec::new();
         let read = std::io::stdin().lock().read_to_end(&mut bytes);
@@ -145,10 +125,10 @@ async fn push(args: &PushArgs, printer: &Printer) -> anyhow::Result<()> {
         std::fs::read(file).with_context(|| format!("Failed to read state file {}", file.display()))?
     };
     let mut new = ashlar_state::read(&bytes).map_err(printer.reporter())?;
-    let store = StateLocation::resolve(selector, printer).await?;
+    let store = StateLocation::resolve(&args.selector, printer).await?;
     let location = store.to_string();
     let (locked, recovered) = LockedState::open(store, "state-push", printer).await?;
-    let allowed = if *force {
+    let allowed = if args.force {
         Ok(())
     } else {
         edit::may_replace(&recovered.state, &new)

@@ -1,7 +1,5 @@
 //! `ashlar taint` and `ashlar untaint`.
 
-use std::process::ExitCode;
-
 use ashlar_addr::ResourceInstance;
 use ashlar_diag::Diags;
 use ashlar_state::{State, edit};
@@ -9,12 +7,12 @@ use ashlar_state::{State, edit};
 use crate::{args::TaintArgs, state_store, ui::Printer};
 
 /// Runs `ashlar taint`.
-pub(crate) async fn taint(args: &TaintArgs, printer: &Printer) -> anyhow::Result<ExitCode> {
+pub(crate) async fn taint(args: &TaintArgs, printer: &Printer) -> anyhow::Result<()> {
     set_status(args, "taint", edit::taint, "has been marked as tainted", printer).await
 }
 
 /// Runs `ashlar untaint`.
-pub(crate) async fn untaint(args: &TaintArgs, printer: &Printer) -> anyhow::Result<ExitCode> {
+pub(crate) async fn untaint(args: &TaintArgs, printer: &Printer) -> anyhow::Result<()> {
     set_status(
         args,
         "untaint",
@@ -31,7 +29,7 @@ async fn set_status(
     edit: fn(&mut State, &ResourceInstance) -> Result<(), Diags>,
     outcome: &str,
     printer: &Printer,
-) -> anyhow::Result<ExitCode> {
+) -> anyhow::Result<()> {
     let TaintArgs {
         selector,
         allow_missing,
@@ -52,5 +50,5 @@ async fn set_status(
             "Warning: {address} is not in the state. Skipped because --allow-missing is set."
         ));
     }
-    Ok(ExitCode::SUCCESS)
+    Ok(())
 }

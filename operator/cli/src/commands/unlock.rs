@@ -2,8 +2,6 @@
 //!
 //! It only updates the Lease, so it works without a Workspace, without the operator, and in a terminating namespace.
 
-use std::process::ExitCode;
-
 use anyhow::bail;
 use ashlar_api::escape_line;
 use ashlar_store::kube::{Slot, UnlockOutcome, force_unlock};
@@ -13,7 +11,7 @@ use crate::{args::ForceUnlockArgs, state_store::StateLocation, ui::Printer};
 const LOCAL_LOCK: &str = "A local lock is released when its process exits. To release the lock of a state in a \
                           cluster, pass --namespace and --suffix.";
 
-pub(crate) async fn run(args: &ForceUnlockArgs, printer: &Printer) -> anyhow::Result<ExitCode> {
+pub(crate) async fn run(args: &ForceUnlockArgs, printer: &Printer) -> anyhow::Result<()> {
     let Some((client, slot)) = StateLocation::in_cluster(&args.selector, printer).await? else {
         bail!(LOCAL_LOCK);
     };
@@ -23,8 +21,7 @@ pub(crate) async fn run(args: &ForceUnlockArgs, printer: &Printer) -> anyhow::Re
         &slot,
         &args.lock_id,
         printer,
-    )?;
-    Ok(ExitCode::SUCCESS)
+    )
 }
 
 /// Prints the result of releasing the lock `id`. Fails if the state is still locked.

@@ -1,13 +1,13 @@
 //! Explains the alternatives to Terraform commands that Ashlar lacks. No command that changes infrastructure is
 //! suggested.
 
-use std::{ffi::OsString, process::ExitCode};
+use std::ffi::OsString;
 
 use anyhow::bail;
 
 use crate::ui::Printer;
 
-pub(crate) fn run(words: &[OsString], printer: &Printer) -> anyhow::Result<ExitCode> {
+pub(crate) fn run(words: &[OsString], printer: &Printer) -> anyhow::Result<()> {
     let name = words
         .first()
         .map(|word| word.to_string_lossy())
@@ -22,7 +22,7 @@ pub(crate) fn run(words: &[OsString], printer: &Printer) -> anyhow::Result<ExitC
                 "No initialization is needed: Ashlar installs modules and providers when it plans. Run \
                  `ashlar plan --upgrade` to select newer versions.",
             );
-            Ok(ExitCode::SUCCESS)
+            Ok(())
         }
         "fmt" | "test" | "login" | "logout" | "metadata" | "modules" | "stacks" => {
             bail!(

@@ -3,8 +3,6 @@
 //!
 //! Behavior reference: Terraform `internal/command/version.go`.
 
-use std::process::ExitCode;
-
 use ashlar_addr::Version;
 use ashlar_runner::locked_versions;
 use ashlar_value::Dialect;
@@ -12,7 +10,7 @@ use serde_json::{Map, Value as Json, json};
 
 use crate::{args::VersionArgs, ui::Printer};
 
-pub(crate) fn run(args: &VersionArgs, printer: &Printer) -> anyhow::Result<ExitCode> {
+pub(crate) fn run(args: &VersionArgs, printer: &Printer) -> anyhow::Result<()> {
     let (ashlar, terraform) = (env!("CARGO_PKG_VERSION"), Dialect::Terraform.version());
     let platform = format!("linux_{}", ashlar_install::Platform::current().arch);
     // As in Terraform, this command ignores an unreadable lock file.
@@ -38,7 +36,7 @@ pub(crate) fn run(args: &VersionArgs, printer: &Printer) -> anyhow::Result<ExitC
             printer.result(&format!("+ provider {provider} {}\n", display_version(version)));
         }
     }
-    Ok(ExitCode::SUCCESS)
+    Ok(())
 }
 
 fn display_version(version: &Version) -> String {

@@ -2,8 +2,6 @@
 //!
 //! Behavior reference: Terraform `internal/command/workspace_*.go`, `meta.go`.
 
-use std::process::ExitCode;
-
 use anyhow::{bail, ensure};
 use ashlar_addr::Mode;
 use ashlar_diag::Diag;
@@ -31,7 +29,7 @@ fn selected_name(root: &WorkspaceArgs, printer: &Printer) -> anyhow::Result<Stri
     Ok(workspace::selected(&root.dir, root.backend_args, Scope::AllFiles, printer)?.name)
 }
 
-pub(crate) async fn run(command: &WorkspaceCommand, printer: &Printer) -> anyhow::Result<ExitCode> {
+pub(crate) async fn run(command: &WorkspaceCommand, printer: &Printer) -> anyhow::Result<()> {
     match command {
         WorkspaceCommand::List(root) => list(root, printer)?,
         WorkspaceCommand::Show(root) => printer.result(&format!("{}\n", selected_name(root, printer)?)),
@@ -39,7 +37,7 @@ pub(crate) async fn run(command: &WorkspaceCommand, printer: &Printer) -> anyhow
         WorkspaceCommand::Select(args) => select(args, printer)?,
         WorkspaceCommand::Delete(args) => delete(args, printer).await?,
     }
-    Ok(ExitCode::SUCCESS)
+    Ok(())
 }
 
 fn list(root: &WorkspaceArgs, printer: &Printer) -> anyhow::Result<()> {

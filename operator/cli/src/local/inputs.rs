@@ -117,7 +117,7 @@ fn merge_with_environment(
     Ok(inputs)
 }
 
-fn text_input(text: &str, origin: Origin) -> Input {
+pub(super) fn text_input(text: &str, origin: Origin) -> Input {
     Input {
         value: InputValue::Text(text.into()),
         origin,

@@ -11,7 +11,7 @@ use std::{
     },
 };
 
-use ashlar_config::{Files, Input, InputValue, Origin, read_root};
+use ashlar_config::{Files, Input, Origin, read_root};
 use ashlar_diag::Sources;
 use ashlar_eval::Variable;
 use ashlar_value::Dialect;
@@ -51,11 +51,7 @@ pub(crate) fn ask_for_variables(files: &Files, dialect: Dialect, values: &mut BT
         let Some(text) = ask(variable, &mut std::io::stdin().lock(), &mut out) else {
             return;
         };
-        let input = Input {
-            value: InputValue::Text(text.into()),
-            origin: Origin::Direct,
-        };
-        values.insert(variable.name.clone(), input);
+        values.insert(variable.name.clone(), inputs::text_input(&text, Origin::Direct));
     }
 }
 

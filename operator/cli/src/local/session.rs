@@ -179,7 +179,7 @@ impl<'a> Session<'a> {
             last_begun,
             purpose,
         } = params;
-        let dialect = run.language.dialect;
+        let (dialect, dir, settings) = (run.language.dialect, &self.workdir.path, &self.workdir.settings);
         if let Some(reason) = options.conflict(destroy) {
             anyhow::bail!("{reason}");
         }
@@ -198,8 +198,7 @@ impl<'a> Session<'a> {
             );
         }
         let mut sources = Sources::new();
-        let (mut variables, variable_diags) =
-            inputs::collect_variables(&self.workdir.path, &run.values, &mut sources)?;
+        let (mut variables, variable_diags) = inputs::collect_variables(dir, &run.values, &mut sources)?;
         if variable_diags.has_errors() {
             return Err(self.printer.report(&variable_diags, &sources));
         }
@@ -210,16 +209,14 @@ impl<'a> Session<'a> {
         } else {
             Mode::Normal
         };
-        let mut files = inputs::read_config(&self.workdir.path, dialect)?;
+        let mut files = inputs::read_config(dir, dialect)?;
         if files.is_empty() && mode != Mode::Destroy && !options.is_refresh {
-            return Err(self
-                .printer
-                .report(&no_configuration_error(&self.workdir.path).into(), &sources));
+            return Err(self.printer.report(&no_configuration_error(dir).into(), &sources));
         }
         if !self.printer.is_json() && run.prompt.is_allowed() {
             prompt::ask_for_variables(&files, dialect, &mut variables);
         }
-        let downloads = ModuleDownloads::open(&self.workdir.path, &run.download, self.printer)?;
+        let downloads = ModuleDownloads::open(dir, &run.download, self.printer)?;
         let (apply_inputs, apply_sources) = (variables.clone(), sources.clone());
         files.extend(extra_files);
         let request = PlanRequest {
@@ -243,7 +240,7 @@ impl<'a> Session<'a> {
                 },
             },
             state,
-            folder: self.workdir.path.clone(),
+            folder: dir.clone(),
             confines: None,
             held: Vec::new(),
             upgrade: run.download.upgrade,
@@ -257,18 +254,18 @@ impl<'a> Session<'a> {
             diags,
             redact,
         } = match purpose {
-            Purpose::Show => plan_unsaved(&self.workdir.settings, request, &*progress).await,
-            Purpose::Store => plan(&self.workdir.settings, request, &*progress).await,
-            Purpose::Apply => plan_for_apply(&self.workdir.settings, request, &*progress).await,
+            Purpose::Show => plan_unsaved(settings, request, &*progress).await,
+            Purpose::Store => plan(settings, request, &*progress).await,
+            Purpose::Apply => plan_for_apply(settings, request, &*progress).await,
             Purpose::Import => {
                 let extensions = Extensions::default().with_hooks(&ImportHooks);
-                plan_with(&self.workdir.settings, request, &*progress, extensions).await
+                plan_with(settings, request, &*progress, extensions).await
             }
         };
         drop(progress);
         downloads.save(plan.is_some())?;
         let diags = redact_diags(
-            backend::without_unused_warning(diags, &self.workdir.path, run.root.backend_args),
+            backend::without_unused_warning(diags, dir, run.root.backend_args),
             &redact,
         );
         let generated = plan.as_ref().and_then(|(plan, _)| generated_file(plan));

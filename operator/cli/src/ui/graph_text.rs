@@ -43,14 +43,12 @@ fn ids(graph: &Graph<Node>) -> HashMap<&Node, usize> {
 fn mermaid(graph: &Graph<Node>) -> String {
     let ids = ids(graph);
     let mut out = String::from("flowchart LR\n");
-    for node in graph.nodes() {
-        let id = ids.get(node).copied().unwrap_or_default();
+    for (id, node) in graph.nodes().enumerate() {
         // A quote would end the label, and `#` starts a character entity.
         let label = node.to_string().replace('#', "#35;").replace('"', "#quot;");
         let _ = writeln!(out, "  n{id}[\"{label}\"]");
     }
-    for node in graph.nodes() {
-        let id = ids.get(node).copied().unwrap_or_default();
+    for (id, node) in graph.nodes().enumerate() {
         for dependency in graph
             .dependencies(node)
             .filter_map(|dependency| ids.get(dependency))

@@ -223,12 +223,9 @@ fn diagnostic_message(diag: &Diag, sources: &Sources) -> Message {
         Severity::Error => ("error", "Error"),
         Severity::Warning => ("warn", "Warning"),
     };
-    let mut fields = Map::new();
-    fields.insert("diagnostic".to_owned(), diagnostic(diag, sources));
+    let fields = json!({ "diagnostic": diagnostic(diag, sources) });
     Message {
         level,
-        text: format!("{label}: {}", diag.summary),
-        kind: "diagnostic",
-        fields,
+        ..Message::info(format!("{label}: {}", diag.summary), "diagnostic", fields)
     }
 }

@@ -1,7 +1,5 @@
 //! `ashlar providers lock`: records provider versions and checksums for one or more platforms.
 
-use std::process::ExitCode;
-
 use anyhow::ensure;
 use ashlar_diag::Sources;
 use ashlar_install::{Location, Platform};
@@ -13,7 +11,7 @@ use crate::{
     ui::Printer,
 };
 
-pub(crate) async fn run(args: &ProvidersLockArgs, printer: &Printer) -> anyhow::Result<ExitCode> {
+pub(crate) async fn run(args: &ProvidersLockArgs, printer: &Printer) -> anyhow::Result<()> {
     let dir = workdir::absolute(&args.dir)?;
     let mut sources = Sources::new();
     let download = DownloadArgs { upgrade: false };
@@ -28,7 +26,7 @@ pub(crate) async fn run(args: &ProvidersLockArgs, printer: &Printer) -> anyhow::
         .await
         .map_err(|diags| printer.report(&diags, &sources))?;
     print_changes(&packages, printer);
-    Ok(ExitCode::SUCCESS)
+    Ok(())
 }
 
 fn package_location(args: &ProvidersLockArgs) -> anyhow::Result<Location> {

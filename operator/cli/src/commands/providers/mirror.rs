@@ -1,7 +1,5 @@
 //! `ashlar providers mirror`: downloads the required provider packages into a directory.
 
-use std::process::ExitCode;
-
 use ashlar_diag::{Diag, Diags, Sources};
 use ashlar_install::{InstallError, Location, Platform, write_index};
 use ashlar_runner::provider_versions;
@@ -12,7 +10,7 @@ use crate::{
     ui::Printer,
 };
 
-pub(crate) async fn run(args: &ProvidersMirrorArgs, printer: &Printer) -> anyhow::Result<ExitCode> {
+pub(crate) async fn run(args: &ProvidersMirrorArgs, printer: &Printer) -> anyhow::Result<()> {
     let dir = workdir::absolute(&args.dir)?;
     let mut sources = Sources::new();
     let download = DownloadArgs { upgrade: false };
@@ -45,5 +43,5 @@ pub(crate) async fn run(args: &ProvidersMirrorArgs, printer: &Printer) -> anyhow
         "\nSuccess! Mirrored {count} package(s) to {}.\n",
         args.target.display()
     ));
-    Ok(ExitCode::SUCCESS)
+    Ok(())
 }

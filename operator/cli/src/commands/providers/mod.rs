@@ -5,7 +5,7 @@
 mod lock;
 mod mirror;
 
-use std::{collections::BTreeSet, path::Path, process::ExitCode};
+use std::{collections::BTreeSet, path::Path};
 
 use ashlar_addr::Module;
 use ashlar_config::Tree;
@@ -45,7 +45,7 @@ fn load(
     Ok(tree)
 }
 
-pub(crate) async fn run(args: &ProvidersArgs, printer: &Printer) -> anyhow::Result<ExitCode> {
+pub(crate) async fn run(args: &ProvidersArgs, printer: &Printer) -> anyhow::Result<()> {
     match &args.command {
         Some(ProvidersCommand::Lock(args)) => return lock::run(args, printer).await,
         Some(ProvidersCommand::Mirror(args)) => return mirror::run(args, printer).await,
@@ -77,7 +77,7 @@ pub(crate) async fn run(args: &ProvidersArgs, printer: &Printer) -> anyhow::Resu
         }
     }
     printer.result(&out);
-    Ok(ExitCode::SUCCESS)
+    Ok(())
 }
 
 /// Appends a module's providers to the tree in `out`, followed by its child modules.

@@ -79,42 +79,34 @@ fn format_duration(seconds: u64) -> String {
 /// The periodic message about a task that is still running.
 pub(crate) fn reminder(task: &Task, seconds: u64) -> Option<Message> {
     let wording = wording(task.activity)?;
-    let hook = json!({
-        "resource": address(&task.address), "action": wording.action, "elapsed_seconds": seconds,
-    });
-    let verb = wording.verb.to_lowercase();
-    let text = format!(
-        "{}: Still {verb}... [{} elapsed]",
-        task.address,
-        format_duration(seconds)
-    );
-    Some(Message::info(
-        text,
-        wording.kinds.progress,
-        json!({ "hook": hook }),
-    ))
+    let (verb, duration) = (wording.verb.to_lowercase(), format_duration(seconds));
+    let text = format!("{}: Still {verb}... [{duration} elapsed]", task.address);
+    let fields = json!({ "hook": timed_hook(task, &wording, seconds) });
+    Some(Message::info(text, wording.kinds.progress, fields))
 }
 
 pub(crate) fn from_event(event: &Event) -> Option<Message> {
-    let hook_message =
-        |text: String, kind, hook: Json| Some(Message::info(text, kind, json!({ "hook": hook })));
     let provisioner = |instance: &ResourceInstance, name: &str| json!({ "resource": address(instance), "provisioner": name });
-    match event {
+    let (text, kind, hook) = match event {
         Event::Started { task, known_by } => {
             let mut hook = json!({ "resource": address(&task.address) });
             if task.activity == Activity::Refresh {
                 let id = add_id(known_by.as_ref(), &mut hook);
-                return hook_message(
+                (
                     format!("{}: Refreshing state...{id}", task.address),
                     "refresh_start",
                     hook,
-                );
+                )
+            } else {
+                let wording = wording(task.activity)?;
+                hook["action"] = wording.action.into();
+                let id = add_id(known_by.as_ref(), &mut hook);
+                (
+                    format!("{}: {}...{id}", task.address, wording.verb),
+                    wording.kinds.start,
+                    hook,
+                )
             }
-            let wording = wording(task.activity)?;
-            hook["action"] = wording.action.into();
-            let id = add_id(known_by.as_ref(), &mut hook);
-            let text = format!("{}: {}...{id}", task.address, wording.verb);
-            hook_message(text, wording.kinds.start, hook)
         }
         Event::Completed {
             task,
@@ -124,44 +116,30 @@ pub(crate) fn from_event(event: &Event) -> Option<Message> {
             let mut hook = json!({ "resource": address(&task.address) });
             let id = add_id(known_by.as_ref(), &mut hook);
             if task.activity == Activity::Refresh {
-                return hook_message(
-                    format!("{}: Refresh complete{id}", task.address),
-                    "refresh_complete",
-                    hook,
-                );
+                let text = format!("{}: Refresh complete{id}", task.address);
+                (text, "refresh_complete", hook)
+            } else {
+                let (wording, seconds) = (wording(task.activity)?, elapsed_ms / 1000);
+                hook["action"] = wording.action.into();
+                hook["elapsed_seconds"] = seconds.into();
+                let duration = format_duration(seconds);
+                let text = format!("{}: {} complete after {duration}{id}", task.address, wording.noun);
+                (text, wording.kinds.complete, hook)
             }
-            let (wording, seconds) = (wording(task.activity)?, elapsed_ms / 1000);
-            hook["action"] = wording.action.into();
-            hook["elapsed_seconds"] = seconds.into();
-            let text = format!(
-                "{}: {} complete after {}{id}",
-                task.address,
-                wording.noun,
-                format_duration(seconds)
-            );
-            hook_message(text, wording.kinds.complete, hook)
         }
         Event::Failed { task, elapsed_ms } => {
             let (wording, seconds) = (wording(task.activity)?, elapsed_ms / 1000);
-            let hook = json!({
-                "resource": address(&task.address), "action": wording.action, "elapsed_seconds": seconds,
-            });
-            let text = format!(
-                "{}: {} errored after {}",
-                task.address,
-                wording.noun,
-                format_duration(seconds)
-            );
-            hook_message(text, wording.kinds.errored, hook)
+            let duration = format_duration(seconds);
+            let text = format!("{}: {} errored after {duration}", task.address, wording.noun);
+            (text, wording.kinds.errored, timed_hook(task, &wording, seconds))
         }
         Event::Provisioning {
             address,
             provisioner: name,
-        } => hook_message(
-            format!("{address}: Provisioning with '{name}'..."),
-            "provision_start",
-            provisioner(address, name),
-        ),
+        } => {
+            let text = format!("{address}: Provisioning with '{name}'...");
+            (text, "provision_start", provisioner(address, name))
+        }
         Event::ProvisionerSays {
             address,
             provisioner: name,
@@ -169,11 +147,8 @@ pub(crate) fn from_event(event: &Event) -> Option<Message> {
         } => {
             let mut hook = provisioner(address, name);
             hook["output"] = line.trim_end().into();
-            hook_message(
-                format!("{address}: ({name}): {}", line.trim_end()),
-                "provision_progress",
-                hook,
-            )
+            let text = format!("{address}: ({name}): {}", line.trim_end());
+            (text, "provision_progress", hook)
         }
         Event::Provisioned {
             address,
@@ -184,41 +159,34 @@ pub(crate) fn from_event(event: &Event) -> Option<Message> {
                 true => ("errored", "provision_errored"),
                 false => ("complete", "provision_complete"),
             };
-            hook_message(
-                format!("{address}: ({name}) Provisioning {word}"),
-                kind,
-                provisioner(address, name),
-            )
+            let text = format!("{address}: ({name}) Provisioning {word}");
+            (text, kind, provisioner(address, name))
         }
-        Event::ActionStarted(invoked) => hook_message(
-            format!("Action started: {}", invoked.action),
-            "action_start",
-            action_hook(invoked),
-        ),
+        Event::ActionStarted(invoked) => {
+            let text = format!("Action started: {}", invoked.action);
+            (text, "action_start", action_hook(invoked))
+        }
         Event::ActionSays(invoked, text) => {
             let mut hook = action_hook(invoked);
             hook["message"] = text.as_str().into();
-            hook_message(format!("{} - {text}", invoked.action), "action_progress", hook)
+            (format!("{} - {text}", invoked.action), "action_progress", hook)
         }
-        Event::ActionEnded {
-            invoked,
-            failed: true,
-            ..
-        } => {
+        Event::ActionEnded { invoked, failed, .. } if *failed => {
             let mut hook = action_hook(invoked);
             hook["error"] = "The action failed. See the diagnostics for details.".into();
-            hook_message(
-                format!("Action errored: {}", invoked.action),
-                "action_errored",
-                hook,
-            )
+            let text = format!("Action errored: {}", invoked.action);
+            (text, "action_errored", hook)
         }
-        Event::ActionEnded { invoked, .. } => hook_message(
-            format!("Action complete: {}", invoked.action),
-            "action_complete",
-            action_hook(invoked),
-        ),
-    }
+        Event::ActionEnded { invoked, .. } => {
+            let text = format!("Action complete: {}", invoked.action);
+            (text, "action_complete", action_hook(invoked))
+        }
+    };
+    Some(Message::info(text, kind, json!({ "hook": hook })))
+}
+
+fn timed_hook(task: &Task, wording: &Wording, seconds: u64) -> Json {
+    json!({ "resource": address(&task.address), "action": wording.action, "elapsed_seconds": seconds })
 }
 
 fn action_hook(ActionInvocation { action, by: trigger }: &ActionInvocation) -> Json {
