@@ -152,15 +152,12 @@ impl Hosted {
             Some(token) => Access::with_token(&self.client, session.user, token)?,
             None => Access::read_only(&self.client, session.user),
         };
-        let expires_at = Some(session.expires_at.min(session.ends_at));
-        Ok(Some((
-            Visitor {
-                access,
-                csrf: session.csrf,
-                expires_at,
-            },
-            cookies,
-        )))
+        let visitor = Visitor {
+            access,
+            csrf: session.csrf,
+            expires_at: Some(session.expires_at.min(session.ends_at)),
+        };
+        Ok(Some((visitor, cookies)))
     }
 
     async fn refresh(&self, session: &Session) -> Result<Session, ()> {

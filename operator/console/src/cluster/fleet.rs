@@ -141,16 +141,10 @@ fn apply(event: Event<Summarized>, listed: &mut Summaries, snapshot: &Sender<Sna
 }
 
 fn is_final(snapshot: &Snapshot) -> bool {
-    matches!(
-        snapshot,
-        Some(
-            Err(_)
-                | Ok(Listed {
-                    is_complete: true,
-                    ..
-                })
-        )
-    )
+    let is_complete = |listed: &Listed| listed.is_complete;
+    snapshot
+        .as_ref()
+        .is_some_and(|result| result.as_ref().map_or(true, is_complete))
 }
 
 fn problem(error: Error) -> Problem {

@@ -45,13 +45,11 @@ impl<'a> Graph<'a> {
                 neighbors.entry(dependency).or_default().push(&summary.key);
             }
         }
-        let (mut graph, mut seen) = (
-            Self {
-                height: MARGIN,
-                ..Self::default()
-            },
-            BTreeSet::new(),
-        );
+        let mut graph = Self {
+            height: MARGIN,
+            ..Self::default()
+        };
+        let mut seen = BTreeSet::new();
         for summary in all
             .iter()
             .filter(|summary| neighbors.contains_key(&summary.key) && is_selected(summary))
@@ -78,11 +76,8 @@ impl<'a> Graph<'a> {
                 .into_iter()
                 .flat_map(|summary| &summary.dependencies)
         };
-        let (mut positions, top, mut x) = (
-            BTreeMap::<&WorkspaceKey, (usize, usize)>::new(),
-            self.height,
-            MARGIN,
-        );
+        let mut positions = BTreeMap::<&WorkspaceKey, (usize, usize)>::new();
+        let (top, mut x) = (self.height, MARGIN);
         while let Some(&first) = unplaced.first() {
             let is_free =
                 |key: &&WorkspaceKey| dependencies(key).all(|dependency| !unplaced.contains(dependency));

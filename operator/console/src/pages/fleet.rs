@@ -78,15 +78,12 @@ impl FromRequestParts<Arc<Console>> for Listing {
 impl Listing {
     fn layout(&self, section: &'static str, title: &str) -> Layout {
         let namespace = &self.filter.namespace;
-        let query = link(
-            "",
-            &Filter {
-                namespace: namespace.clone(),
-                ..Filter::default()
-            },
-        );
+        let filter = Filter {
+            namespace: namespace.clone(),
+            ..Filter::default()
+        };
         Layout {
-            query,
+            query: link("", &filter),
             ..Layout::new(&self.visitor, section, title, &Topic::of_namespace(namespace))
         }
     }

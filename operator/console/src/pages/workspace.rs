@@ -1,6 +1,6 @@
 //! The tabs of one Workspace.
 
-use std::cmp::Reverse;
+use std::{cmp::Reverse, collections::BTreeMap};
 
 use ashlar_api::{
     Obstacle, PreviewPhase, PullRequest, PullRequestStatus, Run, RunOutcome, RunType, WORKSPACE_LABEL,
@@ -139,23 +139,17 @@ impl Header {
 
     fn source(&self) -> String {
         let source = &self.workspace.spec.source;
-        let places = [
-            source.git.as_ref().map(|git| git.url.clone()),
-            source.oci.as_ref().map(|oci| oci.url.clone()),
-            source
-                .source_ref
-                .as_ref()
-                .map(|flux| format!("{} {}", flux.kind.as_str(), flux.name)),
-            source
-                .config_map_ref
-                .as_ref()
-                .map(|map| format!("ConfigMap {}", map.name)),
-        ];
-        places
-            .into_iter()
-            .flatten()
-            .next()
-            .unwrap_or_else(|| "Inline".to_owned())
+        if let Some(git) = &source.git {
+            git.url.clone()
+        } else if let Some(oci) = &source.oci {
+            oci.url.clone()
+        } else if let Some(flux) = &source.source_ref {
+            format!("{} {}", flux.kind.as_str(), flux.name)
+        } else if let Some(map) = &source.config_map_ref {
+            format!("ConfigMap {}", map.name)
+        } else {
+            "Inline".to_owned()
+        }
     }
 }
 
@@ -207,26 +201,21 @@ struct Resources<'a> {
     layout: Layout,
     header: &'a Header,
     /// Each module with the rest of its addresses.
-    modules: std::collections::BTreeMap<&'a str, Vec<&'a str>>,
+    modules: BTreeMap<&'a str, Vec<&'a str>>,
 }
 
 pub(super) async fn resources(Extension(visitor): Extension<Visitor>, target: Target) -> Result<Response> {
     let (layout, header) = Header::read(&visitor, &target, "/resources").await?;
-    let mut page = Resources {
+    let mut modules = BTreeMap::<_, Vec<_>>::new();
+    for address in header.status.state.iter().flat_map(|state| &state.addresses) {
+        let (module, rest) = split_module(address);
+        modules.entry(module).or_default().push(rest);
+    }
+    render(Resources {
         layout,
         header: &header,
-        modules: Default::default(),
-    };
-    for (module, rest) in header
-        .status
-        .state
-        .iter()
-        .flat_map(|state| &state.addresses)
-        .map(|address| split_module(address))
-    {
-        page.modules.entry(module).or_default().push(rest);
-    }
-    render(page)
+        modules,
+    })
 }
 
 #[derive(Template)]
