@@ -76,7 +76,9 @@ pub use modules::{
 };
 pub use provider_functions::ProviderFunctions;
 pub use providers::locked_versions;
-pub use redaction::{credential_fields, is_secret_name, is_setting, json_fields, secret_forms};
+pub use redaction::{
+    credential_fields, is_credential_variable, is_secret_name, is_setting, json_fields, secret_forms,
+};
 pub use remote_state::BackendAccess;
 pub use settings::{AllowedProviders, CredentialFiles, ProviderReuse, Settings};
 pub use stop::until_stopped;

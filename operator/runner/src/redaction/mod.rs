@@ -18,7 +18,9 @@ use ashlar_state::{State, sensitive_texts};
 use ashlar_value::{Data, Mark, Marks, Type, Value};
 use parking_lot::Mutex;
 
-pub use self::secret_forms::{credential_fields, is_secret_name, is_setting, json_fields, secret_forms};
+pub use self::secret_forms::{
+    credential_fields, is_credential_variable, is_secret_name, is_setting, json_fields, secret_forms,
+};
 use crate::extensions::Extensions;
 
 const REDACTED: &str = "(sensitive value)";

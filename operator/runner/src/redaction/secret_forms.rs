@@ -134,7 +134,7 @@ pub fn is_secret_name(name: &str) -> bool {
 }
 
 /// Whether the name of an environment variable says that it holds a credential. The name can be in any case.
-fn is_credential_variable(name: &str) -> bool {
+pub fn is_credential_variable(name: &str) -> bool {
     CREDENTIAL_VARIABLE_NAME
         .as_ref()
         .is_none_or(|pattern| pattern.is_match(name))

@@ -3,9 +3,9 @@
 use std::collections::BTreeMap;
 
 use anyhow::{Context, ensure};
+use ashlar_runner::is_credential_variable;
 use k8s_openapi::api::core::v1::Secret;
 use kube::{Api, Client};
-use regex::Regex;
 use serde_json::{Value as Json, json};
 
 use super::module::RootModule;
@@ -17,9 +17,6 @@ const CLOUDS: [(&str, &str, &str); 3] = [
     ("google", "gcs", "GOOGLE_"),
     ("azurerm", "azurerm", "ARM_"),
 ];
-/// Matches the name of an environment variable that holds a credential, mostly by the end of one of its words.
-const CREDENTIAL_VARIABLE: &str = "(?i-u:(?:auth|certificate|credentials|key(?:file)?|pass(?:phrase|wd|word)?|pat|pwd|secret|token)(?:_|$)\
-     |(?:sentry_dsn|slack_webhook(?:_url)?)$)";
 
 #[derive(clap::Args)]
 #[command(next_help_heading = "Credential options")]
@@ -152,13 +149,6 @@ fn is_variable_name(name: &str) -> bool {
         && name
             .bytes()
             .all(|byte| byte.is_ascii_alphanumeric() || byte == b'_')
-}
-
-/// The operator masks more names than these, including ordinary settings such as `CONNECTION_TIMEOUT`.
-fn is_credential_variable(name: &str) -> bool {
-    Regex::new(CREDENTIAL_VARIABLE)
-        .ok()
-        .is_none_or(|pattern| pattern.is_match(name))
 }
 
 /// Whether a value has a URL with a user, query or fragment, a private key, or the external ID of an AWS role.
