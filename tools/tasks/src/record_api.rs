@@ -48,13 +48,13 @@ pub(crate) fn run(Args { commit, names_only }: &Args) -> Result<()> {
         "{RELEASED}/{module} already exists, and a recorded release must not change"
     );
 
-    let crates = rustdoc::describe(commit)?;
-    let api = Api::new(&crates)?;
+    let release = rustdoc::describe(commit)?;
+    let api = Api::new(&release)?;
     let detail = if *names_only { Detail::Names } else { Detail::Full };
     let header = format!("//! Recorded by `cargo xtask record-api` from commit {commit}. Do not edit.\n\n");
     let mut index = header.clone();
     let mut files = Vec::new();
-    for name in crates.keys() {
+    for name in &release.public {
         let stem = name.trim_start_matches("ashlar_");
         index += &format!("mod {stem};\n");
         let code = checks::of_crate(&api, name, detail)?;

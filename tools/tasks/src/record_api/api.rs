@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet, HashMap};
 use anyhow::{Context, Result, bail};
 use rustdoc_types::{Attribute, Crate, Id, Impl, Item, ItemEnum, ItemKind, StructKind, VariantKind};
 
+use super::rustdoc::Release;
 use super::syntax::referenced_items;
 
 /// The crate that defines the custom resources.
@@ -106,7 +107,7 @@ pub(super) struct Api<'a> {
 }
 
 impl<'a> Api<'a> {
-    pub(super) fn new(crates: &'a BTreeMap<String, Crate>) -> Result<Self> {
+    pub(super) fn new(Release { crates, public }: &'a Release) -> Result<Self> {
         let items = crates.values().flat_map(|owner| {
             let local = owner.index.values().filter(|item| item.crate_id == 0);
             local.map(move |item| Definition { owner, item })
@@ -118,7 +119,7 @@ impl<'a> Api<'a> {
             primary_paths: HashMap::new(),
             manifest_types: BTreeSet::new(),
         };
-        for (name, owner) in crates {
+        for (name, owner) in crates.iter().filter(|(name, _)| public.contains(*name)) {
             let item = &owner.index[&owner.root];
             api.export_members(name, Definition { owner, item })?;
         }

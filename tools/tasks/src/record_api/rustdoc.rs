@@ -1,6 +1,6 @@
 //! Runs rustdoc on a released commit, and reads its JSON output.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::os::unix::fs::PermissionsExt;
 use std::path::Path;
@@ -17,8 +17,18 @@ use ashlar_testkit::cargo::{WORKSPACE, cargo};
 pub(super) const FLAGS: &str =
     "-Z unstable-options --output-format json --document-hidden-items --cap-lints allow";
 
-/// Describes the product's library crates at `commit`, by crate name.
-pub(super) fn describe(commit: &str) -> Result<BTreeMap<String, Crate>> {
+/// The extension of an internal crate's description.
+const INTERNAL: &str = "internal";
+
+/// The product's library crates.
+#[derive(Default)]
+pub(super) struct Release {
+    pub(super) crates: BTreeMap<String, Crate>,
+    /// The crates that are not internal. They may re-export items of the others.
+    pub(super) public: BTreeSet<String>,
+}
+
+pub(super) fn describe(commit: &str) -> Result<Release> {
     let cache = layout::cache()?.join("record-api");
     fs::create_dir_all(&cache)?;
     let _lock = process::lock(&cache.join("lock"), "record-api")?;
@@ -26,13 +36,16 @@ pub(super) fn describe(commit: &str) -> Result<BTreeMap<String, Crate>> {
     if !output.exists() {
         document(commit, &cache, &output)?;
     }
-    let mut crates = BTreeMap::new();
+    let mut release = Release::default();
     for entry in fs::read_dir(&output)? {
         let path = entry?.path();
         let name = path.file_stem().unwrap_or_default().to_string_lossy();
-        crates.insert(name.into_owned(), read(&path)?);
+        if path.extension() != Some(INTERNAL.as_ref()) {
+            release.public.insert(name.to_string());
+        }
+        release.crates.insert(name.into_owned(), read(&path)?);
     }
-    Ok(crates)
+    Ok(release)
 }
 
 pub(super) fn read(path: &Path) -> Result<Crate> {
@@ -75,16 +88,16 @@ fn document(commit: &str, cache: &Path, output: &Path) -> Result<()> {
     process::foreground(&mut command)?;
 
     fs::create_dir(&staged)?;
-    for name in product_crates(&tree)? {
-        let file = format!("{name}.json");
-        fs::rename(target.join("doc").join(&file), staged.join(&file))
+    for (name, is_internal) in product_crates(&tree)? {
+        let file = format!("{name}.{}", if is_internal { INTERNAL } else { "json" });
+        fs::rename(target.join(format!("doc/{name}.json")), staged.join(file))
             .with_context(|| format!("rustdoc did not describe {name}"))?;
     }
     Ok(fs::rename(staged, output)?)
 }
 
-/// The names of the library crates outside the `tools` layer, other than internal ones.
-fn product_crates(tree: &Path) -> Result<Vec<String>> {
+/// The names of the library crates outside the `tools` layer, each with whether it is internal.
+fn product_crates(tree: &Path) -> Result<Vec<(String, bool)>> {
     let text = process::output(cargo("metadata --format-version 1 --no-deps --offline").current_dir(tree))?;
     let metadata: Value = serde_json::from_str(&text).context("cannot parse the output of cargo metadata")?;
     let packages = metadata["packages"].as_array().into_iter().flatten();
@@ -95,9 +108,13 @@ fn product_crates(tree: &Path) -> Result<Vec<String>> {
                 .iter()
                 .all(|key| package["metadata"][key] != "tools")
         })
-        .filter(|package| package["metadata"]["internal"] != true)
-        .flat_map(|package| package["targets"].as_array().into_iter().flatten())
-        .filter(|target| target["kind"][0] == "lib")
-        .filter_map(|target| Some(target["name"].as_str()?.to_owned()))
+        .filter_map(|package| {
+            let mut targets = package["targets"].as_array()?.iter();
+            let library = targets.find(|target| target["kind"][0] == "lib")?;
+            Some((
+                library["name"].as_str()?.to_owned(),
+                package["metadata"]["internal"] == true,
+            ))
+        })
         .collect())
 }

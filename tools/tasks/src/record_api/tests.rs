@@ -1,6 +1,5 @@
 //! Records a small crate, and compiles the record against changed versions of that crate.
 
-use std::collections::BTreeMap;
 use std::fs;
 use std::path::Path;
 use std::process::Command;
@@ -29,6 +28,7 @@ pub use private::{Opaque, Point};
 #[doc(hidden)] pub use private::Point as OldPoint;
 mod compat { #[doc(hidden)] pub use crate::Open as FormerOpen; }
 pub use compat::*;
+pub use ashlar_inner::Moved;
 pub enum Shape<T> { Empty, Dot(T), Line { length: u8, /* variant field */ }, /* variant */ }
 #[non_exhaustive] pub enum Open { First, /* open variant */ }
 pub trait Draw: Send { fn draw(&self, at: &Point); fn clear(&mut self) {} /* method */ }
@@ -54,15 +54,24 @@ impl Record {
             .compile("kube_core", "pub trait CustomResourceExt {}")
             .unwrap();
         record.compile("clap_builder", "pub trait Args {}").unwrap();
+        record
+            .compile("ashlar_inner", "pub struct Moved { pub size: u8 }")
+            .unwrap();
         fs::write(record.path().join("ashlar_api.rs"), RELEASE).unwrap();
-        let mut command = record.command("rustdoc", "ashlar_api");
-        command
-            .env("RUSTC_BOOTSTRAP", "1")
-            .args(rustdoc::FLAGS.split(' '));
-        process::output(&mut command).unwrap();
-        let description = rustdoc::read(&record.path().join("doc/ashlar_api.json")).unwrap();
-        let crates = BTreeMap::from([("ashlar_api".to_owned(), description)]);
-        let code = checks::of_crate(&Api::new(&crates).unwrap(), "ashlar_api", detail).unwrap();
+        let describe = |name: &str| {
+            let mut command = record.command("rustdoc", name);
+            command
+                .env("RUSTC_BOOTSTRAP", "1")
+                .args(rustdoc::FLAGS.split(' '));
+            process::output(&mut command).unwrap();
+            let path = record.path().join(format!("doc/{name}.json"));
+            (name.to_owned(), rustdoc::read(&path).unwrap())
+        };
+        let release = rustdoc::Release {
+            crates: ["ashlar_inner", "ashlar_api"].map(describe).into(),
+            public: ["ashlar_api".to_owned()].into(),
+        };
+        let code = checks::of_crate(&Api::new(&release).unwrap(), "ashlar_api", detail).unwrap();
         let code = code
             .replace("clap::", "clap_builder::")
             .replace("kube::", "kube_core::");
@@ -80,7 +89,7 @@ impl Record {
         let mut command = Command::new(program);
         command.current_dir(self.path()).arg(format!("{name}.rs"));
         command.args("--edition 2024 --crate-type lib -L .".split(' '));
-        let crates = ["kube_core", "clap_builder", "ashlar_api"].into_iter();
+        let crates = ["kube_core", "clap_builder", "ashlar_inner", "ashlar_api"].into_iter();
         for dependency in crates.take_while(|dependency| *dependency != name) {
             command.args(["--extern", dependency]);
         }
@@ -124,6 +133,7 @@ const REMOVED_NAMES: &[(&str, &str)] = &[
     ("LIMIT", "MAXIMUM"),
     ("OldPoint", "OtherPoint"),
     ("pub use compat::*;", ""),
+    ("pub use ashlar_inner::Moved;", ""),
     ("pub mod io", "mod io"),
     ("#[macro_export]", ""),
     ("pub mode", "mode"),
