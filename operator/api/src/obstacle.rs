@@ -17,7 +17,7 @@ pub struct Obstacle {
     /// What is in the way.
     pub message: String,
     /// Who can remove the obstacle: an `Editor` of the Workspace or its source, an `Approver`, a `StateAdmin`, a cluster
-    /// `Administrator`, or the `Operator` if it ends without a person.
+    /// `Administrator`, a `Dependency` by becoming ready, or the `Operator` if it ends without a person.
     pub removed_by: Remover,
     /// What to do or to edit.
     pub remedy: String,
@@ -56,6 +56,8 @@ pub enum Remover {
     StateAdmin,
     /// A user who can edit PlanPolicies and permissions.
     Administrator,
+    /// Another Workspace, by becoming ready.
+    Dependency,
     /// The operator continues by itself.
     Operator,
 }

@@ -205,8 +205,8 @@ pub struct WorkspacePreview {
     /// Results of PlanPolicy rules, denials first. Warnings beyond the first 5 results are omitted.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub rules: Vec<RuleResult>,
-    /// What would keep this plan from being applied if the open pull request were merged now. If the phase is `Planned` and
-    /// there is none, the merge applies it, unless the operator or the CRD is too old to have this field.
+    /// What would keep this plan from being applied if the open pull request were merged now. This is a forecast: the
+    /// plan after the merge can have other obstacles.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(length(max = 24))]
     pub obstacles: Vec<Obstacle>,

@@ -101,6 +101,7 @@ fn remover(remover: Remover) -> &'static str {
         Remover::Approver => "An approver",
         Remover::StateAdmin => "A state administrator",
         Remover::Administrator => "A cluster administrator",
+        Remover::Dependency => "The dependency, by becoming ready",
         Remover::Operator => "The operator, automatically",
         _ => "See the remedy",
     }

@@ -114,6 +114,7 @@ impl Health {
     /// For the obstacle on which the operator has stalled or is retrying.
     fn of_obstacle(obstacle: &Obstacle, status: &WorkspaceStatus) -> Self {
         match obstacle.removed_by {
+            Remover::Dependency => Self::Waiting,
             Remover::Operator if status.lock.is_some() => Self::Waiting,
             Remover::Operator => Self::Failed,
             _ => Self::Blocked,

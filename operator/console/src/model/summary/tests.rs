@@ -76,6 +76,7 @@ fn an_obstacle_is_classified_without_its_reason() {
     for (condition, effect, remover, lock, expected) in [
         ("Stalled", "Deny", "Editor", Value::Null, Health::Blocked),
         ("Reconciling", "Delay", "Editor", Value::Null, Health::Blocked),
+        ("Reconciling", "Delay", "Dependency", Value::Null, Health::Waiting),
         ("Reconciling", "Delay", "Operator", Value::Null, Health::Failed),
         ("Reconciling", "Delay", "Operator", lock, Health::Waiting),
         ("Planned", "Delay", "Administrator", Value::Null, Health::Waiting),

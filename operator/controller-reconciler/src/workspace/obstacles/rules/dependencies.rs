@@ -12,7 +12,7 @@ use crate::{
 };
 
 pub(super) fn find(observed: &Observation) -> Vec<Obstacle> {
-    let (reason, message, remedy, poll) = match (observed.task(), &observed.blocker) {
+    let (reason, message, remover, remedy, poll) = match (observed.task(), &observed.blocker) {
         (Task::Converge(PlanKind::Destroy), _) if observed.dependents.is_empty() => return Vec::new(),
         (Task::Converge(PlanKind::Destroy), _) => (
             Reason::DependentsExist,
@@ -20,6 +20,7 @@ pub(super) fn find(observed: &Observation) -> Vec<Obstacle> {
                 "Waiting until these dependents are destroyed or deleted, or are up to date without this Workspace: {}.",
                 join_truncated(&observed.dependents, ", ", 800)
             ),
+            Remover::Editor,
             "Delete them, or remove their references to this Workspace and apply that change.",
             Poll::Soon,
         ),
@@ -27,6 +28,7 @@ pub(super) fn find(observed: &Observation) -> Vec<Obstacle> {
         (Task::Converge(_), Some(Blocker::NotReady(message))) => (
             Reason::DependencyNotReady,
             message.clone(),
+            Remover::Dependency,
             "Remove the obstacles of that Workspace, or correct the reference.",
             Poll::Retry,
         ),
@@ -36,6 +38,6 @@ pub(super) fn find(observed: &Observation) -> Vec<Obstacle> {
         is_complete: true,
         event: Event::Normal,
         poll,
-        ..Obstacle::delay(Stops::Change, reason, message).remedy(Remover::Editor, remedy)
+        ..Obstacle::delay(Stops::Change, reason, message).remedy(remover, remedy)
     }]
 }
