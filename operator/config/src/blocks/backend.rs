@@ -32,27 +32,22 @@ impl ModuleBuilder {
             return self.error(summary, detail, block.header());
         }
         self.module.backend = Some(block.header());
-        self.backend = block
-            .labels
-            .first()
-            .map(|label| (label.name.to_string(), block.body.clone()));
-        let (arguments, errors) = backend_arguments(block);
-        self.module.backend_faults = errors;
-        self.module
-            .backend_faults
-            .extend(unsupported_backend(block, self.module.dialect));
+        let label = block.labels.first();
+        self.backend = label.map(|label| (label.name.to_string(), block.body.clone()));
+        let (arguments, mut errors) = backend_arguments(block);
+        errors.extend(unsupported_backend(block, self.module.dialect));
         self.module.local_backend = is_local(block).then(|| local_backend(&arguments));
         // In OpenTofu, the arguments can refer to variables and locals, so they are checked after the module is
         // decoded.
         match self.module.dialect {
             Dialect::Terraform => {
-                let errors = arguments
-                    .iter()
-                    .map(|argument| evaluate_constant(&argument.expr).1);
-                self.module.backend_faults.extend(errors.flatten());
+                for argument in &arguments {
+                    errors.extend(evaluate_constant(&argument.expr).1);
+                }
             }
             Dialect::OpenTofu => self.module.backend_arguments = arguments,
         }
+        self.module.backend_faults = errors;
         if self.overriding {
             self.module.cloud = None;
         }

@@ -4,19 +4,10 @@
 
 use ashlar_eval::{CONDITION_SHAPE, Shape, VARIABLE_SHAPE};
 
-use super::action;
-use super::backend;
-use super::call;
-use super::check;
-use super::lifecycle;
-use super::opentofu;
-use super::output;
-use super::provider;
-use super::provisioner;
-use super::query;
-use super::refactor;
-use super::resource;
-use super::terraform;
+use super::{
+    action, backend, call, check, lifecycle, opentofu, output, provider, provisioner, query, refactor,
+    resource, terraform,
+};
 
 /// The shape of a block, and the source file that decodes it.
 pub struct BlockSpec {

@@ -88,10 +88,8 @@ pub(super) fn decode(mut block: Reader<'_>, resource: &Resource) -> Lifecycle {
 /// Reports the unread items, which only a managed resource can have.
 fn reject_remaining(mut block: Reader<'_>, mode: Mode) {
     let invalid = |item| format!("Invalid {} resource lifecycle {item}", mode.as_str());
-    let (summary, detail) = (
-        invalid("nested block"),
-        "Actions can be triggered only by managed resources.",
-    );
+    let summary = invalid("nested block");
+    let detail = "Actions can be triggered only by managed resources.";
     block.forbid("action_trigger", |inner| inner.kind.span, &summary, detail);
     for argument in std::mem::take(&mut block.content.attributes) {
         let name = &argument.name.name;
@@ -125,16 +123,12 @@ impl Lifecycle {
             .iter()
             .partition(|entry| static_expr::text(entry).as_deref() == Some("*"));
         let detail = "Write ignore_changes = all to ignore every change.";
-        diags.extend(
-            wildcards
-                .iter()
-                .map(|_| Diag::error("Invalid ignore_changes wildcard", detail).at(list.span)),
-        );
-        self.ignored.extend(
-            entries
-                .iter()
-                .filter_map(|entry| static_expr::reference(entry, diags)),
-        );
+        for _ in &wildcards {
+            diags.push(Diag::error("Invalid ignore_changes wildcard", detail).at(list.span));
+        }
+        for entry in entries {
+            self.ignored.extend(static_expr::reference(entry, diags));
+        }
         if self.ignored.is_empty() {
             return;
         }

@@ -2,11 +2,9 @@
 //!
 //! Behavior reference: Terraform `configs/provisioner.go`.
 
-use std::iter::repeat;
-
 use ashlar_diag::{Diag, Diags};
 use ashlar_eval::{Shape, only_arguments, traversals};
-use ashlar_syntax::{Body, Step, Traversal};
+use ashlar_syntax::{Attribute, Body, Step, Traversal};
 
 use super::reader::Reader;
 use crate::{model::Provisioner, parse::static_expr};
@@ -86,16 +84,15 @@ pub(crate) fn check_destroy_references(body: &Body) -> Diags {
     let detail = "A destroy-time provisioner cannot refer to other objects, which might already be \
         destroyed. Use self, count.index or each.key.";
     let (attributes, _) = only_arguments(body.clone());
-    attributes
-        .iter()
-        .flat_map(|attribute| {
-            traversals(&attribute.expr)
-                .into_iter()
-                .zip(repeat(attribute.expr.span))
-        })
-        .filter(|(traversal, _)| !is_available_on_destroy(traversal))
-        .map(|(_, span)| Diag::error("Invalid reference from destroy provisioner", detail).at(span))
-        .collect()
+    let mut diags = Diags::new();
+    for Attribute { expr, .. } in &attributes {
+        for traversal in traversals(expr) {
+            if !is_available_on_destroy(traversal) {
+                diags.push(Diag::error("Invalid reference from destroy provisioner", detail).at(expr.span));
+            }
+        }
+    }
+    diags
 }
 
 fn is_available_on_destroy(traversal: &Traversal) -> bool {

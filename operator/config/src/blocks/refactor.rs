@@ -89,24 +89,22 @@ pub(super) fn removed(block: &mut Reader<'_>) {
         block.builder.error(summary, detail, provisioner.header);
     }
     let destroy = match block.dialect {
-        Dialect::Terraform => block
-            .blocks("lifecycle")
-            .into_iter()
-            .fold(true, |earlier, inner| {
-                block
-                    .enter(inner, &REMOVED_LIFECYCLE)
-                    .bool("destroy")
-                    .unwrap_or(earlier)
-            }),
+        Dialect::Terraform => {
+            let mut destroy = None;
+            for inner in block.blocks("lifecycle") {
+                destroy = block.enter(inner, &REMOVED_LIFECYCLE).bool("destroy").or(destroy);
+            }
+            destroy.unwrap_or(true)
+        }
         Dialect::OpenTofu => {
             let destroy = block
                 .lifecycle(&REMOVED_LIFECYCLE)
                 .and_then(|mut inner| inner.bool("destroy"));
-            let warning = retention_warning(destroy, &provisioners).filter(|_| !block.has_errors());
-            block
-                .builder
-                .diags
-                .extend(warning.map(|warning| warning.at(block.header)));
+            if !block.has_errors()
+                && let Some(warning) = retention_warning(destroy, &provisioners)
+            {
+                block.builder.diags.push(warning.at(block.header));
+            }
             destroy == Some(true)
         }
     };
@@ -172,27 +170,19 @@ pub(super) fn import(block: &mut Reader<'_>) {
 
 /// Returns the static target of an import, and the decoded block.
 fn read_import(block: &mut Reader<'_>) -> Option<(ResourceInstance, Import)> {
-    let to = block.content.take("to").map(|argument| {
-        (
-            block.diags().take(static_expr::parse_json_string(&argument.expr)),
-            argument.span,
-        )
-    });
-    let target = match to {
-        None => None,
-        Some((Some(to), span)) if !block.has_errors() => {
-            let target = block.diags().take(static_target(&to));
-            if target
-                .as_ref()
-                .is_none_or(|target| target.resource.resource.mode != Mode::Managed)
-            {
-                let detail = "The to argument must be the address of a managed resource.";
-                block.builder.error("Invalid import address", detail, span);
-            }
-            target.zip(Some(to))
+    let mut target = None;
+    if let Some(argument) = block.content.take("to") {
+        let to = block.diags().take(static_expr::parse_json_string(&argument.expr));
+        let to = to.filter(|_| !block.has_errors())?;
+        let instance = block.diags().take(static_target(&to));
+        if instance.as_ref().map(|instance| instance.resource.resource.mode) != Some(Mode::Managed) {
+            let detail = "The to argument must be the address of a managed resource.";
+            block
+                .builder
+                .error("Invalid import address", detail, argument.span);
         }
-        Some(_) => return None,
-    };
+        target = instance.zip(Some(to));
+    }
     let (id, identity) = (block.expr("id"), block.expr("identity"));
     if id.is_some() == identity.is_some() {
         let detail = match id {

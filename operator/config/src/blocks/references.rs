@@ -9,7 +9,7 @@ use ashlar_syntax::{Expr, ExprKind, Ident, Step, Traversal};
 use ashlar_value::Dialect;
 
 use super::reader::Reader;
-use crate::model::{DependsOn, ProviderRef};
+use crate::model::{DependsOn, ProviderRef, resource::implied_provider};
 use crate::parse::{provider_name::check_local_name, static_expr};
 
 /// Returns the valid entries of `depends_on` if it is set, and the errors that are deferred until validation.
@@ -45,14 +45,11 @@ fn dependency(traversal: Traversal) -> Result<DependsOn, Diags> {
 /// Returns the provider configuration of a block, and its `provider` argument if that is valid.
 pub(super) fn provider(block: &mut Reader<'_>, resource: &Resource) -> (LocalProvider, Option<ProviderRef>) {
     let named = block.expr("provider").and_then(|expr| provider_ref(block, &expr));
-    let implied = || LocalProvider {
-        name: resource.implied_provider().into(),
-        alias: None,
+    let local = match &named {
+        Some(named) => named.local.clone(),
+        None => implied_provider(resource),
     };
-    (
-        named.as_ref().map_or_else(implied, |named| named.local.clone()),
-        named,
-    )
+    (local, named)
 }
 
 const INVALID_PROVIDER: &str = "Invalid provider configuration reference";
@@ -131,10 +128,8 @@ fn interpret(Ident { name, span }: Ident, parts: &[Part]) -> Result<ProviderRef,
             return invalid(detail, span);
         }
         [ConstantKey(_, index), ..] => {
-            return invalid(
-                "Found an index where the alias belongs. Write NAME.ALIAS.",
-                *index,
-            );
+            let detail = "Found an index where the alias belongs. Write NAME.ALIAS.";
+            return invalid(detail, *index);
         }
         [Attr(..), Attr(_, attr), ..] => {
             let detail = "Found an attribute where the key belongs. Remove it, or write NAME.ALIAS[KEY].";

@@ -1,9 +1,6 @@
 //! Evaluates the root module's `backend` block together with its partial configuration.
 
-use std::{
-    collections::{BTreeMap, HashMap},
-    sync::Arc,
-};
+use std::{collections::BTreeMap, sync::Arc};
 
 use ashlar_diag::{Diag, Diags, Sources};
 use ashlar_eval::{evaluate_constant, only_arguments};
@@ -15,16 +12,13 @@ use super::{early::EarlyScope, root_constants};
 use crate::{
     inputs::Input,
     model::Module,
-    module::{Files, build_module},
+    module::{Files, build_root},
 };
 
 /// The type of the root module's backend, such as `s3`, or `cloud` for a `cloud` block. Errors in the files are ignored.
 pub fn backend_type(root_files: &Files, dialect: Dialect) -> Option<String> {
-    Some(
-        BackendBlock::read(root_files, dialect, &mut Sources::new())
-            .0?
-            .kind,
-    )
+    let (block, _) = BackendBlock::read(root_files, dialect, &mut Sources::new());
+    Some(block?.kind)
 }
 
 /// A `backend` block. Each added file or value replaces whole arguments, as `-backend-config` does.
@@ -42,12 +36,7 @@ enum Argument {
 impl BackendBlock {
     /// Finds the block that applies after overrides. A `cloud` block is returned without its arguments.
     pub fn read(root_files: &Files, dialect: Dialect, sources: &mut Sources) -> (Option<Self>, Diags) {
-        let files = root_files
-            .iter()
-            .filter(|(name, _)| !name.contains('/'))
-            .cloned()
-            .collect();
-        let builder = build_module(files, Files::new(), dialect, sources, &mut HashMap::new());
+        let builder = build_root(root_files, dialect, sources);
         let (module, mut diags) = (builder.module, builder.diags);
         let (kind, body) = match (module.cloud, builder.backend) {
             (Some(_), _) => ("cloud".to_owned(), Body::default()),
@@ -96,10 +85,8 @@ impl BackendBlock {
         });
         let (attributes, diags) = only_arguments(body);
         for attribute in attributes {
-            self.arguments.insert(
-                attribute.name.name,
-                Argument::Expression(Box::new(attribute.expr)),
-            );
+            let argument = Argument::Expression(Box::new(attribute.expr));
+            self.arguments.insert(attribute.name.name, argument);
         }
         diags
     }

@@ -13,7 +13,7 @@ use std::{
     sync::Arc,
 };
 
-use ashlar_addr::{LocalProvider, Module as ModuleAddr};
+use ashlar_addr::{Constraints, LocalProvider, Module as ModuleAddr};
 use ashlar_diag::{Diag, Diags, FileId, Sources};
 use ashlar_eval::{Variable, module_call_arguments};
 use ashlar_value::{Dialect, Value};
@@ -115,8 +115,7 @@ fn root_constants(
     diags: &mut Diags,
 ) -> ConstantValues {
     let mut constants = ConstantValues::new();
-    let early = module.variables.iter();
-    for (name, variable) in early.filter(|(_, variable)| is_early(module, variable)) {
+    for (name, variable) in early_variables(module) {
         let Some(input) = inputs.get(name) else {
             constants.extend(variable.default.clone().map(|value| (name.clone(), value)));
             continue;
@@ -134,9 +133,11 @@ fn root_constants(
     constants
 }
 
-/// Whether early evaluation can use the variable. OpenTofu allows any variable without `const = false`.
-fn is_early(module: &Module, variable: &Variable) -> bool {
-    variable.constant || module.dialect == Dialect::OpenTofu && !variable.never_constant
+/// The variables that early evaluation can use. OpenTofu allows any variable without `const = false`.
+fn early_variables(module: &Module) -> impl Iterator<Item = (&Arc<str>, &Variable)> {
+    module.variables.iter().filter(|(_, variable)| {
+        variable.constant || module.dialect == Dialect::OpenTofu && !variable.never_constant
+    })
 }
 
 struct TreeLoader<'l> {
@@ -202,12 +203,10 @@ impl TreeLoader<'_> {
         expr: &ashlar_syntax::Expr,
         ancestors: &[Arc<str>],
     ) -> Result<(LoadedModule, ConstantValues), Diags> {
-        let version = call
-            .version
-            .as_ref()
-            .map(|version| early.version(version))
-            .transpose()?;
-        let version = version.unwrap_or_default();
+        let version = match &call.version {
+            Some(version) => early.version(version)?,
+            None => Constraints::default(),
+        };
         let source = early.source(expr, !version.is_empty())?;
         let request = ModuleRequest {
             path,
@@ -258,11 +257,7 @@ impl TreeLoader<'_> {
             return Err(errors);
         }
         let mut constants = ConstantValues::new();
-        let early_variables = module
-            .variables
-            .iter()
-            .filter(|(_, variable)| is_early(&module, variable));
-        for (name, variable) in early_variables {
+        for (name, variable) in early_variables(&module) {
             let (value, errors) = early.variable_value(variable, arguments.get(name).copied());
             if variable.constant {
                 self.diags.extend(errors);

@@ -128,27 +128,16 @@ impl Module {
             .providers
             .iter()
             .map(|(local, block)| (self.source_of(&local.name), parse(&block.version)));
-        let mut names = BTreeSet::new();
-        names.extend(
-            self.resources
-                .values()
-                .map(|resource| &resource.local_provider.name),
-        );
-        names.extend(self.actions.values().map(|action| &action.local_provider.name));
-        let used = names
-            .into_iter()
-            .map(|name| self.source_of(name))
-            .chain(
-                self.undeclared_imports()
-                    .map(|(local, _)| self.source_of(&local.name)),
-            )
+        let resources = self.resources.values().map(|config| &config.local_provider);
+        let actions = self.actions.values().map(|action| &action.local_provider);
+        let names: BTreeSet<_> = resources.chain(actions).map(|local| &local.name).collect();
+        let used = names.into_iter().map(|name| self.source_of(name));
+        let imports = self.undeclared_imports();
+        let imported = imports.map(|(local, _)| self.source_of(&local.name));
+        let unconstrained = used
+            .chain(imported)
             .map(|provider| (provider, Constraints::default()));
-        let mut requirements = BTreeMap::<Provider, Constraints>::new();
-        for (provider, constraints) in required.chain(configured).chain(used) {
-            let combined = requirements.entry(provider).or_default();
-            *combined = std::mem::take(combined).and(&constraints);
-        }
-        requirements
+        provider::combine_constraints(required.chain(configured).chain(unconstrained))
     }
 
     /// The import targets in this module that have no `resource` block, each with its provider configuration.
@@ -159,10 +148,7 @@ impl Module {
         });
         imports.map(|import| {
             let (_, resource) = &import.resource;
-            let implied = || LocalProvider {
-                name: resource.implied_provider().into(),
-                alias: None,
-            };
+            let implied = || resource::implied_provider(resource);
             let explicit = import.provider.as_ref().map(|explicit| explicit.local.clone());
             (explicit.unwrap_or_else(implied), resource)
         })

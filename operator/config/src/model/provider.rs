@@ -2,7 +2,7 @@
 
 use std::{collections::BTreeMap, sync::Arc};
 
-use ashlar_addr::Provider;
+use ashlar_addr::{Constraints, Provider};
 use ashlar_diag::Span;
 use ashlar_syntax::{Body, Expr};
 use ashlar_value::Value;
@@ -44,4 +44,16 @@ pub struct ProviderMeta {
     pub provider: Span,
     /// The block's header.
     pub header: Span,
+}
+
+/// Combines the version constraints of each provider, in order.
+pub(super) fn combine_constraints(
+    entries: impl Iterator<Item = (Provider, Constraints)>,
+) -> BTreeMap<Provider, Constraints> {
+    let mut requirements = BTreeMap::<Provider, Constraints>::new();
+    for (provider, constraints) in entries {
+        let combined = requirements.entry(provider).or_default();
+        *combined = std::mem::take(combined).and(&constraints);
+    }
+    requirements
 }

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use ashlar_addr::{LocalProvider, Module as ModuleAddr, ProviderConfig};
+use ashlar_addr::{LocalProvider, Module as ModuleAddr, ProviderConfig, Resource};
 use ashlar_diag::{Diags, Span};
 use ashlar_eval::{CheckRule, Subject, evaluate_constant};
 use ashlar_syntax::{Attribute, Body, Expr, Traversal};
@@ -60,15 +60,12 @@ impl ResourceConfig {
     /// The expressions in meta-arguments and conditions that can refer to other objects.
     pub fn expressions(&self) -> impl Iterator<Item = &Expr> {
         let lifecycle = &self.lifecycle;
+        let list = self.list.iter();
         self.count
             .iter()
             .chain(&self.for_each)
             .chain(&self.provider_key)
-            .chain(
-                self.list
-                    .iter()
-                    .flat_map(|list| list.limit.iter().chain(&list.include_resource)),
-            )
+            .chain(list.flat_map(|list| list.limit.iter().chain(&list.include_resource)))
             .chain(lifecycle.enabled.iter().map(|attribute| &attribute.expr))
             .chain(&lifecycle.prevent_destroy_when)
             .chain(&lifecycle.replace_triggered_by)
@@ -176,6 +173,14 @@ pub struct Provisioner {
     pub kind_span: Span,
     /// The block's header.
     pub header: Span,
+}
+
+/// The provider configuration of a block that has no `provider` argument.
+pub(crate) fn implied_provider(resource: &Resource) -> LocalProvider {
+    LocalProvider {
+        name: resource.implied_provider().into(),
+        alias: None,
+    }
 }
 
 /// The condition and error message of each rule.

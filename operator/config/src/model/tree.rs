@@ -8,6 +8,7 @@ use ashlar_addr::{
 use ashlar_eval::module_call_arguments;
 use ashlar_syntax::Expr;
 
+use super::provider::combine_constraints;
 use super::{ActionConfig, Module, ModuleCall, ProviderBlock, Removed, ResourceConfig};
 
 /// A module in a [`Tree`], with its location.
@@ -80,14 +81,8 @@ impl Tree {
 
     /// Every provider that any module needs, with its combined version constraints.
     pub fn requirements(&self) -> BTreeMap<Provider, Constraints> {
-        let mut requirements = BTreeMap::<Provider, Constraints>::new();
-        for member in self.members.values() {
-            for (provider, constraints) in member.module.requirements() {
-                let combined = requirements.entry(provider).or_default();
-                *combined = std::mem::take(combined).and(&constraints);
-            }
-        }
-        requirements
+        let members = self.members.values();
+        combine_constraints(members.flat_map(|member| member.module.requirements()))
     }
 
     /// The provider configuration for an import target that has no `resource` block.
@@ -110,5 +105,10 @@ impl Tree {
         let parent = ModuleAddr(parent.into());
         let call = self.members.get(&parent)?.module.calls.get(name)?;
         Some((parent, call))
+    }
+
+    /// The `module` blocks that enclose the module at `path`, nearest first.
+    pub(crate) fn enclosing_calls(&self, path: &ModuleAddr) -> impl Iterator<Item = &ModuleCall> {
+        std::iter::successors(self.call(path), |(parent, _)| self.call(parent)).map(|(_, call)| call)
     }
 }

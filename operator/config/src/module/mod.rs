@@ -38,7 +38,7 @@ pub(crate) fn read_module(
 }
 
 /// Like [`read_module`], for callers that also need the blocks that a [`Module`] omits.
-pub(crate) fn build_module(
+fn build_module(
     files: Files,
     queries: Files,
     dialect: Dialect,
@@ -106,14 +106,15 @@ fn compact<K: Ord, V>(map: &mut BTreeMap<K, V>) {
 
 /// Decodes only the root module, for callers that need its declarations before child modules are loaded.
 pub fn read_root(files: &Files, dialect: Dialect, sources: &mut Sources) -> (Module, Diags) {
+    let builder = build_root(files, dialect, sources);
+    (builder.module, builder.diags)
+}
+
+/// Like [`build_module`], for the files that are not in subdirectories.
+pub(crate) fn build_root(files: &Files, dialect: Dialect, sources: &mut Sources) -> ModuleBuilder {
     let root_files = files.iter().filter(|(name, _)| !name.contains('/'));
-    read_module(
-        root_files.cloned().collect(),
-        Files::new(),
-        dialect,
-        sources,
-        &mut HashMap::new(),
-    )
+    let root_files = root_files.cloned().collect();
+    build_module(root_files, Files::new(), dialect, sources, &mut HashMap::new())
 }
 
 /// Whether a file with this name is a configuration file. Any directory in the name is ignored.

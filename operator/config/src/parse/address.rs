@@ -35,15 +35,11 @@ pub type ModuleSteps = Vec<(Arc<str>, InstanceKey)>;
 
 /// Parses the target of an import to its module path, resource and instance key.
 pub fn import_address(traversal: &Traversal) -> Result<(ModuleSteps, Resource, InstanceKey), Diags> {
-    let Endpoint {
-        module,
-        resource,
-        span,
-    } = parse_endpoint(traversal)?;
+    let target = parse_endpoint(traversal)?;
     let detail = "The import target is a module. Specify a resource instance instead.";
-    let (resource, key) =
-        resource.ok_or_else(|| Diag::error("Invalid import 'to' expression", detail).at(span))?;
-    Ok((module, resource, key))
+    let is_module = || Diag::error("Invalid import 'to' expression", detail).at(target.span);
+    let (resource, key) = target.resource.ok_or_else(is_module)?;
+    Ok((target.module, resource, key))
 }
 
 /// Parses the address of a module, a resource, or an instance of either.

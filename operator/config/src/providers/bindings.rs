@@ -36,12 +36,9 @@ pub(super) fn check(tree: &Tree, path: &ModuleAddr, module: &Module) -> Diags {
     for group in bindings.chunk_by(|(a, _), (b, _)| a.name == b.name) {
         for (local, binding) in group {
             let provider = module.source_of(&local.name);
-            diags.extend(
-                binding
-                    .forwarded
-                    .iter()
-                    .filter_map(|span| binding.check_forward(path, local, caller, *span)),
-            );
+            for span in &binding.forwarded {
+                diags.extend(binding.check_forward(path, local, caller, *span));
+            }
             diags.extend(binding.check_supply(path, local, caller, &provider));
             diags.extend(binding.check_received(path, module, &provider));
         }
@@ -64,12 +61,8 @@ fn collect<'t>(tree: &'t Tree, path: &ModuleAddr, module: &Module) -> BTreeMap<L
     for (name, required) in &module.required_providers {
         for alias in required.aliases.iter().cloned().chain([None]) {
             let mandatory = required.aliases.contains(&alias);
-            let binding = table
-                .entry(LocalProvider {
-                    name: name.clone(),
-                    alias,
-                })
-                .or_default();
+            let name = name.clone();
+            let binding = table.entry(LocalProvider { name, alias }).or_default();
             (binding.declared, binding.mandatory) = (true, mandatory);
         }
     }
@@ -80,11 +73,8 @@ fn collect<'t>(tree: &'t Tree, path: &ModuleAddr, module: &Module) -> BTreeMap<L
     }
     for PassedProvider { parent, .. } in module.calls.values().flat_map(|call| &call.providers) {
         if parent.local.alias.is_none() {
-            table
-                .entry(parent.local.clone())
-                .or_default()
-                .forwarded
-                .push(parent.span);
+            let binding = table.entry(parent.local.clone()).or_default();
+            binding.forwarded.push(parent.span);
         }
     }
     if let Some((parent, call)) = tree.call(path)
@@ -170,12 +160,12 @@ impl Binding<'_> {
             let detail = format!(
                 "{path} does not declare provider {local}. Add it to required_providers in that module."
             );
-            match (&*expected.host, &*expected.namespace) {
-                (Provider::DEFAULT_HOST, "hashicorp") => Diag::warning(UNDEFINED, detail).at(child.span),
-                _ if !module.required_providers.contains_key(&local.name) => {
-                    Diag::warning(UNDEFINED, detail).at(child.span)
-                }
-                _ => Diag::error(UNDEFINED, detail).at(child.span),
+            let is_official =
+                &*expected.host == Provider::DEFAULT_HOST && &*expected.namespace == "hashicorp";
+            if is_official || !module.required_providers.contains_key(&local.name) {
+                Diag::warning(UNDEFINED, detail).at(child.span)
+            } else {
+                Diag::error(UNDEFINED, detail).at(child.span)
             }
         });
         let mismatch = (actual != expected).then(|| {

@@ -5,7 +5,7 @@
 use ashlar_addr::{Constraints, InstanceKey, Provider, ProviderConfig};
 use ashlar_diag::{Diag, Diags};
 
-use crate::model::Tree;
+use crate::model::{PassedProvider, Tree};
 
 /// Reports the first configuration that is passed to a module without existing, or else every use of a missing one.
 pub fn missing_configurations(tree: &Tree) -> Diags {
@@ -58,24 +58,19 @@ pub fn missing_provider(tree: &Tree) -> Option<Diag> {
                 key: InstanceKey::None,
             };
             let name = &passed.parent.local;
+            let supplies = |entry: &PassedProvider| {
+                let local = &entry.child.local;
+                local.alias == required.alias && caller.source_of(&local.name) == required.provider
+            };
+            let mut declared = caller.required_providers.values();
             let (is_supplied, advice) = match tree.call(&parent) {
                 Some((_, outer)) => (
-                    outer
-                        .providers
-                        .iter()
-                        .map(|entry| &entry.child.local)
-                        .any(|local| {
-                            local.alias == required.alias
-                                && caller.source_of(&local.name) == required.provider
-                        }),
+                    outer.providers.iter().any(supplies),
                     format!("Add {name} to the providers argument of the block that calls {parent}"),
                 ),
                 None if required.alias.is_some() => (false, format!("Add a provider block for {name}")),
                 None => (
-                    caller
-                        .required_providers
-                        .values()
-                        .any(|entry| entry.source == required.provider),
+                    declared.any(|entry| entry.source == required.provider),
                     format!("Add {} to required_providers", required.provider.for_display()),
                 ),
             };

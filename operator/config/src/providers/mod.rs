@@ -8,12 +8,12 @@ pub(crate) mod missing;
 mod names;
 pub(crate) mod resolve;
 
-use ashlar_addr::{LocalProvider, Module as ModuleAddr};
+use ashlar_addr::LocalProvider;
 use ashlar_diag::{Diag, Diags, Span};
 use ashlar_syntax::{Expr, Step};
 use ashlar_value::Dialect;
 
-use crate::model::{Module, ProviderBlock, Tree};
+use crate::model::{Module, ModuleCall, ProviderBlock, Tree};
 
 /// Checks how provider configurations are declared and passed between modules.
 pub(crate) fn check(tree: &Tree) -> Diags {
@@ -23,7 +23,7 @@ pub(crate) fn check(tree: &Tree) -> Diags {
         diags.extend(names::check(module));
         diags.extend(check_instance_keys(module));
         if !module.providers.values().all(is_proxy)
-            && let Some(span) = enclosing_repetition(tree, path)
+            && let Some(span) = tree.enclosing_calls(path).find_map(repetition_span)
         {
             let detail = format!(
                 "{path} contains provider blocks, so it and its parent modules cannot use count, for_each \
@@ -57,15 +57,13 @@ fn check_instance_keys(module: &Module) -> Diags {
         let block = module.providers.get(local);
         let provider_each = block.and_then(|block| block.for_each.as_ref());
         let (detail, span) = match (key, provider_each) {
-            (Some(key), Some(provider_each)) => {
-                if block_each.is_some_and(|expr| same_reference(expr, provider_each)) {
+            (Some(_), Some(provider_each)) => {
+                if let Some(expr) = block_each.filter(|expr| same_reference(expr, provider_each)) {
                     let detail = "This block and its provider use the same for_each value. Removing an \
                         element would also remove the provider instance that is needed to destroy its \
                         resources. Use a separate collection for the provider.";
                     let summary = format!("Provider configuration for_each matches {block_type}");
-                    diags.push(
-                        Diag::warning(summary, detail).at(block_each.map_or(key.span, |expr| expr.span)),
-                    );
+                    diags.push(Diag::warning(summary, detail).at(expr.span));
                 }
                 return;
             }
@@ -122,25 +120,12 @@ fn same_reference(left: &Expr, right: &Expr) -> bool {
     names(left).is_some_and(|left| names(right) == Some(left))
 }
 
-/// The range of the nearest `count`, `for_each`, `enabled` or `depends_on` in the calls that enclose a module.
-fn enclosing_repetition(tree: &Tree, path: &ModuleAddr) -> Option<Span> {
-    let mut path = path.clone();
-    while let Some((parent, call)) = tree.call(&path) {
-        let span = call
-            .count
-            .as_ref()
-            .or(call.for_each.as_ref())
-            .or(call.enabled.as_ref().map(|attribute| &attribute.expr))
-            .map(|expr| expr.span)
-            .or(call.depends_on.as_ref().map(|dependencies| {
-                dependencies
-                    .first()
-                    .map_or(call.header, |first| first.traversal.span())
-            }));
-        if span.is_some() {
-            return span;
-        }
-        path = parent;
+/// The range of a call's `count`, `for_each`, `enabled` or `depends_on`.
+fn repetition_span(call: &ModuleCall) -> Option<Span> {
+    let enabled = call.enabled.as_ref().map(|attribute| &attribute.expr);
+    if let Some(expr) = call.count.as_ref().or(call.for_each.as_ref()).or(enabled) {
+        return Some(expr.span);
     }
-    None
+    let dependency = call.depends_on.as_ref()?.first();
+    Some(dependency.map_or(call.header, |first| first.traversal.span()))
 }

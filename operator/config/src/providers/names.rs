@@ -22,11 +22,8 @@ pub(super) fn check(module: &Module) -> Diags {
     let mut diags = Diags::new();
     let mut index: BTreeMap<Provider, Mentions<'_>> = BTreeMap::new();
     for (name, entry) in &module.required_providers {
-        index
-            .entry(entry.source.clone())
-            .or_default()
-            .entries
-            .push((name, entry.declared));
+        let mentions = index.entry(entry.source.clone()).or_default();
+        mentions.entries.push((name, entry.declared));
     }
     for local in module.providers.keys() {
         let provider = Provider::implied(&local.name);
@@ -44,11 +41,8 @@ pub(super) fn check(module: &Module) -> Diags {
                 diags.push(Diag::error("Invalid provider local name", detail).at(config.header));
             }
             None if implied && !module.required_providers.contains_key(name) => {
-                index
-                    .entry(Provider::implied(name))
-                    .or_default()
-                    .resources
-                    .push((resource, config.header));
+                let mentions = index.entry(Provider::implied(name)).or_default();
+                mentions.resources.push((resource, config.header));
             }
             _ => {}
         }

@@ -26,20 +26,14 @@ pub(crate) fn resolve(tree: &mut Tree) {
             continue;
         };
         for config in member.module.resources.values_mut() {
-            match resolved.get(&config.local_provider) {
-                Some(Ok(resolved)) => {
-                    config.provider_config = resolved.config.clone();
-                    config.passed_key.clone_from(&resolved.key);
-                }
-                Some(Err(missing)) => config.provider_config = missing.clone(),
-                None => {}
+            if let Some(resolved) = resolved.get(&config.local_provider) {
+                config.provider_config = resolved.config.clone();
+                config.passed_key.clone_from(&resolved.key);
             }
         }
         for action in member.module.actions.values_mut() {
-            if let Some(Ok(ResolvedProvider { config, .. }) | Err(config)) =
-                resolved.get(&action.local_provider)
-            {
-                action.provider_config = config.clone();
+            if let Some(resolved) = resolved.get(&action.local_provider) {
+                action.provider_config = resolved.config.clone();
             }
         }
     }
@@ -52,8 +46,8 @@ struct ResolvedProvider {
     key: Option<(ModuleAddr, Expr)>,
 }
 
-/// Resolves a local name in the module at `path`. The error is the address of the missing configuration.
-fn find(tree: &Tree, path: &ModuleAddr, local: &LocalProvider) -> Result<ResolvedProvider, ProviderConfig> {
+/// Resolves a local name in the module at `path`. A missing configuration resolves to its address, without a key.
+fn find(tree: &Tree, path: &ModuleAddr, local: &LocalProvider) -> ResolvedProvider {
     let module = |path: &ModuleAddr| tree.members.get(path).map(|member| &member.module);
     let provider = module(path).map_or_else(
         || Provider::implied(&local.name),
@@ -66,20 +60,15 @@ fn find(tree: &Tree, path: &ModuleAddr, local: &LocalProvider) -> Result<Resolve
         key: InstanceKey::None,
     };
     let mut key = None;
-    loop {
-        let Some(current) = module(&config.module) else {
-            return Err(config);
-        };
+    while let Some(current) = module(&config.module) {
         if config.module.is_root() {
-            let exists = config.alias.is_none() || current.provider_block(&config).is_some();
-            return if exists {
-                Ok(ResolvedProvider { config, key })
-            } else {
-                Err(config)
-            };
+            if config.alias.is_none() || current.provider_block(&config).is_some() {
+                return ResolvedProvider { config, key };
+            }
+            break;
         }
         let Some((parent, call)) = tree.call(&config.module) else {
-            return Err(config);
+            break;
         };
         let passed = call.providers.iter().find(|passed| {
             let child = &passed.child.local;
@@ -96,12 +85,13 @@ fn find(tree: &Tree, path: &ModuleAddr, local: &LocalProvider) -> Result<Resolve
             continue;
         }
         if current.provider_block(&config).is_some() {
-            return Ok(ResolvedProvider { config, key });
+            return ResolvedProvider { config, key };
         }
         // Only default configurations are inherited.
         if config.alias.is_some() {
-            return Err(config);
+            break;
         }
         config.module = parent;
     }
+    ResolvedProvider { config, key: None }
 }

@@ -4,7 +4,7 @@
 
 use std::sync::Arc;
 
-use ashlar_addr::{Module as ModuleAddr, Provider};
+use ashlar_addr::Provider;
 use ashlar_diag::{Diag, Diags};
 use ashlar_eval::{Subject, references, suggest};
 use ashlar_value::schema::Block;
@@ -12,20 +12,16 @@ use ashlar_value::schema::Block;
 use super::scope::{Repetition, StaticScope};
 use super::{Outcome, ValidationRequest, ValidationTarget, Validator, missing_schema};
 use super::{repetition::check_repetition, resource::check_ephemeral_values};
-use crate::model::{Lifecycle, LoadedModule, Module};
+use crate::model::{Lifecycle, Module};
 
 impl<'t> Validator<'t> {
     pub(super) fn action(
         &self,
-        path: &'t ModuleAddr,
-        member: &'t LoadedModule,
         key: &'t (Arc<str>, Arc<str>),
-    ) -> Outcome<'t> {
-        let Some(action) = member.module.actions.get(key) else {
-            return Outcome::default();
-        };
+        scope: StaticScope<'_, 't>,
+    ) -> Option<Outcome<'t>> {
+        let action = scope.member.module.actions.get(key)?;
         let ((kind, name), provider, body) = (key, &action.provider_config, &action.body);
-        let scope = StaticScope::new(self, path, member);
         let mut diags = check_repetition(action.count.as_ref(), action.for_each.as_ref(), &scope);
         let scope = scope.with_repetition(Repetition::of(action.count.is_some(), action.for_each.is_some()));
         let schema = self
@@ -42,10 +38,10 @@ impl<'t> Validator<'t> {
                 config: value.unmark_deep().0,
             })
         });
-        Outcome {
+        Some(Outcome {
             request,
             ..diags.into()
-        }
+        })
     }
 
     fn action_schema(&self, provider: &Provider, kind: &Arc<str>) -> Result<&Block, Diag> {

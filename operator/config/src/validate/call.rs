@@ -10,10 +10,9 @@ use ashlar_eval::{VariableInput, evaluate, module_call_arguments};
 use ashlar_syntax::Expr;
 use ashlar_value::Dialect;
 
-use super::Outcome;
-use super::Validator;
 use super::repetition::check_repetition;
 use super::scope::{Repetition, StaticScope};
+use super::{Outcome, Validator};
 use crate::model::{LoadedModule, ModuleCall};
 
 impl<'t> Validator<'t> {
@@ -24,47 +23,39 @@ impl<'t> Validator<'t> {
         diags
     }
 
-    /// Returns the calling module, and the expression that it passes to a variable of the module at `path`.
+    /// Returns the calling module, and the expression that it passes to a variable of the scope's module.
     pub(super) fn argument_expr(
         &self,
-        path: &ModuleAddr,
-        member: &'t LoadedModule,
         name: &Arc<str>,
+        scope: &StaticScope<'_, 't>,
     ) -> Option<(&'t ModuleAddr, &'t LoadedModule, &'t Expr)> {
-        let (parent, call) = self.tree.call(path)?;
+        let (parent, call) = self.tree.call(scope.path)?;
         let (parent, caller) = self.tree.members.get_key_value(&parent)?;
-        let (arguments, _) = module_call_arguments(&call.body, call.open, member.module.variables.values());
+        let variables = scope.member.module.variables.values();
+        let (arguments, _) = module_call_arguments(&call.body, call.open, variables);
         Some((parent, caller, arguments.get(name).copied()?))
     }
 
-    pub(super) fn variable(
-        &self,
-        path: &'t ModuleAddr,
-        member: &'t LoadedModule,
-        name: &Arc<str>,
-    ) -> Outcome<'t> {
-        let Some(variable) = member.module.variables.get(name).filter(|_| !path.is_root()) else {
-            return Outcome::default();
-        };
+    pub(super) fn variable(&self, name: &Arc<str>, scope: &StaticScope<'_, 't>) -> Option<Outcome<'t>> {
+        let module = &scope.member.module;
+        let variable = module.variables.get(name).filter(|_| !scope.path.is_root())?;
         let mut diags = Diags::new();
-        let input = self
-            .argument_expr(path, member, name)
-            .map(|(parent, caller, expr)| {
-                let scope = StaticScope::new(self, parent, caller).with_repetition(Repetition::Unknown);
-                let (value, errors) = evaluate(expr, &scope);
-                diags.extend(errors);
-                VariableInput {
-                    value: scope.warn_deprecated(value, expr, &mut diags),
-                    place: Some(expr.span),
-                }
-            });
+        let input = self.argument_expr(name, scope).map(|(parent, caller, expr)| {
+            let scope = StaticScope::new(self, parent, caller).with_repetition(Repetition::Unknown);
+            let (value, errors) = evaluate(expr, &scope);
+            diags.extend(errors);
+            VariableInput {
+                value: scope.warn_deprecated(value, expr, &mut diags),
+                place: Some(expr.span),
+            }
+        });
         if diags.has_errors() {
-            return diags.into();
+            return Some(diags.into());
         }
         if let (Some(message), Some(input)) = (&variable.deprecated, &input)
             && !input.value.is_null()
         {
-            let summary = match member.module.dialect {
+            let summary = match module.dialect {
                 Dialect::Terraform => "Deprecated variable got a value",
                 Dialect::OpenTofu => "Variable marked as deprecated by the module author",
             };
@@ -75,9 +66,9 @@ impl<'t> Validator<'t> {
         }
         let (value, errors) = variable.value(input.as_ref());
         diags.extend(errors);
-        Outcome {
+        Some(Outcome {
             value: Some(variable.marked(value)),
             ..diags.into()
-        }
+        })
     }
 }

@@ -20,10 +20,6 @@ pub(super) struct NodeIndex<'f, 't> {
 }
 
 impl<'t> NodeIndex<'_, 't> {
-    fn position(&self, path: &'t ModuleAddr, kind: NodeKind<'t>) -> Option<usize> {
-        self.positions.get(&(path, kind)).copied()
-    }
-
     pub(super) fn dependencies(&self, node: Node<'t>) -> Vec<usize> {
         let Node { path, member, kind } = node;
         let module = &member.module;
@@ -73,9 +69,7 @@ impl<'t> NodeIndex<'_, 't> {
                 }
             }
             NodeKind::Close(name) => {
-                collector
-                    .dependencies
-                    .extend(self.position(path, NodeKind::Call(name)));
+                collector.add(path, NodeKind::Call(name));
                 let child = path.child(name.clone());
                 if let Some((child, member)) = self.tree.members.get_key_value(&child) {
                     collector.whole_module(child, member);
@@ -98,34 +92,23 @@ impl<'t> NodeIndex<'_, 't> {
             NodeKind::Action(key) => {
                 if let Some(action) = module.actions.get(key) {
                     collector.exprs(action.count.iter().chain(&action.for_each));
-                    collector
-                        .dependencies
-                        .extend(self.provider(&action.provider_config));
-                    if let Some(schema) = self
-                        .schemas
-                        .get(&action.provider_config.provider)
-                        .and_then(|schemas| schemas.actions.get(&key.0))
-                    {
+                    collector.provider(&action.provider_config);
+                    let schemas = self.schemas.get(&action.provider_config.provider);
+                    if let Some(schema) = schemas.and_then(|schemas| schemas.actions.get(&key.0)) {
                         collector.collect_from_body(&action.body, schema);
                     }
                 }
             }
         }
-        let mut dependencies = collector.dependencies;
         // Everything in a child module depends on the expansion of its call.
         if let Some((name, parent)) = path.0.split_last()
             && !matches!(kind, NodeKind::Provider(_))
             && let Some((parent, caller)) = self.tree.members.get_key_value(&ModuleAddr(parent.into()))
             && let Some((name, _)) = caller.module.calls.get_key_value(name)
         {
-            dependencies.extend(self.position(parent, NodeKind::Call(name)));
+            collector.add(parent, NodeKind::Call(name));
         }
-        dependencies
-    }
-
-    fn provider(&self, config: &'t ProviderConfig) -> Option<usize> {
-        let (path, _) = self.tree.members.get_key_value(&config.module)?;
-        self.position(path, NodeKind::Provider(config))
+        collector.dependencies
     }
 }
 
@@ -139,6 +122,17 @@ struct Collector<'f, 't> {
 }
 
 impl<'t> Collector<'_, 't> {
+    /// Adds a dependency, if the graph has such a node.
+    fn add(&mut self, path: &'t ModuleAddr, kind: NodeKind<'t>) {
+        self.dependencies.extend(self.index.positions.get(&(path, kind)));
+    }
+
+    fn provider(&mut self, config: &'t ProviderConfig) {
+        if let Some((path, _)) = self.index.tree.members.get_key_value(&config.module) {
+            self.add(path, NodeKind::Provider(config));
+        }
+    }
+
     fn exprs<'e>(&mut self, exprs: impl IntoIterator<Item = &'e Expr>) {
         for expr in exprs {
             for reference in references(expr).0 {
@@ -160,46 +154,33 @@ impl<'t> Collector<'_, 't> {
     }
 
     fn subject(&mut self, subject: &Subject) {
-        let module = self.module;
-        let kind = match subject {
-            Subject::Var(name) => {
-                let declared = module.variables.get_key_value(name);
+        let (path, module, tree) = (self.path, self.module, self.index.tree);
+        match subject {
+            Subject::Var(name) if let Some((name, _)) = module.variables.get_key_value(name) => {
                 // A reference to a variable also depends on its validations.
-                let validations = declared
-                    .and_then(|(name, _)| self.index.position(self.path, NodeKind::Validations(name)));
-                self.dependencies.extend(validations);
-                declared.map(|(name, _)| NodeKind::Variable(name))
+                self.add(path, NodeKind::Validations(name));
+                self.add(path, NodeKind::Variable(name));
             }
-            Subject::Local(name) => module
-                .locals
-                .get_key_value(name)
-                .map(|(name, _)| NodeKind::Local(name)),
-            Subject::Resource(resource) => module
-                .resources
-                .get_key_value(resource)
-                .map(|(resource, _)| NodeKind::Resource(resource)),
-            Subject::Module { call, output } => {
-                let Some((call, _)) = module.calls.get_key_value(call) else {
-                    return;
-                };
+            Subject::Local(name) if let Some((name, _)) = module.locals.get_key_value(name) => {
+                self.add(path, NodeKind::Local(name));
+            }
+            Subject::Resource(resource)
+                if let Some((resource, _)) = module.resources.get_key_value(resource) =>
+            {
+                self.add(path, NodeKind::Resource(resource));
+            }
+            Subject::Module { call, output } if let Some((call, _)) = module.calls.get_key_value(call) => {
                 if let Some(output) = output
-                    && let Some((child, member)) = self
-                        .index
-                        .tree
-                        .members
-                        .get_key_value(&self.path.child(call.clone()))
+                    && let Some((child, member)) = tree.members.get_key_value(&path.child(call.clone()))
                     && let Some((output, _)) = member.module.outputs.get_key_value(output)
                 {
-                    self.dependencies
-                        .extend(self.index.position(child, NodeKind::Output(output)));
-                    return;
+                    self.add(child, NodeKind::Output(output));
+                } else {
+                    self.add(path, NodeKind::Close(call));
                 }
-                Some(NodeKind::Close(call))
             }
-            _ => None,
-        };
-        self.dependencies
-            .extend(kind.and_then(|kind| self.index.position(self.path, kind)));
+            _ => {}
+        }
     }
 
     fn resource(&mut self, resource: &Resource) {
@@ -215,8 +196,7 @@ impl<'t> Collector<'_, 't> {
             self.collect_from_body(body, schema);
         }
         self.depends_on(&config.depends_on);
-        self.dependencies
-            .extend(self.index.provider(&config.provider_config));
+        self.provider(&config.provider_config);
     }
 
     fn whole_module(&mut self, path: &'t ModuleAddr, member: &'t LoadedModule) {
@@ -230,7 +210,7 @@ impl<'t> Collector<'_, 't> {
             .chain(module.outputs.keys().map(NodeKind::Output))
             .chain(module.calls.keys().map(NodeKind::Close));
         for kind in kinds {
-            self.dependencies.extend(self.index.position(path, kind));
+            self.add(path, kind);
         }
     }
 }

@@ -11,14 +11,8 @@ use crate::parse::static_expr;
 impl StaticScope<'_, '_> {
     /// Whether an enclosing module call sets `ignore_nested_deprecations`.
     fn ignores_deprecations(&self) -> bool {
-        let mut path = self.path.clone();
-        while let Some((parent, call)) = self.validator.tree.call(&path) {
-            if call.ignore_nested_deprecations {
-                return true;
-            }
-            path = parent;
-        }
-        false
+        let mut calls = self.validator.tree.enclosing_calls(self.path);
+        calls.any(|call| call.ignore_nested_deprecations)
     }
 
     /// Warns about a deprecated value, quoting the messages of the referenced objects. Only direct references are

@@ -91,17 +91,15 @@ impl<'t> Validator<'t> {
             };
             return check_instance(import, key, &scope);
         };
-        import_elements(for_each, &scope)?
-            .iter()
-            .flatten()
-            .try_for_each(|each| {
-                let scope = scope.clone().with_each(each.clone());
-                let key = match scope.dialect() {
-                    Dialect::Terraform => Some(import_target(&import.to, Some(each), &scope)?.key),
-                    Dialect::OpenTofu => None,
-                };
-                check_instance(import, key, &scope)
-            })
+        for each in import_elements(for_each, &scope)?.iter().flatten() {
+            let scope = scope.clone().with_each(each.clone());
+            let key = match scope.dialect() {
+                Dialect::Terraform => Some(import_target(&import.to, Some(each), &scope)?.key),
+                Dialect::OpenTofu => None,
+            };
+            check_instance(import, key, &scope)?;
+        }
+        Ok(())
     }
 }
 

@@ -208,10 +208,10 @@ impl<'t> Validator<'t> {
         let scope = StaticScope::new(self, path, member);
         let module = &member.module;
         Some(match kind {
-            NodeKind::Variable(name) => self.variable(path, member, name),
+            NodeKind::Variable(name) => self.variable(name, &scope)?,
             NodeKind::Validations(name) => {
                 let variable = module.variables.get(name)?;
-                let argument = self.argument_expr(path, member, name);
+                let argument = self.argument_expr(name, &scope);
                 let span = argument.map_or(variable.declared, |(.., expr)| expr.span);
                 let scope = scope.validating(name);
                 let rules = variable.validations.iter();
@@ -232,7 +232,7 @@ impl<'t> Validator<'t> {
                 }
             }
             NodeKind::Provider(config) => self.provider(config, scope)?,
-            NodeKind::Resource(resource) => self.resource(path, member, resource),
+            NodeKind::Resource(resource) => self.resource(resource, scope)?,
             NodeKind::Output(name) => check_output(path, name, module.outputs.get(name)?, &scope).into(),
             NodeKind::Call(name) => self.call(module.calls.get(name)?, &scope).into(),
             NodeKind::Close(_) => return None,
@@ -241,7 +241,7 @@ impl<'t> Validator<'t> {
                 let rules = module.checks.get(name)?.asserts.iter();
                 Diags::from_iter(rules.flat_map(|rule| rule.validate_for_check(&scope))).into()
             }
-            NodeKind::Action(key) => self.action(path, member, key),
+            NodeKind::Action(key) => self.action(key, scope)?,
             NodeKind::Import(index, _) => self
                 .import_without_target(self.tree.root().imports.get(index)?)
                 .into(),

@@ -2,7 +2,7 @@
 //!
 //! Behavior reference: Terraform `node_resource_validate.go`.
 
-use ashlar_addr::{Mode, Module as ModuleAddr, Resource};
+use ashlar_addr::{Mode, Resource};
 use ashlar_diag::{Diag, Diags};
 use ashlar_eval::{decode_block, evaluate, evaluate_constant, locate, reference_errors, suggest};
 use ashlar_syntax::{Body, Expr, Ident, Step};
@@ -14,20 +14,12 @@ use ashlar_value::{
 use super::scope::{Repetition, StaticScope};
 use super::{Outcome, ValidationRequest, ValidationTarget, Validator, missing_schema};
 use super::{provisioner::check_provisioner, repetition::check_repetition};
-use crate::model::{LoadedModule, ResourceConfig};
+use crate::model::ResourceConfig;
 use crate::{blocks::lifecycle, rules::reference::schema_of};
 
 impl<'t> Validator<'t> {
-    pub(super) fn resource(
-        &self,
-        path: &'t ModuleAddr,
-        member: &'t LoadedModule,
-        resource: &'t Resource,
-    ) -> Outcome<'t> {
-        let Some(config) = member.module.resources.get(resource) else {
-            return Outcome::default();
-        };
-        let plain = StaticScope::new(self, path, member);
+    pub(super) fn resource(&self, resource: &'t Resource, plain: StaticScope<'_, 't>) -> Option<Outcome<'t>> {
+        let (path, config) = (plain.path, plain.member.module.resources.get(resource)?);
         let repetition = Repetition::of(config.count.is_some(), config.for_each.is_some());
         let instance = plain.clone().with_repetition(repetition);
 
@@ -47,12 +39,9 @@ impl<'t> Validator<'t> {
         diags.extend(self.imports(path, resource));
 
         let lifecycle = &config.lifecycle;
-        diags.extend(
-            lifecycle
-                .prevent_destroy_when
-                .as_ref()
-                .and_then(check_prevent_destroy),
-        );
+        if let Some(expr) = &lifecycle.prevent_destroy_when {
+            diags.extend(check_prevent_destroy(expr));
+        }
         for rule in &lifecycle.preconditions {
             diags.extend(rule.validate_for_resource(&instance));
         }
@@ -66,10 +55,10 @@ impl<'t> Validator<'t> {
                 break;
             }
         }
-        Outcome {
+        Some(Outcome {
             request,
             ..diags.into()
-        }
+        })
     }
 
     /// Returns the schema of the resource's body, or the error that prevents decoding the body.
@@ -150,38 +139,25 @@ fn check_ignore_changes(config: &ResourceConfig, schema: &Block, diags: &mut Dia
 
 fn unknown_type(schemas: &ProviderSchema, resource: &Resource, config: &ResourceConfig) -> Diag {
     let kind = &resource.kind;
-    let (summary, noun, other, known) = match resource.mode {
+    let (summary, noun, known) = match resource.mode {
         Mode::Ephemeral => (
             "Invalid ephemeral resource",
             "ephemeral resource type",
-            None,
             &schemas.ephemeral_resources,
         ),
-        Mode::List => ("Invalid list resource", "list resource", None, &schemas.lists),
-        Mode::Managed => {
-            let other = schemas
-                .data_sources
-                .contains_key(kind)
-                .then_some("a data source with this name; use a data block instead");
-            (
-                "Invalid resource type",
-                "resource type",
-                other,
-                &schemas.resources,
-            )
-        }
-        Mode::Data => {
-            let other = schemas
-                .resources
-                .contains_key(kind)
-                .then_some("a resource type with this name; use a resource block instead");
-            ("Invalid data source", "data source", other, &schemas.data_sources)
-        }
+        Mode::List => ("Invalid list resource", "list resource", &schemas.lists),
+        Mode::Managed => ("Invalid resource type", "resource type", &schemas.resources),
+        Mode::Data => ("Invalid data source", "data source", &schemas.data_sources),
     };
-    let hint = match (other, suggest(kind, known.keys().map(|name| &**name))) {
-        (Some(other), _) => format!(" It has {other}."),
-        (None, Some(suggestion)) => format!(" Did you mean {suggestion:?}?"),
-        (None, None) => String::new(),
+    let hint = match resource.mode {
+        Mode::Managed if schemas.data_sources.contains_key(kind) => {
+            " It has a data source with this name; use a data block instead.".to_owned()
+        }
+        Mode::Data if schemas.resources.contains_key(kind) => {
+            " It has a resource type with this name; use a resource block instead.".to_owned()
+        }
+        _ => suggest(kind, known.keys().map(|name| &**name))
+            .map_or_else(String::new, |suggestion| format!(" Did you mean {suggestion:?}?")),
     };
     let provider = config.provider_config.provider.for_display();
     let detail = format!("Provider {provider} has no {noun} {kind:?}.{hint}");

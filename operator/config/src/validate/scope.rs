@@ -196,11 +196,8 @@ impl<'c, 't> StaticScope<'c, 't> {
         let (whole, partial): (Vec<_>, Vec<_>) =
             references.partition(|reference| reference.remaining.is_empty());
         let partial = partial.iter().filter_map(|reference| {
-            let span = reference
-                .remaining
-                .first()?
-                .span()
-                .to(reference.remaining.last()?.span());
+            let steps = reference.remaining;
+            let span = steps.first()?.span().to(steps.last()?.span());
             let detail = "Delete this suffix. depends_on orders resources and modules, not their attributes.";
             Some(Diag::error("Invalid depends_on reference", detail).at(span))
         });
@@ -275,11 +272,8 @@ impl Scope for StaticScope<'_, '_> {
             Subject::Path(name) => match &**name {
                 "module" => Ok(Value::string(&*self.member.folder)),
                 "root" => Ok(Value::string(".")),
-                "cwd" => Ok(self
-                    .validator
-                    .caps
-                    .original_cwd()
-                    .map_or_else(|_| Value::unknown(Type::String), Value::string)),
+                "cwd" if let Ok(cwd) = self.validator.caps.original_cwd() => Ok(Value::string(cwd)),
+                "cwd" => Ok(Value::unknown(Type::String)),
                 _ => Err(reference_errors::path(reference, name).into()),
             },
             Subject::Terraform(name) => match &**name {
@@ -306,10 +300,10 @@ impl Scope for StaticScope<'_, '_> {
             }
             Subject::Module { call, .. } => Ok(self.module_value(call)),
             Subject::Resource(resource) => Ok(self.resource_value(resource)),
-            Subject::SelfRef => Ok(self
-                .self_resource
-                .map_or_else(Value::dynamic, |self_resource| self.resource_value(self_resource))),
-            Subject::List { .. } | Subject::Caller | Subject::Action { .. } => Ok(Value::dynamic()),
+            Subject::SelfRef if let Some(resource) = self.self_resource => Ok(self.resource_value(resource)),
+            Subject::SelfRef | Subject::List { .. } | Subject::Caller | Subject::Action { .. } => {
+                Ok(Value::dynamic())
+            }
         }
     }
 

@@ -136,12 +136,10 @@ impl EarlyScope<'_> {
 
     pub(crate) fn version(&self, expr: &Expr) -> Result<Constraints, Diags> {
         self.check_call_references(expr, "version")?;
-        Ok(
-            match self.known_string(expr, "Unknown module version")?.as_str() {
-                Some(text) => parse_constraints(text, expr.span)?.1,
-                None => Constraints::default(),
-            },
-        )
+        match self.known_string(expr, "Unknown module version")?.as_str() {
+            Some(text) => Ok(parse_constraints(text, expr.span)?.1),
+            None => Ok(Constraints::default()),
+        }
     }
 
     pub(crate) fn source(&self, expr: &Expr, versioned: bool) -> Result<ModuleSource, Diags> {
