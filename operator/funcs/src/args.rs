@@ -87,6 +87,22 @@ impl<'a> Args<'a> {
         Ok(float)
     }
 
+    /// Calls `body` with the first argument, which must be a string, or returns an unknown value of type `ty` if that
+    /// argument is unknown. The result has the argument's marks.
+    pub(crate) fn with_text(
+        &self,
+        ty: Type,
+        body: impl FnOnce(&str) -> Result<Value, FuncError>,
+    ) -> Result<Value, FuncError> {
+        let input = self.get(0);
+        let result = if input.is_known() {
+            body(self.text(0)?)?
+        } else {
+            Value::unknown(ty)
+        };
+        Ok(result.with_marks(input.marks()))
+    }
+
     /// The union of the arguments' top-level marks.
     pub(crate) fn shallow_marks(&self) -> Marks {
         self.values

@@ -210,11 +210,8 @@ fn check_sequences(args: &Args<'_>) -> Result<(), FuncError> {
 
 fn coalesce_list(args: &Args<'_>) -> Result<Value, FuncError> {
     check_sequences(args)?;
-    match args
-        .rest(0)
-        .iter()
-        .find(|value| !value.is_known() || has_items(value))
-    {
+    let mut candidates = args.rest(0).iter();
+    match candidates.find(|value| !value.is_known() || has_items(value)) {
         Some(value) if value.is_known() => Ok(value.clone()),
         Some(_) => Ok(Value::dynamic()),
         None => Err(FuncError::call("every argument is null or empty")),
@@ -313,26 +310,19 @@ fn length(args: &Args<'_>) -> Result<Value, FuncError> {
 
 fn string_length(value: &Value) -> Value {
     let count = |text: &str| Number::from(text.graphemes(true).count() as u64);
-    match value.as_str() {
-        Some(text) => Value::number(count(text)),
-        None => {
-            let prefix = value
-                .refinement()
-                .and_then(|refinement| refinement.prefix.as_deref())
-                .unwrap_or_default();
-            let min = Some(Bound {
-                value: count(prefix),
-                inclusive: true,
-            });
-            ops::unknown_refined(
-                Type::Number,
-                Refinement {
-                    min,
-                    ..Refinement::not_null()
-                },
-            )
-        }
+    if let Some(text) = value.as_str() {
+        return Value::number(count(text));
     }
+    let prefix = value.refinement().and_then(|known| known.prefix.as_deref());
+    let min = Some(Bound {
+        value: count(prefix.unwrap_or_default()),
+        inclusive: true,
+    });
+    let refinement = Refinement {
+        min,
+        ..Refinement::not_null()
+    };
+    ops::unknown_refined(Type::Number, refinement)
 }
 
 fn match_keys(args: &Args<'_>) -> Result<Value, FuncError> {

@@ -47,10 +47,7 @@ pub(crate) const TABLE: &[Builtin] = &[
         doc: "Renders a template file with the given variables. The template cannot call `templatefile` \
             or `templatestring`.",
         only: Some(Dialect::Terraform),
-        params: &[
-            text("path").allow_unknown().allow_marked(),
-            any("vars").allow_unknown().allow_marked(),
-        ],
+        params: &[text("path").allow_unknown().allow_marked(), VARS],
         purity: Purity::Files,
         examples: &[r#"!can(templatefile("no/such/file", {}))"#],
         ..SPECIAL_FORM
@@ -60,10 +57,7 @@ pub(crate) const TABLE: &[Builtin] = &[
         doc: "Renders a template file with the given variables. The template can call any function, \
             including `templatefile`.",
         only: Some(Dialect::OpenTofu),
-        params: &[
-            text("path").allow_unknown().allow_marked(),
-            any("vars").allow_unknown().allow_marked(),
-        ],
+        params: &[text("path").allow_unknown().allow_marked(), VARS],
         purity: Purity::Files,
         examples: &[r#"!can(templatefile("no/such/file", {}))"#],
         ..SPECIAL_FORM
@@ -83,10 +77,7 @@ pub(crate) const TABLE: &[Builtin] = &[
         name: "templatestring",
         doc: "Renders a string as a template with the given variables; the template may call any function.",
         only: Some(Dialect::OpenTofu),
-        params: &[
-            text("data").allow_unknown().allow_marked(),
-            any("vars").allow_unknown().allow_marked(),
-        ],
+        params: &[text("data").allow_unknown().allow_marked(), VARS],
         examples: &[
             r#"templatestring("$${app}.internal", { app = "db" }) == "db.internal""#,
             r#"templatestring("$${n}", { n = [1] }) == [1]"#,
@@ -173,6 +164,7 @@ const SPECIAL_FORM: Builtin = Builtin {
     ..CONVERSION
 };
 
+const VARS: Param = any("vars").allow_unknown().allow_marked();
 const VALUE: Param = any("v")
     .allow_dynamic()
     .allow_unknown()

@@ -154,22 +154,20 @@ fn decode_utf8(args: &Args<'_>, bytes: Vec<u8>) -> Result<String, FuncError> {
 }
 
 fn base64_decode(args: &Args<'_>) -> Result<Value, FuncError> {
-    let input = args.get(0);
-    if !input.is_known() {
-        return Ok(Value::unknown(Type::String).with_marks(input.marks()));
-    }
-    let bytes = base64_argument(args)?;
-    let decoded = decode_utf8(args, bytes)?;
-    Ok(Value::string(decoded).with_marks(input.marks()))
+    args.with_text(Type::String, |_| {
+        decode_utf8(args, base64_argument(args)?).map(Value::string)
+    })
 }
 
 fn base64_gunzip(args: &Args<'_>) -> Result<Value, FuncError> {
-    let input = args.get(0);
-    if !input.is_known() {
-        return Ok(Value::unknown(Type::String).with_marks(input.marks()));
-    }
-    let bytes = base64_argument(args)?;
-    let mut reader = flate2::read::MultiGzDecoder::new(bytes.as_slice());
+    args.with_text(Type::String, |_| {
+        let decompressed = gunzip(args, &base64_argument(args)?)?;
+        decode_utf8(args, decompressed).map(Value::string)
+    })
+}
+
+fn gunzip(args: &Args<'_>, bytes: &[u8]) -> Result<Vec<u8>, FuncError> {
+    let mut reader = flate2::read::MultiGzDecoder::new(bytes);
     let mut decompressed = Vec::new();
     let mut chunk = vec![0; 1 << 16];
     loop {
@@ -177,13 +175,11 @@ fn base64_gunzip(args: &Args<'_>) -> Result<Value, FuncError> {
             .read(&mut chunk)
             .map_err(|_| FuncError::call("the decoded data is truncated or not in gzip format"))?;
         if count == 0 {
-            break;
+            return Ok(decompressed);
         }
         args.reserve(count)?;
         decompressed.extend_from_slice(&chunk[..count]);
     }
-    let decompressed = decode_utf8(args, decompressed)?;
-    Ok(Value::string(decompressed).with_marks(input.marks()))
 }
 
 fn csv_decode(args: &Args<'_>) -> Result<Value, FuncError> {
@@ -216,13 +212,8 @@ fn csv_decode(args: &Args<'_>) -> Result<Value, FuncError> {
             );
             return Err(args.malformed("CSV", message));
         }
-        args.reserve(
-            ELEMENT_BYTES
-                + fields
-                    .iter()
-                    .map(|field| ELEMENT_BYTES + field.len())
-                    .sum::<usize>(),
-        )?;
+        let field_bytes: usize = fields.iter().map(|field| ELEMENT_BYTES + field.len()).sum();
+        args.reserve(ELEMENT_BYTES + field_bytes)?;
         let fields = fields.iter().map(Value::string);
         rows.push(Value::object_of(
             shared_names.iter().cloned().zip(fields).collect(),
@@ -279,25 +270,18 @@ fn json_encode(args: &Args<'_>) -> Result<Value, FuncError> {
         Type::Map(_) | Type::Object(_) => Some("{"),
     };
     let prefix = opener.filter(|_| value.is_not_null()).map(Arc::from);
-    Ok(ops::unknown_refined(
-        Type::String,
-        Refinement {
-            prefix,
-            ..Refinement::not_null()
-        },
-    ))
+    let refinement = Refinement {
+        prefix,
+        ..Refinement::not_null()
+    };
+    Ok(ops::unknown_refined(Type::String, refinement))
 }
 
 fn charset(args: &Args<'_>) -> Result<Charset, FuncError> {
     let name = args.text(1)?;
     Charset::find(name).ok_or_else(|| {
-        FuncError::argument(
-            1,
-            format!(
-                "{} is not the IANA name of a supported encoding",
-                args.quote(1, name)
-            ),
-        )
+        let name = args.quote(1, name);
+        FuncError::argument(1, format!("{name} is not the IANA name of a supported encoding"))
     })
 }
 

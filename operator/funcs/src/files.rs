@@ -65,7 +65,7 @@ pub(crate) const TABLE: &[Builtin] = &[
         params: PATH,
         examples: &[r#"!can(file("no/such/file"))"#],
         code: Code::Run(|args| {
-            with_path(args, Type::String, |path| {
+            args.with_text(Type::String, |path| {
                 let bytes = read(args, path).map_err(|reason| FuncError::argument(0, reason))?;
                 let text = String::from_utf8(bytes).map_err(|error| {
                     let quoted = args.quote(0, path);
@@ -85,7 +85,7 @@ pub(crate) const TABLE: &[Builtin] = &[
         params: PATH,
         examples: &[r#"!can(filebase64("no/such/file"))"#],
         code: Code::Run(|args| {
-            with_path(args, Type::String, |path| {
+            args.with_text(Type::String, |path| {
                 let bytes = read(args, path).map_err(|reason| FuncError::argument(0, reason))?;
                 Ok(Value::string(base64(&bytes)))
             })
@@ -178,22 +178,6 @@ const FILE: Builtin = Builtin {
 
 const PATH: &[Param] = &[text("path").allow_unknown().allow_marked()];
 
-/// Calls `body` with the path argument, or returns an unknown value if the path is unknown. The result has the path's
-/// marks.
-fn with_path(
-    args: &Args<'_>,
-    ty: Type,
-    body: impl FnOnce(&str) -> Result<Value, FuncError>,
-) -> Result<Value, FuncError> {
-    let input = args.get(0);
-    let result = if input.is_known() {
-        body(args.text(0)?)?
-    } else {
-        Value::unknown(ty)
-    };
-    Ok(result.with_marks(input.marks()))
-}
-
 /// Replaces a leading `~` or `~/` with the home directory.
 fn expand_home(args: &Args<'_>, path: &str) -> Result<String, String> {
     match path.strip_prefix('~') {
@@ -241,11 +225,8 @@ fn read(args: &Args<'_>, path: &str) -> Result<Vec<u8>, String> {
             args.quote(0, path)
         ),
         FileError::Failed(reason) | FileError::Refused(reason) => {
-            format!(
-                "cannot read file {}: {}",
-                args.quote(0, path),
-                args.redact(0, reason)
-            )
+            let (path, reason) = (args.quote(0, path), args.redact(0, reason));
+            format!("cannot read file {path}: {reason}")
         }
     })
 }
@@ -256,31 +237,21 @@ fn hash(args: &Args<'_>, digest: fn(&[u8]) -> String) -> Result<Value, FuncError
 }
 
 fn file_exists(args: &Args<'_>) -> Result<Value, FuncError> {
-    with_path(args, Type::Bool, |path| {
+    args.with_text(Type::Bool, |path| {
         let resolved = resolve(args, path).map_err(FuncError::call)?;
         require_available(args, FileAccess::Exists(&resolved)).map_err(FuncError::call)?;
-        match args.context().file_kind(&resolved) {
-            Ok(FileKind::Regular) => Ok(Value::bool(true)),
-            Ok(kind) => {
-                let description = if kind == FileKind::Directory {
-                    "a directory"
-                } else {
-                    "a special file"
-                };
-                Err(FuncError::call(format!(
-                    "found {description} at {}; pass the path of a file instead",
-                    args.quote(0, path)
-                )))
-            }
-            Err(FileError::Absent) => Ok(Value::bool(false)),
-            Err(error) => {
-                let quoted = args.quote(0, path);
-                Err(FuncError::call(format!(
-                    "cannot access {quoted}: {}",
-                    args.redact(0, error)
-                )))
-            }
-        }
+        let found = |kind: &str| {
+            let path = args.quote(0, path);
+            format!("found {kind} at {path}; pass the path of a file instead")
+        };
+        let message = match args.context().file_kind(&resolved) {
+            Ok(FileKind::Regular) => return Ok(Value::bool(true)),
+            Err(FileError::Absent) => return Ok(Value::bool(false)),
+            Ok(FileKind::Directory) => found("a directory"),
+            Ok(FileKind::Other) => found("a special file"),
+            Err(error) => format!("cannot access {}: {}", args.quote(0, path), args.redact(0, error)),
+        };
+        Err(FuncError::call(message))
     })
 }
 

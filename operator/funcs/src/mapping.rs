@@ -115,13 +115,10 @@ fn keys(args: &Args<'_>) -> Result<Value, FuncError> {
             Value::list(Type::String, entries.keys().map(Value::shared_string).collect())
         }
         Data::Object(attrs) => Value::tuple(attrs.keys().map(Value::shared_string).collect()),
-        Data::Unknown(Type::Object(object), _) => Value::tuple(
-            object
-                .attrs()
-                .iter()
-                .map(|attr| Value::string(&attr.name))
-                .collect(),
-        ),
+        Data::Unknown(Type::Object(object), _) => {
+            let names = object.attrs().iter().map(|attr| Value::string(&attr.name));
+            Value::tuple(names.collect())
+        }
         _ => Value::unknown(keys_type(args)?),
     };
     Ok(result.with_marks(input.marks()))
@@ -200,12 +197,10 @@ fn merge_type(args: &Args<'_>) -> Result<Type, FuncError> {
             (Data::Map(element, entries), _) => {
                 attributes.extend(entries.keys().map(|key| (key.clone(), element.clone())))
             }
-            (_, Type::Object(object)) => attributes.extend(
-                object
-                    .attrs()
-                    .iter()
-                    .map(|attr| (attr.name.clone(), attr.ty.clone())),
-            ),
+            (_, Type::Object(object)) => {
+                let attrs = object.attrs().iter();
+                attributes.extend(attrs.map(|attr| (attr.name.clone(), attr.ty.clone())));
+            }
             _ => return Ok(Type::Dynamic),
         }
     }

@@ -83,18 +83,19 @@ struct Network {
 }
 
 impl Network {
+    fn new(address: u128, bits: u32, prefix: u32) -> Self {
+        Self {
+            address,
+            bits,
+            prefix,
+        }
+    }
+
     fn parse(text: &str) -> Option<Self> {
         let (address, prefix) = text.split_once('/')?;
         let (address, bits) = parse_address(address)?;
         let prefix = parse_decimal(prefix).filter(|prefix| *prefix <= bits)?;
-        Some(
-            Self {
-                address,
-                bits,
-                prefix,
-            }
-            .masked(),
-        )
+        Some(Self::new(address, bits, prefix).masked())
     }
 
     fn masked(self) -> Self {
@@ -216,11 +217,7 @@ fn integer_argument(args: &Args<'_>, index: usize) -> Result<IBig, FuncError> {
 fn cidr_contains(args: &Args<'_>) -> Result<Value, FuncError> {
     let (outer, text) = (network_argument(args)?, args.text(1)?);
     let inner = parse_address(text)
-        .map(|(address, bits)| Network {
-            address,
-            bits,
-            prefix: bits,
-        })
+        .map(|(address, bits)| Network::new(address, bits, bits))
         .or_else(|| Network::parse(text))
         .ok_or_else(|| {
             FuncError::call(format!(
@@ -264,10 +261,8 @@ fn cidr_netmask(args: &Args<'_>) -> Result<Value, FuncError> {
     if !network.is_v4() {
         return Err(FuncError::call("an IPv4 network is required"));
     }
-    Ok(Value::string(format_address(
-        low_bits(network.bits) & !network.host_mask(),
-        network.bits,
-    )))
+    let mask = low_bits(network.bits) & !network.host_mask();
+    Ok(Value::string(format_address(mask, network.bits)))
 }
 
 fn cidr_subnet(args: &Args<'_>) -> Result<Value, FuncError> {
@@ -286,14 +281,7 @@ fn cidr_subnet(args: &Args<'_>) -> Result<Value, FuncError> {
         )));
     }
     let address = network.address_with(number << (bits - prefix) as usize)?;
-    Ok(Value::string(
-        Network {
-            address,
-            bits,
-            prefix,
-        }
-        .to_cidr(),
-    ))
+    Ok(Value::string(Network::new(address, bits, prefix).to_cidr()))
 }
 
 fn cidr_subnets(args: &Args<'_>) -> Result<Value, FuncError> {
@@ -323,14 +311,7 @@ fn cidr_subnets(args: &Args<'_>) -> Result<Value, FuncError> {
         }
         free.start = offset + size;
         let address = network.address + offset;
-        Ok(Value::string(
-            Network {
-                address,
-                bits,
-                prefix,
-            }
-            .to_cidr(),
-        ))
+        Ok(Value::string(Network::new(address, bits, prefix).to_cidr()))
     };
     let subnets = (1..args.len()).map(|index| allocate(index).map_err(|error| error.at(index)));
     Ok(Value::list(Type::String, subnets.collect::<Result<_, _>>()?))

@@ -96,26 +96,19 @@ fn result_type(args: &Args<'_>) -> Result<Option<Type>, FuncError> {
         return Ok(None);
     };
     let pattern = compile_argument(args, source)?;
-    let mut names = pattern.groups.iter().flatten();
-    Ok(Some(if pattern.groups.is_empty() {
-        Type::String
-    } else if let Some(first) = names.next() {
-        Type::object(
-            std::iter::once(first)
-                .chain(names)
-                .map(|name| (name.as_str(), Type::String)),
-        )
-    } else {
-        Type::tuple(pattern.groups.iter().map(|_| Type::String))
+    // Either every group has a name, or none has.
+    let names = pattern.groups.iter().flatten();
+    Ok(Some(match pattern.groups.first() {
+        None => Type::String,
+        Some(None) => Type::tuple(pattern.groups.iter().map(|_| Type::String)),
+        Some(Some(_)) => Type::object(names.map(|name| (name.as_str(), Type::String))),
     }))
 }
 
 fn compile_argument(args: &Args<'_>, source: &str) -> Result<Rc<Pattern>, FuncError> {
     let pattern = compile(source).map_err(|reason| {
-        FuncError::argument(
-            0,
-            format!("invalid regular expression: {}", args.redact(0, reason)),
-        )
+        let reason = args.redact(0, reason);
+        FuncError::argument(0, format!("invalid regular expression: {reason}"))
     })?;
     let named = pattern.groups.iter().flatten().count();
     if named > 0 && named < pattern.groups.len() {

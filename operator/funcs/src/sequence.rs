@@ -258,11 +258,8 @@ fn slice(args: &Args<'_>) -> Result<Value, FuncError> {
         };
         Err(FuncError::argument(index, format!("the {name} index {problem}")))
     };
-    let result = match (
-        bound(1, "start")?.zip(bound(2, "end")?),
-        shape::items(list),
-        element,
-    ) {
+    let range = bound(1, "start")?.zip(bound(2, "end")?);
+    let result = match (range, shape::items(list), element) {
         (Some((start, end)), ..) if end < start => {
             return Err(FuncError::argument(1, "the slice ends before it starts"));
         }

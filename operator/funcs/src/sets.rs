@@ -194,17 +194,15 @@ fn unknown_product(ty: Type, factors: &[Value]) -> Value {
         };
         (bound <= 1024 && rows * bound <= 2048).then(|| rows * bound)
     });
-    match length_max {
-        Some(rows) => ops::unknown_refined(
-            ty,
-            Refinement {
-                length_min: Some(rows.min(1)),
-                length_max,
-                ..Refinement::not_null()
-            },
-        ),
-        None => Value::unknown(ty),
-    }
+    let Some(rows) = length_max else {
+        return Value::unknown(ty);
+    };
+    let refinement = Refinement {
+        length_min: Some(rows.min(1)),
+        length_max,
+        ..Refinement::not_null()
+    };
+    ops::unknown_refined(ty, refinement)
 }
 
 #[cfg(test)]

@@ -245,12 +245,8 @@ fn indent(args: &Args<'_>) -> Result<Value, FuncError> {
 }
 
 fn reject_nulls(list: &Value) -> Result<(), FuncError> {
-    match list
-        .as_items()
-        .unwrap_or_default()
-        .iter()
-        .position(Value::is_null)
-    {
+    let items = list.as_items().unwrap_or_default();
+    match items.iter().position(Value::is_null) {
         Some(index) => Err(FuncError::call(format!(
             "found a null at index {index}; filter the list first, for example with compact"
         ))),
@@ -275,12 +271,8 @@ fn join(args: &Args<'_>) -> Result<Value, FuncError> {
         .flatten()
         .map(|item| item.as_str().map_or("", |text| text))
         .collect();
-    args.reserve(
-        parts
-            .iter()
-            .map(|part| part.len() + separator.len())
-            .fold(0, usize::saturating_add),
-    )?;
+    let lengths = parts.iter().map(|part| part.len() + separator.len());
+    args.reserve(lengths.fold(0, usize::saturating_add))?;
     Ok(Value::string(parts.join(separator)))
 }
 

@@ -31,12 +31,8 @@ pub(super) fn render<'a>(verb: &Verb<'_>, value: &'a Value) -> Result<Cow<'a, st
         ('e' | 'E' | 'f' | 'g' | 'G', Data::Number(number)) => {
             let digits = magnitude(number, verb.letter, verb.precision);
             let zero_fill = verb.has(b'0') && !number.is_infinite();
-            return Ok(pad_number(
-                verb,
-                [sign(verb, required_sign(number)), ""],
-                &digits,
-                zero_fill,
-            ));
+            let head = [sign(verb, required_sign(number)), ""];
+            return Ok(pad_number(verb, head, &digits, zero_fill));
         }
         (_, Data::Null(_) | Data::Unknown(..)) => return Err("the value is null".to_owned()),
         (letter, _) => {

@@ -57,13 +57,11 @@ fn parse_verb<'a>(input: &mut Scanner<'a>) -> Option<(Verb<'a>, Option<usize>)> 
         None
     };
     let letter = input.next_char().filter(char::is_ascii_alphabetic)?;
-    Some((
-        Verb {
-            flags,
-            width,
-            precision,
-            letter,
-        },
-        number,
-    ))
+    let verb = Verb {
+        flags,
+        width,
+        precision,
+        letter,
+    };
+    Some((verb, number))
 }

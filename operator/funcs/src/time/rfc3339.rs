@@ -41,11 +41,9 @@ pub(crate) struct CivilTime {
 
 impl Time {
     pub(crate) fn parse(text: &str, strictness: Strictness) -> Result<Self, String> {
-        Reader {
-            rest: text.as_bytes(),
-        }
-        .time(strictness)
-        .ok_or_else(|| "an RFC 3339 timestamp is required, such as 2006-01-02T15:04:05Z".to_owned())
+        Reader::new(text)
+            .time(strictness)
+            .ok_or_else(|| "an RFC 3339 timestamp is required, such as 2006-01-02T15:04:05Z".to_owned())
     }
 
     pub(crate) fn from_civil(civil: [i64; 6], nanoseconds: i64, offset: i64) -> Self {
@@ -110,7 +108,7 @@ impl fmt::Display for Time {
     }
 }
 
-pub(crate) fn days_in_month(year: i64, month: i64) -> i64 {
+fn days_in_month(year: i64, month: i64) -> i64 {
     first_of_month(year, month).days_in_month().into()
 }
 
@@ -125,41 +123,59 @@ pub(crate) struct Reader<'a> {
     pub(crate) rest: &'a [u8],
 }
 
-impl Reader<'_> {
+impl<'a> Reader<'a> {
+    pub(crate) fn new(text: &'a str) -> Self {
+        Self {
+            rest: text.as_bytes(),
+        }
+    }
+
     fn time(mut self, strictness: Strictness) -> Option<Time> {
-        let year = self.number(4, 4)?;
-        self.byte(b'-')?;
-        let month = self.number(2, 2).filter(|month| (1..=12).contains(month))?;
-        self.byte(b'-')?;
-        let day = self
-            .number(2, 2)
-            .filter(|day| (1..=days_in_month(year, month)).contains(day))?;
-        self.byte(b'T')?;
-        let hour_digits = if strictness == Strictness::Exact { 2 } else { 1 };
-        let hour = self.number(hour_digits, 2).filter(|hour| *hour <= 23)?;
-        self.byte(b':')?;
-        let minute = self.number(2, 2).filter(|minute| *minute <= 59)?;
-        self.byte(b':')?;
-        let second = self.number(2, 2).filter(|second| *second <= 59)?;
-        let nanoseconds = self.fraction(strictness == Strictness::Lenient)?;
-        let (hours, minutes) = if strictness == Strictness::Exact {
-            (23, 59)
-        } else {
-            (24, 60)
+        let (hour_digits, max_hours, max_minutes) = match strictness {
+            Strictness::Exact => (2, 23, 59),
+            Strictness::Lenient => (1, 24, 60),
         };
-        let offset = self.offset(hours, minutes)?;
+        let [year, month, day] = self.date(2)?;
+        self.byte(b'T')?;
+        let [hour, minute, second] = self.clock(hour_digits, 2)?;
+        let nanoseconds = self.fraction(strictness == Strictness::Lenient)?;
+        let offset = self.offset(max_hours, max_minutes)?;
         self.rest
             .is_empty()
             .then(|| Time::from_civil([year, month, day, hour, minute, second], nanoseconds, offset))
     }
 
-    pub(crate) fn byte(&mut self, expected: u8) -> Option<()> {
+    /// Reads `YEAR-MONTH-DAY`. The month and the day need at least `min_digits`.
+    pub(crate) fn date(&mut self, min_digits: usize) -> Option<[i64; 3]> {
+        let year = self.number(4, 4)?;
+        self.byte(b'-')?;
+        let month = self
+            .number(min_digits, 2)
+            .filter(|month| (1..=12).contains(month))?;
+        self.byte(b'-')?;
+        let day = self.number(min_digits, 2)?;
+        (1..=days_in_month(year, month))
+            .contains(&day)
+            .then_some([year, month, day])
+    }
+
+    /// Reads `HOUR:MINUTE:SECOND`. The hour needs at least `hour_digits`, and the other fields `min_digits`.
+    pub(crate) fn clock(&mut self, hour_digits: usize, min_digits: usize) -> Option<[i64; 3]> {
+        let hour = self.number(hour_digits, 2).filter(|hour| *hour <= 23)?;
+        self.byte(b':')?;
+        let minute = self.number(min_digits, 2).filter(|minute| *minute <= 59)?;
+        self.byte(b':')?;
+        let second = self.number(min_digits, 2).filter(|second| *second <= 59)?;
+        Some([hour, minute, second])
+    }
+
+    fn byte(&mut self, expected: u8) -> Option<()> {
         let (first, rest) = self.rest.split_first()?;
         (*first == expected).then(|| self.rest = rest)
     }
 
     /// Reads a number with `min` to `max` digits.
-    pub(crate) fn number(&mut self, min: usize, max: usize) -> Option<i64> {
+    fn number(&mut self, min: usize, max: usize) -> Option<i64> {
         let count = self
             .rest
             .iter()

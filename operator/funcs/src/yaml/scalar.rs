@@ -5,7 +5,7 @@ use saphyr_parser::ScalarStyle;
 
 use crate::{
     encoding::decode_base64,
-    time::rfc3339::{Reader, Time, days_in_month},
+    time::rfc3339::{Reader, Time},
 };
 
 /// A resolved scalar: a value or the merge key `<<`.
@@ -159,25 +159,13 @@ fn number(text: &str) -> Option<Number> {
 /// Parses `2001-1-2`, `2001-1-2 3:4:5` or `2001-1-2T3:4:5Z`. Seconds can have a fraction, and an offset can replace
 /// `Z`.
 fn timestamp(text: &str) -> Option<Time> {
-    let mut reader = Reader {
-        rest: text.as_bytes(),
-    };
-    let year = reader.number(4, 4)?;
-    reader.byte(b'-')?;
-    let month = reader.number(1, 2).filter(|month| (1..=12).contains(month))?;
-    reader.byte(b'-')?;
-    let day = reader
-        .number(1, 2)
-        .filter(|day| (1..=days_in_month(year, month)).contains(day))?;
+    let mut reader = Reader::new(text);
+    let [year, month, day] = reader.date(1)?;
     let Some((separator, rest)) = reader.rest.split_first() else {
         return Some(Time::from_civil([year, month, day, 0, 0, 0], 0, 0));
     };
     reader.rest = rest;
-    let hour = reader.number(1, 2).filter(|hour| *hour <= 23)?;
-    reader.byte(b':')?;
-    let minute = reader.number(1, 2).filter(|minute| *minute <= 59)?;
-    reader.byte(b':')?;
-    let second = reader.number(1, 2).filter(|second| *second <= 59)?;
+    let [hour, minute, second] = reader.clock(1, 1)?;
     let nanoseconds = reader.fraction(true)?;
     let offset = match separator {
         b'T' | b't' => reader.offset(24, 60)?,
