@@ -170,32 +170,29 @@ impl<'a> Reader<'a> {
         let Some(c) = self.rest().chars().next() else {
             return self.fail("expected a closing quote");
         };
-        let length = match c {
-            'n' | 'r' | 't' | '"' | '\\' => 0,
-            'u' => 4,
-            'U' => 8,
+        let decoded = match c {
+            'n' => '\n',
+            'r' => '\r',
+            't' => '\t',
+            '"' | '\\' => c,
+            'u' => return self.code_point(4),
+            'U' => return self.code_point(8),
             _ => return self.fail("unknown escape sequence"),
         };
-        self.offset += c.len_utf8();
-        if length == 0 {
-            return Ok(match c {
-                'n' => '\n',
-                'r' => '\r',
-                't' => '\t',
-                other => other,
-            });
-        }
+        self.offset += 1;
+        Ok(decoded)
+    }
+
+    /// Reads `u` or `U`, and `length` hexadecimal digits.
+    fn code_point(&mut self, length: usize) -> Result<char, ParseError> {
+        self.offset += 1;
         let digits = self.rest().get(..length);
-        match digits
-            .and_then(|digits| u32::from_str_radix(digits, 16).ok())
-            .and_then(char::from_u32)
-        {
-            Some(c) => {
-                self.offset += length;
-                Ok(c)
-            }
-            None => self.fail("the escape sequence is not a valid Unicode character"),
-        }
+        let code = digits.and_then(|digits| u32::from_str_radix(digits, 16).ok());
+        let Some(c) = code.and_then(char::from_u32) else {
+            return self.fail("the escape sequence is not a valid Unicode character");
+        };
+        self.offset += length;
+        Ok(c)
     }
 
     /// Reads `TYPE.NAME`.

@@ -66,7 +66,7 @@ impl Path {
 
     /// Whether the path starts with `prefix`.
     pub fn starts_with(&self, prefix: &Path) -> bool {
-        self.0.len() >= prefix.0.len() && self.0.iter().zip(&prefix.0).all(|(a, b)| a == b)
+        self.0.starts_with(&prefix.0)
     }
 }
 

@@ -92,11 +92,8 @@ pub struct IdentitySchema {
 impl IdentitySchema {
     /// The type of identity values.
     pub fn ty(&self) -> Type {
-        Type::object(
-            self.attributes
-                .iter()
-                .map(|(name, (ty, _))| (name.clone(), ty.clone())),
-        )
+        let attributes = self.attributes.iter();
+        Type::object(attributes.map(|(name, (ty, _))| (name.clone(), ty.clone())))
     }
 
     /// The type constraint for an `import` block's identity. Attributes that import does not require are optional.
@@ -242,12 +239,10 @@ impl Attribute {
         match &self.ty {
             AttributeType::Plain(ty) => ty.clone(),
             AttributeType::Nested { nesting, attributes } => {
-                let object = Type::object(
-                    attributes
-                        .iter()
-                        .map(|(name, attribute)| (name.clone(), attribute.ty())),
-                );
-                nesting.wrap(object)
+                let types = attributes
+                    .iter()
+                    .map(|(name, nested)| (name.clone(), nested.ty()));
+                nesting.wrap(Type::object(types))
             }
         }
     }

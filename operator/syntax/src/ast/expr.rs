@@ -279,22 +279,19 @@ impl Clone for Expr {
             links.push((*op, right.clone(), first.span));
             first = left;
         }
-        let first = Self {
-            kind: first.kind.clone(),
-            span: first.span,
-        };
-        links.into_iter().rfold(first, |left, (op, right, span)| Self {
-            kind: ExprKind::Binary {
-                op,
-                left: Box::new(left),
-                right,
-            },
-            span,
+        let first = Self::new(first.kind.clone(), first.span);
+        links.into_iter().rfold(first, |left, (op, right, span)| {
+            let left = Box::new(left);
+            Self::new(ExprKind::Binary { op, left, right }, span)
         })
     }
 }
 
 impl Expr {
+    pub(crate) fn new(kind: ExprKind, span: Span) -> Self {
+        Self { kind, span }
+    }
+
     /// Returns the text of a bare word: a traversal without steps, `true`, `false`, `null`, or a JSON string that
     /// contains one identifier.
     pub fn keyword(&self) -> Option<&str> {

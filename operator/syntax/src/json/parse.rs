@@ -99,10 +99,7 @@ impl Container {
             Contents::Array(items) => ExprKind::Tuple { items, open },
             Contents::Object(items, _) => ExprKind::JsonObject(JsonObject { items, open, close }),
         };
-        Expr {
-            kind,
-            span: open.to(close),
-        }
+        Expr::new(kind, open.to(close))
     }
 }
 

@@ -111,17 +111,9 @@ fn end_body(
     let span = between(open, close);
     let first = |parts| body(parts, open.end_point());
     let conditional = |condition, yes, parts| {
-        let no = Box::new(body(
-            parts,
-            Span {
-                end: close.start,
-                ..close
-            },
-        ));
-        Event::Output(Expr {
-            kind: ExprKind::Conditional { condition, yes, no },
-            span,
-        })
+        let end = close.start;
+        let no = Box::new(body(parts, Span { end, ..close }));
+        Event::Output(Expr::new(ExprKind::Conditional { condition, yes, no }, span))
     };
     match (block, delimiter) {
         (Block::If(condition), Delimiter::Else) => {
@@ -133,10 +125,7 @@ fn end_body(
         (Block::Else(condition, yes), Delimiter::EndIf) => Ok(conditional(condition, yes, parts)),
         (Block::For(mut node), Delimiter::EndFor) => {
             (node.open, node.value, node.close) = (open, first(parts), close);
-            let kind = ExprKind::Join(Box::new(Expr {
-                kind: ExprKind::For(node),
-                span,
-            }));
+            let kind = ExprKind::Join(Box::new(Expr::new(ExprKind::For(node), span)));
             Ok(Event::Output(Expr { kind, span }))
         }
         (Block::Else(..), Delimiter::Else) => Err("An if directive can have only one else branch."),
@@ -154,14 +143,8 @@ fn body(mut parts: Vec<Expr>, empty_at: Span) -> Expr {
         .reduce(between)
         .unwrap_or(empty_at);
     if parts.is_empty() {
-        parts.push(Expr {
-            kind: ExprKind::Literal(literal::string("")),
-            span,
-        });
+        parts.push(Expr::new(ExprKind::Literal(literal::string("")), span));
     }
     parts.shrink_to_fit();
-    Expr {
-        kind: ExprKind::Template(parts),
-        span,
-    }
+    Expr::new(ExprKind::Template(parts), span)
 }

@@ -186,22 +186,14 @@ impl Parser<'_> {
                 return State::Term(term);
             }
             Pending::Prefix(op, symbol) => (symbol, ExprKind::Unary { op, operand, symbol }),
-            Pending::Infix(left, op, _) => (
-                left.span,
-                ExprKind::Binary {
-                    op,
-                    left,
-                    right: operand,
-                },
-            ),
-            Pending::Else(condition, yes) => (
-                condition.span,
-                ExprKind::Conditional {
-                    condition,
-                    yes,
-                    no: operand,
-                },
-            ),
+            Pending::Infix(left, op, _) => {
+                let right = operand;
+                (left.span, ExprKind::Binary { op, left, right })
+            }
+            Pending::Else(condition, yes) => {
+                let no = operand;
+                (condition.span, ExprKind::Conditional { condition, yes, no })
+            }
         };
         State::Operand(self.node(kind, start, end))
     }

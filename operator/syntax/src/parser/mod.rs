@@ -230,12 +230,8 @@ impl<'t> Parser<'t> {
         let mut open_closers = Vec::new();
         self.skip_through(|kind| {
             if kind.is_closer() {
-                open_closers.truncate(
-                    open_closers
-                        .iter()
-                        .rposition(|closer: &Kind| *closer == kind)
-                        .unwrap_or(0),
-                );
+                let matching = open_closers.iter().rposition(|closer: &Kind| *closer == kind);
+                open_closers.truncate(matching.unwrap_or(0));
             } else {
                 open_closers.extend(kind.closer());
             }
@@ -279,10 +275,7 @@ impl<'t> Parser<'t> {
     /// Creates the parent of the measured expressions and counts it toward the height limit.
     fn node(&mut self, kind: ExprKind, start: Span, end: Span) -> Expr {
         self.add_height(1);
-        Expr {
-            kind,
-            span: between(start, end),
-        }
+        Expr::new(kind, between(start, end))
     }
 
     fn halt(&mut self) {
@@ -316,8 +309,5 @@ fn between(from: Span, to: Span) -> Span {
 
 /// Returns the placeholder for an invalid expression.
 pub(crate) fn broken(span: Span) -> Expr {
-    Expr {
-        kind: ExprKind::Broken,
-        span,
-    }
+    Expr::new(ExprKind::Broken, span)
 }

@@ -107,10 +107,7 @@ impl Chain {
                     marker: span,
                     legacy_star,
                 });
-                Expr {
-                    kind: ExprKind::Item,
-                    span,
-                }
+                Expr::new(ExprKind::Item, span)
             }
             (Suffix::Incomplete, _) => self.abandon(parser, span),
         };
@@ -209,10 +206,8 @@ impl Parser<'_> {
     fn bracket_suffix(&mut self) -> (Suffix, Span) {
         let (open, mark) = (self.bump(), self.mark());
         if self.eat(Kind::Star).is_some() {
-            return (
-                Suffix::Splat(None),
-                between(open, self.end_suffix(mark, UNCLOSED_SPLAT)),
-            );
+            let close = self.end_suffix(mark, UNCLOSED_SPLAT);
+            return (Suffix::Splat(None), between(open, close));
         }
         let outer = self.cursor.set_newlines(Newlines::Ignored);
         let key = self.expr();
@@ -245,15 +240,12 @@ impl Parser<'_> {
 fn constant(expr: &Expr) -> Option<&Literal> {
     match &expr.kind {
         ExprKind::Literal(value) => Some(value),
-        ExprKind::Template(parts) => match parts.as_slice() {
-            [
-                Expr {
-                    kind: ExprKind::Literal(text @ Literal::String(_)),
-                    ..
-                },
-            ] => Some(text),
-            _ => None,
-        },
+        ExprKind::Template(parts)
+            if let [part] = parts.as_slice()
+                && let ExprKind::Literal(text @ Literal::String(_)) = &part.kind =>
+        {
+            Some(text)
+        }
         _ => None,
     }
 }

@@ -68,26 +68,26 @@ fn write_container<'v>(
             quote(key, out);
             out.push(':');
         }
-        let ty = member_type(declared, index, key).unwrap_or(&Type::Dynamic);
-        write_value(member, ty, depth + 1, out)
+        write_value(member, member_type(declared, index, key), depth + 1, out)
             .map_err(|failure| failure.under(member_step(declared, index, key)))?;
     }
     out.push(close);
     Ok(())
 }
 
-/// The declared type of a member. It can be absent only in a malformed collection.
-fn member_type<'t>(container: &'t Type, index: usize, key: Option<&str>) -> Option<&'t Type> {
-    match container {
-        Type::Tuple(items) => items.get(index),
-        Type::Object(object) => object.get_at(index, key?).map(|attr| &attr.ty),
+/// The declared type of a member. It is dynamic if a malformed collection declares none.
+pub(crate) fn member_type<'t>(container: &'t Type, index: usize, key: Option<&str>) -> &'t Type {
+    let declared = match (container, key) {
+        (Type::Tuple(items), _) => items.get(index),
+        (Type::Object(object), Some(name)) => object.get_at(index, name).map(|attr| &attr.ty),
         _ => container.element(),
-    }
+    };
+    declared.unwrap_or(&Type::Dynamic)
 }
 
 /// The step that identifies a member in an error path.
 #[cold]
-fn member_step(container: &Type, index: usize, key: Option<&str>) -> PathStep {
+pub(crate) fn member_step(container: &Type, index: usize, key: Option<&str>) -> PathStep {
     match (container, key) {
         (Type::Object(_), Some(name)) => PathStep::Attr(name.into()),
         (_, Some(key)) => PathStep::Index(Value::string(key)),

@@ -17,8 +17,8 @@ pub use crate::decode::WireError;
 pub(crate) use decode::decode_with_budget;
 pub(crate) use decode::wrapper_type;
 pub use decode::{decode, decode_implied, decode_implied_located};
-pub(crate) use encode::convert_if_needed;
 pub use encode::encode;
+pub(crate) use encode::{convert_if_needed, member_step, member_type};
 pub use types::{type_from_json, type_from_text, type_to_json, type_to_text, write_type};
 
 #[cfg(test)]

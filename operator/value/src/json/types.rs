@@ -169,11 +169,16 @@ fn expect(reader: &mut Reader, byte: u8) -> Result<(), SyntaxError> {
     if reader.eat(byte) { Ok(()) } else { Err(INVALID) }
 }
 
-fn read_types(reader: &mut Reader, depth: usize) -> Result<Vec<Type>, SyntaxError> {
-    if reader.peek_kind()? != ValueKind::Array {
+fn open(reader: &mut Reader, kind: ValueKind) -> Result<(), SyntaxError> {
+    if reader.peek_kind()? != kind {
         return Err(INVALID);
     }
     reader.open();
+    Ok(())
+}
+
+fn read_types(reader: &mut Reader, depth: usize) -> Result<Vec<Type>, SyntaxError> {
+    open(reader, ValueKind::Array)?;
     let mut types = Vec::new();
     while reader.has_next(types.len(), b']')? {
         types.push(read_type(reader, depth)?);
@@ -182,10 +187,7 @@ fn read_types(reader: &mut Reader, depth: usize) -> Result<Vec<Type>, SyntaxErro
 }
 
 fn read_object(reader: &mut Reader, depth: usize) -> Result<Type, SyntaxError> {
-    if reader.peek_kind()? != ValueKind::Object {
-        return Err(INVALID);
-    }
-    reader.open();
+    open(reader, ValueKind::Object)?;
     let mut attrs = Vec::new();
     while reader.has_next(attrs.len(), b'}')? {
         let name = nfc(&reader.key()?);
@@ -209,10 +211,7 @@ fn read_object(reader: &mut Reader, depth: usize) -> Result<Type, SyntaxError> {
 }
 
 fn read_names(reader: &mut Reader) -> Result<BTreeSet<std::sync::Arc<str>>, SyntaxError> {
-    if reader.peek_kind()? != ValueKind::Array {
-        return Err(INVALID);
-    }
-    reader.open();
+    open(reader, ValueKind::Array)?;
     let mut names = BTreeSet::new();
     let mut count = 0;
     while reader.has_next(count, b']')? {

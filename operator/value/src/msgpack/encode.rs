@@ -3,9 +3,9 @@
 use rmp::encode::{self, ByteBuf};
 
 use crate::{
-    Data, Number, PathStep, Refinement, Type, Value,
+    Data, Number, Refinement, Type, Value,
     decode::Failure,
-    json::{self, DEPTH_LIMIT, WireError},
+    json::{self, DEPTH_LIMIT, WireError, member_step, member_type},
     ops,
 };
 
@@ -46,34 +46,20 @@ fn write_value(value: &Value, declared: &Type, depth: usize, out: &mut ByteBuf) 
         | (Data::Tuple(items), Type::Tuple(_)) => {
             let Ok(_) = encode::write_array_len(out, header_length(items.len())?);
             items.iter().enumerate().try_for_each(|(index, item)| {
-                write_value(item, member_type(ty, index, ""), depth + 1, out)
-                    .map_err(|failure| failure.under(PathStep::Index(Value::number(index))))
+                write_value(item, member_type(ty, index, None), depth + 1, out)
+                    .map_err(|failure| failure.under(member_step(ty, index, None)))
             })
         }
         (Data::Map(_, entries), Type::Map(_)) | (Data::Object(entries), Type::Object(_)) => {
             let Ok(_) = encode::write_map_len(out, header_length(entries.len())?);
             entries.iter().enumerate().try_for_each(|(index, (name, item))| {
                 let Ok(()) = encode::write_str(out, name);
-                write_value(item, member_type(ty, index, name), depth + 1, out).map_err(|failure| {
-                    failure.under(match ty {
-                        Type::Object(_) => PathStep::Attr(name.clone()),
-                        _ => PathStep::Index(Value::shared_string(name)),
-                    })
-                })
+                write_value(item, member_type(ty, index, Some(name)), depth + 1, out)
+                    .map_err(|failure| failure.under(member_step(ty, index, Some(name))))
             })
         }
         (leaf, _) => write_leaf(leaf, out),
     }
-}
-
-/// The type that a container declares for a member, or dynamic if it declares none. Only objects use `name`.
-fn member_type<'t>(container: &'t Type, index: usize, name: &str) -> &'t Type {
-    let declared = match container {
-        Type::Object(object) => object.get_at(index, name).map(|attr| &attr.ty),
-        Type::Tuple(types) => types.get(index),
-        _ => container.element(),
-    };
-    declared.unwrap_or(&Type::Dynamic)
 }
 
 fn header_length(length: usize) -> Result<u32, Failure> {

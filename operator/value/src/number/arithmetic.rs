@@ -2,7 +2,7 @@
 
 use dashu_base::BitTest;
 
-use super::{Float, INTEGER_PRECISION, Kind, Number, TEXT_PRECISION};
+use super::{INTEGER_PRECISION, Kind, Number, TEXT_PRECISION};
 
 impl Number {
     /// Returns the number with the opposite sign.
@@ -15,13 +15,7 @@ impl Number {
             Kind::Small(value) if *value != i64::MIN => Kind::Small(-value),
             Kind::Small(_) | Kind::Big(_) => {
                 return match self.float() {
-                    Some(float) => Self::from_float(
-                        Float {
-                            negative: !float.negative,
-                            ..float
-                        },
-                        self.precision,
-                    ),
+                    Some(float) => Self::from_float(float.negated(), self.precision),
                     None => self.clone(),
                 };
             }
@@ -187,13 +181,7 @@ impl Number {
             .float()?
             .multiply(&other.float()?)
             .rounded(self.precision);
-        let difference = self.float()?.add(&Float {
-            negative: !product.negative,
-            ..product
-        });
-        Some(Self::from_float(
-            difference.rounded(self.precision),
-            self.precision,
-        ))
+        let difference = self.float()?.add(&product.negated()).rounded(self.precision);
+        Some(Self::from_float(difference, self.precision))
     }
 }

@@ -14,13 +14,20 @@ pub(super) struct Float {
 }
 
 impl Float {
-    pub(super) fn from_i64(value: i64) -> Self {
+    pub(super) fn new(negative: bool, mantissa: UBig, exponent: i64) -> Self {
         Self {
-            negative: value < 0,
-            mantissa: UBig::from(value.unsigned_abs()),
-            exponent: 0,
+            negative,
+            mantissa,
+            exponent,
         }
-        .reduced()
+    }
+
+    pub(super) fn from_i64(value: i64) -> Self {
+        Self::new(value < 0, UBig::from(value.unsigned_abs()), 0).reduced()
+    }
+
+    pub(super) fn negated(self) -> Self {
+        Self::new(!self.negative, self.mantissa, self.exponent)
     }
 
     /// Moves the mantissa's trailing zeros into the exponent.
@@ -89,11 +96,7 @@ impl Float {
         let float = if precision == 0 {
             // Round up to the smallest subnormal only if the number exceeds half of it.
             let up = self.magnitude() == -1074 && self.mantissa.bit_len() > 1;
-            Float {
-                negative: self.negative,
-                mantissa: UBig::from(u8::from(up)),
-                exponent: -1074,
-            }
+            Self::new(self.negative, UBig::from(u8::from(up)), -1074)
         } else {
             self.clone().rounded(precision as u32)
         };
@@ -124,29 +127,13 @@ impl Float {
         let [a, b] = aligned(self, other);
         let exponent = self.exponent.min(other.exponent);
         if self.negative == other.negative {
-            return Self {
-                negative: self.negative,
-                mantissa: a + b,
-                exponent,
-            };
+            return Self::new(self.negative, a + b, exponent);
         }
         match a.cmp(&b) {
             // Rounding to nearest makes a sum of zero positive.
-            Ordering::Equal => Self {
-                negative: false,
-                mantissa: UBig::ZERO,
-                exponent: 0,
-            },
-            Ordering::Greater => Self {
-                negative: self.negative,
-                mantissa: a - b,
-                exponent,
-            },
-            Ordering::Less => Self {
-                negative: other.negative,
-                mantissa: b - a,
-                exponent,
-            },
+            Ordering::Equal => Self::new(false, UBig::ZERO, 0),
+            Ordering::Greater => Self::new(self.negative, a - b, exponent),
+            Ordering::Less => Self::new(other.negative, b - a, exponent),
         }
     }
 

@@ -103,12 +103,8 @@ impl Number {
         } else {
             (fraction | (1 << 52), biased - 1075)
         };
-        Some(Self::rounded(
-            value < 0.0,
-            UBig::from(mantissa),
-            exponent,
-            FLOAT_PRECISION,
-        ))
+        let mantissa = UBig::from(mantissa);
+        Some(Self::rounded(value < 0.0, mantissa, exponent, FLOAT_PRECISION))
     }
 
     /// Converts an integer exactly, with a precision of at least 64 bits.
@@ -139,15 +135,8 @@ impl Number {
 
     /// `±mantissa · 2^exponent` rounded to the precision.
     fn rounded(negative: bool, mantissa: UBig, exponent: i64, precision: u32) -> Self {
-        Self::from_float(
-            Float {
-                negative,
-                mantissa,
-                exponent,
-            }
-            .rounded(precision),
-            precision,
-        )
+        let float = Float::new(negative, mantissa, exponent);
+        Self::from_float(float.rounded(precision), precision)
     }
 
     /// Selects the most compact representation of a rounded float, and applies the exponent limit.
@@ -171,11 +160,7 @@ impl Number {
     fn float(&self) -> Option<Float> {
         match &self.kind {
             Kind::Small(value) => Some(Float::from_i64(*value)),
-            Kind::NegativeZero => Some(Float {
-                negative: true,
-                mantissa: UBig::ZERO,
-                exponent: 0,
-            }),
+            Kind::NegativeZero => Some(Float::new(true, UBig::ZERO, 0)),
             Kind::Big(float) => Some(Float::clone(float)),
             Kind::Infinite(_) => None,
         }
@@ -244,13 +229,8 @@ impl Number {
             Kind::Small(value) => *value as f64,
             Kind::NegativeZero => -0.0,
             Kind::Big(float) => float.to_f64(),
-            Kind::Infinite(negative) => {
-                if *negative {
-                    f64::NEG_INFINITY
-                } else {
-                    f64::INFINITY
-                }
-            }
+            Kind::Infinite(true) => f64::NEG_INFINITY,
+            Kind::Infinite(false) => f64::INFINITY,
         }
     }
 
@@ -309,12 +289,8 @@ impl Number {
     pub(crate) fn equality_key(&self) -> String {
         match &self.kind {
             Kind::Big(float) if float.exponent >= 0 => {
-                format!(
-                    "{}{:x}p{}",
-                    if float.negative { "-" } else { "" },
-                    float.mantissa,
-                    float.exponent
-                )
+                let sign = if float.negative { "-" } else { "" };
+                format!("{sign}{:x}p{}", float.mantissa, float.exponent)
             }
             _ => self.to_string(),
         }

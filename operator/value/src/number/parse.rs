@@ -50,11 +50,7 @@ fn finite(negative: bool, text: &str) -> Option<Number> {
     if (tens + digits.len() as i64).abs().max(twos.abs()) > EXPONENT_LIMIT || tens < -2 * EXPONENT_LIMIT {
         return None;
     }
-    let binary = Float {
-        negative,
-        mantissa: digits.parse::<UBig>().ok()?,
-        exponent: tens + twos,
-    };
+    let binary = Float::new(negative, digits.parse::<UBig>().ok()?, tens + twos);
     let fives = power_of_five(tens.unsigned_abs() as u32);
     let value = if tens < 0 {
         binary.divide(&fives, TEXT_PRECISION)

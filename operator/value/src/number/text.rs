@@ -63,10 +63,8 @@ pub(super) fn decimal(number: &Number, digits: Digits) -> Option<(String, i64)> 
         Digits::Places(count) => nearest_multiple(&float, -signed(count)),
     };
     if multiple.is_zero() {
-        return Some((
-            String::new(),
-            if decimal_point(&float) == place { place } else { 0 },
-        ));
+        let point = if decimal_point(&float) == place { place } else { 0 };
+        return Some((String::new(), point));
     }
     let mut text = multiple.to_string();
     let point = place + text.len() as i64;
@@ -149,14 +147,12 @@ fn coarsest_multiple(float: &Float, precision: u32) -> (UBig, i64) {
                 (&neighbors.below).min(&neighbors.above)
             };
             if *distance < tolerance || *distance == tolerance && spare_bits > 0 {
-                return (
-                    if truncate {
-                        neighbors.floor
-                    } else {
-                        neighbors.nearest()
-                    },
-                    place,
-                );
+                let multiple = if truncate {
+                    neighbors.floor
+                } else {
+                    neighbors.nearest()
+                };
+                return (multiple, place);
             }
             // Terraform never rounds up if a shorter candidate is the excluded end of the interval.
             truncate |= neighbors.above == tolerance;

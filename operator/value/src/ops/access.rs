@@ -111,14 +111,12 @@ pub fn has_index(collection: &Value, key: &Value) -> Value {
                 (_, Some(index)) => Some(collection.as_items().is_some_and(|items| index < items.len())),
             }
         }
-        (Data::List(..) | Data::Tuple(_), Data::Unknown(Type::Number | Type::Dynamic, _))
-        | (
-            Data::Unknown(Type::List(_) | Type::Tuple(_), _),
+        (
+            Data::List(..) | Data::Tuple(_) | Data::Unknown(Type::List(_) | Type::Tuple(_), _),
             Data::Unknown(Type::Number | Type::Dynamic, _),
         )
-        | (Data::Map(..) | Data::Object(_), Data::Unknown(Type::String | Type::Dynamic, _))
         | (
-            Data::Unknown(Type::Map(_) | Type::Object(_), _),
+            Data::Map(..) | Data::Object(_) | Data::Unknown(Type::Map(_) | Type::Object(_), _),
             Data::Unknown(Type::String | Type::Dynamic, _),
         )
         | (Data::Unknown(Type::Map(_), _), Data::String(_)) => None,
@@ -194,11 +192,9 @@ pub fn length(value: &Value) -> Value {
         Data::Set(_, items) if items.len() <= 1 || value.is_wholly_known() => exact(items.len()),
         Data::Set(_, items) => unknown_refined(Type::Number, length_bounds(1, Some(items.len() as u64))),
         Data::Unknown(Type::List(_) | Type::Set(_) | Type::Map(_), _) => {
-            let refinement = range(value);
-            unknown_refined(
-                Type::Number,
-                length_bounds(refinement.length_min.unwrap_or(0), refinement.length_max),
-            )
+            let known = range(value);
+            let bounds = length_bounds(known.length_min.unwrap_or(0), known.length_max);
+            unknown_refined(Type::Number, bounds)
         }
         Data::Unknown(..) => unknown_refined(Type::Number, length_bounds(0, None)),
         Data::Null(_) | Data::Bool(_) | Data::Number(_) | Data::String(_) => exact(0),

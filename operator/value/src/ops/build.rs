@@ -1,28 +1,26 @@
 //! Builds collections whose element type is inferred from the elements.
 
-use std::{collections::BTreeMap, sync::Arc};
+use std::{collections::BTreeMap, iter::zip, sync::Arc};
 
 use crate::{Data, Type, Value};
 
 /// Builds a list, or returns `None` if the elements have different types. Dynamic unknowns and nulls match any type. An
 /// empty list has a dynamic element type.
 pub fn list_of(items: Vec<Value>) -> Option<Value> {
-    let element = common_type(items.iter())?;
-    let items = items
-        .into_iter()
-        .map(|item| with_element_type(item, &element))
-        .collect();
-    Some(Value::list(element, items))
+    homogeneous(items).map(|(element, items)| Value::list(element, items))
 }
 
 /// Like [`list_of`], but builds a set.
 pub fn set_of(items: Vec<Value>) -> Option<Value> {
+    homogeneous(items).map(|(element, items)| Value::set(element, items))
+}
+
+/// Returns the common type, and the items with that type.
+fn homogeneous(items: Vec<Value>) -> Option<(Type, Vec<Value>)> {
     let element = common_type(items.iter())?;
-    let items = items
-        .into_iter()
-        .map(|item| with_element_type(item, &element))
-        .collect();
-    Some(Value::set(element, items))
+    let typed = items.into_iter().map(|item| with_element_type(item, &element));
+    let items = typed.collect();
+    Some((element, items))
 }
 
 /// Like [`list_of`], but builds a map. The keys must be in NFC.
@@ -54,10 +52,7 @@ fn has_type(item: &Value, ty: &Type) -> bool {
         | (Data::Map(item, _), Type::Map(ty)) => *item == **ty,
         (Data::Tuple(items), Type::Tuple(types)) => {
             items.len() == types.len()
-                && items
-                    .iter()
-                    .zip(types.iter())
-                    .all(|(item, ty)| has_exact_type(item, ty))
+                && zip(items.iter(), types.iter()).all(|(item, ty)| has_exact_type(item, ty))
         }
         (Data::Object(attrs), Type::Object(object)) => {
             attrs.len() == object.attrs().len()

@@ -129,21 +129,12 @@ pub fn conforms(actual: &Type, expected: &Type) -> bool {
         | (Type::Set(actual), Type::Set(expected))
         | (Type::Map(actual), Type::Map(expected)) => conforms(actual, expected),
         (Type::Tuple(actual), Type::Tuple(expected)) => {
-            actual.len() == expected.len()
-                && actual
-                    .iter()
-                    .zip(expected.iter())
-                    .all(|(actual, expected)| conforms(actual, expected))
+            actual.len() == expected.len() && zip(actual.iter(), expected.iter()).all(|(a, b)| conforms(a, b))
         }
         (Type::Object(actual), Type::Object(expected)) => {
             actual.attrs().len() == expected.attrs().len()
-                && actual
-                    .attrs()
-                    .iter()
-                    .zip(expected.attrs())
-                    .all(|(actual, expected)| {
-                        actual.name == expected.name && conforms(&actual.ty, &expected.ty)
-                    })
+                && zip(actual.attrs(), expected.attrs())
+                    .all(|(a, b)| a.name == b.name && conforms(&a.ty, &b.ty))
         }
         _ => actual == expected,
     }
@@ -162,19 +153,12 @@ pub(crate) fn value_conforms(value: &Value, expected: &Type) -> bool {
         | (Data::Map(actual, _), Type::Map(expected)) => conforms(actual, expected),
         (Data::Tuple(items), Type::Tuple(expected)) => {
             items.len() == expected.len()
-                && items
-                    .iter()
-                    .zip(expected.iter())
-                    .all(|(item, expected)| value_conforms(item, expected))
+                && zip(items.iter(), expected.iter()).all(|(item, ty)| value_conforms(item, ty))
         }
         (Data::Object(attrs), Type::Object(expected)) => {
             attrs.len() == expected.attrs().len()
-                && attrs
-                    .iter()
-                    .zip(expected.attrs())
-                    .all(|((name, item), expected)| {
-                        *name == expected.name && value_conforms(item, &expected.ty)
-                    })
+                && zip(attrs.iter(), expected.attrs())
+                    .all(|((name, item), attr)| *name == attr.name && value_conforms(item, &attr.ty))
         }
         _ => false,
     }

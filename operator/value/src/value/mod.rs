@@ -142,11 +142,8 @@ impl Value {
 
     /// A map. Keys are normalized to NFC, and the last of any duplicates wins.
     pub fn map<K: AsRef<str>>(element: Type, entries: impl IntoIterator<Item = (K, Value)>) -> Self {
-        let entries = entries
-            .into_iter()
-            .map(|(key, value)| (nfc(key.as_ref()), value))
-            .collect();
-        Data::Map(element, Entries::new(entries)).into()
+        let entries = entries.into_iter().map(|(key, value)| (nfc(key.as_ref()), value));
+        Self::map_of(element, entries.collect())
     }
 
     /// A map whose keys are already in NFC.
@@ -161,11 +158,8 @@ impl Value {
 
     /// An object. Names are normalized to NFC, and the last of any duplicates wins.
     pub fn object<K: AsRef<str>>(attrs: impl IntoIterator<Item = (K, Value)>) -> Self {
-        let attrs = attrs
-            .into_iter()
-            .map(|(name, value)| (nfc(name.as_ref()), value))
-            .collect();
-        Data::Object(Entries::new(attrs)).into()
+        let attrs = attrs.into_iter().map(|(name, value)| (nfc(name.as_ref()), value));
+        Self::object_of(attrs.collect())
     }
 
     /// Like [`Value::object`], but does not copy names that are already in NFC.

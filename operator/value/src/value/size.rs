@@ -67,22 +67,12 @@ impl Value {
                 items.iter().map(|item| NODE_BYTES + item.own_size()).sum()
             }
             Data::Map(_, entries) | Data::Object(entries) if Arc::strong_count(entries) == 1 => {
-                let key = |key: &Arc<str>| {
-                    if Arc::strong_count(key) == 1 {
-                        key.len() as u64
-                    } else {
-                        0
-                    }
-                };
-                entries
-                    .iter()
-                    .map(|(name, item)| NODE_BYTES + key(name) + item.own_size())
-                    .sum::<u64>()
-                    + if entries.is_empty() {
-                        0
-                    } else {
-                        Self::MAP_OVERHEAD as u64
-                    }
+                let sizes = entries.iter().map(|(key, item)| {
+                    let is_owned = Arc::strong_count(key) == 1;
+                    NODE_BYTES + item.own_size() + if is_owned { key.len() as u64 } else { 0 }
+                });
+                let overhead = if entries.is_empty() { 0 } else { Self::MAP_OVERHEAD };
+                sizes.sum::<u64>() + overhead as u64
             }
             _ => 0,
         }
