@@ -26,14 +26,10 @@ pub(super) fn of_plan(checks: &BTreeMap<String, Check>) -> Json {
     for (address, check) in checks {
         let CheckAddresses { declared, object } = addresses(address);
         let display = declared["to_display"].as_str().unwrap_or_default().to_owned();
-        let Check {
-            status,
-            problems,
-            vacant,
-        } = check;
+        let status = check.status;
         let mut instance = json!({ "address": object, "status": status.as_str() });
-        if !problems.is_empty() {
-            let mut problems: Vec<&String> = problems.iter().collect();
+        if !check.problems.is_empty() {
+            let mut problems: Vec<&String> = check.problems.iter().collect();
             problems.sort_unstable();
             instance["problems"] = problems
                 .into_iter()
@@ -42,9 +38,9 @@ pub(super) fn of_plan(checks: &BTreeMap<String, Check>) -> Json {
         }
         let (_, worst, instances) = by_declaration
             .entry(display)
-            .or_insert_with(|| (declared, *status, Vec::new()));
-        *worst = worst.worse(*status);
-        if !vacant {
+            .or_insert_with(|| (declared, status, Vec::new()));
+        *worst = worst.worse(status);
+        if !check.vacant {
             instances.push(instance);
         }
     }

@@ -5,7 +5,7 @@ use std::{
     fmt,
 };
 
-use serde_json::Value as Json;
+use serde_json::{Map, Value as Json};
 
 const MAX_VALUE_CHARS: usize = 200;
 /// A shorter string occurs in too many unrelated values to count as a copy.
@@ -29,16 +29,10 @@ pub struct Difference {
 
 impl fmt::Display for Difference {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Self {
-            subject,
-            path,
-            terraform,
-            ashlar,
-            ..
-        } = self;
         write!(
             f,
-            "{subject}: {path}: Terraform has {terraform}, Ashlar has {ashlar}"
+            "{}: {}: Terraform has {}, Ashlar has {}",
+            self.subject, self.path, self.terraform, self.ashlar
         )
     }
 }
@@ -237,11 +231,7 @@ impl<'a> ValueNode<'a> {
         match self.value {
             Some(Json::Array(list)) => (0..list.len()).map(Step::Index).collect(),
             Some(Json::Object(object)) => {
-                let unknown = self
-                    .unknown
-                    .as_object()
-                    .into_iter()
-                    .flat_map(|unknown| unknown.keys());
+                let unknown = self.unknown.as_object().into_iter().flat_map(Map::keys);
                 object.keys().chain(unknown).map(|key| Step::Key(key)).collect()
             }
             _ => Vec::new(),
@@ -297,11 +287,8 @@ impl Comparison<'_> {
             let is_masked =
                 is_masked || texts.any(|text| self.secrets.iter().any(|secret| text.contains(secret)));
             let masked = [SENSITIVE, "a different value"].map(str::to_owned);
-            return self.report(
-                path,
-                if is_masked { masked } else { shorten(descriptions) },
-                false,
-            );
+            let descriptions = if is_masked { masked } else { shorten(descriptions) };
+            return self.report(path, descriptions, false);
         }
         let steps = BTreeSet::from_iter(nodes.into_iter().flat_map(ValueNode::steps));
         let marks = nodes.map(|node| node.sensitive[0] == true);

@@ -32,6 +32,7 @@ pub(crate) use invocations::action_schema_of;
 pub use plan::{plan_json, whole_plan_json};
 pub use redacted::{RedactedChange, redacted_changes};
 pub use state::state_json;
+pub(super) use state::unreadable_object;
 #[doc(hidden)]
 pub use {self::is_visible as is_of_interest, crate::model::parse_check_address as declaration};
 

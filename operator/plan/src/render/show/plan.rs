@@ -21,9 +21,7 @@ use crate::{Action, Change, Mode, Plan, Schemas};
 /// Converts a plan to format 1.2, without `configuration`, `prior_state` and `relevant_attributes`. **The result
 /// contains sensitive values in plain text**, and must never reach a status, an event or a log.
 pub fn plan_json(plan: &Plan, schemas: &Schemas) -> Json {
-    let changes = sorted_by_depth(&plan.changes).into_iter();
-    let changes: Vec<Json> = changes
-        .filter(|change| !is_data_source_removal(change))
+    let changes: Vec<Json> = listed_changes(&plan.changes)
         .map(|change| {
             let mut out = change::resource_change(change, schemas);
             if let (Some(block), None) = (plan.generated.get(&change.address), change.deposed) {
@@ -35,11 +33,8 @@ pub fn plan_json(plan: &Plan, schemas: &Schemas) -> Json {
     // Only a refresh-only plan lists a pure move as drift. Other plans list it as a change.
     let is_listed =
         |change: &&Change| plan.options.mode == Mode::RefreshOnly || change.action != Action::NoOp;
-    let drift = sorted_by_depth(&plan.drift)
-        .into_iter()
-        .filter(|change| !is_data_source_removal(change))
-        .filter(is_listed);
-    let drift: Vec<Json> = drift
+    let drift: Vec<Json> = listed_changes(&plan.drift)
+        .filter(is_listed)
         .map(|change| change::resource_change(change, schemas))
         .collect();
     let outputs: Json = plan
@@ -91,11 +86,13 @@ fn is_applyable(plan: &Plan) -> bool {
         || rewritten && !plan.errored && (has_data(&plan.previous_state) || has_data(&plan.prior_state))
 }
 
-/// Terraform lists the changes of shallower modules first.
-fn sorted_by_depth(changes: &[Change]) -> Vec<&Change> {
+/// Terraform lists the changes of shallower modules first, and omits the removals of data sources.
+fn listed_changes(changes: &[Change]) -> impl Iterator<Item = &Change> {
     let mut changes: Vec<&Change> = changes.iter().collect();
     changes.sort_by_key(|change| change.address.resource.module.0.len());
     changes
+        .into_iter()
+        .filter(|change| !is_data_source_removal(change))
 }
 
 /// Like [`plan_json`], but with all fields of `terraform show -json`. **It also contains sensitive values in plain
@@ -104,10 +101,8 @@ pub fn whole_plan_json(plan: &Plan, config: &Tree, schemas: &Schemas) -> Result<
     let mut json = plan_json(plan, schemas);
     // A variable without a stored value shows its default, even if it is ephemeral.
     for (name, variable) in &config.root().variables {
-        if let Some(default) = variable
-            .default
-            .as_ref()
-            .filter(|_| !plan.given.contains_key(name))
+        if let Some(default) = &variable.default
+            && !plan.given.contains_key(name)
         {
             json["variables"][&**name] = json!({ "value": tree::known(default) });
         }

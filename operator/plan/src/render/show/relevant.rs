@@ -15,7 +15,7 @@ use ashlar_addr::{Module as ModuleAddr, ModuleInstance, Resource, ResourceInstan
 use ashlar_config::{ResourceConfig, Tree};
 use ashlar_eval::{Reference, Subject, block_references, nested_bodies, references, static_items};
 use ashlar_syntax::{Body, Expr, Step};
-use ashlar_value::schema::{Block, Nesting};
+use ashlar_value::schema::Block;
 use serde_json::{Value as Json, json};
 
 use super::find_schema;
@@ -173,12 +173,8 @@ impl<'a> Search<'a> {
 
     /// Queues the references in the definition of the referenced value.
     fn follow(&mut self, scoped: ScopedReference<'a>) {
-        let ScopedReference {
-            module,
-            enclosing,
-            reference,
-        } = scoped;
-        match (reference.subject, enclosing) {
+        let (module, reference) = (scoped.module, scoped.reference);
+        match (reference.subject, scoped.enclosing) {
             (_, Some(resource)) => self.visit_symbol(&module, Symbol::Repetition(resource)),
             (Subject::Resource(resource), _) => self.visit_resource(&module, &resource, reference.remaining),
             (Subject::Module { call, output }, _) => {
@@ -196,12 +192,8 @@ impl<'a> Search<'a> {
             (Symbol::Variable(_), Some((_, parent))) => ModuleInstance(parent.into()),
             _ => module.clone(),
         };
-        for expr in self
-            .definitions
-            .get(&(module.config(), symbol))
-            .into_iter()
-            .flatten()
-        {
+        let exprs = self.definitions.get(&(module.config(), symbol));
+        for expr in exprs.into_iter().flatten() {
             self.add(&scope, None, references(expr).0);
         }
     }
@@ -223,37 +215,27 @@ fn references_at<'a>(bodies: &[&'a Body], schema: &'a Block, steps: &[Step]) -> 
     // The name of a repeatable block does not narrow the selection.
     let narrows = |name: &str| {
         let nested = schema.blocks.get(name);
-        nested.is_none_or(|nested| matches!(nested.nesting, Nesting::Single | Nesting::Group))
+        nested.is_none_or(|nested| nested.nesting.is_one())
     };
     let mut names = steps.iter().map_while(trim::name).zip(1..);
     let Some((name, consumed)) = names.find(|(name, _)| narrows(name)) else {
-        return Some(
-            bodies
-                .iter()
-                .flat_map(|body| block_references(body, schema).0)
-                .collect(),
-        );
+        let all = bodies.iter().flat_map(|body| block_references(body, schema).0);
+        return Some(all.collect());
     };
     let Some(nested) = schema.blocks.get(&*name) else {
         let arguments = bodies.iter().flat_map(|body| static_items(body, schema).0);
         let selected = arguments.filter(|argument| *argument.name.name == *name);
-        return Some(
-            selected
-                .flat_map(|argument| references(&argument.expr).0)
-                .collect(),
-        );
+        let results = selected.flat_map(|argument| references(&argument.expr).0);
+        return Some(results.collect());
     };
     let (inner, generators): (Vec<_>, Vec<_>) = bodies
         .iter()
         .map(|body| nested_bodies(body, schema, &name))
         .unzip();
     let mut results = references_at(&inner.concat(), &nested.block, steps.get(consumed..)?)?;
-    results.extend(
-        generators
-            .into_iter()
-            .flatten()
-            .flat_map(|expr| references(expr).0),
-    );
+    for expr in generators.into_iter().flatten() {
+        results.extend(references(expr).0);
+    }
     Some(results)
 }
 

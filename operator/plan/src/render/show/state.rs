@@ -47,6 +47,10 @@ pub fn state_json(state: &State, schemas: &Schemas) -> Result<Json, Diags> {
     Ok(out)
 }
 
+pub(crate) fn unreadable_object(address: &ResourceInstance, detail: String) -> Diags {
+    Diags::from(Diag::error("Failed to read state", detail).or_address(address))
+}
+
 fn resource(
     state: &State,
     schemas: &Schemas,
@@ -54,16 +58,14 @@ fn resource(
     deposed: Option<DeposedKey>,
     object: &Object,
 ) -> Result<Json, Diags> {
-    let error = |detail: String| Diags::from(Diag::error("Failed to read state", detail).or_address(address));
     let provider = state
         .resources
         .get(&address.resource)
         .map(|resource| &resource.provider.provider);
     let schema = provider.and_then(|provider| find_schema(provider, &address.resource.resource, schemas));
     let (Some(provider), Some(schema)) = (provider, schema) else {
-        return Err(error(format!(
-            "Cannot decode {address} because its schema is not available."
-        )));
+        let detail = format!("Cannot decode {address} because its schema is not available.");
+        return Err(unreadable_object(address, detail));
     };
     if object.schema_version != schema.version {
         let detail = format!(
@@ -71,7 +73,7 @@ fn resource(
              refresh-only plan to upgrade the state.",
             object.schema_version, schema.version
         );
-        return Err(error(detail));
+        return Err(unreadable_object(address, detail));
     }
     let value =
         decode_object(object, schema).map_err(|errors| errors.map(|error| error.or_address(address)))?;

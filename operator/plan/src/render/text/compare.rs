@@ -185,15 +185,10 @@ impl Position<'_> {
         }
         if new.is_some_and(|new| !new.is_known()) {
             let placeholder = match shape {
-                Shape::Declared(
-                    Nesting::Single | Nesting::Group,
-                    Members {
-                        attributes,
-                        blocks: None,
-                    },
-                ) => Some(Value::shared_object(
-                    attributes.keys().map(|name| (name, Value::dynamic())),
-                )),
+                Shape::Declared(nesting, members) if nesting.is_one() && members.blocks.is_none() => {
+                    let names = members.attributes.keys();
+                    Some(Value::shared_object(names.map(|name| (name, Value::dynamic()))))
+                }
                 _ => None,
             };
             let replaced = old.map(|_| Box::new(self.compare([old, placeholder.as_ref()], shape)));
@@ -323,12 +318,8 @@ impl Position<'_> {
         }
         let unknown = new.filter(|new| !new.is_known());
         let unknown = unknown.map(|_| self.node(Sign::of(sides, |_, _| false), Form::Unknown(None)));
-        Some(
-            unknown
-                .into_iter()
-                .chain(self.children(sides, shape, kind))
-                .collect(),
-        )
+        let children = self.children(sides, shape, kind);
+        Some(unknown.into_iter().chain(children).collect())
     }
 }
 

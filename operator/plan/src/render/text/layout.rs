@@ -34,14 +34,12 @@ pub(super) fn print(node: &Node, view: View, painter: Painter) -> String {
     };
     let expanded = matches!(view, View::Import | View::Plain(_));
     let level = if let View::Plain(level) = view { level } else { 0 };
-    page.value(
-        &Place {
-            node,
-            parent: None,
-            expanded,
-        },
-        level,
-    );
+    let root = Place {
+        node,
+        parent: None,
+        expanded,
+    };
+    page.value(&root, level);
     page.out
 }
 
@@ -317,11 +315,8 @@ impl Page {
                 false => "stops being sensitive, and later plans show it",
             };
             let title = self.painter.yellow("Warning");
-            self.line(
-                level,
-                Sign::Same,
-                &format!("# {title}: on apply, this value {effect}"),
-            );
+            let text = format!("# {title}: on apply, this value {effect}");
+            self.line(level, Sign::Same, &text);
             self.out
                 .extend(warning.same_value.then_some(" (its content is unchanged)"));
         }

@@ -3,7 +3,7 @@
 use std::fmt::Write as _;
 
 use ashlar_addr::{DeposedKey, ResourceInstance};
-use ashlar_diag::{Diag, Diags, Style};
+use ashlar_diag::{Diags, Style};
 use ashlar_state::{Object, State, Status, decode_object};
 
 use super::{
@@ -13,7 +13,7 @@ use super::{
     painter::Painter,
     resource::header,
 };
-use crate::{Schemas, model::find_schema};
+use crate::{Schemas, model::find_schema, render::show::unreadable_object};
 
 /// Renders the current object of an instance, with a trailing newline. Fails if it is missing or does not match its
 /// schema.
@@ -25,9 +25,7 @@ pub fn stored_object(
 ) -> Result<String, Diags> {
     let Some(object) = state.current(address) else {
         let detail = format!("{address} is not in the state.");
-        return Err(Diag::error("Failed to read state", detail)
-            .or_address(address)
-            .into());
+        return Err(unreadable_object(address, detail));
     };
     let body = body(state, address, object, schemas, style)?;
     Ok(format!(
@@ -99,9 +97,7 @@ fn body(
             "Schema version {} is not available to decode {address}. Apply a refresh-only plan to upgrade the state.",
             object.schema_version
         );
-        return Err(Diag::error("Failed to read state", detail)
-            .or_address(address)
-            .into());
+        return Err(unreadable_object(address, detail));
     };
     let value =
         decode_object(object, schema).map_err(|errors| errors.map(|error| error.or_address(address)))?;

@@ -7,9 +7,9 @@ use std::collections::BTreeMap;
 
 use ashlar_addr::{Constraints, LocalProvider, Module as ModuleAddr, Provider};
 use ashlar_config::{Module, ModuleCall, ProviderBlock, Tree};
-use serde_json::{Value as Json, json};
+use serde_json::Value as Json;
 
-use super::{expression::arguments, set_nonempty};
+use super::{expression::arguments, object};
 use crate::Schemas;
 
 /// The provider configurations of all modules.
@@ -78,19 +78,15 @@ impl Providers {
         members.sort_by_key(|(path, _)| path.0.len());
         for (path, member) in members {
             let versions = member.module.requirements();
-            for (local, (provider, binding)) in
-                bindings(&member.module, tree.call(path).map(|(_, call)| call))
-            {
+            let call = tree.call(path).map(|(_, call)| call);
+            for (local, (provider, binding)) in bindings(&member.module, call) {
                 let key = key_of(&local, path);
-                let target = result
-                    .inherited(path, &local, &provider, &binding)
-                    .unwrap_or_else(|| {
-                        result.entries.insert(
-                            key.clone(),
-                            binding.entry(path, &local, &provider, versions.get(&provider), schemas),
-                        );
-                        key.clone()
-                    });
+                let inherited = result.inherited(path, &local, &provider, &binding);
+                let target = inherited.unwrap_or_else(|| {
+                    let entry = binding.entry(path, &local, &provider, versions.get(&provider), schemas);
+                    result.entries.insert(key.clone(), entry);
+                    key.clone()
+                });
                 result.resolved.insert(key, (provider, target));
             }
         }
@@ -139,23 +135,18 @@ impl Binding<'_> {
             Self::Alias(name) => (*name, None, versions),
             Self::Block(local, _) => (&*local.name, local.alias.as_deref(), versions),
         };
-        let mut out = json!({});
-        set_nonempty(&mut out, "name", name.into());
-        set_nonempty(&mut out, "full_name", provider.to_string().into());
-        set_nonempty(&mut out, "alias", alias.into());
-        set_nonempty(
-            &mut out,
-            "version_constraint",
-            versions.map(Constraints::canonical).into(),
-        );
-        set_nonempty(&mut out, "module_address", path.to_string().into());
-        if let (Self::Block(_, block), Some(schema)) = (self, schemas.get(provider)) {
-            set_nonempty(
-                &mut out,
-                "expressions",
-                arguments(&block.body, &schema.provider.block),
-            );
-        }
-        out
+        let expressions = match (self, schemas.get(provider)) {
+            (Self::Block(_, block), Some(schema)) => arguments(&block.body, &schema.provider.block),
+            _ => Json::Null,
+        };
+        let members = [
+            ("name", name.into()),
+            ("full_name", provider.to_string().into()),
+            ("alias", alias.into()),
+            ("version_constraint", versions.map(Constraints::canonical).into()),
+            ("module_address", path.to_string().into()),
+            ("expressions", expressions),
+        ];
+        object([], members)
     }
 }
