@@ -77,7 +77,8 @@ pub use notifier::{
     NotifierType,
 };
 pub use obstacle::{
-    ApprovalProgress, Obstacle, ObstacleEffect, Remover, approval_progress, plugin_command, shell_word,
+    ApprovalProgress, ID_PLACEHOLDER, Obstacle, ObstacleEffect, Remover, approval_progress, plugin_command,
+    shell_word,
 };
 pub use operation::{Operation, OperationPhase, OperationRef, OperationSpec, OperationStatus, OperationType};
 pub use plan::{HistoryLimits, Plan, PlanRef, PlanSpec};

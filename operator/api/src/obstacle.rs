@@ -5,6 +5,9 @@ use kube::KubeSchema;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
+/// Stands for the ID of an object in a suggested command. The plugin rejects it.
+pub const ID_PLACEHOLDER: &str = "<ID>";
+
 /// One reason for which a plan is not applied.
 #[derive(KubeSchema, Clone, Debug, Deserialize, Serialize, PartialEq)]
 #[serde(rename_all = "camelCase")]
@@ -14,7 +17,7 @@ pub struct Obstacle {
     pub effect: ObstacleEffect,
     /// Condition reason, such as `PolicyDenied` or `AwaitingWindow`.
     pub reason: String,
-    /// What is in the way.
+    /// Description of the obstacle.
     pub message: String,
     /// Who can remove the obstacle: an `Editor` of the Workspace or its source, an `Approver`, a `StateAdmin`, a cluster
     /// `Administrator`, a `Dependency` by becoming ready, or the `Operator` if it ends without a person.

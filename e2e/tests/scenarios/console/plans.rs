@@ -201,7 +201,7 @@ fn an_uncertain_change_has_two_complete_commands() -> Result<()> {
     browser.wait_for("#results h2", "Uncertain changes")?;
     let (name, namespace) = (kiln::NAME, &namespace.name);
     browser.open(&console.url(&format!("/namespaces/{namespace}/workspaces/{name}")))?;
-    for choice in ["--import ID", "--absent"] {
+    for choice in ["--import '<ID>'", "--absent"] {
         let command =
             format!(r#"kubectl ashlar resolve {name} 'kiln_pot.broker["b"]' {choice} -n {namespace}"#);
         browser.wait_for("#obstacles .command", &command)?;

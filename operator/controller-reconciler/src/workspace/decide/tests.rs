@@ -85,6 +85,7 @@ pub(crate) fn pending() -> Observation {
         settled: Vec::new(),
         operation: None,
         is_cancelled: false,
+        has_cancelled_hold: false,
         continues: Vec::new(),
         correction: Correction::Allowed,
         revision: None,

@@ -66,6 +66,8 @@ pub(crate) struct Observation {
     pub(crate) operation: Option<ObservedOperation>,
     /// Whether a user has cancelled the run.
     pub(crate) is_cancelled: bool,
+    /// Whether a cancellation has left a hold, which a request for a plan would end.
+    pub(crate) has_cancelled_hold: bool,
     /// If the state's copy of the holds is outdated, when to update it.
     pub(crate) store_holds_at: Option<Timestamp>,
     /// The digests of the interrupted plans whose approvals cover the pending one.

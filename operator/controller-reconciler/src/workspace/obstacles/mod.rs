@@ -58,9 +58,9 @@ impl Assessment {
     /// What would delay an apply that was approved now.
     pub(crate) fn delays(&self, observed: &Observation) -> Vec<String> {
         let delays = self.obstacles.iter().filter(|obstacle| {
-            obstacle.effect == Effect::Delay
-                && obstacle.stops != Stops::Readiness
-                && observed.mode != Mode::PlanOnly
+            let is_foreseen = matches!(obstacle.stops, Stops::Apply | Stops::Change)
+                || obstacle.reason == Reason::Suspended;
+            obstacle.effect == Effect::Delay && is_foreseen && observed.mode != Mode::PlanOnly
         });
         let messages = delays.map(|obstacle| truncate(&obstacle.message));
         Vec::from_iter(messages.take(MAX_DELAYS))
@@ -80,6 +80,8 @@ impl Assessment {
             Stops::Gate => has_plan && can_apply,
             Stops::Apply => has_work && can_apply,
             Stops::Change => has_work,
+            // Only a run finds the lock, and that knowledge expires between the attempts of a background run.
+            Stops::Locking { .. } => false,
             _ => true,
         });
         let listed = first.into_iter().chain(others).take(MAX_OBSTACLES);

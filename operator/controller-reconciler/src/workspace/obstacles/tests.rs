@@ -24,7 +24,7 @@ use crate::{
     workspace::{
         decide::{decide, tests::pending},
         decision::{Decision, Idle},
-        observation::{Correction, Failure, LockWait, ObservedSource},
+        observation::{Correction, Failure, Freshness, LockWait, ObservedSource},
     },
 };
 
@@ -307,10 +307,72 @@ fn an_uncertain_change_has_two_complete_commands() {
     assert_eq!(
         published(&observed)[0].commands,
         [
-            r#"kubectl ashlar resolve app 'kiln_pot.broker["b"]' --import ID -n team"#,
+            r#"kubectl ashlar resolve app 'kiln_pot.broker["b"]' --import '<ID>' -n team"#,
             r#"kubectl ashlar resolve app 'kiln_pot.broker["b"]' --absent -n team"#,
         ]
     );
+}
+
+#[test]
+fn no_command_ends_the_hold_of_a_cancellation() {
+    for (reason, has_hold, has_command) in [
+        (Reason::Cancelled, true, false),
+        (Reason::PlanFailed, true, false),
+        (Reason::PlanFailed, false, true),
+    ] {
+        let mut observed = auto();
+        fail(&mut observed, reason);
+        observed.has_cancelled_hold = has_hold;
+        let obstacle = published(&observed).remove(0);
+        assert_eq!(obstacle.commands.len(), usize::from(has_command), "{obstacle:?}");
+        assert_eq!(obstacle.remedy.contains("ends the hold"), has_hold);
+    }
+}
+
+#[test]
+fn a_failed_poll_is_listed_but_stops_nothing() {
+    let mut observed = auto();
+    observed.source = Some(ObservedSource {
+        error: Some(InputError::SourceFailed("The token has expired.".to_owned())),
+        retry_at: Some(later()),
+        ..ObservedSource::default()
+    });
+    assert!(proceeds(&observed));
+    observed.plan.as_mut().unwrap().standing = Standing::Applied;
+    assert_eq!(decide(&observed), Decision::Idle(Idle::InSync));
+    assert_eq!(published(&observed)[0].message, "The token has expired.");
+}
+
+#[test]
+fn a_first_fetch_is_not_a_failure() {
+    let mut observed = auto();
+    let error = InputError::SourceFailed("It is not fetched.".to_owned());
+    observed.inputs = Some(Err(error.clone()));
+    observed.source = Some(ObservedSource {
+        freshness: Freshness::Outdated,
+        error: Some(error),
+        ..ObservedSource::default()
+    });
+    assert!(matches!(decide(&observed), Decision::Fetch(_)));
+    let obstacle = published(&observed).remove(0);
+    assert_eq!(
+        (&*obstacle.reason, obstacle.removed_by),
+        ("Fetching", ashlar_api::Remover::Operator)
+    );
+    assert_eq!(assess(&observed).delays(&observed), [""; 0]);
+}
+
+#[test]
+fn a_lock_is_listed_only_while_it_stops_the_next_step() {
+    let mut observed = pending();
+    observed.lock = Some(LockWait {
+        lock: Box::default(),
+        until: later(),
+    });
+    assert_eq!(published(&observed), published(&pending()));
+    assert_eq!(assess(&observed).delays(&observed), [""; 0]);
+    approve(&mut observed);
+    assert_eq!(published(&observed)[0].reason, "LockHeld");
 }
 
 #[test]

@@ -292,9 +292,13 @@ fn describe_apply(conditions: &mut Conditions<'_>, decision: &Decision, status: 
     if let Some((reason @ (Reason::ApplyFailed | Reason::Interrupted), message)) = last_failure(status) {
         return conditions.set(APPLIED, False, reason, message);
     }
-    // A new plan does not repair a failed apply.
-    let still_failed =
-        standing(status) == Some(Standing::Pending) && conditions.previous(APPLIED, False).is_some();
+    // Neither a pending plan nor a state edit repairs a failed apply.
+    let plan = status
+        .plan
+        .as_ref()
+        .filter(|plan| plan.kind != PlanKind::Operation);
+    let still_failed = plan.is_none_or(|plan| plan.standing == Standing::Pending)
+        && conditions.previous(APPLIED, False).is_some();
     if still_failed || matches!(decision.subject(), Some(RunKind::Apply(_))) {
         return;
     }

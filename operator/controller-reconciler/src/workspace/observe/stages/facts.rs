@@ -79,6 +79,10 @@ pub(crate) fn collect(
             .current()
             .map(|operation| observe_operation(operation, resolved.inputs.as_ref())),
         is_cancelled: operations.is_cancelled,
+        has_cancelled_hold: status
+            .holds
+            .iter()
+            .any(|hold| hold.reason == Reason::Cancelled.as_str()),
         continues: take(&mut tracked.continues),
         inputs: resolved.inputs.clone(),
         source: tracked.source.take(),

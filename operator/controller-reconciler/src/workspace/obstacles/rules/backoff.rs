@@ -8,6 +8,9 @@ use crate::workspace::{
     obstacles::obstacle::{Event, Obstacle, Poll, Stops},
 };
 
+const ENDS_HOLD: &str =
+    "A request also ends the hold on cancelled changes, so the approval policy Auto can apply them.";
+
 pub(super) fn find(observed: &Observation) -> Vec<Obstacle> {
     let inputs = match (observed.task(), observed.task_inputs()) {
         (Task::Reencrypt | Task::Settle(_), _) => None,
@@ -18,8 +21,9 @@ pub(super) fn find(observed: &Observation) -> Vec<Obstacle> {
     let failure = observed.failure.as_ref();
     let failure = failure.filter(|failure| failure.inputs == inputs && failure.until > observed.now);
     Vec::from_iter(failure.map(|failure| {
+        let is_cancelled = failure.reason == Reason::Cancelled;
         let (effect, remedy) = match failure.reason {
-            Reason::Cancelled => (Effect::Deny, "To continue now, request a new plan."),
+            Reason::Cancelled => (Effect::Deny, "Wait for the next plan, or request one now."),
             reason if is_permanent(reason) => (
                 Effect::Deny,
                 "Fix the cause. If that changes no input, request a new plan.",
@@ -29,13 +33,13 @@ pub(super) fn find(observed: &Observation) -> Vec<Obstacle> {
                 "Fix the cause. The operator retries, or you can request a new plan now.",
             ),
         };
+        let (remedy, command) = match is_cancelled || observed.has_cancelled_hold {
+            true => (format!("{remedy} {ENDS_HOLD}"), None),
+            false => (remedy.to_owned(), Some(observed.command("reconcile", &[]))),
+        };
         Obstacle {
-            is_complete: failure.reason != Reason::Cancelled,
-            commands: Vec::from_iter(
-                observed
-                    .is_converging()
-                    .then(|| observed.command("reconcile", &[])),
-            ),
+            is_complete: !is_cancelled,
+            commands: Vec::from_iter(command.filter(|_| observed.is_converging())),
             until: Some(failure.until),
             event: Event::None,
             poll: Poll::At(failure.until),

@@ -50,7 +50,10 @@ fn describe(observed: &Observation, hold: &Hold, changes: &ChangeSet) -> Obstacl
         ),
         Some(Reason::Cancelled) => (
             format!("The plan has changes that were cancelled{user}: {list}."),
-            &*format!("`{}` ends this hold.", observed.command("reconcile", &[])),
+            &*format!(
+                "`{}` ends this hold, and leaves the decision to the approval policy.",
+                observed.command("reconcile", &[])
+            ),
         ),
         Some(Reason::StateEdited) => (
             format!("After a state edit{user}, the plan would {list}."),

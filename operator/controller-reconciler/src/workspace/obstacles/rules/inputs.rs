@@ -1,20 +1,42 @@
 //! Nothing is planned without the source and every input.
 
-use ashlar_api::{ObstacleEffect as Effect, Remover};
+use ashlar_api::{ObstacleEffect as Effect, Reason, Remover};
 use ashlar_controller_model::inputs::InputError;
 
 use crate::{
     resolve::outputs::UNREADABLE,
     workspace::{
-        observation::Observation,
-        obstacles::obstacle::{Event, Obstacle, Poll, Stops},
+        observation::{Freshness, Observation},
+        obstacles::obstacle::{Event, Obstacle, Poll, Report, Stops},
     },
 };
 
 pub(super) fn find(observed: &Observation) -> Vec<Obstacle> {
-    let Some(Err(error)) = observed.task_inputs() else {
-        return Vec::new();
+    let source = observed.source.as_ref().filter(|_| observed.is_converging());
+    let is_unfetched =
+        source.is_some_and(|source| source.freshness == Freshness::Outdated && source.retry_at.is_none());
+    let obstacle = match (
+        observed.task_inputs(),
+        source.and_then(|source| source.error.as_ref()),
+    ) {
+        (Some(Err(InputError::SourceFailed(message))), _) if is_unfetched => Obstacle {
+            report: Report::Progressing,
+            event: Event::None,
+            ..Obstacle::delay(Stops::Task, Reason::Fetching, message)
+                .remedy(Remover::Operator, "Wait for the fetch.")
+        },
+        (Some(Err(error)), _) => of_error(observed, error),
+        // The last revision can still be planned, but no newer one arrives.
+        (Some(Ok(_)), Some(error)) if !observed.deleting => Obstacle {
+            stops: Stops::Nothing,
+            ..of_error(observed, error)
+        },
+        _ => return Vec::new(),
     };
+    vec![obstacle]
+}
+
+fn of_error(observed: &Observation, error: &InputError) -> Obstacle {
     let is_absent = matches!(error, InputError::Missing(message) if !message.contains(UNREADABLE));
     let (effect, remedy) = match error {
         InputError::Missing(_) if !is_absent => (
@@ -29,7 +51,7 @@ pub(super) fn find(observed: &Observation) -> Vec<Obstacle> {
             "Check spec.source and its credentials. The operator retries.",
         ),
     };
-    vec![Obstacle {
+    Obstacle {
         is_complete: !is_absent,
         event: match error {
             InputError::SourceFailed(_) => Event::None,
@@ -41,5 +63,5 @@ pub(super) fn find(observed: &Observation) -> Vec<Obstacle> {
         },
         ..Obstacle::new(effect, Stops::Task, error.reason(), error.to_string())
             .remedy(Remover::Editor, remedy)
-    }]
+    }
 }

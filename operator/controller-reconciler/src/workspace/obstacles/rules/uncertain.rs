@@ -1,6 +1,6 @@
 //! A change whose outcome is unknown may have created a resource. An apply could create it again, and a deletion would lose it.
 
-use ashlar_api::{ObstacleEffect as Effect, PlanKind, Reason, Remover, SETTLED};
+use ashlar_api::{ID_PLACEHOLDER, ObstacleEffect as Effect, PlanKind, Reason, Remover, SETTLED};
 use ashlar_controller_model::message::join_truncated;
 
 use crate::workspace::{
@@ -33,12 +33,12 @@ pub(super) fn find(observed: &Observation) -> Vec<Obstacle> {
         .take(MAX_ADDRESSES)
         .map(String::as_str)
         .flat_map(|address| {
-            [&[address, "--import", "ID"][..], &[address, "--absent"]]
+            [&[address, "--import", ID_PLACEHOLDER][..], &[address, "--absent"]]
                 .map(|arguments| observed.command("resolve", arguments))
         });
     let remedy = format!(
-        "Resolve each: import it with its ID if it exists, or else record it as absent. Alternatively, list the addresses that you have \
-         checked in the {SETTLED} annotation."
+        "Run kubectl ashlar resolve once for each: with --import and its ID if it exists, or else with --absent. Alternatively, list \
+         the addresses that you have checked in the {SETTLED} annotation."
     );
     vec![Obstacle {
         commands: commands.collect(),

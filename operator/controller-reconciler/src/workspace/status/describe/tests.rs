@@ -252,7 +252,7 @@ fn a_periodic_plan_changes_no_condition() {
 }
 
 #[test]
-fn a_new_plan_does_not_hide_that_the_last_apply_failed() {
+fn only_an_applied_or_empty_plan_ends_the_failure_of_an_apply() {
     let mut status = failed("ApplyFailed");
     describe(
         &mut status,
@@ -261,14 +261,24 @@ fn a_new_plan_does_not_hide_that_the_last_apply_failed() {
         1,
     );
     status.last_failure = None;
-    status.plan = self::status(Standing::Pending).plan;
     let waiting = decide(&pending());
-    describe(&mut status, &pending(), &waiting, 1);
-    assert!(
-        summary(&status).contains("Applied=False/ApplyFailed"),
-        "{}",
-        summary(&status)
-    );
+    for (latest, is_failed) in [
+        (Some((PlanKind::Apply, Standing::Pending)), true),
+        (None, true),
+        (Some((PlanKind::Operation, Standing::Applied)), true),
+        (Some((PlanKind::Apply, Standing::Empty)), false),
+    ] {
+        status.plan = latest.map(|(kind, standing)| ashlar_api::PlanStatus {
+            kind,
+            ..plan("sha256:aa", standing)
+        });
+        describe(&mut status, &pending(), &waiting, 1);
+        assert_eq!(
+            summary(&status).contains("Applied=False/ApplyFailed"),
+            is_failed,
+            "{latest:?}"
+        );
+    }
 }
 
 #[track_caller]
