@@ -162,7 +162,7 @@ pub struct ReadRequest<'a> {
 }
 
 /// The result of refreshing an object.
-#[derive(Clone)]
+#[derive(Clone, Default)]
 pub struct RefreshedObject {
     /// The object: null if it no longer exists, or `None` if the provider omitted it.
     pub state: Option<Value>,
@@ -196,7 +196,7 @@ pub struct PlanRequest<'a> {
 }
 
 /// A provider's plan for one resource instance.
-#[derive(Clone)]
+#[derive(Clone, Default)]
 pub struct PlannedObject {
     /// The planned new state, or `None` if the provider omitted it.
     pub state: Option<Value>,
@@ -232,7 +232,7 @@ pub struct ApplyRequest<'a> {
 }
 
 /// The result of applying a change.
-#[derive(Clone)]
+#[derive(Clone, Default)]
 pub struct AppliedObject {
     /// The new state, or `None` if the provider omitted it.
     pub state: Option<Value>,
@@ -282,7 +282,7 @@ pub struct ListedObject {
 }
 
 /// An ephemeral resource that was opened.
-#[derive(Clone)]
+#[derive(Clone, Default)]
 pub struct OpenedResource {
     /// The resource's value, or `None` if the provider omitted it.
     pub result: Option<Value>,

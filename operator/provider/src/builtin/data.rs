@@ -64,10 +64,8 @@ pub(super) fn plan_data(prior: &Value, proposed: &Value) -> (Value, bool) {
         (is_new || get(prior, "input") != input).then(|| Value::unknown(input.ty()))
     };
     let id = is_new.then(|| UNKNOWN_ID.clone());
-    (
-        with_attributes(proposed, [("id", id), ("output", output)]),
-        replaced,
-    )
+    let planned = with_attributes(proposed, [("id", id), ("output", output)]);
+    (planned, replaced)
 }
 
 pub(super) fn apply_data(planned: &Value, uuids: &dyn Fn() -> String) -> Value {

@@ -27,8 +27,7 @@ pub(super) fn move_state(request: &MoveRequest<'_>) -> Result<MovedObject, Provi
     };
     Ok(MovedObject {
         state: Some(state?),
-        private: Vec::new(),
-        identity: None,
+        ..MovedObject::default()
     })
 }
 
@@ -43,10 +42,8 @@ fn from_null_resource(stored: &[u8]) -> Result<Value, String> {
     let attribute = |name| state.as_entries()?.get(name);
     let id = attribute("id").ok_or("The state of the null_resource is null.")?;
     let triggers = attribute("triggers").and_then(Value::as_entries).cloned();
-    Ok(object(
-        id.clone(),
-        triggers.map_or(Value::null(Type::Dynamic), Value::object_of),
-    ))
+    let triggers = triggers.map_or(Value::null(Type::Dynamic), Value::object_of);
+    Ok(object(id.clone(), triggers))
 }
 
 /// Imports any ID, as an object whose other attributes are null.

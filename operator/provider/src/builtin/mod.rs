@@ -30,7 +30,6 @@ use self::{
     common::{attribute, check_resource_type, error, failure, schema},
     data::{DATA_TYPE, apply_data, data_schema, plan_data},
 };
-use crate::proto::empty;
 
 /// Generates a random UUID, in lowercase with dashes.
 pub type UuidGenerator = Arc<dyn Fn() -> String + Send + Sync>;
@@ -132,7 +131,7 @@ impl Provider for Builtin {
     }
 
     async fn open_ephemeral(&self, kind: &str, _config: &Value, _: bool) -> ProviderResponse<OpenedResource> {
-        respond(kind, empty::OPEN)
+        respond(kind, OpenedResource::default())
     }
 
     async fn renew_ephemeral(&self, kind: &str, _private: &[u8]) -> ProviderResponse<RenewedResource> {
@@ -197,8 +196,11 @@ impl Provider for Builtin {
     }
 
     async fn read(&self, request: ReadRequest<'_>) -> ProviderResponse<RefreshedObject> {
-        let state = Some(request.current.clone());
-        respond(request.kind, RefreshedObject { state, ..empty::READ })
+        let refreshed = RefreshedObject {
+            state: Some(request.current.clone()),
+            ..RefreshedObject::default()
+        };
+        respond(request.kind, refreshed)
     }
 
     async fn plan(&self, request: PlanRequest<'_>) -> ProviderResponse<PlannedObject> {
@@ -207,7 +209,7 @@ impl Provider for Builtin {
         let planned = PlannedObject {
             state: Some(state),
             requires_replace: trigger.into_iter().collect(),
-            ..empty::PLAN
+            ..PlannedObject::default()
         };
         respond(request.kind, planned)
     }
@@ -215,7 +217,7 @@ impl Provider for Builtin {
     async fn apply(&self, request: ApplyRequest<'_>) -> ProviderResponse<AppliedObject> {
         let applied = AppliedObject {
             state: Some(apply_data(request.planned, &*self.uuids)),
-            ..empty::APPLY
+            ..AppliedObject::default()
         };
         respond(request.kind, applied)
     }

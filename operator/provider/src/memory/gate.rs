@@ -171,12 +171,8 @@ impl RunGate {
             };
             let is_overdue = self.timed_out.load(Ordering::Relaxed) || since.elapsed() >= self.gate.max_wait;
             // The pool takes its own lock in `reclaim`, so the decision is made in two steps.
-            let needs_memory = self
-                .gate
-                .state
-                .lock()
-                .demand(self.run, binary, usage)
-                .needs_memory();
+            let demand = self.gate.state.lock().demand(self.run, binary, usage);
+            let needs_memory = demand.needs_memory();
             let is_reclaiming = needs_memory && reclaim();
             {
                 let mut state = self.gate.state.lock();

@@ -328,17 +328,15 @@ impl Providers for Plugins {
             ));
         }
         let slot = self.slot(provider)?;
-        let loaded = {
-            let mut spare = slot.spare.lock().await;
-            let loaded = match &*spare {
-                Some(_) => None,
-                None => Some(self.load_schema(provider, slot, &mut spare).await?),
-            };
-            if let Some(spare) = spare.take() {
-                return Ok(spare);
-            }
-            loaded
+        let mut spare = slot.spare.lock().await;
+        let loaded = match &*spare {
+            Some(_) => None,
+            None => Some(self.load_schema(provider, slot, &mut spare).await?),
         };
+        if let Some(spare) = spare.take() {
+            return Ok(spare);
+        }
+        drop(spare);
         let binary = match &slot.backend {
             Backend::Local(binary) => binary,
             Backend::Sidecar(sidecar, config) => {

@@ -56,11 +56,8 @@ impl Plugins {
         options: &PluginOptions,
         loaded: Option<Arc<LoadedSchema>>,
     ) -> Result<Plugin, Diags> {
-        let reclaim = || {
-            self.warm
-                .as_ref()
-                .is_some_and(|warm| warm.pool.reclaim(&warm.tenant))
-        };
+        let warm = self.warm.as_ref();
+        let reclaim = || warm.is_some_and(|warm| warm.pool.reclaim(&warm.tenant));
         let admission = self.memory.admit(provider, &binary.path, reclaim).await?;
         let plugin = Plugin::start(provider, &binary.path, options, loaded).await;
         let plugin = plugin.inspect_err(|_| self.count_failed_start())?;
@@ -105,11 +102,10 @@ impl Plugins {
         let plugin = self
             .launch(provider, binary, &redaction.wrap(options), loaded)
             .await?;
-        let loaded = plugin
-            .load_schema()
-            .await
-            .inspect_err(|_| self.count_failed_start());
-        loaded.map_err(to_diags)?;
+        if let Err(failed) = plugin.load_schema().await {
+            self.count_failed_start();
+            return Err(to_diags(failed));
+        }
         let key = warm.key(provider, binary, pooled_as);
         warm.pool.metrics.record_start(&key);
         let process = PooledProcess {
@@ -176,16 +172,12 @@ impl Plugins {
         config: Option<[u8; 32]>,
     ) -> Option<(Lease, Vec<ProviderDiag>)> {
         let (warm, (slot, binary)) = self.warm.as_ref().zip(self.local(provider))?;
-        let mut process = warm
-            .pool
-            .take(&warm.key(provider, binary, config), self.purpose.is_check())?;
-        process
-            .plugin
-            .set_admission(self.memory.admit_running(&binary.path));
-        process.validations = slot
-            .validations
-            .get_or_init(|| process.validations.clone())
-            .clone();
+        let key = warm.key(provider, binary, config);
+        let mut process = warm.pool.take(&key, self.purpose.is_check())?;
+        let admission = self.memory.admit_running(&binary.path);
+        process.plugin.set_admission(admission);
+        let validations = slot.validations.get_or_init(|| process.validations.clone());
+        process.validations = validations.clone();
         slot.reused_configured
             .fetch_or(config.is_some(), Ordering::Relaxed);
         if !self.purpose.is_shared() {
@@ -194,10 +186,8 @@ impl Plugins {
         }
         process.plugin.log.use_current_span();
         let diags = process.diags.clone();
-        Some((
-            Lease::new(process, warm.pool.clone(), self.purpose.clone()),
-            diags,
-        ))
+        let lease = Lease::new(process, warm.pool.clone(), self.purpose.clone());
+        Some((lease, diags))
     }
 }
 

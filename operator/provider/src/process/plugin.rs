@@ -144,33 +144,23 @@ impl Process {
             sidecar: None,
         };
 
-        let Some(stdout) = stdout else {
-            return Err(StartError::InvalidHandshake(
-                "it has no standard output".to_owned(),
-            ));
-        };
-        let mut stdout = BufReader::new(stdout);
+        let invalid = |reason: &str| StartError::InvalidHandshake(reason.to_owned());
+        let mut stdout = BufReader::new(stdout.ok_or_else(|| invalid("it has no standard output"))?);
         let line = match timeout(options.handshake, first_line(&mut stdout)).await {
             Err(_) => return Err(StartError::Timeout(options.handshake)),
             Ok(line) => line.map_err(StartError::Output)?,
         };
-        match line {
-            Some(line) => {
-                let handshake = handshake::parse(&line).map_err(StartError::InvalidHandshake)?;
-                // If the process has already exited, the send fails and the task is aborted.
-                let _ = follow.send(OutputTask(tokio::spawn(log.clone().follow(stdout))));
-                Ok((process, handshake, log))
-            }
+        let Some(line) = line else {
             // Standard output is closed, so the process has probably exited.
-            None => match timeout(EXIT_GRACE, process.exited()).await {
-                Ok(cause) => Err(StartError::Exited(
-                    describe_early_exit(&cause, binary, &log).into(),
-                )),
-                Err(_) => Err(StartError::InvalidHandshake(
-                    "it closed its output before the handshake".to_owned(),
-                )),
-            },
-        }
+            return Err(match timeout(EXIT_GRACE, process.exited()).await {
+                Ok(cause) => StartError::Exited(describe_early_exit(&cause, binary, &log).into()),
+                Err(_) => invalid("it closed its output before the handshake"),
+            });
+        };
+        let handshake = handshake::parse(&line).map_err(StartError::InvalidHandshake)?;
+        // If the process has already exited, the send fails and the task is aborted.
+        let _ = follow.send(OutputTask(tokio::spawn(log.clone().follow(stdout))));
+        Ok((process, handshake, log))
     }
 
     /// Creates the handle of a sidecar, which counts as exited once the notifier is called.
@@ -218,11 +208,8 @@ impl Process {
     /// Waits for the process to exit, and returns a description of the exit.
     pub(crate) async fn exited(&self) -> Arc<str> {
         let mut exited = self.exited.clone();
-        let cause = exited
-            .wait_for(Option::is_some)
-            .await
-            .ok()
-            .and_then(|cause| cause.clone());
+        let cause = exited.wait_for(Option::is_some).await.ok();
+        let cause = cause.and_then(|cause| cause.clone());
         cause.unwrap_or_else(|| "it was killed".into())
     }
 

@@ -69,11 +69,10 @@ impl Program {
         };
         let (reader, writer) = io::pipe()?;
         let mut command = launcher_command(request, &self.folder, options, &private);
-        command.stdout(writer.try_clone()?).stderr(writer).envs(
-            self.variables
-                .iter()
-                .map(|(name, value)| (program_variable(name), value)),
-        );
+        command.stdout(writer.try_clone()?).stderr(writer);
+        for (name, value) in &self.variables {
+            command.env(program_variable(name), value);
+        }
         let mut output = Receiver::from_owned_fd(OwnedFd::from(reader))?;
         let mut spawned = ChildProcess::start(command, is_supervised).await?;
         let mut chunk = vec![0; 16 << 10];

@@ -76,13 +76,10 @@ pub(crate) fn parse(line: &str) -> Result<Handshake, String> {
     };
     let address = match *network {
         "unix" => ListenAddress::Unix(PathBuf::from(address)),
-        "tcp" => ListenAddress::Tcp(
-            address
-                .parse()
-                .ok()
-                .filter(|address: &SocketAddr| address.ip().is_loopback())
-                .ok_or("its handshake specifies an address that is not a loopback address")?,
-        ),
+        "tcp" => match address.parse::<SocketAddr>() {
+            Ok(address) if address.ip().is_loopback() => ListenAddress::Tcp(address),
+            _ => return Err("its handshake specifies an address that is not a loopback address".to_owned()),
+        },
         _ => return Err("its handshake specifies a network type other than unix or tcp".to_owned()),
     };
     // go-plugin omits the padding, but other implementations may include it.

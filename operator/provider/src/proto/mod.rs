@@ -2,7 +2,6 @@
 
 pub(crate) mod address;
 pub(crate) mod codec;
-pub(crate) mod empty;
 mod generated;
 pub(crate) mod handshake;
 pub(crate) mod wire;

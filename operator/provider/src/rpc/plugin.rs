@@ -204,21 +204,18 @@ impl Plugin {
     /// Returns the schema. It is requested at most once, and not at all if it is cached and the plugin allows that.
     pub(crate) async fn load_schema(&self) -> CallResult<&Arc<LoadedSchema>> {
         let loaded = self.loaded.get_or_try_init(|| async {
-            match &self.cached_schema {
-                Some(loaded) if loaded.schema.get_provider_schema_optional => Ok(loaded.clone()),
-                // Plugins built with the legacy SDK must receive a schema request before any other call.
-                Some(loaded) => {
-                    let diags =
-                        self.check_response("GetProviderSchema", self.client.schema_diagnostics().await)?;
-                    let diags = wire::diags(diags);
-                    if has_errors(&diags) {
-                        Err(diags)
-                    } else {
-                        Ok(loaded.clone())
-                    }
+            let Some(cached) = &self.cached_schema else {
+                return self.fetch_schema().await.map(|(loaded, _)| loaded);
+            };
+            // Plugins built with the legacy SDK must receive a schema request before any other call.
+            if !cached.schema.get_provider_schema_optional {
+                let response = self.client.schema_diagnostics().await;
+                let diags = wire::diags(self.check_response("GetProviderSchema", response)?);
+                if has_errors(&diags) {
+                    return Err(diags);
                 }
-                None => self.fetch_schema().await.map(|(loaded, _)| loaded),
             }
+            Ok(cached.clone())
         });
         loaded.await
     }

@@ -21,7 +21,7 @@ use super::{
 use crate::{
     diagnostics::{not_sent, to_diags, to_function_error},
     proto::{
-        empty, tfplugin,
+        tfplugin,
         wire::{self, encoded_config_digest},
     },
     schema::BlockType,
@@ -31,18 +31,16 @@ fn into_diags(response: DiagsResult) -> Vec<ProviderDiag> {
     response.map_or_else(|failed| failed, wire::diags)
 }
 
-/// Returns the response, or `empty` with the diagnostics of the failure.
-fn or_empty<T>(result: ValueResult<T>, empty: T) -> ProviderResponse<T> {
-    result.unwrap_or_else(|diags| ProviderResponse { value: empty, diags })
+/// Returns the response, or an empty one with the diagnostics of the failure.
+fn or_empty<T: Default>(result: ValueResult<T>) -> ProviderResponse<T> {
+    let value = T::default();
+    result.unwrap_or_else(|diags| ProviderResponse { value, diags })
 }
 
 #[async_trait]
 impl Provider for Plugin {
     async fn schema(&self) -> Result<Arc<ProviderSchema>, Diags> {
-        self.load_schema()
-            .await
-            .map(|loaded| loaded.schema.clone())
-            .map_err(to_diags)
+        Ok(self.load_schema().await.map_err(to_diags)?.schema.clone())
     }
 
     async fn validate_provider(&self, config: &Value) -> Vec<ProviderDiag> {
@@ -90,17 +88,11 @@ impl Provider for Plugin {
         config: &Value,
         deferral_allowed: bool,
     ) -> ProviderResponse<OpenedResource> {
-        or_empty(
-            self.try_open_ephemeral(kind, config, deferral_allowed).await,
-            empty::OPEN,
-        )
+        or_empty(self.try_open_ephemeral(kind, config, deferral_allowed).await)
     }
 
     async fn renew_ephemeral(&self, kind: &str, private: &[u8]) -> ProviderResponse<RenewedResource> {
-        or_empty(
-            self.try_renew_ephemeral(kind, private).await,
-            RenewedResource::default(),
-        )
+        or_empty(self.try_renew_ephemeral(kind, private).await)
     }
 
     async fn close_ephemeral(&self, kind: &str, private: &[u8]) -> Vec<ProviderDiag> {
@@ -112,7 +104,7 @@ impl Provider for Plugin {
     }
 
     async fn plan_action(&self, kind: &str, config: &Value) -> ProviderResponse<Option<Deferred>> {
-        or_empty(self.try_plan_action(kind, config).await, None)
+        or_empty(self.try_plan_action(kind, config).await)
     }
 
     async fn invoke_action(
@@ -125,26 +117,26 @@ impl Provider for Plugin {
     }
 
     async fn upgrade_state(&self, request: UpgradeRequest<'_>) -> ProviderResponse<Option<Value>> {
-        or_empty(self.try_upgrade_state(&request).await, None)
+        or_empty(self.try_upgrade_state(&request).await)
     }
 
     async fn upgrade_identity(&self, request: UpgradeRequest<'_>) -> ProviderResponse<Option<Value>> {
-        or_empty(self.try_upgrade_identity(&request).await, None)
+        or_empty(self.try_upgrade_identity(&request).await)
     }
 
     async fn move_state(&self, request: MoveRequest<'_>) -> ProviderResponse<MovedObject> {
-        or_empty(self.try_move(&request).await, MovedObject::default())
+        or_empty(self.try_move(&request).await)
     }
 
     async fn import(
         &self,
         request: ImportRequest<'_>,
     ) -> ProviderResponse<(Vec<ImportedObject>, Option<Deferred>)> {
-        or_empty(self.try_import(&request).await, (Vec::new(), None))
+        or_empty(self.try_import(&request).await)
     }
 
     async fn generate_config(&self, kind: &str, state: &Value) -> ProviderResponse<Option<Value>> {
-        or_empty(self.try_generate_config(kind, state).await, None)
+        or_empty(self.try_generate_config(kind, state).await)
     }
 
     async fn validate_list(&self, kind: &str, config: &Value) -> Vec<ProviderDiag> {
@@ -152,26 +144,26 @@ impl Provider for Plugin {
     }
 
     async fn list(&self, request: ListRequest<'_>) -> ProviderResponse<Vec<ListedObject>> {
-        or_empty(self.try_list(&request).await, Vec::new())
+        or_empty(self.try_list(&request).await)
     }
 
     async fn read(&self, request: ReadRequest<'_>) -> ProviderResponse<RefreshedObject> {
-        or_empty(self.try_read(&request).await, empty::READ)
+        or_empty(self.try_read(&request).await)
     }
 
     async fn plan(&self, request: PlanRequest<'_>) -> ProviderResponse<PlannedObject> {
-        or_empty(self.try_plan(&request).await, empty::PLAN)
+        or_empty(self.try_plan(&request).await)
     }
 
     async fn apply(&self, request: ApplyRequest<'_>) -> ProviderResponse<AppliedObject> {
-        or_empty(self.try_apply(&request).await, empty::APPLY)
+        or_empty(self.try_apply(&request).await)
     }
 
     async fn read_data(
         &self,
         request: ReadDataRequest<'_>,
     ) -> ProviderResponse<(Option<Value>, Option<Deferred>)> {
-        or_empty(self.try_read_data(&request).await, (None, None))
+        or_empty(self.try_read_data(&request).await)
     }
 
     async fn call_function(&self, name: &str, args: &[Value]) -> Result<Value, ProviderFunctionError> {

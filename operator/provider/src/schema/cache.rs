@@ -147,10 +147,8 @@ impl SchemaCache {
             io::Result::Ok(is_valid)
         })
         .await;
-        match (
-            written.unwrap_or_else(|error| Err(io::Error::other(error))),
-            upstream,
-        ) {
+        let written = written.unwrap_or_else(|error| Err(io::Error::other(error)));
+        match (written, upstream) {
             (Ok(true), Some((upstream, digest))) => upstream.put(digest, &packed).await,
             (Ok(_), _) => {}
             (Err(error), _) => {

@@ -38,11 +38,8 @@ pub(super) fn read_file(file: &Path) -> Option<Vec<u8>> {
 pub(super) fn write_file(file: &Path, packed: &[u8]) -> io::Result<()> {
     let directory = file.parent().ok_or(io::ErrorKind::NotFound)?;
     fs::create_dir_all(directory)?;
-    evict(
-        directory,
-        SUFFIX,
-        MAX_DIRECTORY_BYTES.saturating_sub(packed.len() as u64),
-    )?;
+    let retained = MAX_DIRECTORY_BYTES.saturating_sub(packed.len() as u64);
+    evict(directory, SUFFIX, retained)?;
     // The name is random because replicas can have the same process ID.
     let mut temporary = tempfile::Builder::new().prefix(".").tempfile_in(directory)?;
     temporary.write_all(packed)?;

@@ -15,10 +15,7 @@ use prost::Message;
 use sha2::{Digest, Sha256};
 
 use super::convert::{SchemaError, function, schema};
-use crate::proto::{
-    tfplugin::{self, ResourceIdentitySchema},
-    tfplugin6 as v6,
-};
+use crate::proto::{tfplugin::ResourceIdentitySchema, tfplugin6 as v6};
 
 /// Increase the version when the format changes, or when schema validation becomes stricter.
 const MAGIC: &[u8; 16] = b"ashlar schema 2\n";
@@ -160,20 +157,16 @@ fn head(response: v6::SchemaResponse) -> Result<ProviderSchema, SchemaError> {
         .provider
         .ok_or_else(|| SchemaError::new("the response has no schema for this block").inside("provider"))?;
     let capabilities = response.server_capabilities.unwrap_or_default();
+    let block = |name, message| schema(message, None).map_err(|error| error.inside(name));
+    let meta = response.provider_meta.map(|meta| block("provider_meta", meta));
+    let functions = response.functions.into_iter().map(|(name, message)| {
+        let converted = function(message).map_err(|error| error.inside(&name))?;
+        Ok((Arc::from(name), converted))
+    });
     Ok(ProviderSchema {
-        provider: schema(provider, None).map_err(|error| error.inside("provider"))?,
-        provider_meta: response
-            .provider_meta
-            .map(|meta| schema(meta, None).map_err(|error| error.inside("provider_meta")))
-            .transpose()?,
-        functions: response
-            .functions
-            .into_iter()
-            .map(|(name, response): (String, tfplugin::Function)| {
-                let converted = function(response).map_err(|error| error.inside(&name))?;
-                Ok((Arc::from(name), converted))
-            })
-            .collect::<Result<_, SchemaError>>()?,
+        provider: block("provider", provider)?,
+        provider_meta: meta.transpose()?,
+        functions: functions.collect::<Result<_, SchemaError>>()?,
         plan_destroy: capabilities.plan_destroy,
         get_provider_schema_optional: capabilities.get_provider_schema_optional,
         move_resource_state: capabilities.move_resource_state,
@@ -259,6 +252,7 @@ pub(crate) fn unpack(bytes: Bytes) -> Result<ProviderSchema, CorruptSchema> {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::proto::tfplugin;
 
     fn schema_with_attribute(name: &str, ty: &str) -> v6::Schema {
         let attribute = v6::schema::Attribute {

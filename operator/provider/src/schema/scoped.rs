@@ -32,13 +32,10 @@ impl SchemaCache {
         let directory = self.directory.as_ref().filter(|_| is_digest(digest));
         let directory = directory.ok_or(io::ErrorKind::InvalidInput)?.join(SUBDIRECTORY);
         let retained = MAX_SCOPE_BYTES.checked_sub(packed.len() as u64);
+        let suffix = suffix(scope);
         fs::create_dir_all(&directory)?;
-        evict(
-            &directory,
-            &suffix(scope),
-            retained.ok_or(io::ErrorKind::FileTooLarge)?,
-        )?;
-        write_file(&directory.join(format!("{digest}{}", suffix(scope))), packed)
+        evict(&directory, &suffix, retained.ok_or(io::ErrorKind::FileTooLarge)?)?;
+        write_file(&directory.join(format!("{digest}{suffix}")), packed)
     }
 }
 

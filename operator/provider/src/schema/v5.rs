@@ -12,6 +12,10 @@ impl From<v5::SchemaResponse> for v6::SchemaResponse {
                 .map(|(name, schema)| (name, schema.into()))
                 .collect()
         };
+        let actions = message.action_schemas.into_iter().map(|(name, action)| {
+            let schema = action.schema.map(Into::into);
+            (name, v6::ActionSchema { schema })
+        });
         Self {
             provider: message.provider.map(Into::into),
             resource_schemas: all(message.resource_schemas),
@@ -21,14 +25,7 @@ impl From<v5::SchemaResponse> for v6::SchemaResponse {
             server_capabilities: message.server_capabilities,
             ephemeral_resource_schemas: all(message.ephemeral_resource_schemas),
             list_resource_schemas: all(message.list_resource_schemas),
-            action_schemas: message
-                .action_schemas
-                .into_iter()
-                .map(|(name, action)| {
-                    let schema = action.schema.map(Into::into);
-                    (name, v6::ActionSchema { schema })
-                })
-                .collect(),
+            action_schemas: actions.collect(),
             functions: message.functions,
         }
     }

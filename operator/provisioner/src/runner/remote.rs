@@ -64,9 +64,8 @@ impl ProvisionerRunner {
         match (inline, string(config, "script")) {
             (Some(_), _) => {
                 let lines = non_empty_strings(config, "inline")?.into_iter();
-                Ok(vec![
-                    String::from_iter(lines.map(|line| line + "\n")).into_bytes(),
-                ])
+                let script: String = lines.map(|line| line + "\n").collect();
+                Ok(vec![script.into_bytes()])
             }
             (None, Some(path)) if path.is_empty() => Err("The script argument must not be empty.".to_owned()),
             (None, first) => {
@@ -98,10 +97,8 @@ impl ProvisionerRunner {
     pub(super) async fn file(&self, request: &ProvisionRequest<'_>) -> Result<(), String> {
         let connection = Connection::read(request.connection)?;
         let argument = |name| string(request.config, name);
-        let payload = match (
-            argument("content"),
-            argument("source").map(|path| self.expand_home(&path)),
-        ) {
+        let source = argument("source").map(|path| self.expand_home(&path));
+        let payload = match (argument("content"), source) {
             (Some(content), _) => Payload::Bytes(content.into_bytes()),
             (None, Some(path)) => match self.files.file_kind(&path) {
                 Ok(FileKind::Directory) => Payload::Tree(path),
@@ -178,11 +175,8 @@ impl ProvisionerRunner {
             ("password", target.password.is_some()),
             ("agent", connection.agent.unwrap_or(self.policy.agent.is_some())),
         ];
-        let names = Vec::from_iter(
-            credentials
-                .iter()
-                .filter_map(|(name, is_set)| is_set.then_some(*name)),
-        );
+        let configured = credentials.iter().filter(|(_, is_set)| *is_set);
+        let names: Vec<&str> = configured.map(|(name, _)| *name).collect();
         emit(&format!("Opening an SSH connection to {target}"));
         emit(&format!("  Credentials: [{}]", names.join(", ")));
         emit(match target.host_key {

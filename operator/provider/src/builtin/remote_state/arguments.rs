@@ -105,10 +105,8 @@ impl<'a> Arguments<'a> {
         name: &str,
         decode: impl FnOnce(&mut Self) -> Result<T, ProviderDiag>,
     ) -> Result<Option<T>, ProviderDiag> {
-        let Some(value) = self.take(name, "an object", |value| {
-            value.as_entries().map(|_| value.clone())
-        })?
-        else {
+        let as_object = |value: &Value| value.as_entries().map(|_| value.clone());
+        let Some(value) = self.take(name, "an object", as_object)? else {
             return Ok(None);
         };
         let mut nested = Self::new(self.backend, &value);

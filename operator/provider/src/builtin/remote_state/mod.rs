@@ -41,11 +41,10 @@ fn object_argument(config: &Value, name: &str, summary: &str) -> Result<Value, P
     let value = get(config, name);
     match value.ty() {
         Type::Object(_) | Type::Map(_) | Type::Dynamic => Ok(value),
-        _ => Err(attribute_error(
-            name,
-            summary,
-            format!("Write {name} as key-value pairs in braces: {name} = {{ key = value }}."),
-        )),
+        _ => {
+            let detail = format!("Write {name} as key-value pairs in braces: {name} = {{ key = value }}.");
+            Err(attribute_error(name, summary, detail))
+        }
     }
 }
 
@@ -110,17 +109,14 @@ fn decode_local_or_kubernetes(backend: &str, arguments: &Value) -> Result<Remote
             }
             _ if value.is_null() => {}
             Some(_) if backend == "local" => {
-                let noun = if name == "path" {
-                    "state file"
-                } else {
-                    "workspace directory"
+                let noun = match name {
+                    "path" => "state file",
+                    _ => "workspace directory",
                 };
                 let summary = format!("Invalid local {noun} path");
-                return Err(attribute_error(
-                    name,
-                    &summary,
-                    format!("Set {name:?} to the location of the {noun}, or omit it to use the default."),
-                ));
+                let detail =
+                    format!("Set {name:?} to the location of the {noun}, or omit it to use the default.");
+                return Err(attribute_error(name, &summary, detail));
             }
             _ => {
                 let detail =
@@ -210,11 +206,8 @@ async fn try_read(
             "The backend has no state for workspace {workspace:?}. Check the workspace and config \
              arguments."
         );
-        return Err(attribute_error(
-            "workspace",
-            "Unable to find remote state",
-            detail,
-        ));
+        let summary = "Unable to find remote state";
+        return Err(attribute_error("workspace", summary, detail));
     };
     let defaults = get(config, "defaults");
     let mut outputs = defaults.as_entries().cloned().unwrap_or_default();

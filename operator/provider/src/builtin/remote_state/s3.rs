@@ -74,12 +74,10 @@ pub(super) fn decode(mut arguments: Arguments<'_>, dialect: Dialect) -> Result<S
         ("workspace_key_prefix", &backend.workspace_key_prefix),
     ] {
         if path.starts_with('/') || path.ends_with('/') || path.contains("//") {
+            let problem = "has an empty path segment. Remove each leading, trailing or repeated \"/\"";
             return Err(ProviderDiag {
                 summary: "Invalid Value".to_owned(),
-                ..arguments.error(
-                    name,
-                    "has an empty path segment. Remove each leading, trailing or repeated \"/\"",
-                )
+                ..arguments.error(name, problem)
             });
         }
     }
@@ -173,14 +171,10 @@ fn web_identity(arguments: &mut Arguments<'_>) -> Result<(AssumeRole, WebIdentit
 }
 
 fn web_identity_token(arguments: &mut Arguments<'_>) -> Result<Option<WebIdentityToken>, ProviderDiag> {
-    let value = arguments
-        .secret("web_identity_token")?
-        .map(WebIdentityToken::Value);
-    let file = arguments
-        .string("web_identity_token_file")?
-        .map(WebIdentityToken::File);
-    if value.is_some() && file.is_some() {
-        return Err(arguments.error("web_identity_token", ONE_TOKEN));
+    let value = arguments.secret("web_identity_token")?;
+    match (value, arguments.string("web_identity_token_file")?) {
+        (Some(_), Some(_)) => Err(arguments.error("web_identity_token", ONE_TOKEN)),
+        (Some(value), None) => Ok(Some(WebIdentityToken::Value(value))),
+        (None, file) => Ok(file.map(WebIdentityToken::File)),
     }
-    Ok(value.or(file))
 }

@@ -112,11 +112,8 @@ impl PluginLog {
         if line.is_empty() || entry_level(line).is_some_and(|level| !is_enabled(self.level(level))) {
             return;
         }
-        match self
-            .limiter
-            .lock()
-            .spend(line.len() as u64 + LINE_OVERHEAD, Instant::now())
-        {
+        let cost = line.len() as u64 + LINE_OVERHEAD;
+        match self.limiter.lock().spend(cost, Instant::now()) {
             None if !is_crash(line) => return,
             None => {}
             Some(count) => self.report_dropped(count),
@@ -227,22 +224,16 @@ impl RateLimiter {
         let elapsed =
             u64::try_from(now.saturating_duration_since(self.since).as_millis()).unwrap_or(u64::MAX);
         if elapsed > 0 {
-            self.available = BURST_BYTES.min(
-                self.available
-                    .saturating_add(elapsed.saturating_mul(BYTES_PER_SECOND) / 1000),
-            );
+            let refill = elapsed.saturating_mul(BYTES_PER_SECOND) / 1000;
+            self.available = BURST_BYTES.min(self.available.saturating_add(refill));
             self.since = now;
         }
-        match self.available.checked_sub(cost) {
-            Some(available) => {
-                self.available = available;
-                Some(std::mem::take(&mut self.dropped))
-            }
-            None => {
-                self.dropped += 1;
-                None
-            }
-        }
+        let Some(available) = self.available.checked_sub(cost) else {
+            self.dropped += 1;
+            return None;
+        };
+        self.available = available;
+        Some(std::mem::take(&mut self.dropped))
     }
 }
 

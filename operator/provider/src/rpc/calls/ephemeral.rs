@@ -64,9 +64,8 @@ impl Plugin {
             type_name: kind.to_owned(),
             private: Some(private.to_vec()),
         };
-        Ok(call
-            .check(self.client.close_ephemeral(request).await)?
-            .diagnostics)
+        let response = call.check(self.client.close_ephemeral(request).await)?;
+        Ok(response.diagnostics)
     }
 
     pub(crate) async fn try_plan_action(&self, kind: &str, config: &Value) -> ValueResult<Option<Deferred>> {

@@ -6,7 +6,7 @@ use ashlar_port::{
 
 use super::{ValueResult, capabilities, context::Call};
 use crate::{
-    proto::{empty, tfplugin, wire},
+    proto::{tfplugin, wire},
     rpc::Plugin,
 };
 
@@ -41,7 +41,7 @@ impl Plugin {
             return Ok(ProviderResponse::ok(PlannedObject {
                 state: Some(input.proposed.clone()),
                 private: input.private.to_vec(),
-                ..empty::PLAN
+                ..PlannedObject::default()
             }));
         }
         let request = tfplugin::plan_resource_change::Request {
