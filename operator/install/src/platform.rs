@@ -46,16 +46,15 @@ impl FromStr for Platform {
     type Err = PlatformError;
 
     fn from_str(text: &str) -> Result<Self, PlatformError> {
-        let is_valid = |part: &&str| {
-            !part.is_empty() && part.bytes().all(|b| b.is_ascii_lowercase() || b.is_ascii_digit())
-        };
-        text.split_once('_')
-            .filter(|(os, arch)| is_valid(os) && is_valid(arch))
-            .map(|(os, arch)| Self {
+        let is_allowed = |byte: u8| byte.is_ascii_lowercase() || byte.is_ascii_digit();
+        let is_valid = |part: &str| !part.is_empty() && part.bytes().all(is_allowed);
+        match text.split_once('_') {
+            Some((os, arch)) if is_valid(os) && is_valid(arch) => Ok(Self {
                 os: os.to_owned(),
                 arch: arch.to_owned(),
-            })
-            .ok_or_else(|| PlatformError(text.chars().take(100).collect()))
+            }),
+            _ => Err(PlatformError(text.chars().take(100).collect())),
+        }
     }
 }
 

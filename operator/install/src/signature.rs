@@ -47,9 +47,8 @@ pub enum SignatureError {
 pub(crate) fn check(list: &[u8], signature: &[u8], keys: &[String]) -> Result<String, SignatureError> {
     let malformed = |error: pgp::errors::Error| SignatureError::Malformed(error.to_string());
     let parsed = if signature.trim_ascii_start().starts_with(b"-----BEGIN PGP") {
-        DetachedSignature::from_armor_single(signature)
-            .map(|(signature, _)| signature)
-            .map_err(malformed)?
+        let (signature, _) = DetachedSignature::from_armor_single(signature).map_err(malformed)?;
+        signature
     } else {
         DetachedSignature::from_bytes(signature).map_err(malformed)?
     };
@@ -84,45 +83,29 @@ fn verify_with_key(
     key: &SignedPublicKey,
 ) -> Option<Result<String, SignatureError>> {
     let name = hex::encode_upper(key.legacy_key_id().as_ref());
-    let invalid = |error: pgp::errors::Error| SignatureError::Wrong {
-        key: name.clone(),
-        why: error.to_string(),
-    };
+    let is_issuer = |subkey: &&SignedPublicSubKey| names_issuer(&signature.signature, &subkey.key);
     let signed = if names_issuer(&signature.signature, &key.primary_key) {
-        signature.verify(&key.primary_key, list).map_err(invalid)
+        signature.verify(&key.primary_key, list)
     } else {
-        let subkey = key
-            .public_subkeys
-            .iter()
-            .find(|subkey| names_issuer(&signature.signature, &subkey.key))?;
-        check_signing_subkey(key, subkey)
-            .and_then(|()| signature.verify(&subkey.key, list))
-            .map_err(invalid)
+        let subkey = key.public_subkeys.iter().find(is_issuer)?;
+        check_signing_subkey(key, subkey).and_then(|()| signature.verify(&subkey.key, list))
     };
-    let revoked = key.details.revocation_signatures.iter();
-    let revoked = revoked
-        .map(|revocation| revocation.verify_key(&key.primary_key))
-        .any(|verdict| verdict.is_ok());
-    Some(signed.and_then(|()| {
-        if revoked {
-            Err(SignatureError::Revoked(name.clone()))
-        } else {
-            Ok(name.clone())
-        }
-    }))
+    let mut revocations = key.details.revocation_signatures.iter();
+    let is_revoked = revocations.any(|revocation| revocation.verify_key(&key.primary_key).is_ok());
+    Some(match signed {
+        Err(error) => Err(SignatureError::Wrong {
+            key: name,
+            why: error.to_string(),
+        }),
+        Ok(()) if is_revoked => Err(SignatureError::Revoked(name)),
+        Ok(()) => Ok(name),
+    })
 }
 
 /// Whether the signature names `key` as its issuer. This does not verify it.
 fn names_issuer(signature: &Signature, key: &impl KeyDetails) -> bool {
-    let by_fingerprint = signature
-        .issuer_fingerprint()
-        .into_iter()
-        .any(|fingerprint| *fingerprint == key.fingerprint());
-    by_fingerprint
-        || signature
-            .issuer_key_id()
-            .into_iter()
-            .any(|id| *id == key.legacy_key_id())
+    signature.issuer_fingerprint().contains(&&key.fingerprint())
+        || signature.issuer_key_id().contains(&&key.legacy_key_id())
 }
 
 /// Requires a subkey that is bound to its primary key in both directions, may sign, and is not revoked.

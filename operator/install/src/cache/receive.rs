@@ -27,10 +27,8 @@ pub(super) fn write_files(
     let mut digests = Vec::new();
     for (name, expected) in &manifest.files {
         let relative = PathBuf::from(name);
-        if !relative
-            .components()
-            .all(|part| matches!(part, Component::Normal(_)))
-        {
+        let is_name = |part| matches!(part, Component::Normal(_));
+        if !relative.components().all(is_name) {
             return Err(UnpackError::Entry(name.clone()));
         }
         let digest = write_file(expected, &mut content, &target.join(&relative))?;

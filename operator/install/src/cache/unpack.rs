@@ -98,8 +98,7 @@ impl<'a> ProviderZip<'a> {
             files: MAX_ENTRIES,
             ..Limits::default()
         };
-        check_zip(&mut file, &limits)
-            .map_err(|error| UnpackError::Zip(ZipError::Io(io::Error::other(error.to_string()))))?;
+        check_zip(&mut file, &limits).map_err(|error| zip_error(io::Error::other(error.to_string())))?;
         file.rewind().map_err(UnpackError::Read)?;
         let mut archive = ZipArchive::new(io::BufReader::new(file)).map_err(UnpackError::Zip)?;
         if archive.len() > MAX_ENTRIES {
@@ -166,15 +165,11 @@ impl<'a> ProviderZip<'a> {
             // The reservation covers only the declared size, which is untrusted.
             let mut bounded = entry.take(bytes);
             let mut buffered = io::BufWriter::with_capacity(BUFFER_SIZE, &mut output);
-            io::copy(&mut bounded, &mut buffered).map_err(|error| UnpackError::Zip(ZipError::Io(error)))?;
+            io::copy(&mut bounded, &mut buffered).map_err(zip_error)?;
             buffered
                 .into_inner()
                 .map_err(|error| write_error(error.into_error()))?;
-            let mut rest = bounded.into_inner();
-            let more = rest
-                .read(&mut [0])
-                .map_err(|error| UnpackError::Zip(ZipError::Io(error)))?;
-            if more > 0 {
+            if bounded.into_inner().read(&mut [0]).map_err(zip_error)? > 0 {
                 return Err(UnpackError::Larger(name));
             }
             // Sync before the rename, so that a cache entry is complete even after a power failure.
@@ -182,6 +177,10 @@ impl<'a> ProviderZip<'a> {
         }
         Ok(())
     }
+}
+
+fn zip_error(error: io::Error) -> UnpackError {
+    UnpackError::Zip(ZipError::Io(error))
 }
 
 fn truncated(name: &str) -> String {

@@ -60,14 +60,9 @@ impl Installer {
         query: &ProviderQuery,
         is_allowed: impl Fn(&Provider) -> bool,
     ) -> Result<Vec<String>, CacheMiss> {
-        let Accepted {
-            installer,
-            method_index,
-            method,
-            provider,
-            platform,
-        } = self.accept(query, is_allowed).ok_or(CacheMiss::Declined)?;
-        let listed = installer.list_versions(method_index, method, &provider, &platform);
+        let accepted = self.accept(query, is_allowed).ok_or(CacheMiss::Declined)?;
+        let (installer, provider, platform) = (&accepted.installer, &accepted.provider, &accepted.platform);
+        let listed = installer.list_versions(accepted.method_index, accepted.method, provider, platform);
         let listed = listed.await.map_err(into_miss)?;
         Ok(listed.versions.keys().map(ToString::to_string).collect())
     }
@@ -78,18 +73,13 @@ impl Installer {
         query: &PackageQuery,
         is_allowed: impl Fn(&Provider) -> bool,
     ) -> Result<ExportedPackage, CacheMiss> {
-        let Accepted {
-            installer,
-            method,
-            provider,
-            platform,
-            ..
-        } = self
+        let source = self
             .accept(&query.source, is_allowed)
             .ok_or(CacheMiss::Declined)?;
         let version = query.version.parse().ok().ok_or(CacheMiss::Declined)?;
-        let request = PackageRequest::new(&provider, &version, &platform, &query.locked);
-        let installed = installer.install_directly(&method.location, &request).await;
+        let request = PackageRequest::new(&source.provider, &version, &source.platform, &query.locked);
+        let (installer, location) = (source.installer, &source.method.location);
+        let installed = installer.install_directly(location, &request).await;
         let installed = installed.map_err(into_miss)?;
         let exported = run_blocking(move || {
             let manifest = installer.manifest(&installed);

@@ -61,10 +61,8 @@ impl Installer {
         locked: &Hashes,
     ) -> Result<PathBuf> {
         let request = PackageRequest::new(provider, version, platform, locked);
-        self.try_methods(&request, Location::is_remote, |location| {
-            self.mirror_from(location, dir, &request)
-        })
-        .await
+        let download = |location| self.mirror_from(location, dir, &request);
+        self.try_methods(&request, Location::is_remote, download).await
     }
 
     async fn mirror_from(
@@ -80,13 +78,8 @@ impl Installer {
             // Capture the whole struct, so that the slot is held for as long as the file.
             let mut archive = archive;
             let (provider, version, platform) = (&request.provider, &request.version, &request.platform);
-            Ok(write_archive(
-                &dir,
-                provider,
-                version,
-                platform,
-                &mut archive.file,
-            )?)
+            let path = write_archive(&dir, provider, version, platform, &mut archive.file)?;
+            Ok(path)
         })
         .await
     }
@@ -103,10 +96,8 @@ impl Installer {
         let key = IndexKey::new(location, request).0.join("\n");
         let mut package_locks = self.0.package_locks.lock();
         package_locks.retain(|_, mutex| mutex.strong_count() > 0);
-        let mutex = package_locks
-            .get(&key)
-            .and_then(Weak::upgrade)
-            .unwrap_or_default();
+        let existing = package_locks.get(&key).and_then(Weak::upgrade);
+        let mutex = existing.unwrap_or_default();
         package_locks.insert(key, Arc::downgrade(&mutex));
         mutex
     }
@@ -150,11 +141,6 @@ impl Installer {
         let permit = self.0.download_slots.clone().acquire_owned().await;
         let permit = permit.map_err(|error| InstallError::Broken(error.to_string()))?;
         notify(InstallEvent::Fetching(provider.clone(), version.clone(), origin));
-        let download_error = |error| InstallError::Fetch {
-            provider: provider.clone(),
-            version: version.clone(),
-            fault: error,
-        };
         let cache_error = |error| request.cache_error(self.0.cache.write_error(error));
         let mut archive = Archive {
             file: self.0.cache.temp_file().map_err(cache_error)?,
@@ -162,10 +148,12 @@ impl Installer {
         };
         let started = Instant::now();
         let client = self.download_client(provider)?;
-        package
-            .save(client, &mut archive.file)
-            .await
-            .map_err(download_error)?;
+        let saved = package.save(client, &mut archive.file).await;
+        saved.map_err(|fault| InstallError::Fetch {
+            provider: provider.clone(),
+            version: version.clone(),
+            fault,
+        })?;
         tracing::debug!(%provider, %version, seconds = started.elapsed().as_secs_f64(), "downloaded provider");
         let (installer, location, request) = (self.clone(), location.clone(), request.clone());
         let key = expected.key();

@@ -11,7 +11,7 @@ use std::{
 };
 
 use ashlar_addr::{Provider, Version};
-use ashlar_sources::{FetchError, FetchErrorKind};
+use ashlar_sources::FetchError;
 use parking_lot::Mutex;
 use tokio::time::{Instant, sleep};
 
@@ -191,12 +191,8 @@ impl Installer {
             UnpackError::Read(error) => CacheMiss::Unreachable(format!("the transfer failed: {error}")),
             error => CacheMiss::Failed(request.cache_error(error).with_causes()),
         })?;
-        Ok(request.installed(
-            cached.dir,
-            manifest.hashes,
-            manifest.trusted_hashes,
-            Some(cached.in_use),
-        ))
+        let in_use = Some(cached.in_use);
+        Ok(request.installed(cached.dir, manifest.hashes, manifest.trusted_hashes, in_use))
     }
 
     /// Returns the cache's result, or else that of using the method `directly`.
@@ -214,19 +210,17 @@ impl Installer {
         let is_mounted = subject.location.mirror_dir().is_some_and(|dir| dir.is_dir());
         let error = match &miss {
             CacheMiss::Declined => return directly.await,
-            CacheMiss::Failed(reason) | CacheMiss::Unreachable(reason) => {
-                if is_mounted || subject.location.is_remote() {
-                    tracing::warn!(provider = %subject.provider, reason, "continuing without the provider cache");
-                    upstream.failure.get_or_init(|| reason.clone());
-                    match directly.await {
-                        Err(error) if lacks_access(&error) => {
-                            let text = format!("{reason}. Without the cache: {error}");
-                            cache_error(subject.provider, text)
-                        }
-                        result => return result,
+            CacheMiss::Failed(reason) | CacheMiss::Unreachable(reason)
+                if is_mounted || subject.location.is_remote() =>
+            {
+                tracing::warn!(provider = %subject.provider, reason, "continuing without the provider cache");
+                upstream.failure.get_or_init(|| reason.clone());
+                match directly.await {
+                    Err(error) if lacks_access(&error) => {
+                        let text = format!("{reason}. Without the cache: {error}");
+                        cache_error(subject.provider, text)
                     }
-                } else {
-                    self.miss_error(subject, &miss)
+                    result => return result,
                 }
             }
             _ if is_mounted => match directly.await {
@@ -301,9 +295,6 @@ fn cache_error(provider: &Provider, text: String) -> InstallError {
     InstallError::Query {
         provider: provider.clone(),
         place: CACHE_NAME.to_owned(),
-        fault: FetchError {
-            kind: FetchErrorKind::Unreachable,
-            text,
-        },
+        fault: FetchError::unreachable(text),
     }
 }

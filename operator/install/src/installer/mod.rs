@@ -251,11 +251,9 @@ impl Installer {
         attempt: impl Fn(&'a Location) -> F,
     ) -> Result<T> {
         let mut not_found = None;
-        let locations = self
-            .methods(&request.provider)
-            .map(|(_, method)| &method.location);
-        for location in locations.filter(|location| is_eligible(location)) {
-            match attempt(location).await {
+        let methods = self.methods(&request.provider);
+        for (_, method) in methods.filter(|(_, method)| is_eligible(&method.location)) {
+            match attempt(&method.location).await {
                 Err(error) if error.is_not_found() => not_found = Some(error),
                 result => return result,
             }
@@ -309,8 +307,6 @@ impl Installer {
 }
 
 async fn run_blocking<T: Send + 'static>(work: impl FnOnce() -> Result<T> + Send + 'static) -> Result<T> {
-    match tokio::task::spawn_blocking(work).await {
-        Ok(result) => result,
-        Err(error) => Err(InstallError::Broken(error.to_string())),
-    }
+    let result = tokio::task::spawn_blocking(work).await;
+    result.map_err(|error| InstallError::Broken(error.to_string()))?
 }

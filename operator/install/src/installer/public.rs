@@ -44,10 +44,8 @@ impl Installer {
     ) -> Result<Installed> {
         let request = PackageRequest::new(provider, version, platform, hashes);
         let is_mirror = |location: &Location| *location != Location::Direct;
-        self.try_methods(&request, is_mirror, |location| {
-            self.install_from(location, &request)
-        })
-        .await
+        let install = |location| self.install_from(location, &request);
+        self.try_methods(&request, is_mirror, install).await
     }
 
     /// The address to request from a location.

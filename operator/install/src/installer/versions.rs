@@ -63,8 +63,7 @@ impl Installer {
         let versions = self.versions(provider).await?;
         let newest = versions
             .iter()
-            .rev()
-            .find(|version| constraints.allow_provider(version));
+            .rfind(|version| constraints.allow_provider(version));
         newest.cloned().ok_or_else(|| InstallError::NoVersion {
             provider: provider.clone(),
             constraints: constraints.to_string(),
@@ -108,10 +107,8 @@ impl Installer {
             return Ok(listed.clone());
         }
         let (client, location) = (self.metadata_client(provider)?, &method.location);
-        let listed = Remote::open(&client, location, provider)
-            .await?
-            .versions()
-            .await?;
+        let remote = Remote::open(&client, location, provider).await?;
+        let listed = remote.versions().await?;
         for warning in listed.warnings.iter().take(MAX_WARNINGS) {
             let warning = warning.chars().take(MAX_WARNING_CHARS).collect();
             (self.0.listener)(InstallEvent::Warning(provider.clone(), warning));

@@ -67,13 +67,9 @@ impl fmt::Display for Pattern {
 /// Matches exactly one provider.
 impl From<&Provider> for Pattern {
     fn from(provider: &Provider) -> Self {
-        let Provider {
-            host,
-            namespace,
-            name,
-        } = provider.clone();
+        let components = [&provider.host, &provider.namespace, &provider.name];
         Self {
-            prefix: vec![host, namespace, name],
+            prefix: components.map(Arc::clone).into(),
         }
     }
 }

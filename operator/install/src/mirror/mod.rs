@@ -119,12 +119,9 @@ impl Mirrors {
                 folders: self.folders.clone(),
             });
         }
-        let newest = packages
-            .iter()
-            .rev()
-            .find(|(version, _)| constraints.allow_provider(version));
-        match newest {
-            Some((_, package)) => Ok(package.clone()),
+        let is_allowed = |package: &&Package| constraints.allow_provider(&package.version);
+        match packages.values().rfind(is_allowed) {
+            Some(package) => Ok(package.clone()),
             None => Err(MirrorError::NoVersion {
                 provider: provider.clone(),
                 constraints: constraints.to_string(),
@@ -218,18 +215,14 @@ pub(crate) fn find_binary(dir: &Path, name: &str) -> Result<PathBuf, MirrorError
     let with_extension = format!("{prefix}.");
     let rank = |path: &PathBuf| {
         let file = path.file_name().and_then(|file| file.to_str());
-        (
-            file.is_some_and(|file| file.starts_with(&with_extension)),
-            path.clone(),
-        )
+        let has_extension = file.is_some_and(|file| file.starts_with(&with_extension));
+        (has_extension, path.clone())
     };
-    candidates
-        .into_iter()
-        .min_by_key(rank)
-        .ok_or_else(|| MirrorError::NoBinary {
-            folder: dir.to_owned(),
-            name: prefix,
-        })
+    let best = candidates.into_iter().min_by_key(rank);
+    best.ok_or_else(|| MirrorError::NoBinary {
+        folder: dir.to_owned(),
+        name: prefix,
+    })
 }
 
 /// `MIRROR/HOST/NAMESPACE/TYPE`.

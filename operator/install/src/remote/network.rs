@@ -34,11 +34,8 @@ struct Archive {
 
 fn parse_index(body: &[u8]) -> Result<VersionList, String> {
     let index: Index = serde_json::from_slice(body).map_err(|error| error.to_string())?;
-    Ok(index
-        .versions
-        .keys()
-        .filter_map(|text| text.parse().ok())
-        .collect())
+    let versions = index.versions.keys().filter_map(|text| text.parse().ok());
+    Ok(versions.collect())
 }
 
 /// Returns the URL and hashes of the package for a platform.
@@ -64,12 +61,7 @@ pub(crate) struct NetworkMirror<'a> {
 impl NetworkMirror<'_> {
     /// Downloads a JSON document. Returns `None` for status 404.
     async fn get(&self, file: &str) -> Result<Option<(ashlar_sources::Reply, Vec<u8>)>> {
-        let provider = self.query.provider;
-        let file = file.replace('+', "%2B");
-        let path = format!(
-            "{}/{}/{}/{file}",
-            provider.host, provider.namespace, provider.name
-        );
+        let path = format!("{}/{}", self.query.provider, file.replace('+', "%2B"));
         let base = self.query.client.endpoint(self.url);
         let url = base.and_then(|base| base.join(&path));
         let url = url.map_err(|error| self.query.failed(error))?;
@@ -82,11 +74,9 @@ impl NetworkMirror<'_> {
             return Ok(None);
         }
         if reply.is_success() && reply.content_type() != Some(JSON) {
-            let kind = reply.content_type().unwrap_or_default().to_owned();
-            return Err(self.query.invalid(format!(
-                "{} has content type {kind:?}; expected {JSON}",
-                reply.address()
-            )));
+            let (address, kind) = (reply.address(), reply.content_type().unwrap_or_default());
+            let reason = format!("{address} has content type {kind:?}; expected {JSON}");
+            return Err(self.query.invalid(reason));
         }
         let body = self.query.read(&mut reply, MAX_RESPONSE_BYTES).await?;
         Ok(Some((reply, body)))
@@ -101,10 +91,8 @@ impl NetworkMirror<'_> {
 
     pub(crate) async fn metadata(&self, version: &Version, platform: &Platform) -> Result<PackageMetadata> {
         let no_package = || self.query.no_package(version, platform);
-        let (reply, body) = self
-            .get(&format!("{version}.json"))
-            .await?
-            .ok_or_else(no_package)?;
+        let document = self.get(&format!("{version}.json")).await?;
+        let (reply, body) = document.ok_or_else(no_package)?;
         let archive = parse_archive(&body, platform).map_err(|reason| self.query.invalid(reason))?;
         let (url, hashes) = archive.ok_or_else(no_package)?;
         let package = reply

@@ -82,35 +82,28 @@ struct Key {
 /// Parses a version list. As in Terraform, invalid versions are skipped.
 fn parse_versions(body: &[u8]) -> Result<VersionList, String> {
     let response: VersionsResponse = serde_json::from_slice(body).map_err(|error| error.to_string())?;
+    let parse =
+        |entry: VersionEntry| Some((entry.version.parse().ok()?, entry.protocols.unwrap_or_default()));
     let mut listed = VersionList {
         warnings: response.warnings.unwrap_or_default(),
         ..VersionList::default()
     };
-    for entry in response.versions {
-        if let Ok(version) = entry.version.parse::<Version>() {
-            listed
-                .versions
-                .insert(version, entry.protocols.unwrap_or_default());
-        }
-    }
+    listed
+        .versions
+        .extend(response.versions.into_iter().filter_map(parse));
     Ok(listed)
 }
 
 /// Whether the list includes protocol 5 or 6. An empty list is assumed to be compatible.
 pub(crate) fn supports_protocol(protocols: &[String]) -> bool {
-    protocols.is_empty()
-        || protocols.iter().any(|protocol| {
-            let major = protocol.split('.').next();
-            matches!(major, Some("5" | "6"))
-        })
+    let is_supported = |protocol: &String| matches!(protocol.split('.').next(), Some("5" | "6"));
+    protocols.is_empty() || protocols.iter().any(is_supported)
 }
 
 /// The next newer version that declares a supported protocol, or else the next older one.
 fn closest(listed: &VersionList, requested: &Version) -> Option<Version> {
-    let mut nearest = listed
-        .versions
-        .range(requested..)
-        .chain(listed.versions.range(..requested).rev());
+    let older = listed.versions.range(..requested).rev();
+    let mut nearest = listed.versions.range(requested..).chain(older);
     let result = nearest.find(|(version, protocols)| {
         *version != requested && !protocols.is_empty() && supports_protocol(protocols)
     });
