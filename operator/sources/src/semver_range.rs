@@ -112,12 +112,9 @@ fn parse_conditions(text: &str) -> Option<Vec<Condition>> {
     // An operator may be separated from its version by spaces.
     let mut words = Vec::<String>::new();
     for word in text.split([',', ' ', '\t']).filter(|word| !word.is_empty()) {
-        match words
-            .last_mut()
-            .filter(|last| last.ends_with(['=', '<', '>', '~', '^', '!']))
-        {
-            Some(last) => last.push_str(word),
-            None => words.push(word.to_owned()),
+        match words.last_mut() {
+            Some(last) if last.ends_with(['=', '<', '>', '~', '^', '!']) => last.push_str(word),
+            _ => words.push(word.to_owned()),
         }
     }
     if words.is_empty() {

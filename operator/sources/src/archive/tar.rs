@@ -73,14 +73,11 @@ pub(super) fn untar(content: impl Read, tree: &mut TreeBuilder) -> Result<()> {
         }
         match kind {
             EntryType::Directory => tree.add_dir(&path)?,
+            // Old archives mark a directory with a trailing slash.
+            EntryType::Regular | EntryType::Continuous if path.ends_with('/') => tree.add_dir(&path)?,
             EntryType::Regular | EntryType::Continuous => {
-                // Old archives mark a directory with a trailing slash.
-                if path.ends_with('/') {
-                    tree.add_dir(&path)?;
-                } else {
-                    let executable = entry.header().mode().unwrap_or(0o644) & 0o111 != 0;
-                    tree.add_file(&path, executable, &mut entry)?;
-                }
+                let executable = entry.header().mode().unwrap_or(0o644) & 0o111 != 0;
+                tree.add_file(&path, executable, &mut entry)?;
             }
             EntryType::Symlink => tree.add_link(&path, &link)?,
             kind => return Err(unsupported_entry(kind, &path)),
@@ -109,27 +106,18 @@ fn parse_pax_records(mut header: &[u8]) -> Result<Vec<(&str, &[u8])>> {
     let malformed = || FetchError::refused("The package is corrupt: it has a malformed pax header.");
     let mut records = Vec::new();
     while !header.is_empty() {
-        let space = header
-            .iter()
-            .position(|byte| *byte == b' ')
-            .ok_or_else(malformed)?;
-        let length: usize = header
-            .get(..space)
-            .and_then(|digits| std::str::from_utf8(digits).ok())
-            .and_then(|digits| digits.parse().ok())
-            .ok_or_else(malformed)?;
-        let record = header.get(space + 1..length).ok_or_else(malformed)?;
-        let record = record.strip_suffix(b"\n").ok_or_else(malformed)?;
-        let equals = record
-            .iter()
-            .position(|byte| *byte == b'=')
-            .ok_or_else(malformed)?;
-        let (key, value) = record.split_at(equals);
-        let key = std::str::from_utf8(key).map_err(|_| malformed())?;
-        records.push((key, value.get(1..).unwrap_or_default()));
-        header = header.get(length..).ok_or_else(malformed)?;
+        records.push(take_pax_record(&mut header).ok_or_else(malformed)?);
     }
     Ok(records)
+}
+
+fn take_pax_record<'a>(header: &mut &'a [u8]) -> Option<(&'a str, &'a [u8])> {
+    let space = header.iter().position(|byte| *byte == b' ')?;
+    let length: usize = str::from_utf8(header.get(..space)?).ok()?.parse().ok()?;
+    let record = header.get(space + 1..length)?.strip_suffix(b"\n")?;
+    let (key, value) = record.split_at(record.iter().position(|byte| *byte == b'=')?);
+    *header = header.get(length..)?;
+    Some((str::from_utf8(key).ok()?, value.get(1..)?))
 }
 
 /// A reader that fails if the stream is longer than `remaining` bytes.

@@ -116,11 +116,7 @@ impl Credentials {
         if username.is_none() && (password.is_none() || self.identity.is_some()) {
             return None;
         }
-        let account = format!(
-            "{}:{}",
-            username.unwrap_or_default(),
-            password.unwrap_or_default()
-        );
+        let account = [username, password].map(Option::unwrap_or_default).join(":");
         Some(format!("Basic {}", STANDARD.encode(account)))
     }
 
@@ -158,10 +154,7 @@ fn parse_docker_config(json: &str) -> Result<BTreeMap<String, (String, String)>>
         )
     };
     let config: serde_json::Value = serde_json::from_str(json).map_err(|_| malformed())?;
-    let auths = config
-        .get("auths")
-        .and_then(|auths| auths.as_object())
-        .ok_or_else(malformed)?;
+    let auths = config["auths"].as_object().ok_or_else(malformed)?;
     let mut accounts = BTreeMap::new();
     for (host, auth) in auths {
         let part = |key: &str| auth.get(key).and_then(|value| value.as_str()).map(str::to_owned);

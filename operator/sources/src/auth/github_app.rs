@@ -39,10 +39,8 @@ impl GitHubApp {
         let required = |key: &str| {
             value(key).ok_or_else(|| FetchError::invalid(format!("A GitHub App needs the Secret key {key}.")))
         };
-        let installation = match (
-            value("githubAppInstallationID"),
-            value("githubAppInstallationOwner"),
-        ) {
+        let id = value("githubAppInstallationID");
+        let installation = match (id, value("githubAppInstallationOwner")) {
             (Some(id), None) => Installation::Id(id.parse().map_err(|_| {
                 FetchError::invalid("The Secret key githubAppInstallationID must be a number.")
             })?),

@@ -7,13 +7,9 @@ use crate::error::{FetchError, Result};
 
 /// The form fields for the token endpoint `url`.
 pub(crate) fn token_form(key: &Value, scope: &str, url: &str) -> Result<[(&'static str, String); 2]> {
-    Ok([
-        (
-            "grant_type",
-            "urn:ietf:params:oauth:grant-type:jwt-bearer".to_owned(),
-        ),
-        ("assertion", assertion(key, scope, ("aud", url))?),
-    ])
+    let grant_type = "urn:ietf:params:oauth:grant-type:jwt-bearer".to_owned();
+    let assertion = assertion(key, scope, ("aud", url))?;
+    Ok([("grant_type", grant_type), ("assertion", assertion)])
 }
 
 /// Signs a service account's JWT, which has one additional claim. It is backdated in case the clocks differ.
@@ -22,12 +18,8 @@ pub(crate) fn assertion(key: &Value, scope: &str, (claim, value): (&str, &str)) 
     let mut claims =
         json!({"iss": required(key, "client_email")?, "scope": scope, "iat": issued, "exp": issued + 3600});
     claims[claim] = value.into();
-    sign_jwt(
-        required(key, "private_key")?,
-        optional(key, "private_key_id"),
-        &claims,
-    )
-    .ok_or_else(|| {
+    let pem = required(key, "private_key")?;
+    sign_jwt(pem, optional(key, "private_key_id"), &claims).ok_or_else(|| {
         FetchError::invalid(
             "The private_key of the Google credentials must be an unencrypted RSA key in PEM format.",
         )

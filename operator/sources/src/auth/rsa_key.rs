@@ -71,11 +71,8 @@ pub(crate) fn sign_jwt(pem: &str, key_id: Option<&str>, claims: &Value) -> Optio
         .map(|part| URL_SAFE_NO_PAD.encode(part.to_string()))
         .join(".");
     let key = SigningKey::<rsa::sha2::Sha256>::new(read(pem).ok()??);
-    let signature = key.try_sign(message.as_bytes()).ok()?;
-    Some(format!(
-        "{message}.{}",
-        URL_SAFE_NO_PAD.encode(signature.to_vec())
-    ))
+    let signature = key.try_sign(message.as_bytes()).ok()?.to_vec();
+    Some(format!("{message}.{}", URL_SAFE_NO_PAD.encode(signature)))
 }
 
 /// Authenticates with an RSA key, and returns whether the server accepted it.

@@ -72,12 +72,9 @@ impl Connection {
     /// Calls a token endpoint, and returns the access token.
     pub(super) async fn token(&self, address: &Address, request: Request, advice: &str) -> Result<String> {
         let document = self.json(address, request, advice).await?;
-        let token = document["access_token"]
-            .as_str()
-            .or(document["accessToken"].as_str());
-        token
-            .map(str::to_owned)
-            .ok_or_else(|| invalid_response(address, advice))
+        let field = |name: &str| document[name].as_str().map(str::to_owned);
+        let token = field("access_token").or_else(|| field("accessToken"));
+        token.ok_or_else(|| invalid_response(address, advice))
     }
 
     pub(super) async fn download(&self, mut response: Response) -> Result<Download> {
@@ -129,7 +126,7 @@ pub(super) fn with_bearer(mut request: Request, token: &str) -> Result<Request> 
     Ok(request)
 }
 
-/// Encodes a form or a query.
+/// Whether `text` has the form of a region or an error code, and is therefore safe in a host name or a message.
 pub(super) fn is_identifier(text: &str) -> bool {
     let is_allowed = |byte: u8| byte.is_ascii_alphanumeric() || b"-_".contains(&byte);
     (1..=63).contains(&text.len()) && text.bytes().all(is_allowed)
@@ -138,13 +135,9 @@ pub(super) fn is_identifier(text: &str) -> bool {
 pub(super) fn service_error(response: &Response, code: Option<&str>, advice: &str) -> FetchError {
     let code = code.filter(|code| is_identifier(code));
     let code = code.map(|code| format!(" ({code})")).unwrap_or_default();
-    FetchError::new(
-        response.failure().kind,
-        format!(
-            "{} returned {}{code}. {advice}",
-            response.address, response.status
-        ),
-    )
+    let (address, status) = (&response.address, response.status);
+    let text = format!("{address} returned {status}{code}. {advice}");
+    FetchError::new(response.failure().kind, text)
 }
 
 /// Converts an error document of OAuth, Google or Azure.

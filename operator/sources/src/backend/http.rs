@@ -30,14 +30,12 @@ impl BackendClient {
                 "TF_HTTP_CLIENT_CERTIFICATE_PEM is not supported. Authenticate with a username and password instead.",
             ));
         }
-        let url = backend.address.clone();
-        let url = url
-            .or_else(|| variable("ADDRESS").map(SecretString))
-            .ok_or_else(|| {
-                FetchError::invalid(
-                    "The http backend has no address. Set the address argument or TF_HTTP_ADDRESS.",
-                )
-            })?;
+        let from_variable = || variable("ADDRESS").map(SecretString);
+        let url = backend.address.clone().or_else(from_variable).ok_or_else(|| {
+            FetchError::invalid(
+                "The http backend has no address. Set the address argument or TF_HTTP_ADDRESS.",
+            )
+        })?;
         let mut address = parse_url(&url, "address of the http backend")?;
         let in_url = (address.user.take(), address.password.take());
         let (username, password) = match backend.username.clone().or_else(|| variable("USERNAME")) {
@@ -87,14 +85,10 @@ fn with_headers(mut request: Request, backend: &HttpBackend) -> Result<Request> 
             .zip(HeaderValue::try_from(&value.0).ok());
         // These would change the destination or the framing of the request.
         let is_reserved = |name: &HeaderName| {
-            [
-                "host",
-                "connection",
-                "content-length",
-                "transfer-encoding",
-                "upgrade",
-            ]
-            .contains(&name.as_str())
+            matches!(
+                name.as_str(),
+                "host" | "connection" | "content-length" | "transfer-encoding" | "upgrade"
+            )
         };
         let Some((name, mut value)) = parsed.filter(|(name, _)| !is_reserved(name)) else {
             return Err(FetchError::invalid(format!(

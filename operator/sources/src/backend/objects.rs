@@ -155,28 +155,23 @@ impl BackendClient {
         workspace: &str,
         environment: &dyn BackendEnvironment,
     ) -> Result<Object> {
-        Ok(match backend {
-            ObjectBackend::S3(s3) => Object::S3(
-                Box::pin(S3Object::open(self, s3, workspace, environment))
-                    .await?
-                    .into(),
-            ),
-            ObjectBackend::Gcs(gcs) => Object::Gcs(
-                Box::pin(GcsObject::open(self.connection(), gcs, workspace, environment))
-                    .await?
-                    .into(),
-            ),
-            ObjectBackend::Azure(azure) => Object::Azure(
-                Box::pin(AzureBlob::open(self.connection(), azure, workspace, environment))
-                    .await?
-                    .into(),
-            ),
-            other => {
-                return Err(FetchError::invalid(format!(
-                    "The {} backend is not supported.",
-                    other.kind()
-                )));
+        match backend {
+            ObjectBackend::S3(s3) => {
+                let object = Box::pin(S3Object::open(self, s3, workspace, environment));
+                Ok(Object::S3(object.await?.into()))
             }
-        })
+            ObjectBackend::Gcs(gcs) => {
+                let object = Box::pin(GcsObject::open(self.connection(), gcs, workspace, environment));
+                Ok(Object::Gcs(object.await?.into()))
+            }
+            ObjectBackend::Azure(azure) => {
+                let blob = Box::pin(AzureBlob::open(self.connection(), azure, workspace, environment));
+                Ok(Object::Azure(blob.await?.into()))
+            }
+            other => Err(FetchError::invalid(format!(
+                "The {} backend is not supported.",
+                other.kind()
+            ))),
+        }
     }
 }

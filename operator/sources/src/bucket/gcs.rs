@@ -96,10 +96,8 @@ async fn access_token(context: &FetchContext, key: &str, credentials: &Credentia
     let body = encode_pairs(fields.iter().map(|(name, value)| (*name, &**value)));
     let request = Request::get(context.deadline).into_post("application/x-www-form-urlencoded", body);
     let auth = CredentialScope::for_origin(&address, credentials.ca_only());
-    let response = context
-        .http
-        .send_without_redirects(&address, &auth, &request)
-        .await?;
+    let http = &context.http;
+    let response = http.send_without_redirects(&address, &auth, &request).await?;
     let body = response.error_for_status()?.read_limited(1 << 20).await?;
     let document: Value = serde_json::from_slice(&body).unwrap_or_default();
     let token = google::optional(&document, "access_token").map(str::to_owned);
@@ -127,8 +125,6 @@ pub(crate) fn parse_page(body: &[u8]) -> Result<(Vec<String>, Option<String>)> {
     }
     let page: Page = serde_json::from_slice(body)
         .map_err(|_| FetchError::refused("Google Cloud Storage returned an invalid object listing."))?;
-    Ok((
-        page.items.into_iter().map(|item| item.name).collect(),
-        page.next_page_token,
-    ))
+    let keys = page.items.into_iter().map(|item| item.name).collect();
+    Ok((keys, page.next_page_token))
 }

@@ -92,11 +92,8 @@ impl S3Bucket {
         }
         let auth = CredentialScope::for_origin(&address, self.credentials.ca_only());
         // The signature is valid only for this URL, so redirects are not followed.
-        let response = self
-            .context
-            .http
-            .send_without_redirects(&address, &auth, &request)
-            .await?;
+        let http = &self.context.http;
+        let response = http.send_without_redirects(&address, &auth, &request).await?;
         if response.status.is_redirection() {
             let region = response.header("x-amz-bucket-region");
             let region = region.map_or(String::new(), |region| format!(" (S3 reports {region})"));

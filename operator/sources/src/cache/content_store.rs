@@ -173,12 +173,10 @@ impl ContentStore {
             }
             let marker = marker_path(&path);
             let last_used = fs::metadata(&marker).and_then(|metadata| metadata.modified());
-            let marker_text = read_marker(&path);
-            let size = marker_text
-                .split_whitespace()
-                .next()
-                .and_then(|size| size.parse().ok());
-            let size: u64 = size.unwrap_or_else(|| disk_usage(&path).unwrap_or(0));
+            let recorded = read_marker(&path).split_whitespace().next().map(str::parse);
+            let size: u64 = recorded
+                .and_then(Result::ok)
+                .unwrap_or_else(|| disk_usage(&path).unwrap_or(0));
             candidates.push((last_used.unwrap_or(SystemTime::UNIX_EPOCH), path, size));
         }
         candidates.sort();
@@ -279,8 +277,5 @@ fn is_same_file(file: &File, path: &Path) -> bool {
 
 fn is_older_than(entry: &fs::DirEntry, seconds: u64) -> bool {
     let modified = entry.metadata().and_then(|metadata| metadata.modified());
-    modified
-        .ok()
-        .and_then(|modified| modified.elapsed().ok())
-        .is_some_and(|age| age.as_secs() > seconds)
+    modified.is_ok_and(|time| time.elapsed().is_ok_and(|age| age.as_secs() > seconds))
 }

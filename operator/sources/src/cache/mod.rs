@@ -101,10 +101,7 @@ impl Cache {
 
     /// Moves a finished tree into the cache. The rename is atomic, so an entry is either complete or absent.
     pub(crate) fn insert(&self, staging: &Staging, tree: Tree, revision: &str) -> Result<Content> {
-        let Tree {
-            digest,
-            substitutions,
-        } = tree;
+        let digest = tree.digest;
         let target = self.entry_path(&digest)?;
         let attempt = || {
             let mut in_use = self.store.lock(&target)?;
@@ -132,7 +129,7 @@ impl Cache {
             folder: target,
             digest,
             revision: revision.to_owned(),
-            substitutions: Arc::new(substitutions),
+            substitutions: Arc::new(tree.substitutions),
             _in_use: Arc::new(in_use),
         })
     }

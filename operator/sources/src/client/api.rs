@@ -11,6 +11,7 @@ use std::{
 use ashlar_net::address::Address;
 use http::{HeaderMap, HeaderName, HeaderValue, Method, Uri, header};
 use parking_lot::Mutex;
+use url::Url;
 
 use crate::{
     auth::{CredentialScope, Credentials},
@@ -187,19 +188,14 @@ impl ApiResponse {
 
 /// Makes every check of a URL that later steps make, because their errors can quote its path.
 fn parse_url(text: &str) -> Result<Address> {
-    Address::parse(text)
-        .ok()
-        .filter(|address| {
-            address
-                .http_url()
-                .is_ok_and(|url| url.as_str().parse::<Uri>().is_ok())
-        })
-        .ok_or_else(|| {
-            FetchError::invalid(
-                "The URL is invalid. It must start with https:// or http://, have a valid host and port, and \
-                 contain no whitespace.",
-            )
-        })
+    let is_uri = |url: Url| url.as_str().parse::<Uri>().is_ok();
+    let is_valid = |address: &Address| address.http_url().is_ok_and(is_uri);
+    Address::parse(text).ok().filter(is_valid).ok_or_else(|| {
+        FetchError::invalid(
+            "The URL is invalid. It must start with https:// or http://, have a valid host and port, and \
+             contain no whitespace.",
+        )
+    })
 }
 
 fn header_map(headers: &[(&'static str, String)]) -> Result<HeaderMap> {

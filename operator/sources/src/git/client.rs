@@ -237,12 +237,9 @@ impl GitClient {
         std::fs::create_dir(&history_dir)
             .map_err(|error| FetchError::local("Failed to create a directory for git objects", &error))?;
         let (remote, refs) = self.refs(address, &prefixes)?;
-        let ids: Vec<ObjectId> = refs
-            .0
-            .iter()
-            .filter(|reference| prefixes.iter().any(|p| reference.name.starts_with(p)))
-            .map(|reference| reference.id)
-            .collect();
+        let is_wanted = |name: &str| prefixes.iter().any(|prefix| name.starts_with(prefix));
+        let wanted = refs.0.iter().filter(|reference| is_wanted(&reference.name));
+        let ids: Vec<ObjectId> = wanted.map(|reference| reference.id).collect();
         let bundles = match remote {
             Some(remote) => vec![remote.fetch_pack(&ids, false, &history_dir)?],
             None => {

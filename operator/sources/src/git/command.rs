@@ -105,14 +105,9 @@ impl<'a> GitCommand<'a> {
         let mut fetch = self.git();
         fetch.arg("-C").arg(&repository);
         // Store the objects as a pack, because the checkout cannot read loose objects.
-        fetch.args([
-            "-c",
-            "fetch.unpackLimit=1",
-            "-c",
-            "transfer.unpackLimit=1",
-            "-c",
-            "gc.auto=0",
-        ]);
+        for setting in ["fetch.unpackLimit=1", "transfer.unpackLimit=1", "gc.auto=0"] {
+            fetch.args(["-c", setting]);
+        }
         fetch.args([
             "fetch",
             "--quiet",
@@ -153,11 +148,8 @@ impl<'a> GitCommand<'a> {
     fn git(&self) -> Command {
         let mut git = Command::new("git");
         if let Some(key) = &self.key {
-            let path = key.path().display();
-            git.env(
-                "GIT_SSH_COMMAND",
-                format!("ssh -i '{path}' -o IdentitiesOnly=yes"),
-            );
+            let ssh = format!("ssh -i '{}' -o IdentitiesOnly=yes", key.path().display());
+            git.env("GIT_SSH_COMMAND", ssh);
         }
         // Other protocols, such as `ext::`, would let a source run an arbitrary program.
         git.env("GIT_ALLOW_PROTOCOL", "file:http:https:ssh");
@@ -176,10 +168,8 @@ impl<'a> GitCommand<'a> {
     fn run(&self, mut git: Command) -> Result<Vec<u8>> {
         let (address, deadline) = (self.address, self.context.deadline);
         let mut child = git.spawn().map_err(explain_spawn_error).map_err(|error| {
-            FetchError::local(
-                &format!("Fetching {address} requires `git` on PATH, but it failed to start"),
-                &error,
-            )
+            let context = format!("Fetching {address} requires `git` on PATH, but it failed to start");
+            FetchError::local(&context, &error)
         })?;
         let stderr = child.stderr.take().map(spawn_reader).transpose();
         let output = child.stdout.take().map(spawn_reader).transpose();

@@ -36,10 +36,8 @@ pub(super) async fn installation_credentials(
             request = request.into_post("application/json", body);
         }
         let address = app.api.join(&path)?;
-        let mut response = context
-            .http
-            .send_without_redirects(&address, &auth, &request)
-            .await?;
+        let http = &context.http;
+        let mut response = http.send_without_redirects(&address, &auth, &request).await?;
         let body = if response.status.is_success() {
             response.read_limited(MAX_RESPONSE_BYTES).await?
         } else {

@@ -181,10 +181,8 @@ impl Exchange {
             let sending = connection
                 .http
                 .send_without_redirects(&address, &connection.auth, &request);
-            let response = monitor
-                .handle
-                .block_on(sending)
-                .and_then(Response::error_for_status);
+            let response = monitor.handle.block_on(sending);
+            let response = response.and_then(Response::error_for_status);
             self.response = Some(response.map_err(|error| monitor.fail(error))?);
         }
         Ok(())

@@ -85,10 +85,8 @@ impl TransferMonitor {
             let text = format!("Failed to fetch the git repository {repository}: {reason}.");
             // The protocol has no error codes, so only the server's text identifies a missing repository or object.
             let phrases = ["not our ref", "not found", "does not exist", "no such"];
-            if phrases
-                .iter()
-                .any(|phrase| reason.to_lowercase().contains(phrase))
-            {
+            let reason = reason.to_lowercase();
+            if phrases.iter().any(|phrase| reason.contains(phrase)) {
                 FetchError::absent(text)
             } else {
                 FetchError::unreachable(text)

@@ -92,41 +92,33 @@ impl Reference {
 
 impl Refs {
     pub(crate) fn resolve(&self, reference: &Reference, repository: &str) -> Result<FetchTarget> {
-        let absent = |description: String| {
+        let absent = |description: &str| {
             FetchError::absent(format!("The repository {repository} has no {description}."))
         };
+        let absent_name = |kind: &str, name: &str| absent(&format!("{kind} {}", quoted(name)));
+        let tag = |name: &str| self.find(&format!("refs/tags/{name}"));
         match reference {
             Reference::Head => self
                 .find("HEAD")
-                .ok_or_else(|| absent("default branch (it may be empty)".to_owned())),
+                .ok_or_else(|| absent("default branch (it may be empty)")),
             Reference::Branch(name) => self
                 .find(&format!("refs/heads/{name}"))
-                .ok_or_else(|| absent(format!("branch {}", quoted(name)))),
-            Reference::Tag(name) => self
-                .find(&format!("refs/tags/{name}"))
-                .ok_or_else(|| absent(format!("tag {}", quoted(name)))),
-            Reference::Commit(id) => parse_commit_id(id)
-                .map(|id| self.by_id(id))
-                .ok_or_else(|| absent(format!("commit {}", quoted(id)))),
+                .ok_or_else(|| absent_name("branch", name)),
+            Reference::Tag(name) => tag(name).ok_or_else(|| absent_name("tag", name)),
+            Reference::Commit(id) => self.by_id(id).ok_or_else(|| absent_name("commit", id)),
             Reference::Semver(range) => {
-                let names = self
-                    .0
-                    .iter()
-                    .filter_map(|entry| entry.name.strip_prefix("refs/tags/"));
-                SemverRange::parse(range)?
-                    .newest(names)
-                    .and_then(|name| self.find(&format!("refs/tags/{name}")))
-                    .ok_or_else(|| absent(format!("tag with a version in the range {range:?}")))
+                let names = self.0.iter().map(|entry| &entry.name);
+                let tags = names.filter_map(|name| name.strip_prefix("refs/tags/"));
+                let newest = SemverRange::parse(range)?.newest(tags).and_then(tag);
+                newest.ok_or_else(|| absent(&format!("tag with a version in the range {range:?}")))
             }
-            Reference::Name(name) => parse_commit_id(name)
-                .map(|id| self.by_id(id))
-                .or_else(|| full_names(name).iter().find_map(|name| self.find(name)))
-                .or_else(|| {
-                    let is_prefix =
-                        (4..40).contains(&name.len()) && name.bytes().all(|b| b.is_ascii_hexdigit());
-                    is_prefix.then(|| FetchTarget::CommitPrefix(name.to_ascii_lowercase()))
-                })
-                .ok_or_else(|| absent(format!("tag or branch {}", quoted(name)))),
+            Reference::Name(name) => {
+                let is_prefix = (4..40).contains(&name.len()) && name.bytes().all(|b| b.is_ascii_hexdigit());
+                self.by_id(name)
+                    .or_else(|| full_names(name).iter().find_map(|name| self.find(name)))
+                    .or_else(|| is_prefix.then(|| FetchTarget::CommitPrefix(name.to_ascii_lowercase())))
+                    .ok_or_else(|| absent_name("tag or branch", name))
+            }
         }
     }
 
@@ -138,12 +130,13 @@ impl Refs {
         })
     }
 
-    fn by_id(&self, id: ObjectId) -> FetchTarget {
+    /// Returns `None` unless `id` is a full commit ID.
+    fn by_id(&self, id: &str) -> Option<FetchTarget> {
+        let id = parse_commit_id(id)?;
         if self.0.iter().any(|entry| entry.id == id) {
-            FetchTarget::Advertised { id, commit: id }
-        } else {
-            FetchTarget::Commit(id)
+            return Some(FetchTarget::Advertised { id, commit: id });
         }
+        Some(FetchTarget::Commit(id))
     }
 }
 

@@ -183,12 +183,9 @@ impl HttpClient {
             None => self.transport.clone(),
         };
         let proxy = self.proxies.select(&url)?;
-        let client = tokio::time::timeout_at(
-            request.deadline.into(),
-            transport.client_for(&url, proxy.is_some()),
-        )
-        .await
-        .map_err(|_| timeout_error(&self.limits))??;
+        let checked = transport.client_for(&url, proxy.is_some());
+        let client = tokio::time::timeout_at(request.deadline.into(), checked).await;
+        let client = client.map_err(|_| timeout_error(&self.limits))??;
         let attempts = Attempts {
             client,
             url,

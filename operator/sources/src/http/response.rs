@@ -104,11 +104,7 @@ impl Response {
 
     async fn write_body(&mut self, file: &mut File, remaining: u64) -> Result<u64> {
         let limit = self.attempts.limits.package_bytes;
-        if self
-            .body
-            .content_length()
-            .is_some_and(|length| length > remaining)
-        {
+        if self.body.content_length().unwrap_or(0) > remaining {
             return Err(self.too_large("package", limit));
         }
         let mut size = 0;
@@ -160,9 +156,7 @@ impl Response {
             Some(seconds @ 2..) => format!(" Try again in {seconds} seconds."),
             _ => hint.to_owned(),
         };
-        FetchError::new(
-            kind,
-            format!("{} returned {}.{hint}", self.attempts.target, self.status),
-        )
+        let text = format!("{} returned {}.{hint}", self.attempts.target, self.status);
+        FetchError::new(kind, text)
     }
 }

@@ -82,28 +82,18 @@ impl<'a> ModuleRegistry<'a> {
                 "{host} returned HTTP 404 for module {name}. Check the source address, and the credentials if \
                  the module is private."
             );
-            return Err(ModuleError::new(
-                ModuleErrorKind::NotFound,
-                FetchError::absent(text),
-            ));
+            return Err(absent(ModuleErrorKind::NotFound, text));
         }
         let mut response = response.error_for_status().map_err(inaccessible)?;
-        let body = response
-            .read_limited(MAX_RESPONSE_BYTES)
-            .await
-            .map_err(inaccessible)?;
+        let body = read_body(&mut response).await?;
         let invalid = || {
             let text = format!("Expected the versions of {name} as JSON, but {host} sent something else.");
             ModuleError::new(ModuleErrorKind::InvalidResponse, FetchError::refused(text))
         };
         let listed: VersionsResponse = serde_json::from_slice(&body).map_err(|_| invalid())?;
         // The first entry is the requested module. Any others are its dependencies.
-        let listed = listed.modules.into_iter().next().ok_or_else(invalid)?;
-        let mut versions: Vec<Version> = listed
-            .versions
-            .iter()
-            .filter_map(|entry| entry.version.parse().ok())
-            .collect();
+        let listed = listed.modules.first().ok_or_else(invalid)?.versions.iter();
+        let mut versions: Vec<Version> = listed.filter_map(|entry| entry.version.parse().ok()).collect();
         let hint = if versions.iter().any(Version::is_prerelease) {
             " A pre-release is selected only by an exact constraint."
         } else {
@@ -113,19 +103,16 @@ impl<'a> ModuleRegistry<'a> {
         versions.retain(|version| !version.is_prerelease() || constraints.allow(version));
         let newest = versions.iter().max().cloned().ok_or_else(|| {
             let text = format!("The registry at {host} lists no release of module {name}.{hint}");
-            ModuleError::new(ModuleErrorKind::NoVersions, FetchError::absent(text))
+            absent(ModuleErrorKind::NoVersions, text)
         })?;
-        versions
-            .into_iter()
-            .filter(|version| constraints.allow(version))
-            .max()
-            .ok_or_else(|| {
-                let text = format!(
-                    "The constraint {constraints} excludes every release of {name} that {host} offers, \
-                     up to and including {newest}.{hint}"
-                );
-                ModuleError::new(ModuleErrorKind::NoneFits, FetchError::absent(text))
-            })
+        let allowed = versions.into_iter().filter(|version| constraints.allow(version));
+        allowed.max().ok_or_else(|| {
+            let text = format!(
+                "The constraint {constraints} excludes every release of {name} that {host} offers, \
+                 up to and including {newest}.{hint}"
+            );
+            absent(ModuleErrorKind::NoneFits, text)
+        })
     }
 
     /// Returns the package address of a version.
@@ -138,8 +125,7 @@ impl<'a> ModuleRegistry<'a> {
         let path = format!("{version}/download");
         let response = self.get(module, &path).await.map_err(inaccessible)?;
         let mut response = response.error_for_status().map_err(inaccessible)?;
-        let header = response.header("x-terraform-get");
-        let location = match header {
+        let location = match response.header("x-terraform-get") {
             Some(location) => location.to_owned(),
             // Newer registries may return the location in the body.
             None => {
@@ -147,19 +133,14 @@ impl<'a> ModuleRegistry<'a> {
                 struct Body {
                     location: String,
                 }
-                let body = response
-                    .read_limited(MAX_RESPONSE_BYTES)
-                    .await
-                    .map_err(inaccessible)?;
-                serde_json::from_slice::<Body>(&body)
-                    .map(|body| body.location)
-                    .unwrap_or_default()
+                let body = serde_json::from_slice::<Body>(&read_body(&mut response).await?);
+                body.map(|body| body.location).unwrap_or_default()
             }
         };
         if location.is_empty() {
             let text =
                 format!("The registry at {host} returned no download location for module {name} {version}.");
-            return Err(inaccessible(FetchError::absent(text)));
+            return Err(absent(ModuleErrorKind::Inaccessible, text));
         }
         let invalid = |error| ModuleError::new(ModuleErrorKind::InvalidLocation, error);
         let package = parse_package_location(&location, &response.address).map_err(invalid)?;
@@ -176,6 +157,15 @@ impl<'a> ModuleRegistry<'a> {
 /// `NAMESPACE/NAME/SYSTEM`.
 pub(super) fn module_path(module: &RegistryModule) -> String {
     format!("{}/{}/{}", module.namespace, module.name, module.system)
+}
+
+async fn read_body(response: &mut Response) -> Result<Vec<u8>, ModuleError> {
+    let body = response.read_limited(MAX_RESPONSE_BYTES).await;
+    body.map_err(inaccessible)
+}
+
+fn absent(kind: ModuleErrorKind, text: String) -> ModuleError {
+    ModuleError::new(kind, FetchError::absent(text))
 }
 
 fn inaccessible(error: FetchError) -> ModuleError {

@@ -32,14 +32,10 @@ pub(crate) fn expand_subdir(root: &Path, dir: &str) -> Result<String> {
 }
 
 fn match_one_dir(parent: &Path, pattern: &str, dir: &str) -> Result<String> {
+    let dir = quoted(dir);
+    let invalid = |_| FetchError::invalid(format!("The subdirectory {dir} is not a valid glob pattern."));
     let glob = GlobBuilder::new(pattern).literal_separator(true).build();
-    let glob = glob.map_err(|_| {
-        FetchError::invalid(format!(
-            "The subdirectory {} is not a valid glob pattern.",
-            quoted(dir)
-        ))
-    })?;
-    let matcher = glob.compile_matcher();
+    let matcher = glob.map_err(invalid)?.compile_matcher();
     let entries = fs::read_dir(parent).into_iter().flatten().flatten();
     let mut matching = entries
         .filter(|entry| entry.path().is_dir())
@@ -48,12 +44,10 @@ fn match_one_dir(parent: &Path, pattern: &str, dir: &str) -> Result<String> {
     match (matching.next(), matching.next()) {
         (Some(name), None) => Ok(name),
         (None, _) => Err(FetchError::absent(format!(
-            "No directory in the package matches {}.",
-            quoted(dir)
+            "No directory in the package matches {dir}."
         ))),
         (Some(_), Some(_)) => Err(FetchError::invalid(format!(
-            "Several directories in the package match {}. Use a pattern that matches exactly one.",
-            quoted(dir)
+            "Several directories in the package match {dir}. Use a pattern that matches exactly one."
         ))),
     }
 }

@@ -46,12 +46,8 @@ pub(super) enum LayerAction {
 
 /// Returns the layers to download and the action for each. `base` identifies the repository in errors.
 pub(super) fn select_layers(base: &Address, manifest: &Manifest) -> Result<Vec<(Layer, LayerAction)>> {
-    let of_type = |name| {
-        manifest
-            .layers
-            .iter()
-            .filter(move |layer| layer.media_type == name)
-    };
+    let layers = &manifest.layers;
+    let of_type = |name| layers.iter().filter(move |layer| layer.media_type == name);
     let untar = |compression| LayerAction::Unpack(ArchiveFormat::Tar(compression));
     let zips: Vec<&Layer> = of_type(TOFU_LAYER).collect();
     match &*zips {
@@ -67,12 +63,10 @@ pub(super) fn select_layers(base: &Address, manifest: &Manifest) -> Result<Vec<(
         return Ok(vec![(layer.clone(), untar(Compression::Gzip))]);
     }
     let mut selected = Vec::new();
-    for layer in &manifest.layers {
+    for layer in layers {
         let title = layer.annotations.get(TITLE_ANNOTATION);
-        let is_archive = layer
-            .annotations
-            .get(UNPACK_ANNOTATION)
-            .is_some_and(|unpack| unpack == "true");
+        let unpack = layer.annotations.get(UNPACK_ANNOTATION);
+        let is_archive = unpack.is_some_and(|unpack| unpack == "true");
         let action = match (tar_compression(&layer.media_type), title) {
             // A tar layer without a title is an image layer, which Flux also unpacks.
             (Some(compression), None) => untar(compression),
@@ -88,7 +82,7 @@ pub(super) fn select_layers(base: &Address, manifest: &Manifest) -> Result<Vec<(
         )));
     }
     if selected.is_empty() {
-        let kinds: Vec<&str> = manifest.layers.iter().map(|layer| &*layer.media_type).collect();
+        let kinds: Vec<&str> = layers.iter().map(|layer| &*layer.media_type).collect();
         return Err(FetchError::invalid(format!(
             "{base} has no layer of a supported type (artifact type {}, layers {}). Publish it as a Flux \
              artifact or an OpenTofu module package.",

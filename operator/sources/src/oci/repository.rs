@@ -61,11 +61,8 @@ impl<'a> Repository<'a> {
             )));
         }
         // Like other registry clients, use plain HTTP for a registry on loopback.
-        let is_loopback = base.host == "localhost"
-            || base
-                .host
-                .parse::<std::net::IpAddr>()
-                .is_ok_and(|ip| ip.is_loopback());
+        let ip = base.host.parse::<std::net::IpAddr>();
+        let is_loopback = base.host == "localhost" || ip.is_ok_and(|ip| ip.is_loopback());
         base.scheme = if is_loopback { "http" } else { "https" }.to_owned();
         let host = registry_host(&base.authority());
         let account = credentials.registries.get(&host).cloned();
@@ -140,11 +137,8 @@ impl<'a> Repository<'a> {
         realm.query = Some(format!("{}scope={}", service.unwrap_or_default(), encode(&scope)));
         // The registry delegates authentication to this token service, which therefore receives its credentials.
         let auth = CredentialScope::for_origin(&realm, account);
-        let mut response = self
-            .http
-            .send(&realm, &auth, Request::get(self.deadline))
-            .await?
-            .error_for_status()?;
+        let request = Request::get(self.deadline);
+        let mut response = self.http.send(&realm, &auth, request).await?.error_for_status()?;
         #[derive(Deserialize)]
         struct Token {
             token: Option<String>,
@@ -221,15 +215,13 @@ impl<'a> Repository<'a> {
     async fn newest(&mut self, range: &str) -> Result<String> {
         let parsed = SemverRange::parse(range)?;
         let tags = self.tags().await?;
-        parsed
-            .newest(tags.iter().map(String::as_str))
-            .map(str::to_owned)
-            .ok_or_else(|| {
-                FetchError::absent(format!(
-                    "The repository {} has no tag with a version in the range {range:?}.",
-                    self.base
-                ))
-            })
+        let newest = parsed.newest(tags.iter().map(String::as_str));
+        newest.map(str::to_owned).ok_or_else(|| {
+            FetchError::absent(format!(
+                "The repository {} has no tag with a version in the range {range:?}.",
+                self.base
+            ))
+        })
     }
 
     pub(crate) async fn tags(&mut self) -> Result<Vec<String>> {

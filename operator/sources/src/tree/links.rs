@@ -2,11 +2,7 @@
 
 use std::{collections::BTreeMap, fs};
 
-use super::{
-    Tree, TreeBuilder,
-    digest::{FileEntry, tree_digest},
-    has_directory, parents, split_path,
-};
+use super::{Tree, TreeBuilder, digest::tree_digest, has_directory, parents, split_path};
 use crate::error::{FetchError, Result, quoted};
 
 /// The maximum length of a chain of links, as in Linux.
@@ -71,16 +67,13 @@ impl TreeBuilder {
                 return self.omit_link(path, problem).map(|()| true);
             }
             self.create_dirs(path)?;
-            let descendants: Vec<(String, FileEntry)> = self
-                .files
-                .range(dir_prefix.clone()..)
-                .take_while(|(name, _)| name.starts_with(&dir_prefix))
-                .map(|(name, entry)| (name.clone(), entry.clone()))
+            let following = self.files.range(dir_prefix.clone()..);
+            let descendants: Vec<(String, bool)> = following
+                .map_while(|(name, file)| Some((name.strip_prefix(&dir_prefix)?.to_owned(), file.executable)))
                 .collect();
-            for (name, entry) in descendants {
-                let rest = name.strip_prefix(&dir_prefix).unwrap_or(&name);
+            for (name, executable) in descendants {
                 self.count_entry()?;
-                self.copy_file(&name, &format!("{path}/{rest}"), entry.executable)?;
+                self.copy_file(&format!("{target}/{name}"), &format!("{path}/{name}"), executable)?;
             }
         }
         Ok(is_dir)

@@ -67,40 +67,27 @@ impl Table<'_> {
 
     /// A failed condition is not an error.
     async fn call(&self, operation: &str, mut parameters: Value) -> Result<Value> {
-        let S3Object {
-            connection,
-            endpoints,
-            key,
-            ..
-        } = self.object;
+        let (connection, endpoints) = (&self.object.connection, &self.object.endpoints);
         parameters["TableName"] = self.name.into();
         let mut request = connection
             .request(Method::POST, parameters.to_string())
             .with(header::CONTENT_TYPE, "application/x-amz-json-1.0");
-        set_header(
-            &mut request.headers,
-            "x-amz-target",
-            &format!("DynamoDB_20120810.{operation}"),
-        )?;
+        let target = format!("DynamoDB_20120810.{operation}");
+        set_header(&mut request.headers, "x-amz-target", &target)?;
         let address = endpoints.dynamodb.clone()?;
         let scope = ("dynamodb", &*endpoints.region);
-        let mut response = send_signed(connection, &address, request, scope, Some(key)).await?;
+        let mut response = send_signed(connection, &address, request, scope, Some(&self.object.key)).await?;
         let body = response.read_limited(MAX_DOCUMENT_BYTES).await?;
         let document: Value = serde_json::from_slice(&body).unwrap_or_default();
         let advice = format!("Check dynamodb_table, its capacity, and the permission dynamodb:{operation}.");
-        match document["__type"]
-            .as_str()
-            .and_then(|name| name.rsplit('#').next())
-        {
+        let error_type = document["__type"].as_str();
+        match error_type.and_then(|name| name.rsplit('#').next()) {
             _ if response.status == 200 && document.is_object() => Ok(document),
             _ if response.status == 200 => Err(invalid_response(&address, "Check the DynamoDB endpoint.")),
             Some("ConditionalCheckFailedException") => Ok(Value::Null),
             code => {
                 let mut error = service_error(&response, code, &advice);
-                if matches!(
-                    code,
-                    Some("ThrottlingException" | "ProvisionedThroughputExceededException")
-                ) {
+                if let Some("ThrottlingException" | "ProvisionedThroughputExceededException") = code {
                     error.kind = FetchErrorKind::Unreachable;
                 }
                 Err(error)

@@ -34,11 +34,8 @@ pub(super) fn for_upload(storage: &S3Storage, customer_key: &HeaderMap, body: &[
     let mut headers = customer_key.clone();
     let mut set = |name: &'static str, value: &str| set_header(&mut headers, name, value);
     set("content-type", "application/json")?;
-    match (
-        storage.backend.encrypt,
-        &storage.kms_key_id,
-        customer_key.is_empty(),
-    ) {
+    let encrypt = storage.backend.encrypt;
+    match (encrypt, &storage.kms_key_id, customer_key.is_empty()) {
         (false, ..) | (true, None, false) => {}
         (true, None, true) => set("x-amz-server-side-encryption", "AES256")?,
         (true, Some(key), true) => {

@@ -39,11 +39,8 @@ impl BackendClient {
         environment: &dyn BackendEnvironment,
     ) -> Result<Option<Vec<u8>>> {
         let object = S3Object::open(self, &backend.clone().into(), workspace, environment).await?;
-        Ok(object
-            .read()
-            .await?
-            .map(|state| state.bytes)
-            .filter(|bytes| !bytes.is_empty()))
+        let bytes = object.read().await?.map(|state| state.bytes);
+        Ok(bytes.filter(|bytes| !bytes.is_empty()))
     }
 }
 

@@ -20,11 +20,9 @@ pub(super) struct Profiles {
 
 impl Profiles {
     pub(super) fn load(backend: &S3Backend, environment: &dyn BackendEnvironment) -> Result<Self> {
-        let requested = backend
-            .profile
-            .clone()
-            .or_else(|| environment.variable("AWS_PROFILE"));
-        let requested = requested.or_else(|| environment.variable("AWS_DEFAULT_PROFILE"));
+        let variables = ["AWS_PROFILE", "AWS_DEFAULT_PROFILE"];
+        let from_variables = || variables.iter().find_map(|name| environment.variable(name));
+        let requested = backend.profile.clone().or_else(from_variables);
         let mut profiles = Self {
             by_name: BTreeMap::new(),
             selected_name: requested.clone().unwrap_or_else(|| "default".to_owned()),
@@ -50,10 +48,8 @@ impl Profiles {
                 None => Vec::new(),
             };
             for (path, variable) in files {
-                if let Some(text) = environment
-                    .read_file(&path, variable)
-                    .map_err(FetchError::invalid)?
-                {
+                let text = environment.read_file(&path, variable);
+                if let Some(text) = text.map_err(FetchError::invalid)? {
                     profiles.add(&path, &text, section_prefix)?;
                 }
             }

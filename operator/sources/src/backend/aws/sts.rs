@@ -93,15 +93,11 @@ impl Sts<'_> {
         key: Option<&AccessKey>,
     ) -> Result<CallResult> {
         let mut body = format!("Action={action}&Version=2011-06-15");
-        body.extend(
-            parameters
-                .iter()
-                .map(|(name, value)| format!("&{name}={}", encode(value))),
-        );
-        let request = self
-            .connection
-            .get()
-            .into_post("application/x-www-form-urlencoded", body);
+        for (name, value) in parameters {
+            body.push_str(&format!("&{name}={}", encode(&value)));
+        }
+        let content_type = "application/x-www-form-urlencoded";
+        let request = self.connection.get().into_post(content_type, body);
         let scope = ("sts", self.region);
         let mut response = send_signed(self.connection, self.address, request, scope, key).await?;
         if response.status != 200 {
@@ -131,13 +127,11 @@ fn role_parameters(role: &AssumeRole) -> Result<Parameters> {
         )),
     };
     let session_name = role.session_name.as_deref().unwrap_or(DEFAULT_SESSION_NAME);
+    let duration = role.duration.as_deref().map(seconds).transpose()?;
     let single = [
         ("RoleArn", Some(role.role_arn.clone())),
         ("RoleSessionName", Some(session_name.to_owned())),
-        (
-            "DurationSeconds",
-            role.duration.as_deref().map(seconds).transpose()?,
-        ),
+        ("DurationSeconds", duration),
         ("ExternalId", role.external_id.clone().map(|id| id.0)),
         ("Policy", role.policy.clone()),
         ("SourceIdentity", role.source_identity.clone()),

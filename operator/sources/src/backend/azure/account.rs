@@ -41,19 +41,15 @@ pub(super) async fn resolve(
     } else if let Some(token) = settings.text("sas_token") {
         Some(Authorization::Sas(token.trim_start_matches('?').to_owned()))
     } else if settings.flag("use_azuread_auth")? {
-        Some(Authorization::Bearer(
-            cloud
-                .token(connection, &settings.principal()?, STORAGE_RESOURCE)
-                .await?,
-        ))
+        let principal = settings.principal()?;
+        let token = cloud.token(connection, &principal, STORAGE_RESOURCE).await?;
+        Some(Authorization::Bearer(token))
     } else {
         None
     };
+    let endpoint = format!("https://{account}.blob.{}", cloud.storage_suffix);
     match (configured, settings.flag("lookup_blob_endpoint")?) {
-        (Some(authorization), false) => Ok((
-            format!("https://{account}.blob.{}", cloud.storage_suffix),
-            authorization,
-        )),
+        (Some(authorization), false) => Ok((endpoint, authorization)),
         (configured, _) => look_up(connection, settings, &cloud, configured).await,
     }
 }
@@ -68,37 +64,30 @@ async fn look_up(
     const ADVICE: &str = "Check the subscription, the resource group, and the permissions to read the storage account \
                           and list its keys. With use_azuread_auth, no key is needed.";
     let (principal, path) = (settings.principal()?, settings.account_path()?);
-    let token = cloud
-        .token(connection, &principal, &cloud.resource_manager)
-        .await?;
-    let address = below(&cloud.resource_manager, &format!("{path}?{API_VERSION}"))?;
-    let account = connection
-        .json(&address, with_bearer(connection.get(), &token)?, ADVICE)
-        .await?;
-    let endpoint = account["properties"]["primaryEndpoints"]["blob"].as_str();
-    let endpoint = endpoint
-        .ok_or_else(|| invalid_response(&address, ADVICE))?
-        .to_owned();
+    let manager = &cloud.resource_manager;
+    let token = cloud.token(connection, &principal, manager).await?;
+    let address = below(manager, &format!("{path}?{API_VERSION}"))?;
+    let request = with_bearer(connection.get(), &token)?;
+    let account = connection.json(&address, request, ADVICE).await?;
+    let endpoint = account["properties"]["primaryEndpoints"]["blob"]
+        .as_str()
+        .map(str::to_owned);
+    let endpoint = endpoint.ok_or_else(|| invalid_response(&address, ADVICE))?;
     if let Some(authorization) = configured {
         return Ok((endpoint, authorization));
     }
-    let address = below(&cloud.resource_manager, &format!("{path}/listKeys?{API_VERSION}"))?;
+    let address = below(manager, &format!("{path}/listKeys?{API_VERSION}"))?;
     let request = with_bearer(connection.request(Method::POST, ""), &token)?;
     let keys = connection.json(&address, request, ADVICE).await?;
     let key = full_key(&keys).ok_or_else(|| invalid_response(&address, ADVICE))?;
-    Ok((
-        endpoint,
-        Authorization::Key(SharedKey::new(&settings.backend.account, key)?),
-    ))
+    let key = SharedKey::new(&settings.backend.account, key)?;
+    Ok((endpoint, Authorization::Key(key)))
 }
 
 fn full_key(document: &Value) -> Option<&str> {
-    let is_full = |key: &&Value| {
-        key["permissions"]
-            .as_str()
-            .is_some_and(|text| text.eq_ignore_ascii_case("full"))
-    };
-    document["keys"].as_array()?.iter().find(is_full)?["value"].as_str()
+    let is_full = |permissions: &str| permissions.eq_ignore_ascii_case("full");
+    let mut keys = document["keys"].as_array()?.iter();
+    keys.find(|key| key["permissions"].as_str().is_some_and(is_full))?["value"].as_str()
 }
 
 /// Appends an encoded path to a service's URL.
@@ -138,10 +127,8 @@ impl Cloud {
     /// Downloads a cloud's public description. Despite its name, `metadata_host` is not an instance metadata service.
     async fn discover(connection: &Connection, host: &str) -> Result<Self> {
         const ADVICE: &str = "Check metadata_host.";
-        let address = below(
-            &format!("https://{host}"),
-            "metadata/endpoints?api-version=2022-09-01",
-        )?;
+        let path = "metadata/endpoints?api-version=2022-09-01";
+        let address = below(&format!("https://{host}"), path)?;
         let document = connection.json(&address, connection.get(), ADVICE).await?;
         let field = |path: &str| {
             let text = document.pointer(path).and_then(Value::as_str);
@@ -172,10 +159,8 @@ impl Cloud {
                 ("client_assertion", token.as_str()),
             ]),
         }
-        let address = below(
-            &self.login,
-            &format!("{}/oauth2/v2.0/token", encode(&principal.tenant)),
-        )?;
+        let path = format!("{}/oauth2/v2.0/token", encode(&principal.tenant));
+        let address = below(&self.login, &path)?;
         let advice =
             "Check the tenant and client IDs, and the client secret or federated identity credential.";
         connection.token(&address, connection.form(&fields), advice).await

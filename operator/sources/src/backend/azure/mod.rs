@@ -59,10 +59,8 @@ impl AzureBlob {
     }
 
     pub(super) async fn lock(&self) -> Result<Option<BackendLock>> {
-        Ok(self
-            .get(Method::HEAD)
-            .await?
-            .and_then(|response| lease_holder(&response.headers)))
+        let response = self.get(Method::HEAD).await?;
+        Ok(response.and_then(|response| lease_holder(&response.headers)))
     }
 
     pub(super) async fn replace(&self, bytes: &Bytes, current: Option<&Download>) -> Result<bool> {

@@ -88,11 +88,8 @@ impl Settings<'_> {
             }
             None => None,
         };
-        match (
-            self.text("tenant_id"),
-            self.text_or_file("client_id")?,
-            credential,
-        ) {
+        let (tenant, client) = (self.text("tenant_id"), self.text_or_file("client_id")?);
+        match (tenant, client, credential) {
             (Some(tenant), Some(client), Some(credential)) => Ok(Principal {
                 tenant,
                 client,
@@ -125,20 +122,15 @@ impl Settings<'_> {
 
     /// Validates the names, which become parts of a host name and a path, and returns `CONTAINER/BLOB`.
     pub(super) fn blob_path(&self, workspace: &str) -> Result<String> {
-        let AzureBackend {
-            account, container, ..
-        } = self.backend;
+        let account = &self.backend.account;
         let is_allowed = |byte: u8| byte.is_ascii_lowercase() || byte.is_ascii_digit();
         if !(3..=24).contains(&account.len()) || !account.bytes().all(is_allowed) {
             return Err(FetchError::invalid(
                 "The storage_account_name of the azurerm backend must have 3 to 24 lowercase letters and digits.",
             ));
         }
-        let path = format!(
-            "{}/{}",
-            encode(container),
-            encode_path(&self.backend.object_name(workspace))
-        );
+        let blob = self.backend.object_name(workspace);
+        let path = format!("{}/{}", encode(&self.backend.container), encode_path(&blob));
         // URL normalization would select another blob.
         if path.split('/').any(|segment| matches!(segment, "." | "..")) {
             return Err(FetchError::invalid(

@@ -45,25 +45,17 @@ impl SharedKey {
 
     /// The value of the `Authorization` header.
     pub(super) fn authorization(&self, method: &Method, url: &Url, headers: &HeaderMap) -> String {
-        let mac = self
-            .key
-            .clone()
-            .chain_update(self.string_to_sign(method, url, headers));
-        format!(
-            "SharedKey {}:{}",
-            self.account,
-            STANDARD.encode(mac.finalize().into_bytes())
-        )
+        let text = self.string_to_sign(method, url, headers);
+        let signature = self.key.clone().chain_update(text).finalize().into_bytes();
+        format!("SharedKey {}:{}", self.account, STANDARD.encode(signature))
     }
 
     fn string_to_sign(&self, method: &Method, url: &Url, headers: &HeaderMap) -> String {
-        let value = |name: &str| {
-            let value = headers
-                .get(name)
-                .filter(|value| name != "content-length" || *value != "0");
-            value
-                .map(|value| String::from_utf8_lossy(value.as_bytes()).into_owned())
-                .unwrap_or_default()
+        let value = |name: &str| match headers.get(name) {
+            Some(value) if name != "content-length" || value != "0" => {
+                String::from_utf8_lossy(value.as_bytes()).into_owned()
+            }
+            _ => String::new(),
         };
         let mut lines = vec![method.to_string()];
         lines.extend(STANDARD_HEADERS.map(value));

@@ -166,11 +166,8 @@ impl Exchange<'_> {
             return Ok(text.trim().to_owned());
         }
         let document: Value = serde_json::from_str(&text).unwrap_or_default();
-        let token = optional(
-            &document,
-            required(&source["format"], "subject_token_field_name")?,
-        );
-        token.map(str::to_owned).ok_or_else(|| {
+        let field = required(&source["format"], "subject_token_field_name")?;
+        optional(&document, field).map(str::to_owned).ok_or_else(|| {
             FetchError::invalid(
                 "The token file of the Google credentials has no token. Check subject_token_field_name.",
             )
@@ -178,13 +175,8 @@ impl Exchange<'_> {
     }
 
     async fn impersonate(&self, url: &str, token: &str, delegates: &Value, scope: &str) -> Result<String> {
-        let delegates: Vec<String> = delegates
-            .as_array()
-            .into_iter()
-            .flatten()
-            .filter_map(Value::as_str)
-            .map(resource_name)
-            .collect();
+        let delegates = delegates.as_array().into_iter().flatten();
+        let delegates: Vec<String> = delegates.filter_map(Value::as_str).map(resource_name).collect();
         let body = json!({"scope": [scope], "delegates": delegates}).to_string();
         let request = self
             .connection

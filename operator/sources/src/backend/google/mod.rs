@@ -101,19 +101,13 @@ impl GcsObject {
         let boundary = hex::encode(Sha256::digest(bytes));
         let attributes = json!({"name": self.name, "md5Hash": STANDARD.encode(Md5::digest(bytes))});
         let part = format!("--{boundary}\r\nContent-Type: application/json\r\n\r\n");
-        let (start, end) = (
-            format!("{part}{attributes}\r\n{part}"),
-            format!("\r\n--{boundary}--\r\n"),
-        );
-        let mut request = self
-            .connection
-            .request(Method::POST, [start.as_bytes(), bytes, end.as_bytes()].concat());
+        let start = format!("{part}{attributes}\r\n{part}");
+        let end = format!("\r\n--{boundary}--\r\n");
+        let body = [start.as_bytes(), bytes, end.as_bytes()].concat();
+        let mut request = self.connection.request(Method::POST, body);
         request.headers.extend(self.customer_key.clone());
-        set_header(
-            &mut request.headers,
-            "content-type",
-            &format!("multipart/related; boundary={boundary}"),
-        )?;
+        let content_type = format!("multipart/related; boundary={boundary}");
+        set_header(&mut request.headers, "content-type", &content_type)?;
         Ok(request)
     }
 

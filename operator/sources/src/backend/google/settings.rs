@@ -74,11 +74,8 @@ impl Settings<'_> {
             Some(setting) if setting.value.starts_with('{') => (Some(setting.value), setting.variable),
             Some(setting) => (self.read_path(&setting), setting.variable),
             None if self.environment.has_home() => {
-                match self
-                    .environment
-                    .read_file(GCLOUD_CREDENTIALS, None)
-                    .map_err(FetchError::invalid)?
-                {
+                let text = self.environment.read_file(GCLOUD_CREDENTIALS, None);
+                match text.map_err(FetchError::invalid)? {
                     None => return Ok(None),
                     text => (text, None),
                 }
