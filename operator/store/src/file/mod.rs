@@ -166,13 +166,9 @@ fn lock_request(file: StateFile, operation: &str) -> (Paths, LockInfo) {
 async fn blocking<T: Send + 'static>(
     work: impl FnOnce() -> Result<T, Diags> + Send + 'static,
 ) -> Result<T, Diags> {
-    tokio::task::spawn_blocking(work).await.unwrap_or_else(|_| {
-        Err(Diag::error(
-            SAVE_FAILED,
-            "A state file operation stopped unexpectedly. Run the command again.",
-        )
-        .into())
-    })
+    let detail = "A state file operation stopped unexpectedly. Run the command again.";
+    let result = tokio::task::spawn_blocking(work).await;
+    result.map_err(|_| Diag::error(SAVE_FAILED, detail))?
 }
 
 #[cfg(test)]

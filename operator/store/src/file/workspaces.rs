@@ -130,11 +130,8 @@ impl Workspaces {
     pub fn remove(&self, name: &str) -> Result<(), Diags> {
         let path = self.directory(name);
         if path == self.directory {
-            return Err(Diag::error(
-                "Cannot delete the default workspace",
-                "Only workspaces created with `ashlar workspace new` can be deleted.",
-            )
-            .into());
+            let detail = "Only workspaces created with `ashlar workspace new` can be deleted.";
+            return Err(Diag::error("Cannot delete the default workspace", detail).into());
         }
         fs::remove_dir_all(&path)
             .map_err(|error| DiskError::new("remove", &path, error).diags("Failed to delete the workspace"))

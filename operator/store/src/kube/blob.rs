@@ -42,8 +42,6 @@ pub(super) async fn load(
     }
     let pointer: Pointer = serde_json::from_slice(value)
         .map_err(|_| StoreError::unusable(object, "its chunk manifest has an unknown format"))?;
-    Ok((
-        chunks.get(&pointer.manifest).await?.concat(),
-        Some(pointer.manifest),
-    ))
+    let bytes = chunks.get(&pointer.manifest).await?.concat();
+    Ok((bytes, Some(pointer.manifest)))
 }

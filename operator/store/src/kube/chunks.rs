@@ -78,10 +78,8 @@ impl Chunks {
     /// manifest.
     pub(super) async fn put(&self, pieces: &[impl AsRef<[u8]>]) -> StoreResult<Manifest> {
         if pieces.len() > MAX_CHUNKS {
-            return Err(StoreError::unusable(
-                &self.group,
-                format!("the data exceeds the limit of {MAX_CHUNKS} Secrets"),
-            ));
+            let reason = format!("the data exceeds the limit of {MAX_CHUNKS} Secrets");
+            return Err(StoreError::unusable(&self.group, reason));
         }
         // Each attempt uses new names, because a sweep may be about to delete the chunks of an earlier one.
         let attempt = hex::encode(rand::random::<[u8; 4]>());
@@ -122,28 +120,20 @@ impl Chunks {
 
     /// Reads and verifies the chunks of a manifest.
     pub(super) async fn get(&self, manifest: &Manifest) -> StoreResult<Vec<Vec<u8>>> {
+        let unusable = |reason: &str| Err(StoreError::unusable(&self.group, reason));
         if manifest.chunks.len() > MAX_CHUNKS {
-            return Err(StoreError::unusable(
-                &self.group,
-                "its manifest lists too many chunks",
-            ));
+            return unusable("its manifest lists too many chunks");
         }
         let mut pieces = Vec::with_capacity(manifest.chunks.len());
         for chunk in &manifest.chunks {
             // A forged manifest must not give access to other Secrets.
             if !chunk.name.starts_with(&self.group) {
-                return Err(StoreError::unusable(
-                    &self.group,
-                    "its manifest lists a Secret that is not one of its chunks",
-                ));
+                return unusable("its manifest lists a Secret that is not one of its chunks");
             }
             pieces.push(self.fetch(chunk).await?);
         }
         if hex::encode(hash_parts(&pieces)) != manifest.sha256 {
-            return Err(StoreError::unusable(
-                &self.group,
-                "its chunks do not match the recorded checksum",
-            ));
+            return unusable("its chunks do not match the recorded checksum");
         }
         Ok(pieces)
     }

@@ -31,6 +31,7 @@ use crate::ArchivedState;
 const READ_FAILED: &str = "Failed to read the state history";
 const KEY: &str = "state";
 const LABEL: &str = "ashlar.dev/history-of";
+const SUFFIX_LABEL: &str = "ashlar.dev/state-suffix";
 const DESCRIPTION: &str = "ashlar.dev/archived-state";
 const PURPOSE: &str = "ashlar.dev/archived-for";
 const CHUNKED: &str = "ashlar.dev/chunked";
@@ -64,7 +65,7 @@ impl History {
     pub fn new(client: &Client, slot: &Slot) -> Self {
         Self {
             client: client.clone(),
-            api: Api::namespaced(client.clone(), slot.namespace()),
+            api: slot.secrets(client),
             slot: slot.clone(),
         }
     }
@@ -162,39 +163,25 @@ impl History {
     }
 
     fn group(&self) -> String {
-        format!(
-            "ashlar-history-{}",
-            short_hash(&[self.slot.workspace(), self.slot.suffix()])
-        )
+        let hash = short_hash(&[self.slot.workspace(), self.slot.suffix()]);
+        format!("ashlar-history-{hash}")
     }
 
     fn name(&self, state: &ArchivedState) -> String {
-        format!(
-            "{}-{:.8}-{}",
-            self.group(),
-            short_hash(&[&state.lineage]),
-            state.serial
-        )
+        let lineage = short_hash(&[&state.lineage]);
+        format!("{}-{lineage:.8}-{}", self.group(), state.serial)
     }
 
     fn chunks(&self, name: &str) -> Chunks {
-        Chunks::new(
-            &self.client,
-            self.slot.namespace(),
-            self.slot.chunk_group(name),
-            None,
-        )
-        .with_labels(self.labels())
+        let group = self.slot.chunk_group(name);
+        Chunks::new(&self.client, self.slot.namespace(), group, None).with_labels(self.labels())
     }
 
     /// The labels of the versions and of their chunks.
     fn labels(&self) -> BTreeMap<String, String> {
         BTreeMap::from([
             (LABEL.to_owned(), self.group()),
-            (
-                "ashlar.dev/state-suffix".to_owned(),
-                self.slot.suffix().to_owned(),
-            ),
+            (SUFFIX_LABEL.to_owned(), self.slot.suffix().to_owned()),
         ])
     }
 
@@ -226,24 +213,16 @@ impl History {
         });
         let mut entries = Vec::from_iter(entries);
         entries.sort_by_cached_key(|entry| {
-            Reverse((
-                entry.state.archived_at.parse::<Timestamp>().ok(),
-                entry.state.serial,
-            ))
+            let archived_at = entry.state.archived_at.parse::<Timestamp>().ok();
+            Reverse((archived_at, entry.state.serial))
         });
-        let groups = Vec::from_iter(
-            entries
-                .iter()
-                .filter(|entry| entry.is_chunked)
-                .map(|entry| self.slot.chunk_group(&entry.name)),
-        );
+        let chunked = entries.iter().filter(|entry| entry.is_chunked);
+        let groups = Vec::from_iter(chunked.map(|entry| self.slot.chunk_group(&entry.name)));
         let orphans = secrets.iter().filter(|secret| {
             label(secret, GROUP).is_some_and(|group| !groups.iter().any(|used| used == group))
         });
-        Ok((
-            entries,
-            orphans.filter_map(|secret| secret.name.clone()).collect(),
-        ))
+        let orphans = orphans.filter_map(|secret| secret.name.clone()).collect();
+        Ok((entries, orphans))
     }
 
     /// The state file in an entry.

@@ -41,17 +41,14 @@ pub(super) async fn list_once(
         .list_metadata(params)
         .map_err(Error::BuildRequest)?;
     let list: List = client.request(request).await?;
-    let secrets = list
-        .items
-        .into_iter()
-        .flatten()
-        .map(|Item { metadata }| ObjectMeta {
-            name: metadata.name,
-            namespace: metadata.namespace,
-            labels: metadata.labels,
-            annotations: metadata.annotations,
-            ..ObjectMeta::default()
-        });
+    let items = list.items.unwrap_or_default();
+    let secrets = items.into_iter().map(|Item { metadata }| ObjectMeta {
+        name: metadata.name,
+        namespace: metadata.namespace,
+        labels: metadata.labels,
+        annotations: metadata.annotations,
+        ..ObjectMeta::default()
+    });
     Ok(secrets.collect())
 }
 

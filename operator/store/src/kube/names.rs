@@ -98,10 +98,8 @@ impl Slot {
                 "both are used as label values, which are limited to 63 characters",
             ));
         }
-        if slot
-            .secret()
-            .rsplit_once("-part-")
-            .is_some_and(|(_, last)| last.bytes().all(|byte| byte.is_ascii_digit()))
+        if let Some((_, last)) = slot.secret().rsplit_once("-part-")
+            && last.bytes().all(|byte| byte.is_ascii_digit())
         {
             return Err(invalid(
                 "Terraform reserves names that end in -part-NUMBER for the parts of a large state",
@@ -156,10 +154,8 @@ impl Slot {
     /// The name prefix of the chunks for `kind`. It is a hash, because the state's name may already have the maximum
     /// length.
     pub(super) fn chunk_group(&self, kind: &str) -> String {
-        format!(
-            "ashlar-chunk-{}",
-            short_hash(&[kind, &self.workspace, &self.suffix])
-        )
+        let hash = short_hash(&[kind, &self.workspace, &self.suffix]);
+        format!("ashlar-chunk-{hash}")
     }
 
     /// The labels Terraform sets.
@@ -170,17 +166,15 @@ impl Slot {
             ("tfstateWorkspace", &self.workspace),
             ("app.kubernetes.io/managed-by", "terraform"),
         ];
-        let own = own
-            .into_iter()
-            .map(|(key, value)| (key.to_owned(), value.to_owned()));
-        own.chain(self.labels.clone()).collect()
+        let own = own.map(|(key, value)| (key.to_owned(), value.to_owned()));
+        own.into_iter().chain(self.labels.clone()).collect()
     }
 
     /// The labels as a selector.
     pub(super) fn selector(&self) -> String {
-        let pairs: Vec<String> = self
-            .labels()
-            .into_iter()
+        let labels = self.labels();
+        let pairs: Vec<String> = labels
+            .iter()
             .map(|(key, value)| format!("{key}={value}"))
             .collect();
         pairs.join(",")
@@ -274,16 +268,12 @@ pub(super) fn hash_parts(parts: impl IntoIterator<Item = impl AsRef<[u8]>>) -> [
 }
 
 pub(super) fn is_subdomain(name: &str) -> bool {
+    let is_allowed = |byte: u8| byte.is_ascii_lowercase() || byte.is_ascii_digit() || byte == b'-';
+    let is_label = |part: &str| {
+        !part.is_empty() && !part.starts_with('-') && !part.ends_with('-') && part.bytes().all(is_allowed)
+    };
     // Leave space for the prefixes of the Lease and journal names.
-    name.len() <= 253 - "ashlar-journal-".len()
-        && name.split('.').all(|part| {
-            !part.is_empty()
-                && !part.starts_with('-')
-                && !part.ends_with('-')
-                && part
-                    .bytes()
-                    .all(|byte| byte.is_ascii_lowercase() || byte.is_ascii_digit() || byte == b'-')
-        })
+    name.len() <= 253 - "ashlar-journal-".len() && name.split('.').all(is_label)
 }
 
 #[cfg(test)]

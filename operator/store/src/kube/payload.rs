@@ -26,18 +26,16 @@ impl Payload {
         bytes: &[u8],
     ) -> Result<Self, Diags> {
         let group = owner.name.clone();
-        let manifest = Chunks::new(client, namespace, group.clone(), Some(owner))
-            .put(&split(bytes))
-            .await;
+        let chunks = Chunks::new(client, namespace, group.clone(), Some(owner));
+        let manifest = chunks.put(&split(bytes)).await;
         let manifest = manifest.or_diags("Failed to store data in Secrets")?;
         Ok(Self { group, manifest })
     }
 
     /// Reads the bytes and verifies them.
     pub async fn read(self, client: &Client, namespace: &str) -> Result<Vec<u8>, Diags> {
-        let pieces = Chunks::new(client, namespace, self.group, None)
-            .get(&self.manifest)
-            .await;
+        let chunks = Chunks::new(client, namespace, self.group, None);
+        let pieces = chunks.get(&self.manifest).await;
         Ok(pieces.or_diags("Failed to read data from Secrets")?.concat())
     }
 }

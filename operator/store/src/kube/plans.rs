@@ -88,12 +88,9 @@ impl PlanStore {
         let stored = secret
             .data
             .and_then(|data| serde_json::from_slice::<StoredPlan>(&data.get(KEY)?.0).ok());
+        let chunks = stored.iter().flat_map(|stored| stored.manifest.names());
         // A manifest that a user has edited must not affect other Secrets.
-        for chunk in stored
-            .iter()
-            .flat_map(|stored| stored.manifest.names())
-            .filter(|chunk| chunk.starts_with(name))
-        {
+        for chunk in chunks.filter(|chunk| chunk.starts_with(name)) {
             disown(&self.api, chunk).await?;
         }
         disown(&self.api, name).await
@@ -239,12 +236,8 @@ impl PlanStore {
     }
 
     fn chunks(&self, name: &str) -> Chunks {
-        Chunks::new(
-            &self.client,
-            &self.namespace,
-            name.to_owned(),
-            self.is_owned.then(|| self.owner.clone()),
-        )
-        .with_labels(BTreeMap::from([(CHUNKS_OF.to_owned(), self.owner.uid.clone())]))
+        let owner = self.is_owned.then(|| self.owner.clone());
+        Chunks::new(&self.client, &self.namespace, name.to_owned(), owner)
+            .with_labels(BTreeMap::from([(CHUNKS_OF.to_owned(), self.owner.uid.clone())]))
     }
 }

@@ -133,10 +133,8 @@ pub async fn move_state_with_keys(
 /// Deletes all journals, chunks and copies of keys in a namespace whose states have been moved.
 pub async fn delete_leftovers(client: &Client, namespace: &str) -> Result<(), Diags> {
     let api: Api<Secret> = Api::namespaced(client.clone(), namespace);
-    for secret in listing::list(client, namespace, held::PARTS)
-        .await
-        .or_diags(SUMMARY)?
-    {
+    let secrets = listing::list(client, namespace, held::PARTS).await;
+    for secret in secrets.or_diags(SUMMARY)? {
         if held::is_part(&secret) {
             remove(&api, held::name(&secret)).await.or_diags(SUMMARY)?;
         }

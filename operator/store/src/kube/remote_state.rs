@@ -57,15 +57,12 @@ fn variable(name: &str) -> Option<String> {
 
 /// The kubeconfig files, selected with the same precedence as in Terraform's backend.
 fn config_paths(access: &ClusterAccess, variable: impl Fn(&str) -> Option<String>) -> Vec<PathBuf> {
+    let path_list = variable("KUBE_CONFIG_PATHS");
     let by_precedence = [
         Vec::from_iter(access.config_path.iter().map(PathBuf::from)),
         Vec::from_iter(variable("KUBE_CONFIG_PATH").map(PathBuf::from)),
         Vec::from_iter(access.config_paths.iter().map(PathBuf::from)),
-        Vec::from_iter(
-            variable("KUBE_CONFIG_PATHS")
-                .iter()
-                .flat_map(std::env::split_paths),
-        ),
+        Vec::from_iter(path_list.iter().flat_map(std::env::split_paths)),
     ];
     let paths = by_precedence.into_iter().find(|paths| !paths.is_empty());
     let expand = |path: PathBuf| match (path.strip_prefix("~"), std::env::home_dir()) {
@@ -151,13 +148,7 @@ impl SecretStates {
             }
         };
         let namespace = self.namespace(namespace.as_deref())?;
-        let details = |diags: Diags| {
-            diags
-                .iter()
-                .map(|diag| diag.detail.clone())
-                .collect::<Vec<_>>()
-                .join(" ")
-        };
+        let details = |diags: Diags| Vec::from_iter(diags.iter().map(|diag| &*diag.detail)).join(" ");
         let mut slot = Slot::new(&namespace, workspace, suffix, BTreeMap::new()).map_err(details)?;
         if matches!(self, Self::OfNamespace(..)) {
             slot = slot.with_max_bytes(MAX_STATE_BYTES);

@@ -88,13 +88,8 @@ async fn copy_journal(client: &Client, from: &Slot, lock: &Lock, original: &Secr
                 list.0 = serde_json::json!(rolled).to_string().into();
             }
             Err(error) if error.is_unreadable() => {
-                copy_parts(
-                    client,
-                    from,
-                    to,
-                    &format!("{GROUP}={}", from.chunk_group("journal")),
-                )
-                .await?
+                let selector = format!("{GROUP}={}", from.chunk_group("journal"));
+                copy_parts(client, from, to, &selector).await?;
             }
             Err(error) => return Err(error),
         }
@@ -144,10 +139,8 @@ async fn copy_state(
     annotations.extend(
         [COVERED, UNCERTAIN, REENCRYPTING].map(|key| (key, annotation(original, key).map(str::to_owned))),
     );
-    annotations.push((
-        ENCRYPTION,
-        reference.map(|reference| serde_json::json!(reference).to_string()),
-    ));
+    let reference = reference.map(|reference| serde_json::json!(reference).to_string());
+    annotations.push((ENCRYPTION, reference));
     let change = |secret: &mut Secret| {
         secret.data = Some(data.clone());
         state::edit_annotations(secret, &annotations);
