@@ -3,7 +3,11 @@
 use ashlar_api::ProgressStatus;
 use serde::{Deserialize, Serialize};
 
-use crate::{request::RunInfo, result::RunResult, transcript::Transcript};
+use crate::{
+    request::RunInfo,
+    result::{RunError, RunResult},
+    transcript::Transcript,
+};
 
 #[derive(Clone, Debug, PartialEq)]
 pub struct Run {
@@ -31,6 +35,21 @@ pub enum RunState {
         stopping: Option<StopCause>,
     },
     Finished(Box<RunResult>),
+}
+
+impl RunState {
+    /// The state of a run that has just been confirmed, or that needs no confirmation.
+    pub fn running(lock_id: Option<String>) -> Self {
+        Self::Running {
+            lock_id,
+            progress: ProgressStatus::default(),
+            stopping: None,
+        }
+    }
+
+    pub fn failed(error: RunError) -> Self {
+        Self::Finished(Box::new(Err(error).into()))
+    }
 }
 
 /// Why a run starts no more operations.

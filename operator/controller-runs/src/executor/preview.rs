@@ -96,7 +96,7 @@ async fn run_job(
     execution: &Execution,
     keys: &WorkspaceKeys,
 ) -> Result<Run, RunError> {
-    let RunInfo { workspace, .. } = &request.info;
+    let (workspace, lane) = (&request.info.workspace, request.info.lane());
     let unreadable = |error| {
         let message = format!("Failed to access the Job: {}.", api_error(&error));
         RunError::failed(Reason::JobFailed, message)
@@ -110,9 +110,7 @@ async fn run_job(
     }
     loop {
         tokio::time::sleep(JOB_POLL).await;
-        let run = jobs
-            .current(&workspace.namespace, &request.info.lane(), &workspace.uid)
-            .await;
+        let run = jobs.current(&workspace.namespace, &lane, &workspace.uid).await;
         let run = run
             .map_err(unreadable)?
             .filter(|run| run.info.id == request.info.id);
@@ -126,7 +124,7 @@ async fn run_job(
 fn failed(info: RunInfo, error: RunError) -> Run {
     Run {
         info,
-        state: RunState::Finished(Box::new(Err(error).into())),
+        state: RunState::failed(error),
         transcript: Default::default(),
         is_job: true,
         pending: None,

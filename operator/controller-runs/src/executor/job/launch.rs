@@ -21,7 +21,7 @@ use k8s_openapi::{
     },
 };
 use kube::{
-    Api, Resource, ResourceExt,
+    Resource, ResourceExt,
     api::{ListParams, ObjectMeta},
 };
 
@@ -60,7 +60,7 @@ impl JobExecutor {
             return Err(LaunchError::Failed(RunError::lock_held(holder, workspace)));
         }
         let account_uid = access::ensure_account(&self.client, &workspace.namespace).await?;
-        let api: Api<Secret> = Api::namespaced(self.client.clone(), &workspace.namespace);
+        let api = self.api::<Secret>(&workspace.namespace);
         let mut secret = match api.create(&post_params(), &self.new_secret(&request.info)).await {
             Err(kube::Error::Api(status)) if status.is_already_exists() => {
                 return Err(self.explain_conflict(&request.info).await);
@@ -82,33 +82,24 @@ impl JobExecutor {
 
     async fn explain_conflict(&self, run: &RunInfo) -> LaunchError {
         let (workspace, name) = (&run.workspace, job::secret_name(&run.lane()));
-        match Api::<Secret>::namespaced(self.client.clone(), &workspace.namespace)
-            .get_opt(&name)
-            .await
-        {
-            Err(error) => error.into(),
-            Ok(None) => LaunchError::Busy,
-            Ok(Some(secret))
-                if secret.metadata.deletion_timestamp.is_none()
-                    && self
-                        .verify(secret.clone())
-                        .is_some_and(|(_, run)| run.workspace.uid == workspace.uid) =>
-            {
-                LaunchError::Busy
-            }
-            Ok(Some(_)) => {
-                let message = format!(
-                    "Secret {name} already exists. Wait until an earlier Job has ended. If no Job is running, delete the Secret."
-                );
-                LaunchError::Failed(RunError::failed(Reason::JobFailed, message))
-            }
+        let secret = match self.api::<Secret>(&workspace.namespace).get_opt(&name).await {
+            Err(error) => return error.into(),
+            Ok(None) => return LaunchError::Busy,
+            Ok(Some(secret)) => secret,
+        };
+        let is_own = |(_, run): (Secret, RunInfo)| run.workspace.uid == workspace.uid;
+        if secret.metadata.deletion_timestamp.is_none() && self.verify(secret).is_some_and(is_own) {
+            return LaunchError::Busy;
         }
+        let message = format!(
+            "Secret {name} already exists. Wait until an earlier Job has ended. If no Job is running, delete the Secret."
+        );
+        LaunchError::Failed(RunError::failed(Reason::JobFailed, message))
     }
 
     /// Lists the LimitRanges. Returns none if that is forbidden, as with the RBAC rules of an earlier chart.
     async fn limit_ranges(&self, namespace: &str) -> kube::Result<Vec<LimitRange>> {
-        let api = Api::<LimitRange>::namespaced(self.client.clone(), namespace);
-        match api.list(&ListParams::default()).await {
+        match self.api(namespace).list(&ListParams::default()).await {
             Err(kube::Error::Api(status)) if status.code == 403 => Ok(Vec::new()),
             list => Ok(list?.items),
         }
@@ -122,19 +113,14 @@ impl JobExecutor {
             None => (WORKSPACE_LABEL, &*run.workspace.uid),
         };
         let labels = [("app.kubernetes.io/managed-by", "ashlar"), owner];
+        let labels = labels.map(|(key, value)| (key.to_owned(), value.to_owned()));
+        let preview = run.preview.as_ref();
         Secret {
             metadata: ObjectMeta {
                 name: Some(job::secret_name(&run.lane())),
                 // The Workspace is no owner, because its foreground deletion would revoke the token during an apply.
-                owner_references: run
-                    .preview
-                    .as_ref()
-                    .map(|preview| vec![preview.owner_reference()]),
-                labels: Some(
-                    labels
-                        .map(|(key, value)| (key.to_owned(), value.to_owned()))
-                        .into(),
-                ),
+                owner_references: preview.map(|preview| vec![preview.owner_reference()]),
+                labels: Some(labels.into()),
                 annotations: Some([(job::WORKSPACE_NAME.to_owned(), run.workspace.name.clone())].into()),
                 ..ObjectMeta::default()
             },
@@ -166,9 +152,7 @@ impl JobExecutor {
         let ranges = self.limit_ranges(namespace).await?;
         let job =
             manifest::job(&settings, request, execution, &owner, &ranges).map_err(kube::Error::SerdeError)?;
-        Api::<Job>::namespaced(self.client.clone(), namespace)
-            .create(&post_params(), &job)
-            .await?;
+        self.api::<Job>(namespace).create(&post_params(), &job).await?;
         Ok(())
     }
 }

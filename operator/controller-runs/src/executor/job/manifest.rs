@@ -75,45 +75,28 @@ pub(super) fn job(
     template["metadata"]["labels"][WORKSPACE_LABEL] = json!(workspace.uid);
     let pod = &mut template["spec"];
     pod["restartPolicy"] = json!("Never");
-    pod["serviceAccountName"] = json!(
-        request
-            .settings
-            .service_account
-            .as_deref()
-            .unwrap_or(STORAGE_ACCOUNT)
-    );
+    let account = request.settings.service_account.as_deref();
+    pod["serviceAccountName"] = json!(account.unwrap_or(STORAGE_ACCOUNT));
     pod["automountServiceAccountToken"] = json!(false);
     // A Service named after a flag would otherwise set that flag.
     pod["enableServiceLinks"] = json!(false);
     let container = &mut pod["containers"][0];
-    container["resources"] = resources::select(
-        &container["resources"],
-        execution.resources.as_ref(),
-        limit_ranges,
-    );
+    let requested = execution.resources.as_ref();
+    container["resources"] = resources::select(&container["resources"], requested, limit_ranges);
     configure_container(container, settings, execution, secret);
     schedule(pod, execution);
-    if request.settings.service_account.is_some() {
-        mount(
-            pod,
-            "ashlar-tokens",
-            TOKEN_DIRECTORY,
-            "projected",
-            json!({"sources": token_sources(request)}),
-        );
+    if account.is_some() {
+        let volume = json!({"name": "ashlar-tokens", "projected": {"sources": token_sources(request)}});
+        mount(pod, TOKEN_DIRECTORY, volume);
     }
     for (index, (path, files)) in settings.files.iter().enumerate() {
         let items: Vec<_> = files
             .keys()
             .map(|name| json!({"key": file_key(index, name), "path": name}))
             .collect();
-        mount(
-            pod,
-            &format!("ashlar-files-{index}"),
-            path,
-            "secret",
-            json!({"secretName": secret.name, "items": items}),
-        );
+        let name = format!("ashlar-files-{index}");
+        let volume = json!({"name": name, "secret": {"secretName": secret.name, "items": items}});
+        mount(pod, path, volume);
     }
     serde_json::from_value(json!({
         "metadata": {"name": request.info.job_name(), "labels": labels, "ownerReferences": [secret]},
@@ -136,11 +119,8 @@ fn configure_container(
     let literal = |name: &str, value: &str| json!({"name": name, "value": value});
     let reference = |name: &str, key: &str| json!({"name": name, "valueFrom": {"secretKeyRef": {"name": secret.name, "key": key}}});
     let in_template = container["env"].as_array().cloned().unwrap_or_default();
-    let inherited = settings.env.iter().filter(|setting| {
-        in_template
-            .iter()
-            .all(|variable| variable["name"] != setting.name)
-    });
+    let is_overridden = |name: &str| in_template.iter().any(|variable| variable["name"] == name);
+    let inherited = settings.env.iter().filter(|setting| !is_overridden(setting.name));
     let inherited = inherited.map(|setting| match setting.is_secret {
         true => reference(setting.name, setting.name),
         false => literal(setting.name, &setting.value),
@@ -161,10 +141,8 @@ fn schedule(pod: &mut Value, execution: &Execution) {
             pod["nodeSelector"][label] = json!(value);
         }
     }
-    append(
-        &mut pod["tolerations"],
-        execution.tolerations.iter().map(|toleration| json!(toleration)),
-    );
+    let tolerations = execution.tolerations.iter().map(|toleration| json!(toleration));
+    append(&mut pod["tolerations"], tolerations);
     if let Some(class) = &execution.priority_class_name {
         pod["priorityClassName"] = json!(class);
     }
@@ -185,12 +163,10 @@ fn token_sources(request: &RunRequest) -> Vec<Value> {
     tokens.into_iter().map(source).collect()
 }
 
-fn mount(pod: &mut Value, name: &str, path: &str, kind: &str, source: Value) {
-    append(&mut pod["volumes"], [json!({"name": name, kind: source})]);
-    append(
-        &mut pod["containers"][0]["volumeMounts"],
-        [json!({"name": name, "mountPath": path, "readOnly": true})],
-    );
+fn mount(pod: &mut Value, path: &str, volume: Value) {
+    let mount = json!({"name": volume["name"], "mountPath": path, "readOnly": true});
+    append(&mut pod["volumes"], [volume]);
+    append(&mut pod["containers"][0]["volumeMounts"], [mount]);
 }
 
 fn append(list: &mut Value, items: impl IntoIterator<Item = Value>) {

@@ -26,8 +26,9 @@ use k8s_openapi::api::{
     events::v1::Event,
 };
 use kube::{
-    Api, Client, ResourceExt,
+    Api, Client, Resource, ResourceExt,
     api::{DeleteParams, ListParams, Patch, Preconditions},
+    core::NamespaceResourceScope,
 };
 
 pub use self::manifest::{JobSettings, Setting};
@@ -55,31 +56,22 @@ impl JobExecutor {
         else {
             return Ok(None);
         };
-        let run = reported_run(&secret, info.clone());
+        let mut run = reported_run(&secret, info.clone());
         if run.result().is_some() {
             return Ok(Some(run));
         }
         shared_outputs::respond(&self.client, &secret).await?;
         let has_started = job::entry(&secret, key::REPORT).is_some();
-        let (pods, creation) = self.job_pods(namespace, &info.job_name(), has_started).await?;
+        let (name, is_apply) = (info.job_name(), matches!(info.kind, RunKind::Apply(_)));
+        let (pods, creation) = self.job_pods(namespace, &name, has_started).await?;
         if info.preview.is_none() && matches!(creation, PodCreation::Rejected(_)) {
             self.remove_previews(namespace).await?;
         }
-        let Some(error) = progress::failure(
-            &info.job_name(),
-            matches!(info.kind, RunKind::Apply(_)),
-            &secret,
-            &pods,
-            &creation,
-            Timestamp::now(),
-        ) else {
-            let pending = (!has_started).then(|| progress::pending(&info.job_name(), &pods, &creation));
-            let state = progress::with_termination(run.state, &pods);
-            return Ok(Some(Run {
-                pending,
-                state,
-                ..run
-            }));
+        let failure = progress::failure(&name, is_apply, &secret, &pods, &creation, Timestamp::now());
+        let Some(error) = failure else {
+            run.pending = (!has_started).then(|| progress::pending(&name, &pods, &creation));
+            run.state = progress::with_termination(run.state, &pods);
+            return Ok(Some(run));
         };
         // The Job may have reported its result just before its Pod ended.
         let latest = read_secret(&self.client, namespace, lane).await?;
@@ -88,7 +80,7 @@ impl JobExecutor {
         };
         let mut run = reported_run(&latest, info);
         if run.result().is_none() {
-            run.state = RunState::Finished(Box::new(Err(error).into()));
+            run.state = RunState::failed(error);
             run.transcript.finished_at = Some(Timestamp::now());
         }
         Ok(Some(run))
@@ -123,10 +115,7 @@ impl JobExecutor {
         let params = ListParams::default()
             .labels(PULL_REQUEST_LABEL)
             .fields(&format!("type={}", job::SECRET_TYPE));
-        for secret in Api::<Secret>::namespaced(self.client.clone(), namespace)
-            .list(&params)
-            .await?
-        {
+        for secret in self.api::<Secret>(namespace).list(&params).await? {
             self.delete(&secret).await?;
         }
         Ok(())
@@ -148,20 +137,14 @@ impl JobExecutor {
                 return Ok(());
             }
             // The caller's view may be outdated, or limited to its shard.
-            let workspace = Api::<Workspace>::namespaced(self.client.clone(), namespace)
-                .get_metadata_opt(name)
-                .await?;
+            let workspace = self.api::<Workspace>(namespace).get_metadata_opt(name).await?;
             if workspace.is_some_and(|workspace| workspace.metadata.uid.as_deref() == uid) {
                 return Ok(());
             }
         }
         // Deleting the Secret would prevent a running Job from saving the state.
-        let pods = self
-            .pods(
-                namespace,
-                &format!("{WORKSPACE_LABEL}={}", uid.unwrap_or_default()),
-            )
-            .await?;
+        let selector = format!("{WORKSPACE_LABEL}={}", uid.unwrap_or_default());
+        let pods = self.pods(namespace, &selector).await?;
         match progress::may_be_running(&secret, &pods, Timestamp::now()) {
             true => self.set_key(&secret, key::ORPHANED).await,
             false => self.delete(&secret).await,
@@ -200,9 +183,7 @@ impl JobExecutor {
             return Ok((pods, PodCreation::Unknown));
         }
         let params = ListParams::default().fields(&format!("regarding.kind=Job,regarding.name={job}"));
-        let events = Api::<Event>::namespaced(self.client.clone(), namespace)
-            .list(&params)
-            .await;
+        let events = self.api::<Event>(namespace).list(&params).await;
         // Without the Events, the failure is still reported after a timeout.
         let creation = events.map_or(PodCreation::Unknown, |events| PodCreation::of(&events.items));
         match creation {
@@ -213,8 +194,8 @@ impl JobExecutor {
     }
 
     async fn pods(&self, namespace: &str, selector: &str) -> kube::Result<Vec<Pod>> {
-        let api = Api::namespaced(self.client.clone(), namespace);
-        Ok(api.list(&ListParams::default().labels(selector)).await?.items)
+        let params = ListParams::default().labels(selector);
+        Ok(self.api(namespace).list(&params).await?.items)
     }
 
     async fn set_key(&self, secret: &Secret, key: &str) -> kube::Result<()> {
@@ -222,13 +203,8 @@ impl JobExecutor {
             return Ok(());
         }
         let (api, name) = self.locate(secret);
-        api.patch(
-            name,
-            &patch_params(),
-            &Patch::Merge(job::patch(secret, key, &true)),
-        )
-        .await
-        .map(drop)
+        let patch = Patch::Merge(job::patch(secret, key, &true));
+        api.patch(name, &patch_params(), &patch).await.map(drop)
     }
 
     async fn delete(&self, secret: &Secret) -> kube::Result<()> {
@@ -244,11 +220,12 @@ impl JobExecutor {
     }
 
     fn locate<'a>(&self, secret: &'a Secret) -> (Api<Secret>, &'a str) {
-        let api = Api::namespaced(
-            self.client.clone(),
-            secret.metadata.namespace.as_deref().unwrap_or_default(),
-        );
+        let api = self.api(secret.metadata.namespace.as_deref().unwrap_or_default());
         (api, secret.metadata.name.as_deref().unwrap_or_default())
+    }
+
+    fn api<K: Resource<DynamicType = (), Scope = NamespaceResourceScope>>(&self, namespace: &str) -> Api<K> {
+        Api::namespaced(self.client.clone(), namespace)
     }
 }
 

@@ -1,6 +1,6 @@
 //! Derives the state of a run from its Job's Secret, Pods and Events. Pure.
 
-use ashlar_api::{PlanKind, ProgressStatus, Reason, escape_line};
+use ashlar_api::{PlanKind, Reason, escape_line};
 use ashlar_controller_model::{
     job::{entry, key},
     message::truncate_to,
@@ -10,7 +10,7 @@ use ashlar_controller_model::{
 };
 use jiff::{SignedDuration, Timestamp};
 use k8s_openapi::api::{
-    core::v1::{ContainerState, Pod, Secret},
+    core::v1::{Pod, Secret},
     events::v1::Event,
 };
 
@@ -77,17 +77,11 @@ pub(super) fn checked(state: RunState, run: &RunInfo) -> RunState {
         Ok(outcome) => can_report(outcome, run),
         Err(error) => !matches!(error, RunError::FetchFailed(_)),
     };
-    let error = || {
-        RunError::failed(
-            Reason::RunLost,
-            format!("Job {} reported an invalid result.", run.job_name()),
-        )
-    };
     if is_possible {
-        state
-    } else {
-        RunState::Finished(Box::new(Err(error()).into()))
+        return state;
     }
+    let message = format!("Job {} reported an invalid result.", run.job_name());
+    RunState::failed(RunError::failed(Reason::RunLost, message))
 }
 
 pub(super) fn may_be_running(secret: &Secret, pods: &[Pod], now: Timestamp) -> bool {
@@ -101,13 +95,9 @@ pub(super) fn may_be_running(secret: &Secret, pods: &[Pod], now: Timestamp) -> b
 pub(super) fn reported_state(reported: Option<RunState>, secret: &Secret) -> RunState {
     let has = |command| entry(secret, command).is_some();
     match reported {
-        None if has(key::CANCELLED) => RunState::Finished(Box::new(Err(RunError::Abandoned).into())),
+        None if has(key::CANCELLED) => RunState::failed(RunError::Abandoned),
         None => RunState::Started,
-        Some(RunState::AwaitingConfirmation { lock_id }) if has(key::CONFIRMED) => RunState::Running {
-            lock_id,
-            progress: ProgressStatus::default(),
-            stopping: None,
-        },
+        Some(RunState::AwaitingConfirmation { lock_id }) if has(key::CONFIRMED) => RunState::running(lock_id),
         Some(RunState::AwaitingConfirmation { .. }) if has(key::CANCELLED) => RunState::Started,
         Some(state) => state,
     }
@@ -164,18 +154,15 @@ pub(super) fn failure(
             _ => "it has no Pod. The Job was deleted, or its Pod was rejected; see the FailedCreate events in the namespace".to_owned(),
         },
     };
-    let recovery = if is_apply {
-        " The next run recovers completed changes from the journal."
-    } else {
-        ""
-    };
-    Some(match has_started {
-        true => RunError::failed(
-            Reason::RunLost,
-            format!("Job {job} ended without a result: {problem}.{recovery}"),
-        ),
-        false => RunError::failed(Reason::JobFailed, format!("Job {job} did not start: {problem}.")),
-    })
+    if !has_started {
+        let message = format!("Job {job} did not start: {problem}.");
+        return Some(RunError::failed(Reason::JobFailed, message));
+    }
+    let mut message = format!("Job {job} ended without a result: {problem}.");
+    if is_apply {
+        message += " The next run recovers completed changes from the journal.";
+    }
+    Some(RunError::failed(Reason::RunLost, message))
 }
 
 /// Returns `None` while the Pod is running or can still start.
@@ -183,38 +170,23 @@ fn pod_problem(pod: &Pod, age: SignedDuration, now: Timestamp) -> Option<String>
     let status = pod.status.clone().unwrap_or_default();
     let mut containers = status.container_statuses.iter().flatten();
     let container = containers.find(|container| container.name == super::manifest::CONTAINER);
-    let ContainerState {
-        waiting, terminated, ..
-    } = container
-        .and_then(|container| container.state.clone())
-        .unwrap_or_default();
-    if terminated
-        .as_ref()
-        .is_some_and(|end| end.reason.as_deref() == Some("OOMKilled"))
-    {
+    let state = container.and_then(|container| container.state.clone());
+    let (waiting, terminated) = state.map_or((None, None), |state| (state.waiting, state.terminated));
+    if terminated.as_ref().and_then(|end| end.reason.as_deref()) == Some("OOMKilled") {
         return Some(
             "it ran out of memory (OOMKilled). Raise spec.execution.resources.limits.memory".to_owned(),
         );
     }
     if status.phase.as_deref() == Some("Failed") && status.reason.is_some() {
-        return Some(format!(
-            "its Pod failed ({})",
-            quote(status.reason, status.message)
-        ));
+        let cause = quote(status.reason, status.message);
+        return Some(format!("its Pod failed ({cause})"));
     }
     if let Some(end) = terminated {
-        return Some(format!(
-            "its container exited with code {} ({})",
-            end.exit_code,
-            quote(end.reason, end.message)
-        ));
+        let (code, cause) = (end.exit_code, quote(end.reason, end.message));
+        return Some(format!("its container exited with code {code} ({cause})"));
     }
     // The deletion time is the end of the grace period. A Pod on an unreachable node remains after it.
-    let is_deleted = pod
-        .metadata
-        .deletion_timestamp
-        .as_ref()
-        .is_some_and(|time| time.0 < now);
+    let is_deleted = matches!(&pod.metadata.deletion_timestamp, Some(time) if time.0 < now);
     if is_deleted || matches!(status.phase.as_deref(), Some("Failed" | "Succeeded")) {
         return Some("its Pod was terminated".to_owned());
     }
@@ -224,16 +196,12 @@ fn pod_problem(pod: &Pod, age: SignedDuration, now: Timestamp) -> Option<String>
         return Some(quote(waiting.reason, waiting.message));
     }
     (status.phase.as_deref() == Some("Pending") && age > POD_START_TIMEOUT).then(|| {
-        let unmet = status
-            .conditions
-            .into_iter()
-            .flatten()
-            .find(|condition| condition.status == "False");
-        let cause = unmet.map(|condition| format!(" ({})", quote(condition.reason, condition.message)));
-        format!(
-            "its Pod was pending for {POD_START_TIMEOUT:#}{}",
-            cause.unwrap_or_default()
-        )
+        let mut conditions = status.conditions.into_iter().flatten();
+        let Some(unmet) = conditions.find(|condition| condition.status == "False") else {
+            return format!("its Pod was pending for {POD_START_TIMEOUT:#}");
+        };
+        let cause = quote(unmet.reason, unmet.message);
+        format!("its Pod was pending for {POD_START_TIMEOUT:#} ({cause})")
     })
 }
 
@@ -244,6 +212,7 @@ fn quote(reason: Option<String>, message: Option<String>) -> String {
 
 #[cfg(test)]
 mod tests {
+    use ashlar_api::ProgressStatus;
     use serde_json::{Value, json};
 
     use super::*;
