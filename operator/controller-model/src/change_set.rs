@@ -111,13 +111,8 @@ pub fn remainder(changes: &ChangeSet, applied: &ChangeSet, is_whole_plan: bool) 
     }
     let is_applied = includes(applied);
     filter(changes, |action, address| {
-        let matches = |prefix| {
-            applied
-                .get(action)
-                .into_iter()
-                .flatten()
-                .any(|other| other.starts_with(prefix))
-        };
+        let mut others = applied.get(action).into_iter().flatten();
+        let matches = |prefix| others.any(|other| other.starts_with(prefix));
         !is_applied(action, address) && !address.strip_suffix(ANY).is_some_and(matches)
     })
 }

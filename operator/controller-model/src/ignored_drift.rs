@@ -4,12 +4,12 @@ use ashlar_api::DriftIgnore;
 use ashlar_plan::is_within;
 use sha2::{Digest, Sha256};
 
+use crate::moves::relative_to;
+
 pub fn selects(pattern: &str, address: &str) -> bool {
     match pattern.strip_suffix('*') {
         Some(prefix) => address.starts_with(prefix),
-        None => address
-            .strip_prefix(pattern)
-            .is_some_and(|rest| rest.is_empty() || rest.starts_with(['.', '['])),
+        None => relative_to(address, pattern).is_some(),
     }
 }
 

@@ -119,17 +119,8 @@ impl Redactor {
         let span = diag.primary_span().filter(|_| diag.is_error())?;
         let (source, range) = (sources.get(span.file)?, sources.resolve(span)?);
         // In a variable file, and after a syntax error, a secret can look like a name.
-        if ![".tf", ".tofu"]
-            .iter()
-            .any(|suffix| source.name.ends_with(suffix))
-        {
-            return None;
-        }
-        if ashlar_syntax::parse_file(sources, span.file)
-            .1
-            .iter()
-            .any(Diag::is_error)
-        {
+        let is_configuration = source.name.ends_with(".tf") || source.name.ends_with(".tofu");
+        if !is_configuration || ashlar_syntax::parse_file(sources, span.file).1.has_errors() {
             return None;
         }
         let first = range.start.line;
@@ -208,20 +199,16 @@ pub fn with_revision(message: &str, revision: &str) -> String {
 }
 
 pub fn join_truncated(items: &[impl ToString], separator: &str, max_bytes: usize) -> String {
-    truncate_to(
-        &Vec::from_iter(items.iter().map(ToString::to_string)).join(separator),
-        max_bytes,
-    )
+    let texts = Vec::from_iter(items.iter().map(ToString::to_string));
+    truncate_to(&texts.join(separator), max_bytes)
 }
 
 pub fn truncate_to(text: &str, max_bytes: usize) -> String {
     if text.len() <= max_bytes {
         return text.to_owned();
     }
-    format!(
-        "{}…",
-        &text[..text.floor_char_boundary(max_bytes - '…'.len_utf8())]
-    )
+    let end = text.floor_char_boundary(max_bytes - '…'.len_utf8());
+    format!("{}…", &text[..end])
 }
 
 #[cfg(test)]

@@ -35,12 +35,9 @@ pub(crate) fn serialize<S: Serializer>(
         revision: pin.revision,
         digest: pin.digest,
     };
+    let directory = |(module, path): (Module, Arc<str>)| (module.0.to_vec(), path);
     let encode = |ModuleLocations { folders, packages }| Encoded {
-        directories: Vec::from_iter(
-            folders
-                .into_iter()
-                .map(|(module, path)| (module.0.to_vec(), path)),
-        ),
+        directories: folders.into_iter().map(directory).collect(),
         packages: packages.into_iter().map(package).collect(),
     };
     locations.clone().map(encode).serialize(serializer)
@@ -59,12 +56,10 @@ pub(crate) fn deserialize<'de, D: Deserializer<'de>>(
         };
         (module(package.module), pin)
     };
-    Ok(
-        Option::<Encoded>::deserialize(deserializer)?.map(|encoded| ModuleLocations {
-            folders: (encoded.directories.into_iter())
-                .map(|(path, directory)| (module(path), directory))
-                .collect(),
-            packages: encoded.packages.into_iter().map(package).collect(),
-        }),
-    )
+    let directory = |(path, directory)| (module(path), directory);
+    let decode = |encoded: Encoded| ModuleLocations {
+        folders: encoded.directories.into_iter().map(directory).collect(),
+        packages: encoded.packages.into_iter().map(package).collect(),
+    };
+    Ok(Option::deserialize(deserializer)?.map(decode))
 }

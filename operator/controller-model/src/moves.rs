@@ -101,11 +101,8 @@ pub fn follow_changes(changes: &mut ChangeSet, moves: &[Move]) {
         for (action, addresses) in &earlier {
             let is_matched = includes(action, &moved.from) && !addresses.contains(&moved.from);
             if is_matched && !includes(action, &moved.to) {
-                change_set::insert(
-                    changes,
-                    action,
-                    format!("{}{ANY}", moved.to.trim_end_matches(ANY)),
-                );
+                let pattern = format!("{}{ANY}", moved.to.trim_end_matches(ANY));
+                change_set::insert(changes, action, pattern);
             }
         }
     }

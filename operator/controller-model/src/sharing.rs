@@ -45,14 +45,11 @@ pub struct StateName {
 impl StateName {
     /// Returns `None` if no Secret can have this name.
     pub fn slot(&self) -> Option<Slot> {
-        let is_label = (1..=63).contains(&self.namespace.len())
-            && self
-                .namespace
-                .bytes()
-                .all(|byte| matches!(byte, b'a'..=b'z' | b'0'..=b'9' | b'-'));
-        Slot::new(&self.namespace, &self.workspace, &self.suffix, BTreeMap::new())
-            .ok()
-            .filter(|_| is_label)
+        let is_allowed = |byte| matches!(byte, b'a'..=b'z' | b'0'..=b'9' | b'-');
+        if !(1..=63).contains(&self.namespace.len()) || !self.namespace.bytes().all(is_allowed) {
+            return None;
+        }
+        Slot::new(&self.namespace, &self.workspace, &self.suffix, BTreeMap::new()).ok()
     }
 }
 
@@ -69,23 +66,16 @@ impl StateOutputs {
     /// `reported` is `status.outputs` of the state's Workspace.
     pub fn of(stored: &Recovered, reported: &[OutputStatus]) -> Result<Self, String> {
         let positions = withheld::with_reported(StateRecord::read(stored).baseline.withheld, reported);
-        let mut result = Self {
-            outputs: BTreeMap::new(),
-            withheld: Vec::new(),
-        };
+        let (mut outputs, mut withheld) = (BTreeMap::new(), Vec::new());
         for (name, output) in &stored.state.outputs {
             let encoded = json::encode(&output.value, &Type::Dynamic)
                 .map_err(|_| format!("Failed to encode the output {name:?}."))?;
-            result
-                .outputs
-                .insert(name.to_string(), (encoded.into(), output.sensitive));
+            outputs.insert(name.to_string(), (encoded.into(), output.sensitive));
             if let Some(positions) = positions.get(&**name) {
-                result
-                    .withheld
-                    .extend(withheld::secrets(&output.value, positions));
+                withheld.extend(withheld::secrets(&output.value, positions));
             }
         }
-        Ok(result)
+        Ok(Self { outputs, withheld })
     }
 
     /// The values, with their sensitive marks.
@@ -93,10 +83,8 @@ impl StateOutputs {
         let values = self.outputs.iter().map(|(name, (encoded, sensitive))| {
             let value = json::decode(encoded, &Type::Dynamic)
                 .map_err(|_| format!("Failed to decode the output {name:?}."))?;
-            Ok((
-                name.as_str().into(),
-                value.with_marks(if *sensitive { Marks::SENSITIVE } else { Marks::NONE }),
-            ))
+            let marks = if *sensitive { Marks::SENSITIVE } else { Marks::NONE };
+            Ok((name.as_str().into(), value.with_marks(marks)))
         });
         values.collect()
     }

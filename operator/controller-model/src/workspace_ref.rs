@@ -53,16 +53,13 @@ impl Relocation {
 
 impl WorkspaceRef {
     pub fn of(workspace: &Workspace) -> Self {
+        let state = workspace.spec.state.as_ref();
         Self {
             namespace: workspace.namespace().unwrap_or_default(),
             name: workspace.name_any(),
             uid: workspace.uid().unwrap_or_default(),
             terraform_workspace: workspace.spec.terraform_workspace.clone(),
-            secret_suffix: workspace
-                .spec
-                .state
-                .as_ref()
-                .and_then(|state| state.secret_suffix.clone()),
+            secret_suffix: state.and_then(|state| state.secret_suffix.clone()),
             relocation: None,
         }
     }
@@ -106,11 +103,8 @@ impl WorkspaceRef {
 
     /// A command of the kubectl plugin for this Workspace, as a user can run it.
     pub fn command(&self, verb: &str, arguments: &[&str]) -> String {
-        plugin_command(
-            verb,
-            &WorkspaceKey::new(&self.name, None, &self.namespace),
-            arguments,
-        )
+        let key = WorkspaceKey::new(&self.name, None, &self.namespace);
+        plugin_command(verb, &key, arguments)
     }
 }
 

@@ -76,11 +76,8 @@ impl IntegrationMetrics {
     }
 
     pub fn record_webhook(&self, is_accepted: bool) {
-        add(
-            &self.webhooks,
-            if is_accepted { "accepted" } else { "rejected" },
-            1,
-        );
+        let result = if is_accepted { "accepted" } else { "rejected" };
+        add(&self.webhooks, result, 1);
     }
 }
 

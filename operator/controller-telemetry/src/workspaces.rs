@@ -113,14 +113,10 @@ impl Summary {
         });
         let pending = status
             .plan
-            .iter()
+            .as_ref()
             .filter(|plan| plan.standing == Standing::Pending);
-        let drifted = pending
-            .clone()
-            .flat_map(|plan| &plan.drift)
-            .map(|drift| drift.count)
-            .sum();
-        let planned = pending.map(|plan| &plan.summary).flat_map(|changes| {
+        let drift = pending.and_then(|plan| plan.drift.as_ref());
+        let planned = pending.iter().map(|plan| &plan.summary).flat_map(|changes| {
             [
                 ("create", changes.creates),
                 ("update", changes.updates),
@@ -147,7 +143,7 @@ impl Summary {
                 .filter(|ready| ready.reason == Reason::LockHeld.as_str())
                 .map(|_| wait_start),
             uncertain: run.map_or(0, |run| run.uncertain.len().try_into().unwrap_or(i64::MAX)),
-            drifted,
+            drifted: drift.map_or(0, |drift| drift.count),
             state_bytes: status.state.as_ref().map_or(0, |state| state.bytes),
         }
     }
@@ -162,13 +158,8 @@ pub struct WorkspaceGauges(Arc<Mutex<Summaries>>);
 impl WorkspaceGauges {
     pub fn observe(&self, workspace: &Workspace, now: Timestamp) {
         let (namespace, name) = (workspace.namespace().unwrap_or_default(), workspace.name_any());
-        self.set(
-            &namespace,
-            &name,
-            workspace.spec.suspend,
-            workspace.status.as_ref(),
-            now,
-        );
+        let status = workspace.status.as_ref();
+        self.set(&namespace, &name, workspace.spec.suspend, status, now);
     }
 
     pub fn set(

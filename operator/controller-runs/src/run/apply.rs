@@ -210,17 +210,16 @@ async fn apply(
     // The plan may have been created in PlanOnly mode, which skips this check.
     elsewhere::check_plan(session, &locked.slot, &locked.stored, &plan, &bundle).await?;
     let inputs = require_inputs(&params.inputs, Reason::ApplyFailed)?;
+    let failed = |diags| {
+        RunError::failed(
+            Reason::ApplyFailed,
+            inputs.redactor.errors(&diags, &Sources::new()),
+        )
+    };
+    let (values, tfvars) = (&inputs.variables, bundle.tfvars_files());
     let ephemeral = match params.inputs {
-        Inputs::Complete(_) => variables::ephemeral(&plan, &inputs.variables, bundle.tfvars_files())
-            .map_err(|diags| {
-                RunError::failed(
-                    Reason::ApplyFailed,
-                    inputs.redactor.errors(&diags, &Sources::new()),
-                )
-            })?,
-        Inputs::Remaining(_) => {
-            variables::remaining_ephemeral(&plan, &inputs.variables, bundle.tfvars_files())
-        }
+        Inputs::Complete(_) => variables::ephemeral(&plan, values, tfvars).map_err(failed)?,
+        Inputs::Remaining(_) => variables::remaining_ephemeral(&plan, values, tfvars),
     };
     let workdir_name = match written {
         Some(_) => session.workdir_name(&bundle, &locked.stored.state),
@@ -250,11 +249,8 @@ async fn apply(
         exposure: notes.exposure.as_ref(),
         plan: &plan,
         unmarked: &|| {
-            [
-                providers::of_run(&hooks.provider_arguments(), inputs, &plan),
-                remote_states.withheld(),
-            ]
-            .concat()
+            let of_providers = providers::of_run(&hooks.provider_arguments(), inputs, &plan);
+            [of_providers, remote_states.withheld()].concat()
         },
         earlier: (&locked.stored.state, &record.baseline),
     };
@@ -329,44 +325,34 @@ fn conclude(
     inputs: &RunInputs,
     guard: &OutputGuard<'_>,
 ) -> Result<Applied, RunError> {
-    let ApplyOutcome {
-        state,
-        sources,
-        diags,
-        interrupted,
-        counts,
-        redact,
-        ..
-    } = outcome;
-    let timeout = session.handle.timed_out().then(|| {
+    let (handle, sources, counts) = (&session.handle, &outcome.sources, &outcome.counts);
+    let timeout = handle.timed_out().then(|| {
         format!(
             "The apply exceeded spec.timeout ({:#}). Increase it if the changes need longer.",
             SignedDuration::try_from(session.timeout).unwrap_or_default()
         )
     });
-    let shutdown = session.handle.was_shut_down().then(|| match inputs.job {
+    let shutdown = handle.was_shut_down().then(|| match inputs.job {
         Some(_) => "The Job's Pod was terminated during the apply.".to_owned(),
         None => "The operator shut down during the apply.".to_owned(),
     });
-    let diags = without_migration_advice(diags);
+    let diags = without_migration_advice(outcome.diags);
     let stop_cause = timeout.or(shutdown);
-    let redactor = inputs.redactor.with_engine(redact);
-    session
-        .handle
-        .set_diagnostics(redactor.diagnostics(&diags, &sources));
+    let redactor = inputs.redactor.with_engine(outcome.redact);
+    handle.set_diagnostics(redactor.diagnostics(&diags, sources));
     // A failure to save the state is one of these errors.
     if diags.has_errors() {
-        let errors = redactor.errors(&diags, &sources);
+        let errors = redactor.errors(&diags, sources);
         let message = Vec::from_iter(stop_cause.into_iter().chain([errors])).join("\n");
         let reason = match diags.iter().any(is_limit_error) {
             true => Reason::InvalidConfiguration,
             // Providers report the operations that a shutdown cancels as errors.
-            false if session.handle.was_shut_down() => Reason::Interrupted,
+            false if handle.was_shut_down() => Reason::Interrupted,
             false => Reason::ApplyFailed,
         };
         return Err(RunError::failed(reason, message));
     }
-    if interrupted {
+    if outcome.interrupted {
         let cause = stop_cause
             .as_deref()
             .unwrap_or("The apply was stopped before it finished.");
@@ -374,7 +360,7 @@ fn conclude(
             "{cause} Completed changes are in the state, and the remaining changes will be planned again."
         )));
     }
-    let state = state.as_ref().unwrap_or(&before.state);
+    let state = outcome.state.as_ref().unwrap_or(&before.state);
     let outputs = outputs::status_outputs(state, &guard.withheld(state));
     let summary = format!(
         "{} added, {} changed, {} destroyed",

@@ -91,29 +91,20 @@ async fn write(
         state.lineage = SystemHost::default().uuid();
     }
     // A restored state must also be newer than a lost one.
-    state.serial = locked
-        .stored
-        .state
-        .serial
-        .max(state.serial)
-        .max(params.expected_serial)
-        .saturating_add(1);
+    let latest = locked.stored.state.serial.max(params.expected_serial);
+    state.serial = state.serial.max(latest).saturating_add(1);
     let bytes = ashlar_state::write(&state, engine_dialect(session.settings.dialect).version())?;
     let mut baseline = StateRecord::read(&locked.stored).baseline;
-    follow_drift(
-        &mut baseline.drift,
-        Move::of_operation(&params.operation.spec).as_slice(),
-    );
+    let moved = Move::of_operation(&params.operation.spec);
+    follow_drift(&mut baseline.drift, moved.as_slice());
     baseline.limit_drift();
     if params.operation.spec.ty == OperationType::RestoreState || edit.copied.is_some() {
         after_restore(&state, &locked.stored.state, &mut baseline);
     }
     // `begin` continues if archiving fails, but a recovery must not discard the only copy of a state.
     if params.operation.spec.ty == OperationType::Recover {
-        locked
-            .store
-            .archive(&locked.stored.state, session.settings.retained_states)
-            .await?;
+        let limit = session.settings.retained_states;
+        locked.store.archive(&locked.stored.state, limit).await?;
     }
     let requester = Some(&*params.operation.spec.requester);
     locked

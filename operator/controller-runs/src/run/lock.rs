@@ -231,18 +231,12 @@ pub(super) fn result_with_state(
 }
 
 fn lost_holder(holder: &Holder) -> RunError {
-    let run = if holder.info.operation == "OperationTypeApply" {
-        "apply"
-    } else {
-        "run"
+    let run = match &*holder.info.operation {
+        "OperationTypeApply" => "apply",
+        _ => "run",
     };
-    lost_run(
-        run,
-        &format!(
-            "operator replica {} ended",
-            holder.replica.as_deref().unwrap_or_default()
-        ),
-    )
+    let replica = holder.replica.as_deref().unwrap_or_default();
+    lost_run(run, &format!("operator replica {replica} ended"))
 }
 
 pub(super) fn lost_run(run: &str, cause: &str) -> RunError {

@@ -60,26 +60,18 @@ impl RemoteStates {
             }
             last_known.add(own, &workspace.namespace);
         }
-        let known = session
-            .preview
-            .as_ref()
-            .filter(|preview| preview.is_untrusted)
-            .map(|_| {
-                let mut known = LastKnown::default();
-                known.add(own, &workspace.namespace);
-                known
-            });
+        let is_untrusted = matches!(&session.preview, Some(preview) if preview.is_untrusted);
+        let mut known = is_untrusted.then(LastKnown::default);
+        if let Some(known) = &mut known {
+            known.add(own, &workspace.namespace);
+        }
+        let is_job = session.env.shared.account_client.is_some();
         Arc::new(Self {
             known,
             has_account: session.settings.service_account.is_some(),
             reader: workspace.clone(),
             client: session.client().clone(),
-            job: session
-                .env
-                .shared
-                .account_client
-                .is_some()
-                .then(|| session.handle.clone()),
+            job: is_job.then(|| session.handle.clone()),
             states: SecretStates::OfNamespace(session.tenant_client(), workspace.namespace.clone()),
             last_known,
             withheld: Mutex::default(),
@@ -143,12 +135,8 @@ impl RemoteStates {
     }
 }
 
-fn not_shared(
-    StateName {
-        namespace, suffix, ..
-    }: &StateName,
-    reader: &str,
-) -> String {
+fn not_shared(state: &StateName, reader: &str) -> String {
+    let (namespace, suffix) = (&state.namespace, &state.suffix);
     format!(
         "The state {suffix:?} in namespace {namespace:?} does not exist, or is not shared with this Workspace's \
          own namespace. Add {reader:?} to spec.outputs.shareWith of the state's Workspace, which permits \
@@ -178,10 +166,7 @@ impl RemoteStateReader for RemoteStates {
             suffix: suffix.clone(),
         };
         let last_known = self.last_known.outputs(&name);
-        let is_new = self
-            .known
-            .as_ref()
-            .is_some_and(|known| known.outputs(&name).is_none());
+        let is_new = matches!(&self.known, Some(known) if known.outputs(&name).is_none());
         if is_new && !self.has_account {
             return Err("This preview can read only the states that the Workspace reads already. For another state, set \
                         spec.pullRequests.serviceAccountName to an account that may read it."
@@ -205,10 +190,7 @@ impl RemoteStateReader for RemoteStates {
     }
 
     fn unmarked_secrets(&self) -> Vec<String> {
-        self.withheld
-            .lock()
-            .iter()
-            .map(|secret| secret.text.clone())
-            .collect()
+        let withheld = self.withheld.lock();
+        withheld.iter().map(|secret| secret.text.clone()).collect()
     }
 }

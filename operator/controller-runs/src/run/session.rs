@@ -98,11 +98,8 @@ impl RunSession {
 
     pub(super) async fn admit_as(&self, priority: Priority, due: Timestamp) -> Result<Admission, RunError> {
         let admission = async {
-            let permit = self
-                .env
-                .queue
-                .admit_as(priority, &self.workspace.namespace, due)
-                .await;
+            let queue = &self.env.queue;
+            let permit = queue.admit_as(priority, &self.workspace.namespace, due).await;
             self.wait_for_memory(priority).await;
             (permit, self.env.shared.active_runs.enter())
         };
@@ -120,10 +117,7 @@ impl RunSession {
         let is_short = || container_memory_percent().is_some_and(|used| used >= busy);
         let deadline = Instant::now() + MAX_MEMORY_WAIT;
         while shared.active_runs.count() > 0 && is_short() && Instant::now() < deadline {
-            let is_reclaiming = shared
-                .pool
-                .as_ref()
-                .is_some_and(|pool| pool.reclaim(&self.tenant()));
+            let is_reclaiming = matches!(&shared.pool, Some(pool) if pool.reclaim(&self.tenant()));
             if !is_reclaiming && self.preview.is_none() && priority == Priority::Normal {
                 shared.precedence.stop_previews();
             }
@@ -143,17 +137,14 @@ impl RunSession {
         outcome: &Result<Outcome, RunError>,
     ) {
         let shared = &self.env.shared;
-        let sharing = shared.sharing.as_ref();
+        let (sharing, uid) = (shared.sharing.as_ref(), &self.workspace.uid);
         let run = FinishedRun {
             kind,
             mode: self.settings.mode,
             outcome,
             check,
-            shares_next: sharing.is_some_and(|sharing| {
-                !sharing
-                    .eligibility
-                    .skips_next(&self.workspace.uid, jiff::Timestamp::now())
-            }),
+            shares_next: sharing
+                .is_some_and(|sharing| !sharing.eligibility.skips_next(uid, Timestamp::now())),
         };
         if let (Some(pool), None, Some(period)) = (&shared.pool, &self.preview, retention::of_private(&run)) {
             pool.expire_after(&self.tenant(), period);
@@ -200,12 +191,8 @@ impl RunSession {
     }
 
     pub(super) fn plans_in(&self, client: &Client, namespace: &str) -> PlanStore {
-        PlanStore::with_keys(
-            client,
-            self.env.keys.clone(),
-            namespace,
-            self.workspace.owner_reference(),
-        )
+        let owner = self.workspace.owner_reference();
+        PlanStore::with_keys(client, self.env.keys.clone(), namespace, owner)
     }
 
     /// The name of the working directory, which is the same for every run of the Workspace.
@@ -215,15 +202,13 @@ impl RunSession {
     ///
     /// A preview has a directory of its own, unless the path could appear in its plan.
     pub(super) fn workdir_name(&self, bundle: &Bundle, state: &State) -> PathBuf {
-        let WorkspaceRef {
-            namespace, name, uid, ..
-        } = &self.workspace;
+        let (workspace, uid) = (&self.workspace, &self.workspace.uid);
         let encoded = ashlar_state::write(state, Dialect::default().version()).unwrap_or_default();
         let text = String::from_utf8_lossy(&encoded);
         let previous = text.contains(uid).then(|| format_1_name(uid, bundle));
         let usual = previous
             .filter(|name| text.contains(&*name.to_string_lossy()))
-            .unwrap_or_else(|| Path::new(namespace).join(name));
+            .unwrap_or_else(|| Path::new(&workspace.namespace).join(&workspace.name));
         let Some(preview) = &self.preview else {
             return usual;
         };
@@ -256,10 +241,8 @@ impl RunSession {
             None => shared.workdirs.prepare(name, uid, files),
         });
         prepared.map_err(|error| {
-            RunError::failed(
-                on_error,
-                format!("Failed to prepare the working directory: {error}."),
-            )
+            let message = format!("Failed to prepare the working directory: {error}.");
+            RunError::failed(on_error, message)
         })
     }
 

@@ -67,19 +67,15 @@ pub(super) async fn save(
 /// Returns an encoded [`Envelope`].
 async fn load_bytes(session: &RunSession, digest: &str) -> Result<Option<Vec<u8>>, Diags> {
     // A plan is authenticated, so a cached copy is valid. Only its absence could be outdated.
-    let bytes = match session.plans(session.cached_client()).load(digest).await {
-        Ok(Some(bytes)) => Some(bytes),
-        _ => session.plans(session.client()).load(digest).await?,
-    };
-    match (bytes, &session.workspace.relocation) {
-        (None, Some(_)) => {
-            session
-                .plans_in(session.client(), &session.workspace.namespace)
-                .load(digest)
-                .await
-        }
-        (bytes, _) => Ok(bytes),
+    if let Ok(Some(bytes)) = session.plans(session.cached_client()).load(digest).await {
+        return Ok(Some(bytes));
     }
+    let bytes = session.plans(session.client()).load(digest).await?;
+    if bytes.is_some() || session.workspace.relocation.is_none() {
+        return Ok(bytes);
+    }
+    let original = session.plans_in(session.client(), &session.workspace.namespace);
+    original.load(digest).await
 }
 
 /// Returns `None` if the plan is missing or unreadable.
@@ -122,11 +118,8 @@ pub(super) fn digest(
     binding: Option<&str>,
 ) -> String {
     let key = session.env.keys.hash_key();
-    let mut identity = format!(
-        "{} {}",
-        session.workspace.uid,
-        keyed_bytes(key, &canonical(bundle.parts()))
-    );
+    let files = keyed_bytes(key, &canonical(bundle.parts()));
+    let mut identity = format!("{} {files}", session.workspace.uid);
     if !written.is_empty() {
         identity = format!("{identity} {}", keyed_bytes(key, &written.fingerprint()));
     }
@@ -140,14 +133,12 @@ pub(super) fn digest(
         identity = format!("{identity} inputs:{binding}");
     }
     let seeded = |last_begun: Option<&str>| {
-        digest::digest(
-            plan,
-            digest::Seed {
-                workspace_uid: &identity,
-                last_begun,
-                key,
-            },
-        )
+        let seed = digest::Seed {
+            workspace_uid: &identity,
+            last_begun,
+            key,
+        };
+        digest::digest(plan, seed)
     };
     let (last_apply, consumed) = (state.begun.as_deref(), &session.history.consumed_approvals);
     let mut digest = seeded(last_apply);

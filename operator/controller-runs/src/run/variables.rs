@@ -100,13 +100,8 @@ fn parse_valid(
     values: &RawValues,
     tfvars: Files,
 ) -> (ParsedValues, Diags) {
-    let (tree, _, _) = load_module(
-        configuration,
-        dialect,
-        &BTreeMap::new(),
-        &mut (),
-        &mut Sources::new(),
-    );
+    let (no_values, mut sources) = (ParsedValues::new(), Sources::new());
+    let (tree, _, _) = load_module(configuration, dialect, &no_values, &mut (), &mut sources);
     let files: Vec<RawValue> = tfvars
         .into_iter()
         .enumerate()
@@ -146,12 +141,10 @@ fn parse_valid(
     (parsed, diags)
 }
 
-fn input(value: Value, raw: &RawValue) -> Input {
-    let value = if raw.sensitive {
-        value.with_marks(Marks::SENSITIVE)
-    } else {
-        value
-    };
+fn input(mut value: Value, raw: &RawValue) -> Input {
+    if raw.sensitive {
+        value = value.with_marks(Marks::SENSITIVE);
+    }
     let origin = match raw.precedence {
         _ if raw.is_selected => Origin::File(format!("The {}", raw.location).into()),
         Precedence::Environment | Precedence::VariablesFrom(_) => Origin::Shared,

@@ -63,10 +63,8 @@ impl<'a> Scope<'a> {
         if name != "each" && collection.can_be_list() {
             keys = keys.or(Values::unknown());
         }
-        self.with(
-            name,
-            Values::object([("key", keys), ("value", collection.elements())]),
-        )
+        let iterator = Values::object([("key", keys), ("value", collection.elements())]);
+        self.with(name, iterator)
     }
 }
 
@@ -182,12 +180,10 @@ impl<'a> Analysis<'a> {
                 Ok(Some(template)) => self.expr(template, scope),
                 _ => Values::text(string.text()),
             },
-            ExprKind::JsonObject(object) => Values::union(
-                object
-                    .items
-                    .iter()
-                    .map(|item| Values::map(&self.expr(&item.key, scope), &self.expr(&item.value, scope))),
-            ),
+            ExprKind::JsonObject(object) => Values::union(object.items.iter().map(|item| {
+                let keys = self.expr(&item.key, scope);
+                Values::map(&keys, &self.expr(&item.value, scope))
+            })),
             ExprKind::Broken => Values::unknown(),
         }
     }

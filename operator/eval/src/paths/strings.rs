@@ -29,10 +29,10 @@ pub(super) fn call(context: &Context<'_>, builtin: &Builtin, args: &[Values]) ->
         "flatten" => Values::list(arg(0).flattened()),
         "zipmap" => Values::map(&arg(0).elements(), &arg(1).elements()),
         "setproduct" => Values::list(Values::union(args.to_vec())),
-        "formatlist" => Values::list(format(
-            context,
-            &Vec::from_iter(args.iter().map(Values::elements)),
-        )),
+        "formatlist" => {
+            let elements = Vec::from_iter(args.iter().map(Values::elements));
+            Values::list(format(context, &elements))
+        }
         "format" => format(context, args),
         "jsonencode" | "yamlencode" => Values::transformed(args),
         "can" | "length" | "contains" | "index" | "alltrue" | "anytrue" => Values::unknown(),
@@ -175,10 +175,8 @@ fn format(context: &Context<'_>, args: &[Values]) -> Values {
                 parts.push(literal(verb));
                 continue;
             }
-            let position = verb
-                .split(['[', ']'])
-                .nth(1)
-                .and_then(|index| index.parse::<usize>().ok());
+            let index = verb.split(['[', ']']).nth(1);
+            let position = index.and_then(|index| index.parse::<usize>().ok());
             next = position.unwrap_or(next + 1);
             let arg = args
                 .get(next.wrapping_sub(1))

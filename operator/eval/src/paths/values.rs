@@ -175,13 +175,9 @@ impl Values {
         for (key, inner) in all.iter().flat_map(|values| &values.0.entries) {
             entries.entry(key.clone()).or_default().push(inner.clone());
         }
-        Self::new(
-            all.iter().flat_map(Self::texts).cloned().collect(),
-            entries
-                .into_iter()
-                .map(|(key, all)| (key, Self::union(all)))
-                .collect(),
-        )
+        let texts = all.iter().flat_map(Self::texts).cloned();
+        let entries = entries.into_iter().map(|(key, all)| (key, Self::union(all)));
+        Self::new(texts.collect(), entries.collect())
     }
 
     pub(super) fn or(self, other: Self) -> Self {

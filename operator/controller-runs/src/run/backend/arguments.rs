@@ -72,11 +72,8 @@ impl<'a> ModuleBackend<'a> {
         with_evaluation_limits(|| {
             let mut sources = Sources::new();
             let block = self.block(&READABLE, remedy, &mut sources)?;
-            self.evaluate(
-                &block,
-                "the backend block, and configFiles and config in spec.state.backend",
-                &mut sources,
-            )
+            let origin = "the backend block, and configFiles and config in spec.state.backend";
+            self.evaluate(&block, origin, &mut sources)
         })
     }
 
@@ -94,19 +91,13 @@ impl<'a> ModuleBackend<'a> {
         }
         with_evaluation_limits(|| {
             let mut sources = Sources::new();
-            let mut block = self.block(
-                &WRITABLE,
-                "Set spec.state.replica.type and spec.state.replica.config.",
-                &mut sources,
-            )?;
+            let remedy = "Set spec.state.replica.type and spec.state.replica.config.";
+            let mut block = self.block(&WRITABLE, remedy, &mut sources)?;
             for (name, value) in &replica.config {
                 block.set(name, value);
             }
-            self.evaluate(
-                &block,
-                "the backend block, spec.state.backend and spec.state.replica.config",
-                &mut sources,
-            )
+            let origin = "the backend block, spec.state.backend and spec.state.replica.config";
+            self.evaluate(&block, origin, &mut sources)
         })
     }
 
@@ -152,12 +143,8 @@ impl<'a> ModuleBackend<'a> {
             Dialect::Terraform => (ParsedValues::new(), Diags::new()),
             Dialect::OpenTofu => self.variables(block),
         };
-        let values = block.evaluate(
-            &variables,
-            self.workspace,
-            Some(Arc::new(EarlyFiles::of(self.bundle))),
-            sources,
-        );
+        let files = Arc::new(EarlyFiles::of(self.bundle));
+        let values = block.evaluate(&variables, self.workspace, Some(files), sources);
         let values = values.map_err(|mut diags| {
             diags.extend(causes);
             self.inputs.redactor.errors(&diags, sources)
@@ -172,12 +159,8 @@ impl<'a> ModuleBackend<'a> {
     /// A value that may be missing is unknown, because its default could select the state of another environment.
     fn variables(&self, block: &BackendBlock) -> (ParsedValues, Diags) {
         let mut diags = Diags::new();
-        let parsed = variables::parse(
-            &self.bundle.root_files(self.dialect),
-            self.dialect,
-            &self.inputs.variables,
-            self.bundle.tfvars_files(),
-        );
+        let (files, tfvars) = (self.bundle.root_files(self.dialect), self.bundle.tfvars_files());
+        let parsed = variables::parse(&files, self.dialect, &self.inputs.variables, tfvars);
         let mut values = diags.take(parsed).unwrap_or_default();
         for name in block.module().variables.keys() {
             if diags.has_errors() || self.inputs.may_lack_variable(name) {

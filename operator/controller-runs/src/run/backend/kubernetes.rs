@@ -58,10 +58,8 @@ impl SecretBackend {
         .map_err(|diags| format_errors(&diags))?;
         let is_own = workspace.slot().is_ok_and(|own| own == slot);
         let (slot, secret_client) = if is_own {
-            (
-                session.slot().map_err(|diags| format_errors(&diags))?,
-                session.client().clone(),
-            )
+            let keyed = session.slot().map_err(|diags| format_errors(&diags))?;
+            (keyed, session.client().clone())
         } else {
             (slot, session.tenant_client())
         };

@@ -101,12 +101,8 @@ impl ExternalState {
         }
         let mut limits = Limits::default();
         (limits.package_bytes, limits.time) = (MAX_STATE_BYTES, TIMEOUT);
-        let access = BackendAccess::confined(
-            &settings,
-            Arc::new(EarlyFiles::of(bundle)),
-            credentials.env(inputs),
-            limits,
-        );
+        let files = Arc::new(EarlyFiles::of(bundle));
+        let access = BackendAccess::confined(&settings, files, credentials.env(inputs), limits);
         let environment = access.environment(&arguments.kind);
         let target =
             Target::new(session, arguments, &environment).map_err(|error| redactor.redact(&error))?;
@@ -133,11 +129,8 @@ impl ExternalState {
             Ok(match &self.target {
                 Target::Object(backend) => {
                     let environment = self.access.environment(backend.kind());
-                    let object = self
-                        .access
-                        .client()?
-                        .read_object(backend, &self.workspace, &environment)
-                        .await?;
+                    let client = self.access.client()?;
+                    let object = client.read_object(backend, &self.workspace, &environment).await?;
                     object.map(|object| ExternalObject {
                         bytes: object.bytes,
                         version: Some(object.version),
@@ -145,11 +138,9 @@ impl ExternalState {
                 }
                 Target::Http(backend) => {
                     let environment = self.access.environment("http");
-                    self.access
-                        .client()?
-                        .read_http(backend, &self.workspace, &environment)
-                        .await?
-                        .map(unversioned)
+                    let client = self.access.client()?;
+                    let bytes = client.read_http(backend, &self.workspace, &environment).await?;
+                    bytes.map(unversioned)
                 }
                 Target::Secret(backend) => backend.read().await?.map(unversioned),
             })
@@ -163,11 +154,8 @@ impl ExternalState {
             match &self.target {
                 Target::Object(backend) => {
                     let environment = self.access.environment(backend.kind());
-                    Ok(self
-                        .access
-                        .client()?
-                        .read_lock(backend, &self.workspace, &environment)
-                        .await?)
+                    let client = self.access.client()?;
+                    Ok(client.read_lock(backend, &self.workspace, &environment).await?)
                 }
                 Target::Http(_) => Ok(None),
                 Target::Secret(backend) => backend.lock().await,
@@ -193,11 +181,9 @@ impl ExternalState {
             };
             let environment = self.access.environment(backend.kind());
             let version = expected.and_then(|object| object.version.as_ref());
-            Ok(self
-                .access
-                .client()?
-                .write_object(backend, &self.workspace, &environment, bytes, version)
-                .await?)
+            let client = self.access.client()?;
+            let written = client.write_object(backend, &self.workspace, &environment, bytes, version);
+            Ok(written.await?)
         });
         write.await.map_err(|error| self.failure("write", error))
     }
@@ -214,11 +200,8 @@ impl Target {
         environment: &dyn BackendEnvironment,
     ) -> Result<Self, String> {
         if arguments.kind == "kubernetes" {
-            return Ok(Self::Secret(Box::new(SecretBackend::new(
-                session,
-                arguments,
-                environment,
-            )?)));
+            let backend = SecretBackend::new(session, arguments, environment)?;
+            return Ok(Self::Secret(Box::new(backend)));
         }
         let values = Value::object_of(arguments.values.clone());
         let location = decode_backend(&arguments.kind, &values, engine_dialect(session.settings.dialect));

@@ -101,14 +101,9 @@ impl CredentialStore {
         namespace: &str,
         inputs: &RunInputs,
     ) -> Result<Credentials, CredentialError> {
-        self.write_below(
-            Credentials::default(),
-            (directory, "shared"),
-            client,
-            namespace,
-            inputs,
-        )
-        .await
+        let credentials = Credentials::default();
+        self.write_below(credentials, (directory, "shared"), client, namespace, inputs)
+            .await
     }
 
     pub(super) fn path(&self, name: &str) -> PathBuf {

@@ -38,20 +38,14 @@ impl Token {
     /// Returns a token, and the time until it must be obtained again.
     pub(super) async fn obtain(&self) -> Result<(String, Duration), CredentialError> {
         if let Some(directory) = &self.projected {
-            return Ok((
-                std::fs::read_to_string(directory.join(token_file(&self.settings)))?,
-                PROJECTED_POLL,
-            ));
+            let token = std::fs::read_to_string(directory.join(token_file(&self.settings)))?;
+            return Ok((token, PROJECTED_POLL));
         }
+        let seconds = self.settings.expiration_seconds.unwrap_or(DEFAULT_TOKEN_SECONDS);
         let request = TokenRequest {
             spec: Some(TokenRequestSpec {
                 audiences: self.settings.audience.clone().map(|audience| vec![audience]),
-                expiration_seconds: Some(
-                    self.settings
-                        .expiration_seconds
-                        .unwrap_or(DEFAULT_TOKEN_SECONDS)
-                        .into(),
-                ),
+                expiration_seconds: Some(seconds.into()),
                 ..TokenRequestSpec::default()
             }),
             ..TokenRequest::default()
@@ -66,16 +60,10 @@ impl Token {
         })?;
         let status = issued.status.unwrap_or_default();
         // The API server may grant less than was requested.
-        let lifetime = status
-            .expiration_timestamp
-            .map(|end| end.0.duration_since(Timestamp::now()));
-        let lifetime = lifetime
-            .and_then(|lifetime| Duration::try_from(lifetime).ok())
-            .unwrap_or_default();
-        Ok((
-            status.token.unwrap_or_default(),
-            (lifetime / 2).max(RENEWAL_RETRY),
-        ))
+        let remaining = |end: Timestamp| Duration::try_from(end.duration_since(Timestamp::now())).ok();
+        let lifetime = status.expiration_timestamp.and_then(|end| remaining(end.0));
+        let delay = (lifetime.unwrap_or_default() / 2).max(RENEWAL_RETRY);
+        Ok((status.token.unwrap_or_default(), delay))
     }
 
     /// Passes each new token to `store`, until the future is dropped.

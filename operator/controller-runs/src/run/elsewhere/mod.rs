@@ -12,13 +12,14 @@ use ashlar_controller_model::{
     result::RunError,
     state::{has_managed_resources, is_absent},
 };
-use ashlar_plan::{Action, Plan};
+use ashlar_plan::{Action, Change, Plan};
 use ashlar_runner::with_evaluation_limits;
 use ashlar_state::same_content;
 use ashlar_store::{Recovered, kube::Slot};
 
 use self::source::in_source;
 use super::{
+    backend::ExternalState,
     session::{RunSession, require_inputs},
     stored_plan,
     transfer::access::{Access, CHECK_TIMEOUT, bounded},
@@ -75,11 +76,8 @@ pub(super) async fn check_plan(
     plan: &Plan,
     bundle: &Bundle,
 ) -> Result<(), RunError> {
-    let created = || {
-        plan.changes
-            .iter()
-            .filter(|change| change.action == Action::Create)
-    };
+    let is_created = |change: &&Change| change.action == Action::Create;
+    let created = || plan.changes.iter().filter(is_created);
     if created().next().is_none() || !Evidence::Source.counts_in(session, stored) {
         return Ok(());
     }
@@ -186,11 +184,8 @@ pub(super) async fn check_superseded(
     let location = backend.location();
     // A replica at this location has its own check, which also finds locks and other lineages.
     let has_replica = session.settings.replica.is_some() && !session.history.is_read_only;
-    if has_replica
-        && access
-            .replica()
-            .is_ok_and(|replica| replica.location() == location)
-    {
+    let is_same_location = |replica: ExternalState| replica.location() == location;
+    if has_replica && access.replica().is_ok_and(is_same_location) {
         return Ok(());
     }
     let object = bounded(&session.handle.stop, CHECK_TIMEOUT, location, backend.read()).await;

@@ -19,24 +19,19 @@ fn migration(slot: &Slot) -> String {
 
 /// Describes a state file or a backend in the root module, and how to adopt its state.
 pub(super) fn in_source(bundle: &Bundle, dialect: Dialect, slot: &Slot) -> Option<String> {
+    let directory = prefix(&bundle.root);
     let state_file = match slot.workspace() {
-        "default" => format!("{}terraform.tfstate", prefix(&bundle.root)),
-        name => format!(
-            "{}terraform.tfstate.d/{name}/terraform.tfstate",
-            prefix(&bundle.root)
-        ),
+        "default" => format!("{directory}terraform.tfstate"),
+        name => format!("{directory}terraform.tfstate.d/{name}/terraform.tfstate"),
     };
     let is_empty = |bytes: &[u8]| {
         bytes.is_empty() || ashlar_state::read(bytes).is_ok_and(|state| state.objects().next().is_none())
     };
-    if bundle
-        .files
-        .get(&state_file)
-        .is_some_and(|bytes| !is_empty(bytes))
-    {
+    let content = bundle.files.get(&state_file);
+    if content.is_some_and(|bytes| !is_empty(bytes)) {
+        let remedy = migration(slot);
         return Some(format!(
-            "the source contains the state file {state_file:?}. {}",
-            migration(slot)
+            "the source contains the state file {state_file:?}. {remedy}"
         ));
     }
     let mut sources = Sources::new();
@@ -69,17 +64,9 @@ pub(in crate::run) const CLUSTER_ARGUMENTS: [&str; 3] = ["host", "config_context
 
 /// The `secret_suffix` of a kubernetes backend that names this namespace and no particular cluster.
 fn suffix_in_namespace(root: &Module, namespace: &str) -> Option<String> {
-    let argument = |name: &str| {
-        root.backend_arguments
-            .iter()
-            .find(|argument| &*argument.name.name == name)
-    };
-    let text = |name: &str| {
-        evaluate_constant(&argument(name)?.expr)
-            .0
-            .as_str()
-            .map(ToString::to_string)
-    };
+    let arguments = &root.backend_arguments;
+    let argument = |name: &str| arguments.iter().find(|argument| &*argument.name.name == name);
+    let text = |name: &str| Some(evaluate_constant(&argument(name)?.expr).0.as_str()?.to_string());
     let names_cluster = CLUSTER_ARGUMENTS.into_iter().any(|name| argument(name).is_some());
     let named = match argument("namespace") {
         Some(_) => text("namespace")?,

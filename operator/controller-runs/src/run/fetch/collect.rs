@@ -5,10 +5,7 @@
 use std::{
     collections::{BTreeSet, HashSet},
     fs,
-    io::{
-        self,
-        ErrorKind::{InvalidFilename, InvalidInput, NotADirectory, NotFound},
-    },
+    io::{self, ErrorKind},
     os::unix::fs::PermissionsExt,
     path::{Path, PathBuf},
     sync::Arc,
@@ -22,6 +19,14 @@ use ashlar_controller_model::{
 use ashlar_runner::SourceView;
 
 use super::error::{FetchError, MAX_BUNDLE_BYTES, MAX_EXPANDED_BYTES};
+
+/// The errors for a path that the source does not have.
+const ABSENT: [ErrorKind; 4] = [
+    ErrorKind::NotFound,
+    ErrorKind::NotADirectory,
+    ErrorKind::InvalidFilename,
+    ErrorKind::InvalidInput,
+];
 
 /// A package in the cache and its position in the bundle.
 #[derive(Clone, Debug)]
@@ -43,11 +48,8 @@ pub fn read_auto_tfvars(directory: &Path) -> io::Result<Files> {
     let mut files = Vec::new();
     for entry in fs::read_dir(directory)? {
         let entry = entry?;
-        let name = entry.file_name();
-        let Some((name, order)) = name
-            .to_str()
-            .and_then(|name| Some((name, auto_tfvars_order(name)?)))
-        else {
+        let name = entry.file_name().into_string().unwrap_or_default();
+        let Some(order) = auto_tfvars_order(&name) else {
             continue;
         };
         if !entry.file_type()?.is_file() {
@@ -59,7 +61,7 @@ pub fn read_auto_tfvars(directory: &Path) -> io::Result<Files> {
                 MAX_BUNDLE_BYTES >> 20
             )));
         }
-        files.push((order, text_file(name, &fs::read(entry.path())?)));
+        files.push((order, text_file(&name, &fs::read(entry.path())?)));
     }
     files.sort();
     Ok(files.into_iter().map(|(_, file)| file).collect())
@@ -134,14 +136,7 @@ impl Collector<'_> {
         let content = mount.content.join(inner);
         match content.symlink_metadata() {
             Ok(metadata) => self.add_entry(&content, path, &metadata, is_wanted),
-            Err(error)
-                if matches!(
-                    error.kind(),
-                    NotFound | NotADirectory | InvalidFilename | InvalidInput
-                ) =>
-            {
-                Ok(())
-            }
+            Err(error) if ABSENT.contains(&error.kind()) => Ok(()),
             Err(error) => Err(FetchError::Unreadable(path.to_owned(), error)),
         }
     }
@@ -162,10 +157,8 @@ impl Collector<'_> {
                         "the file name {name:?} is not valid UTF-8"
                     )))
                 })?;
-                let (inner, metadata) = (
-                    format!("{}{name}", prefix(path)),
-                    entry.metadata().map_err(unreadable)?,
-                );
+                let inner = format!("{}{name}", prefix(path));
+                let metadata = entry.metadata().map_err(unreadable)?;
                 // Files that a source has at the mount point of a module must not become part of that module.
                 if !metadata.is_dir() || !self.mounts.iter().any(|mount| mount.path == inner) {
                     self.add_entry(&entry.path(), &inner, &metadata, is_wanted)?;

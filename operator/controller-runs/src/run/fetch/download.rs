@@ -8,7 +8,7 @@ use ashlar_controller_model::{
     bundle::{Bundle, no_configuration},
     hash::canonical,
     path::escapes,
-    source::{Artifact, SourceLocation},
+    source::SourceLocation,
 };
 use ashlar_runner::read_config_files;
 use ashlar_sources::{Content, Credentials, Fetcher, GitSource, OciReference, OciSource, Reference};
@@ -36,19 +36,18 @@ pub(super) async fn latest_revision(
     location: &SourceLocation,
     credentials: &Credentials,
 ) -> Result<Option<String>, FetchError> {
-    Ok(match location {
-        SourceLocation::Inline(_) | SourceLocation::Artifact(_) => None,
-        SourceLocation::Git { url, reference, .. } => Some(
-            fetcher
-                .git_revision(&git_location(url, reference), credentials)
-                .await?,
-        ),
-        SourceLocation::Oci { url, reference } => Some(
-            fetcher
-                .oci_revision(&oci_location(url, reference), credentials)
-                .await?,
-        ),
-    })
+    let revision = match location {
+        SourceLocation::Inline(_) | SourceLocation::Artifact(_) => return Ok(None),
+        SourceLocation::Git { url, reference, .. } => {
+            let repository = git_location(url, reference);
+            fetcher.git_revision(&repository, credentials).await?
+        }
+        SourceLocation::Oci { url, reference } => {
+            let repository = oci_location(url, reference);
+            fetcher.oci_revision(&repository, credentials).await?
+        }
+    };
+    Ok(Some(revision))
 }
 
 pub(super) async fn download(
@@ -58,26 +57,20 @@ pub(super) async fn download(
 ) -> Result<Download, FetchError> {
     let content = match location {
         SourceLocation::Inline(bundle) => {
-            let digest = format!(
-                "sha256:{}",
-                hex::encode(Sha256::digest(canonical(bundle.parts())))
-            );
+            let hash = Sha256::digest(canonical(bundle.parts()));
+            let digest = format!("sha256:{}", hex::encode(hash));
             return Ok(Download {
                 package: RootPackage::Inline(bundle.clone()),
                 revision: digest.clone(),
                 digest,
             });
         }
-        SourceLocation::Artifact(Artifact {
-            url,
-            digest,
-            revision,
-            ..
-        }) => {
+        SourceLocation::Artifact(artifact) => {
+            let (revision, digest) = (artifact.revision.clone(), artifact.digest.clone());
             return Ok(Download {
-                package: RootPackage::Cached(fetcher.artifact(url, digest, revision).await?),
-                revision: revision.clone(),
-                digest: digest.clone(),
+                package: RootPackage::Cached(fetcher.artifact(&artifact.url, &digest, &revision).await?),
+                revision,
+                digest,
             });
         }
         SourceLocation::Git {

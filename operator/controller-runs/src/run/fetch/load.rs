@@ -115,14 +115,10 @@ pub(super) fn load_blocking(
     };
     let mut loader = ModuleLoader::new(package, request, fetcher, deadline)?;
     let mut sources = Sources::new();
+    let no_values = ParsedValues::new();
+    let values = variables.as_ref().unwrap_or(&no_values);
     // Errors in the configuration are reported by the plan.
-    let (tree, diags) = load(
-        files.clone(),
-        dialect,
-        variables.as_ref().unwrap_or(&BTreeMap::new()),
-        &mut loader,
-        &mut sources,
-    );
+    let (tree, diags) = load(files.clone(), dialect, values, &mut loader, &mut sources);
     let depends_on_variables = depends_on_variables(&tree);
     if depends_on_variables && let Err(error) = variables {
         return Err(FetchError::Variables(error));
@@ -160,11 +156,8 @@ pub(super) fn load_blocking(
             let everything = uses.is_incomplete.then(Selection::whole_source);
             let with = |guesses| select(&modules, &uses, &sources, root, mounts, guesses);
             let guessed = [Guesses::All, Guesses::Narrow].into_iter().map(with);
-            gather_first(
-                everything.into_iter().chain(guessed),
-                || with(Guesses::None),
-                mounts,
-            )?
+            let preferred = everything.into_iter().chain(guessed);
+            gather_first(preferred, || with(Guesses::None), mounts)?
         }
     };
     if let RootPackage::Inline(inline) = package {

@@ -37,12 +37,8 @@ pub(super) async fn run(session: &RunSession, request: &FetchRequest) -> Result<
     let mut latest = None;
     let work = async {
         let _permit = session.env.queue.admit(&session.workspace.namespace).await;
-        latest = latest_revision(
-            &session.env.shared.fetcher,
-            &request.location,
-            &request.source_credentials()?,
-        )
-        .await?;
+        let credentials = request.source_credentials()?;
+        latest = latest_revision(&session.env.shared.fetcher, &request.location, &credentials).await?;
         fetch(session, request, latest.as_deref()).await
     };
     let result = until_stopped(&session.handle.stop, timeout(session.timeout, work))

@@ -157,12 +157,8 @@ impl<'a> ModuleLoader<'a> {
 
 impl ModuleResolver for ModuleLoader<'_> {
     fn files(&self) -> Option<Arc<dyn FunctionContext>> {
-        let files = EarlyFiles::new(
-            &self.request.path,
-            self.root.inline().cloned(),
-            self.mounts.clone(),
-        );
-        Some(Arc::new(files))
+        let (root, inline) = (&self.request.path, self.root.inline().cloned());
+        Some(Arc::new(EarlyFiles::new(root, inline, self.mounts.clone())))
     }
 
     fn find(&mut self, call: &ModuleRequest<'_>) -> Result<ResolvedModule, Diags> {

@@ -75,14 +75,9 @@ fn named_values<'a>(analysis: &mut Analysis<'_>, names: &Names<'a>, member: Memb
         names.get(analysis, member, Named::Variable, name);
         analysis.all(rules(&variable.validations), scope);
     }
-    analysis.all(
-        module.checks.values().flat_map(|check| rules(&check.asserts)),
-        scope,
-    );
-    analysis.all(
-        module.backend_arguments.iter().map(|argument| &argument.expr),
-        scope,
-    );
+    let asserts = module.checks.values().flat_map(|check| rules(&check.asserts));
+    let backend = module.backend_arguments.iter().map(|argument| &argument.expr);
+    analysis.all(asserts.chain(backend), scope);
     for call in module.calls.values() {
         let scope = analysis.instance_scope(call.for_each.as_ref(), scope);
         let enabled = call.enabled.iter().map(|argument| &argument.expr);
@@ -141,18 +136,11 @@ fn provisioners(
     scope: &Scope<'_>,
 ) {
     for provisioner in all {
-        visit_body(
-            analysis,
-            &provisioner.body,
-            scope,
-            &*provisioner.kind == "local-exec",
-        );
+        let is_command = &*provisioner.kind == "local-exec";
+        visit_body(analysis, &provisioner.body, scope, is_command);
     }
-    for connection in all
-        .iter()
-        .flat_map(|provisioner| &provisioner.connection)
-        .chain(connection)
-    {
+    let own = all.iter().flat_map(|provisioner| &provisioner.connection);
+    for connection in own.chain(connection) {
         visit_body(analysis, connection, scope, false);
     }
 }
@@ -249,16 +237,11 @@ impl<'a> Names<'a> {
         // A cycle finds this value.
         self.values.borrow_mut().insert(key.clone(), Values::unknown());
         let (scope, module) = (scope_of(member), &loaded.module);
+        let mut visit = |expr| analysis.expr(expr, &scope);
         let values = match kind {
+            Named::Local => module.locals.get(name).map(|local| visit(&local.expr)),
+            Named::Output => module.outputs.get(name).map(|output| visit(&output.value)),
             Named::Variable => self.variable(analysis, member, name),
-            Named::Local => module
-                .locals
-                .get(name)
-                .map(|local| analysis.expr(&local.expr, &scope)),
-            Named::Output => module
-                .outputs
-                .get(name)
-                .map(|output| analysis.expr(&output.value, &scope)),
         };
         let values = values.unwrap_or_else(Values::unknown);
         self.values.borrow_mut().insert(key, values.clone());
@@ -289,10 +272,8 @@ impl<'a> Names<'a> {
                 })
             }
         };
-        let default = variable
-            .default
-            .as_ref()
-            .filter(|_| supplied.is_none() || !variable.nullable);
+        let may_use_default = supplied.is_none() || !variable.nullable;
+        let default = variable.default.as_ref().filter(|_| may_use_default);
         let default = default.map(|value| Values::of_value(value, false));
         let optional = variable.defaults.iter().flat_map(|defaults| defaults.values());
         let optional = optional.map(|(steps, value)| {

@@ -26,10 +26,8 @@ pub async fn load(
     timeout: Duration,
 ) -> Result<LoadedFiles, FetchError> {
     let (fetcher, request, keys) = (fetcher.clone(), request.clone(), keys.clone());
-    let (package, name) = (
-        RootPackage::Cached(content.clone()),
-        workspace.terraform_workspace.clone(),
-    );
+    let package = RootPackage::Cached(content.clone());
+    let name = workspace.terraform_workspace.clone();
     let deadline = Instant::now() + timeout;
     tokio::task::spawn_blocking(move || {
         let load = || load_blocking(&package, &request, &name, Scope::Readable, fetcher, deadline);

@@ -45,13 +45,8 @@ impl AppliedDirectory<'_> {
         let (files, is_complete) = read_files(top, allowed.into_iter(), limit, MAX_FILES);
         let (taken, _) = read_files(top, taken.into_iter(), limit, MAX_FILES);
         let rejected = taken.new_contents(self.initial).next().map(rejection);
-        (
-            files,
-            rejected
-                .into_iter()
-                .chain((!is_complete || !is_listed).then(|| excess(limit)))
-                .collect(),
-        )
+        let exceeded = (!is_complete || !is_listed).then(|| excess(limit));
+        (files, rejected.into_iter().chain(exceeded).collect())
     }
 }
 

@@ -86,11 +86,8 @@ pub(super) async fn keep(
     outcome: &mut ApplyOutcome,
 ) {
     // A run that could store no results may have lost its lock.
-    let Some(state) = outcome
-        .state
-        .as_ref()
-        .filter(|_| outcome.kept != Persistence::Nowhere)
-    else {
+    let is_stored = outcome.kept != Persistence::Nowhere;
+    let Some(state) = outcome.state.as_ref().filter(|_| is_stored) else {
         return;
     };
     let mut kept = KeptFiles::default();

@@ -75,15 +75,11 @@ impl Exposure {
             let mut found = Sources::default();
             for node in &seen {
                 match node {
-                    Node::Resource(resource) => {
-                        found
-                            .resources
-                            .extend(marked.get(resource).map(ToString::to_string));
+                    Node::Resource(resource) if marked.contains(resource) => {
+                        found.resources.insert(resource.to_string());
                     }
-                    Node::Variable(module, name) if module.is_root() => {
-                        found
-                            .variables
-                            .extend(is_sensitive(name).then(|| name.to_string()));
+                    Node::Variable(module, name) if module.is_root() && is_sensitive(name) => {
+                        found.variables.insert(name.to_string());
                     }
                     _ => {}
                 }

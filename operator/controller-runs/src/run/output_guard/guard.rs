@@ -48,19 +48,13 @@ impl OutputGuard<'_> {
         let (contains, mut withheld) = (secrets.search(), BTreeMap::new());
         for (name, output) in state.outputs.iter().filter(|(_, output)| !output.sensitive) {
             let sources = exposure.outputs.get(&**name);
-            let is_planned = self
-                .plan
-                .outputs
-                .get(name)
-                .is_some_and(|change| change.after == output.value);
+            let is_planned =
+                matches!(self.plan.outputs.get(name), Some(change) if change.after == output.value);
             let is_only_suspected = self.exposure.is_some() && baseline.suspected.contains(&**name);
             let may_be_published = is_planned
                 && (is_only_suspected || sources.is_some_and(|sources| sources.calls_nonsensitive));
             // A value stays secret, even if this run no longer knows the secret in it.
-            let is_unchanged = before
-                .outputs
-                .get(name)
-                .is_some_and(|earlier| earlier.value == output.value);
+            let is_unchanged = matches!(before.outputs.get(name), Some(old) if old.value == output.value);
             let earlier = baseline
                 .withheld
                 .get(&**name)
@@ -73,12 +67,9 @@ impl OutputGuard<'_> {
                 };
                 positions(&output.value, |value| contains(value, &is_relevant))
             });
-            withheld.extend(
-                earlier
-                    .cloned()
-                    .or(found)
-                    .map(|positions| (name.to_string(), positions)),
-            );
+            if let Some(positions) = earlier.cloned().or(found) {
+                withheld.insert(name.to_string(), positions);
+            }
         }
         withheld
     }

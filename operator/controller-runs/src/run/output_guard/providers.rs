@@ -18,10 +18,8 @@ pub(in crate::run) fn storable(
     schemas: &Schemas,
 ) -> Vec<NamedSecret> {
     let marked = arguments.iter().filter_map(|(config, value)| {
-        Some(mark_sensitive(
-            &schemas.get(&config.provider)?.provider.block,
-            value.clone(),
-        ))
+        let schema = schemas.get(&config.provider)?;
+        Some(mark_sensitive(&schema.provider.block, value.clone()))
     });
     let is_storable =
         |part: &Value| part.marks().contains(Mark::Sensitive) && !part.marks_deep().contains(Mark::Ephemeral);

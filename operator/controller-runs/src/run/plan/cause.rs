@@ -54,23 +54,19 @@ pub(super) struct Causes {
 impl<'a> DriftScope<'a> {
     pub(super) fn new(plan: &'a Plan, schemas: &'a Schemas, known: Vec<Drifted>) -> Self {
         // A destroy ignores drift, such as an object that is already gone.
-        let is_destroy = plan.options.mode == Mode::Destroy;
-        let found = if is_destroy {
-            Vec::new()
-        } else {
-            plan.relevant_drift(schemas)
+        let found = match plan.options.mode {
+            Mode::Destroy => Vec::new(),
+            Mode::Normal | Mode::RefreshOnly => plan.relevant_drift(schemas),
         };
         let mut merged = BTreeMap::<_, BTreeSet<_>>::new();
         for Drifted { address, attributes } in found.into_iter().chain(known.clone()) {
             merged.entry(address).or_default().extend(attributes);
         }
         let mut resources = BTreeMap::new();
-        for drift in plan
-            .drift
-            .iter()
-            .filter(|drift| !drifted_paths(drift, schemas).is_empty())
-        {
-            resources.insert(drift.address.resource.config(), false);
+        for drift in &plan.drift {
+            if !drifted_paths(drift, schemas).is_empty() {
+                resources.insert(drift.address.resource.config(), false);
+            }
         }
         for (address, attributes) in &merged {
             *resources.entry(address.resource.config()).or_default() |= attributes.is_empty();
@@ -186,20 +182,14 @@ impl<'a> DriftScope<'a> {
     }
 
     fn is_affected(&self, change: &Change) -> bool {
+        let has_drift = |resource| self.resources.contains_key(resource);
         self.reverted_at(&change.address).is_some()
-            || (!self.resources.is_empty()
-                && change
-                    .dependencies
-                    .iter()
-                    .any(|resource| self.resources.contains_key(resource)))
+            || (!self.resources.is_empty() && change.dependencies.iter().any(has_drift))
     }
 
     fn follows_missing_object(&self, change: &Change) -> bool {
-        self.reverted_at(&change.address).is_none()
-            && change
-                .dependencies
-                .iter()
-                .any(|resource| self.resources.get(resource) == Some(&true))
+        let lacks_object = |resource| self.resources.get(resource) == Some(&true);
+        self.reverted_at(&change.address).is_none() && change.dependencies.iter().any(lacks_object)
     }
 
     /// Whether `other`, the hypothetical change of the same object, accounts for `change`.
@@ -234,11 +224,9 @@ impl<'a> DriftScope<'a> {
     /// Whether a user's edit causes the change, rather than a data source or the time, which is unknown in `other`.
     fn is_edit(&self, change: &Change, other: &Change, changed_data: &BTreeSet<ConfigResource>) -> bool {
         let is_update = change.action == Action::Update || change.action.is_replace();
+        let is_changed_data = |resource| changed_data.contains(resource);
         other.action != Action::NoOp
-            && !change
-                .dependencies
-                .iter()
-                .any(|resource| changed_data.contains(resource))
+            && !change.dependencies.iter().any(is_changed_data)
             && (!is_update || !self.known_paths(other).is_empty())
     }
 

@@ -78,11 +78,7 @@ fn of_plan(plan: &Plan, stored: &State) -> ChangeSet {
     }
     if plan.options.mode == Mode::Destroy {
         // The changes of a destroy have no previous addresses, although it follows `moved` blocks.
-        let vanished = BTreeSet::from_iter(
-            plan.vanished()
-                .into_iter()
-                .map(|(address, _)| address.to_string()),
-        );
+        let vanished = BTreeSet::from_iter(plan.vanished().iter().map(|(address, _)| address.to_string()));
         for (address, deposed, _) in stored.objects() {
             if address.resource.resource.mode == ashlar_addr::Mode::Managed
                 && plan.prior_state.object(&address, deposed).is_none()
@@ -95,12 +91,10 @@ fn of_plan(plan: &Plan, stored: &State) -> ChangeSet {
     for invocation in &plan.invocations {
         change_set::insert(&mut changes, INVOKE, &invocation.action);
     }
-    for (name, _) in plan
-        .outputs
-        .iter()
-        .filter(|(_, output)| output.action != Action::NoOp)
-    {
-        change_set::insert(&mut changes, OUTPUT, name);
+    for (name, output) in &plan.outputs {
+        if output.action != Action::NoOp {
+            change_set::insert(&mut changes, OUTPUT, name);
+        }
     }
     changes
 }

@@ -7,7 +7,7 @@ use std::{
 };
 
 use ashlar_addr::ProviderConfig;
-use ashlar_api::{PlanKind, Reason};
+use ashlar_api::{ChangeCause, PlanKind, Reason};
 use ashlar_config::{Files, Tree};
 use ashlar_controller_model::{
     bundle::Bundle,
@@ -24,7 +24,7 @@ use ashlar_runner::{Extensions, PlanRequest, is_limit_error, is_memory_shortage,
 use ashlar_store::{Recovered, kube::Slot};
 use ashlar_value::{Dialect, Value};
 
-use super::{options::plan_options, prepare::prepare, provider_inputs};
+use super::{diff, options::plan_options, prepare::prepare, provider_inputs};
 use crate::run::{
     backend_warning::without_migration_advice,
     elsewhere,
@@ -76,6 +76,13 @@ pub(super) struct Created {
     pub(super) refreshes_all: bool,
 }
 
+impl Created {
+    pub(super) fn render(self, causes: &BTreeMap<String, ChangeCause>, has_rules: bool) -> diff::Rendered {
+        let (tree, schemas) = (self.tree.as_ref(), &self.schemas);
+        diff::render(self.plan, tree, schemas, &self.redactor, causes, has_rules)
+    }
+}
+
 pub(super) async fn create(
     session: &RunSession,
     slot: &Slot,
@@ -107,10 +114,8 @@ pub(super) async fn create(
     let (mut settings, purpose) = match variant.shared.as_deref() {
         Some(Membership { group, .. }) => {
             env.retain(|(name, _)| name != CREDENTIALS_VERSION);
-            (
-                session.shared_settings(inputs, group, credentials),
-                group.purpose(),
-            )
+            let settings = session.shared_settings(inputs, group, credentials);
+            (settings, group.purpose())
         }
         None => (
             session.runner_settings(inputs, &workdir, credentials),
@@ -246,11 +251,9 @@ fn failure(params: &PlanParams, diags: &Diags, mut message: String, lacks_variab
         message.insert_str(0, hint);
     }
     // The missing inputs of a deleted Workspace can come back, so its errors are never permanent.
-    let is_current = matches!(params.configuration, Configuration::Current(_));
-    let reason = if is_current {
-        classify(diags)
-    } else {
-        Reason::PlanFailed
+    let reason = match params.configuration {
+        Configuration::Current(_) => classify(diags),
+        Configuration::LastApplied(_) => Reason::PlanFailed,
     };
     RunError::failed(reason, message)
 }

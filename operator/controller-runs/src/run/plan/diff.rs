@@ -15,6 +15,26 @@ use serde_json::{Value as Json, json};
 
 use super::{moves, secret_copies::mark_secret_copies, stored_change};
 
+/// The members of a plan and of a change that are published.
+const PLAN_MEMBERS: [&str; 7] = [
+    "format_version",
+    "complete",
+    "resource_changes",
+    "resource_drift",
+    "deferred_changes",
+    "output_changes",
+    "action_invocations",
+];
+const CHANGE_MEMBERS: [&str; 7] = [
+    "actions",
+    "before",
+    "after",
+    "after_unknown",
+    "before_sensitive",
+    "after_sensitive",
+    "importing",
+];
+
 /// A plan for reviewers and for rules.
 pub(super) struct Rendered {
     pub(super) text: String,
@@ -77,12 +97,8 @@ fn add_dropped_objects(json: &mut Json, plan: &Plan, is_published: bool) {
     });
     for (address, deposed) in vanished {
         if !listed.contains(&[Some(address.to_string()), deposed.map(|key| key.to_string())]) {
-            let mut entry = stored_change::entry(
-                &address,
-                deposed,
-                "delete",
-                [Some((&plan.previous_state, &address)), None],
-            );
+            let sides = [Some((&plan.previous_state, &address)), None];
+            let mut entry = stored_change::entry(&address, deposed, "delete", sides);
             if is_published {
                 stored_change::mask_all(&mut entry);
             }
@@ -136,18 +152,7 @@ fn describe_causes(causes: &BTreeMap<String, ChangeCause>, mode: Mode) -> String
 
 /// Reduces the output of `terraform show -json`, which contains every secret, to an allow-list of masked members.
 pub(super) fn masked_json(mut plan: Json) -> Json {
-    retain(
-        &mut plan,
-        &[
-            "format_version",
-            "complete",
-            "resource_changes",
-            "resource_drift",
-            "deferred_changes",
-            "output_changes",
-            "action_invocations",
-        ],
-    );
+    retain(&mut plan, &PLAN_MEMBERS);
     for list in ["resource_changes", "resource_drift"] {
         elements(&mut plan, list).for_each(|resource| mask_change(&mut resource["change"]));
     }
@@ -165,18 +170,7 @@ pub(super) fn masked_json(mut plan: Json) -> Json {
 }
 
 fn mask_change(change: &mut Json) {
-    retain(
-        change,
-        &[
-            "actions",
-            "before",
-            "after",
-            "after_unknown",
-            "before_sensitive",
-            "after_sensitive",
-            "importing",
-        ],
-    );
+    retain(change, &CHANGE_MEMBERS);
     if let Some(importing) = change.get_mut("importing") {
         *importing = json!({});
     }

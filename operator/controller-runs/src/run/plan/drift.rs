@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use ashlar_api::{DriftIgnore, DriftStatus, DriftedResource};
 use ashlar_controller_model::{
     ignored_drift::{self, is_ignored, selects},
-    message::truncate_to,
+    message::join_truncated,
     state::api_int,
 };
 use ashlar_diag::Diag;
@@ -75,17 +75,16 @@ impl ClassifiedDrift {
     }
 
     pub(super) fn warning(&self) -> Option<Diag> {
-        let names =
-            self.ignored.iter().take(MAX_CHANGES).map(
-                |Drifted { address, attributes }| match Vec::from_iter(attributes.iter().map(String::as_str))
-                    .join(", ")
-                    .as_str()
-                {
-                    "" => format!("{address} (deleted)"),
-                    paths => format!("{address} ({paths})"),
-                },
-            );
-        let list = truncate_to(&Vec::from_iter(names).join("; "), MAX_LIST_BYTES);
+        let describe = |Drifted { address, attributes }: &Drifted| match &*Vec::from_iter(
+            attributes.iter().map(String::as_str),
+        )
+        .join(", ")
+        {
+            "" => format!("{address} (deleted)"),
+            paths => format!("{address} ({paths})"),
+        };
+        let names = Vec::from_iter(self.ignored.iter().take(MAX_CHANGES).map(describe));
+        let list = join_truncated(&names, "; ", MAX_LIST_BYTES);
         let detail = match self.ignored.iter().all(|drifted| drifted.attributes.is_empty()) {
             true => format!("{list}. To leave an object deleted, remove it from the configuration."),
             false => format!(

@@ -49,10 +49,8 @@ pub(super) async fn explain(
     stored: &Recovered,
     params: &PlanParams,
 ) -> Result<Explained, RunError> {
-    let (rules, earlier) = (
-        &session.settings.ignored_drift,
-        StateRecord::read(stored).baseline,
-    );
+    let rules = &session.settings.ignored_drift;
+    let earlier = StateRecord::read(stored).baseline;
     let always = Preserved::always(rules);
     let plan_with = |also_preserved: &[Drifted], is_hypothetical| {
         let variant = Variant {

@@ -33,16 +33,11 @@ pub(super) fn collect_applied_inputs(
         redactor: &created.redactor,
     };
     let mut general = BTreeMap::new();
+    let declared = |name| created.tree.as_ref()?.root().variables.get(name);
     for (name, value) in &plan.variables {
-        let declared = created
-            .tree
-            .as_ref()
-            .and_then(|tree| tree.root().variables.get(name));
-        let is_sensitive = declared.is_some_and(|variable| variable.sensitive);
-        let marks = if is_sensitive {
-            Marks::SENSITIVE
-        } else {
-            value.marks()
+        let marks = match declared(name) {
+            Some(variable) if variable.sensitive => Marks::SENSITIVE,
+            _ => value.marks(),
         };
         general.extend(masker.leaves(&format!("var.{name}"), &value.clone().with_marks(marks)));
     }
@@ -58,12 +53,10 @@ pub(super) fn collect_applied_inputs(
     }
     for (field, setting) in &inputs.settings {
         match setting {
-            Setting::Value(text) => general.insert(field.clone(), masker.text(text)),
+            Setting::Value(text) => general.insert(field.clone(), masker.value(&Value::string(text))),
             Setting::SecretKey { name, key } => {
-                general.insert(
-                    format!("{field}{CONTENT}"),
-                    masker.hidden(&secret_content(inputs, field)),
-                );
+                let content = masker.hidden(&secret_content(inputs, field));
+                general.insert(format!("{field}{CONTENT}"), content);
                 general.insert(field.clone(), masker.name(&format!("key {key} of Secret {name}")))
             }
         };
@@ -148,10 +141,6 @@ impl Masker<'_> {
             true => vec![(name.to_owned(), self.value(value))],
             false => leaves,
         }
-    }
-
-    fn text(&self, text: &str) -> Input {
-        self.value(&Value::string(text))
     }
 
     fn value(&self, value: &Value) -> Input {

@@ -79,11 +79,8 @@ impl DriftMemory<'_> {
                 .filter(|path| is_unplanned(&address, path))
             {
                 let hash = self.hash(plan, &drift.before, &path, &swapped);
-                known
-                    .entry(address.clone())
-                    .or_default()
-                    .entry(path)
-                    .or_insert(hash);
+                let hashes = known.entry(address.clone()).or_default();
+                hashes.entry(path).or_insert(hash);
             }
         }
         let planned = current_changes(plan);

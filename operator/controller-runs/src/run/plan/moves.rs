@@ -51,18 +51,12 @@ fn infer(sources: ByIdentity, mut destinations: ByIdentity) -> Vec<Move> {
     let patterns = by_type
         .into_iter()
         .map(|(kind, addresses)| (kind, common_pattern(addresses)));
-    let (patterns, any) = (
-        BTreeMap::from_iter(patterns),
-        common_pattern(destinations.values().flatten()),
-    );
+    let patterns = BTreeMap::from_iter(patterns);
+    let any = common_pattern(destinations.values().flatten());
     moves.extend(unpaired.iter().filter_map(|from| {
-        Some(Move {
-            from: from.to_string(),
-            to: patterns
-                .get(&*from.resource.resource.kind)
-                .unwrap_or(&any)
-                .clone()?,
-        })
+        let pattern = patterns.get(&*from.resource.resource.kind).unwrap_or(&any);
+        let (from, to) = (from.to_string(), pattern.clone()?);
+        Some(Move { from, to })
     }));
     moves
 }

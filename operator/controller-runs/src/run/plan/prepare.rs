@@ -1,6 +1,6 @@
 //! Loads the configuration and variables of a plan, from the current inputs or from the last applied plan.
 
-use std::{collections::BTreeMap, sync::Arc};
+use std::sync::Arc;
 
 use ashlar_addr::ConfigResource;
 use ashlar_api::Reason;
@@ -60,10 +60,8 @@ pub(super) async fn prepare(
         Configuration::Current(files) => fetch::load_source(session, files).await?,
     };
     let dialect = engine_dialect(session.settings.dialect);
-    match (
-        from_bundle(bundle, dialect, inputs, &stored.state),
-        &session.history.last_applied,
-    ) {
+    let current = from_bundle(bundle, dialect, inputs, &stored.state);
+    match (current, &session.history.last_applied) {
         (Err(invalid), Some(digest)) if deleting && !invalid.may_protect => {
             from_stored_plan(session, digest, inputs, stored)
                 .await
@@ -92,13 +90,9 @@ fn from_bundle(
         caps: Some(Arc::new(EarlyFiles::of(&bundle))),
         dialect,
     };
-    let (tree, _, diags) = load_module(
-        &files,
-        dialect,
-        variables.as_ref().unwrap_or(&BTreeMap::new()),
-        &mut library,
-        &mut sources,
-    );
+    let no_values = ParsedValues::new();
+    let values = variables.as_ref().unwrap_or(&no_values);
+    let (tree, _, diags) = load_module(&files, dialect, values, &mut library, &mut sources);
     let invalid = |diags: Diags| Invalid {
         error: RunError::failed(
             Reason::InvalidConfiguration,
@@ -150,12 +144,10 @@ async fn from_stored_plan(
         value: InputValue::Value(value, None),
         origin: Origin::Direct,
     };
-    variables.extend(plan.variables.into_iter().map(|(name, value)| {
-        (
-            name.clone(),
-            current.remove(&name).unwrap_or_else(|| input(value)),
-        )
-    }));
+    for (name, value) in plan.variables {
+        let value = current.remove(&name).unwrap_or_else(|| input(value));
+        variables.insert(name, value);
+    }
     let mut library = InMemoryResolver {
         files: &plan.config,
         laid: Some(&laid),

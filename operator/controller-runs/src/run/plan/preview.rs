@@ -9,7 +9,6 @@ use ashlar_controller_model::{
     inputs::RunInputs,
     request::PreviewParams,
     result::{Outcome, RunError, RunResult},
-    state::plan_basis,
 };
 use ashlar_store::{
     Recovered,
@@ -18,7 +17,7 @@ use ashlar_store::{
 use tokio::time::Instant;
 
 use super::{
-    changes, diff,
+    changes,
     explain::{Explained, explain},
     input_changes, publish, review, run_until,
     state::{OPERATION, is_same},
@@ -51,13 +50,8 @@ async fn plan(session: &RunSession, params: &PreviewParams) -> Result<Outcome, R
             "The stored state is not the one that the Workspace expects. See the Workspace's status.";
         return Err(RunError::failed(Reason::StateConflict, message));
     }
-    Box::pin(elsewhere::check_vacancy(
-        session,
-        &stored,
-        &request.configuration,
-        &request.inputs,
-    ))
-    .await?;
+    let vacancy = elsewhere::check_vacancy(session, &stored, &request.configuration, &request.inputs);
+    Box::pin(vacancy).await?;
     let trial = Box::pin(trial::read(session, &stored, request)).await?;
     let planned = trial.as_ref().map_or(&stored, |(state, _)| state);
     let explained = Box::pin(explain(session, &slot, planned, request)).await;
@@ -97,26 +91,14 @@ async fn report(
     let (created, keys) = (explained.created, &session.env.keys);
     let (inputs, plan) = (require_inputs(&params.inputs, Reason::PlanFailed)?, &created.plan);
     let binding = session.binding(bound, plan);
-    let digest = stored_plan::digest(
-        session,
-        stored,
-        plan,
-        &created.bundle,
-        &created.written,
-        Some(&binding),
-    );
+    let (bundle, written) = (&created.bundle, &created.written);
+    let digest = stored_plan::digest(session, stored, plan, bundle, written, Some(&binding));
     let mut warnings = stored.warnings.clone();
     warnings.extend(explained.warning);
     warnings.extend(plan_warnings(plan).chain(created.diags.clone()));
-    let mut status = plan_status(
-        plan,
-        &created.schemas,
-        &params.scope,
-        digest,
-        plan_basis(&params.inputs_digest, stored),
-        &session.settings.plan,
-        created.redactor.warnings(&warnings, &created.sources),
-    );
+    let settings = &session.settings.plan;
+    let mut status = plan_status(plan, &created.schemas, params, settings, stored, digest);
+    status.warnings = created.redactor.warnings(&warnings, &created.sources);
     if !plan.wants_approval() {
         return Ok(status);
     }
@@ -133,14 +115,7 @@ async fn report(
             .inputs
             .retain(|input| !input.name.ends_with(input_changes::CONTENT));
     }
-    let rendered = diff::render(
-        created.plan,
-        created.tree.as_ref(),
-        &created.schemas,
-        &created.redactor,
-        &explained.causes,
-        !params.rules.is_empty(),
-    );
+    let rendered = created.render(&explained.causes, !params.rules.is_empty());
     publish::submit(session, &mut status, &review, rendered, &params.rules).await;
     Ok(status)
 }

@@ -90,21 +90,16 @@ pub(super) fn lost_objects(
             && ((is_changed && !successful.contains(config)) || hash.is_some_and(|hash| hash == UNVERIFIED))
     };
     // The configuration may have assigned the resource to another provider configuration.
-    let drift = plan.drift.iter();
-    let read_with = BTreeMap::from_iter(drift.map(|drift| {
-        (
-            drift.previous_address.as_ref().unwrap_or(&drift.address),
-            &drift.provider,
-        )
-    }));
+    let mut read_with = BTreeMap::new();
+    for drift in &plan.drift {
+        let address = drift.previous_address.as_ref().unwrap_or(&drift.address);
+        read_with.insert(address, &drift.provider);
+    }
     let lost = missing.into_iter().filter(|(address, _)| {
         let stored = plan.previous_state.resources.get(&address.resource);
         let stored = stored.map(|resource| resource.provider_of(&address.key));
-        read_with
-            .get(address)
-            .copied()
-            .or(stored.as_ref())
-            .is_some_and(is_suspect)
+        let config = read_with.get(address).copied().or(stored.as_ref());
+        config.is_some_and(is_suspect)
     });
     lost.map(|(address, _)| address.to_string()).collect()
 }

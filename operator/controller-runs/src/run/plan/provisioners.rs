@@ -18,11 +18,8 @@ const TARGET: [&str; 4] = ["host", "port", "user", "bastion_host"];
 pub(super) fn of_plan(plan: &Plan, configuration: &Configuration<'_>) -> Vec<PlannedProvisioner> {
     let tree = configuration.tree;
     let mut found = BTreeMap::new();
-    for change in plan
-        .changes
-        .iter()
-        .filter(|change| change.address.resource.resource.mode == Mode::Managed)
-    {
+    let is_managed = |change: &&Change| change.address.resource.resource.mode == Mode::Managed;
+    for change in plan.changes.iter().filter(is_managed) {
         let resource = change.address.resource.config();
         let (provisioners, connection) = match (tree.resource(&resource), tree.removed(&resource)) {
             (Some(config), _) => (&config.provisioners, &config.connection),
@@ -84,10 +81,8 @@ fn describe(
             .push(format!("{prefix}{} = {}", name.name, configuration.text(expr)));
     }
     let expressions = Vec::from_iter(arguments.iter().map(|(_, argument)| &argument.expr));
-    let for_each = configuration
-        .tree
-        .resource(resource)
-        .and_then(|config| config.for_each.as_ref());
+    let config = configuration.tree.resource(resource);
+    let for_each = config.and_then(|config| config.for_each.as_ref());
     let definitions = configuration.definitions(&resource.module, &expressions, for_each);
     planned.arguments.extend(definitions);
     planned

@@ -74,13 +74,9 @@ async fn publish(session: &RunSession, plan: &PlanStatus, diff: &PlanDiff) -> Re
     let now = format!("{:.6}", Timestamp::now());
     for (name, spec) in reference.names().zip(parts) {
         let mut object = Plan::new(&name, spec);
-        object
-            .labels_mut()
-            .insert(WORKSPACE_LABEL.to_owned(), workspace.uid.clone());
-        object
-            .annotations_mut()
-            .insert(PUBLISHED_AT.to_owned(), now.clone());
-        object.owner_references_mut().push(workspace.owner_reference());
+        object.metadata.labels = Some([(WORKSPACE_LABEL.to_owned(), workspace.uid.clone())].into());
+        object.metadata.annotations = Some([(PUBLISHED_AT.to_owned(), now.clone())].into());
+        object.metadata.owner_references = Some(vec![workspace.owner_reference()]);
         if let Some(preview) = &session.preview {
             preview.adopt(&mut object.metadata);
         }
@@ -130,10 +126,8 @@ async fn try_prune(session: &RunSession, current: Option<&PlanRef>) -> kube::Res
         .iter()
         .map(|object| object.annotations().get(PUBLISHED_AT))
         .collect();
-    let capacity = session
-        .settings
-        .retained_plans
-        .saturating_sub(current.iter().len());
+    let limit = session.settings.retained_plans;
+    let capacity = limit.saturating_sub(current.iter().len());
     let retained: Vec<_> = times.into_iter().rev().take(capacity).collect();
     for object in &older {
         if !retained.contains(&object.annotations().get(PUBLISHED_AT)) {

@@ -11,7 +11,7 @@ use ashlar_controller_model::{
     message::format_errors,
     request::{Configuration, PlanParams},
     result::{Outcome, RunError},
-    state::{entry_count, has_managed_resources, plan_basis},
+    state::{entry_count, has_managed_resources},
     state_record::StateRecord,
     workspace_ref::RETAINED_INPUTS,
 };
@@ -46,10 +46,7 @@ pub(super) fn needs_lock(session: &RunSession, stored: &Recovered, explained: &E
     if plan.wants_approval() {
         return !session.history.is_empty || !stored.state.lineage.is_empty();
     }
-    let is_owned = stored
-        .owner
-        .as_ref()
-        .is_some_and(|owner| owner.uid == session.workspace.uid);
+    let is_owned = matches!(&stored.owner, Some(owner) if owner.uid == session.workspace.uid);
     let is_claimed = stored.state.lineage.is_empty()
         || (is_owned && stored.record == Some(state_record(session, plan, &explained.baseline)));
     session.settings.mode.changes_infrastructure() && (!is_claimed || plan.state_to_save().is_some())
@@ -97,15 +94,10 @@ pub(super) async fn record(
             .map_err(failed)?;
     }
     let stored = state.stored();
-    let (inputs, keys) = (
-        require_inputs(&params.inputs, Reason::PlanFailed)?,
-        &session.env.keys,
-    );
+    let inputs = require_inputs(&params.inputs, Reason::PlanFailed)?;
+    let keys = &session.env.keys;
     let digest_with = |binding| stored_plan::digest(session, stored, plan, bundle, written, binding);
-    let keeps_digest = params
-        .unbound_digest
-        .as_ref()
-        .is_some_and(|digest| *digest == digest_with(None));
+    let keeps_digest = matches!(&params.unbound_digest, Some(digest) if *digest == digest_with(None));
     let binding = (!keeps_digest).then(|| session.binding(inputs, plan));
     let digest = digest_with(binding.as_deref());
     let outputs = (!has_changes).then(|| outputs::status_outputs(&stored.state, &baseline.withheld));
@@ -127,16 +119,9 @@ pub(super) async fn record(
             restored: created.restored,
             exposure: created.exposure,
         };
-        stored_plan::save(
-            session,
-            &digest,
-            created.encoded,
-            created.bundle,
-            created.written,
-            notes,
-        )
-        .await
-        .map_err(failed)?;
+        let (encoded, bundle, written) = (created.encoded, created.bundle, created.written);
+        let saved = stored_plan::save(session, &digest, encoded, bundle, written, notes).await;
+        saved.map_err(failed)?;
     }
     if state.holds_lock() {
         prune_plans(session, stored, (has_changes || is_fallback).then_some(&digest)).await;
@@ -147,39 +132,23 @@ pub(super) async fn record(
     warnings.extend(warning);
     warnings.extend(unmatched_rules(&plan, &session.settings.ignored_drift));
     let is_current = matches!(params.configuration, Configuration::Current(_)) && !params.scope.deleting;
-    let (current, rules) = (tree.as_ref().filter(|_| is_current), &params.rules);
-    warnings.extend(unmatched::warnings(
-        &plan,
-        current,
-        &schemas,
-        inputs,
-        &session.settings,
-        rules,
-    ));
+    let (settings, rules) = (&session.settings, &params.rules);
+    if is_current && let Some(tree) = &tree {
+        warnings.extend(unmatched::warnings(
+            &plan, tree, &schemas, inputs, settings, rules,
+        ));
+    }
     warnings.extend(plan_warnings(&plan).chain(created.diags));
-    let mut status = plan_status(
-        &plan,
-        &schemas,
-        &params.scope,
-        digest,
-        plan_basis(&params.inputs_digest, stored),
-        &session.settings.plan,
-        redactor.warnings(&warnings, sources),
-    );
+    let mut status = plan_status(&plan, &schemas, params, &settings.plan, stored, digest);
+    status.warnings = redactor.warnings(&warnings, sources);
     status.basis.references = (has_changes && !keeps_digest).then(|| binding::references(inputs, keys));
     status.drift = drift.filter(|_| has_changes);
     add_causes(&mut status, &plan, &causes);
     let mut contents = changes::contents(session, &plan, &stored.state, &lost_objects);
     contents.is_fallback = is_fallback;
     if let Some(review) = review {
-        let rendered = diff::render(
-            plan,
-            tree.as_ref(),
-            &schemas,
-            redactor,
-            &causes,
-            !rules.is_empty(),
-        );
+        let has_rules = !rules.is_empty();
+        let rendered = diff::render(plan, tree.as_ref(), &schemas, redactor, &causes, has_rules);
         publish::submit(session, &mut status, &review, rendered, rules).await;
     }
     Ok(Outcome::Planned {
@@ -310,13 +279,9 @@ async fn resolve_refreshed(locked: &mut LockedState, plan: &Plan) -> Result<usiz
 
 /// Deletes superseded plans. The last applied ones are needed to destroy a Workspace whose inputs are gone.
 pub(super) async fn prune_plans(session: &RunSession, state: &Recovered, pending: Option<&String>) {
-    let needed = session
-        .history
-        .last_applied
-        .iter()
-        .chain(&state.begun)
-        .chain(&session.history.interrupted)
-        .chain(pending);
+    let history = &session.history;
+    let needed = [&history.last_applied, &state.begun, &history.interrupted];
+    let needed = needed.into_iter().flatten().chain(pending);
     let files = kept_files::entry_name(&session.env.keys);
     let needed: Vec<&str> = needed
         .map(String::as_str)

@@ -90,10 +90,8 @@ impl PlanState {
             is_unchanged
         } else {
             let current = peek(session.cached_client(), &state.slot).await;
-            is_same(
-                &state.stored,
-                &current.map_err(RunError::with_reason(Reason::PlanFailed))?,
-            )
+            let current = current.map_err(RunError::with_reason(Reason::PlanFailed))?;
+            is_same(&state.stored, &current)
         };
         is_unchanged.then_some(()).ok_or(RunError::Abandoned)
     }
@@ -141,10 +139,9 @@ async fn read_under_lock(session: &RunSession, confirms: bool) -> Result<(Slot, 
 /// Returns `None` if the state is locked, needs recovery or cannot be read. Acquiring the lock then handles or reports that.
 async fn read_if_idle(session: &RunSession) -> Option<(Slot, Recovered)> {
     let slot = session.slot().ok()?;
-    is_unlocked(session.client(), &slot)
-        .await
-        .ok()
-        .filter(|is_unlocked| *is_unlocked)?;
+    if !is_unlocked(session.client(), &slot).await.ok()? {
+        return None;
+    }
     let stored = peek(session.cached_client(), &slot).await.ok()?;
     let is_clean = !stored.changed && stored.uncertain.is_empty() && stored.warnings.is_empty();
     (is_clean && !diverges(session, &stored)).then_some((slot, stored))

@@ -3,15 +3,19 @@
 use std::collections::BTreeMap;
 
 use ashlar_api::{
-    Basis, ChangeCause, ChangeStatus, DeferredStatus, PlanKind, PlanSettings, PlanStatus, PlanSummary,
-    Standing,
+    ChangeCause, ChangeStatus, DeferredStatus, PlanKind, PlanSettings, PlanStatus, PlanSummary, Standing,
 };
-use ashlar_controller_model::{request::PlanScope, state::api_int, time::status_time};
+use ashlar_controller_model::{
+    request::PlanParams,
+    state::{api_int, plan_basis},
+    time::status_time,
+};
 use ashlar_diag::Diag;
 use ashlar_plan::{
     Action, Mode, Plan, Schemas, Summary,
     show::{is_visible, redacted_changes},
 };
+use ashlar_store::Recovered;
 use jiff::Timestamp;
 
 pub(super) const MAX_CHANGES: usize = 50;
@@ -19,15 +23,16 @@ pub(super) const MAX_PATHS: usize = 8;
 const MAX_NAME_CHARS: usize = 250;
 const MAX_ADDRESSES_IN_WARNING: usize = 10;
 
+/// The caller adds the warnings, the causes, the drift and the diff.
 pub(super) fn plan_status(
     plan: &Plan,
     schemas: &Schemas,
-    scope: &PlanScope,
-    digest: String,
-    basis: Basis,
+    params: &PlanParams,
     settings: &PlanSettings,
-    warnings: Vec<String>,
+    stored: &Recovered,
+    digest: String,
 ) -> PlanStatus {
+    let scope = &params.scope;
     let changes = redacted_changes(plan, schemas);
     let summary = plan.summary();
     PlanStatus {
@@ -82,8 +87,8 @@ pub(super) fn plan_status(
         drift: None,
         rules: None,
         cause: None,
-        warnings,
-        basis,
+        warnings: Vec::new(),
+        basis: plan_basis(&params.inputs_digest, stored),
         partial: !plan.options.selection.is_whole(),
         // `invokes` and `replaced` keep the spelling of the spec, because later plans compare them with the spec.
         invokes: if plan.options.invoke.is_empty() {

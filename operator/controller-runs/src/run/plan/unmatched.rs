@@ -11,16 +11,15 @@ use ashlar_policy::{NameKind, RuleName, Rules};
 use ashlar_runner::BackendAccess;
 use ashlar_value::schema::Block;
 
-/// `tree` is absent if the plan is for the last applied configuration, which the spec no longer describes.
+/// `tree` must be the current configuration, because the spec no longer describes the last applied one.
 pub(super) fn warnings(
     plan: &Plan,
-    tree: Option<&Tree>,
+    tree: &Tree,
     schemas: &Schemas,
     inputs: &RunInputs,
     settings: &RunSettings,
     rules: &Rules,
 ) -> Vec<Diag> {
-    let Some(tree) = tree else { return Vec::new() };
     let has_backend = settings.backend.is_some() || settings.replica.is_some();
     let mut warnings = providers(tree, schemas, inputs, has_backend);
     warnings.extend(variables(tree, inputs));

@@ -44,26 +44,18 @@ fn decode(object: &Object, own_namespace: &str) -> Option<(StateName, Outputs)> 
     if text(&value, "backend")? != "kubernetes" {
         return None;
     }
-    let workspace = text(&value, "workspace").unwrap_or_else(|| "default".to_owned());
-    let suffix = text(&value.attr("config")?, "secret_suffix")?;
-    let namespace = text(&value.attr("config")?, "namespace").unwrap_or_else(|| own_namespace.to_owned());
-    let marks = Vec::from_iter(
-        object
-            .sensitive
-            .iter()
-            .map(|path| (path.clone(), Marks::SENSITIVE)),
-    );
+    let config = value.attr("config")?;
+    let state = StateName {
+        namespace: text(&config, "namespace").unwrap_or_else(|| own_namespace.to_owned()),
+        workspace: text(&value, "workspace").unwrap_or_else(|| "default".to_owned()),
+        suffix: text(&config, "secret_suffix")?,
+    };
+    let sensitive = object.sensitive.iter();
+    let marks = Vec::from_iter(sensitive.map(|path| (path.clone(), Marks::SENSITIVE)));
     let outputs = value.mark_paths(&marks).attr("outputs")?;
     let entries = outputs.as_entries()?.iter();
     let entries = entries.map(|(name, output)| (name.clone(), output.clone().with_marks(outputs.marks())));
-    Some((
-        StateName {
-            namespace,
-            workspace,
-            suffix,
-        },
-        entries.collect(),
-    ))
+    Some((state, entries.collect()))
 }
 
 #[cfg(test)]

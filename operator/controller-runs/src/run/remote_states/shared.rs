@@ -48,16 +48,13 @@ pub(crate) async fn read(
         access: ClusterAccess::default(),
     };
     let states = SecretStates::OfNamespace(operator.clone(), name.namespace.clone());
-    let subject = format!(
-        "The state of Workspace {}/{}",
-        name.namespace,
-        producer.name_any()
-    );
+    let producer_name = producer.name_any();
+    let subject = format!("The state of Workspace {}/{producer_name}", name.namespace);
     // The cause is omitted, because it can describe other parts of the state.
     let stored = states.read(&place, &name.workspace).await.map_err(|_| {
         format!("{subject} is unreadable, or too large for terraform_remote_state. Check that Workspace, or use valueFrom.outputRef.")
     })?;
-    let is_owned = |owner: &ashlar_store::StateOwner| owner.name == producer.name_any();
+    let is_owned = |owner: &ashlar_store::StateOwner| owner.name == producer_name;
     let Some(stored) = stored.filter(|stored| stored.owner.as_ref().is_some_and(is_owned)) else {
         return Ok(None);
     };
@@ -66,11 +63,8 @@ pub(crate) async fn read(
             "{subject} is not the one in its status. Check that Workspace."
         ));
     }
-    StateOutputs::of(
-        &stored,
-        producer.status.as_ref().map_or(&[], |status| &status.outputs),
-    )
-    .map(Some)
+    let reported = producer.status.map(|status| status.outputs).unwrap_or_default();
+    StateOutputs::of(&stored, &reported).map(Some)
 }
 
 /// The Workspace that owns a state and still uses it. Any Workspace can name a state, but only this one can share it.
@@ -113,22 +107,16 @@ async fn exchange(
     reader: &WorkspaceRef,
     state: &StateName,
 ) -> kube::Result<OutputsResponse> {
-    let (api, name) = (
-        Api::<Secret>::namespaced(client.clone(), &reader.namespace),
-        job::secret_name(&reader.name),
-    );
+    let api = Api::<Secret>::namespaced(client.clone(), &reader.namespace);
+    let name = job::secret_name(&reader.name);
     let secret = api.get(&name).await?;
     // Each query changes the Secret, so its version is a unique ID.
     let query = OutputsQuery {
         id: secret.resource_version().unwrap_or_default(),
         state: state.clone(),
     };
-    api.patch(
-        &name,
-        &patch_params(),
-        &Patch::Merge(job::patch(&secret, key::OUTPUTS_QUERY, &query)),
-    )
-    .await?;
+    let patch = Patch::Merge(job::patch(&secret, key::OUTPUTS_QUERY, &query));
+    api.patch(&name, &patch_params(), &patch).await?;
     loop {
         sleep(POLL_INTERVAL).await;
         let response = job::decode::<OutputsResponse>(&api.get(&name).await?, key::OUTPUTS_RESPONSE);

@@ -111,12 +111,8 @@ impl Sharing {
         }
         let files = group.files.clone().lock_owned().await;
         let (store, client) = (resources.credentials, resources.client);
-        let written = store.write_in(
-            &group.credential_directory,
-            client,
-            identity.namespace,
-            identity.inputs,
-        );
+        let directory = &group.credential_directory;
+        let written = store.write_in(directory, client, identity.namespace, identity.inputs);
         let membership = Arc::new(Membership {
             credentials: written.await.ok()?,
             _files: files,

@@ -73,12 +73,8 @@ pub(super) fn loss(found: &[u8], own: &State) -> Option<String> {
         ),
         false => (state.is_empty(), "another"),
     };
-    (!is_redundant).then(|| {
-        format!(
-            "another writer's state (serial {}, {lineage} lineage)",
-            state.serial
-        )
-    })
+    let serial = state.serial;
+    (!is_redundant).then(|| format!("another writer's state (serial {serial}, {lineage} lineage)"))
 }
 
 #[cfg(test)]

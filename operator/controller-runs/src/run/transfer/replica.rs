@@ -58,11 +58,9 @@ impl<'a> Replica<'a> {
         inputs: &RunInputs,
         credentials: &'a Credentials,
     ) -> Option<Result<Self, ReplicaReport>> {
-        session
-            .settings
-            .replica
-            .as_ref()
-            .filter(|_| !session.history.is_read_only)?;
+        if session.settings.replica.is_none() || session.history.is_read_only {
+            return None;
+        }
         let external = ExternalState::replica(session, bundle, inputs, credentials);
         Some(external.map_err(backend_problem).and_then(|external| {
             require_known_location(session, external.location())?;
@@ -178,12 +176,7 @@ impl<'a> Replica<'a> {
 
     fn require_plaintext(&self) -> Result<(), ReplicaReport> {
         let settings = &self.session.settings;
-        if !settings.is_encrypted
-            || settings
-                .replica
-                .as_ref()
-                .is_some_and(|replica| replica.allow_plaintext)
-        {
+        if !settings.is_encrypted || matches!(&settings.replica, Some(replica) if replica.allow_plaintext) {
             return Ok(());
         }
         let message = "The state is not replicated, because spec.state.encryption would not protect the replica. To write it in \

@@ -2,6 +2,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use ashlar_controller_model::path::parents;
+
 use super::snapshot::{Changes, Entry, Snapshot};
 
 impl Snapshot {
@@ -12,16 +14,18 @@ impl Snapshot {
     /// Those of `files` that replace nothing in this snapshot, with the directories that they need.
     pub(crate) fn additions(&self, files: Changes) -> Changes {
         let mut added = BTreeMap::<String, Option<Entry>>::new();
-        for (path, entry) in files.into_files().0 {
-            let parents = Vec::from_iter(path.match_indices('/').map(|(end, _)| path[..end].to_owned()));
-            let is_blocked = parents.iter().any(|parent| {
+        for (path, entry) in files.0 {
+            if matches!(entry, None | Some(Entry::Directory)) {
+                continue;
+            }
+            let is_blocked = parents(&path).any(|parent| {
                 let existing = self.0.get(parent).or_else(|| added.get(parent)?.as_ref());
                 existing.is_some_and(|entry| *entry != Entry::Directory)
             });
             let is_normal = path.split('/').all(|name| !matches!(name, "" | "." | ".."));
             if is_normal && !is_blocked && !self.contains(&path) {
-                let missing = parents.into_iter().filter(|parent| !self.contains(parent));
-                added.extend(missing.map(|parent| (parent, Some(Entry::Directory))));
+                let missing = parents(&path).filter(|parent| !self.contains(parent));
+                added.extend(missing.map(|parent| (parent.to_owned(), Some(Entry::Directory))));
                 added.insert(path, entry);
             }
         }
@@ -37,13 +41,6 @@ impl Changes {
     /// The effect of these changes followed by `later`.
     pub fn then(mut self, later: Self) -> Self {
         self.0.extend(later.0);
-        self
-    }
-
-    /// Drops deletions and directories.
-    pub(crate) fn into_files(mut self) -> Self {
-        self.0
-            .retain(|_, entry| !matches!(entry, None | Some(Entry::Directory)));
         self
     }
 

@@ -90,10 +90,8 @@ impl Workdirs {
         {
             return Ok(existing);
         }
-        let (draft, replaced) = (
-            self.base.join(self.unused_name()),
-            path.with_file_name(self.unused_name()),
-        );
+        let draft = self.base.join(self.unused_name());
+        let replaced = path.with_file_name(self.unused_name());
         let prepared = disk::write(&draft, files, self.owner).and_then(|()| {
             let mut live = self.live.lock();
             if stop.is_set() {

@@ -151,12 +151,8 @@ impl Analysis<'_> {
                 break;
             }
             let count = paths.len();
-            paths.extend(
-                words
-                    .iter()
-                    .filter(|word| word.text.contains(&*variable.text))
-                    .cloned(),
-            );
+            let containing = words.iter().filter(|word| word.text.contains(&*variable.text));
+            paths.extend(containing.cloned());
             if paths.len() == count {
                 paths.push(variable);
             }

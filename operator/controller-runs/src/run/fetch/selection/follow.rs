@@ -28,17 +28,11 @@ impl Selector<'_> {
             self.pending
                 .extend((!self.modules.contains(&inner)).then_some((inner, is_executed)));
         }
-        let size = location
-            .metadata()
-            .ok()
-            .filter(|metadata| metadata.is_file())
-            .map(|metadata| metadata.len());
-        let Some(size) =
-            size.filter(|size| *size <= MAX_TEXT_BYTES && self.followed_bytes <= MAX_BUNDLE_BYTES)
-        else {
+        let Ok(metadata) = location.metadata() else { return };
+        if !metadata.is_file() || metadata.len() > MAX_TEXT_BYTES || self.followed_bytes > MAX_BUNDLE_BYTES {
             return;
-        };
-        self.followed_bytes += size;
+        }
+        self.followed_bytes += metadata.len();
         let text = fs::read_to_string(&location).unwrap_or_default();
         // The relative paths of an executed script start in the working directory, unless it enters its own directory.
         let mut bases = vec![parent(path).to_owned()];

@@ -314,13 +314,8 @@ impl Selector<'_> {
 fn search(files: &dyn FunctionContext, pattern: &str) -> Option<Vec<String>> {
     let fileset = ashlar_funcs::find("fileset", Dialect::Terraform).filter(|_| !pattern.contains(UNKNOWN))?;
     let matches = ashlar_funcs::call(fileset, &[Value::string("."), Value::string(pattern)], files).ok()?;
-    Some(
-        matches
-            .as_items()?
-            .iter()
-            .filter_map(|path| Some(path.as_str()?.to_string()))
-            .collect(),
-    )
+    let paths = matches.as_items()?.iter().filter_map(Value::as_str);
+    Some(paths.map(ToString::to_string).collect())
 }
 
 fn is_script(location: &Path) -> bool {

@@ -59,21 +59,16 @@ pub(super) fn status(
     digest: String,
     basis: Basis,
 ) -> PlanStatus {
-    let count = |action: &str| {
-        changes
-            .iter()
-            .filter(|(_, effect)| effect.action() == action)
-            .count()
-    };
+    let actions = changes.iter().map(|(_, effect)| effect.action());
+    let count = |action: &str| actions.clone().filter(|other| *other == action).count();
     let counts =
         ["move", "forget", "import", "taint", "untaint", "restore"].map(|action| (count(action), action));
     let counts = counts.into_iter().chain([(resolves.len(), "resolve")]);
-    let text = Vec::from_iter(
-        counts
-            .filter(|(count, _)| *count > 0)
-            .map(|(count, action)| format!("{count} to {action}")),
-    )
-    .join(", ");
+    let counts = counts.filter(|(count, _)| *count > 0);
+    let mut text = Vec::from_iter(counts.map(|(count, action)| format!("{count} to {action}"))).join(", ");
+    if text.is_empty() {
+        text += "no resources";
+    }
     let listed = changes
         .iter()
         .take(MAX_CHANGES)
@@ -100,11 +95,7 @@ pub(super) fn status(
             moves: api_int(count("move")),
             forgets: api_int(count("forget")),
             imports: api_int(count("import")),
-            text: if text.is_empty() {
-                "no resources".to_owned()
-            } else {
-                text
-            },
+            text,
             ..PlanSummary::default()
         },
         diff: None,

@@ -43,19 +43,12 @@ pub(super) fn apply(spec: &OperationSpec, stored: &Recovered, source: Source) ->
     let changes = match (spec.ty, source) {
         (_, Source::Imported(source)) => {
             let address = import_address(spec, stored)?;
-            let found = source
-                .resources
-                .get(&address.resource)
-                .zip(source.current(&address));
-            let (resource, object) = found.ok_or_else(|| {
+            let resource = source.resources.get(&address.resource);
+            let (resource, object) = resource.zip(source.current(&address)).ok_or_else(|| {
                 format!("The provider returned no object for {address}. Check the import ID.")
             })?;
-            state.set(
-                &address,
-                None,
-                &resource.provider_of(&address.key),
-                Some(object.clone()),
-            );
+            let provider = resource.provider_of(&address.key);
+            state.set(&address, None, &provider, Some(object.clone()));
             resolves.extend(uncertain(stored, &address.to_string()).ok());
             vec![(address, Effect::Import)]
         }
@@ -64,10 +57,8 @@ pub(super) fn apply(spec: &OperationSpec, stored: &Recovered, source: Source) ->
             differences(before, &state)
         }
         (OperationType::StateMove, _) => {
-            let (from, to) = (
-                parse("address", &spec.address)?,
-                parse("destination", &spec.destination)?,
-            );
+            let from = parse("address", &spec.address)?;
+            let to = parse("destination", &spec.destination)?;
             edit::relocate(&mut state, &from, &to).map_err(failed)?;
             // A move preserves the order of the instances.
             let moves = only_in(&state, before).zip(only_in(before, &state));
@@ -165,17 +156,15 @@ fn differences(before: &State, after: &State) -> Vec<(ResourceInstance, Effect)>
             BTreeSet::from_iter(objects.map(object_id))
         };
         let (old, new) = (ids(before), ids(after));
-        let effects = [
-            (!old.is_subset(&new), Effect::Forget),
-            (!new.is_subset(&old), Effect::Import),
-            (old == new, Effect::Restore),
-        ];
-        changes.extend(
-            effects
-                .into_iter()
-                .filter(|(applies, _)| *applies)
-                .map(|(_, effect)| (address.clone(), effect)),
-        );
+        if !old.is_subset(&new) {
+            changes.push((address.clone(), Effect::Forget));
+        }
+        if !new.is_subset(&old) {
+            changes.push((address.clone(), Effect::Import));
+        }
+        if old == new {
+            changes.push((address, Effect::Restore));
+        }
     }
     changes
 }

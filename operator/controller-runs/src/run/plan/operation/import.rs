@@ -41,8 +41,8 @@ pub(super) async fn read(
         ..Variant::default()
     };
     let created = create(session, &locked.slot, &locked.stored, params, variant).await;
-    let created = created.map_err(|error| Error::of_read(session, error))?;
-    let mut plan = created.plan;
+    let mut created = created.map_err(|error| Error::of_read(session, error))?;
+    let plan = &mut created.plan;
     let state = plan.prior_state.clone();
     plan.changes
         .retain(|change| change.address == *address && change.importing.is_some());
@@ -56,15 +56,5 @@ pub(super) async fn read(
     plan.invocations.clear();
     plan.previous_state = state.clone();
     let causes = [(address.to_string(), ChangeCause::StateEdit)].into();
-    Ok((
-        state,
-        diff::render(
-            plan,
-            created.tree.as_ref(),
-            &created.schemas,
-            &created.redactor,
-            &causes,
-            !params.rules.is_empty(),
-        ),
-    ))
+    Ok((state, created.render(&causes, !params.rules.is_empty())))
 }

@@ -14,6 +14,7 @@ use ashlar_controller_model::{
     result::{Outcome, RunError, RunResult},
     state::plan_basis,
 };
+use ashlar_diag::Diags;
 use ashlar_state::State;
 use ashlar_store::kube::{History, peek};
 use tokio::time::Instant;
@@ -56,7 +57,6 @@ async fn plan(
     params: &OperationPlanParams,
 ) -> Result<Outcome, Error> {
     let (operation, stored) = (&params.operation, &locked.stored);
-    let failed = |diags| Error::Run(RunError::with_reason(Reason::PlanFailed)(diags));
     if let Some(message) = copy::obstacle(session, operation.spec.ty, stored) {
         return Err(Error::Invalid(message));
     }
@@ -100,14 +100,11 @@ async fn plan(
     let mut status = describe::status(params, &changes, &edit.resolves, digest, basis);
     let mut rendered =
         import_diff.unwrap_or_else(|| describe::diff(operation.spec.ty, &changes, &stored.state, &state));
+    let mut text = describe::heading(operation, &edit.resolves);
     if let Some(version) = &edit.copied {
-        rendered
-            .text
-            .insert_str(0, &describe::origin(&version.location, &stored.state, &state));
+        text += &describe::origin(&version.location, &stored.state, &state);
     }
-    rendered
-        .text
-        .insert_str(0, &describe::heading(operation, &edit.resolves));
+    rendered.text.insert_str(0, &text);
     let review = review::of_operation(session, &status.digest).await;
     publish::submit(session, &mut status, &review, rendered, &params.rules).await;
     Ok(Outcome::Planned {
@@ -119,22 +116,20 @@ async fn plan(
     })
 }
 
+fn failed(diags: Diags) -> Error {
+    Error::Run(RunError::with_reason(Reason::PlanFailed)(diags))
+}
+
 async fn archived(
     session: &RunSession,
     locked: &LockedState,
     params: &OperationPlanParams,
 ) -> Result<State, Error> {
     let history = History::new(session.client(), &locked.slot);
-    let mut versions = history
-        .list()
-        .await
-        .map_err(|diags| Error::Run(RunError::with_reason(Reason::PlanFailed)(diags)))?;
-    versions.retain(|version| {
-        params
-            .lineage
-            .as_ref()
-            .is_none_or(|lineage| *lineage == version.lineage)
-    });
+    let mut versions = history.list().await.map_err(failed)?;
+    if let Some(lineage) = &params.lineage {
+        versions.retain(|version| version.lineage == *lineage);
+    }
     let serial = params.operation.spec.serial.unwrap_or_default();
     let Some(version) = versions
         .iter()
