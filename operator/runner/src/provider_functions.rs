@@ -7,7 +7,7 @@ use std::{collections::BTreeMap, fmt, sync::Arc};
 
 use ashlar_addr::Provider;
 use ashlar_diag::Diags;
-use ashlar_funcs::{FuncError, FuncErrorKind};
+use ashlar_funcs::FuncError;
 use ashlar_plan::FunctionResults;
 use ashlar_port::{Provider as RunningProvider, Providers};
 use ashlar_value::Value;
@@ -40,36 +40,26 @@ impl ProviderFunctions {
     }
 
     pub(crate) fn call(&self, provider: &Provider, name: &str, args: &[Value]) -> Result<Value, FuncError> {
-        let failed = |message: String| FuncError {
-            fault: FuncErrorKind::Call,
-            arg: None,
-            message,
-        };
-        let result = tokio::task::block_in_place(|| {
-            self.runtime.block_on(async {
-                let running = self.started.get(&*self.providers, provider).await;
-                let running =
-                    running.map_err(|diags| failed(format!("failed to start the provider: {diags}")))?;
-                let result = running.call_function(name, args).await;
-                result.map_err(|error| match error.argument {
-                    Some(index) => FuncError {
-                        fault: FuncErrorKind::Argument,
-                        arg: Some(usize::try_from(index).unwrap_or(usize::MAX)),
-                        message: error.message,
-                    },
-                    None => failed(error.message),
-                })
-            })
-        })?;
-        if self.results.lock().record_call(provider, name, args, &result) {
-            Ok(result)
-        } else {
-            Err(failed(format!(
+        let call = self.request(provider, name, args);
+        let result = tokio::task::block_in_place(|| self.runtime.block_on(call))?;
+        if !self.results.lock().record_call(provider, name, args, &result) {
+            return Err(FuncError::call(format!(
                 "{} returned different results for the same arguments. Report this bug to the provider's \
                  maintainers",
                 provider.for_display()
-            )))
+            )));
         }
+        Ok(result)
+    }
+
+    async fn request(&self, provider: &Provider, name: &str, args: &[Value]) -> Result<Value, FuncError> {
+        let start_error = |diags: Diags| FuncError::call(format!("failed to start the provider: {diags}"));
+        let running = self.started.get(&*self.providers, provider).await;
+        let result = running.map_err(start_error)?.call_function(name, args).await;
+        result.map_err(|error| match error.argument {
+            Some(index) => FuncError::argument(usize::try_from(index).unwrap_or(usize::MAX), error.message),
+            None => FuncError::call(error.message),
+        })
     }
 
     pub(crate) fn results(&self) -> FunctionResults {

@@ -64,7 +64,7 @@ pub async fn lock_providers(
         for platform in platforms {
             // Skip verification against the lock file, which may not have this platform's checksums yet.
             let installed = origin.install_unlocked(&version, platform).await;
-            let installed = installed.map_err(|error| lock_error(error.into()))?;
+            let installed = installed.map_err(|error| lock_error(Diag::from(error).detail))?;
             let mut hashes: Hashes = installed.hashes.into_iter().chain(installed.vouched).collect();
             let change = match before.0.get(&installed.provider) {
                 None => LockChange::Provider,
@@ -125,27 +125,21 @@ async fn select_version(
     constraints: &Constraints,
     requirements: &[String],
 ) -> Result<Version, Diags> {
-    match origin.entry() {
-        Some((_, old)) if constraints.allow_provider(&old.version) => Ok(old.version.clone()),
-        Some((provider, old)) => {
-            let detail = format!(
-                ".terraform.lock.hcl locks provider {provider} to version {}, but the configuration \
-                 requires {constraints}. Remove the provider's block from the lock file, then run the \
-                 command again.",
-                old.version
-            );
-            Err(Diag::error("Could not retrieve providers for locking", detail).into())
-        }
-        None => {
-            let selected = origin
-                .installer
-                .select_version(&origin.provider, constraints, requirements)
-                .await;
-            selected.map_err(|error| lock_error(error.into()))
-        }
+    let Some((provider, locked)) = origin.entry() else {
+        let (installer, provider) = (&origin.installer, &origin.provider);
+        let newest = installer.select_version(provider, constraints, requirements);
+        return newest.await.map_err(|error| lock_error(Diag::from(error).detail));
+    };
+    if !constraints.allow_provider(&locked.version) {
+        return Err(lock_error(format!(
+            ".terraform.lock.hcl locks provider {provider} to version {}, but the configuration requires \
+             {constraints}. Remove the provider's block from the lock file, then run the command again.",
+            locked.version
+        )));
     }
+    Ok(locked.version.clone())
 }
 
-fn lock_error(diag: Diag) -> Diags {
-    Diag::error("Could not retrieve providers for locking", diag.detail).into()
+fn lock_error(detail: String) -> Diags {
+    Diag::error("Could not retrieve providers for locking", detail).into()
 }

@@ -89,22 +89,17 @@ pub struct InMemoryResolver<'f> {
 
 impl InMemoryResolver<'_> {
     fn read(&self, request: &ModuleRequest<'_>, directory: Arc<str>) -> Result<ResolvedModule, Diags> {
-        let is_inside = |name: &str| {
-            // The names of the root module's files have no directory prefix.
-            let rest = match &*directory {
-                "." => Some(name),
-                directory => name
-                    .strip_prefix(directory)
-                    .and_then(|rest| rest.strip_prefix('/')),
-            };
-            rest.is_some_and(|rest| !rest.contains('/') && is_config(rest, self.dialect))
+        // The names of the root module's files have no directory prefix.
+        let prefix = match &*directory {
+            "." => String::new(),
+            directory => format!("{directory}/"),
         };
-        let files: Files = self
-            .files
-            .iter()
-            .filter(|(name, _)| is_inside(name))
-            .cloned()
-            .collect();
+        let is_inside = |name: &str| {
+            name.strip_prefix(&prefix)
+                .is_some_and(|rest| !rest.contains('/') && is_config(rest, self.dialect))
+        };
+        let inside = self.files.iter().filter(|(name, _)| is_inside(name));
+        let files: Files = inside.cloned().collect();
         if files.is_empty() {
             let detail = format!(
                 "The source directory {directory:?} of {} is missing or contains no configuration files. \
@@ -145,10 +140,8 @@ impl ModuleResolver for LocalPlanResolver<'_> {
     }
 
     fn find(&mut self, request: &ModuleRequest<'_>) -> Result<ResolvedModule, Diags> {
-        let planned = self
-            .0
-            .laid
-            .and_then(|locations| locations.folders.get(request.path));
+        let locations = self.0.laid;
+        let planned = locations.and_then(|locations| locations.folders.get(request.path));
         match (request.source, planned) {
             (ModuleSource::Local(_), Some(directory)) => self.0.read(request, directory.clone()),
             _ => self.0.find(request),

@@ -104,13 +104,12 @@ impl RemoteModules {
     /// Tenants share the cache, so a forged digest could select another tenant's package. An unauthenticated pin is
     /// trusted only after this run has downloaded the same content with its own credentials.
     fn is_trusted(&self, pin: &Pin) -> bool {
-        !matches!(
-            self.stored,
-            StoredPins::Shared {
-                are_trusted: false,
-                ..
+        match self.stored {
+            StoredPins::Shared { are_trusted, .. } => {
+                are_trusted || self.resolved.iter().any(|resolved| resolved.digest == pin.digest)
             }
-        ) || self.resolved.iter().any(|resolved| resolved.digest == pin.digest)
+            StoredPins::ByCall(_) => true,
+        }
     }
 
     /// Records a call's package, and reads the called module from the cache.

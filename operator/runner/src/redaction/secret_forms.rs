@@ -86,11 +86,8 @@ static PATTERNS: LazyLock<Vec<Regex>> = LazyLock::new(|| {
 /// Other fields, such as a region or a user name, are not included. They would mask unrelated values.
 pub fn secret_forms(secret: &str) -> Vec<String> {
     let mut forms = credential_fields(secret);
-    forms.extend(
-        json_fields(secret)
-            .into_iter()
-            .filter(|field| looks_generated(field)),
-    );
+    let fields = json_fields(secret).into_iter();
+    forms.extend(fields.filter(|field| looks_generated(field)));
     let plain = forms.iter().map(String::as_str).chain([secret, secret.trim()]);
     forms.extend(Vec::from_iter(plain.flat_map(encodings)));
     forms.retain(|form| form != secret);
@@ -187,18 +184,12 @@ fn credentials(text: &str, fields: &mut Vec<String>) {
         {
             continue;
         }
-        let values = captures
-            .iter()
-            .skip(1)
-            .flatten()
-            .filter(|value| Some(*value) != name);
-        let name = name
-            .map(|name| name.as_str().to_ascii_lowercase())
-            .unwrap_or_default();
-        for value in values
-            .map(|value| value.as_str())
-            .filter(|value| is_credential(&name, value))
-        {
+        let groups = captures.iter().skip(1).flatten();
+        let values = groups
+            .filter(|group| Some(*group) != name)
+            .map(|group| group.as_str());
+        let name = name.map_or("", |name| name.as_str()).to_ascii_lowercase();
+        for value in values.filter(|value| is_credential(&name, value)) {
             fields.push(value.to_owned());
             fields.push(percent_decode_str(value).decode_utf8_lossy().into_owned());
             fields.extend(serde_json::from_str::<String>(&format!("\"{value}\"")));

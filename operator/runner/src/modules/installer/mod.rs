@@ -127,12 +127,8 @@ impl ModuleInstaller {
             let package_path = modules.install_directory(request.path);
             let module_path = clean(&format!("{package_path}/{}", record.subdirectory));
             modules.add_adopted(request, record.version);
-            return Some(read_module(
-                &root.join(&module_path),
-                &module_path,
-                dialect,
-                request,
-            ));
+            let directory = root.join(&module_path);
+            return Some(read_module(&directory, &module_path, dialect, request));
         }
         let package = self.install(&modules, request, &installed);
         Some(package.and_then(|(content, pin)| modules.add(request, content, pin, dialect)))
