@@ -17,11 +17,8 @@ pub async fn read(
     let mut parts = Vec::new();
     for name in reference.names() {
         let object = api.get_opt(&name).await.map_err(needs_role("plan-viewer"))?;
-        parts.push(
-            object
-                .with_context(|| format!("Plan {name:?} was deleted. {advice}"))?
-                .spec,
-        );
+        let object = object.with_context(|| format!("Plan {name:?} was deleted. {advice}"))?;
+        parts.push(object.spec);
     }
     PlanDiff::unpack(reference, digest, &parts)
         .map_err(|error| anyhow!("Do not rely on Plan {:?}: {error}. {advice}", reference.name))

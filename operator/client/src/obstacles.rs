@@ -19,21 +19,18 @@ pub fn failed_apply(workspace: &Workspace) -> Option<&Condition> {
 
 /// Explains why the user's approval would meet none of the open requirements, and who can approve.
 pub fn why_ignored(obstacles: &[Obstacle], user: &UserInfo) -> Option<String> {
+    let groups = user.groups.as_deref().unwrap_or_default();
     let objection = |progress: &ApprovalProgress| {
-        let is_member = user
-            .groups
+        let is_member = groups.iter().any(|group| progress.groups.contains(group));
+        let is_author = user
+            .username
             .iter()
-            .flatten()
-            .any(|group| progress.groups.contains(group));
+            .any(|name| progress.excluded_users.contains(name));
         let others = match progress.groups.is_empty() {
             true => "Another approver".to_owned(),
             false => format!("A member of the group {}", progress.groups.join(" or ")),
         };
-        if user
-            .username
-            .as_ref()
-            .is_some_and(|name| progress.excluded_users.contains(name))
-        {
+        if is_author {
             Some(format!(
                 "Your approval would not count, because you are an author of the change. {others} who is not an author must approve."
             ))

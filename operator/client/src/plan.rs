@@ -57,12 +57,8 @@ pub fn pending<'a>(workspace: &'a Workspace, wanted: Option<&String>) -> anyhow:
 ///
 /// The plan may be out of date. A user can still reject it, which holds its changes.
 pub fn earlier<'a>(workspace: &'a Workspace, wanted: Option<&String>) -> Option<&'a String> {
-    let mut digests = workspace
-        .status
-        .as_ref()?
-        .unapplied_plans
-        .iter()
-        .map(|plan| &plan.digest);
+    let plans = &workspace.status.as_ref()?.unapplied_plans;
+    let mut digests = plans.iter().map(|plan| &plan.digest);
     digests.find(|digest| wanted.is_none_or(|wanted| wanted == *digest))
 }
 

@@ -25,25 +25,18 @@ pub fn is_valid_name(name: &str) -> bool {
 
 /// The namespace and name.
 pub fn key(workspace: &Workspace) -> WorkspaceKey {
-    WorkspaceKey::new(
-        &workspace.name_any(),
-        None,
-        &workspace.namespace().unwrap_or_default(),
-    )
+    let namespace = workspace.namespace().unwrap_or_default();
+    WorkspaceKey::new(&workspace.name_any(), None, &namespace)
 }
 
 /// Fails if the Workspace does not exist.
 pub async fn read(client: &Client, name: &str) -> anyhow::Result<Workspace> {
+    let namespace = client.default_namespace();
     Api::default_namespaced(client.clone())
         .get(name)
         .await
         .map_err(api_error)
-        .with_context(|| {
-            format!(
-                "Failed to read the Workspace in namespace {:?}",
-                client.default_namespace()
-            )
-        })
+        .with_context(|| format!("Failed to read the Workspace in namespace {namespace:?}"))
 }
 
 /// The `Ready` condition.
@@ -92,22 +85,14 @@ pub(crate) fn metadata_for(workspace: &Workspace) -> ObjectMeta {
 
 /// Asks the operator to fetch the source and plan now.
 pub async fn reconcile(client: &Client, name: &str) -> anyhow::Result<Workspace> {
-    patch(
-        client,
-        name,
-        json!({"metadata": {"annotations": {REQUESTED_AT: Timestamp::now()}}}),
-    )
-    .await
+    let edit = json!({"metadata": {"annotations": {REQUESTED_AT: Timestamp::now()}}});
+    patch(client, name, edit).await
 }
 
 /// Suspends or resumes the Workspace.
 pub async fn set_suspended(client: &Client, name: &str, suspend: bool) -> anyhow::Result<Workspace> {
-    patch(
-        client,
-        name,
-        json!({"spec": {"suspend": suspend.then_some(true)}}),
-    )
-    .await
+    let edit = json!({"spec": {"suspend": suspend.then_some(true)}});
+    patch(client, name, edit).await
 }
 
 async fn patch(client: &Client, name: &str, patch: Json) -> anyhow::Result<Workspace> {
@@ -115,14 +100,10 @@ async fn patch(client: &Client, name: &str, patch: Json) -> anyhow::Result<Works
         field_manager: Some(FIELD_MANAGER.to_owned()),
         ..PatchParams::default()
     };
+    let namespace = client.default_namespace();
     Api::default_namespaced(client.clone())
         .patch(name, &params, &Patch::Merge(patch))
         .await
         .map_err(needs_role("editor"))
-        .with_context(|| {
-            format!(
-                "Failed to update the Workspace in namespace {:?}",
-                client.default_namespace()
-            )
-        })
+        .with_context(|| format!("Failed to update the Workspace in namespace {namespace:?}"))
 }

@@ -88,11 +88,8 @@ impl Hosted {
                 directory.display()
             );
         }
-        let read = |name| match args
-            .secret_dir
-            .as_ref()
-            .map(|directory| std::fs::read(directory.join(name)))
-        {
+        let directory = args.secret_dir.as_ref();
+        let read = |name| match directory.map(|directory| std::fs::read(directory.join(name))) {
             Some(Err(error)) if error.kind() == ErrorKind::NotFound => Ok(None),
             content => content
                 .transpose()
@@ -161,10 +158,8 @@ impl Hosted {
     }
 
     async fn refresh(&self, session: &Session) -> Result<Session, ()> {
-        let tokens = self
-            .issuer
-            .refresh(session.refresh_token.as_ref().ok_or(())?)
-            .await;
+        let token = session.refresh_token.as_ref().ok_or(())?;
+        let tokens = self.issuer.refresh(token).await;
         let tokens = tokens
             .map_err(|error| tracing::info!(error = format!("{error:#}"), "failed to refresh a session"))?;
         let successor = self.new_session(tokens).await.map_err(drop)?;
@@ -233,11 +228,7 @@ impl Hosted {
                 message,
             ));
         }
-        let (url, challenge) = self
-            .issuer
-            .challenge()
-            .await
-            .map_err(|error| failed(format!("{error:#}")))?;
+        let (url, challenge) = self.issuer.challenge().await.map_err(issuer_error)?;
         let path = head.uri.path_and_query().map(|path| path.as_str());
         let return_path = path.filter(|path| path.starts_with('/') && path.len() <= MAX_RETURN_PATH_BYTES);
         let name = sign_in_cookie(&challenge.state);
@@ -252,13 +243,8 @@ impl Hosted {
         let names = cookies::all(&head.headers)
             .filter_map(|(name, _)| name.strip_prefix("__Host-")?.strip_suffix(".0"));
         let earlier = Vec::from_iter(names.filter(|name| name.starts_with(SIGN_IN_COOKIE)));
-        cookies.extend(
-            earlier
-                .iter()
-                .rev()
-                .skip(MAX_SIGN_INS - 1)
-                .flat_map(|name| cookies::remove(name)),
-        );
+        let surplus = earlier.iter().rev().skip(MAX_SIGN_INS - 1);
+        cookies.extend(surplus.flat_map(|name| cookies::remove(name)));
         Ok(redirect(&url, cookies))
     }
 }
@@ -278,9 +264,7 @@ pub(super) async fn finish_sign_in(
         failed(format!("The issuer did not sign you in: {cause:.300}"))
     })?;
     let tokens = hosted.issuer.redeem(code, sign_in.challenge).await;
-    let session = hosted
-        .new_session(tokens.map_err(|error| failed(format!("{error:#}")))?)
-        .await?;
+    let session = hosted.new_session(tokens.map_err(issuer_error)?).await?;
     tracing::info!(user = session.user.name, "signed in");
     // With the origin, a path that starts with two slashes cannot name another host.
     let target = format!("{}{}", hosted.url.origin(), sign_in.return_path);
@@ -309,6 +293,10 @@ fn redirect(target: &str, cookies: Vec<HeaderValue>) -> Response {
         Redirect::to(target),
     )
         .into_response()
+}
+
+fn issuer_error(error: anyhow::Error) -> Problem {
+    failed(format!("{error:#}"))
 }
 
 fn failed(message: impl Into<String>) -> Problem {

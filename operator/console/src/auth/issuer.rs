@@ -81,32 +81,24 @@ impl Issuer {
                 .filter(|all| !all.is_empty());
             http = http.tls_certs_only(certificates.context("ca.crt has no certificate in PEM format")?);
         }
+        let mut scopes = args.scopes.clone();
+        scopes.retain(|scope| !scope.is_empty() && scope != "openid");
         Ok(Self {
             url: url.context("--issuer must be an HTTPS URL")?,
             client_id: ClientId::new(args.client_id.clone()),
             client_secret: client_secret.map(ClientSecret::new),
             redirect: RedirectUrl::new(redirect)?,
-            scopes: Vec::from_iter(
-                args.scopes
-                    .iter()
-                    .filter(|scope| !["", "openid"].contains(&scope.as_str()))
-                    .cloned(),
-            ),
+            scopes,
             http: Http(http.build()?),
             metadata: Mutex::default(),
         })
     }
 
     async fn client(&self) -> anyhow::Result<OidcClient> {
-        let cached = self
-            .metadata
-            .lock()
-            .await
-            .clone()
-            .filter(|(time, _)| time.elapsed() < METADATA_LIFETIME);
+        let cached = self.metadata.lock().await.clone();
         let metadata = match cached {
-            Some((_, metadata)) => metadata,
-            None => {
+            Some((time, metadata)) if time.elapsed() < METADATA_LIFETIME => metadata,
+            _ => {
                 let metadata = CoreProviderMetadata::discover_async(self.url.clone(), &self.http).await;
                 let metadata = metadata.with_context(|| {
                     format!("Failed to read the configuration of the issuer {}", *self.url)

@@ -119,11 +119,8 @@ impl Access {
             + std::fmt::Debug
             + DeserializeOwned,
     {
-        Ok(self
-            .api(namespace)
-            .list(&ListParams::default().labels(labels))
-            .await?
-            .items)
+        let params = ListParams::default().labels(labels);
+        Ok(self.api(namespace).list(&params).await?.items)
     }
 
     /// Whether RBAC allows the verb on one of Ashlar's resources. An empty namespace or name stands for all.

@@ -39,17 +39,12 @@ pub(crate) struct DiffKey {
 
 impl DiffKey {
     pub(crate) fn new(namespace: &str, digest: &str, reference: PlanRef) -> Self {
-        let PlanRef {
-            name,
-            parts,
-            checksum,
-        } = reference;
         Self {
             namespace: namespace.to_owned(),
             digest: digest.to_owned(),
-            name,
-            parts,
-            checksum,
+            name: reference.name,
+            parts: reference.parts,
+            checksum: reference.checksum,
         }
     }
 

@@ -141,10 +141,11 @@ fn apply(event: Event<Summarized>, listed: &mut Summaries, snapshot: &Sender<Sna
 }
 
 fn is_final(snapshot: &Snapshot) -> bool {
-    let is_complete = |listed: &Listed| listed.is_complete;
-    snapshot
-        .as_ref()
-        .is_some_and(|result| result.as_ref().map_or(true, is_complete))
+    match snapshot {
+        Some(Ok(listed)) => listed.is_complete,
+        Some(Err(_)) => true,
+        None => false,
+    }
 }
 
 fn problem(error: Error) -> Problem {
@@ -160,18 +161,12 @@ impl Fleet {
     /// Also returns whether these are all. The API server needs more than a second to list thousands.
     pub(crate) async fn summaries(mut self) -> Result<(Vec<Arc<Summary>>, bool)> {
         drop(tokio::time::timeout(LIST_PATIENCE, self.0.wait_for(is_final)).await);
-        let snapshot = self
-            .0
-            .wait_for(Option::is_some)
-            .await
-            .map_err(anyhow::Error::new)?;
-        let listed = snapshot
-            .as_ref()
-            .map(Result::as_ref)
-            .transpose()
-            .map_err(Problem::clone)?;
-        let all = listed.into_iter().flat_map(|listed| listed.all.values());
-        Ok((all.cloned().collect(), is_final(&snapshot)))
+        let arrived = self.0.wait_for(Option::is_some).await;
+        match &*arrived.map_err(anyhow::Error::new)? {
+            Some(Ok(listed)) => Ok((listed.all.values().cloned().collect(), listed.is_complete)),
+            Some(Err(problem)) => Err(problem.clone()),
+            None => Ok((Vec::new(), false)),
+        }
     }
 
     pub(crate) fn changes(mut self) -> Changes {

@@ -73,27 +73,18 @@ impl ChangeList {
         let (review, changes) = PlanReview::split(&diff);
         let start = diff.text.len() - changes.len();
         let mut unseen = BTreeMap::<String, Entry>::new();
-        for Resource {
-            address,
-            previous_address,
-            deposed,
-            cause,
-            change,
-        } in serde_json::from_str::<Document>(&diff.json)?.resource_changes
-        {
-            let address = address
-                + &deposed
-                    .map(|key| format!(" (deposed object {key})"))
-                    .unwrap_or_default();
+        for resource in serde_json::from_str::<Document>(&diff.json)?.resource_changes {
+            let mut address = resource.address;
+            address.extend(resource.deposed.map(|key| format!(" (deposed object {key})")));
             let action = Action::parse(
-                &Vec::from_iter(change.actions.iter().map(String::as_str)),
-                change.importing.is_some(),
-                previous_address.is_some(),
+                &Vec::from_iter(resource.change.actions.iter().map(String::as_str)),
+                resource.change.importing.is_some(),
+                resource.previous_address.is_some(),
             );
             let entry = Entry {
                 address: address.clone(),
                 action,
-                cause,
+                cause: resource.cause,
                 range: 0..0,
             };
             // An Operation can both forget and import an address.

@@ -32,19 +32,15 @@ const FILES: [(&str, &str, &str); 3] = [
 
 /// Part of each asset's URL, so that a browser does not use those of another release.
 pub(super) static VERSION: LazyLock<String> = LazyLock::new(|| {
-    format!(
-        "{:.12}",
-        format!("{:x}", Sha256::digest(FILES.map(|file| file.2).concat()))
-    )
+    let hash = format!("{:x}", Sha256::digest(FILES.map(|file| file.2).concat()));
+    format!("{hash:.12}")
 });
 
 pub(crate) fn router() -> Router {
-    FILES
-        .into_iter()
-        .fold(Router::new(), |router, (path, ty, content)| {
-            router.route(
-                path,
-                get(move || async move { ([(CONTENT_TYPE, ty), (CACHE_CONTROL, "max-age=3600")], content) }),
-            )
-        })
+    let mut router = Router::new();
+    for (path, ty, content) in FILES {
+        let headers = [(CONTENT_TYPE, ty), (CACHE_CONTROL, "max-age=3600")];
+        router = router.route(path, get((headers, content)));
+    }
+    router
 }

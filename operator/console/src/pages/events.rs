@@ -77,12 +77,8 @@ impl Topic {
             && may_watch("workspaces").await?
         {
             watches.push(changes::<Workspace>(access.api(namespace), named(name)));
-            if let Some(uid) = access
-                .api::<Workspace>(namespace)
-                .get_metadata_opt(name)
-                .await?
-                .and_then(|object| object.uid())
-            {
+            let object = access.api::<Workspace>(namespace).get_metadata_opt(name).await?;
+            if let Some(uid) = object.and_then(|object| object.uid()) {
                 let own = config().labels(&format!("{WORKSPACE_LABEL}={uid}"));
                 if may_watch("runs").await? {
                     watches.push(changes::<Run>(access.api(namespace), own.clone()));

@@ -101,13 +101,9 @@ impl Listing {
 
     /// The list with the same filter and another status.
     fn with_status(&self, status: &str) -> String {
-        link(
-            "/workspaces",
-            &Filter {
-                status: status.to_owned(),
-                ..self.filter.clone()
-            },
-        )
+        let mut filter = self.filter.clone();
+        filter.status = status.to_owned();
+        link("/workspaces", &filter)
     }
 
     /// The matching Workspaces of each status that occurs.
@@ -203,17 +199,12 @@ struct Drift<'a> {
 }
 
 pub(super) async fn drift(listing: Listing) -> Result<Response> {
-    let (groups, omitted) = drift::group(
-        listing
-            .matching()
-            .filter_map(|summary| Some((&summary.key, summary.drift.as_ref()?))),
-    );
-    let page = Page::of(
-        groups,
-        listing.filter.page,
-        PAGE_SIZE,
-        &link("/drift", &listing.filter),
-    );
+    let with_drift = listing
+        .matching()
+        .filter_map(|summary| Some((&summary.key, summary.drift.as_ref()?)));
+    let (groups, omitted) = drift::group(with_drift);
+    let address = link("/drift", &listing.filter);
+    let page = Page::of(groups, listing.filter.page, PAGE_SIZE, &address);
     listing.respond(Drift {
         layout: listing.layout("/drift", "Drift"),
         listing: &listing,

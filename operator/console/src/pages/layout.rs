@@ -108,9 +108,6 @@ pub(crate) async fn explain_problem(request: Request, next: Next) -> Response {
     };
     head.headers.remove("content-length");
     head.headers.remove("content-type");
-    (
-        head,
-        Html(ProblemPage { layout, problem }.render().unwrap_or_default()),
-    )
-        .into_response()
+    let page = ProblemPage { layout, problem }.render().unwrap_or_default();
+    (head, Html(page)).into_response()
 }

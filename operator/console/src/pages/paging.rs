@@ -14,12 +14,8 @@ impl<T> Page<T> {
     pub(super) fn of(all: Vec<T>, number: usize, size: usize, address: &str) -> Self {
         let (total, last) = (all.len(), all.len().div_ceil(size).max(1));
         let number = number.clamp(1, last);
-        let link = |number| {
-            format!(
-                "{address}{}page={number}",
-                if address.contains('?') { '&' } else { '?' }
-            )
-        };
+        let separator = if address.contains('?') { '&' } else { '?' };
+        let link = |number| format!("{address}{separator}page={number}");
         Self {
             items: all.into_iter().skip((number - 1) * size).take(size).collect(),
             first: (number - 1) * size + 1,

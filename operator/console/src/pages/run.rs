@@ -55,21 +55,14 @@ pub(super) async fn page(Extension(visitor): Extension<Visitor>, target: Target)
         run: Some(target.name.clone()),
         ..Topic::of_workspace(namespace, &spec.workspace, false)
     };
-    let layout = Layout::new(
-        &visitor,
-        "/workspaces",
-        format!("{:?} · {namespace}/{}", spec.ty, spec.workspace),
-        &topic,
-    );
+    let title = format!("{:?} · {namespace}/{}", spec.ty, spec.workspace);
+    let layout = Layout::new(&visitor, "/workspaces", title, &topic);
     let pull_request = run
         .owner_references()
         .first()
         .filter(|_| run.labels().contains_key(PULL_REQUEST_LABEL));
-    let end = report
-        .finished_at
-        .as_ref()
-        .map(|time| time.0)
-        .or(is_running.then_some(now));
+    let [start, end] = [&report.started_at, &report.finished_at].map(|time| Some(time.as_ref()?.0));
+    let end = end.or(is_running.then_some(now));
     render(RunPage {
         workspace_url: layout.urls.workspace(namespace, &spec.workspace),
         review_url: spec.digest.as_ref().map(|digest| match pull_request {
@@ -83,11 +76,9 @@ pub(super) async fn page(Extension(visitor): Extension<Visitor>, target: Target)
         spec,
         report: &report,
         timeline: Timeline::of(&report, now),
-        duration_millis: report
-            .started_at
-            .as_ref()
+        duration_millis: start
             .zip(end)
-            .map(|(start, end)| end.as_millisecond() - start.0.as_millisecond()),
+            .map(|(start, end)| end.as_millisecond() - start.as_millisecond()),
         progress,
         may_cancel,
     })

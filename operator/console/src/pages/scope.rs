@@ -58,11 +58,8 @@ pub(super) async fn open(
         if let Some(fleet) = console.fleets.open(access, "").await? {
             return Ok(Scope::of(fleet));
         }
-        candidates.extend(
-            remembered(headers)
-                .map(str::to_owned)
-                .chain(console.default_namespace.clone()),
-        );
+        candidates.extend(remembered(headers).map(str::to_owned));
+        candidates.extend(console.default_namespace.clone());
         let api = Api::<Namespace>::all(access.client(""));
         let listed = api
             .list_metadata(&ListParams::default().limit(MAX_CANDIDATES))
@@ -93,10 +90,6 @@ fn remembered(headers: &HeaderMap) -> impl Iterator<Item = &str> {
 pub(super) fn remember(headers: &HeaderMap, namespace: &str) -> Option<[(&'static str, String); 1]> {
     let is_new = !namespace.is_empty() && remembered(headers).all(|name| name != namespace);
     let names = Vec::from_iter([namespace].into_iter().chain(remembered(headers))).join("_");
-    is_new.then(|| {
-        [(
-            "set-cookie",
-            format!("{COOKIE}={names}; Path=/; HttpOnly; SameSite=Lax; Max-Age=31536000"),
-        )]
-    })
+    let cookie = format!("{COOKIE}={names}; Path=/; HttpOnly; SameSite=Lax; Max-Age=31536000");
+    is_new.then_some([("set-cookie", cookie)])
 }

@@ -65,12 +65,8 @@ impl Header {
             .find(|(own, _)| *own == tab)
             .map_or("", |(_, label)| label);
         let topic = Topic::of_workspace(namespace, name, workspace.spec.pull_requests.is_some());
-        let layout = Layout::new(
-            visitor,
-            "/workspaces",
-            format!("{label} · {namespace}/{name}"),
-            &topic,
-        );
+        let title = format!("{label} · {namespace}/{name}");
+        let layout = Layout::new(visitor, "/workspaces", title, &topic);
         let header = Self {
             status: workspace.status.clone().unwrap_or_default(),
             summary: Summary::of(&workspace),

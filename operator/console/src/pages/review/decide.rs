@@ -5,7 +5,7 @@ use ashlar_client::{approval, plan, user::current_user, workspace};
 use axum::{Extension, Form, extract::State, http::StatusCode, response::Redirect};
 use serde::Deserialize;
 
-use super::subject::{Records, Stage, UNPUBLISHED};
+use super::subject::{Records, Stage};
 use crate::{
     auth::Visitor,
     cluster::access::Access,
@@ -89,15 +89,9 @@ pub(in crate::pages) async fn decide(
         );
     }
     // An author can turn off the diff. As in the plugin, an interactive approval needs one that the user can read and verify.
-    if let Some(subject) = subject
-        .as_ref()
-        .filter(|_| form.decision == ApprovalDecision::Approve)
-    {
+    if let (ApprovalDecision::Approve, Some(subject)) = (form.decision, &subject) {
         let key = subject.diff_key(&console.diffs, &access, &workspace).await?;
-        console
-            .diffs
-            .changes(&access, &key.ok_or_else(|| Problem::not_found(UNPUBLISHED))?)
-            .await?;
+        console.diffs.changes(&access, &key).await?;
     }
     let user = current_user(&client).await?;
     let mut object = approval::new(

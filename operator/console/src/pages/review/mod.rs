@@ -23,7 +23,7 @@ use self::{
     decide::read_pull_request,
     decisions::Verdict,
     selection::{ReviewQuery, Selection},
-    subject::{Records, Stage, Subject, UNPUBLISHED},
+    subject::{Records, Stage, Subject},
     view::{Comparison, Review},
 };
 use super::{
@@ -67,11 +67,8 @@ pub(super) async fn page(
     target: Target,
     Query(query): Query<ReviewQuery>,
 ) -> Result<Response> {
-    let (access, namespace, digest) = (
-        &visitor.access,
-        &target.namespace,
-        format!("sha256:{}", target.digest),
-    );
+    let (access, namespace) = (&visitor.access, &target.namespace);
+    let digest = format!("sha256:{}", target.digest);
     let (layout, header) = Header::read(&visitor, &target, "/plan").await?;
     let selector = header.selector();
     // A user who may not list Runs or PlanApprovals still sees the plan.
@@ -80,43 +77,28 @@ pub(super) async fn page(
         access.list::<PlanApproval>(namespace, &selector),
         read_pull_request(access, namespace, query.pull_request.as_ref()),
     );
-    let (runs, approvals, pull_request) = (
-        runs.unwrap_or_default(),
-        approvals.unwrap_or_default(),
-        pull_request?,
-    );
+    let (runs, approvals) = (runs.unwrap_or_default(), approvals.unwrap_or_default());
+    let pull_request = pull_request?;
     let records = Records {
         workspace: &header.workspace,
         runs: &runs,
         pull_request: pull_request.as_ref(),
     };
     let subject = records.find(&digest).ok_or_else(|| unknown_plan(&header))?;
-    let diff = read_diff(&console, access, &records, &subject).await;
-    let (key, list, obstacle) = match diff {
-        Ok(Some((key, list))) => (Some(key), list, None),
+    let listed_changes = || Arc::new(subject.status.map(ChangeList::of_status).unwrap_or_default());
+    let (key, list, obstacle) = match read_diff(&console, access, &records, &subject).await {
+        Ok((key, list)) => (Some(key), list, None),
         Err(problem) if problem.status == StatusCode::UNAUTHORIZED => return Err(problem),
-        absent => {
-            let obstacle = absent
-                .err()
-                .map_or(UNPUBLISHED.to_owned(), |problem| problem.message);
-            (
-                None,
-                Arc::new(subject.status.map(ChangeList::of_status).unwrap_or_default()),
-                Some(obstacle),
-            )
-        }
+        Err(problem) => (None, listed_changes(), Some(problem.message)),
     };
     let verdict = subject.status.and(header.status.approval.as_ref());
     let mut comparison = None;
     if let Some(key) = key {
         let approved = decisions::outdated_preview(&digest, &approvals, verdict);
-        let merged = read_pull_request(
-            access,
-            namespace,
-            approved.and_then(|approval| approval.spec.pull_request.as_ref()),
-        )
-        .await;
-        let merged = merged.unwrap_or_default();
+        let name = approved.and_then(|approval| approval.spec.pull_request.as_ref());
+        let merged = read_pull_request(access, namespace, name)
+            .await
+            .unwrap_or_default();
         let records = Records {
             pull_request: merged.as_ref().or(records.pull_request),
             ..records
@@ -197,16 +179,11 @@ pub(super) async fn text(
         pull_request: pull_request.as_ref(),
     };
     let subject = records.find(&digest).ok_or_else(|| unknown_plan(&header))?;
-    let (_, list) = read_diff(&console, access, &records, &subject)
-        .await?
-        .ok_or_else(|| Problem::not_found(UNPUBLISHED))?;
+    let (_, list) = read_diff(&console, access, &records, &subject).await?;
     let entry = query.entry.and_then(|position| list.entries.get(position));
     let range = entry.map_or(0..list.text.len(), |entry| entry.range.clone());
-    Ok((
-        [(CONTENT_TYPE, "text/plain; charset=utf-8")],
-        console.diffs.download(list, range)?,
-    )
-        .into_response())
+    let body = console.diffs.download(list, range)?;
+    Ok(([(CONTENT_TYPE, "text/plain; charset=utf-8")], body).into_response())
 }
 
 fn unknown_plan(header: &Header) -> Problem {
@@ -219,15 +196,12 @@ async fn read_diff(
     access: &Access,
     records: &Records<'_>,
     subject: &Subject<'_>,
-) -> Result<Option<(DiffKey, Arc<ChangeList>)>> {
-    let Some(key) = subject
+) -> Result<(DiffKey, Arc<ChangeList>)> {
+    let key = subject
         .diff_key(&console.diffs, access, records.workspace)
-        .await?
-    else {
-        return Ok(None);
-    };
+        .await?;
     let list = console.diffs.changes(access, &key).await?;
-    Ok(Some((key, list)))
+    Ok((key, list))
 }
 
 async fn compare(
@@ -239,7 +213,6 @@ async fn compare(
 ) -> Result<Arc<Differences>> {
     let earlier = earlier
         .diff_key(&console.diffs, access, records.workspace)
-        .await?
-        .ok_or_else(|| Problem::not_found(UNPUBLISHED))?;
+        .await?;
     console.diffs.compare(access, [earlier, later]).await
 }

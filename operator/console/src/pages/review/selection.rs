@@ -77,16 +77,13 @@ pub(super) struct Selection<'a> {
 
 impl<'a> Selection<'a> {
     pub(super) fn of(list: &'a ChangeList, query: &'a ReviewQuery, url: &str) -> Self {
-        let selected = Vec::from_iter(
-            list.entries
-                .iter()
-                .enumerate()
-                .filter(|(_, entry)| query.matches(entry)),
-        );
-        let mut actions = BTreeMap::new();
-        list.entries
-            .iter()
-            .for_each(|entry| *actions.entry(entry.action).or_default() += 1);
+        let numbered = list.entries.iter().enumerate();
+        let selected = Vec::from_iter(numbered.filter(|(_, entry)| query.matches(entry)));
+        let (mut actions, mut causes) = (BTreeMap::new(), BTreeSet::new());
+        for entry in &list.entries {
+            *actions.entry(entry.action).or_default() += 1;
+            causes.extend(entry.cause.map(cause_names));
+        }
         let modules = BTreeSet::from_iter(list.entries.iter().map(module_id))
             .into_iter()
             .filter(|module| module.len() <= MAX_MODULE_BYTES)
@@ -98,11 +95,7 @@ impl<'a> Selection<'a> {
             modules: modules
                 .chain((!query.module.is_empty()).then_some(&*query.module))
                 .collect(),
-            causes: list
-                .entries
-                .iter()
-                .filter_map(|entry| entry.cause.map(cause_names))
-                .collect(),
+            causes,
         }
     }
 

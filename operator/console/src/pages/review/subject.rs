@@ -14,10 +14,10 @@ use crate::{
         diffs::{DiffKey, Diffs},
     },
     model::summary::Counts,
-    problem::Result,
+    problem::{Problem, Result},
 };
 
-pub(super) const UNPUBLISHED: &str = "It was not published, or has been pruned. See spec.history.plans.";
+const UNPUBLISHED: &str = "It was not published, or has been pruned. See spec.history.plans.";
 
 /// What can still happen to a plan.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -107,6 +107,7 @@ impl<'a> Records<'a> {
             _ if plan::ensure_approvable(self.workspace).is_err() => Stage::Denied,
             _ => Stage::Open,
         };
+        let first_run = self.runs.iter().rfind(has_digest);
         let earlier = self
             .runs
             .iter()
@@ -119,11 +120,9 @@ impl<'a> Records<'a> {
                 .map(|plan| Counts::of(&plan.summary))
                 .or(run.and_then(|run| run.spec.summary.as_deref()).map(Counts::parse))?,
             kind: plan.map(|plan| plan.kind).or(run.map(|run| run.spec.plan_kind))?,
-            created_at: plan.map(|plan| plan.created_at.0).or(self
-                .runs
-                .iter()
-                .rfind(has_digest)
-                .map(|run| run.spec.requested_at.0)),
+            created_at: plan
+                .map(|plan| plan.created_at.0)
+                .or(first_run.map(|run| run.spec.requested_at.0)),
             obstacles: match stage {
                 Stage::Open | Stage::Denied | Stage::PlanOnly => obstacles::current(self.workspace),
                 _ => &[],
@@ -203,19 +202,20 @@ impl Subject<'_> {
         matches!(self.stage, Stage::Started | Stage::Incomplete | Stage::Applied)
     }
 
-    /// Returns `None` if the diff was not published, or has been pruned.
+    /// Fails if the diff was not published, or has been pruned.
     pub(super) async fn diff_key(
         &self,
         diffs: &Diffs,
         access: &Access,
         workspace: &Workspace,
-    ) -> Result<Option<DiffKey>> {
+    ) -> Result<DiffKey> {
         let namespace = workspace::key(workspace).namespace;
         let reference = match (self.reference, self.diff_name) {
             // A decision relies only on the full checksum in a status.
             (None, Some(name)) if !self.is_decidable() => diffs.find(access, &namespace, name).await?,
             (reference, _) => reference.cloned(),
         };
-        Ok(reference.map(|reference| DiffKey::new(&namespace, self.digest, reference)))
+        let reference = reference.ok_or_else(|| Problem::not_found(UNPUBLISHED))?;
+        Ok(DiffKey::new(&namespace, self.digest, reference))
     }
 }

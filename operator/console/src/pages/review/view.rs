@@ -165,23 +165,15 @@ impl Review<'_> {
     }
 
     fn action_link(&self, action: &str) -> String {
-        link(
-            &self.url,
-            &ReviewQuery {
-                action: action.to_owned(),
-                ..self.query.without_filters()
-            },
-        )
+        let mut query = self.query.without_filters();
+        query.action = action.to_owned();
+        link(&self.url, &query)
     }
 
     fn text_link(&self, entry: Option<usize>) -> String {
-        link(
-            &format!("{}/text", self.url),
-            &ReviewQuery {
-                entry,
-                ..self.query.without_filters()
-            },
-        )
+        let mut query = self.query.without_filters();
+        query.entry = entry;
+        link(&format!("{}/text", self.url), &query)
     }
 
     /// For a user who cannot approve here. The operator suggests none while an approval would be premature.
@@ -189,12 +181,8 @@ impl Review<'_> {
         let obstacles = self.subject.obstacles;
         // Only a preview without obstacles, as an older operator writes it, has no command to show.
         let Some(object) = self.subject.pull_request.filter(|_| obstacles.is_empty()) else {
-            return obstacles
-                .iter()
-                .find(|obstacle| obstacle.approvals.is_some())?
-                .commands
-                .last()
-                .cloned();
+            let requirement = obstacles.iter().find(|obstacle| obstacle.approvals.is_some())?;
+            return requirement.commands.last().cloned();
         };
         let number = object.spec.number.to_string();
         let arguments = ["--pull-request", &number, "--digest", self.subject.digest];
