@@ -7,7 +7,7 @@
 
 use anyhow::bail;
 use ashlar_addr::{Mode, ResourceInstance, Target};
-use ashlar_diag::{DiagKind, Diags};
+use ashlar_diag::{Diag, DiagKind, Diags};
 use ashlar_eval::source_text;
 use ashlar_port::{Record, RunStore, Subject};
 use ashlar_state::outcome_from_state;
@@ -78,11 +78,8 @@ pub(crate) async fn run(args: &ImportArgs, printer: &Printer) -> anyhow::Result<
         purpose: Purpose::Import,
     };
     let result = session.plan(recovered.state.clone(), params).await?;
-    if result
-        .diags
-        .iter()
-        .any(|diag| diag.kind() == Some(DiagKind::UndeclaredImportTarget))
-    {
+    let mut kinds = result.diags.iter().filter_map(Diag::kind);
+    if kinds.any(|kind| kind == DiagKind::UndeclaredImportTarget) {
         bail!("{}", undeclared_message(address));
     }
     // The user did not ask for targeting, so that warning would be confusing.

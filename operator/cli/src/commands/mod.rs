@@ -5,7 +5,7 @@ mod compare;
 mod console;
 mod graph;
 mod import;
-pub(crate) mod output;
+mod output;
 mod plan;
 mod preview;
 mod providers;

@@ -5,11 +5,14 @@
 use anyhow::bail;
 use ashlar_eval::format_value;
 use ashlar_plan::text;
-use ashlar_state::OutputState;
 use ashlar_value::{Type, Value, convert, json};
 use serde_json::{Map, Value as Json, json};
 
-use crate::{args::OutputArgs, local::workspace, ui::Printer};
+use crate::{
+    args::OutputArgs,
+    local::workspace,
+    ui::{Printer, messages::value_json},
+};
 
 pub(crate) async fn run(args: &OutputArgs, printer: &Printer) -> anyhow::Result<()> {
     let (_, recovered) = workspace::read_state(&args.root.dir, args.root.backend_args, printer).await?;
@@ -33,7 +36,7 @@ pub(crate) async fn run(args: &OutputArgs, printer: &Printer) -> anyhow::Result<
     };
     match requested {
         Some((name, output)) if args.raw => printer.result(&raw(name, &output.value)?),
-        Some((_, output)) if args.json => printer.result(&format!("{}\n", value_json(output)?)),
+        Some((_, output)) if args.json => printer.result(&format!("{}\n", value_json(&output.value)?)),
         Some((_, output)) => printer.result(&format!("{}\n", format_value(&output.value))),
         None if args.json => {
             let mut all = Map::new();
@@ -41,7 +44,7 @@ pub(crate) async fn run(args: &OutputArgs, printer: &Printer) -> anyhow::Result<
                 let entry = json!({
                     "sensitive": output.sensitive,
                     "type": json::type_to_json(&output.value.ty()),
-                    "value": value_json(output)?,
+                    "value": value_json(&output.value)?,
                 });
                 all.insert(name.to_string(), entry);
             }
@@ -55,13 +58,6 @@ pub(crate) async fn run(args: &OutputArgs, printer: &Printer) -> anyhow::Result<
         }
     }
     Ok(())
-}
-
-pub(crate) fn value_json(output: &OutputState) -> anyhow::Result<Json> {
-    let encoded = json::encode(&output.value, &output.value.ty());
-    let encoded =
-        encoded.map_err(|error| anyhow::anyhow!("Failed to encode the output as JSON: {}", error.message))?;
-    Ok(serde_json::from_slice(&encoded)?)
 }
 
 /// Formats a primitive value without quotes or a trailing newline.

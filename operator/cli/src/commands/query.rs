@@ -11,8 +11,8 @@ use anyhow::Context;
 use ashlar_diag::{Diag, Sources};
 use ashlar_plan::{Listing, Options, identity_text};
 use ashlar_port::ListedObject;
-use ashlar_runner::{QueryOutcome, QueryRequest, query, read_queries};
-use ashlar_value::{Dialect, Mark, Value, json};
+use ashlar_runner::{QueryRequest, query, read_queries};
+use ashlar_value::{Dialect, Mark, Value};
 use serde_json::{Value as Json, json};
 
 use crate::{
@@ -23,7 +23,7 @@ use crate::{
         workdir::{self, Workdir},
         workspace,
     },
-    ui::{Message, Printer, diagnostics::redact_diags},
+    ui::{Message, Printer, diagnostics::redact_diags, messages::value_json},
 };
 
 pub(crate) async fn run(args: &QueryArgs, printer: &Printer) -> anyhow::Result<ExitCode> {
@@ -56,14 +56,10 @@ pub(crate) async fn run(args: &QueryArgs, printer: &Printer) -> anyhow::Result<E
         folder: dir,
         packages: downloads.packages.clone(),
     };
-    let QueryOutcome {
-        listings,
-        diags,
-        redact,
-    } = query(&workdir.settings, request, &mut sources).await;
-    let failed = diags.has_errors();
+    let outcome = query(&workdir.settings, request, &mut sources).await;
+    let failed = outcome.diags.has_errors();
     downloads.save(!failed)?;
-    for listing in &listings {
+    for listing in &outcome.listings {
         if printer.is_json() {
             messages(listing)
                 .into_iter()
@@ -72,18 +68,16 @@ pub(crate) async fn run(args: &QueryArgs, printer: &Printer) -> anyhow::Result<E
             printer.result(&table(listing));
         }
     }
-    printer.diags(&redact_diags(diags, &redact), &sources);
-    if !failed
-        && !printer.is_json()
-        && let Some(warning) = empty_results_warning(&listings)
+    printer.diags(&redact_diags(outcome.diags, &outcome.redact), &sources);
+    if failed {
+        return Ok(ExitCode::FAILURE);
+    }
+    if !printer.is_json()
+        && let Some(warning) = empty_results_warning(&outcome.listings)
     {
         printer.diags(&warning.into(), &sources);
     }
-    Ok(if failed {
-        ExitCode::FAILURE
-    } else {
-        ExitCode::SUCCESS
-    })
+    Ok(ExitCode::SUCCESS)
 }
 
 /// Formats one aligned row per object, followed by an empty line.
@@ -175,10 +169,7 @@ fn without_sensitive(value: &Value) -> (Value, Vec<String>) {
 }
 
 fn to_json(value: &Value) -> Json {
-    let encoded = json::encode(value, &value.ty()).ok();
-    encoded
-        .and_then(|bytes| serde_json::from_slice(&bytes).ok())
-        .unwrap_or_default()
+    value_json(value).unwrap_or_default()
 }
 
 #[cfg(test)]

@@ -58,23 +58,17 @@ fn with_list_advice(mut diag: Diag) -> Diag {
 
 async fn relocate(args: &MoveArgs, printer: &Printer) -> anyhow::Result<()> {
     let moved = state_store::update(&args.selector, "state-mv", printer, |state| {
-        let before = state.clone();
-        let moved = edit::relocate(state, &args.source, &args.destination)
-            .map_err(|diags| diags.map(with_list_advice))
-            .map_err(printer.reporter())?;
-        if args.dry_run {
-            *state = before;
-        }
-        Ok(moved)
+        let moved = match args.dry_run {
+            true => edit::relocate(&mut state.clone(), &args.source, &args.destination),
+            false => edit::relocate(state, &args.source, &args.destination),
+        };
+        moved.map_err(|diags| printer.reporter()(diags.map(with_list_advice)))
     })
     .await?;
     let verb = if args.dry_run { "Would move" } else { "Move" };
     for entry in &moved {
-        printer.result(&format!(
-            "{verb} {:?} to {:?}\n",
-            entry.from.to_string(),
-            entry.to.to_string()
-        ));
+        let (from, to) = (entry.from.to_string(), entry.to.to_string());
+        printer.result(&format!("{verb} {from:?} to {to:?}\n"));
     }
     if !args.dry_run {
         printer.result(&format!("Successfully moved {} object(s).\n", moved.len()));
@@ -83,31 +77,24 @@ async fn relocate(args: &MoveArgs, printer: &Printer) -> anyhow::Result<()> {
 }
 
 async fn remove(args: &RemoveArgs, printer: &Printer) -> anyhow::Result<()> {
-    let RemoveArgs {
-        selector,
-        dry_run,
-        addresses,
-    } = args;
-    let removed = state_store::update(selector, "state-rm", printer, |state| {
-        let before = state.clone();
-        let removed = edit::remove(state, addresses);
-        if *dry_run {
-            *state = before;
-        }
-        Ok(removed)
+    let removed = state_store::update(&args.selector, "state-rm", printer, |state| {
+        Ok(match args.dry_run {
+            true => edit::remove(&mut state.clone(), &args.addresses),
+            false => edit::remove(state, &args.addresses),
+        })
     })
     .await?;
-    let verb = if *dry_run { "Would remove" } else { "Removed" };
+    let verb = if args.dry_run { "Would remove" } else { "Removed" };
     for address in &removed {
         printer.result(&format!("{verb} {address}\n"));
     }
-    match (dry_run, removed.len()) {
+    match (args.dry_run, removed.len()) {
         (true, 0) => printer.result("No resource instance matches.\n"),
         (true, _) => {}
         (false, 0) => bail!(
             "Invalid target address: no resource instance matches {}. Run `ashlar state list` to see the \
              available addresses.",
-            Vec::from_iter(addresses.iter().map(ToString::to_string)).join(", ")
+            Vec::from_iter(args.addresses.iter().map(ToString::to_string)).join(", ")
         ),
         (false, count) => printer.result(&format!("Successfully removed {count} resource instance(s).\n")),
     }
@@ -160,12 +147,7 @@ async fn push(args: &PushArgs, printer: &Printer) -> anyhow::Result<()> {
 }
 
 async fn replace_provider(args: &ReplaceProviderArgs, printer: &Printer) -> anyhow::Result<()> {
-    let ReplaceProviderArgs {
-        selector,
-        auto_approve,
-        from,
-        to,
-    } = args;
+    let (selector, from, to) = (&args.selector, &args.from, &args.to);
     // Ask before locking, so that a pending prompt does not block other runs.
     let mut preview = state_store::peek(selector, printer).await?;
     let affected = edit::replace_provider(&mut preview, from, to);
@@ -181,7 +163,7 @@ async fn replace_provider(args: &ReplaceProviderArgs, printer: &Printer) -> anyh
         text.push_str(&format!("  {address}\n"));
     }
     printer.result(&text);
-    let is_approved = *auto_approve || {
+    let is_approved = args.auto_approve || {
         let question = "Do you want to make these changes?";
         prompt::confirm(question, printer)
             .context("Approval is required, but interactive input is unavailable. Pass --auto-approve.")?

@@ -13,14 +13,8 @@ pub(crate) async fn taint(args: &TaintArgs, printer: &Printer) -> anyhow::Result
 
 /// Runs `ashlar untaint`.
 pub(crate) async fn untaint(args: &TaintArgs, printer: &Printer) -> anyhow::Result<()> {
-    set_status(
-        args,
-        "untaint",
-        edit::untaint,
-        "has been successfully untainted",
-        printer,
-    )
-    .await
+    let outcome = "has been successfully untainted";
+    set_status(args, "untaint", edit::untaint, outcome, printer).await
 }
 
 async fn set_status(
@@ -30,13 +24,9 @@ async fn set_status(
     outcome: &str,
     printer: &Printer,
 ) -> anyhow::Result<()> {
-    let TaintArgs {
-        selector,
-        allow_missing,
-        address,
-    } = args;
-    let exists = state_store::update(selector, operation, printer, |state| {
-        if *allow_missing && state.instance(address).is_none() {
+    let address = &args.address;
+    let exists = state_store::update(&args.selector, operation, printer, |state| {
+        if args.allow_missing && state.instance(address).is_none() {
             return Ok(false);
         }
         edit(state, address).map_err(printer.reporter())?;

@@ -16,12 +16,8 @@ pub(crate) async fn run(args: &ForceUnlockArgs, printer: &Printer) -> anyhow::Re
         bail!(LOCAL_LOCK);
     };
     let unlocked = force_unlock(&client, &slot, &args.lock_id).await;
-    report(
-        unlocked.map_err(printer.reporter())?,
-        &slot,
-        &args.lock_id,
-        printer,
-    )
+    let unlocked = unlocked.map_err(printer.reporter())?;
+    report(unlocked, &slot, &args.lock_id, printer)
 }
 
 /// Prints the result of releasing the lock `id`. Fails if the state is still locked.

@@ -46,28 +46,24 @@ pub(crate) async fn run(args: &ValidateArgs, printer: &Printer) -> anyhow::Resul
         }
     };
     if args.json {
-        let text = serde_json::to_string_pretty(&result_json(&diags, &sources))?;
-        printer.result(&format!("{text}\n"));
+        printer.result(&format!("{:#}\n", result_json(&diags, &sources)));
     } else {
         printer.diags(&diags, &sources);
-        if !diags.has_errors() {
-            let note = if diags.is_empty() {
-                "."
-            } else {
-                ", but has warnings."
-            };
-            printer.result(&format!("The configuration is valid{note}\n"));
-            if !limits.is_empty() {
-                printer.note("Planning this configuration with Ashlar will report:");
-                printer.diags(&limits, &sources);
-            }
+    }
+    if diags.has_errors() {
+        return Ok(ExitCode::FAILURE);
+    }
+    if !args.json {
+        printer.result(match diags.is_empty() {
+            true => "The configuration is valid.\n",
+            false => "The configuration is valid, but has warnings.\n",
+        });
+        if !limits.is_empty() {
+            printer.note("Planning this configuration with Ashlar will report:");
+            printer.diags(&limits, &sources);
         }
     }
-    Ok(if diags.has_errors() {
-        ExitCode::FAILURE
-    } else {
-        ExitCode::SUCCESS
-    })
+    Ok(ExitCode::SUCCESS)
 }
 
 /// Behavior reference: Terraform `internal/command/views/validate.go`.

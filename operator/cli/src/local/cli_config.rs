@@ -18,15 +18,12 @@ use crate::ui::Printer;
 
 /// The registry for public providers and modules, from `ASHLAR_PUBLIC_REGISTRY`.
 pub(crate) fn public_registry() -> anyhow::Result<PublicRegistry> {
-    match std::env::var("ASHLAR_PUBLIC_REGISTRY")
-        .unwrap_or_default()
-        .as_str()
-    {
-        "" => Ok(PublicRegistry::default()),
-        name => name
-            .parse()
-            .map_err(|error| anyhow::anyhow!("Invalid ASHLAR_PUBLIC_REGISTRY: {error}.")),
+    let name = std::env::var("ASHLAR_PUBLIC_REGISTRY").unwrap_or_default();
+    if name.is_empty() {
+        return Ok(PublicRegistry::default());
     }
+    name.parse()
+        .map_err(|error| anyhow::anyhow!("Invalid ASHLAR_PUBLIC_REGISTRY: {error}."))
 }
 
 /// Merges the configuration files and the environment.
@@ -58,10 +55,9 @@ pub(crate) fn load(printer: &Printer) -> anyhow::Result<CliConfig> {
             }
         };
         let name = path.display().to_string();
-        let read = CliConfig::parse(&name, &decode(&name, bytes), &variables)
+        merged = CliConfig::parse(&name, &decode(&name, bytes), &variables)
             .and_then(|read| merged.merge(read))
             .context("Invalid CLI configuration")?;
-        merged = read;
     }
     let tokens = std::env::vars_os()
         .filter_map(|(name, value)| Some((token_host(name.to_str()?)?, value.into_string().ok()?)));

@@ -137,26 +137,23 @@ fn xdg_data_dirs() -> Vec<PathBuf> {
 }
 
 fn print_notice(printer: &Printer, notice: &InstallEvent) {
-    match notice {
-        InstallEvent::Fetching(provider, version, origin) => printer.note(&format!(
+    let line = match notice {
+        InstallEvent::Fetching(provider, version, origin) => format!(
             "Installing {} v{version} from {origin}...",
             provider.for_display()
-        )),
+        ),
         InstallEvent::Fetched(provider, version, key) => {
             let signature = match key {
                 Some(key) => format!("signed, key ID {key}"),
                 None => "unsigned".to_owned(),
             };
-            printer.note(&format!(
-                "Installed {} v{version} ({signature}).",
-                provider.for_display()
-            ));
+            format!("Installed {} v{version} ({signature}).", provider.for_display())
         }
-        InstallEvent::Warning(provider, text) => printer.note(&format!(
-            "Registry warning for {}: {text}",
-            provider.for_display()
-        )),
-    }
+        InstallEvent::Warning(provider, text) => {
+            format!("Registry warning for {}: {text}", provider.for_display())
+        }
+    };
+    printer.note(&line);
 }
 
 #[cfg(test)]

@@ -23,11 +23,8 @@ use crate::ui::Printer;
 
 /// Prompts for each required variable of the root module that has no value.
 pub(crate) fn ask_for_variables(files: &Files, dialect: Dialect, values: &mut BTreeMap<Arc<str>, Input>) {
-    let (declared, _) = read_root(
-        &inputs::filter_by_block_type(files, &["variable"]),
-        dialect,
-        &mut Sources::new(),
-    );
+    let declaring = inputs::filter_by_block_type(files, &["variable"]);
+    let (declared, _) = read_root(&declaring, dialect, &mut Sources::new());
     let has_value =
         |(name, variable): (_, &Variable)| variable.default.is_some() || values.contains_key(name);
     if declared.variables.iter().all(has_value) {
@@ -38,12 +35,8 @@ pub(crate) fn ask_for_variables(files: &Files, dialect: Dialect, values: &mut BT
     if diags.has_errors() {
         return;
     }
-    let required = root
-        .variables
-        .values()
-        .filter(|variable| variable.default.is_none());
-    for variable in required {
-        if values.contains_key(&variable.name) {
+    for variable in root.variables.values() {
+        if variable.default.is_some() || values.contains_key(&variable.name) {
             continue;
         }
         let _echo_guard = variable.sensitive.then(EchoGuard::disable_echo).flatten();

@@ -69,26 +69,16 @@ impl Validator<'_> {
             }
             (Some("string"), Content::Scalar(Json::String(text))) => {
                 let length = text.chars().count() as i64;
-                self.check_range(
-                    node,
-                    path,
-                    "length",
-                    length,
-                    [&schema["minLength"], &schema["maxLength"]],
-                );
+                let bounds = [&schema["minLength"], &schema["maxLength"]];
+                self.check_range(node, path, "length", length, bounds);
                 if let Some(problem) = string_problem(text, schema) {
                     self.report(node, path, &problem);
                 }
             }
             (Some("integer"), Content::Scalar(value)) if value.is_i64() => {
                 let value = value.as_i64().unwrap_or_default();
-                self.check_range(
-                    node,
-                    path,
-                    "value",
-                    value,
-                    [&schema["minimum"], &schema["maximum"]],
-                );
+                let bounds = [&schema["minimum"], &schema["maximum"]];
+                self.check_range(node, path, "value", value, bounds);
             }
             (None, _) | (Some("boolean"), Content::Scalar(Json::Bool(_))) => {}
             (Some("string"), Content::Scalar(_)) => {
@@ -107,11 +97,8 @@ impl Validator<'_> {
                 None => &schema["additionalProperties"],
                 Some(fields) if !fields.contains_key(key) => {
                     let names: Vec<_> = fields.keys().map(String::as_str).collect();
-                    self.report(
-                        value,
-                        &path,
-                        &format!("unknown field; expected one of {}", names.join(", ")),
-                    );
+                    let problem = format!("unknown field; expected one of {}", names.join(", "));
+                    self.report(value, &path, &problem);
                     continue;
                 }
                 Some(_) if value.is_null() => continue,
@@ -123,13 +110,8 @@ impl Validator<'_> {
     }
 
     fn array(&mut self, node: &Node, items: &[Node], schema: &Json, path: &str) -> Json {
-        self.check_range(
-            node,
-            path,
-            "length",
-            items.len() as i64,
-            [&schema["minItems"], &schema["maxItems"]],
-        );
+        let bounds = [&schema["minItems"], &schema["maxItems"]];
+        self.check_range(node, path, "length", items.len() as i64, bounds);
         let key = schema["x-kubernetes-list-map-keys"][0].as_str();
         let mut seen = std::collections::BTreeSet::new();
         let convert = |(index, item): (usize, &Node)| {

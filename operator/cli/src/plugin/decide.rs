@@ -223,6 +223,7 @@ pub(super) fn ask(question: &str, printer: &Printer) -> anyhow::Result<Option<bo
 async fn await_effect(client: &Client, object: &PlanApproval, plan: &PlanStatus) -> anyhow::Result<String> {
     let api: Api<Workspace> = Api::default_namespaced(client.clone());
     let name = object.name_any();
+    let is_approval = object.spec.decision == ApprovalDecision::Approve;
     for _ in 0..MAX_POLLS {
         tokio::time::sleep(POLL_INTERVAL).await;
         let Some(workspace) = api.get_opt(&object.spec.workspace).await.map_err(api_error)? else {
@@ -233,7 +234,7 @@ async fn await_effect(client: &Client, object: &PlanApproval, plan: &PlanStatus)
         };
         let Some(status) = &workspace.status else { continue };
         if let Some(operation) = &plan.operation
-            && object.spec.decision == ApprovalDecision::Approve
+            && is_approval
             && status.spent_plans.contains(&plan.digest)
         {
             return Ok(format!(
@@ -244,11 +245,7 @@ async fn await_effect(client: &Client, object: &PlanApproval, plan: &PlanStatus)
         }
         let state = format!("Workspace status: {}", describe(&workspace).replace('\n', " "));
         if let Some(approval) = &status.approval {
-            if let Some(ignored) = approval
-                .ignored
-                .iter()
-                .find(|ignored| ignored.plan_approval == name)
-            {
+            if let Some(ignored) = approval.ignored.iter().find(|entry| entry.plan_approval == name) {
                 bail!("Your approval does not count: {}. {state}", ignored.message);
             }
             let mut decisions = approval.approvers.iter().chain(&approval.rejected_by);
@@ -258,8 +255,7 @@ async fn await_effect(client: &Client, object: &PlanApproval, plan: &PlanStatus)
                     && Some(&user.time) == object.metadata.creation_timestamp.as_ref()
             };
             if let Some(own) = decisions.find(is_own) {
-                let is_overruled =
-                    object.spec.decision == ApprovalDecision::Approve && approval.rejected_by.contains(own);
+                let is_overruled = is_approval && approval.rejected_by.contains(own);
                 ensure!(
                     !is_overruled,
                     "Your approval does not count, because you rejected the plan in the same second. Approve it again."
@@ -269,35 +265,26 @@ async fn await_effect(client: &Client, object: &PlanApproval, plan: &PlanStatus)
         }
         if status.spent_plans.contains(&object.spec.digest) {
             ensure!(
-                object.spec.decision == ApprovalDecision::Approve,
+                is_approval,
                 "The rejection came too late: the apply has started. To stop it, run `{}`. {state}",
                 plugin_command("cancel", &key(&workspace), &[])
             );
             return Ok(state);
         }
-        let is_current = status
-            .plan
-            .as_ref()
-            .is_some_and(|current| current.digest == plan.digest);
-        // A rejection ends an Operation, and its plan is discarded.
-        if let Some(operation) = plan
-            .operation
-            .as_ref()
-            .filter(|_| !is_current && object.spec.decision == ApprovalDecision::Reject)
-        {
-            return Ok(format!("The plan of Operation {} was discarded.", operation.name));
+        if status.plan.iter().any(|current| current.digest == plan.digest) {
+            continue;
         }
-        let is_unapplied = status
-            .unapplied_plans
-            .iter()
-            .any(|earlier| earlier.digest == plan.digest);
-        if !is_current && is_unapplied && object.spec.decision == ApprovalDecision::Reject {
-            return Ok(format!("{REPLACED} {state}"));
+        if !is_approval {
+            // A rejection ends an Operation, and its plan is discarded.
+            if let Some(operation) = &plan.operation {
+                return Ok(format!("The plan of Operation {} was discarded.", operation.name));
+            }
+            let mut unapplied = status.unapplied_plans.iter();
+            if unapplied.any(|earlier| earlier.digest == plan.digest) {
+                return Ok(format!("{REPLACED} {state}"));
+            }
         }
-        ensure!(
-            is_current,
-            "The plan was superseded, so your decision has no effect. {state}"
-        );
+        bail!("The plan was superseded, so your decision has no effect. {state}");
     }
     Ok(format!(
         "The operator has not processed the decision yet. Check it with: kubectl ashlar explain {} -n {}",

@@ -4,7 +4,7 @@ use ashlar_api::{Workspace, escape_line};
 use ashlar_client::{drift, workspace::key};
 use kube::Client;
 
-use super::{cluster, output::align};
+use super::{cluster, output::table};
 use crate::ui::Printer;
 
 /// How many Workspaces a row names.
@@ -28,8 +28,7 @@ pub(super) async fn run(client: Client, args: &Args, printer: &Printer) -> anyho
         });
         return Ok(());
     }
-    let heading = Vec::from(["TYPE", "ATTRIBUTE", "RESOURCES", "WORKSPACES"].map(str::to_owned));
-    printer.result(&align(&[vec![heading], rows].concat()));
+    printer.result(&table(&["TYPE", "ATTRIBUTE", "RESOURCES", "WORKSPACES"], rows));
     if omitted > 0 {
         printer.note(&format!(
             "{omitted} more drifted resources are not included, because a status lists at most 50."

@@ -42,6 +42,12 @@ fn segments(path: &str) -> Vec<&str> {
     segments
 }
 
+/// Whether `name` is valid in `spec.env`.
+pub(super) fn is_variable_name(name: &str) -> bool {
+    let is_allowed = |byte: u8| byte.is_ascii_alphanumeric() || byte == b'_';
+    name.starts_with(|first: char| !first.is_ascii_digit()) && name.bytes().all(is_allowed)
+}
+
 /// Whether a value is false, or an empty string, list or object.
 pub(super) fn is_empty(value: &Json) -> bool {
     match value {

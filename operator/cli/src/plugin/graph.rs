@@ -82,22 +82,14 @@ fn label(key: &WorkspaceKey, node: &Node) -> String {
 fn tree(graph: &Graph) -> String {
     let (mut text, mut shown) = (String::new(), BTreeSet::new());
     // The second pass finds the cycles, which have no root.
-    for root in graph
-        .iter()
-        .filter(|(_, node)| !node.has_dependencies)
-        .map(|(key, _)| key)
-        .chain(graph.keys())
-    {
+    let roots = graph.iter().filter(|(_, node)| !node.has_dependencies);
+    for (root, _) in roots.chain(graph) {
         let mut stack = Vec::from_iter((!shown.contains(root)).then(|| (root, String::new(), String::new())));
         while let Some((key, branch, indent)) = stack.pop() {
             let Some(node) = graph.get(key) else { continue };
             let is_first = shown.insert(key);
-            let _ = writeln!(
-                text,
-                "{branch}{}{}",
-                label(key, node),
-                if is_first { "" } else { ", see above" }
-            );
+            let suffix = if is_first { "" } else { ", see above" };
+            let _ = writeln!(text, "{branch}{}{suffix}", label(key, node));
             for (index, dependent) in node.dependents.iter().rev().enumerate().filter(|_| is_first) {
                 let (branch, below) = if index == 0 {
                     ("└── ", "    ")

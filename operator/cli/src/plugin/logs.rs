@@ -133,11 +133,8 @@ fn print_new_lines(report: &RunReport, printed: &mut i64, printer: &Printer) {
         ));
         *printed = report.omitted_lines;
     }
-    for line in report
-        .log
-        .iter()
-        .skip(usize::try_from(*printed - report.omitted_lines).unwrap_or(0))
-    {
+    let known = usize::try_from(*printed - report.omitted_lines).unwrap_or(0);
+    for line in report.log.iter().skip(known) {
         printer.result(&format!("{}\n", escape_line(line)));
         *printed += 1;
     }

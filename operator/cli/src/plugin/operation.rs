@@ -14,7 +14,7 @@ use super::{
     adopt,
     cluster::{self, POLL_INTERVAL, api_error, parse_timeout},
     names,
-    output::align,
+    output::table,
     pull_request::lookup,
     selection::parse_number,
     state::{self, to_error},
@@ -234,10 +234,8 @@ pub(super) async fn run(client: Client, command: Command, printer: &Printer) -> 
 }
 
 async fn wait(client: &Client, name: &str, request: &Request) -> anyhow::Result<String> {
-    let (api, start) = (
-        Api::<Operation>::default_namespaced(client.clone()),
-        Instant::now(),
-    );
+    let api = Api::<Operation>::default_namespaced(client.clone());
+    let start = Instant::now();
     loop {
         tokio::time::sleep(POLL_INTERVAL).await;
         let status = api.get(name).await.map_err(api_error)?.status;
@@ -287,7 +285,6 @@ async fn history(client: &Client, name: &str, printer: &Printer) -> anyhow::Resu
             version.archived_at.0.to_string(),
         ]
     });
-    let heading = Vec::from(["SERIAL", "RESOURCES", "ARCHIVED"].map(str::to_owned));
-    printer.result(&align(&Vec::from_iter([heading].into_iter().chain(versions))));
+    printer.result(&table(&["SERIAL", "RESOURCES", "ARCHIVED"], versions));
     Ok(())
 }

@@ -114,35 +114,30 @@ impl Listing {
                 }
             }))
         };
-        let mut lines = vec![line(
-            "NAMESPACE",
-            "NAME",
-            self.columns.to_vec(),
-            "AGE",
-            self.wide_column,
-        )];
-        for Row {
-            metadata,
-            cells,
-            wide,
-            ..
-        } in &self.rows
-        {
+        let columns = self.columns.to_vec();
+        let mut lines = vec![line("NAMESPACE", "NAME", columns, "AGE", self.wide_column)];
+        for row in &self.rows {
+            let metadata = &row.metadata;
             let age = duration(now.duration_since(metadata.creation_timestamp.0));
-            let cells = cells.iter().map(String::as_str).collect();
-            lines.push(line(&metadata.namespace, &metadata.name, cells, &age, wide));
+            let cells = row.cells.iter().map(String::as_str).collect();
+            lines.push(line(&metadata.namespace, &metadata.name, cells, &age, &row.wide));
         }
         align(&lines)
     }
 }
 
-pub(super) fn align(lines: &[Vec<String>]) -> String {
+/// Aligns the rows below their heading.
+pub(super) fn table(heading: &[&str], rows: impl IntoIterator<Item = Vec<String>>) -> String {
+    let heading = heading.iter().map(ToString::to_string).collect();
+    align(&Vec::from_iter([heading].into_iter().chain(rows)))
+}
+
+fn align(lines: &[Vec<String>]) -> String {
     let width = |column: usize| {
         lines
             .iter()
             .map(|cells| cells[column].chars().count())
-            .max()
-            .unwrap_or(0)
+            .fold(0, usize::max)
     };
     let widths = Vec::from_iter((0..lines.first().map_or(0, Vec::len)).map(width));
     let format = |cells: &Vec<String>| {

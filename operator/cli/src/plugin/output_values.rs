@@ -10,7 +10,7 @@ use serde::Serialize;
 use serde_json::Value as Json;
 
 use super::{cluster, names, output::document, state};
-use crate::{commands::output::value_json, ui::Printer};
+use crate::ui::{Printer, messages::value_json};
 
 /// The size limit of `status.outputs`.
 const MAX_STATUS_OUTPUTS: usize = 200;
@@ -91,7 +91,7 @@ fn from_status(outputs: &[OutputStatus]) -> Outputs {
 fn from_state(state: &State) -> anyhow::Result<Outputs> {
     let mut outputs = Outputs::new();
     for (name, output) in &state.outputs {
-        let (sensitive, value) = (output.sensitive, Some(value_json(output)?));
+        let (sensitive, value) = (output.sensitive, Some(value_json(&output.value)?));
         outputs.insert(name.to_string(), Output { sensitive, value });
     }
     Ok(outputs)

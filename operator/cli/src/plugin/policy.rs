@@ -172,11 +172,9 @@ fn load(paths: &[PathBuf]) -> anyhow::Result<(BTreeMap<String, PlanPolicySpec>, 
             mistakes = validate(&policy.spec);
             policies.insert(document.name.clone(), policy.spec);
         }
-        errors.extend(
-            mistakes
-                .iter()
-                .map(|mistake| format!("{} {}: {mistake}", document.kind, document.name)),
-        );
+        for mistake in mistakes {
+            errors.push(format!("{} {}: {mistake}", document.kind, document.name));
+        }
     }
     if !errors.is_empty() {
         bail!("Invalid manifest:{}", bullets(&errors));
@@ -185,12 +183,8 @@ fn load(paths: &[PathBuf]) -> anyhow::Result<(BTreeMap<String, PlanPolicySpec>, 
         workspaces.len() < 2,
         "The input contains several Workspaces. Pass at most one."
     );
-    Ok((
-        policies,
-        workspaces
-            .pop()
-            .unwrap_or_else(|| Workspace::new("example", Default::default())),
-    ))
+    let example = || Workspace::new("example", Default::default());
+    Ok((policies, workspaces.pop().unwrap_or_else(example)))
 }
 
 fn read_plan(path: &Path) -> anyhow::Result<Json> {

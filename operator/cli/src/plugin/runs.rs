@@ -60,11 +60,7 @@ pub(super) async fn list(
 }
 
 fn row((record, object): (Record, Box<RawValue>)) -> Row {
-    let Record {
-        metadata,
-        spec,
-        status,
-    } = record;
+    let (spec, status) = (record.spec, record.status);
     let approvers = spec.approval.as_ref().map(approvers);
     let is_running = status.outcome == RunOutcome::Running;
     let end = status
@@ -84,7 +80,7 @@ fn row((record, object): (Record, Box<RawValue>)) -> Row {
     ];
     Row {
         object,
-        metadata,
+        metadata: record.metadata,
         cells: cells.map(Option::unwrap_or_default).into(),
         wide: spec.digest.unwrap_or_default(),
     }

@@ -55,15 +55,12 @@ pub(super) async fn run(client: Client, args: &Args, printer: &Printer) -> anyho
 
 /// A failure needs no message, because the link has been printed.
 fn open(link: &str) {
-    let mut command = Command::new(OPENER);
-    drop(
-        command
-            .arg(link)
-            .stdin(Stdio::null())
-            .stdout(Stdio::null())
-            .stderr(Stdio::null())
-            .status(),
-    );
+    let _ = Command::new(OPENER)
+        .arg(link)
+        .stdin(Stdio::null())
+        .stdout(Stdio::null())
+        .stderr(Stdio::null())
+        .status();
 }
 
 /// Yields for each line of standard input.

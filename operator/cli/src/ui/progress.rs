@@ -162,35 +162,36 @@ impl Progress for TextProgress {
                     return self.print_batched(line);
                 }
                 started = Some((task.to_string(), verb.to_lowercase(), known_by));
-                Some(line)
+                line
             }
-            Event::Completed { task, .. } if reports_only_start(task.activity) => None,
+            Event::Completed { task, .. } | Event::Failed { task, .. }
+                if reports_only_start(task.activity) =>
+            {
+                return;
+            }
             Event::Completed {
                 task,
                 known_by,
                 elapsed_ms,
             } => {
-                let name = task.to_string();
                 let id = id_suffix(known_by.as_ref());
                 let (completion, seconds) = (completion(task.activity), elapsed_ms / 1000);
-                ended = Some(name.clone());
-                Some(match task.activity {
-                    Activity::Import => format!("{name}: {completion}{id}"),
-                    _ => format!("{name}: {completion} after {seconds}s{id}"),
-                })
+                ended = Some(task.to_string());
+                match task.activity {
+                    Activity::Import => format!("{task}: {completion}{id}"),
+                    _ => format!("{task}: {completion} after {seconds}s{id}"),
+                }
             }
-            Event::Failed { task, .. } if reports_only_start(task.activity) => None,
             Event::Failed { task, elapsed_ms } => {
-                let name = task.to_string();
                 let (verb, seconds) = (verb(task.activity), elapsed_ms / 1000);
-                ended = Some(name.clone());
-                Some(format!("{name}: {verb} failed after {seconds}s"))
+                ended = Some(task.to_string());
+                format!("{task}: {verb} failed after {seconds}s")
             }
             Event::ActionStarted(invoked) => {
                 started = Some((invoked.to_string(), "invoking".to_owned(), None));
-                Some(format!("{invoked}: Invoking..."))
+                format!("{invoked}: Invoking...")
             }
-            Event::ActionSays(invoked, text) => Some(format!("{invoked}: {}", sanitize(&text))),
+            Event::ActionSays(invoked, text) => format!("{invoked}: {}", sanitize(&text)),
             Event::ActionEnded {
                 invoked,
                 failed,
@@ -198,20 +199,19 @@ impl Progress for TextProgress {
             } => {
                 ended = Some(invoked.to_string());
                 let verdict = if failed { "Invoking failed" } else { "Invoked" };
-                Some(format!("{invoked}: {verdict} after {}s", elapsed_ms / 1000))
+                format!("{invoked}: {verdict} after {}s", elapsed_ms / 1000)
             }
             Event::Provisioning { address, provisioner } => {
-                Some(format!("{address}: Provisioning with '{provisioner}'..."))
+                format!("{address}: Provisioning with '{provisioner}'...")
             }
             Event::ProvisionerSays {
                 address,
                 provisioner,
                 line,
-            } => Some(format!("{address} ({provisioner}): {}", sanitize(&line))),
+            } => format!("{address} ({provisioner}): {}", sanitize(&line)),
             // The completion of the resource's change is reported instead.
-            Event::Provisioned { .. } => None,
+            Event::Provisioned { .. } => return,
         };
-        let Some(line) = line else { return };
         let mut running = self.running.tasks.lock();
         if let Some(name) = ended {
             running.remove(&name);

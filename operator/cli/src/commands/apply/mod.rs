@@ -113,14 +113,8 @@ pub(crate) async fn run(args: &ApplyArgs, destroy: bool, printer: &Printer) -> a
         patience: GracePeriods::default(),
     };
     let (settings, reporter) = (&session.workdir.settings, progress::reporter(printer));
-    let outcome = apply_decoded(
-        settings,
-        &prepared.plan,
-        request,
-        &*reporter,
-        Extensions::default(),
-    )
-    .await;
+    let extensions = Extensions::default();
+    let outcome = apply_decoded(settings, &prepared.plan, request, &*reporter, extensions).await;
     drop(reporter);
     // The process is about to end, and freeing a large plan takes time.
     std::mem::forget(prepared.plan);
@@ -171,11 +165,8 @@ async fn create_plan(
     };
     let mut result = session.plan(state, params).await?;
     if let Some(prepared) = &result.prepared {
-        let is_approved = args.auto_approve
-            || args
-                .approve
-                .as_ref()
-                .is_some_and(|digest| *digest == session.digest(prepared, recovered));
+        let is_own_digest = |digest: &String| *digest == session.digest(prepared, recovered);
+        let is_approved = args.auto_approve || args.approve.as_ref().is_some_and(is_own_digest);
         let applies_without_prompt = match prepared.plan.wants_apply() {
             true => is_approved,
             false => recovered.uncertain.is_empty(),

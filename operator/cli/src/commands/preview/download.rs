@@ -92,14 +92,8 @@ impl<'a> Downloader<'a> {
     pub(super) fn modules(&self) -> anyhow::Result<ModuleInstaller> {
         let mut keyring = self.local_credentials.clone();
         let mut has_secret = false;
-        for (index, entry) in self
-            .manifests
-            .workspace
-            .spec
-            .module_credentials
-            .iter()
-            .enumerate()
-        {
+        let entries = &self.manifests.workspace.spec.module_credentials;
+        for (index, entry) in entries.iter().enumerate() {
             let field = format!("spec.moduleCredentials[{index}]");
             if let Some(credentials) = self.credentials(&field, Some(&entry.secret_ref))? {
                 keyring.add(&entry.host, credentials);

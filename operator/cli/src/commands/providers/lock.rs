@@ -31,10 +31,8 @@ pub(crate) async fn run(args: &ProvidersLockArgs, printer: &Printer) -> anyhow::
 
 fn package_location(args: &ProvidersLockArgs) -> anyhow::Result<Location> {
     let Some(url) = &args.net_mirror else {
-        return Ok(args
-            .fs_mirror
-            .clone()
-            .map_or(Location::Direct, Location::Filesystem));
+        let directory = args.fs_mirror.clone();
+        return Ok(directory.map_or(Location::Direct, Location::Filesystem));
     };
     ensure!(
         url.starts_with("https://"),

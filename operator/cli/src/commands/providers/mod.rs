@@ -53,23 +53,13 @@ pub(crate) async fn run(args: &ProvidersArgs, printer: &Printer) -> anyhow::Resu
     }
     let dir = workdir::absolute(&args.root.dir)?;
     let mut sources = Sources::new();
-    let tree = load(
-        &dir,
-        &args.values,
-        &args.download,
-        &args.language,
-        &mut sources,
-        printer,
-    )?;
+    let (values, language) = (&args.values, &args.language);
+    let tree = load(&dir, values, &args.download, language, &mut sources, printer)?;
     let mut out = "\nProviders required by configuration:\n.\n".to_owned();
     write_module(&tree, &Module::root(), "", &mut out);
     let (_, recovered) = workspace::read_state(&dir, args.root.backend_args, printer).await?;
-    let used: BTreeSet<String> = recovered
-        .state
-        .resources
-        .values()
-        .map(|resource| resource.provider.provider.to_string())
-        .collect();
+    let resources = recovered.state.resources.values();
+    let used = BTreeSet::from_iter(resources.map(|resource| resource.provider.provider.to_string()));
     if !used.is_empty() {
         out.push_str("\nProviders required by state:\n\n");
         for provider in used {

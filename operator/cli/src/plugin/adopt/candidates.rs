@@ -6,7 +6,7 @@ use ashlar_store::kube::StateEntry;
 use kube::{Client, api::ListParams};
 
 use crate::{
-    plugin::{cluster::api_error, names, output::align},
+    plugin::{cluster::api_error, names, output::table},
     ui::Printer,
 };
 
@@ -41,15 +41,12 @@ pub(super) async fn list(
         return Ok(());
     }
     retained.sort_by_cached_key(|entry| (entry.origin() != current_namespace, original_secret(entry)));
-    let mut lines = vec![Vec::from(
-        ["ORIGIN", "LAST WORKSPACE", "ENCRYPTED", "COMMAND"].map(str::to_owned),
-    )];
-    lines.extend(
-        retained
-            .iter()
-            .map(|entry| row(entry, workspace.map(|name| (current_namespace, name)))),
-    );
-    printer.result(&align(&lines));
+    let target = workspace.map(|name| (current_namespace, name));
+    let rows = retained.iter().map(|entry| row(entry, target));
+    printer.result(&table(
+        &["ORIGIN", "LAST WORKSPACE", "ENCRYPTED", "COMMAND"],
+        rows,
+    ));
     Ok(())
 }
 

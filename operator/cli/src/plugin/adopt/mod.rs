@@ -186,12 +186,8 @@ async fn is_terminating(client: &Client, name: &str) -> anyhow::Result<bool> {
 
 /// The keys with which the operator will read the state.
 async fn keyring(client: &Client, workspace: &Workspace) -> anyhow::Result<Keyring> {
-    let Some(encryption) = workspace
-        .spec
-        .state
-        .as_ref()
-        .and_then(|state| state.encryption.as_ref())
-    else {
+    let state = workspace.spec.state.as_ref();
+    let Some(encryption) = state.and_then(|state| state.encryption.as_ref()) else {
         return Ok(Keyring::default());
     };
     let name = &encryption.secret_ref.name;

@@ -228,11 +228,9 @@ impl Backend {
         };
         let mut values = module.backend_arguments.clone();
         values.extend(assignments(checkout, &self.files)?);
-        values.extend(
-            self.settings
-                .iter()
-                .map(|(name, value)| (name.clone(), Some(value.clone()))),
-        );
+        for (name, value) in &self.settings {
+            values.insert(name.clone(), Some(value.clone()));
+        }
         // An empty value removes the argument.
         values.retain(|_, value| value.as_deref() != Some(""));
 

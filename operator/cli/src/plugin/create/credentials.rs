@@ -9,7 +9,11 @@ use kube::{Api, Client};
 use serde_json::{Value as Json, json};
 
 use super::module::RootModule;
-use crate::plugin::{cluster::api_error, generated::compact, names};
+use crate::plugin::{
+    cluster::api_error,
+    generated::{compact, is_variable_name},
+    names,
+};
 
 /// The provider, the backend, and the prefix of their environment variables.
 const CLOUDS: [(&str, &str, &str); 3] = [
@@ -49,19 +53,14 @@ impl CredentialArgs {
         &mut self,
         client: impl Future<Output = anyhow::Result<Client>>,
     ) -> anyhow::Result<()> {
-        let incomplete = Vec::from_iter(
-            self.env_from
-                .iter_mut()
-                .filter(|option| names::parse(option).is_ok()),
-        );
+        let options = self.env_from.iter_mut();
+        let incomplete = Vec::from_iter(options.filter(|option| names::parse(option).is_ok()));
         if incomplete.is_empty() {
             return Ok(());
         }
         let client = client.await?;
-        let (api, namespace) = (
-            Api::<Secret>::default_namespaced(client.clone()),
-            client.default_namespace(),
-        );
+        let api = Api::<Secret>::default_namespaced(client.clone());
+        let namespace = client.default_namespace();
         for name in incomplete {
             let secret = api.get(name).await.map_err(api_error).with_context(|| {
                 format!("Failed to read the keys of Secret \"{namespace}/{name}\" (create it, or list them without reading it: \
@@ -142,13 +141,6 @@ impl CredentialArgs {
              variables, or --provider-config."))
             .collect()
     }
-}
-
-fn is_variable_name(name: &str) -> bool {
-    name.starts_with(|first: char| !first.is_ascii_digit())
-        && name
-            .bytes()
-            .all(|byte| byte.is_ascii_alphanumeric() || byte == b'_')
 }
 
 /// Whether a value has a URL with a user, query or fragment, a private key, or the external ID of an AWS role.

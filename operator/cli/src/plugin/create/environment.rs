@@ -73,10 +73,8 @@ impl Environment {
     /// Files outside the module's directory may belong to another module, so they are named but never selected.
     fn note_outside_files(&self, checkout: &Checkout, module: &RootModule, notes: &mut Vec<String>) {
         let (mut variables, mut backends) = (Vec::new(), Vec::new());
-        for file in candidates(&checkout.tracked)
-            .into_iter()
-            .filter(|file| is_outside(file))
-        {
+        let files = candidates(&checkout.tracked).into_iter();
+        for file in files.filter(|file| is_outside(file)) {
             // An invalid file of another stack is not an error of this one.
             let assigned = assignments(checkout, [&file]).unwrap_or_default();
             if is_backend_file(&file) && backend::selects_state(module, &assigned) {
@@ -85,30 +83,15 @@ impl Environment {
                 variables.push(file);
             }
         }
-        for (is_unselected, files, subject, option) in [
-            (
-                self.variable_files.is_empty(),
-                variables,
-                "its variables",
-                "--var-file",
-            ),
-            (
-                self.backend.is_empty(),
-                backends,
+        if self.variable_files.is_empty() && !variables.is_empty() {
+            notes.push(unused_files_note(&variables, "its variables", "--var-file"));
+        }
+        if self.backend.is_empty() && !backends.is_empty() {
+            notes.push(unused_files_note(
+                &backends,
                 "the location of a state",
                 "--backend-config",
-            ),
-        ] {
-            if is_unselected && !files.is_empty() {
-                let mut listed = files[..files.len().min(MAX_LISTED_FILES)].join(", ");
-                if files.len() > MAX_LISTED_FILES {
-                    listed = format!("{listed} and {} more", files.len() - MAX_LISTED_FILES);
-                }
-                notes.push(format!(
-                    "Unused files outside the module set {subject}: {listed}. Pass {option} for each one \
-                     that this stack uses."
-                ));
-            }
+            ));
         }
     }
 
@@ -170,6 +153,17 @@ impl Environment {
         }
         Ok(())
     }
+}
+
+fn unused_files_note(files: &[String], subject: &str, option: &str) -> String {
+    let mut listed = files[..files.len().min(MAX_LISTED_FILES)].join(", ");
+    if files.len() > MAX_LISTED_FILES {
+        listed = format!("{listed} and {} more", files.len() - MAX_LISTED_FILES);
+    }
+    format!(
+        "Unused files outside the module set {subject}: {listed}. Pass {option} for each one that this \
+         stack uses."
+    )
 }
 
 fn selected_workspace(checkout: &Checkout) -> Option<String> {

@@ -37,12 +37,9 @@ impl RootModule {
         dialect: Option<Dialect>,
         notes: &mut Vec<String>,
     ) -> anyhow::Result<Self> {
+        let is_own_config = |file: &String| !file.contains('/') && is_config(file, Dialect::OpenTofu);
         ensure!(
-            !checkout.tracked.contains("terragrunt.hcl")
-                || checkout
-                    .tracked
-                    .iter()
-                    .any(|file| !file.contains('/') && is_config(file, Dialect::OpenTofu)),
+            !checkout.tracked.contains("terragrunt.hcl") || checkout.tracked.iter().any(is_own_config),
             "Ashlar does not read terragrunt.hcl. Pass the directory of the module that it refers to."
         );
         let mut files = read_config(&checkout.directory, Dialect::OpenTofu)?;
@@ -66,38 +63,23 @@ impl RootModule {
             );
         }
         // Only this dialect retains the arguments.
-        let arguments = read_root(&files, Dialect::OpenTofu, &mut Sources::new())
-            .0
-            .backend_arguments;
-        let required = module
-            .variables
-            .values()
-            .filter(|variable| variable.default.is_none());
+        let (as_opentofu, _) = read_root(&files, Dialect::OpenTofu, &mut Sources::new());
+        let mut backend_arguments = Assignments::new();
+        for argument in as_opentofu.backend_arguments.iter() {
+            let (value, diags) = evaluate_constant(&argument.expr);
+            let text = text_of(&value).filter(|_| !diags.has_errors());
+            backend_arguments.insert(argument.name.name.to_string(), text);
+        }
+        let variables = || module.variables.values();
+        let required = variables().filter(|variable| variable.default.is_none());
+        let declared = module.required_providers.keys().map(ToString::to_string);
         let configured = module.providers.keys().map(|provider| provider.name.to_string());
         Ok(Self {
             dialect,
             backend: backend_type(&files, dialect),
-            backend_arguments: arguments
-                .iter()
-                .map(|argument| {
-                    let (value, diags) = evaluate_constant(&argument.expr);
-                    (
-                        argument.name.name.to_string(),
-                        text_of(&value).filter(|_| !diags.has_errors()),
-                    )
-                })
-                .collect(),
-            providers: module
-                .required_providers
-                .keys()
-                .map(ToString::to_string)
-                .chain(configured)
-                .collect(),
-            variables: module
-                .variables
-                .values()
-                .map(|variable| variable.name.to_string())
-                .collect(),
+            backend_arguments,
+            providers: declared.chain(configured).collect(),
+            variables: variables().map(|variable| variable.name.to_string()).collect(),
             required_variables: required.map(|variable| variable.name.to_string()).collect(),
         })
     }
@@ -110,25 +92,19 @@ impl RootModule {
     ) -> anyhow::Result<Vec<String>> {
         let automatic = checkout.tracked.iter().filter(|file| is_automatic(file));
         let assigned = assignments(checkout, automatic.chain(files))?;
-        Ok(self
-            .required_variables
-            .iter()
-            .filter(|name| !assigned.contains_key(*name))
-            .cloned()
-            .collect())
+        let mut unset = self.required_variables.clone();
+        unset.retain(|name| !assigned.contains_key(name));
+        Ok(unset)
     }
 }
 
 fn detect_dialect(checkout: &Checkout, files: &Files) -> Dialect {
     let is_valid = |dialect| !read_root(files, dialect, &mut Sources::new()).1.has_errors();
+    let lock_file = checkout.read(LOCK_FILE).unwrap_or_default();
+    let is_version_file = |file: &String| file.trim_start_matches("../") == ".opentofu-version";
     let is_opentofu = files.iter().any(|(name, _)| !is_config(name, Dialect::Terraform))
-        || checkout
-            .read(LOCK_FILE)
-            .is_ok_and(|text| text.contains("\"registry.opentofu.org/"))
-        || checkout
-            .tracked
-            .iter()
-            .any(|file| file.trim_start_matches("../") == ".opentofu-version")
+        || lock_file.contains("\"registry.opentofu.org/")
+        || checkout.tracked.iter().any(is_version_file)
         || (!is_valid(Dialect::Terraform) && is_valid(Dialect::OpenTofu));
     if is_opentofu {
         Dialect::OpenTofu

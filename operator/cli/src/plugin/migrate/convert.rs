@@ -50,34 +50,25 @@ pub(super) fn convert(object: &Json, dialect: Dialect) -> Result<Migration, Vec<
     let root_module = source["path"].as_str().unwrap_or_default();
     let variable_files = variables::files(&mut spec, root_module, &variables, &mut report);
     let pod = runner_pod::map(&mut spec, &mut report);
-    let dialect = match dialect {
-        Dialect::Terraform => "Terraform",
-        Dialect::OpenTofu => "OpenTofu",
-    };
+    let interval = duration(&mut spec, "interval", 30, &mut report);
+    let retry_interval = duration(&mut spec, "retryInterval", 1, &mut report);
+    let plan = plan(&mut spec, &mut report);
+    let depends_on = dependencies::depends_on(&mut spec, namespace, &mut report);
     let mapped = compact([
         ("mode", json!("PlanOnly")),
         ("suspend", json!(state.is_elsewhere)),
-        ("dialect", json!(dialect)),
+        ("dialect", json!(dialect.name())),
         ("source", source),
         // The default suffix differs from the name if that ends in a number.
         ("state", json!({"secretSuffix": state.suffix})),
         ("terraformWorkspace", json!(state.workspace)),
-        (
-            "interval",
-            json!(duration(&mut spec, "interval", 30, &mut report)),
-        ),
-        (
-            "retryInterval",
-            json!(duration(&mut spec, "retryInterval", 1, &mut report)),
-        ),
-        ("plan", plan(&mut spec, &mut report)),
+        ("interval", json!(interval)),
+        ("retryInterval", json!(retry_interval)),
+        ("plan", plan),
         ("variables", json!(variables.named)),
         ("variablesFrom", json!(variables.from)),
         ("variableFiles", json!(variable_files)),
-        (
-            "dependsOn",
-            dependencies::depends_on(&mut spec, namespace, &mut report),
-        ),
+        ("dependsOn", depends_on),
         ("outputs", dependencies::outputs(&mut spec, &mut report)),
         ("env", json!(pod.env)),
         ("execution", pod.execution),

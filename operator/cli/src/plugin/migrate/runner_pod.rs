@@ -6,7 +6,7 @@ use super::{
     fields::{Fields, Report},
     variables::upsert,
 };
-use crate::plugin::generated::{compact, is_empty};
+use crate::plugin::generated::{compact, is_empty, is_variable_name};
 
 /// Prefixes of the variables that configure the Terraform or OpenTofu binary.
 const CLI_VARIABLES: [&str; 6] = [
@@ -76,29 +76,15 @@ fn env_entry(mut variable: Fields, report: &mut Report) -> Option<Json> {
         }),
         _ if !is_variable_name(&name) => Err("use a name of letters, digits and underscores."),
         None => Ok(json!({"name": name, "value": value})),
-        Some(source)
-            if source
-                .get("secretKeyRef")
-                .or(source.get("configMapKeyRef"))
-                .is_some() =>
-        {
+        Some(source) if source.get("secretKeyRef").is_some() || source.get("configMapKeyRef").is_some() => {
             Ok(json!({"name": name, "valueFrom": source}))
         }
         Some(_) => Err("only Secret and ConfigMap keys can be referenced. Set a literal value in spec.env."),
     };
-    let entry = entry.map_err(|advice| {
-        report.note(
-            &format!("{} ({name})", variable.path),
-            format!("not mapped: {advice}"),
-        )
-    });
+    if let Err(advice) = entry {
+        let path = format!("{} ({name})", variable.path);
+        report.note(&path, format!("not mapped: {advice}"));
+    }
     variable.finish(report);
     entry.ok()
-}
-
-fn is_variable_name(name: &str) -> bool {
-    !name.starts_with(|first: char| first.is_ascii_digit())
-        && name
-            .bytes()
-            .all(|byte| byte.is_ascii_alphanumeric() || byte == b'_')
 }

@@ -33,20 +33,16 @@ pub(in crate::plugin) async fn run(
     previews.check_digests(&candidates, &args.digest, args.yes)?;
     let user = current_user(&client).await?;
     let mut objects = Vec::new();
-    for Candidate {
-        workspace,
-        entry,
-        plan,
-    } in &candidates
-    {
-        let pull_request = Some(&previews.object);
+    for candidate in &candidates {
+        let Candidate { entry, plan, .. } = candidate;
+        let (pull_request, basis) = (Some(&previews.object), Some(&plan.basis));
         let mut object = approval::new(
-            workspace,
+            candidate.workspace,
             pull_request,
             &user,
             decision,
             &plan.digest,
-            Some(&plan.basis),
+            basis,
         );
         object.spec.comment.clone_from(&args.comment);
         // A missing permission is reported before the review, and before any decision is recorded.
@@ -92,18 +88,13 @@ async fn review(
     yes: bool,
     printer: &Printer,
 ) -> anyhow::Result<()> {
-    for Candidate {
-        workspace,
-        entry,
-        plan,
-    } in candidates
-    {
-        if yes && plan.diff.is_none() {
+    for candidate in candidates {
+        if yes && candidate.plan.diff.is_none() {
             continue;
         }
-        let diff = read_diff(client, entry, plan).await?;
+        let diff = read_diff(client, candidate.entry, candidate.plan).await?;
         if !yes {
-            print_titled(previews, workspace, entry, &diff, printer);
+            print_titled(previews, candidate.workspace, candidate.entry, &diff, printer);
         }
     }
     match candidates {

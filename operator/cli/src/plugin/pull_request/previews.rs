@@ -47,13 +47,9 @@ impl Previews {
     /// The users whose latest decision on the plan with this digest is `decision`.
     pub(super) fn users(&self, digest: &str, decision: ApprovalDecision) -> Vec<&str> {
         let own = self.decisions.iter().filter(|spec| spec.digest == digest);
-        let latest = BTreeMap::from_iter(own.map(|spec| (&*spec.approver, spec.decision)));
-        Vec::from_iter(
-            latest
-                .into_iter()
-                .filter(|(_, own)| *own == decision)
-                .map(|(user, _)| user),
-        )
+        let mut latest = BTreeMap::from_iter(own.map(|spec| (&*spec.approver, spec.decision)));
+        latest.retain(|_, own| *own == decision);
+        latest.into_keys().collect()
     }
 
     pub(super) fn number(&self) -> i64 {
@@ -141,12 +137,9 @@ impl Previews {
             PreviewPhase::Failed => format!("{preview} failed."),
         };
         text.extend(entry.reason.iter().map(|reason| format!(" {reason}:")));
-        text.extend(
-            entry
-                .message
-                .iter()
-                .map(|message| format!(" {}", message.trim_end())),
-        );
+        if let Some(message) = &entry.message {
+            text += &format!(" {}", message.trim_end());
+        }
         if let Some(run) = entry.run.as_ref().filter(|_| entry.phase == PreviewPhase::Failed) {
             text += &format!(
                 "\nTo see the log of Run {run}, run: kubectl ashlar logs {name} {}",

@@ -90,12 +90,8 @@ pub(in crate::plugin) async fn run(client: Client, args: &Args, printer: &Printe
 async fn copy_once(transfer: &Transfer<'_>, workspace: &Workspace) -> anyhow::Result<()> {
     let (name, is_plan_only) = (workspace.name_any(), workspace.spec.mode == Mode::PlanOnly);
     if has_state(workspace) {
-        let is_copy = transfer
-            .find(workspace, |phase| {
-                matches!(phase, OperationPhase::Running | OperationPhase::Succeeded)
-            })
-            .await?
-            .is_some();
+        let has_started = |phase| matches!(phase, OperationPhase::Running | OperationPhase::Succeeded);
+        let is_copy = transfer.find(workspace, has_started).await?.is_some();
         ensure!(
             is_copy || !is_plan_only,
             "Workspace {name:?} already has a state in its Secret, which a cut-over never replaces. To \
@@ -109,25 +105,21 @@ async fn copy_once(transfer: &Transfer<'_>, workspace: &Workspace) -> anyhow::Re
              pass to `terraform init`."
         );
     }
-    let plan = workspace.status.as_ref().and_then(|status| status.plan.as_ref());
-    match plan {
-        _ if !is_plan_only => {}
-        Some(plan) if plan.operation.is_some() || plan.standing != Standing::Pending => {}
-        Some(plan) => transfer.warn(
-            workspace,
-            &format!(
-                "The latest plan has changes ({}). After the cut-over, spec.approval decides whether they \
+    let warning = match workspace.status.as_ref().and_then(|status| status.plan.as_ref()) {
+        _ if !is_plan_only => None,
+        Some(plan) if plan.operation.is_some() || plan.standing != Standing::Pending => None,
+        Some(plan) => Some(format!(
+            "The latest plan has changes ({}). After the cut-over, spec.approval decides whether they \
              are applied.",
-                plan.summary.text
-            ),
-        )?,
-        None => transfer.warn(
-            workspace,
-            &format!(
-                "No plan shows that the configuration matches the state. {}",
-                cluster::describe(workspace)
-            ),
-        )?,
+            plan.summary.text
+        )),
+        None => Some(format!(
+            "No plan shows that the configuration matches the state. {}",
+            cluster::describe(workspace)
+        )),
+    };
+    if let Some(warning) = warning {
+        transfer.warn(workspace, &warning)?;
     }
     if has_state(workspace) {
         transfer.printer.note("The Workspace already has its state.");
@@ -213,14 +205,9 @@ async fn patch(client: &Client, workspace: &Workspace, edit: &Json, dry_run: boo
 
 /// Waits for the first plan and the first write to the replica, and prints their results.
 async fn report(transfer: &Transfer<'_>, name: &str) -> anyhow::Result<()> {
-    let Transfer {
-        client,
-        args,
-        printer,
-        ..
-    } = *transfer;
+    let (client, timeout, printer) = (transfer.client, transfer.args.timeout, transfer.printer);
     let replica = |workspace: &Workspace| workspace.status.as_ref()?.replica.clone();
-    let workspace = cluster::wait_until(client, name, args.timeout, printer, |workspace| {
+    let workspace = cluster::wait_until(client, name, timeout, printer, |workspace| {
         !cluster::is_working(workspace)
             && replica(workspace).is_none_or(|replica| replica.phase != ReplicaPhase::Pending)
     })

@@ -90,23 +90,15 @@ pub(crate) fn from_event(event: &Event) -> Option<Message> {
     let (text, kind, hook) = match event {
         Event::Started { task, known_by } => {
             let mut hook = json!({ "resource": address(&task.address) });
-            if task.activity == Activity::Refresh {
-                let id = add_id(known_by.as_ref(), &mut hook);
-                (
-                    format!("{}: Refreshing state...{id}", task.address),
-                    "refresh_start",
-                    hook,
-                )
+            let id = add_id(known_by.as_ref(), &mut hook);
+            let (verb, kind) = if task.activity == Activity::Refresh {
+                ("Refreshing state", "refresh_start")
             } else {
                 let wording = wording(task.activity)?;
                 hook["action"] = wording.action.into();
-                let id = add_id(known_by.as_ref(), &mut hook);
-                (
-                    format!("{}: {}...{id}", task.address, wording.verb),
-                    wording.kinds.start,
-                    hook,
-                )
-            }
+                (wording.verb, wording.kinds.start)
+            };
+            (format!("{}: {verb}...{id}", task.address), kind, hook)
         }
         Event::Completed {
             task,

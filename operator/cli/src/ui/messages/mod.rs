@@ -10,7 +10,7 @@ mod plan;
 use ashlar_addr::{ActionInstance, InstanceKey, ResourceInstance};
 use ashlar_runner::Counts;
 use ashlar_state::State;
-use ashlar_value::json;
+use ashlar_value::{Value, json};
 use serde_json::{Map, Value as Json, json};
 
 pub(crate) use self::{
@@ -25,27 +25,33 @@ pub(crate) fn summary(counts: Counts, destroy: bool, text: &str) -> Message {
         "add": counts.created, "change": counts.updated, "import": counts.imported, "remove": counts.destroyed,
         "action_invocation": counts.invoked, "operation": if destroy { "destroy" } else { "apply" },
     });
-    Message::info(
-        text.trim().to_owned(),
-        "change_summary",
-        json!({ "changes": fields }),
-    )
+    change_summary(text.trim().to_owned(), fields)
+}
+
+fn change_summary(text: String, counts: Json) -> Message {
+    Message::info(text, "change_summary", json!({ "changes": counts }))
 }
 
 /// The outputs of a state. Sensitive values are omitted.
 pub(crate) fn outputs(state: &State) -> Message {
     let entries = state.outputs.iter().map(|(name, output)| {
-        let ty = output.value.ty();
-        let mut fields = json!({ "sensitive": output.sensitive, "type": json::type_to_json(&ty) });
+        let ty = json::type_to_json(&output.value.ty());
+        let mut fields = json!({ "sensitive": output.sensitive, "type": ty });
         if !output.sensitive
-            && let Ok(encoded) = json::encode(&output.value, &ty)
-            && let Ok(value) = serde_json::from_slice::<Json>(&encoded)
+            && let Ok(value) = value_json(&output.value)
         {
             fields["value"] = value;
         }
         (name.to_string(), fields)
     });
     outputs_message(entries.collect())
+}
+
+/// Converts a known, unmarked value to JSON, without its type.
+pub(crate) fn value_json(value: &Value) -> anyhow::Result<Json> {
+    let encoded = json::encode(value, &value.ty())
+        .map_err(|error| anyhow::anyhow!("Failed to encode the output as JSON: {}", error.message))?;
+    Ok(serde_json::from_slice(&encoded)?)
 }
 
 fn outputs_message(outputs: Map<String, Json>) -> Message {

@@ -7,7 +7,7 @@ use ashlar_plan::{
 };
 use serde_json::{Map, Value as Json, json};
 
-use super::{action_address, address, outputs_message};
+use super::{action_address, address, change_summary, outputs_message};
 use crate::ui::Message;
 
 /// Returns messages for drift, changes, action invocations, deferrals, totals and outputs, in that order.
@@ -60,11 +60,7 @@ pub(crate) fn from_plan(plan: &Plan) -> Vec<Message> {
         "add": counts.add, "change": counts.change, "import": counts.import, "remove": counts.destroy,
         "action_invocation": counts.invoke, "operation": "plan",
     });
-    messages.push(Message::info(
-        format!("Plan: {counts}"),
-        "change_summary",
-        json!({ "changes": fields }),
-    ));
+    messages.push(change_summary(format!("Plan: {counts}"), fields));
     let outputs: Map<String, Json> = plan
         .outputs
         .iter()
