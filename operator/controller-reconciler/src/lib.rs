@@ -7,7 +7,7 @@
 //! | [`policy`] | Finds the PlanPolicies, approvals, authors and reviews that apply to a plan |
 //! | [`cluster`] | Kubernetes API access |
 //!
-//! A module imports only modules below it in this table, and `pattern`.
+//! A module imports only modules below it in this table.
 //!
 //! This crate is internal to the operator. Its API can change in any release.
 
@@ -17,7 +17,6 @@
 )]
 
 pub mod cluster;
-mod pattern;
 pub mod policy;
 pub mod resolve;
 pub mod workspace;

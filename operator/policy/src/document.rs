@@ -15,7 +15,7 @@ use crate::{
         Variable,
         value::{Contents, Value, absent, attributes, list, object, plain},
     },
-    names::is_match,
+    names::matches_any,
 };
 
 /// The built-in variables. `change` is defined only for a rule that selects changes.
@@ -124,14 +124,10 @@ impl Change {
         actions.extend(resource.get("previous_address").map(|_| ChangeAction::Move));
         // Mask a value both before and after the change if either is sensitive, because they are often equal.
         let sensitive = [&change["before_sensitive"], &change["after_sensitive"]];
+        let unknown = &change["after_unknown"];
         let values = [
             attributes("change.before", &change["before"], &Json::Null, sensitive),
-            attributes(
-                "change.after",
-                &change["after"],
-                &change["after_unknown"],
-                sensitive,
-            ),
+            attributes("change.after", &change["after"], unknown, sensitive),
         ];
         (!actions.is_empty()).then(|| Self::new(resource, &resource["mode"], actions, values))
     }
@@ -141,28 +137,15 @@ impl Change {
         resource["cause"] = json!("Missing");
         let sensitive = [&change["before_sensitive"]; 2];
         let before = attributes("change.before", &change["before"], &Json::Null, sensitive);
-        Self::new(
-            &resource,
-            &drift["mode"],
-            vec![ChangeAction::Forget],
-            [before, plain(&Json::Null)],
-        )
+        let values = [before, plain(&Json::Null)];
+        Self::new(&resource, &drift["mode"], vec![ChangeAction::Forget], values)
     }
 
     fn of_action(action: &Json) -> Self {
-        let sensitive = [&action["config_sensitive"]; 2];
-        let after = attributes(
-            "change.after",
-            &action["config_values"],
-            &action["config_unknown"],
-            sensitive,
-        );
-        Self::new(
-            action,
-            &json!("action"),
-            vec![ChangeAction::Invoke],
-            [plain(&Json::Null), after],
-        )
+        let (config, unknown) = (&action["config_values"], &action["config_unknown"]);
+        let after = attributes("change.after", config, unknown, [&action["config_sensitive"]; 2]);
+        let values = [plain(&Json::Null), after];
+        Self::new(action, &json!("action"), vec![ChangeAction::Invoke], values)
     }
 
     fn new(json: &Json, mode: &Json, actions: Vec<ChangeAction>, [before, after]: [Value; 2]) -> Self {
@@ -192,7 +175,7 @@ impl Change {
     }
 
     pub(crate) fn is_selected(&self, ChangeSelector { types, actions }: &ChangeSelector) -> bool {
-        (types.is_empty() || types.iter().any(|pattern| is_match(pattern, &self.ty)))
+        (types.is_empty() || matches_any(types, &self.ty))
             && (actions.is_empty() || actions.iter().any(|action| self.actions.contains(action)))
     }
 }

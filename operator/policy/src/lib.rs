@@ -21,7 +21,7 @@ mod windows;
 
 pub use approvals::{Authors, Review, Shortfall, Tally, tally};
 pub use expression::NameKind;
-pub use names::RuleName;
+pub use names::{RuleName, matches_any};
 pub use rules::{Rules, needs_masked_value, validate};
 pub use selector::{covers, selector_warnings, selects};
 pub use windows::{Closure, closure, window_mistakes};

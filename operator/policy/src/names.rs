@@ -65,8 +65,12 @@ impl RuleName<'_> {
     }
 }
 
-/// A final `*` in the pattern matches any suffix.
-pub(crate) fn is_match(pattern: &str, name: &str) -> bool {
+/// Whether one of the patterns matches `name`. A final `*` in a pattern matches any suffix.
+pub fn matches_any(patterns: &[String], name: &str) -> bool {
+    patterns.iter().any(|pattern| is_match(pattern, name))
+}
+
+fn is_match(pattern: &str, name: &str) -> bool {
     match pattern.strip_suffix('*') {
         Some(prefix) => name.starts_with(prefix),
         None => name == pattern,

@@ -210,23 +210,18 @@ impl Rules {
 
 /// Returns the mistakes in a policy that do not depend on a plan.
 pub fn validate(policy: &PlanPolicySpec) -> Vec<String> {
-    let rules = Rules::new([("", policy)], &Approval::default())
-        .mistakes()
-        .into_iter();
-    let misplaced = policy
-        .rules
-        .iter()
-        .filter(|rule| rule.require.is_some() && rule.effect != RuleEffect::RequireApproval);
-    let rules = rules.chain(misplaced.map(|rule| {
-        format!(
-            "rule {}: require is allowed only with the effect RequireApproval",
-            rule.name
-        )
-    }));
-    rules
-        .chain(windows::window_mistakes(&policy.apply_windows))
-        .chain(selector::covers(policy, &Default::default()).err())
-        .collect()
+    let mut mistakes = Rules::new([("", policy)], &Approval::default()).mistakes();
+    for rule in &policy.rules {
+        if rule.require.is_some() && rule.effect != RuleEffect::RequireApproval {
+            mistakes.push(format!(
+                "rule {}: require is allowed only with the effect RequireApproval",
+                rule.name
+            ));
+        }
+    }
+    mistakes.extend(windows::window_mistakes(&policy.apply_windows));
+    mistakes.extend(selector::covers(policy, &Default::default()).err());
+    mistakes
 }
 
 /// Whether the result is inconclusive because the expression needs a masked value.
@@ -263,10 +258,8 @@ fn evaluate_rule(rule: &PolicyRule, document: &Document, cost_limit: u64) -> Opt
     let evaluator = Evaluator::new(cost_limit);
     let (mut matches, mut first_error) = (Vec::new(), None);
     for change in subjects {
-        match (
-            evaluator.evaluate(&expression, &document.variables(change)),
-            change,
-        ) {
+        let outcome = evaluator.evaluate(&expression, &document.variables(change));
+        match (outcome, change) {
             (Ok(false), _) => {}
             (Ok(true), None) => return Some(Finding::Matched(Vec::new())),
             (Ok(true), Some(change)) => matches.push(change.address.clone()),

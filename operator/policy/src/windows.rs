@@ -150,21 +150,15 @@ impl<'a> Window<'a> {
 
     /// The end of the latest occurrence, if it contains `time`.
     fn active_until(&self, time: Timestamp) -> Option<Timestamp> {
-        self.starts_around(time)?
-            .0
-            .checked_add(self.duration)
-            .ok()
-            .filter(|end| *end > time)
+        let (start, _) = self.starts_around(time)?;
+        start.checked_add(self.duration).ok().filter(|end| *end > time)
     }
 
     /// The last start up to `time`, and the first one after it.
     fn starts_around(&self, time: Timestamp) -> Option<(Timestamp, Timestamp)> {
-        if let Some(known) = self
-            .starts
-            .get()
-            .filter(|(last, next)| (*last..*next).contains(&time))
-        {
-            return Some(known);
+        let known = self.starts.get();
+        if known.is_some_and(|(last, next)| (last..next).contains(&time)) {
+            return known;
         }
         let time = self.whole_second(time)?;
         let last = self.cron.find_previous_occurrence(&time, true).ok()?;

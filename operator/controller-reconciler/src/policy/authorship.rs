@@ -12,12 +12,10 @@ use ashlar_controller_model::{
     request::plan_kind,
     state_record::{MAX_REQUESTERS, StateRecord, add_requester},
 };
-use ashlar_policy::Authors;
+use ashlar_policy::{Authors, matches_any};
 use ashlar_store::kube::WorkspaceKeys;
 use kube::ResourceExt;
 use serde_json::json;
-
-use crate::pattern::matches_any;
 
 /// The size limit of `status.authorship.authors`.
 const MAX_AUTHORS: usize = 32;

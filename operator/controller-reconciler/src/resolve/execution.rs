@@ -2,8 +2,7 @@
 
 use ashlar_api::{Execution, ExecutionMode, WorkspaceSpec};
 use ashlar_controller_model::{inputs::InputError, quantity::tiny_sizes};
-
-use crate::pattern::matches_any;
+use ashlar_policy::matches_any;
 
 /// Whether Workspaces may or must execute as Jobs.
 #[derive(clap::ValueEnum, Clone, Copy, Debug, Default, PartialEq, Eq)]

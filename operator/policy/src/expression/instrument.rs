@@ -136,11 +136,8 @@ impl Visitor {
 
     fn call(&mut self, call: &mut CallExpr) -> Result<(), String> {
         let name = call.func_name.as_str();
-        if name
-            .chars()
-            .all(|letter| letter.is_ascii_alphanumeric() || "._".contains(letter))
-            && !FUNCTIONS.contains(&name)
-        {
+        let is_name_part = |letter: char| letter.is_ascii_alphanumeric() || "._".contains(letter);
+        if name.chars().all(is_name_part) && !FUNCTIONS.contains(&name) {
             return Err(format!(
                 "there is no function {name:?}; use one of {}",
                 FUNCTIONS.join(", ")
@@ -150,11 +147,7 @@ impl Visitor {
             .args
             .iter()
             .any(|argument| argument.expr == Expr::Literal(LiteralValue::Null));
-        let operands = call
-            .target
-            .iter_mut()
-            .map(|target| &mut **target)
-            .chain(&mut call.args);
+        let operands = call.target.as_deref_mut().into_iter().chain(&mut call.args);
         let mut accumulates = false;
         for (index, operand) in operands.enumerate() {
             accumulates |= is_accumulator(operand);

@@ -117,12 +117,8 @@ pub(crate) fn attributes(path: &str, json: &Json, unknown: &Json, sensitive: [&J
     }
     match json {
         Json::Array(items) => list(items.iter().enumerate().map(|(index, item)| {
-            attributes(
-                &format!("{path}[{index}]"),
-                item,
-                &unknown[index],
-                sensitive.map(|flags| &flags[index]),
-            )
+            let sensitive = sensitive.map(|flags| &flags[index]);
+            attributes(&format!("{path}[{index}]"), item, &unknown[index], sensitive)
         })),
         Json::Object(members) => {
             // An unknown attribute appears only in `unknown`.
@@ -130,10 +126,8 @@ pub(crate) fn attributes(path: &str, json: &Json, unknown: &Json, sensitive: [&J
             let omitted = omitted.filter(|(name, flag)| *flag == true && !members.contains_key(*name));
             object(members.iter().chain(omitted).map(|(name, _)| {
                 let sensitive = sensitive.map(|flags| &flags[name]);
-                (
-                    &**name,
-                    attributes(&format!("{path}.{name}"), &json[name], &unknown[name], sensitive),
-                )
+                let value = attributes(&format!("{path}.{name}"), &json[name], &unknown[name], sensitive);
+                (&**name, value)
             }))
         }
         _ => plain(json),

@@ -11,8 +11,9 @@ use ashlar_api::{
     RunPhase, StateStatus, Workspace, WorkspaceSpec, WorkspaceStatus,
 };
 use ashlar_controller_model::workspace_ref::WorkspaceRef;
+use ashlar_policy::matches_any;
 
-use crate::{cluster::service_accounts::wants_kubeconfig, pattern::matches_any};
+use crate::cluster::service_accounts::wants_kubeconfig;
 
 /// The types of the providers that read `KUBE_CONFIG_PATH`.
 const KUBERNETES_PROVIDERS: [&str; 3] = ["kubernetes", "helm", "kubectl"];
