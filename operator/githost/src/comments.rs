@@ -6,7 +6,13 @@ use jiff::Timestamp;
 use serde::Deserialize;
 use serde_json::json;
 
-use crate::{action::Access, error::Result, model::Comment, secret::Identity, session::Session};
+use crate::{
+    action::{Access, Action},
+    error::Result,
+    model::Comment,
+    secret::Identity,
+    session::Session,
+};
 
 /// The author of our own comments.
 pub(crate) enum OwnUser {
@@ -64,10 +70,7 @@ pub(crate) async fn find(
     own: &OwnUser,
     marker: &str,
 ) -> Result<Option<Comment>> {
-    let action = session.action(
-        Access::Comments,
-        &format!("list the comments on pull request {number} of"),
-    );
+    let action = action(session, "list the comments", number);
     let path = collection_path(session, number);
     let path = match session.provider {
         // Gitea returns all comments in one response.
@@ -79,26 +82,20 @@ pub(crate) async fn find(
 }
 
 pub(crate) async fn get(session: &Session, number: i64, id: i64) -> Result<Option<Comment>> {
-    let action = session.action(
-        Access::Comments,
-        &format!("read the comment on pull request {number} of"),
-    );
+    let action = action(session, "read the comment", number);
     let reply = session.get(&action, &item_path(session, number, id)).await?;
     Ok(reply.optional::<WireComment>()?.map(Comment::from))
 }
 
 pub(crate) async fn create(session: &Session, number: i64, text: &str) -> Result<Comment> {
-    let action = session.action(Access::Comments, &format!("comment on pull request {number} of"));
+    let action = action(session, "comment", number);
     let (path, body) = (collection_path(session, number), json!({"body": text}));
     let reply = session.write(&action, Method::POST, &path, &body).await?;
     reply.json::<WireComment>().map(Comment::from)
 }
 
 pub(crate) async fn edit(session: &Session, number: i64, id: i64, text: &str) -> Result<Option<Comment>> {
-    let action = session.action(
-        Access::Comments,
-        &format!("edit the comment on pull request {number} of"),
-    );
+    let action = action(session, "edit the comment", number);
     let method = if session.provider == GitProvider::GitLab {
         Method::PUT
     } else {
@@ -111,6 +108,10 @@ pub(crate) async fn edit(session: &Session, number: i64, id: i64, text: &str) ->
         comment.updated_at = comment.updated_at.max(reply.host_time());
         comment.into()
     }))
+}
+
+fn action(session: &Session, verb: &str, number: i64) -> Action {
+    session.action(Access::Comments, &format!("{verb} on pull request {number} of"))
 }
 
 fn collection_path(session: &Session, number: i64) -> String {

@@ -58,17 +58,14 @@ impl Host {
         struct Repository {
             default_branch: Option<String>,
         }
-        let action = self
-            .session
-            .action(Access::Contents, "read the default branch of");
-        let repository: Repository = self.session.get(&action, "").await?.json()?;
+        let session = &self.session;
+        let action = session.action(Access::Contents, "read the default branch of");
+        let repository: Repository = session.get(&action, "").await?.json()?;
         // GitLab omits the branch if the token cannot read the code.
-        repository
-            .default_branch
-            .filter(|name| !name.is_empty())
-            .ok_or_else(|| {
-                action.with_requirement(action.error(HostErrorKind::Rejected, "The host reports none."))
-            })
+        let name = repository.default_branch.filter(|name| !name.is_empty());
+        name.ok_or_else(|| {
+            action.with_requirement(action.error(HostErrorKind::Rejected, "The host reports none."))
+        })
     }
 
     /// All open pull requests that have a head commit, ordered by number.
@@ -122,10 +119,8 @@ impl Host {
             return Ok(false);
         };
         let session = &self.session;
-        let action = session.action(
-            Access::Contents,
-            &format!("find commit {commit} in the history of"),
-        );
+        let description = format!("find commit {commit} in the history of");
+        let action = session.action(Access::Contents, &description);
         match session.provider {
             GitProvider::GitLab => gitlab::contains(session, &action, revision, &commit).await,
             GitProvider::Gitea => gitea::contains(session, &action, revision, &commit).await,
@@ -136,10 +131,8 @@ impl Host {
     /// Each user's latest approval or request for changes, unless it was dismissed. The host is always asked.
     pub async fn reviews(&self, number: i64) -> Result<Vec<HostReview>> {
         let session = &self.session;
-        let action = session.action(
-            Access::Requests,
-            &format!("list the reviews on pull request {number} of"),
-        );
+        let description = format!("list the reviews on pull request {number} of");
+        let action = session.action(Access::Requests, &description);
         match session.provider {
             GitProvider::GitLab => gitlab::reviews(session, &action, number).await,
             _ => github::reviews(session, &action, number).await,

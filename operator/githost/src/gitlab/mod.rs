@@ -78,10 +78,8 @@ pub(crate) async fn set_status(
     };
     let description = status.short_description(DESCRIPTION_CHARACTERS);
     let mut body = json!({"state": state, "name": status.context, "description": description});
-    if let Some(url) = status
-        .target_url
-        .as_ref()
-        .filter(|url| url.len() <= MAX_TARGET_URL_BYTES)
+    if let Some(url) = &status.target_url
+        && url.len() <= MAX_TARGET_URL_BYTES
     {
         body["target_url"] = url.as_str().into();
     }

@@ -61,11 +61,8 @@ impl Session {
 /// Both times are the host's, so the result does not depend on the local clock.
 fn usable_for(expires_at: Option<Timestamp>, now: Timestamp) -> Duration {
     let seconds = expires_at.map_or(LIFETIME_SECONDS, |time| time.as_second() - now.as_second());
-    Duration::from_secs(
-        (seconds - MARGIN_SECONDS)
-            .clamp(0, LIFETIME_SECONDS)
-            .unsigned_abs(),
-    )
+    let usable = (seconds - MARGIN_SECONDS).clamp(0, LIFETIME_SECONDS);
+    Duration::from_secs(usable.unsigned_abs())
 }
 
 #[cfg(test)]

@@ -30,11 +30,8 @@ pub(super) fn pause(response: &ApiResponse, now: Timestamp) -> Option<Duration> 
         .filter(|_| number("ratelimit-remaining") == Some(0) || (status == 429 && requested.is_none()));
     let is_limit = status == 429 || (status == 403 && mentions_rate_limit(&response.body));
     let delay = requested.max(github_reset).max(gitlab_reset);
-    Some(
-        delay
-            .or(is_limit.then_some(DEFAULT_PAUSE))?
-            .clamp(MIN_PAUSE, MAX_PAUSE),
-    )
+    let delay = delay.or(is_limit.then_some(DEFAULT_PAUSE))?;
+    Some(delay.clamp(MIN_PAUSE, MAX_PAUSE))
 }
 
 /// Only the message distinguishes GitHub's secondary rate limit from a missing permission.
