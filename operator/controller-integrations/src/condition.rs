@@ -2,26 +2,11 @@
 
 use ashlar_api::{Reason, escape_line};
 use ashlar_controller_model::{message::truncate, time::status_time};
+use ashlar_controller_reconciler::policy::Problem;
 use jiff::Timestamp;
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::Condition;
 
 const READY: &str = "Ready";
-
-/// Why an object is not ready.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Problem {
-    pub reason: Reason,
-    pub message: String,
-}
-
-impl Problem {
-    pub fn new(reason: Reason, message: impl Into<String>) -> Self {
-        Self {
-            reason,
-            message: message.into(),
-        }
-    }
-}
 
 /// The conditions that replace `before`. `health` is the message of a ready object, or its problem.
 pub(crate) fn conditions(

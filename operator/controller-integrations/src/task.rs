@@ -6,15 +6,14 @@ use ashlar_api::{InputKind, Reason};
 use ashlar_controller_model::{inputs::ObjectData, message::api_error};
 use ashlar_controller_reconciler::{
     cluster::{custom, objects},
+    policy::Problem,
     workspace::context::Context,
 };
 use ashlar_controller_runs::executor::preview::PreviewExecutor;
 use ashlar_sources::ApiClient;
-use kube::Resource;
+use kube::{Api, Resource, core::NamespaceResourceScope};
 use serde::de::DeserializeOwned;
 use tokio::sync::watch;
-
-use crate::condition::Problem;
 
 /// What all tasks of this process share.
 pub struct Services {
@@ -42,6 +41,16 @@ impl Task {
         &self.services.context
     }
 
+    /// Accesses the objects in the task's namespace, without the cache.
+    pub(crate) fn api<K: Resource<DynamicType = (), Scope = NamespaceResourceScope>>(&self) -> Api<K> {
+        Api::namespaced(self.context().client.clone(), &self.namespace)
+    }
+
+    /// Reads a Secret in the task's namespace. `field` is the reference in the spec.
+    pub(crate) async fn secret(&self, name: &str, field: &str) -> Result<ObjectData, Problem> {
+        self.services.secret(&self.namespace, name, field).await
+    }
+
     /// Waits until the object is edited or deleted, another replica owns it, or the operator shuts down.
     pub async fn stopped(&self) {
         // A dropped sender also stops the task.
@@ -67,10 +76,10 @@ impl Services {
                 Reason::InputMissing,
                 format!("Secret {name:?}, which {field} names, does not exist."),
             )),
-            Err(error) => Err(Problem::new(
-                Reason::Unreadable,
-                format!("Failed to read Secret {name:?}: {}.", api_error(&error)),
-            )),
+            Err(error) => Err(Problem::unreadable(format!(
+                "Failed to read Secret {name:?}: {}.",
+                api_error(&error)
+            ))),
         }
     }
 }

@@ -82,26 +82,19 @@ impl Facts {
         let source = status.source.as_ref();
         let unfetched = source.and_then(|source| source.failure.as_ref()?.revision.as_deref());
         let revision = unfetched.or_else(|| source?.revision.as_deref());
+        let version = metadata.resource_version.as_ref();
+        let created_at = metadata.creation_timestamp.as_ref();
+        let plan = status.plan.as_ref();
         Self {
             uid: metadata.uid.clone().unwrap_or_default(),
-            version: metadata
-                .resource_version
-                .as_ref()
-                .and_then(|text| text.parse().ok()),
-            created_at: metadata
-                .creation_timestamp
-                .as_ref()
-                .map_or(Timestamp::UNIX_EPOCH, |time| time.0),
+            version: version.and_then(|text| text.parse().ok()),
+            created_at: created_at.map_or(Timestamp::UNIX_EPOCH, |time| time.0),
             health: Health::of(status, metadata.deletion_timestamp.is_some()),
             gate: gate(status, metadata.generation),
             drift: drift(status),
             uncertain: uncertain(status),
             last_apply: last_apply(status),
-            plan: status
-                .plan
-                .as_ref()
-                .map(|plan| details(status, plan))
-                .unwrap_or_default(),
+            plan: plan.map(|plan| details(status, plan)).unwrap_or_default(),
             revision: revision.map(|text| truncate_to(text, MAX_REVISION_BYTES)),
         }
     }
@@ -114,14 +107,10 @@ impl Facts {
 
 fn details(status: &WorkspaceStatus, plan: &PlanStatus) -> Details {
     // The status has only the latest revision, which may be newer than the plan.
-    let is_current = status
-        .inputs
-        .as_ref()
-        .is_some_and(|inputs| inputs.digest == plan.basis.inputs);
-    let revision = status
-        .source
-        .as_ref()
-        .and_then(|source| source.revision.as_deref());
+    let inputs = status.inputs.as_ref();
+    let is_current = inputs.is_some_and(|inputs| inputs.digest == plan.basis.inputs);
+    let source = status.source.as_ref().filter(|_| is_current);
+    let revision = source.and_then(|source| source.revision.as_deref());
     let summary = &plan.summary;
     Details {
         digest: Some(plan.digest.clone()),
@@ -132,9 +121,7 @@ fn details(status: &WorkspaceStatus, plan: &PlanStatus) -> Details {
             deletes: summary.deletes,
             text: summary.text.clone(),
         }),
-        revision: revision
-            .filter(|_| is_current)
-            .map(|text| truncate_to(text, MAX_REVISION_BYTES)),
+        revision: revision.map(|text| truncate_to(text, MAX_REVISION_BYTES)),
     }
 }
 
@@ -168,22 +155,17 @@ fn gate(status: &WorkspaceStatus, generation: Option<i64>) -> Gate {
 }
 
 fn drift(status: &WorkspaceStatus) -> Finding {
-    match status
-        .plan
-        .as_ref()
-        .filter(|plan| plan.kind != PlanKind::Operation)
-    {
+    match &status.plan {
         None => Finding::Unknown,
+        Some(plan) if plan.kind == PlanKind::Operation => Finding::Unknown,
         Some(plan) if plan.standing != Standing::Pending => Finding::Absent,
         Some(plan) => drifted_resources(status, plan).map_or(Finding::Absent, Finding::Present),
     }
 }
 
 fn drifted_resources(status: &WorkspaceStatus, plan: &PlanStatus) -> Option<Resources> {
-    let is_detected = status
-        .conditions
-        .iter()
-        .any(|condition| condition.type_ == "Drifted");
+    let mut conditions = status.conditions.iter();
+    let is_detected = conditions.any(|condition| condition.type_ == "Drifted");
     let drift = plan
         .drift
         .as_ref()
@@ -195,20 +177,17 @@ fn drifted_resources(status: &WorkspaceStatus, plan: &PlanStatus) -> Option<Reso
 }
 
 fn uncertain(status: &WorkspaceStatus) -> Finding {
-    match status.run.as_ref().filter(|run| !run.uncertain.is_empty()) {
-        None => Finding::Absent,
-        // The plan in progress may resolve them.
-        Some(run)
-            if run.phase != RunPhase::Ended
-                || reason(status, "Reconciling", "True") == Some(Reason::Progressing) =>
-        {
-            Finding::Unknown
-        }
-        Some(run) => Finding::Present(Resources {
-            count: u32::try_from(run.uncertain.len()).unwrap_or(u32::MAX),
-            hash: hash(&json!(run.uncertain)),
-        }),
+    let Some(run) = status.run.as_ref().filter(|run| !run.uncertain.is_empty()) else {
+        return Finding::Absent;
+    };
+    // The plan in progress may resolve them.
+    if run.phase != RunPhase::Ended || reason(status, "Reconciling", "True") == Some(Reason::Progressing) {
+        return Finding::Unknown;
     }
+    Finding::Present(Resources {
+        count: u32::try_from(run.uncertain.len()).unwrap_or(u32::MAX),
+        hash: hash(&json!(run.uncertain)),
+    })
 }
 
 fn last_apply(status: &WorkspaceStatus) -> Option<Apply> {

@@ -64,10 +64,8 @@ impl Health {
             return Self::Unknown;
         }
         let failure = |reason: Option<Reason>| Failure::of(reason?, status);
-        let of_last_run = status
-            .last_failure
-            .as_ref()
-            .and_then(|last| Reason::parse(&last.reason));
+        let last_failure = status.last_failure.as_ref();
+        let of_last_run = last_failure.and_then(|last| Reason::parse(&last.reason));
         let failures = [
             failure(not_ready),
             // A retry can hide the failure in `Ready`. One with a grace period counts only until its retry starts.
@@ -114,14 +112,11 @@ impl Failure {
         let is_apply_unfinished = plan.is_some_and(|plan| {
             plan.standing == Standing::Pending && status.spent_plans.contains(&plan.digest)
         });
+        let (_, grace) = FAILURES[position];
         Some(Self {
             reason,
             bit: 1 << position,
-            grace: if is_superseded {
-                RETRY_GRACE
-            } else {
-                FAILURES[position].1
-            },
+            grace: if is_superseded { RETRY_GRACE } else { grace },
             is_of_apply: reason == Reason::ApplyFailed
                 || (status.last_failure.is_some() && is_apply_unfinished),
         })

@@ -46,10 +46,8 @@ pub(super) fn push(status: &mut NotifierStatus, notifier_uid: &str, mut message:
     if status.outbox.len() < MAX_QUEUED {
         status.outbox.push(message);
     } else {
-        let (error, now) = (
-            format!("The outbox already has {MAX_QUEUED} messages."),
-            message.time.0,
-        );
+        let error = format!("The outbox already has {MAX_QUEUED} messages.");
+        let now = message.time.0;
         report_failure(status, message, error, now);
     }
 }
@@ -81,11 +79,8 @@ pub(super) fn retry(status: &mut NotifierStatus, error: &str, retry_after: Optio
             "Attempt {attempts} of {MAX_ATTEMPTS} failed. {error}"
         )));
     } else {
-        fail(
-            status,
-            &format!("All {MAX_ATTEMPTS} attempts failed. {error}"),
-            now,
-        );
+        let error = format!("All {MAX_ATTEMPTS} attempts failed. {error}");
+        fail(status, &error, now);
     }
     // A `Retry-After` also applies to the next message.
     if let Some(message) = status.outbox.first_mut() {
@@ -97,10 +92,8 @@ pub(super) fn retry(status: &mut NotifierStatus, error: &str, retry_after: Optio
 /// Ends the backoff, because a change to the configuration may have fixed its cause.
 pub(super) fn retry_now(status: &mut NotifierStatus) {
     status.last_error = None;
-    if let Some(message) = status
-        .outbox
-        .first_mut()
-        .filter(|message| message.sender.is_none())
+    if let Some(message) = status.outbox.first_mut()
+        && message.sender.is_none()
     {
         message.next_attempt_at = None;
     }

@@ -48,11 +48,8 @@ impl Sender {
         let (Some(attempt), Some(message)) = (&self.last, status.outbox.first()) else {
             return;
         };
-        let Some(outcome) = attempt
-            .outcome
-            .as_ref()
-            .filter(|_| attempt.message_id == message.id)
-        else {
+        let is_same = attempt.message_id == message.id;
+        let Some(outcome) = attempt.outcome.as_ref().filter(|_| is_same) else {
             return;
         };
         let is_latest = message.attempts == attempt.number && self.has_claim(status);
@@ -123,11 +120,10 @@ impl Sender {
     /// When the first message can be claimed. `None` if there is none, or a request is in progress.
     pub(super) fn next_due(&self, status: &NotifierStatus) -> Option<Timestamp> {
         let message = status.outbox.first().filter(|_| !self.is_sending())?;
-        let due = message
-            .next_attempt_at
-            .as_ref()
-            .filter(|_| !self.has_claim(status));
-        Some(due.map_or(self.resume_at, |due| due.0.max(self.resume_at)))
+        match &message.next_attempt_at {
+            Some(due) if !self.has_claim(status) => Some(due.0.max(self.resume_at)),
+            _ => Some(self.resume_at),
+        }
     }
 
     pub(super) fn has_claim(&self, status: &NotifierStatus) -> bool {

@@ -4,7 +4,10 @@ use std::{collections::BTreeSet, future::pending, sync::Arc, time::Duration};
 
 use ashlar_api::{Notifier, NotifierSpec, NotifierStatus, Reason};
 use ashlar_controller_model::{inputs::ObjectData, message::api_error};
-use ashlar_controller_reconciler::cluster::{custom, index::ObjectKey};
+use ashlar_controller_reconciler::{
+    cluster::{api_errors::failed_to, custom, index::ObjectKey},
+    policy::Problem,
+};
 use ashlar_notify::{Destination, DestinationError, Outcome, Request, send_interval};
 use ashlar_sources::ApiRequest;
 use jiff::Timestamp;
@@ -18,7 +21,7 @@ use super::{
     transitions::Rules,
 };
 use crate::{
-    condition::{Problem, conditions},
+    condition::conditions,
     task::{Services, Task},
 };
 
@@ -141,8 +144,8 @@ impl<'a> Worker<'a> {
     /// Queues the transitions of the Workspaces. Returns when the next one is due, and why some may be missing.
     async fn observe(&mut self, status: &mut NotifierStatus) -> (Option<Timestamp>, Option<Problem>) {
         if let Err(error) = self.selection.refresh(self.task, &status.workspaces).await {
-            let message = format!("Failed to read the Workspaces: {}.", api_error(&error));
-            return (None, Some(Problem::new(Reason::Unreadable, message)));
+            let message = failed_to("read the Workspaces")(error);
+            return (None, Some(Problem::unreadable(message)));
         }
         let workspaces = self.selection.workspaces();
         let due = self.tracker.observe(status, workspaces, Timestamp::now());
@@ -215,10 +218,7 @@ impl<'a> Worker<'a> {
 }
 
 async fn read_secret(task: &Task, spec: &NotifierSpec) -> Result<ObjectData, Problem> {
-    let name = &spec.secret_ref.name;
-    task.services
-        .secret(&task.namespace, name, "spec.secretRef")
-        .await
+    task.secret(&spec.secret_ref.name, "spec.secretRef").await
 }
 
 /// Writes the status if it differs. Fails with a conflict if `notifier` is outdated.

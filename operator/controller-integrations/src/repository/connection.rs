@@ -8,6 +8,7 @@ use ashlar_controller_model::{
 };
 use ashlar_controller_reconciler::{
     cluster::{custom, objects},
+    policy::Problem,
     workspace::context::ReviewReader,
 };
 use ashlar_githost::{Host, HostError, HostErrorKind};
@@ -17,7 +18,7 @@ use jiff::Timestamp;
 use kube::{Client, ResourceExt};
 use tokio::time::Instant;
 
-use crate::{condition::Problem, task::Task};
+use crate::task::Task;
 
 /// Merges a burst of webhooks into few polls.
 const MIN_POLL_SPACING: Duration = Duration::from_millis(500);
@@ -42,25 +43,18 @@ pub(super) struct Connection {
     pub(super) excess: usize,
 }
 
-impl From<&HostError> for Problem {
-    fn from(error: &HostError) -> Self {
-        let reason = match error.kind {
-            HostErrorKind::Invalid => Reason::InvalidConfiguration,
-            HostErrorKind::Rejected => Reason::HostRejected,
-            _ => Reason::HostUnavailable,
-        };
-        Self::new(reason, &*error.message)
-    }
+pub(super) fn host_problem(error: &HostError) -> Problem {
+    let reason = match error.kind {
+        HostErrorKind::Invalid => Reason::InvalidConfiguration,
+        HostErrorKind::Rejected => Reason::HostRejected,
+        _ => Reason::HostUnavailable,
+    };
+    Problem::new(reason, &error.message)
 }
 
 fn connect(http: &ApiClient, spec: &RepositorySpec, secret: &ObjectData) -> Result<Host, HostError> {
-    Host::new(
-        http.clone(),
-        spec.provider,
-        &spec.url,
-        spec.api_url.as_deref(),
-        secret,
-    )
+    let api_url = spec.api_url.as_deref();
+    Host::new(http.clone(), spec.provider, &spec.url, api_url, secret)
 }
 
 impl Connection {
@@ -86,16 +80,13 @@ impl Connection {
         let Some(reference) = spec.secret_ref.as_ref().filter(|_| !spec.suspend) else {
             return false;
         };
-        let secret = task
-            .services
-            .secret(&task.namespace, &reference.name, "spec.secretRef")
-            .await;
+        let secret = task.secret(&reference.name, "spec.secretRef").await;
         let is_new =
             secret.as_ref().ok() != self.client.as_ref().map(|(secret, _)| secret) || secret.is_err();
         if is_new {
             let client = secret.and_then(|secret| {
                 let host =
-                    connect(&task.services.http, spec, &secret).map_err(|error| Problem::from(&error))?;
+                    connect(&task.services.http, spec, &secret).map_err(|error| host_problem(&error))?;
                 Ok((secret, host))
             });
             *self = Self {
@@ -104,11 +95,8 @@ impl Connection {
                 ..Self::new(repository)
             };
         }
-        let event = repository
-            .status
-            .as_ref()
-            .and_then(|status| status.last_event_at.as_ref());
-        let event = event.map(|time| time.0);
+        let status = repository.status.as_ref();
+        let event = status.and_then(|status| Some(status.last_event_at.as_ref()?.0));
         if std::mem::replace(&mut self.last_event, event) != event {
             self.poll_soon();
             self.is_prompted = true;
@@ -158,7 +146,7 @@ impl Connection {
         self.last_poll = Some(now);
         self.next_poll = now + backoff.min(MAX_BACKOFF).min(4 * self.interval);
         self.not_before = now + error.retry_after.unwrap_or_default();
-        if self.problem.replace(error.into()).is_none() {
+        if self.problem.replace(host_problem(error)).is_none() {
             tracing::warn!(%error, "a request to the Git host failed");
         }
     }
@@ -175,18 +163,13 @@ impl ReviewReader for HostReviews {
     async fn read(&self, request: &PullRequest) -> Result<Vec<HostReview>, String> {
         let (client, namespace) = (&self.client, request.namespace().unwrap_or_default());
         let repository = custom::get::<Repository>(client, &namespace, &request.spec.repository).await;
-        let spec = (repository.map_err(|error| api_error(&error))?)
-            .filter(|repository| {
-                repository.metadata.uid.as_deref() == owner_uid(request) && !repository.spec.suspend
-            })
+        let repository = repository.map_err(|error| api_error(&error))?;
+        let spec = repository
+            .filter(|found| found.metadata.uid.as_deref() == owner_uid(request) && !found.spec.suspend)
             .ok_or("The Repository is deleted or suspended.")?
             .spec;
-        let name = &spec
-            .secret_ref
-            .as_ref()
-            .ok_or("The Repository has no Secret.")?
-            .name;
-        let secret = objects::read(client, InputKind::Secret, &namespace, name).await;
+        let reference = spec.secret_ref.as_ref().ok_or("The Repository has no Secret.")?;
+        let secret = objects::read(client, InputKind::Secret, &namespace, &reference.name).await;
         let secret =
             (secret.map_err(|error| api_error(&error))?).ok_or("The Repository's Secret does not exist.")?;
         let host = connect(&self.http, &spec, &secret).map_err(|error| error.message)?;

@@ -81,35 +81,23 @@ impl WorkspaceBasis {
         let status = status.as_ref();
         let inputs = status.and_then(|status| Some(&status.inputs.as_ref()?.digest));
         let source = status.and_then(|status| {
-            Some((
-                &status.source.as_ref()?.config_digest,
-                &status.last_handled_reconcile_at,
-            ))
+            let digest = &status.source.as_ref()?.config_digest;
+            Some((digest, &status.last_handled_reconcile_at))
         });
         let plan = status.map(|status| {
-            let pending = status
-                .plan
-                .as_ref()
-                .filter(|plan| plan.standing == Standing::Pending);
+            let (plan, state) = (status.plan.as_ref(), status.state.as_ref());
+            let pending = plan.filter(|plan| plan.standing == Standing::Pending);
             json!([
                 pending.map(|plan| &plan.digest),
                 status.spent_plans.first(),
-                status
-                    .state
-                    .as_ref()
-                    .map(|state| (&state.lineage, state.resource_count)),
+                state.map(|state| (&state.lineage, state.resource_count)),
                 status.backend,
                 status.providers,
             ])
         });
+        let files = json!([metadata.uid, metadata.generation, inputs, source, target.flux]);
         Self {
-            files: hash(&json!([
-                metadata.uid,
-                metadata.generation,
-                inputs,
-                source,
-                target.flux
-            ])),
+            files: hash(&files),
             plan: hash(&json!([plan, policies])),
             commit: format!("{:.12}", target.commit().unwrap_or_default()),
         }
@@ -117,13 +105,9 @@ impl WorkspaceBasis {
 
     /// The value of `basis` for a pull request with the hash `request`.
     pub(super) fn with(&self, request: &str, is_allowed: bool) -> String {
-        format!(
-            "{request}{}{}.{}.{}{COMPLETE}",
-            self.files,
-            u8::from(is_allowed),
-            self.plan,
-            self.commit
-        )
+        let Self { files, plan, commit } = self;
+        let allowed = u8::from(is_allowed);
+        format!("{request}{files}{allowed}.{plan}.{commit}{COMPLETE}")
     }
 }
 
@@ -134,11 +118,8 @@ pub(super) fn is_current(entry: &WorkspacePreview, basis: &str) -> bool {
         phase if phase == PreviewPhase::Failed || entry.uses_other_files => 3,
         _ => 2,
     };
-    entry
-        .basis
-        .split('.')
-        .take(parts)
-        .eq(basis.split('.').take(parts))
+    let recorded = entry.basis.split('.').take(parts);
+    recorded.eq(basis.split('.').take(parts))
 }
 
 /// Whether the entry records everything about its plan that can stop it.
@@ -217,10 +198,8 @@ pub(super) fn record(entry: &mut WorkspacePreview, evaluation: Evaluation, allow
         Evaluation::Failed(Problem { reason, message }, run) => {
             entry.retry_at = retry_after(retry_delay(reason, failures));
             (entry.phase, entry.failures, entry.run) = (PreviewPhase::Failed, Some(failures), run);
-            (entry.reason, entry.message) = (
-                Some(reason.as_str().to_owned()),
-                Some(truncate_to(&message, 1000)),
-            );
+            entry.reason = Some(reason.as_str().to_owned());
+            entry.message = Some(truncate_to(&message, 1000));
         }
         Evaluation::Planned(planned) => record_plan(entry, *planned),
     }
@@ -263,28 +242,21 @@ fn record_plan(entry: &mut WorkspacePreview, planned: Planned) {
     } else {
         PreviewPhase::Planned
     };
-    let destroyed = planned
-        .changes
-        .get(DELETE)
-        .into_iter()
-        .flatten()
-        .take(MAX_ADDRESSES);
+    let destroyed = planned.changes.get(DELETE).into_iter().flatten();
+    let destroyed = destroyed.take(MAX_ADDRESSES);
     entry.destructions = Vec::from_iter(destroyed.map(|address| format!("{address:.200}")));
     (entry.rules, entry.run) = (rules, planned.run);
     if let Some(drift) = &plan.drift {
         record_drift(entry, drift);
     }
     // Reviews remain valid if the same commit has had no other result in between.
-    let same = entry
-        .earlier_plans
+    let earlier = &mut entry.earlier_plans;
+    let published_at = earlier
         .iter()
-        .find(|earlier| earlier.digest == plan.digest);
-    let published_at = (same
-        .filter(|same| same.head_commit == origin.head_commit && same.superseded_at.is_none()))
-    .and_then(|same| same.published_at.clone());
-    entry
-        .earlier_plans
-        .retain(|earlier| earlier.digest != plan.digest);
+        .find(|earlier| earlier.digest == plan.digest)
+        .filter(|same| same.head_commit == origin.head_commit && same.superseded_at.is_none())
+        .and_then(|same| same.published_at.clone());
+    earlier.retain(|earlier| earlier.digest != plan.digest);
     entry.plan = Some(PreviewPlan {
         drift: drift(&plan),
         digest: plan.digest,
@@ -306,11 +278,8 @@ fn record_plan(entry: &mut WorkspacePreview, planned: Planned) {
 fn select_results(mut results: Vec<RuleResult>) -> Vec<RuleResult> {
     let is_warning = |result: &RuleResult| result.effect == RuleEffect::Warn && !result.inconclusive;
     results.sort_by_key(|result| (result.effect != RuleEffect::Deny, is_warning(result)));
-    results.truncate(
-        results
-            .partition_point(|result| !is_warning(result))
-            .max(MAX_RULES),
-    );
+    let urgent = results.partition_point(|result| !is_warning(result));
+    results.truncate(urgent.max(MAX_RULES));
     for result in &mut results {
         result.message = truncate_to(&result.message, 400);
     }
@@ -342,11 +311,8 @@ pub(super) fn restore_after_merge(status: &mut PullRequestStatus, has_moved: boo
 
 /// Whether the Workspace may still act on the merge.
 pub(super) fn is_followed(entry: &WorkspacePreview) -> bool {
-    entry.phase != PreviewPhase::Unaffected
-        && entry
-            .outcome
-            .as_ref()
-            .is_none_or(|outcome| !outcome.phase.is_final())
+    let outcome = entry.outcome.as_ref();
+    entry.phase != PreviewPhase::Unaffected && outcome.is_none_or(|outcome| !outcome.phase.is_final())
 }
 
 #[cfg(test)]

@@ -99,10 +99,7 @@ impl From<Problem> for Evaluation {
 }
 
 fn source_failed(error: impl ToString) -> Evaluation {
-    Evaluation::from(Problem {
-        reason: Reason::SourceFailed,
-        message: error.to_string(),
-    })
+    Problem::new(Reason::SourceFailed, error).into()
 }
 
 impl Subject {
@@ -110,15 +107,11 @@ impl Subject {
     async fn prepare(&self, proposal: &Proposal<'_>) -> Result<(RunRequest, Origin, Permit), Evaluation> {
         let workspace = &self.target.workspace;
         let download = self.downloads.share(self.tree_request(&proposal.fetch)?);
-        let trees = self
-            .downloads
-            .trees(self.services.previews.fetcher(), &download)
-            .await;
+        let previews = &self.services.previews;
+        let trees = self.downloads.trees(previews.fetcher(), &download).await;
         let trees = trees.map_err(source_failed)?;
-        let (files, comparison) = self
-            .changed_files(proposal, &trees)
-            .await
-            .ok_or(Evaluation::Unaffected)?;
+        let changed = self.changed_files(proposal, &trees).await;
+        let (files, comparison) = changed.ok_or(Evaluation::Unaffected)?;
         if workspace.spec.suspend {
             return Err(Evaluation::Suspended);
         }
@@ -126,7 +119,7 @@ impl Subject {
             return Err(Evaluation::NotAllowed);
         }
         let mut files = files.map_err(source_failed)?;
-        let mut admission = pin!(self.services.previews.plans.admit(&proposal.reference.namespace));
+        let mut admission = pin!(previews.plans.admit(&proposal.reference.namespace));
         let permit = match (&mut admission).now_or_never() {
             Some(permit) => permit,
             None => {
@@ -150,30 +143,23 @@ impl Subject {
             is_fork: self.is_fork,
             preview: self.preview.clone(),
         };
-        let settings = workspace
-            .spec
-            .pull_requests
-            .as_ref()
-            .ok_or(Evaluation::Interrupted)?;
+        let settings = workspace.spec.pull_requests.as_ref();
+        let settings = settings.ok_or(Evaluation::Interrupted)?;
         Ok((proposal.request(settings, change).await?, origin, permit))
     }
 
     fn tree_request(&self, fetch: &FetchRequest) -> Result<TreeRequest, Evaluation> {
         let (url, credentials, submodules) = match (&self.target.branch, &fetch.location, &self.target.flux) {
             (Branch::Unknown(message), ..) => return Err(source_failed(message)),
-            (_, SourceLocation::Git { url, submodules, .. }, _) => (
-                url,
-                fetch.source_credentials().map_err(source_failed)?,
-                *submodules,
-            ),
+            (_, SourceLocation::Git { url, submodules, .. }, _) => {
+                let credentials = fetch.source_credentials().map_err(source_failed)?;
+                (url, credentials, *submodules)
+            }
             (_, _, flux) => {
                 let (url, secret) = &self.repository;
+                let credentials = Credentials::from_secret(secret).map_err(source_failed)?;
                 let submodules = flux.as_ref().is_some_and(|flux| flux.submodules);
-                (
-                    url,
-                    Credentials::from_secret(secret).map_err(source_failed)?,
-                    submodules,
-                )
+                (url, credentials, submodules)
             }
         };
         Ok(TreeRequest {
@@ -198,12 +184,8 @@ impl Subject {
         let comparisons = &self.services.previews.comparisons;
         let _permit = comparisons.admit(&proposal.reference.namespace).await;
         let merged = self.load(proposal, &trees.merged).await;
-        let fetched = proposal
-            .fetch
-            .fetched
-            .as_ref()
-            .filter(|_| self.target.commit() == Some(&trees.base.revision));
-        if let (Ok(merged), Some(fetched)) = (&merged, fetched)
+        if let (Ok(merged), Some(fetched)) = (&merged, &proposal.fetch.fetched)
+            && self.target.commit() == Some(&trees.base.revision)
             && merged.config_digest == fetched.config_digest
         {
             return None;
@@ -215,26 +197,15 @@ impl Subject {
             (Err(base), Err(merged)) => base.is_missing_root() && merged.is_missing_root(),
             _ => false,
         };
-        let is_used = |path: &&String| {
-            base.as_ref()
-                .is_ok_and(|base| base.bundle.files.contains_key(*path))
+        let uses = |files: &Result<LoadedFiles, FetchError>, path: &str| {
+            files.iter().any(|files| files.bundle.files.contains_key(path))
         };
-        let paths = merged.iter().flat_map(|merged| merged.bundle.files.keys());
-        let uses_other_files = paths
-            .filter(|path| !is_used(path))
-            .any(|path| trees.base.folder.join(path).exists());
-        let is_merged = |path: &&String| {
-            merged
-                .iter()
-                .any(|merged| merged.bundle.files.contains_key(*path))
-        };
-        let conflict = trees
-            .conflicts
-            .iter()
-            .find(|path| is_used(path) || is_merged(path));
+        let is_other_file = |path: &String| !uses(&base, path) && trees.base.folder.join(path).exists();
+        let is_used = |path: &&String| uses(&base, path) || uses(&merged, path);
+        let mut paths = merged.iter().flat_map(|merged| merged.bundle.files.keys());
         let comparison = Comparison {
-            uses_other_files,
-            conflict: conflict.cloned(),
+            uses_other_files: paths.any(is_other_file),
+            conflict: trees.conflicts.iter().find(is_used).cloned(),
         };
         (!is_same).then_some((merged, comparison))
     }
@@ -244,46 +215,34 @@ impl Subject {
             allows_only_pins: !self.is_allowed,
             ..proposal.fetch.clone()
         };
-        let (fetcher, workspace) = (
-            self.services.previews.fetcher(),
-            (&proposal.reference, &proposal.keys),
-        );
+        let fetcher = self.services.previews.fetcher();
+        let workspace = (&proposal.reference, &proposal.keys);
         proposed::load(fetcher, content, &request, workspace, proposal.timeout()).await
     }
 
     fn notes(&self, conflict: Option<String>) -> Vec<String> {
+        let Target { workspace, flux, .. } = &self.target;
+        let providers = workspace.spec.providers.as_ref();
+        let sidecars = providers.and_then(|providers| providers.sidecars.as_ref());
+        let run = workspace.status.as_ref().and_then(|status| status.run.as_ref());
         let mut notes = Vec::new();
+        let mut note = |text: &str| notes.push(text.to_owned());
         if let Some(path) = conflict {
-            notes.push(format!(
+            note(&format!(
                 "The target branch also changed {path:.200}, and the pull request's version was planned. Update the pull request."
             ));
         }
         if self.merge_base.is_none() {
-            notes.push(
-                "The branches have no common commit, so the head was planned without a merge.".to_owned(),
-            );
+            note("The branches have no common commit, so the head was planned without a merge.");
         }
-        if self.target.flux.as_ref().is_some_and(|flux| flux.has_includes) {
-            notes.push(
-                "The files in the GitRepository's spec.include are not part of the preview.".to_owned(),
-            );
+        if flux.as_ref().is_some_and(|flux| flux.has_includes) {
+            note("The files in the GitRepository's spec.include are not part of the preview.");
         }
-        let providers = self.target.workspace.spec.providers.as_ref();
-        if providers
-            .and_then(|providers| providers.sidecars.as_ref())
-            .is_some_and(|sidecars| !sidecars.is_empty())
-        {
-            notes.push(
-                "Previews do not use sidecars, so the plan after the merge needs its own approval."
-                    .to_owned(),
-            );
+        if sidecars.is_some_and(|sidecars| !sidecars.is_empty()) {
+            note("Previews do not use sidecars, so the plan after the merge needs its own approval.");
         }
-        let status = self.target.workspace.status.as_ref();
-        if status
-            .and_then(|status| status.run.as_ref())
-            .is_some_and(|run| !run.uncertain.is_empty())
-        {
-            notes.push("The Workspace has uncertain changes. Resolve them before you approve.".to_owned());
+        if run.is_some_and(|run| !run.uncertain.is_empty()) {
+            note("The Workspace has uncertain changes. Resolve them before you approve.");
         }
         notes
     }

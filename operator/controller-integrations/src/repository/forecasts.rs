@@ -77,45 +77,34 @@ impl Forecasts {
         let (context, now) = (task.context(), Timestamp::now());
         let mut previewed = Vec::new();
         for (name, target) in targets.by_name.iter().filter(|_| has_host) {
-            let open = store.requests.values().filter(|tracked| tracked.is_open());
-            let entries = open.filter_map(|tracked| entry(&tracked.status, name));
+            let entries = store.open().filter_map(|tracked| entry(&tracked.status, name));
             let entries = Vec::from_iter(entries.filter(|entry| has_forecast(entry)));
             if !entries.is_empty() {
                 self.read(context, &target.workspace, &entries).await;
-                previewed.push((
-                    name,
-                    &target.workspace,
-                    Upstream::read(context, &target.workspace).await,
-                ));
+                let upstream = Upstream::read(context, &target.workspace).await;
+                previewed.push((name, &target.workspace, upstream));
             }
         }
         if previewed.is_empty() {
             return;
         }
-        let policies = context
-            .policies
-            .read(&context.cached_client, &task.namespace)
-            .await;
+        let policies = context.read_policies(&task.namespace).await;
         previewed.sort_by_key(|(.., upstream)| upstream.as_ref().map_or(0, Upstream::rank));
         for (name, workspace, upstream) in &previewed {
             let Some(cached) = self.cache.get(*name) else {
                 continue;
             };
+            let requests = store.requests.values();
             let facts = ForecastFacts {
                 workspace,
                 policies: &policies,
                 reviews: &cached.reviews,
                 upstream,
                 is_new_to_flux: &cached.is_new_to_flux,
-                requests: Vec::from_iter(
-                    store
-                        .requests
-                        .values()
-                        .filter_map(|tracked| excerpt(tracked, name)),
-                ),
+                requests: requests.filter_map(|tracked| excerpt(tracked, name)).collect(),
                 now,
             };
-            for tracked in store.requests.values_mut().filter(|tracked| tracked.is_open()) {
+            for tracked in store.open_mut() {
                 record(context, &facts, name, tracked);
             }
         }
@@ -125,10 +114,8 @@ impl Forecasts {
     async fn read(&mut self, context: &Context, workspace: &Workspace, entries: &[&WorkspacePreview]) {
         let plans = Vec::from_iter(entries.iter().filter_map(|entry| entry.plan.as_ref()));
         let digests = Vec::from_iter(plans.iter().map(|plan| &*plan.digest));
-        let key = (
-            workspace.metadata.generation,
-            Vec::from_iter(plans.iter().map(|plan| plan.digest.clone())),
-        );
+        let owned = Vec::from_iter(plans.iter().map(|plan| plan.digest.clone()));
+        let key = (workspace.metadata.generation, owned);
         let name = workspace.name_any();
         if self.cache.get(&name).is_some_and(|cached| cached.key == key) {
             return;
@@ -137,10 +124,8 @@ impl Forecasts {
             // The switch matters only to a plan that deletes objects.
             Some(_) if plans.iter().any(|plan| plan.destroys > 0) => {
                 let read = async {
-                    Proposal::read(context, workspace)
-                        .await?
-                        .was_applied_without_flux()
-                        .await
+                    let proposal = Proposal::read(context, workspace).await?;
+                    proposal.was_applied_without_flux().await
                 };
                 Box::pin(read).await.map_err(|problem| problem.message)
             }
@@ -159,10 +144,8 @@ impl Forecasts {
 /// Adds one Workspace's forecast to a pull request.
 fn record(context: &Context, facts: &ForecastFacts<'_>, name: &str, tracked: &mut Tracked) {
     let previews = &mut tracked.status.workspaces;
-    let Some(index) = previews
-        .iter()
-        .position(|entry| entry.name == name && has_forecast(entry))
-    else {
+    let is_own = |entry: &WorkspacePreview| entry.name == name && has_forecast(entry);
+    let Some(index) = previews.iter().position(is_own) else {
         return;
     };
     let subject = ForecastSubject {

@@ -28,9 +28,9 @@ pub mod webhook;
 
 use std::{collections::BTreeSet, time::Duration};
 
-use ashlar_api::{Reason, Repository};
+use ashlar_api::Repository;
 use ashlar_controller_model::message::api_error;
-use ashlar_controller_reconciler::cluster::index::ObjectKey;
+use ashlar_controller_reconciler::{cluster::index::ObjectKey, policy::Problem};
 use futures::{FutureExt, future::BoxFuture};
 use tokio::time::{Instant, sleep_until};
 
@@ -39,7 +39,7 @@ use self::{
     connection::Connection, forecasts::Forecasts, previews::Previews, publish::Publisher, status::Health,
     store::Store, target::Targets,
 };
-use crate::{condition::Problem, task::Task};
+use crate::task::Task;
 
 const API_RETRY: Duration = Duration::from_secs(2);
 /// Covers changes that no watch reports.
@@ -160,7 +160,7 @@ impl Worker<'_> {
             store: &self.store,
             api_problem: error.map(|error| {
                 let message = format!("Failed to update the PullRequests: {}.", api_error(error));
-                Problem::new(Reason::Unreadable, message)
+                Problem::unreadable(message)
             }),
         };
         status::update(task, &self.repository, &health).await?;
@@ -202,9 +202,7 @@ impl Worker<'_> {
             .publish(task, repository, connection, targets, store)
             .await?;
         store.prune(task, repository, &previews.active_requests()).await?;
-        Ok(retry_at
-            .into_iter()
-            .chain(publish_at)
-            .fold(connection.poll_at(), Instant::min))
+        let due = retry_at.into_iter().chain(publish_at);
+        Ok(due.fold(connection.poll_at(), Instant::min))
     }
 }

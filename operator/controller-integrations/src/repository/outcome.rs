@@ -1,8 +1,8 @@
 //! Follows the Workspaces of a merged pull request until they have applied it.
 
 use ashlar_api::{
-    MergeOutcome, MergePhase, PlanKind, PullRequestState, Reason, Standing, Workspace, WorkspacePreview,
-    approval_progress, escape_line,
+    MergeOutcome, MergePhase, PlanKind, PlanStatus, PullRequestState, Reason, Standing, Workspace,
+    WorkspacePreview, approval_progress, escape_line,
 };
 use ashlar_controller_model::pull_request::difference;
 use ashlar_githost::{Host, HostError, HostErrorKind};
@@ -68,11 +68,10 @@ fn outcome(phase: MergePhase, message: &str) -> MergeOutcome {
 
 /// Describes a Workspace that has fetched the merge of `head`. The message names reasons, but quotes no error.
 fn of_workspace(workspace: &Workspace, entry: &WorkspacePreview, head: &str) -> MergeOutcome {
+    use MergePhase::{Applied, AwaitingApproval, Blocked, Failed, InProgress, NotApplied, UpToDate};
     let status = workspace.status.clone().unwrap_or_default();
-    let ready = status
-        .conditions
-        .iter()
-        .find(|condition| condition.type_ == "Ready");
+    let mut conditions = status.conditions.iter();
+    let ready = conditions.find(|condition| condition.type_ == "Ready");
     let reason = ready.map_or("Progressing", |ready| &ready.reason);
     let is_failing = ready.is_some_and(|ready| ready.status == "False")
         && (status.last_failure.is_some() || is_input_problem(reason));
@@ -85,14 +84,9 @@ fn of_workspace(workspace: &Workspace, entry: &WorkspacePreview, head: &str) -> 
     });
     // An older CRD prunes the obstacles, so the condition's reason counts as one.
     let find = |wanted: &[Reason]| {
-        let reasons = status
-            .obstacles
-            .iter()
-            .map(|obstacle| &*obstacle.reason)
-            .chain([reason]);
-        reasons
-            .filter_map(Reason::parse)
-            .find(|found| wanted.contains(found))
+        let obstacles = status.obstacles.iter().map(|obstacle| &*obstacle.reason);
+        let mut reasons = obstacles.chain([reason]).filter_map(Reason::parse);
+        reasons.find(|found| wanted.contains(found))
     };
     let veto = find(&[
         Reason::PolicyDenied,
@@ -101,36 +95,28 @@ fn of_workspace(workspace: &Workspace, entry: &WorkspacePreview, head: &str) -> 
     ]);
     // These phases are final and settle a rejection. A Workspace that is not ready may still have the plan from before the merge.
     let is_ready = ready.is_some_and(|ready| ready.status == "True") && reason != Reason::Suspended.as_str();
-    match (plan, applied) {
-        (_, Some(preview)) => outcome(
-            MergePhase::Applied,
-            &format!("The previewed plan ({}) was applied.", preview.summary),
-        ),
-        (Some(plan), _)
-            if is_ready
-                && plan.standing != Standing::Pending
-                && (plan.partial || plan.kind == PlanKind::Refresh) =>
-        {
-            outcome(
-                MergePhase::NotApplied,
-                "The Workspace's plans are partial or refresh-only, so changes may remain.",
-            )
+    let is_incomplete = |plan: &PlanStatus| plan.partial || plan.kind == PlanKind::Refresh;
+    match (plan, applied, veto) {
+        (_, Some(preview), _) => {
+            let message = format!("The previewed plan ({}) was applied.", preview.summary);
+            outcome(Applied, &message)
         }
-        (Some(plan), _) if is_ready && plan.standing == Standing::Applied => outcome(
-            MergePhase::Applied,
-            &format!("A new plan ({}) was applied.", plan.summary.text),
-        ),
-        (Some(plan), _) if is_ready && plan.standing == Standing::Empty => {
-            outcome(MergePhase::UpToDate, "There is nothing to apply.")
+        (Some(plan), ..) if is_ready && plan.standing != Standing::Pending && is_incomplete(plan) => {
+            let message = "The Workspace's plans are partial or refresh-only, so changes may remain.";
+            outcome(NotApplied, message)
         }
-        (Some(plan), _) if plan.standing == Standing::Pending && find(&[Reason::PlanOnly]).is_some() => {
-            outcome(MergePhase::NotApplied, "The Workspace is in PlanOnly mode.")
+        (Some(plan), ..) if is_ready && plan.standing == Standing::Applied => {
+            let message = format!("A new plan ({}) was applied.", plan.summary.text);
+            outcome(Applied, &message)
         }
-        (Some(_), _) if veto.is_some() => {
-            let reason = veto.map_or(reason, |veto| veto.as_str());
-            outcome(MergePhase::Blocked, &format!("The plan is blocked ({reason})."))
+        (Some(plan), ..) if is_ready && plan.standing == Standing::Empty => {
+            outcome(UpToDate, "There is nothing to apply.")
         }
-        (Some(plan), _) if reason == Reason::AwaitingApproval.as_str() => {
+        (Some(plan), ..) if plan.standing == Standing::Pending && find(&[Reason::PlanOnly]).is_some() => {
+            outcome(NotApplied, "The Workspace is in PlanOnly mode.")
+        }
+        (Some(_), _, Some(veto)) => outcome(Blocked, &format!("The plan is blocked ({}).", veto.as_str())),
+        (Some(plan), ..) if reason == Reason::AwaitingApproval.as_str() => {
             let same = entry.plans().any(|preview| preview.digest == plan.digest);
             let mut ignored = status.approval.iter().flat_map(|approval| &approval.ignored);
             let mut message = match (entry.plans().next().filter(|_| !same), ignored.next()) {
@@ -144,17 +130,14 @@ fn of_workspace(workspace: &Workspace, entry: &WorkspacePreview, head: &str) -> 
             if let Some(progress) = approval_progress(&status.obstacles) {
                 message += &format!(" Approvals: {} of {}.", progress.present, progress.required);
             }
-            outcome(MergePhase::AwaitingApproval, &message)
+            outcome(AwaitingApproval, &message)
         }
-        _ if is_failing => outcome(MergePhase::Failed, &format!("The Workspace reports {reason}.")),
+        _ if is_failing => outcome(Failed, &format!("The Workspace reports {reason}.")),
         // Each new message edits the comment, so the steps of a run share one.
         _ if ready.is_none_or(|ready| ready.status != "False") && !workspace.spec.suspend => {
-            outcome(MergePhase::InProgress, "Planning or applying.")
+            outcome(InProgress, "Planning or applying.")
         }
-        _ => outcome(
-            MergePhase::InProgress,
-            &format!("The Workspace is waiting ({reason})."),
-        ),
+        _ => outcome(InProgress, &format!("The Workspace is waiting ({reason}).")),
     }
 }
 

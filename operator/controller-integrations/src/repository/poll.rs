@@ -111,7 +111,7 @@ async fn poll(
     }
     // A pull request that affects no Workspace only needs its status, so it does not count against the limit. A fork
     // always counts, because anyone can open one.
-    let tracked = Vec::from_iter(store.requests.values().filter(|tracked| tracked.is_open()));
+    let tracked = Vec::from_iter(store.open());
     let previewed = tracked
         .iter()
         .filter(|tracked| tracked.status.fork || tracked.status.workspaces.iter().any(is_followed))
@@ -129,12 +129,8 @@ async fn poll(
         }
     }
     // Each new merge is read, or else one earlier merge. An apply reads its reviews again in any case.
-    let mut waiting = Vec::from_iter(
-        store
-            .requests
-            .values_mut()
-            .filter(|tracked| can_use_reviews(targets, tracked)),
-    );
+    let requests = store.requests.values_mut();
+    let mut waiting = Vec::from_iter(requests.filter(|tracked| can_use_reviews(targets, tracked)));
     waiting.sort_by_key(|tracked| tracked.reviews_read_at);
     for (index, tracked) in waiting.into_iter().enumerate() {
         if index == 0 || tracked.reviews_read_at.is_none() {
@@ -207,17 +203,13 @@ async fn update(
     tracked.is_state_current = true;
     let status = &mut tracked.status;
     if status.head_commit != request.head_commit {
-        status
-            .workspaces
-            .iter_mut()
-            .for_each(|entry| entry.allowed_by = None);
+        for entry in &mut status.workspaces {
+            entry.allowed_by = None;
+        }
     }
     let is_merged_now = request.state == PullRequestState::Merged && status.state != request.state;
     status.closed_at = (request.state != PullRequestState::Open).then(|| status_time(Timestamp::now()));
-    status.title = escape_line(&request.title)
-        .chars()
-        .take(MAX_TITLE_CHARS)
-        .collect();
+    status.title = format!("{:.MAX_TITLE_CHARS$}", escape_line(&request.title));
     status.url = format!("{:.1000}", escape_line(&request.url));
     (status.repository_url, status.api_url) = (spec.url.clone(), spec.api_url.clone());
     (status.state, status.draft, status.fork) = (request.state, request.draft, request.fork);
@@ -242,18 +234,14 @@ fn withdraw_reviews(status: &mut PullRequestStatus) {
 
 /// Asks the Workspaces that a merge affects to fetch it now. If that fails, they find it with their next poll.
 async fn request_fetch(task: &Task, targets: &Targets, tracked: &Tracked) {
-    let commit = tracked.status.merge_commit.as_deref();
-    for entry in tracked
-        .status
-        .workspaces
-        .iter()
-        .filter(|entry| is_followed(entry))
-    {
+    let Some(commit) = tracked.status.merge_commit.as_deref() else {
+        return;
+    };
+    for entry in tracked.followed() {
         let target = targets.by_name.get(&entry.name);
-        if commit.is_some() && target.is_some_and(|target| target.flux.is_none() && target.commit() != commit)
-        {
+        if target.is_some_and(|target| target.flux.is_none() && target.commit() != Some(commit)) {
             let key = WorkspaceKey::new(&entry.name, None, &task.namespace);
-            if let Err(error) = annotate(task.context(), &key, CHECK_SOURCE, commit).await {
+            if let Err(error) = annotate(task.context(), &key, CHECK_SOURCE, Some(commit)).await {
                 tracing::warn!(%error, "failed to request a fetch after a merge");
             }
         }
@@ -261,11 +249,7 @@ async fn request_fetch(task: &Task, targets: &Targets, tracked: &Tracked) {
 }
 
 fn can_use_reviews(targets: &Targets, tracked: &Tracked) -> bool {
-    let entries = tracked
-        .status
-        .workspaces
-        .iter()
-        .filter(|entry| is_followed(entry));
+    let entries = tracked.followed();
     let mut workspaces = entries.filter_map(|entry| targets.by_name.get(&entry.name));
     tracked.status.state == PullRequestState::Merged
         && workspaces.any(|target| target.workspace.spec.approval.pull_request_reviews.is_some())
@@ -280,10 +264,8 @@ async fn read_reviews(host: &Host, targets: &Targets, tracked: &mut Tracked) -> 
         reviews => reviews?,
     };
     // Anyone may review a public repository, so the limit drops those that no Workspace lists.
-    let requirements = targets
-        .by_name
-        .values()
-        .flat_map(|target| &target.workspace.spec.approval.pull_request_reviews);
+    let targets = targets.by_name.values();
+    let requirements = targets.flat_map(|target| &target.workspace.spec.approval.pull_request_reviews);
     let listed = Vec::from_iter(requirements.flat_map(|requirement| &requirement.users));
     reviews.sort_by_key(|review| !listed.contains(&&review.user.id));
     reviews.truncate(MAX_REVIEWS);

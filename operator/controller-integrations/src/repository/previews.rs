@@ -87,27 +87,18 @@ impl Previews {
         // Without the host, a pull request may have been merged or changed unnoticed.
         let host = connection.healthy_host();
         if host.is_some() {
-            let context = task.context();
-            let policies = context
-                .policies
-                .read(&context.cached_client, &task.namespace)
-                .await;
-            let rules = policies
-                .ok()
-                .and_then(|policies| policy::rules(&policies, &Approval::default()).ok());
+            let policies = task.context().read_policies(&task.namespace).await.ok();
+            let rules = policies.and_then(|policies| policy::rules(&policies, &Approval::default()).ok());
             let policies = rules.map(|rules| rules.fingerprint()).unwrap_or_default();
-            let bases = targets
-                .by_name
-                .values()
-                .map(|target| (target, WorkspaceBasis::of(target, &policies)));
-            let bases = Vec::from_iter(bases);
-            for tracked in store.requests.values_mut().filter(|tracked| tracked.is_open()) {
+            let targets = targets.by_name.values();
+            let bases = Vec::from_iter(targets.map(|target| (target, WorkspaceBasis::of(target, &policies))));
+            for tracked in store.open_mut() {
                 list_entries(task, repository, &bases, tracked).await?;
             }
         }
         self.cancel_outdated(store);
         let (now, mut next_retry) = (Timestamp::now(), None::<Timestamp>);
-        for tracked in store.requests.values_mut().filter(|tracked| tracked.is_open()) {
+        for tracked in store.open_mut() {
             (tracked.status.result, tracked.status.message) = summarize(&tracked.status.workspaces);
             if tracked.status.draft && !repository.spec.pull_requests.drafts {
                 (tracked.status.result, tracked.status.message) = (PreviewResult::Pending, DRAFT.to_owned());
@@ -115,18 +106,12 @@ impl Previews {
             let Some(host) = host else { continue };
             for entry in &tracked.status.workspaces {
                 let key = (tracked.object.spec.number, entry.name.clone());
-                let Some(target) = targets
-                    .by_name
-                    .get(&entry.name)
-                    .filter(|_| !self.active.contains_key(&key))
-                else {
+                let target = targets.by_name.get(&entry.name);
+                let Some(target) = target.filter(|_| !self.active.contains_key(&key)) else {
                     continue;
                 };
-                let is_locked = target
-                    .workspace
-                    .status
-                    .as_ref()
-                    .is_some_and(|status| status.lock.is_some());
+                let status = target.workspace.status.as_ref();
+                let is_locked = status.is_some_and(|status| status.lock.is_some());
                 match entry.retry_at.as_ref().map(|time| time.0) {
                     Some(time) if time > now => {
                         next_retry = Some(next_retry.map_or(time, |next| next.min(time)))
@@ -135,11 +120,8 @@ impl Previews {
                     Some(_) if entry.phase == PreviewPhase::Waiting && is_locked => {}
                     _ => {
                         let source = (repository.spec.url.clone(), host.git_secret());
-                        self.start(
-                            key,
-                            &entry.basis,
-                            self.subject(task, tracked, entry, target, source),
-                        );
+                        let subject = self.subject(task, tracked, entry, target, source);
+                        self.start(key, &entry.basis, subject);
                     }
                 }
             }
@@ -161,12 +143,10 @@ impl Previews {
                 "kubectl ashlar preview {name} -n {} --pull-request {number} --commit {}",
                 task.namespace, tracked.status.head_commit
             );
-            if tracked.is_open()
-                && let Some(entry) = tracked
-                    .status
-                    .workspaces
-                    .iter_mut()
-                    .find(|entry| entry.name == name)
+            let is_open = tracked.is_open();
+            let mut entries = tracked.status.workspaces.iter_mut();
+            if is_open
+                && let Some(entry) = entries.find(|entry| entry.name == name)
                 && active.is_some_and(|active| active.cancel.is_some() && active.basis == entry.basis)
             {
                 entry::record(entry, evaluation, &allow, Timestamp::now());
@@ -222,10 +202,8 @@ impl Previews {
         };
         self.active.insert(key.clone(), active);
         let work = AssertUnwindSafe(evaluate::run(subject, cancelled)).catch_unwind();
-        let crashed = Problem {
-            reason: Reason::Interrupted,
-            message: "The preview failed because of an internal error. See the operator's log.".to_owned(),
-        };
+        let message = "The preview failed because of an internal error. See the operator's log.";
+        let crashed = Problem::new(Reason::Interrupted, message);
         let work = async move { (key, work.await.unwrap_or_else(|_| crashed.into())) };
         self.tasks.spawn(work.in_current_span());
     }
@@ -290,13 +268,7 @@ async fn permission(task: &Task, tracked: &Tracked, target: &Target) -> Option<S
             && annotations.get(ORIGINAL_UID) == operation.metadata.uid.as_ref()
             && annotations.get(ACCEPTED_BY) == Some(&workspace.uid)
     };
-    let operations = context
-        .operations
-        .list(&context.cached_client, &workspace)
-        .await
-        .ok()?;
-    operations
-        .into_iter()
-        .find(allows)
-        .map(|operation| operation.spec.requester)
+    let operations = context.operations.list(&context.cached_client, &workspace).await;
+    let operation = operations.ok()?.into_iter().find(allows)?;
+    Some(operation.spec.requester)
 }

@@ -7,7 +7,7 @@ use ashlar_githost::{CommitStatus, Host, HostError, HostErrorKind};
 use tokio::time::Instant;
 
 use super::{
-    connection::Connection,
+    connection::{Connection, host_problem},
     report::{Failure, Reporter},
     store::{Progress, Store, Tracked},
     target::Targets,
@@ -49,14 +49,10 @@ impl Publisher {
             connection.record_failure(&error);
             return Ok(None);
         }
-        let outdated = store
-            .requests
-            .values_mut()
-            .filter(|tracked| tracked.is_known() && !tracked.progress.is_current);
-        let Some((due, tracked)) = outdated
-            .map(|tracked| (due_at(tracked, now), tracked))
-            .min_by_key(|(due, _)| *due)
-        else {
+        let requests = store.requests.values_mut();
+        let outdated = requests.filter(|tracked| tracked.is_known() && !tracked.progress.is_current);
+        let scheduled = outdated.map(|tracked| (due_at(tracked, now), tracked));
+        let Some((due, tracked)) = scheduled.min_by_key(|(due, _)| *due) else {
             connection.record_success();
             return Ok(None);
         };
@@ -79,7 +75,8 @@ impl Publisher {
             Err(Failure::Claimed(delay)) => progress.retry_at = Some(now + delay),
             // One pull request, such as a locked one, must not hold up the others.
             Err(Failure::Host(error)) if error.kind == HostErrorKind::Rejected => {
-                (progress.problem, progress.retry_at) = (Some((&error).into()), Some(now + REJECTION_RETRY));
+                progress.problem = Some(host_problem(&error));
+                progress.retry_at = Some(now + REJECTION_RETRY);
             }
             Err(Failure::Host(error)) => {
                 // After the next poll, the other pull requests go first.

@@ -5,13 +5,12 @@
 use std::{collections::BTreeMap, time::Duration};
 
 use ashlar_api::{
-    CommentMode, MergePhase, Plan, PlanDiff, PreviewPhase, PreviewPlan, PreviewResult, PullRequestState,
+    CommentMode, MergePhase, Plan, PlanDiff, PreviewPhase, PreviewResult, PullRequestState,
     PullRequestStatus, Repository, WorkspacePreview,
 };
 use ashlar_controller_model::time::status_time;
-use ashlar_githost::{CommitStatus, Host, HostError, HostErrorKind, StatusState};
+use ashlar_githost::{Comment, CommitStatus, Host, HostError, HostErrorKind, StatusState};
 use jiff::{SignedDuration, Timestamp};
-use kube::Api;
 use serde_json::json;
 
 use super::{
@@ -44,25 +43,24 @@ pub(super) struct Reporter<'a> {
 
 impl<'a> Reporter<'a> {
     pub(super) fn new(task: &'a Task, repository: &'a Repository, host: &'a Host, store: &Store) -> Self {
-        let open = store.requests.values().filter(|tracked| tracked.is_open());
-        let mut statuses = Vec::from_iter(open.map(|tracked| &tracked.status));
-        statuses.sort_by_key(|status| {
-            (
-                status.result == PreviewResult::Failed,
-                status.result == PreviewResult::Pending,
-            )
+        let mut statuses = Vec::from_iter(store.open().map(|tracked| &tracked.status));
+        statuses.sort_by_key(|status| match status.result {
+            PreviewResult::Succeeded => 0,
+            PreviewResult::Pending => 1,
+            PreviewResult::Failed => 2,
         });
-        let results = statuses.into_iter().map(|status| {
-            (
+        let mut results = BTreeMap::new();
+        for status in statuses {
+            results.insert(
                 status.head_commit.clone(),
                 (status.result, status.message.clone()),
-            )
-        });
+            );
+        }
         Self {
             task,
             repository,
             host,
-            results: results.collect(),
+            results,
         }
     }
 
@@ -128,11 +126,8 @@ impl<'a> Reporter<'a> {
         if status.report.status_hash.take().is_some() {
             tracked.save(self.task).await.map_err(Failure::Api)?;
         }
-        let time = self
-            .host
-            .set_status(&tracked.status.head_commit, &wanted)
-            .await
-            .map_err(Failure::Host)?;
+        let posted = self.host.set_status(&tracked.status.head_commit, &wanted).await;
+        let time = posted.map_err(Failure::Host)?;
         tracked.status.report.status_hash = Some(facts);
         Ok(Some(time))
     }
@@ -143,20 +138,16 @@ impl<'a> Reporter<'a> {
         targets: &Targets,
         tracked: &mut Tracked,
     ) -> Result<Option<Timestamp>, Failure> {
-        let (mode, number) = (
-            self.repository.spec.pull_requests.comment,
-            tracked.object.spec.number,
-        );
+        let mode = self.repository.spec.pull_requests.comment;
+        let number = tracked.object.spec.number;
         let status = &tracked.status;
         let has_news = status.state != PullRequestState::Closed && status.workspaces.iter().any(is_news);
         let may_exist = status.report.comment_id.is_some() || status.report.comment_claimed_at.is_some();
         if mode == CommentMode::None || !(has_news || may_exist) {
             return Ok(None);
         }
-        let marker = format!(
-            "<!-- ashlar:{} -->",
-            hash(&json!([self.context(), self.task.name]))
-        );
+        let id = hash(&json!([self.context(), self.task.name]));
+        let marker = format!("<!-- ashlar:{id} -->");
         let (dependents, link) = (self.dependents(targets, status), self.link(tracked));
         let text = |diffs: &BTreeMap<String, PlanDiff>| {
             render(&Report {
@@ -183,19 +174,15 @@ impl<'a> Reporter<'a> {
         if let Some(id) = status.report.comment_id {
             // The host may store an edit whose response is lost.
             tracked.status.report.comment_hash = None;
-            comment = self
-                .host
-                .edit_comment(number, id, &text)
-                .await
-                .map_err(Failure::Host)?;
+            let edited = self.host.edit_comment(number, id, &text).await;
+            comment = edited.map_err(Failure::Host)?;
         }
         let comment = match comment {
             Some(comment) => comment,
             None => {
                 self.claim(tracked).await?;
-                self.create_comment(number, &marker, &text)
-                    .await
-                    .map_err(Failure::Host)?
+                let created = self.create_comment(number, &marker, &text).await;
+                created.map_err(Failure::Host)?
             }
         };
         let report = &mut tracked.status.report;
@@ -208,10 +195,8 @@ impl<'a> Reporter<'a> {
     /// Records the intent with a conditional write, so that no two replicas or attempts create a comment at the same time.
     async fn claim(&self, tracked: &mut Tracked) -> Result<(), Failure> {
         let (report, now) = (&mut tracked.status.report, Timestamp::now());
-        let age = report
-            .comment_claimed_at
-            .as_ref()
-            .map(|time| now.duration_since(time.0));
+        let claimed_at = report.comment_claimed_at.as_ref();
+        let age = claimed_at.map(|time| now.duration_since(time.0));
         if let Some(age) = age.filter(|age| age.abs() < CLAIM_DURATION) {
             return Err(Failure::Claimed((CLAIM_DURATION - age).unsigned_abs()));
         }
@@ -220,12 +205,7 @@ impl<'a> Reporter<'a> {
     }
 
     /// Reuses a comment whose ID was lost.
-    async fn create_comment(
-        &self,
-        number: i64,
-        marker: &str,
-        text: &str,
-    ) -> Result<ashlar_githost::Comment, HostError> {
+    async fn create_comment(&self, number: i64, marker: &str, text: &str) -> Result<Comment, HostError> {
         if let Some(found) = self.host.find_comment(number, marker).await?
             && let Some(edited) = self.host.edit_comment(number, found.id, text).await?
         {
@@ -247,40 +227,27 @@ impl<'a> Reporter<'a> {
 
     /// Omits a diff that is missing or does not match its checksum.
     async fn read_diffs(&self, status: &PullRequestStatus) -> kube::Result<BTreeMap<String, PlanDiff>> {
-        let api = Api::<Plan>::namespaced(self.task.context().client.clone(), &self.task.namespace);
+        let api = self.task.api::<Plan>();
         let (mut diffs, mut budget) = (BTreeMap::new(), MAX_DIFF_PARTS);
         for entry in &status.workspaces {
-            let Some(PreviewPlan {
-                digest,
-                diff: Some(diff),
-                ..
-            }) = &entry.plan
-            else {
-                continue;
-            };
+            let Some(plan) = &entry.plan else { continue };
+            let Some(diff) = &plan.diff else { continue };
             // A diff of several parts can unpack to hundreds of megabytes, of which a comment shows little.
             if diff.parts > 1 || budget == 0 {
                 continue;
             }
             budget -= 1;
             let parts = Vec::from_iter(api.get_opt(&diff.name).await?.map(|plan| plan.spec));
-            diffs.extend(
-                PlanDiff::unpack(diff, digest, &parts)
-                    .ok()
-                    .map(|diff| (entry.name.clone(), diff)),
-            );
+            if let Ok(diff) = PlanDiff::unpack(diff, &plan.digest, &parts) {
+                diffs.insert(entry.name.clone(), diff);
+            }
         }
         Ok(diffs)
     }
 
     /// Checks one comment or commit status, and marks it as outdated if it is not the one that was written.
     pub(super) async fn verify(&self, store: &mut Store, turn: usize) -> Result<(), HostError> {
-        let mut open = Vec::from_iter(
-            store
-                .requests
-                .values_mut()
-                .filter(|tracked| tracked.is_open() && tracked.progress.is_current),
-        );
+        let mut open = Vec::from_iter(store.open_mut().filter(|tracked| tracked.progress.is_current));
         let Some(index) = (turn / 2).checked_rem(open.len()) else {
             return Ok(());
         };
@@ -326,11 +293,10 @@ fn has_unpublished_plan(status: &PullRequestStatus) -> bool {
 
 /// Records when reviewers could first see each plan.
 fn mark_published(status: &mut PullRequestStatus, time: Option<Timestamp>) {
-    let is_open = status.state == PullRequestState::Open;
+    let Some(time) = time.filter(|_| status.state == PullRequestState::Open) else {
+        return;
+    };
     for plan in status.workspaces.iter_mut().flat_map(|entry| &mut entry.plan) {
-        plan.published_at = plan
-            .published_at
-            .take()
-            .or(time.filter(|_| is_open).map(status_time));
+        plan.published_at.get_or_insert(status_time(time));
     }
 }

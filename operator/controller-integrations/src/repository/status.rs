@@ -2,8 +2,9 @@
 
 use ashlar_api::{Reason, Repository, RepositoryStatus};
 use ashlar_controller_model::{field_manager::patch_params, warnings::bounded};
+use ashlar_controller_reconciler::policy::Problem;
 use jiff::Timestamp;
-use kube::{Api, api::Patch};
+use kube::api::Patch;
 use serde_json::json;
 
 use super::{
@@ -12,10 +13,7 @@ use super::{
     target::{Branch, Targets},
     webhook,
 };
-use crate::{
-    condition::{Problem, conditions},
-    task::Task,
-};
+use crate::{condition::conditions, task::Task};
 
 pub(super) struct Health<'a> {
     pub(super) connection: &'a Connection,
@@ -28,12 +26,7 @@ pub(super) struct Health<'a> {
 pub(super) async fn update(task: &Task, repository: &Repository, health: &Health<'_>) -> kube::Result<()> {
     let (spec, generation) = (&repository.spec, repository.metadata.generation);
     let before = repository.status.clone().unwrap_or_default();
-    let open = health
-        .store
-        .requests
-        .values()
-        .filter(|tracked| tracked.is_open())
-        .count();
+    let open = health.store.open().count();
     let message = match spec.secret_ref {
         Some(_) => format!(
             "Open pull requests: {open}. Workspaces with previews: {}.",
@@ -42,19 +35,13 @@ pub(super) async fn update(task: &Task, repository: &Repository, health: &Health
         None => "Push webhooks are accepted.".to_owned(),
     };
     let problem = problem(task, repository, health).await;
+    let readiness = problem.as_ref().map_or(Ok(&*message), Err);
+    let path = webhook::path(&task.namespace, &task.name);
     let after = RepositoryStatus {
         observed_generation: generation,
-        conditions: conditions(
-            &before.conditions,
-            problem.as_ref().map_or(Ok(&message), Err),
-            generation,
-            Timestamp::now(),
-        ),
+        conditions: conditions(&before.conditions, readiness, generation, Timestamp::now()),
         warnings: warnings(task, repository, health),
-        webhook_path: spec
-            .webhook
-            .as_ref()
-            .map(|_| webhook::path(&task.namespace, &task.name)),
+        webhook_path: spec.webhook.is_some().then_some(path),
         last_event_at: before.last_event_at.clone(),
     };
     if after == before {
@@ -68,33 +55,26 @@ pub(super) async fn update(task: &Task, repository: &Repository, health: &Health
         "webhookPath": after.webhook_path,
     });
     let patch = Patch::Merge(json!({"metadata": {"uid": task.uid}, "status": status}));
-    let api = Api::<Repository>::namespaced(task.context().client.clone(), &task.namespace);
-    api.patch_status(&task.name, &patch_params(), &patch)
-        .await
-        .map(drop)
+    let api = task.api::<Repository>();
+    api.patch_status(&task.name, &patch_params(), &patch).await?;
+    Ok(())
 }
 
 async fn problem(task: &Task, repository: &Repository, health: &Health<'_>) -> Option<Problem> {
     if repository.spec.suspend {
-        return Some(Problem::new(
-            Reason::Suspended,
-            "The Repository is suspended. Set spec.suspend to false to resume.",
-        ));
+        let message = "The Repository is suspended. Set spec.suspend to false to resume.";
+        return Some(Problem::new(Reason::Suspended, message));
     }
     let mut requests = health.store.requests.values();
-    let of_request = requests.find_map(|tracked| tracked.progress.problem.clone());
-    let problem = health
-        .connection
-        .problem
-        .clone()
-        .or(health.api_problem.clone())
-        .or(of_request);
-    match (&repository.spec.webhook, problem) {
-        (Some(settings), None) => webhook::secret(&task.services, &task.namespace, settings)
-            .await
-            .err(),
-        (_, problem) => problem,
+    let of_request = requests.find_map(|tracked| tracked.progress.problem.as_ref());
+    let of_host = health.connection.problem.as_ref();
+    if let Some(problem) = of_host.or(health.api_problem.as_ref()).or(of_request) {
+        return Some(problem.clone());
     }
+    let settings = repository.spec.webhook.as_ref()?;
+    webhook::secret(&task.services, &task.namespace, settings)
+        .await
+        .err()
 }
 
 fn warnings(task: &Task, repository: &Repository, health: &Health<'_>) -> Vec<String> {

@@ -8,27 +8,29 @@ use std::{
 
 use ashlar_api::{
     ApprovalDecision, PULL_REQUEST_LABEL, Plan, PullRequest, PullRequestSpec, PullRequestState,
-    PullRequestStatus, Repository, Run,
+    PullRequestStatus, Repository, Run, WorkspacePreview,
 };
 use ashlar_controller_model::{
     field_manager::post_params,
     pull_request::{mac, owner_uid, verified},
 };
 use ashlar_controller_reconciler::{
-    cluster::{approvals::StoredApproval, custom, identity::Identity, index::ObjectKey},
+    cluster::{
+        api_errors::ignore_not_found, approvals::StoredApproval, custom, identity::Identity, index::ObjectKey,
+    },
+    policy::Problem,
     workspace::proposal::Forecast,
 };
 use jiff::{SignedDuration, Timestamp};
 use kube::{
     Api, Resource, ResourceExt,
     api::{DeleteParams, ListParams},
-    core::NamespaceResourceScope,
 };
 use serde::de::DeserializeOwned;
 use tokio::time::Instant;
 
 use super::entry::is_followed;
-use crate::{condition::Problem, task::Task};
+use crate::task::Task;
 
 /// How long a pull request remains after everything about it has been reported, or has failed to be.
 const RETENTION: SignedDuration = SignedDuration::from_hours(24);
@@ -96,6 +98,11 @@ impl Tracked {
         self.is_known() && self.status.state == PullRequestState::Open
     }
 
+    /// The entries of the Workspaces that may still act on the merge.
+    pub(super) fn followed(&self) -> impl Iterator<Item = &WorkspacePreview> {
+        self.status.workspaces.iter().filter(|entry| is_followed(entry))
+    }
+
     /// Whether a Workspace has yet to act on the merge.
     pub(super) fn awaits_outcome(&self) -> bool {
         self.status.state == PullRequestState::Merged && self.status.workspaces.iter().any(is_followed)
@@ -111,16 +118,12 @@ impl Tracked {
         if self.object.status.as_ref() == Some(&self.status) {
             return Ok(());
         }
-        self.status.mac = Some(mac(
-            &self.object,
-            &self.status,
-            &task.context().pull_request_keys(),
-        ));
+        let keys = task.context().pull_request_keys();
+        self.status.mac = Some(mac(&self.object, &self.status, &keys));
         let mut updated = self.object.clone();
         updated.status = Some(self.status.clone());
-        let stored = api::<PullRequest>(task)
-            .replace_status(&updated.name_any(), &post_params(), &updated)
-            .await?;
+        let (api, name) = (task.api::<PullRequest>(), updated.name_any());
+        let stored = api.replace_status(&name, &post_params(), &updated).await?;
         updated.metadata.resource_version = stored.metadata.resource_version;
         self.object = updated;
         self.progress.is_current = false;
@@ -138,7 +141,7 @@ impl Tracked {
     pub(super) async fn withdraw_approvals(&self, task: &Task) -> kube::Result<()> {
         for approval in self.approvals(task).await? {
             if approval.spec.decision == ApprovalDecision::Approve {
-                delete::<StoredApproval>(task, &approval.name_any()).await?;
+                delete(&task.api::<StoredApproval>(), &approval.name_any()).await?;
             }
         }
         Ok(())
@@ -146,34 +149,32 @@ impl Tracked {
 
     /// Deletes the Plans and Runs that `status` does not name.
     async fn prune_records(&self, task: &Task, status: &PullRequestStatus) -> kube::Result<()> {
-        let entries = status.workspaces.iter();
-        let diffs = entries
-            .clone()
-            .flat_map(|entry| entry.plans())
-            .flat_map(|plan| &plan.diff);
+        let plans = status.workspaces.iter().flat_map(|entry| entry.plans());
+        let diffs = BTreeSet::from_iter(plans.flat_map(|plan| &plan.diff).flat_map(|diff| diff.names()));
+        let runs = BTreeSet::from_iter(status.workspaces.iter().filter_map(|entry| entry.run.clone()));
         let uid = self.object.uid().unwrap_or_default();
-        delete_others::<Identity<Plan>>(task, &uid, diffs.flat_map(|diff| diff.names()).collect()).await?;
-        delete_others::<Identity<Run>>(
-            task,
-            &uid,
-            entries.filter_map(|entry| entry.run.clone()).collect(),
-        )
-        .await
+        delete_others(&task.api::<Identity<Plan>>(), &uid, diffs).await?;
+        delete_others(&task.api::<Identity<Run>>(), &uid, runs).await
     }
 }
 
 impl Store {
+    pub(super) fn open(&self) -> impl Iterator<Item = &Tracked> {
+        self.requests.values().filter(|tracked| tracked.is_open())
+    }
+
+    pub(super) fn open_mut(&mut self) -> impl Iterator<Item = &mut Tracked> {
+        self.requests.values_mut().filter(|tracked| tracked.is_open())
+    }
+
     /// Loads the objects, and afterwards follows changes by other writers.
     pub(super) async fn refresh(&mut self, task: &Task, changed: &BTreeSet<ObjectKey>) -> kube::Result<()> {
         let context = task.context();
         if !self.is_loaded {
             let own = |object: PullRequest| (owner_uid(&object) == Some(&task.uid)).then_some(object);
-            let objects = custom::scan(&context.client, &task.namespace, None, own)
-                .await?
-                .into_iter();
-            self.requests = objects
-                .map(|object| (object.spec.number, Tracked::new(task, object)))
-                .collect();
+            let objects = custom::scan(&context.client, &task.namespace, None, own).await?;
+            let track = |object: PullRequest| (object.spec.number, Tracked::new(task, object));
+            self.requests = objects.into_iter().map(track).collect();
             self.is_loaded = true;
         }
         let mut gone = Vec::new();
@@ -215,7 +216,7 @@ impl Store {
             repository: task.name.clone(),
             number,
         };
-        let (api, name) = (api::<PullRequest>(task), spec.object_name());
+        let (api, name) = (task.api::<PullRequest>(), spec.object_name());
         let mut object = PullRequest::new(&name, spec);
         object.owner_references_mut().extend(repository.owner_ref(&()));
         let object = match custom::get::<PullRequest>(&task.context().client, &task.namespace, &name).await? {
@@ -223,7 +224,7 @@ impl Store {
                 existing
             }
             _ => {
-                delete::<Identity<PullRequest>>(task, &name).await?;
+                delete(&task.api::<Identity<PullRequest>>(), &name).await?;
                 api.create(&post_params(), &object).await?
             }
         };
@@ -244,10 +245,10 @@ impl Store {
     pub(super) async fn remove(&mut self, task: &Task, number: i64) -> kube::Result<()> {
         if let Some(tracked) = self.requests.get(&number) {
             for decision in tracked.approvals(task).await? {
-                delete::<StoredApproval>(task, &decision.name_any()).await?;
+                delete(&task.api::<StoredApproval>(), &decision.name_any()).await?;
             }
             tracked.prune_records(task, &PullRequestStatus::default()).await?;
-            delete::<Identity<PullRequest>>(task, &tracked.object.name_any()).await?;
+            delete(&task.api::<Identity<PullRequest>>(), &tracked.object.name_any()).await?;
         }
         self.requests.remove(&number);
         Ok(())
@@ -275,12 +276,10 @@ impl Store {
 
     /// The pull requests to delete. The latest `limit` of them remain visible for a while.
     fn expired(&self, limit: usize, now: Timestamp) -> Vec<i64> {
-        let closed_at = |tracked: &Tracked| Some(tracked.status.closed_at.as_ref()?.0);
-        let mut closed = Vec::from_iter(
-            self.requests
-                .values()
-                .filter_map(|tracked| Some((closed_at(tracked)?, tracked))),
-        );
+        let mut closed = Vec::new();
+        for tracked in self.requests.values() {
+            closed.extend(tracked.status.closed_at.as_ref().map(|time| (time.0, tracked)));
+        }
         closed.sort_by_key(|(time, _)| Reverse(*time));
         let mut retained = 0;
         closed.retain(|(time, tracked)| {
@@ -292,12 +291,9 @@ impl Store {
                 return age > RETENTION && tracked.progress.problem.is_some();
             }
             // A reopened pull request reuses its comment.
-            let has_record = tracked.status.report.comment_id.is_some()
-                || tracked
-                    .status
-                    .workspaces
-                    .iter()
-                    .any(|entry| entry.outcome.is_some());
+            let mut entries = tracked.status.workspaces.iter();
+            let has_record =
+                tracked.status.report.comment_id.is_some() || entries.any(|entry| entry.outcome.is_some());
             retained += usize::from(has_record);
             !has_record || age > RETENTION || retained > limit
         });
@@ -314,12 +310,10 @@ fn fit(status: &mut PullRequestStatus) {
             return;
         }
         let before = size(serde_json::json!(entry));
-        (
-            entry.destructions,
-            entry.notes,
-            entry.earlier_plans,
-            entry.message,
-        ) = Default::default();
+        entry.destructions.clear();
+        entry.notes.clear();
+        entry.earlier_plans.clear();
+        entry.message = None;
         // What the merge does still follows from the rest of the results and obstacles.
         entry.rules.iter_mut().for_each(|result| result.message.clear());
         for obstacle in &mut entry.obstacles {
@@ -330,32 +324,18 @@ fn fit(status: &mut PullRequestStatus) {
     }
 }
 
-fn api<K: Resource<DynamicType = (), Scope = NamespaceResourceScope>>(task: &Task) -> Api<K> {
-    Api::namespaced(task.context().client.clone(), &task.namespace)
+async fn delete<K: Clone + Debug + DeserializeOwned>(api: &Api<K>, name: &str) -> kube::Result<()> {
+    ignore_not_found(api.delete(name, &DeleteParams::default()).await)
 }
 
-trait Stored:
-    Resource<DynamicType = (), Scope = NamespaceResourceScope> + Clone + Debug + DeserializeOwned
+async fn delete_others<K>(api: &Api<K>, uid: &str, retained: BTreeSet<String>) -> kube::Result<()>
+where
+    K: Resource + Clone + Debug + DeserializeOwned,
 {
-}
-
-impl<K: Resource<DynamicType = (), Scope = NamespaceResourceScope> + Clone + Debug + DeserializeOwned> Stored
-    for K
-{
-}
-
-async fn delete<K: Stored>(task: &Task, name: &str) -> kube::Result<()> {
-    match api::<K>(task).delete(name, &DeleteParams::default()).await {
-        Err(kube::Error::Api(status)) if status.code == 404 => Ok(()),
-        result => result.map(drop),
-    }
-}
-
-async fn delete_others<K: Stored>(task: &Task, uid: &str, retained: BTreeSet<String>) -> kube::Result<()> {
     let params = ListParams::default().labels(&format!("{PULL_REQUEST_LABEL}={uid}"));
-    for object in api::<K>(task).list(&params).await? {
+    for object in api.list(&params).await? {
         if !retained.contains(&object.name_any()) {
-            delete::<K>(task, &object.name_any()).await?;
+            delete(api, &object.name_any()).await?;
         }
     }
     Ok(())

@@ -69,15 +69,8 @@ impl Target {
 
     /// The commit that the Workspace has fetched. Flux prefixes it with the branch and the hash algorithm.
     pub(super) fn commit(&self) -> Option<&str> {
-        let revision = self
-            .workspace
-            .status
-            .as_ref()?
-            .source
-            .as_ref()?
-            .revision
-            .as_ref()?;
-        revision.rsplit([':', '/']).next()
+        let source = self.workspace.status.as_ref()?.source.as_ref()?;
+        source.revision.as_ref()?.rsplit([':', '/']).next()
     }
 }
 
@@ -85,9 +78,8 @@ impl Targets {
     pub(super) fn new(repository: &Repository) -> Self {
         let (repository, url) = (repository.name_any(), repository.spec.url.clone());
         let select = move |mut workspace: Workspace| {
-            let dependencies = workspace
-                .spec
-                .dependencies(workspace.metadata.namespace.as_deref()?);
+            let namespace = workspace.metadata.namespace.as_deref()?;
+            let dependencies = workspace.spec.dependencies(namespace);
             let settings = workspace.spec.pull_requests.as_ref();
             let is_target = settings.is_some_and(|settings| settings.repository_ref.name == repository)
                 && workspace.metadata.deletion_timestamp.is_none();
@@ -128,10 +120,8 @@ impl Targets {
                 branch,
                 flux,
             };
-            has_moved |= self
-                .by_name
-                .get(name)
-                .is_some_and(|earlier| earlier.commit() != target.commit());
+            let earlier = self.by_name.get(name);
+            has_moved |= earlier.is_some_and(|earlier| earlier.commit() != target.commit());
             targets.insert(name.clone(), target);
         }
         self.by_name = targets;

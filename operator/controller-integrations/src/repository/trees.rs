@@ -93,17 +93,13 @@ async fn fetch(fetcher: &Fetcher, request: &TreeRequest) -> Result<Trees, FetchE
         git(Reference::Branch(request.target_branch.clone())),
         git(Reference::Commit(request.head.clone())),
     )?;
-    let (mut merged, conflicts) = match request
-        .merge_base
-        .clone()
-        .filter(|commit| *commit != base.revision)
-    {
-        Some(commit) => {
-            let ancestor = git(Reference::Commit(commit)).await?;
+    let (mut merged, conflicts) = match &request.merge_base {
+        Some(commit) if *commit != base.revision => {
+            let ancestor = git(Reference::Commit(commit.clone())).await?;
             let merged = fetcher.merge(&ancestor, &base, &head).await?;
             (merged.content, merged.conflicts)
         }
-        None => (head, Vec::new()),
+        _ => (head, Vec::new()),
     };
     if let Some(flux) = &request.flux {
         for content in [&mut base, &mut merged] {

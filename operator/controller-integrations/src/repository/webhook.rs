@@ -10,6 +10,7 @@ use ashlar_api::{CHECK_SOURCE, GitRef, Reason, Repository, RepositoryWebhook, Wo
 use ashlar_controller_model::{field_manager::patch_params, message::api_error};
 use ashlar_controller_reconciler::{
     cluster::{custom, dependencies::key_of, trigger::Scope},
+    policy::Problem,
     workspace::annotate,
 };
 use ashlar_githost::{same_repository, webhook::Event};
@@ -28,7 +29,7 @@ use serde_json::json;
 use sha2::{Digest, Sha256};
 use tokio::{sync::Semaphore, time::timeout};
 
-use crate::{condition::Problem, task::Services};
+use crate::task::Services;
 
 /// These limits bound the memory of unauthenticated requests. If an event is too large, the next poll detects the change.
 const MAX_BODY_BYTES: usize = 2 << 20;
@@ -56,7 +57,7 @@ struct Hint {
     token: String,
 }
 
-#[derive(Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 struct Push {
     /// The full name of the reference. `None` stands for any.
     reference: Option<String>,
@@ -114,12 +115,8 @@ async fn receive(
         Err(_) => return (StatusCode::REQUEST_TIMEOUT, "the body was not received in time\n"),
     };
     let repository = receiver.authenticate(&namespace, &name, &headers, &body).await;
-    receiver
-        .services
-        .context
-        .metrics()
-        .integrations
-        .record_webhook(repository.is_some());
+    let metrics = receiver.services.context.metrics();
+    metrics.integrations.record_webhook(repository.is_some());
     // The answer does not reveal which Repositories exist.
     let Some(repository) = repository else {
         return (
@@ -142,19 +139,14 @@ impl Receiver {
         headers: &HeaderMap,
         body: &[u8],
     ) -> Option<Repository> {
-        let is_watched = self
-            .scopes
-            .iter()
-            .any(|scope| scope.as_deref().is_none_or(|scope| scope == namespace));
-        if !is_watched || !is_name(namespace) || !is_name(name) {
+        let covers = |scope: &Scope| scope.as_deref().is_none_or(|scope| scope == namespace);
+        if !self.scopes.iter().any(covers) || !is_name(namespace) || !is_name(name) {
             return None;
         }
-        let repository =
-            custom::get::<Repository>(&self.services.context.cached_client, namespace, name).await;
-        let repository = repository.ok()??;
-        let secret = secret(&self.services, namespace, repository.spec.webhook.as_ref()?)
-            .await
-            .ok()?;
+        let client = &self.services.context.cached_client;
+        let repository: Repository = custom::get(client, namespace, name).await.ok()??;
+        let settings = repository.spec.webhook.as_ref()?;
+        let secret = secret(&self.services, namespace, settings).await.ok()?;
         ashlar_githost::webhook::verify(repository.spec.provider, headers, body, &secret)
             .then_some(repository)
     }
@@ -165,27 +157,17 @@ impl Receiver {
         let is_idle = matches!(entry, Entry::Vacant(_));
         let hint = entry.or_default();
         // The first event is recorded whatever its type, which shows that the webhook works.
-        hint.needs_poll |= event.needs_poll
-            || repository
-                .status
-                .as_ref()
-                .is_none_or(|status| status.last_event_at.is_none());
+        let status = repository.status.as_ref();
+        hint.needs_poll |= event.needs_poll || status.is_none_or(|status| status.last_event_at.is_none());
         if event.is_push {
-            let is_unknown = event.pushed_refs.is_empty() || hint.pushes.len() > MAX_PUSHES;
-            let references = event
-                .pushed_refs
-                .iter()
-                .filter(|_| !is_unknown)
-                .cloned()
-                .map(Some);
-            hint.pushes.extend(
-                references
-                    .chain(is_unknown.then_some(None))
-                    .map(|reference| Push {
-                        reference,
-                        default_branch: event.default_branch.clone().filter(|_| !is_unknown),
-                    }),
-            );
+            if event.pushed_refs.is_empty() || hint.pushes.len() > MAX_PUSHES {
+                hint.pushes.insert(Push::default());
+            } else {
+                hint.pushes.extend(event.pushed_refs.iter().map(|reference| Push {
+                    reference: Some(reference.clone()),
+                    default_branch: event.default_branch.clone(),
+                }));
+            }
             hint.token = token;
         }
         if is_idle {
@@ -253,11 +235,8 @@ fn is_pushed(workspace: &Workspace, repository: &Repository, pushes: &BTreeSet<P
     let Some(git) = &workspace.spec.source.git else {
         return false;
     };
-    let named = workspace
-        .spec
-        .pull_requests
-        .as_ref()
-        .map(|settings| &settings.repository_ref.name);
+    let settings = workspace.spec.pull_requests.as_ref();
+    let named = settings.map(|settings| &settings.repository_ref.name);
     let reference = git.reference.clone().unwrap_or_default();
     (same_repository(&git.url, &repository.spec.url) || named == repository.metadata.name.as_ref())
         && pushes.iter().any(|push| push.moves(&reference))
@@ -268,10 +247,8 @@ impl Push {
         let Some(reference) = &self.reference else {
             return followed.commit.is_none();
         };
-        let (branch, tag) = (
-            reference.strip_prefix("refs/heads/"),
-            reference.strip_prefix("refs/tags/"),
-        );
+        let branch = reference.strip_prefix("refs/heads/");
+        let tag = reference.strip_prefix("refs/tags/");
         match followed {
             GitRef { commit: Some(_), .. } => false,
             GitRef { semver: Some(_), .. } => tag.is_some(),

@@ -11,6 +11,6 @@ pub fn ignore_not_found<T>(result: kube::Result<T>) -> kube::Result<()> {
 }
 
 /// Turns an error into the status message "Failed to ACTION: CAUSE."
-pub(crate) fn failed_to(action: &'static str) -> impl FnOnce(kube::Error) -> String {
+pub fn failed_to(action: &'static str) -> impl FnOnce(kube::Error) -> String {
     move |error| format!("Failed to {action}: {}.", api_error(&error))
 }

@@ -54,6 +54,17 @@ pub struct Problem {
     pub message: String,
 }
 
+impl Problem {
+    pub fn new(reason: Reason, message: impl ToString) -> Self {
+        let message = message.to_string();
+        Self { reason, message }
+    }
+
+    pub fn unreadable(error: impl ToString) -> Self {
+        Self::new(Reason::Unreadable, error)
+    }
+}
+
 /// What the cluster's admission policies do.
 #[derive(Default)]
 pub struct Admission {
@@ -86,10 +97,7 @@ pub(crate) fn find(
     policies: &Result<Policies, String>,
     reviews: Result<Vec<Review>, String>,
 ) -> (Rules, Findings) {
-    let covering = policies
-        .as_ref()
-        .map_err(|error| unreadable(error))
-        .and_then(covering);
+    let covering = policies.as_ref().map_err(Problem::unreadable).and_then(covering);
     let rules = Rules::new(
         covering.iter().flatten().copied(),
         &subject.workspace.spec.approval,
@@ -100,7 +108,7 @@ pub(crate) fn find(
         return (rules, findings);
     };
     let mut recheck_at = Vec::from_iter(findings.closures.iter().map(|(_, closure)| closure.recheck_at));
-    match covering.and(reviews.map_err(|error| unreadable(&error))) {
+    match covering.and(reviews.map_err(Problem::unreadable)) {
         Ok(reviews) => add_plan(&mut findings, subject, plan, &rules, reviews),
         Err(problem) => {
             let retry_at = subject.now.checked_add(READ_RETRY).ok();
@@ -173,15 +181,9 @@ fn reviews_of(subject: Subject<'_>, plan: &PlanStatus, mut reviews: Vec<Review>)
     // The digests of earlier releases do not cover the environment, which can select another account or region.
     let is_unbound = plan.basis.references.is_none() && plan.kind != PlanKind::Operation;
     for review in reviews.iter_mut().filter(|_| is_unbound) {
-        if review
-            .spec
-            .inputs
-            .as_ref()
-            .is_some_and(|inputs| *inputs != plan.basis.inputs)
-        {
-            review
-                .unverified
-                .get_or_insert_with(|| "an input changed after it was given; approve again".to_owned());
+        let inputs = review.spec.inputs.as_ref();
+        if inputs.is_some_and(|inputs| *inputs != plan.basis.inputs) {
+            disqualify(review, "an input changed after it was given; approve again");
         }
     }
     let approves =
@@ -193,12 +195,15 @@ fn reviews_of(subject: Subject<'_>, plan: &PlanStatus, mut reviews: Vec<Review>)
             .all(|review| review.created < time)
     {
         for review in &mut reviews {
-            review
-                .unverified
-                .get_or_insert_with(|| "a change was rejected after it was given; approve again".to_owned());
+            disqualify(review, "a change was rejected after it was given; approve again");
         }
     }
     reviews
+}
+
+/// A review that already does not count retains its first cause.
+fn disqualify(review: &mut Review, cause: &str) {
+    review.unverified.get_or_insert_with(|| cause.to_owned());
 }
 
 /// The freezes, and the windows that are closed or invalid.
@@ -224,16 +229,7 @@ fn pauses(subject: Subject<'_>, covering: &[(&str, &PlanPolicySpec)]) -> Finding
     findings
 }
 
-fn unreadable(error: &str) -> Problem {
-    Problem {
-        reason: Reason::Unreadable,
-        message: error.to_owned(),
-    }
-}
-
 fn invalid(origin: &str, error: &str) -> Problem {
-    Problem {
-        reason: Reason::PolicyInconclusive,
-        message: format!("{origin} is invalid: {error}."),
-    }
+    let message = format!("{origin} is invalid: {error}.");
+    Problem::new(Reason::PolicyInconclusive, message)
 }

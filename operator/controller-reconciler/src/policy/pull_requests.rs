@@ -4,7 +4,8 @@
 
 use ashlar_api::{
     ApprovalDecision, ChangeSet, HostReview, MergePhase, PlanKind, PreviewPlan, PullRequest,
-    PullRequestStatus, ReviewRequirement, RunReviews, UnappliedPlan, WorkspaceStatus, escape_line,
+    PullRequestStatus, ReviewRequirement, RunReviews, UnappliedPlan, WorkspacePreview, WorkspaceStatus,
+    escape_line,
 };
 use ashlar_controller_model::{
     change_set,
@@ -71,6 +72,12 @@ pub(crate) fn rejected_previews(
     rejected
 }
 
+/// Whether the Workspace has fetched the merge, and has not finished acting on it.
+fn is_in_progress(entry: &WorkspacePreview) -> bool {
+    let outcome = entry.outcome.as_ref();
+    outcome.is_some_and(|outcome| !outcome.phase.is_final())
+}
+
 impl MergedRequests {
     /// The merged pull request on which a decision was made. An approval must not outlive its PullRequest, whose
     /// successor may have missed a withdrawal.
@@ -99,16 +106,10 @@ impl MergedRequests {
     /// Why an approval with another digest does not count, if the pending plan is the one that follows its merge.
     pub(crate) fn explain_outdated(&self, review: &Review, status: &WorkspaceStatus) -> Option<String> {
         let (number, request) = self.of(review)?;
-        let plan = status
-            .plan
-            .as_ref()
-            .filter(|plan| plan.kind != PlanKind::Operation)?;
-        let entry = entry(request, &self.workspace)?;
-        entry
-            .outcome
-            .as_ref()
-            .filter(|outcome| !outcome.phase.is_final())?;
-        if review.spec.decision != ApprovalDecision::Approve
+        let plan = status.plan.as_ref()?;
+        let entry = entry(request, &self.workspace).filter(|entry| is_in_progress(entry))?;
+        if plan.kind == PlanKind::Operation
+            || review.spec.decision != ApprovalDecision::Approve
             || status.spent_plans.contains(&review.spec.digest)
         {
             return None;
@@ -136,27 +137,16 @@ impl MergedRequests {
             else {
                 continue;
             };
-            let mut previews = entry
-                .plans()
-                .filter(|preview| preview.head_commit == request.head_commit);
-            let counted = match previews
-                .clone()
-                .find(|preview| digests.contains(&&preview.digest))
-            {
-                Some(preview) => self.count(requirement, request, preview),
-                None => {
-                    let is_current = entry
-                        .outcome
-                        .as_ref()
-                        .is_some_and(|outcome| !outcome.phase.is_final());
-                    let Some((preview, plan)) =
-                        previews.next().zip(status.plan.as_ref()).filter(|_| is_current)
-                    else {
-                        continue;
-                    };
-                    let cause = difference(preview, &request.head_commit, status, plan);
+            let is_of_head = |preview: &&PreviewPlan| preview.head_commit == request.head_commit;
+            let previews = Vec::from_iter(entry.plans().filter(is_of_head));
+            let same = previews.iter().find(|preview| digests.contains(&&preview.digest));
+            let counted = match (same, previews.first(), &status.plan) {
+                (Some(preview), ..) => self.count(requirement, request, preview),
+                (None, Some(latest), Some(plan)) if is_in_progress(entry) => {
+                    let cause = difference(latest, &request.head_commit, status, plan);
                     Err(format!("the plan differs from the preview: {cause}"))
                 }
+                _ => continue,
             };
             match counted {
                 Ok(reviews) => {
@@ -188,11 +178,9 @@ impl MergedRequests {
         request: &'a PullRequestStatus,
         preview: &PreviewPlan,
     ) -> Result<Vec<&'a HostReview>, String> {
+        let api_url = request.api_url.as_ref().unwrap_or(&request.repository_url);
         if !same_repository(&requirement.url, &request.repository_url)
-            || !is_same_site(
-                &requirement.url,
-                Some(request.api_url.as_ref().unwrap_or(&request.repository_url)),
-            )
+            || !is_same_site(&requirement.url, Some(api_url))
         {
             return Err(
                 "the Repository or its API is not at spec.approval.pullRequestReviews.url".to_owned(),
@@ -212,15 +200,12 @@ impl MergedRequests {
         let (mut counted, mut problems) = (Vec::new(), Vec::new());
         for review in request.reviews.iter().filter(|review| review.approved) {
             let times = preview.published_at.as_ref().zip(review.submitted_at.as_ref());
+            let (user, commit) = (&review.user, review.commit.as_ref());
             let problem = if !is_listed(review) {
                 "is not listed"
-            } else if review.user.id == request.author.id {
+            } else if user.id == request.author.id {
                 "is the author"
-            } else if review
-                .commit
-                .as_ref()
-                .is_some_and(|commit| *commit != request.head_commit)
-            {
+            } else if commit.is_some_and(|commit| *commit != request.head_commit) {
                 "reviewed an earlier commit"
             } else if times.is_none_or(|(published, submitted)| submitted <= published) {
                 "did not review after this plan was reported"
@@ -230,10 +215,7 @@ impl MergedRequests {
                 counted.push(review);
                 continue;
             };
-            problems.push(format!(
-                "; {} (ID {}) {problem}",
-                review.user.name, review.user.id
-            ));
+            problems.push(format!("; {} (ID {}) {problem}", user.name, user.id));
         }
         if counted.len() >= usize::try_from(requirement.count).unwrap_or(0).max(1) {
             counted.sort_by_key(|review| review.user.id);

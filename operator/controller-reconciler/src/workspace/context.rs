@@ -6,7 +6,7 @@ use std::{
 };
 
 use ashlar_api::{HostReview, PullRequest};
-use ashlar_controller_model::{ownership::Ownership, workspace_ref::WorkspaceRef};
+use ashlar_controller_model::{ownership::Ownership, policies::Policies, workspace_ref::WorkspaceRef};
 use ashlar_controller_runs::executor::Executor;
 use ashlar_controller_telemetry::metrics::Metrics;
 use ashlar_store::kube::{OperatorKey, PlanStore, WorkspaceKeys};
@@ -108,6 +108,11 @@ impl Context {
 
     pub fn metrics(&self) -> &Metrics {
         &self.options.metrics
+    }
+
+    /// Reads the PlanPolicies and the labels of a namespace through the cache.
+    pub async fn read_policies(&self, namespace: &str) -> Result<Policies, String> {
+        self.policies.read(&self.cached_client, namespace).await
     }
 
     /// The keys that authenticate PullRequests. Their name is not a valid UID, so no Workspace has the same keys.

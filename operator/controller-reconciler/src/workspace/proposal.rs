@@ -3,7 +3,7 @@
 mod forecast;
 mod upstream;
 
-use ashlar_api::{PreviewSettings, Reason, Workspace, WorkspaceSpec, WorkspaceStatus};
+use ashlar_api::{PreviewSettings, Workspace, WorkspaceSpec, WorkspaceStatus};
 use ashlar_controller_model::{
     binding,
     inputs::{InputError, RunInputs},
@@ -60,17 +60,7 @@ pub struct ProposedSource {
 
 impl From<InputError> for Problem {
     fn from(error: InputError) -> Self {
-        Self {
-            reason: error.reason(),
-            message: error.to_string(),
-        }
-    }
-}
-
-fn unreadable(error: impl ToString) -> Problem {
-    Problem {
-        reason: Reason::Unreadable,
-        message: error.to_string(),
+        Self::new(error.reason(), error)
     }
 }
 
@@ -79,11 +69,9 @@ impl<'a> Proposal<'a> {
         let (client, reference) = (&context.cached_client, WorkspaceRef::of(workspace));
         let dependencies = dependencies::read(client, workspace).await.ok();
         let objects = read_objects(context, client, &reference, workspace, dependencies.as_ref()).await;
-        let (objects, configs) = objects.map_err(unreadable)?;
-        let (keys, status) = (
-            context.key.workspace(&reference.uid),
-            workspace.status.clone().unwrap_or_default(),
-        );
+        let (objects, configs) = objects.map_err(Problem::unreadable)?;
+        let keys = context.key.workspace(&reference.uid);
+        let status = workspace.status.clone().unwrap_or_default();
         let history = source::History {
             status: status.source.as_ref(),
             record: &StateRecord::of(&status),
@@ -130,10 +118,7 @@ impl<'a> Proposal<'a> {
         inputs
             .redactor
             .extend(&own.redactor, &visible_text(&state.stored.state, &own));
-        let policies = context
-            .policies
-            .read(&context.cached_client, &self.reference.namespace)
-            .await;
+        let policies = context.read_policies(&self.reference.namespace).await;
         let kind = plan_kind(spec.mode);
         let plan = PlanParams {
             scope: PlanScope {
@@ -145,7 +130,7 @@ impl<'a> Proposal<'a> {
             configuration: Configuration::Current(SourceFiles::Inline(change.files.bundle)),
             inputs: Inputs::Complete(inputs),
             inputs_digest: inputs_digest.clone(),
-            rules: policy::rules(&policies.map_err(unreadable)?, &spec.approval)?,
+            rules: policy::rules(&policies.map_err(Problem::unreadable)?, &spec.approval)?,
             defer_lock: false,
             recheck: None,
             check: None,
@@ -202,7 +187,7 @@ impl<'a> Proposal<'a> {
         };
         let dependencies = self.dependencies.as_ref();
         let objects = read_objects(context, client, &self.reference, &workspace, dependencies).await;
-        let (objects, configs) = objects.map_err(unreadable)?;
+        let (objects, configs) = objects.map_err(Problem::unreadable)?;
         let capabilities = &context.options.capabilities;
         let inputs = resolve::run_inputs(&workspace.spec, &objects, &configs, capabilities, &self.keys)
             .map_err(|error| error.within("spec.pullRequests"))?;
@@ -212,15 +197,14 @@ impl<'a> Proposal<'a> {
     /// Fails if the Workspace itself could not plan with its state.
     async fn state(&self) -> Result<Box<StoredState>, Problem> {
         let (context, client) = (self.context, &self.context.cached_client);
-        let slot = self
-            .reference
-            .slot()
-            .map_err(|diags| unreadable(format_errors(&diags)))?;
+        let slot = self.reference.slot();
+        let slot = slot.map_err(|diags| Problem::unreadable(format_errors(&diags)))?;
         let keys = state_keys::read(context, client, self.workspace, &slot, Ok(&self.objects)).await;
-        let state = read_state(context, client, &self.reference, keys.map_err(unreadable)?).await;
-        let state = state.map_err(unreadable)?;
+        let keys = keys.map_err(Problem::unreadable)?;
+        let state = read_state(context, client, &self.reference, keys).await;
+        let state = state.map_err(Problem::unreadable)?;
         match &state.other_owner {
-            Some(owner) => Err(unreadable(&owner.message)),
+            Some(owner) => Err(Problem::unreadable(&owner.message)),
             None => Ok(state),
         }
     }
@@ -229,9 +213,6 @@ impl<'a> Proposal<'a> {
 /// What a preview receives whatever its identity, as JSON. It must mask the Workspace's secrets in this, and learn no others.
 fn visible_text(state: &State, own: &RunInputs) -> String {
     let encoded = ashlar_state::write(state, ashlar_value::Dialect::default().version()).unwrap_or_default();
-    format!(
-        "{}{}",
-        String::from_utf8_lossy(&encoded),
-        serde_json::json!(own.settings)
-    )
+    let settings = serde_json::json!(own.settings);
+    format!("{}{settings}", String::from_utf8_lossy(&encoded))
 }

@@ -7,7 +7,7 @@ use ashlar_api::{
 use ashlar_controller_model::change_set;
 use ashlar_controller_reconciler::workspace::proposal::Forecast;
 
-use super::markdown::{code, count};
+use super::markdown::{self, code, count};
 
 const MAX_CHANGES: usize = 10;
 
@@ -25,14 +25,9 @@ pub(super) fn notes(forecast: &Forecast) -> impl Iterator<Item = String> {
 
 fn list(label: &str, changes: &ChangeSet) -> Option<String> {
     let pairs = Vec::from_iter(change_set::pairs(changes));
-    let named = pairs
-        .iter()
-        .take(MAX_CHANGES)
-        .map(|(action, address)| code(&format!("{action} {address}")));
-    let mut list = Vec::from_iter(named).join(", ");
-    if pairs.len() > MAX_CHANGES {
-        list += &format!(" and {} more", pairs.len() - MAX_CHANGES);
-    }
+    let list = markdown::list(&pairs, MAX_CHANGES, |(action, address)| {
+        code(&format!("{action} {address}"))
+    });
     (!changes.is_empty()).then(|| format!("{label}: {list}."))
 }
 
@@ -46,10 +41,8 @@ pub(super) fn effect(entry: &WorkspacePreview) -> String {
     if let Some(reason) = first(ObstacleEffect::Deny) {
         return format!("Not applied ({reason})");
     }
-    if obstacles
-        .iter()
-        .any(|obstacle| obstacle.reason == Reason::Unreadable.as_str())
-    {
+    let is_unreadable = |obstacle: &Obstacle| obstacle.reason == Reason::Unreadable.as_str();
+    if obstacles.iter().any(is_unreadable) {
         return "Unknown".to_owned();
     }
     let approval = match approval_progress(obstacles) {

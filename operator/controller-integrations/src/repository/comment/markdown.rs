@@ -38,6 +38,15 @@ pub(super) fn count(number: impl Display, noun: &str) -> String {
     format!("{number} {noun}{}", if number == "1" { "" } else { "s" })
 }
 
+/// Renders the first `limit` items, and counts the others.
+pub(super) fn list<T>(items: &[T], limit: usize, render: impl Fn(&T) -> String) -> String {
+    let shown = Vec::from_iter(items.iter().take(limit).map(render)).join(", ");
+    match items.len().saturating_sub(limit) {
+        0 => shown,
+        others => format!("{shown} and {others} more"),
+    }
+}
+
 /// A code span on one line, or nothing for blank text.
 pub(super) fn code(text: &str) -> String {
     let text = escape_line(&truncate_to(text, MAX_CODE_BYTES)).replace('`', r"\u0060");
@@ -80,11 +89,8 @@ fn word(text: &str) -> String {
     }
     let unquote = |quote: char| core.strip_prefix(quote)?.strip_suffix(quote);
     let span = code(unquote('`').or(unquote('"')).unwrap_or(core));
-    format!(
-        "{}{span}{}",
-        &text[..text.len() - rest.len()],
-        &rest[core.len()..]
-    )
+    let (before, after) = (&text[..text.len() - rest.len()], &rest[core.len()..]);
+    format!("{before}{span}{after}")
 }
 
 /// A mixture of letters and digits is not plain, because it can be a reference such as `GH-1`. GitHub also links `www.`.

@@ -10,7 +10,7 @@ use super::{
     budget::Section,
     commands::Commands,
     forecast,
-    markdown::{code, count, fenced_line, name, prose, row, short_hash},
+    markdown::{code, count, fenced_line, list, name, prose, row, short_hash},
     tally::destroys,
 };
 use crate::repository::entry::MAX_RULES;
@@ -46,15 +46,12 @@ pub(super) fn rules(entries: &[&WorkspacePreview]) -> Section {
         (RuleEffect::Warn, "has a warning"),
     ] {
         for entry in entries {
-            let results = entry
-                .rules
-                .iter()
-                .take(MAX_RULES)
-                .filter(|result| result.effect == effect && !result.message.is_empty());
-            items.extend(
-                results
-                    .map(|result| format!("- {} {label}: {}\n", name(&entry.name), prose(&result.message))),
-            );
+            for result in entry.rules.iter().take(MAX_RULES) {
+                if result.effect == effect && !result.message.is_empty() {
+                    let (name, message) = (name(&entry.name), prose(&result.message));
+                    items.push(format!("- {name} {label}: {message}\n"));
+                }
+            }
         }
     }
     Section::new("#### Policy rules\n\n", items)
@@ -115,11 +112,8 @@ pub(super) fn errors(entries: &[&WorkspacePreview]) -> Section {
 /// The failures without their diagnostics, which can quote values.
 pub(super) fn failures(entries: &[&WorkspacePreview], commands: &Commands) -> Section {
     let items = entries.iter().filter(|entry| is_failed(entry)).map(|entry| {
-        format!(
-            "- {} To see the error, run {}.\n",
-            failure(entry),
-            commands.plan(entry)
-        )
+        let (failure, command) = (failure(entry), commands.plan(entry));
+        format!("- {failure} To see the error, run {command}.\n")
     });
     Section::new("#### Errors\n\n", items)
 }
@@ -141,21 +135,15 @@ pub(super) fn notes(entries: &[&WorkspacePreview], forecasts: &BTreeMap<String, 
         let message = entry.message.as_ref().filter(|_| !is_failed(entry));
         let notes = message.into_iter().chain(&entry.notes).map(|note| prose(note));
         let predicted = forecasts.get(&entry.name).into_iter().flat_map(forecast::notes);
-        items.extend(
-            predicted
-                .chain(notes)
-                .map(|note| format!("- {}: {note}\n", name(&entry.name))),
-        );
+        for note in predicted.chain(notes) {
+            items.push(format!("- {}: {note}\n", name(&entry.name)));
+        }
     }
     Section::new("#### Notes\n\n", items)
 }
 
 pub(super) fn dependents(dependents: &[String]) -> Section {
-    let shown = dependents.iter().take(MAX_DEPENDENTS);
-    let mut names = Vec::from_iter(shown.map(|dependent| name(dependent))).join(", ");
-    if dependents.len() > MAX_DEPENDENTS {
-        names += &format!(" and {} more", dependents.len() - MAX_DEPENDENTS);
-    }
+    let names = list(dependents, MAX_DEPENDENTS, |dependent| name(dependent));
     let text =
         format!("Workspaces that are possibly affected, because they depend on changed outputs: {names}.\n");
     Section::new("", (!dependents.is_empty()).then_some(text))

@@ -44,11 +44,8 @@ pub(crate) fn summarize(workspaces: &[WorkspacePreview]) -> (PreviewResult, Stri
 
 /// The affected Workspaces, in the order in which a reviewer should see them.
 pub(super) fn affected(workspaces: &[WorkspacePreview]) -> Vec<&WorkspacePreview> {
-    let mut entries = Vec::from_iter(
-        workspaces
-            .iter()
-            .filter(|entry| entry.phase != PreviewPhase::Unaffected),
-    );
+    let mut entries = Vec::from_iter(workspaces);
+    entries.retain(|entry| entry.phase != PreviewPhase::Unaffected);
     entries.sort_by_key(|entry| {
         let urgency = PHASES.iter().position(|(phase, _)| *phase == entry.phase);
         (urgency, destroys(entry) == 0)

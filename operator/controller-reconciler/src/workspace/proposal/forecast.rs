@@ -91,12 +91,7 @@ impl ForecastFacts<'_> {
     }
 
     fn forecast_with(&self, options: &Options, key: &OperatorKey, preview: ForecastSubject<'_>) -> Forecast {
-        let ForecastSubject {
-            request,
-            entry,
-            drift,
-            previews,
-        } = preview;
+        let (request, entry) = (preview.request, preview.entry);
         let (workspace, reference) = (self.workspace, WorkspaceRef::of(self.workspace));
         let subject = Subject {
             schedule: Schedule::of(workspace),
@@ -112,22 +107,18 @@ impl ForecastFacts<'_> {
         };
         let mut status = workspace.status.clone().unwrap_or_default();
         let mut forecast = Forecast::default();
-        let own = status
-            .plan
-            .as_ref()
-            .filter(|plan| plan.kind != PlanKind::Operation);
-        if let (Some(preview), Some(own)) = (&entry.plan, own.and(pending_changes(&status))) {
-            forecast.pending = change_set::essential(&change_set::intersection(own, &preview.changes));
+        let own = status.plan.as_ref();
+        let own = own.filter(|plan| plan.kind != PlanKind::Operation);
+        if let (Some(plan), Some(own)) = (&entry.plan, own.and(pending_changes(&status))) {
+            forecast.pending = change_set::essential(&change_set::intersection(own, &plan.changes));
         }
         (status.plan, status.last_failure, status.continuation) = (None, None, None);
-        if let Some(preview) = &entry.plan {
-            self.insert_plan(&mut status, preview, &entry.rules, drift, &subject.keys);
+        if let Some(plan) = &entry.plan {
+            self.insert_plan(&mut status, plan, &entry.rules, preview.drift, &subject.keys);
         }
         let mut observed = Observation::of_preview(&subject, status, self.decisions(request, &entry.name));
-        observed.blocker = self
-            .upstream
-            .iter()
-            .find_map(|upstream| upstream.blocker(previews));
+        let upstream = self.upstream.as_ref().ok();
+        observed.blocker = upstream.and_then(|upstream| upstream.blocker(preview.previews));
         observed.is_new_to_flux = *self.is_new_to_flux == Ok(true);
         let errors = [self.upstream.as_ref().err(), self.is_new_to_flux.as_ref().err()];
         let error = errors.into_iter().flatten().next().cloned();
@@ -145,14 +136,10 @@ impl ForecastFacts<'_> {
             change_set::extend(&mut forecast.held, changes);
         }
         // Until the merge, the plan is approved on its pull request.
-        let (approve, number) = (
-            observed.command("approve", &["--digest", &plan.digest]),
-            request.number.to_string(),
-        );
-        let commands = forecast
-            .obstacles
-            .iter_mut()
-            .flat_map(|obstacle| &mut obstacle.commands);
+        let approve = observed.command("approve", &["--digest", &plan.digest]);
+        let number = request.number.to_string();
+        let obstacles = forecast.obstacles.iter_mut();
+        let commands = obstacles.flat_map(|obstacle| &mut obstacle.commands);
         for command in commands.filter(|command| **command == approve) {
             *command = observed.command("approve", &["--pull-request", &number, "--digest", &plan.digest]);
         }
