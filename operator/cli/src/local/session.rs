@@ -12,7 +12,8 @@ use ashlar_config::{Files, Input};
 use ashlar_diag::{Diag, Diags, Sources};
 use ashlar_plan::{Hooks, Mode, Options, Plan, Schemas, Selection, generated_file};
 use ashlar_runner::{
-    Extensions, Modules, PlanRequest, THREAD_STACK, plan, plan_for_apply, plan_unsaved, plan_with,
+    Extensions, Modules, PlanOutcome, PlanRequest, THREAD_STACK, plan, plan_for_apply, plan_unsaved,
+    plan_with,
 };
 use ashlar_state::State;
 use ashlar_store::{
@@ -169,7 +170,15 @@ impl<'a> Session<'a> {
 
     /// Creates a plan. Prints progress, invalid inputs and, except for an import, the text of the plan.
     pub(crate) async fn plan(&self, state: State, params: PlanParams<'_>) -> anyhow::Result<PlanResult> {
-        let (run, options, destroy, generate) = (params.run, params.options, params.destroy, params.generate);
+        let PlanParams {
+            run,
+            options,
+            destroy,
+            generate,
+            extra_files,
+            last_begun,
+            purpose,
+        } = params;
         let (dialect, dir, settings) = (run.language.dialect, &self.workdir.path, &self.workdir.settings);
         if let Some(reason) = options.conflict(destroy) {
             anyhow::bail!("{reason}");
@@ -209,7 +218,7 @@ impl<'a> Session<'a> {
         }
         let downloads = ModuleDownloads::open(dir, &run.download, self.printer)?;
         let (apply_inputs, apply_sources) = (variables.clone(), sources.clone());
-        files.extend(params.extra_files);
+        files.extend(extra_files);
         let request = PlanRequest {
             modules: Modules::Fetched(downloads.packages.clone()),
             files,
@@ -238,7 +247,13 @@ impl<'a> Session<'a> {
             generate: generate.map(generated_name),
         };
         let progress = progress::reporter(self.printer);
-        let outcome = match params.purpose {
+        let PlanOutcome {
+            plan,
+            schemas,
+            sources,
+            diags,
+            redact,
+        } = match purpose {
             Purpose::Show => plan_unsaved(settings, request, &*progress).await,
             Purpose::Store => plan(settings, request, &*progress).await,
             Purpose::Apply => plan_for_apply(settings, request, &*progress).await,
@@ -248,17 +263,18 @@ impl<'a> Session<'a> {
             }
         };
         drop(progress);
-        let plan = outcome.plan;
         downloads.save(plan.is_some())?;
-        let diags = backend::without_unused_warning(outcome.diags, dir, run.root.backend_args);
-        let diags = redact_diags(diags, &outcome.redact);
+        let diags = redact_diags(
+            backend::without_unused_warning(diags, dir, run.root.backend_args),
+            &redact,
+        );
         let generated = plan.as_ref().and_then(|(plan, _)| generated_file(plan));
         if let Some((file, text)) = generate.zip(generated) {
             std::fs::write(file, text).with_context(|| format!("Failed to write {}", file.display()))?;
         }
-        let digest = match (&plan, params.purpose) {
+        let digest = match (&plan, purpose) {
             (None, _) | (_, Purpose::Import) => None,
-            (Some((plan, _)), _) => self.print_and_hash(plan, &outcome.schemas, params.last_begun),
+            (Some((plan, _)), _) => self.print_and_hash(plan, &schemas, last_begun),
         };
         let prepared = plan.map(|(plan, bytes)| PreparedPlan {
             digest,
@@ -270,7 +286,7 @@ impl<'a> Session<'a> {
         Ok(PlanResult {
             prepared,
             diags,
-            sources: outcome.sources,
+            sources,
         })
     }
 

@@ -137,7 +137,8 @@ fn align(lines: &[Vec<String>]) -> String {
         lines
             .iter()
             .map(|cells| cells[column].chars().count())
-            .fold(0, usize::max)
+            .max()
+            .unwrap_or(0)
     };
     let widths = Vec::from_iter((0..lines.first().map_or(0, Vec::len)).map(width));
     let format = |cells: &Vec<String>| {

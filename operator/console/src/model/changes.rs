@@ -75,7 +75,9 @@ impl ChangeList {
         let mut unseen = BTreeMap::<String, Entry>::new();
         for resource in serde_json::from_str::<Document>(&diff.json)?.resource_changes {
             let mut address = resource.address;
-            address.extend(resource.deposed.map(|key| format!(" (deposed object {key})")));
+            if let Some(key) = resource.deposed {
+                address += &format!(" (deposed object {key})");
+            }
             let action = Action::parse(
                 &Vec::from_iter(resource.change.actions.iter().map(String::as_str)),
                 resource.change.importing.is_some(),

@@ -61,7 +61,8 @@ pub(super) async fn page(Extension(visitor): Extension<Visitor>, target: Target)
         .owner_references()
         .first()
         .filter(|_| run.labels().contains_key(PULL_REQUEST_LABEL));
-    let [start, end] = [&report.started_at, &report.finished_at].map(|time| Some(time.as_ref()?.0));
+    let start = report.started_at.as_ref().map(|time| time.0);
+    let end = report.finished_at.as_ref().map(|time| time.0);
     let end = end.or(is_running.then_some(now));
     render(RunPage {
         workspace_url: layout.urls.workspace(namespace, &spec.workspace),

@@ -278,7 +278,9 @@ impl Store {
     fn expired(&self, limit: usize, now: Timestamp) -> Vec<i64> {
         let mut closed = Vec::new();
         for tracked in self.requests.values() {
-            closed.extend(tracked.status.closed_at.as_ref().map(|time| (time.0, tracked)));
+            if let Some(time) = &tracked.status.closed_at {
+                closed.push((time.0, tracked));
+            }
         }
         closed.sort_by_key(|(time, _)| Reverse(*time));
         let mut retained = 0;

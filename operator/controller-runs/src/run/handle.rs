@@ -178,7 +178,11 @@ impl RunHandle {
     pub(crate) fn confirm(&self) {
         let mut inner = self.inner.lock();
         if let RunState::AwaitingConfirmation { lock_id } = &inner.state {
-            inner.state = RunState::running(lock_id.clone());
+            inner.state = RunState::Running {
+                lock_id: lock_id.clone(),
+                progress: ProgressStatus::default(),
+                stopping: None,
+            };
             inner.transcript.started_at = Some(Timestamp::now());
             self.confirmed.notify_one();
         }
@@ -187,7 +191,11 @@ impl RunHandle {
     /// Starts a run that needs no confirmation.
     pub(super) fn begin(&self) {
         self.inner.lock().transcript.started_at = Some(Timestamp::now());
-        self.transition(RunState::running(None));
+        self.transition(RunState::Running {
+            lock_id: None,
+            progress: ProgressStatus::default(),
+            stopping: None,
+        });
     }
 
     /// Waits until the reconciler has checked the run's precondition.
@@ -195,8 +203,12 @@ impl RunHandle {
         self.transition(RunState::AwaitingConfirmation {
             lock_id: lock_id.map(str::to_owned),
         });
-        let confirmation = timeout(CONFIRMATION_TIMEOUT, self.confirmed.notified());
-        match until_stopped(&self.stop, confirmation).await {
+        match until_stopped(
+            &self.stop,
+            timeout(CONFIRMATION_TIMEOUT, self.confirmed.notified()),
+        )
+        .await
+        {
             Some(Ok(())) if !self.stop.is_set() => {
                 (self.on_change)();
                 return Ok(());
@@ -240,18 +252,37 @@ impl RunHandle {
         change_set::insert(&mut self.inner.lock().completed, action, &task.address);
     }
 
-    fn start_step(&self, address: &str, action: &str) {
+    fn record_step(&self, event: &Event) {
+        let (address, action, end) = match event {
+            Event::Started { task, .. } => (task.to_string(), action(task.activity), None),
+            Event::Completed { task, elapsed_ms, .. } => (
+                task.to_string(),
+                action(task.activity),
+                Some((false, *elapsed_ms)),
+            ),
+            Event::Failed { task, elapsed_ms } => {
+                (task.to_string(), action(task.activity), Some((true, *elapsed_ms)))
+            }
+            Event::ActionStarted(invoked) => (invoked.to_string(), INVOKE, None),
+            Event::ActionEnded {
+                invoked,
+                failed,
+                elapsed_ms,
+            } => (invoked.to_string(), INVOKE, Some((*failed, *elapsed_ms))),
+            _ => return,
+        };
         let transcript = &mut self.inner.lock().transcript;
-        let now = Timestamp::now();
-        let offset = now.duration_since(transcript.started_at.unwrap_or(now));
-        transcript
-            .timeline
-            .start(address, action, api_int(offset.as_millis()));
-    }
-
-    fn end_step(&self, address: &str, action: &str, failed: bool, elapsed_ms: u64) {
-        let timeline = &mut self.inner.lock().transcript.timeline;
-        timeline.end(address, action, failed, elapsed_ms);
+        match end {
+            Some((failed, elapsed_ms)) => transcript.timeline.end(&address, action, failed, elapsed_ms),
+            None => {
+                let offset = transcript
+                    .started_at
+                    .map(|start| Timestamp::now().duration_since(start));
+                transcript
+                    .timeline
+                    .start(&address, action, api_int(offset.unwrap_or_default().as_millis()));
+            }
+        }
     }
 
     /// Whether the activity counts as progress: changes during an apply, and reads during a plan.
@@ -301,40 +332,21 @@ impl Progress for RunHandle {
         log_change(&event);
         if let Some(operation) = Operation::ended_by(&event) {
             self.measure_operation(&operation);
-            let address = operation.task.to_string();
-            self.end_step(
-                &address,
-                operation.action(),
-                operation.failed,
-                operation.elapsed_ms,
-            );
         }
         if let Some(line) = log_line(&event) {
             self.log(&line);
         }
+        self.record_step(&event);
         if let Event::Completed { task, .. } = &event {
             self.record_completed(task);
         }
         match event {
-            Event::Started { task, .. } => {
-                self.start_step(&task.to_string(), action(task.activity));
-                self.started(task.to_string());
-            }
+            Event::Started { task, .. } => self.started(task.to_string()),
             Event::Completed { task, .. } | Event::Failed { task, .. } => {
                 self.ended(task.to_string(), self.counts(task.activity))
             }
-            Event::ActionStarted(invoked) => {
-                self.start_step(&invoked.to_string(), INVOKE);
-                self.started(invoked.to_string());
-            }
-            Event::ActionEnded {
-                invoked,
-                failed,
-                elapsed_ms,
-            } => {
-                self.end_step(&invoked.to_string(), INVOKE, failed, elapsed_ms);
-                self.ended(invoked.to_string(), true);
-            }
+            Event::ActionStarted(invoked) => self.started(invoked.to_string()),
+            Event::ActionEnded { invoked, .. } => self.ended(invoked.to_string(), true),
             Event::Provisioning { address, provisioner } => {
                 self.started(format!("{address} ({provisioner})"))
             }

@@ -61,10 +61,11 @@ impl RemoteStates {
             last_known.add(own, &workspace.namespace);
         }
         let is_untrusted = matches!(&session.preview, Some(preview) if preview.is_untrusted);
-        let mut known = is_untrusted.then(LastKnown::default);
-        if let Some(known) = &mut known {
+        let known = is_untrusted.then(|| {
+            let mut known = LastKnown::default();
             known.add(own, &workspace.namespace);
-        }
+            known
+        });
         let is_job = session.env.shared.account_client.is_some();
         Arc::new(Self {
             known,

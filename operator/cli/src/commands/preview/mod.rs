@@ -45,11 +45,11 @@ pub(crate) async fn run(args: &PlanArgs, printer: &Printer) -> anyhow::Result<Ex
         spec.mode
     ));
     let state = read_state(args, &spec.terraform_workspace, printer).await?;
-    let mut sidecars = spec
+    if spec
         .providers
-        .iter()
-        .flat_map(|providers| providers.sidecars.iter().flatten());
-    if sidecars.next().is_some() {
+        .as_ref()
+        .is_some_and(|providers| providers.sidecars.iter().flatten().next().is_some())
+    {
         printer.note("Warning: spec.providers.sidecars is not previewed. These providers run locally.");
     }
     if spec.suspend {
@@ -155,10 +155,15 @@ fn resolve(manifests: &Manifests, args: &PreviewArgs) -> anyhow::Result<Preview>
 
 /// Reads the selected state and prints where it came from.
 async fn read_state(args: &PlanArgs, workspace: &str, printer: &Printer) -> anyhow::Result<State> {
-    let preview = &args.preview;
-    let (state, origin) = match (&preview.state, &preview.namespace, &preview.suffix) {
-        (Some(path), ..) => (state_store::read_file(path, printer)?, path.display().to_string()),
-        (None, Some(namespace), Some(suffix)) => {
+    let (state, origin) = match &args.preview {
+        PreviewArgs {
+            state: Some(path), ..
+        } => (state_store::read_file(path, printer)?, path.display().to_string()),
+        PreviewArgs {
+            namespace: Some(namespace),
+            suffix: Some(suffix),
+            ..
+        } => {
             let selector = StateArgs {
                 dir: args.run.root.dir.clone(),
                 backend_args: args.run.root.backend_args,
@@ -167,8 +172,10 @@ async fn read_state(args: &PlanArgs, workspace: &str, printer: &Printer) -> anyh
                 suffix: Some(suffix.clone()),
             };
             let pulled = state_store::pull(&selector, printer).await?;
-            let origin = format!("Secret {namespace}/tfstate-{workspace}-{suffix}");
-            (pulled.recovered.state, origin)
+            (
+                pulled.recovered.state,
+                format!("Secret {namespace}/tfstate-{workspace}-{suffix}"),
+            )
         }
         _ => {
             printer
@@ -188,23 +195,29 @@ fn report(
     args: &PlanArgs,
     printer: &Printer,
 ) -> ExitCode {
-    let plan = outcome.plan.map(|(plan, _)| plan);
-    if let Some(plan) = &plan {
+    let PlanOutcome {
+        plan,
+        schemas,
+        sources,
+        diags,
+        redact,
+    } = outcome;
+    if let Some((plan, _)) = &plan {
         if printer.is_json() {
             for message in messages::from_plan(plan) {
                 printer.message(message);
             }
         } else {
-            plan_text::print(plan, root, &outcome.schemas, printer);
+            plan_text::print(plan, root, &schemas, printer);
         }
         if args.steps {
             printer.result(&plan_text::steps(plan));
         }
     }
-    let redact: Redactor = Arc::new(move |text| preview.redact(&(outcome.redact)(text)));
-    let diags = redact_diags(outcome.diags, &redact);
-    printer.diags(&diags, &outcome.sources);
-    let Some(plan) = plan.filter(|_| !diags.has_errors()) else {
+    let redact: Redactor = Arc::new(move |text| preview.redact(&redact(text)));
+    let diags = redact_diags(diags, &redact);
+    printer.diags(&diags, &sources);
+    let Some((plan, _)) = plan.filter(|_| !diags.has_errors()) else {
         return ExitCode::FAILURE;
     };
     printer.note("\nThis is a local preview. The operator creates its own plan and digest for approval.");

@@ -75,13 +75,12 @@ impl ClassifiedDrift {
     }
 
     pub(super) fn warning(&self) -> Option<Diag> {
-        let describe = |Drifted { address, attributes }: &Drifted| match &*Vec::from_iter(
-            attributes.iter().map(String::as_str),
-        )
-        .join(", ")
-        {
-            "" => format!("{address} (deleted)"),
-            paths => format!("{address} ({paths})"),
+        let describe = |Drifted { address, attributes }: &Drifted| {
+            let paths = Vec::from_iter(attributes.iter().map(String::as_str)).join(", ");
+            match paths.is_empty() {
+                true => format!("{address} (deleted)"),
+                false => format!("{address} ({paths})"),
+            }
         };
         let names = Vec::from_iter(self.ignored.iter().take(MAX_CHANGES).map(describe));
         let list = join_truncated(&names, "; ", MAX_LIST_BYTES);
