@@ -114,8 +114,7 @@ impl FromStr for Version {
 /// Returns the version and the number of components that the text specifies.
 fn parse_version(text: &str) -> Option<(Version, usize)> {
     let body = text.strip_prefix('v').unwrap_or(text);
-    let (before_build, build) = body.split_once('+').unzip();
-    let body = before_build.unwrap_or(body);
+    let (body, build) = split_suffix(body, '+');
     let digits = body
         .find(|c: char| !c.is_ascii_digit() && c != '.')
         .unwrap_or(body.len());
@@ -145,6 +144,13 @@ fn parse_version(text: &str) -> Option<(Version, usize)> {
         build: build.unwrap_or_default().into(),
     };
     Some((version, components))
+}
+
+fn split_suffix(text: &str, separator: char) -> (&str, Option<&str>) {
+    match text.split_once(separator) {
+        Some((before, after)) => (before, Some(after)),
+        None => (text, None),
+    }
 }
 
 #[cfg(test)]

@@ -144,7 +144,11 @@ pub(crate) fn decode_base64(text: &str) -> Result<Vec<u8>, base64::DecodeError> 
 
 /// Decodes the first argument.
 pub(crate) fn base64_argument(args: &Args<'_>) -> Result<Vec<u8>, FuncError> {
-    let text = args.text(0)?;
+    decode_base64_text(args, args.text(0)?)
+}
+
+/// Decodes `text`, and reports invalid base64 as an error of the function call.
+fn decode_base64_text(args: &Args<'_>, text: &str) -> Result<Vec<u8>, FuncError> {
     decode_base64(text).map_err(|_| args.malformed("base64", explain::invalid_base64(text)))
 }
 
@@ -154,14 +158,16 @@ fn decode_utf8(args: &Args<'_>, bytes: Vec<u8>) -> Result<String, FuncError> {
 }
 
 fn base64_decode(args: &Args<'_>) -> Result<Value, FuncError> {
-    args.with_text(Type::String, |_| {
-        decode_utf8(args, base64_argument(args)?).map(Value::string)
+    args.with_text(Type::String, |text| {
+        let bytes = decode_base64_text(args, text)?;
+        decode_utf8(args, bytes).map(Value::string)
     })
 }
 
 fn base64_gunzip(args: &Args<'_>) -> Result<Value, FuncError> {
-    args.with_text(Type::String, |_| {
-        let decompressed = gunzip(args, &base64_argument(args)?)?;
+    args.with_text(Type::String, |text| {
+        let compressed = decode_base64_text(args, text)?;
+        let decompressed = gunzip(args, &compressed)?;
         decode_utf8(args, decompressed).map(Value::string)
     })
 }

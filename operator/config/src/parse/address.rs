@@ -37,8 +37,8 @@ pub type ModuleSteps = Vec<(Arc<str>, InstanceKey)>;
 pub fn import_address(traversal: &Traversal) -> Result<(ModuleSteps, Resource, InstanceKey), Diags> {
     let target = parse_endpoint(traversal)?;
     let detail = "The import target is a module. Specify a resource instance instead.";
-    let is_module = || Diag::error("Invalid import 'to' expression", detail).at(target.span);
-    let (resource, key) = target.resource.ok_or_else(is_module)?;
+    let module_target_error = || Diag::error("Invalid import 'to' expression", detail).at(target.span);
+    let (resource, key) = target.resource.ok_or_else(module_target_error)?;
     Ok((target.module, resource, key))
 }
 

@@ -159,13 +159,16 @@ fn number(text: &str) -> Option<Number> {
 /// Parses `2001-1-2`, `2001-1-2 3:4:5` or `2001-1-2T3:4:5Z`. Seconds can have a fraction, and an offset can replace
 /// `Z`.
 fn timestamp(text: &str) -> Option<Time> {
+    const MIN_HOUR_DIGITS: usize = 1;
+    // Applies to the month, day, minute and second.
+    const MIN_DIGITS: usize = 1;
     let mut reader = Reader::new(text);
-    let [year, month, day] = reader.date(1)?;
+    let [year, month, day] = reader.date(MIN_DIGITS)?;
     let Some((separator, rest)) = reader.rest.split_first() else {
         return Some(Time::from_civil([year, month, day, 0, 0, 0], 0, 0));
     };
     reader.rest = rest;
-    let [hour, minute, second] = reader.clock(1, 1)?;
+    let [hour, minute, second] = reader.clock(MIN_HOUR_DIGITS, MIN_DIGITS)?;
     let nanoseconds = reader.fraction(true)?;
     let offset = match separator {
         b'T' | b't' => reader.offset(24, 60)?,

@@ -73,12 +73,12 @@ impl Installer {
         query: &PackageQuery,
         is_allowed: impl Fn(&Provider) -> bool,
     ) -> Result<ExportedPackage, CacheMiss> {
-        let source = self
+        let accepted = self
             .accept(&query.source, is_allowed)
             .ok_or(CacheMiss::Declined)?;
         let version = query.version.parse().ok().ok_or(CacheMiss::Declined)?;
-        let request = PackageRequest::new(&source.provider, &version, &source.platform, &query.locked);
-        let (installer, location) = (source.installer, &source.method.location);
+        let request = PackageRequest::new(&accepted.provider, &version, &accepted.platform, &query.locked);
+        let (installer, location) = (accepted.installer, &accepted.method.location);
         let installed = installer.install_directly(location, &request).await;
         let installed = installed.map_err(into_miss)?;
         let exported = run_blocking(move || {

@@ -61,7 +61,12 @@ pub(crate) struct NetworkMirror<'a> {
 impl NetworkMirror<'_> {
     /// Downloads a JSON document. Returns `None` for status 404.
     async fn get(&self, file: &str) -> Result<Option<(ashlar_sources::Reply, Vec<u8>)>> {
-        let path = format!("{}/{}", self.query.provider, file.replace('+', "%2B"));
+        let provider = self.query.provider;
+        let file = file.replace('+', "%2B");
+        let path = format!(
+            "{}/{}/{}/{file}",
+            provider.host, provider.namespace, provider.name
+        );
         let base = self.query.client.endpoint(self.url);
         let url = base.and_then(|base| base.join(&path));
         let url = url.map_err(|error| self.query.failed(error))?;

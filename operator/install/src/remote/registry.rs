@@ -82,15 +82,17 @@ struct Key {
 /// Parses a version list. As in Terraform, invalid versions are skipped.
 fn parse_versions(body: &[u8]) -> Result<VersionList, String> {
     let response: VersionsResponse = serde_json::from_slice(body).map_err(|error| error.to_string())?;
-    let parse =
-        |entry: VersionEntry| Some((entry.version.parse().ok()?, entry.protocols.unwrap_or_default()));
     let mut listed = VersionList {
         warnings: response.warnings.unwrap_or_default(),
         ..VersionList::default()
     };
-    listed
-        .versions
-        .extend(response.versions.into_iter().filter_map(parse));
+    for entry in response.versions {
+        if let Ok(version) = entry.version.parse::<Version>() {
+            listed
+                .versions
+                .insert(version, entry.protocols.unwrap_or_default());
+        }
+    }
     Ok(listed)
 }
 

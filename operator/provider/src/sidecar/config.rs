@@ -64,12 +64,15 @@ impl Sidecar {
             let version = string_field(entry, "version")?;
             let version = Version::from_str(&version)
                 .map_err(|_| format!("invalid version {version:?}; expected a version such as 3.9.0"))?;
-            let names = match &entry["namespaces"] {
-                Json::Null => &[][..],
-                names => names.as_array().ok_or("namespaces must be a list")?,
+            let namespaces = match entry.get("namespaces") {
+                None | Some(Json::Null) => Vec::new(),
+                Some(Json::Array(names)) => names
+                    .iter()
+                    .map(|name| name.as_str().map(str::to_owned))
+                    .collect::<Option<_>>()
+                    .ok_or("namespaces must contain only strings")?,
+                Some(_) => return Err("namespaces must be a list".to_owned()),
             };
-            let names = names.iter().map(|name| name.as_str().map(str::to_owned));
-            let namespaces = Option::from_iter(names).ok_or("namespaces must contain only strings")?;
             Ok(Self {
                 address,
                 protocol: parse_protocol(entry.get("protocol").and_then(Json::as_u64))?,

@@ -2,7 +2,7 @@
 //!
 //! Behavior reference: Terraform `communicator/ssh`.
 
-use std::{io, sync::Arc, time::Duration};
+use std::{sync::Arc, time::Duration};
 
 use ashlar_sources::{FetchError, rsa_key};
 use russh::{
@@ -139,12 +139,16 @@ pub(crate) fn timeout_message() -> String {
 
 /// Connects to a host if the egress policy allows it.
 async fn connect_directly(endpoint: &Endpoint, policy: &ProvisionerPolicy) -> Result<Client, ConnectError> {
-    let classify = |error: io::Error| match error.get_ref().and_then(|inner| inner.downcast_ref()) {
-        Some(FetchError { text, .. }) => ConnectError::Permanent(text.clone()),
-        None => ConnectError::Transient(error.to_string()),
-    };
-    let stream = policy.reach.connect(&endpoint.host, endpoint.port).await;
-    handshake(stream.map_err(classify)?, endpoint).await
+    match policy.reach.connect(&endpoint.host, endpoint.port).await {
+        Ok(stream) => handshake(stream, endpoint).await,
+        Err(error) => match error
+            .get_ref()
+            .and_then(|inner| inner.downcast_ref::<FetchError>())
+        {
+            Some(denied) => Err(ConnectError::Permanent(denied.text.clone())),
+            None => Err(ConnectError::Transient(error.to_string())),
+        },
+    }
 }
 
 /// Performs the SSH handshake on `stream`, and verifies the host key.

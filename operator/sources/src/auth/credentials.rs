@@ -116,7 +116,11 @@ impl Credentials {
         if username.is_none() && (password.is_none() || self.identity.is_some()) {
             return None;
         }
-        let account = [username, password].map(Option::unwrap_or_default).join(":");
+        let account = format!(
+            "{}:{}",
+            username.unwrap_or_default(),
+            password.unwrap_or_default()
+        );
         Some(format!("Basic {}", STANDARD.encode(account)))
     }
 

@@ -173,10 +173,12 @@ impl ContentStore {
             }
             let marker = marker_path(&path);
             let last_used = fs::metadata(&marker).and_then(|metadata| metadata.modified());
-            let recorded = read_marker(&path).split_whitespace().next().map(str::parse);
-            let size: u64 = recorded
-                .and_then(Result::ok)
-                .unwrap_or_else(|| disk_usage(&path).unwrap_or(0));
+            let marker_text = read_marker(&path);
+            let size = marker_text
+                .split_whitespace()
+                .next()
+                .and_then(|size| size.parse().ok());
+            let size: u64 = size.unwrap_or_else(|| disk_usage(&path).unwrap_or(0));
             candidates.push((last_used.unwrap_or(SystemTime::UNIX_EPOCH), path, size));
         }
         candidates.sort();

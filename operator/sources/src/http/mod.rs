@@ -183,8 +183,8 @@ impl HttpClient {
             None => self.transport.clone(),
         };
         let proxy = self.proxies.select(&url)?;
-        let checked = transport.client_for(&url, proxy.is_some());
-        let client = tokio::time::timeout_at(request.deadline.into(), checked).await;
+        let client_future = transport.client_for(&url, proxy.is_some());
+        let client = tokio::time::timeout_at(request.deadline.into(), client_future).await;
         let client = client.map_err(|_| timeout_error(&self.limits))??;
         let attempts = Attempts {
             client,

@@ -112,23 +112,27 @@ async fn read_text(response: &mut Response) -> Result<String> {
 }
 
 fn select_format(requested: Option<&str>, address: &Address) -> Result<Option<ArchiveFormat>> {
-    let single_file = match requested {
-        Some("false" | "0" | "f" | "F" | "FALSE" | "False") => None,
-        Some(name) if SINGLE_FILE_EXTENSIONS.contains(&name) => Some(name),
-        Some(name) => return ArchiveFormat::parse(name).map(Some),
+    let reject_single_file = |extension: &str| {
+        Err(FetchError::invalid(format!(
+            "{address} is a single compressed file (.{extension}). Package the module as a zip or tar archive."
+        )))
+    };
+    match requested {
+        Some("false" | "0" | "f" | "F" | "FALSE" | "False") => Ok(None),
+        Some(name) if SINGLE_FILE_EXTENSIONS.contains(&name) => reject_single_file(name),
+        Some(name) => ArchiveFormat::parse(name).map(Some),
         None => {
             if let Some(format) = ArchiveFormat::from_path(&address.path) {
                 return Ok(Some(format));
             }
-            let extension = address.path.rsplit_once('.').map(|(_, extension)| extension);
-            extension.filter(|extension| SINGLE_FILE_EXTENSIONS.contains(extension))
+            match SINGLE_FILE_EXTENSIONS
+                .iter()
+                .find(|extension| address.path.ends_with(&format!(".{extension}")))
+            {
+                Some(extension) => reject_single_file(extension),
+                None => Ok(None),
+            }
         }
-    };
-    match single_file {
-        Some(extension) => Err(FetchError::invalid(format!(
-            "{address} is a single compressed file (.{extension}). Package the module as a zip or tar archive."
-        ))),
-        None => Ok(None),
     }
 }
 

@@ -111,8 +111,11 @@ fn end_body(
     let span = between(open, close);
     let first = |parts| body(parts, open.end_point());
     let conditional = |condition, yes, parts| {
-        let end = close.start;
-        let no = Box::new(body(parts, Span { end, ..close }));
+        let before_close = Span {
+            end: close.start,
+            ..close
+        };
+        let no = Box::new(body(parts, before_close));
         Event::Output(Expr::new(ExprKind::Conditional { condition, yes, no }, span))
     };
     match (block, delimiter) {

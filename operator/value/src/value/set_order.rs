@@ -130,11 +130,15 @@ fn write_key(value: &Value, digits: Digits, key: &mut String) {
         write_key(member, digits, key);
         key.push(';');
     };
-    for (name, member) in value.as_entries().into_iter().flatten() {
-        write_member(Some(name), member);
-    }
-    for member in value.as_items().unwrap_or_default() {
-        write_member(None, member);
+    match value.as_entries() {
+        Some(entries) => entries
+            .iter()
+            .for_each(|(name, member)| write_member(Some(name), member)),
+        None => value
+            .as_items()
+            .unwrap_or_default()
+            .iter()
+            .for_each(|member| write_member(None, member)),
     }
     key.push(close);
 }

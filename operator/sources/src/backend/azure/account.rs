@@ -47,9 +47,11 @@ pub(super) async fn resolve(
     } else {
         None
     };
-    let endpoint = format!("https://{account}.blob.{}", cloud.storage_suffix);
     match (configured, settings.flag("lookup_blob_endpoint")?) {
-        (Some(authorization), false) => Ok((endpoint, authorization)),
+        (Some(authorization), false) => {
+            let endpoint = format!("https://{account}.blob.{}", cloud.storage_suffix);
+            Ok((endpoint, authorization))
+        }
         (configured, _) => look_up(connection, settings, &cloud, configured).await,
     }
 }
