@@ -1,6 +1,7 @@
 //! The plugin names every obstacle, and the commands that it prints run in a shell.
 
 use std::{
+    cell::RefCell,
     io::{Seek, Write},
     os::unix::fs::symlink,
     process::Command,
@@ -8,7 +9,7 @@ use std::{
 };
 
 use anyhow::{Context, Result, anyhow, ensure};
-use ashlar_e2e::{Bench, Namespace, Operator, eventually, reason};
+use ashlar_e2e::{Bench, Namespace, Operator, eventually, message, reason};
 use ashlar_testkit::tools;
 use serde_json::{Value, json};
 
@@ -327,6 +328,59 @@ fn a_failed_apply_leads_the_output_until_an_apply_succeeds() -> Result<()> {
 }
 
 #[test]
+fn the_condition_of_an_uncertain_change_leads_to_commands_that_resolve_it() -> Result<()> {
+    let team = Team::new("resolve", &[])?;
+    team.grant("author", "state-admin")?;
+    let (namespace, world) = (&team.namespace, &team.namespace.world);
+    let module = r#"resource "kiln_pot" "broker" {
+      for_each = toset(["b"])
+      name     = each.key
+    }"#;
+    world.faults(&json!([{"op": "create", "key": "b", "crash": true}]))?;
+    namespace.apply(&kiln::workspace(namespace, module, auto()))?;
+    let suggested = namespace.wait(kiln::NAME, "Ready suggests a command", |workspace| {
+        let mut spans = message(workspace, "Ready").split('`');
+        let command = spans.rfind(|span| span.starts_with("kubectl "))?;
+        (reason(workspace, "Ready")? == "UncertainChanges").then(|| command.to_owned())
+    })?;
+    world.faults(&json!([]))?;
+
+    // The obstacles are absent during a plan.
+    let printed = RefCell::new(String::new());
+    eventually("the suggested command prints the resolve commands", || {
+        let (succeeded, text) = shell(&team, "author", &suggested)?;
+        ensure!(succeeded, "`{suggested}` does not run as printed: {text}");
+        let is_listed = commands(&text).any(|command| command.contains(" resolve "));
+        printed.replace(text);
+        Ok(is_listed)
+    })?;
+    let printed = printed.into_inner();
+    let resolve = |option: &str| {
+        let command = commands(&printed).find(|command| command.contains(option));
+        let command = command.with_context(|| format!("no command has {option}: {printed}"))?;
+        shell(&team, "author", command)
+    };
+
+    let (succeeded, text) = resolve("--import '<ID>'")?;
+    assert!(!succeeded && text.contains("ID"), "{text}");
+    assert_eq!(
+        namespace
+            .kubectl(&["get", "operations.ashlar.dev", "-o", "name"])?
+            .trim(),
+        ""
+    );
+
+    let (succeeded, text) = resolve("--absent")?;
+    assert!(succeeded, "{text}");
+    eventually("the pot is created", || {
+        Ok(world.count("finish", "create", "b")? == 1)
+    })?;
+    let workspace = namespace.wait_reason(kiln::NAME, "Applied")?;
+    assert_eq!(workspace["status"]["run"], Value::Null);
+    Ok(())
+}
+
+#[test]
 fn a_user_learns_before_the_review_that_an_approval_would_not_count() -> Result<()> {
     let team = Team::new("ignored", &[])?;
     team.grant("author", "approver")?;
@@ -405,14 +459,12 @@ fn in_a_terminating_namespace_approve_gives_the_remedy_of_the_obstacle() -> Resu
     let _operator = Operator::start(&system, &[])?;
     let remedy = "set spec.deletionPolicy to Retain";
     tenant.wait(APP, "the destroy needs approval", |workspace| {
-        workspace["status"]["obstacles"]
-            .to_string()
-            .contains(remedy)
-            .then_some(())
+        let is_waiting = reason(workspace, "Ready")? == "AwaitingApproval";
+        (is_waiting && message(workspace, "Ready").contains(remedy)).then_some(())
     })?;
 
     // The namespace's RoleBindings are gone.
-    for verb in ["explain", "plan", "approve"] {
+    for verb in ["approve", "plan", "explain"] {
         let output = User::new(&tenant, "admin")
             .output(&format!("ashlar {verb} app --as-group=system:masters"), "")?;
         let text = String::from_utf8([output.stdout, output.stderr].concat())?;

@@ -1,6 +1,7 @@
 //! Scenarios on the stand-ins for GitHub and GitLab, and the steps that they share with `isolation`.
 
 mod console;
+mod forecasts;
 mod forged_status;
 mod outages;
 mod polling;
