@@ -66,7 +66,10 @@ impl PlanDiff {
             }]
         } else {
             let part = |bytes| PlanSpec {
-                text: format!("Compressed. While it is the latest, run: kubectl ashlar plan {workspace}\n"),
+                text: format!(
+                    "Compressed. While it is the latest, run this command with the namespace of this Plan: \
+                     kubectl ashlar plan {workspace} -n NAMESPACE\n"
+                ),
                 compressed: Some(BASE64_STANDARD.encode(bytes)),
                 ..header.clone()
             };
@@ -245,5 +248,15 @@ mod tests {
         assert_eq!(escape_controls(text), "a\\u001b[2K\\u000d\\u009b\\u202e\n");
         let json = escape_controls(&serde_json::to_string(text).unwrap());
         assert_eq!(serde_json::from_str::<String>(&json).unwrap(), text);
+    }
+
+    #[test]
+    fn the_command_in_a_compressed_diff_selects_a_namespace() {
+        let (_, parts) = diff(5_000).pack("app", "d", "+1").unwrap();
+        assert!(
+            parts[0]
+                .text
+                .ends_with(": kubectl ashlar plan app -n NAMESPACE\n")
+        );
     }
 }

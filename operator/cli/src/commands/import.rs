@@ -60,7 +60,8 @@ pub(crate) async fn run(args: &ImportArgs, printer: &Printer) -> anyhow::Result<
     if recovered.state.current(address).is_some() {
         bail!(
             "Resource already managed by Terraform: {address} is already in the state. To import a \
-             different object, first run `ashlar state rm '{address}'`."
+             different object, first run `ashlar state rm {}`.",
+            ashlar_api::shell_word(&address.to_string())
         );
     }
     // Quoting escapes any template sequences in the ID.

@@ -2,6 +2,7 @@
 
 use std::process::ExitCode;
 
+use ashlar_api::shell_word;
 use ashlar_config::Files;
 
 use super::{apply::UNCERTAIN_CHANGES_NOTE, compare};
@@ -39,7 +40,7 @@ pub(crate) async fn run(args: &PlanArgs, printer: &Printer) -> anyhow::Result<Ex
     let root = &args.run.root;
     let dir = match root.dir.to_str() {
         Some(".") => String::new(),
-        _ => format!("--dir {} ", root.dir.display()),
+        _ => format!("--dir {} ", shell_word(&root.dir.to_string_lossy())),
     };
     if let Some(path) = &args.out {
         let header = plan_file::Header::new(&recovered).with_directory(&session.workdir.path);
@@ -53,8 +54,9 @@ pub(crate) async fn run(args: &PlanArgs, printer: &Printer) -> anyhow::Result<Ex
             return Ok(ExitCode::FAILURE);
         }
         printer.note(&format!(
-            "\nSaved the plan to {0}. Apply it with `ashlar apply {dir}{0}`.",
-            path.display()
+            "\nSaved the plan to {}. Apply it with `ashlar apply {dir}{}`.",
+            path.display(),
+            shell_word(&path.to_string_lossy())
         ));
     }
     if prepared.plan.errored {

@@ -48,9 +48,10 @@ impl Header {
         let directory = self.directory.as_ref().filter(|directory| directory.is_dir())?;
         (current_dir.canonicalize().ok().as_ref() != Some(directory)).then(|| {
             format!(
-                "The plan was created for the directory {0}, not {1}. Apply it with `--dir {0}`.",
+                "The plan was created for the directory {}, not {}. Apply it with `--dir {}`.",
                 directory.display(),
-                current_dir.display()
+                current_dir.display(),
+                ashlar_api::shell_word(&directory.to_string_lossy())
             )
         })
     }

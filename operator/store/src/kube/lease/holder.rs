@@ -41,7 +41,20 @@ impl Holder {
 
     /// `workspace` is the part of the command that selects the Workspace.
     fn plugin_command(&self, workspace: &str) -> String {
-        format!("kubectl ashlar force-unlock {workspace} {}", self.info.id)
+        format!("kubectl ashlar force-unlock {workspace} {}", self.quoted_id())
+    }
+
+    /// The lock ID as one word for a POSIX shell. The holder chooses the ID, so it can be any text.
+    fn quoted_id(&self) -> String {
+        let id = &self.info.id;
+        match !id.is_empty()
+            && id
+                .bytes()
+                .all(|byte| byte.is_ascii_alphanumeric() || byte == b'-')
+        {
+            true => id.clone(),
+            false => format!("'{}'", id.replace('\'', r"'\''")),
+        }
     }
 
     fn direct_command(&self, slot: &Slot) -> String {
@@ -53,7 +66,7 @@ impl Holder {
             "ashlar force-unlock --namespace {}{workspace} --suffix {} {}",
             slot.namespace(),
             slot.suffix(),
-            self.info.id
+            self.quoted_id()
         )
     }
 
@@ -76,9 +89,10 @@ impl Holder {
 }
 
 impl fmt::Display for Holder {
-    /// Names the holder, and says how the lock is released. The Workspace's name is a placeholder.
+    /// Names the holder, and says how the lock is released. The Workspace's namespace and name are placeholders.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&self.describe(&self.plugin_command("WORKSPACE")))
+        let command = self.plugin_command("WORKSPACE") + " -n NAMESPACE";
+        f.write_str(&self.describe(&command))
     }
 }
 
@@ -116,5 +130,20 @@ mod tests {
             text.contains("can be taken over") && !text.contains("force-unlock"),
             "{text}"
         );
+    }
+
+    #[test]
+    fn unlock_commands_quote_the_lock_id() {
+        let slot = Slot::new("team", "default", "net", Default::default()).unwrap();
+        for (id, word) in [("it's $(id)", r"'it'\''s $(id)'"), ("", "''")] {
+            let info = LockInfo {
+                id: id.to_owned(),
+                ..LockInfo::default()
+            };
+            let holder = Holder { info, replica: None };
+            for text in [holder.describe_for("team", "net"), holder.describe_state(&slot)] {
+                assert!(text.ends_with(&format!(" net {word}`.")), "{text}");
+            }
+        }
     }
 }
