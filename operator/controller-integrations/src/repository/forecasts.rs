@@ -59,24 +59,19 @@ impl Forecasts {
         });
     }
 
-    /// Replaces the obstacles of every entry. Without the host, the previews may describe other commits or rules.
+    /// Replaces the obstacles of every entry. Without the host, the previews may describe other commits or rules, so
+    /// each gets a further obstacle that says so.
     pub(super) async fn update(&mut self, task: &Task, targets: &Targets, store: &mut Store, has_host: bool) {
         for tracked in store.requests.values_mut() {
             let is_open = tracked.is_open();
             tracked.forecasts.clear();
             for entry in &mut tracked.status.workspaces {
-                let obstacle = (is_open && has_forecast(entry)).then(|| {
-                    unknown(
-                        "The preview could not be checked against the Git host.",
-                        "See the Repository's Ready condition.",
-                    )
-                });
-                entry.obstacles = Vec::from_iter(obstacle);
+                entry.obstacles = Vec::from_iter((is_open && has_forecast(entry)).then(unchecked));
             }
         }
         let (context, now) = (task.context(), Timestamp::now());
         let mut previewed = Vec::new();
-        for (name, target) in targets.by_name.iter().filter(|_| has_host) {
+        for (name, target) in &targets.by_name {
             let entries = store.open().filter_map(|tracked| entry(&tracked.status, name));
             let entries = Vec::from_iter(entries.filter(|entry| has_forecast(entry)));
             if !entries.is_empty() {
@@ -106,6 +101,15 @@ impl Forecasts {
             };
             for tracked in store.open_mut() {
                 record(context, &facts, name, tracked);
+            }
+        }
+        // Added last, so that a dependent's forecast does not take it for an obstacle of its dependency.
+        if !has_host {
+            let entries = store
+                .open_mut()
+                .flat_map(|tracked| &mut tracked.status.workspaces);
+            for entry in entries.filter(|entry| has_forecast(entry)) {
+                append(entry, unchecked());
             }
         }
     }
@@ -163,12 +167,27 @@ fn record(context: &Context, facts: &ForecastFacts<'_>, name: &str, tracked: &mu
 fn set_obstacles(entry: &mut WorkspacePreview, obstacles: Vec<Obstacle>) {
     entry.obstacles = obstacles;
     if entry.plan.is_some() && !is_complete(entry) {
-        entry.obstacles.truncate(MAX_OBSTACLES - 1);
-        entry.obstacles.push(unknown(
+        let incomplete = unknown(
             "An earlier release created this preview, and did not record everything that can stop its plan.",
             "Push a commit, or request a reconcile of the Workspace.",
-        ));
+        );
+        append(entry, incomplete);
     }
+}
+
+/// Adds an obstacle unless the entry has it. In a full list, it replaces the last one.
+fn append(entry: &mut WorkspacePreview, obstacle: Obstacle) {
+    if !entry.obstacles.contains(&obstacle) {
+        entry.obstacles.truncate(MAX_OBSTACLES - 1);
+        entry.obstacles.push(obstacle);
+    }
+}
+
+fn unchecked() -> Obstacle {
+    unknown(
+        "The preview could not be checked against the Git host.",
+        "See the Repository's Ready condition.",
+    )
 }
 
 fn has_forecast(entry: &WorkspacePreview) -> bool {
@@ -227,6 +246,23 @@ mod tests {
             assert_eq!(
                 Vec::from_iter(entry.obstacles.iter().map(|obstacle| &*obstacle.reason)),
                 expected
+            );
+        }
+    }
+
+    #[test]
+    fn an_unavailable_host_adds_one_obstacle_within_the_limit() {
+        let other = unknown("Other.", "");
+        for (before, retained) in [(0, 0), (2, 2), (MAX_OBSTACLES, MAX_OBSTACLES - 1)] {
+            let mut entry = WorkspacePreview {
+                obstacles: vec![other.clone(); before],
+                ..WorkspacePreview::default()
+            };
+            append(&mut entry, unchecked());
+            append(&mut entry, unchecked());
+            assert_eq!(
+                entry.obstacles,
+                [vec![other.clone(); retained], vec![unchecked()]].concat()
             );
         }
     }
