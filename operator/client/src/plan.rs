@@ -2,8 +2,8 @@
 
 use anyhow::{Context, bail, ensure};
 use ashlar_api::{
-    ApprovalState, Mode, Obstacle, PlanStatus, PreviewPhase, PullRequestState, RuleResult, Standing,
-    Workspace, WorkspacePreview, plugin_command,
+    ApprovalPolicy, ApprovalState, Hold, Mode, Obstacle, PlanStatus, PreviewPhase, PullRequestState, Reason,
+    RuleResult, Standing, Workspace, WorkspacePreview, plugin_command,
 };
 use kube::ResourceExt;
 
@@ -86,38 +86,105 @@ pub fn other_results<'a>(results: &'a [RuleResult], obstacles: &[Obstacle]) -> V
     results.iter().filter(|result| !is_listed(result)).collect()
 }
 
-/// The note to show in place of a planned preview's empty list of obstacles, which does not prove that the merge applies the plan.
-pub fn preview_caveat(state: PullRequestState, entry: &WorkspacePreview) -> Option<&'static str> {
-    let is_planned = state == PullRequestState::Open && entry.phase == PreviewPhase::Planned;
-    (is_planned && entry.obstacles.is_empty()).then_some(
-        "The preview lists no obstacles. An older operator or CRD never lists any, so the plan may still wait after the merge.",
-    )
+/// The Workspace's holds, if `obstacles` may omit them: an older operator or CRD lists no obstacles, and an `Unreadable`
+/// one can hide others.
+pub fn unlisted_holds<'a>(workspace: &'a Workspace, obstacles: &[Obstacle]) -> &'a [Hold] {
+    let is_unreadable = |obstacle: &Obstacle| obstacle.reason == Reason::Unreadable.as_str();
+    match &workspace.status {
+        Some(status) if obstacles.is_empty() || obstacles.iter().any(is_unreadable) => &status.holds,
+        _ => &[],
+    }
+}
+
+/// What the merge is expected to do with a planned preview that lists no obstacles.
+pub fn preview_outlook(
+    state: PullRequestState,
+    workspace: &Workspace,
+    entry: &WorkspacePreview,
+) -> Option<String> {
+    if state != PullRequestState::Open || entry.phase != PreviewPhase::Planned || !entry.obstacles.is_empty()
+    {
+        return None;
+    }
+    let expectation = match (workspace.spec.mode, workspace.spec.approval.policy) {
+        (Mode::PlanOnly, _) => {
+            return Some("The Workspace is in PlanOnly mode, so it applies no plan.".to_owned());
+        }
+        (_, ApprovalPolicy::Manual) => {
+            "The approval policy is Manual, so the merge applies this plan only with an approval."
+        }
+        _ => "No obstacle is known, so the merge is expected to apply this plan without further approval.",
+    };
+    Some(format!(
+        "{expectation} An older operator or CRD lists no obstacles, so the plan may still wait after the merge."
+    ))
 }
 
 #[cfg(test)]
 mod tests {
+    use ashlar_api::{WorkspaceSpec, WorkspaceStatus};
     use serde_json::json;
 
     use super::*;
 
+    fn delay(reason: &str) -> Obstacle {
+        let obstacle = json!({"effect": "Delay", "reason": reason, "message": "", "removedBy": "Administrator", "remedy": ""});
+        serde_json::from_value(obstacle).unwrap()
+    }
+
     #[test]
-    fn a_preview_without_obstacles_is_not_promised_an_apply() {
+    fn holds_are_shown_if_the_obstacles_may_omit_them() {
+        let hold =
+            json!({"reason": "Cancelled", "since": "2026-01-01T00:00:00Z", "changes": {"delete": ["a.b"]}});
+        let mut workspace = Workspace::new("app", WorkspaceSpec::default());
+        workspace.status = Some(WorkspaceStatus {
+            holds: vec![serde_json::from_value(hold).unwrap()],
+            ..WorkspaceStatus::default()
+        });
+        assert_eq!(unlisted_holds(&workspace, &[]).len(), 1);
+        assert_eq!(
+            unlisted_holds(&workspace, &["Frozen", "Unreadable"].map(delay)).len(),
+            1
+        );
+        assert!(unlisted_holds(&workspace, &[delay("Frozen")]).is_empty());
+    }
+
+    #[test]
+    fn a_preview_without_obstacles_is_expected_to_apply_only_under_an_automatic_policy() {
         let mut entry = WorkspacePreview {
             phase: PreviewPhase::Planned,
             ..WorkspacePreview::default()
         };
-        assert!(
-            preview_caveat(PullRequestState::Open, &entry)
-                .is_some_and(|note| note.contains("may still wait"))
+        let mut workspace = Workspace::new("app", WorkspaceSpec::default());
+        for (mode, policy, start) in [
+            (
+                Mode::PlanOnly,
+                ApprovalPolicy::Auto,
+                "The Workspace is in PlanOnly mode",
+            ),
+            (
+                Mode::Manage,
+                ApprovalPolicy::Manual,
+                "The approval policy is Manual",
+            ),
+            (Mode::Manage, ApprovalPolicy::AutoWhen, "No obstacle is known"),
+            (Mode::Manage, ApprovalPolicy::Auto, "No obstacle is known"),
+        ] {
+            (workspace.spec.mode, workspace.spec.approval.policy) = (mode, policy);
+            let note = preview_outlook(PullRequestState::Open, &workspace, &entry).unwrap();
+            assert!(note.starts_with(start), "{note}");
+            assert_eq!(note.contains("may still wait"), mode == Mode::Manage, "{note}");
+        }
+        assert_eq!(
+            preview_outlook(PullRequestState::Merged, &workspace, &entry),
+            None
         );
-        assert_eq!(preview_caveat(PullRequestState::Merged, &entry), None);
 
-        let frozen = json!({"effect": "Delay", "reason": "Frozen", "message": "", "removedBy": "Administrator", "remedy": ""});
-        entry.obstacles.push(serde_json::from_value(frozen).unwrap());
-        assert_eq!(preview_caveat(PullRequestState::Open, &entry), None);
+        entry.obstacles.push(delay("Frozen"));
+        assert_eq!(preview_outlook(PullRequestState::Open, &workspace, &entry), None);
 
         entry.obstacles.clear();
         entry.phase = PreviewPhase::NoChanges;
-        assert_eq!(preview_caveat(PullRequestState::Open, &entry), None);
+        assert_eq!(preview_outlook(PullRequestState::Open, &workspace, &entry), None);
     }
 }

@@ -52,7 +52,8 @@ pub(super) enum Command {
     ///
     /// If your approval would not count, the command fails before the review, unless you pass --yes or withdraw a
     /// rejection. It also fails if the operator reports within ten seconds that the approval does not count. The approval
-    /// of a pull request's preview counts after the merge, if the plan is the same.
+    /// of a pull request's preview counts after the merge, if the plan is the same. With --pull-request, a Workspace in
+    /// which your approval would not count is skipped, and the command fails only if none remains.
     Approve(decide::Args),
     /// Reject the pending plan of a Workspace. The plan is not applied unless you approve it later.
     Reject(decide::Args),

@@ -2,7 +2,7 @@
 
 use anyhow::{Context, bail, ensure};
 use ashlar_api::{
-    ApprovalDecision, Approver, Obstacle, PlanApproval, PlanApprovalSpec, PlanStatus, Workspace, escape_line,
+    ApprovalDecision, Approver, PlanApproval, PlanApprovalSpec, PlanStatus, Workspace, escape_line,
     plugin_command,
 };
 use ashlar_client::{
@@ -161,18 +161,9 @@ async fn check_approver(
     let approval = workspace.status.iter().flat_map(|status| &status.approval);
     let mut rejections = approval.flat_map(|approval| &approval.rejected_by);
     let has_rejected = rejections.any(|rejection| rejection.username == object.spec.approver);
-    check_counts(obstacles::current(workspace), user, yes || has_rejected, printer)
-}
-
-/// Fails if the user's approval would not count. With `only_warn`, for a script or to withdraw a rejection, it warns instead.
-pub(super) fn check_counts(
-    obstacles: &[Obstacle],
-    user: &UserInfo,
-    only_warn: bool,
-    printer: &Printer,
-) -> anyhow::Result<()> {
-    if let Some(reason) = obstacles::why_ignored(obstacles, user) {
-        ensure!(only_warn, "{reason}");
+    if let Some(reason) = obstacles::why_ignored(obstacles::current(workspace), user) {
+        // A script, or a user who withdraws a rejection, gets only a warning.
+        ensure!(yes || has_rejected, "{reason}");
         printer.note(&escape_line(&format!("Warning: {reason}")));
     }
     Ok(())

@@ -27,22 +27,39 @@ pub(super) async fn run(client: Client, args: &Args, printer: &Printer) -> anyho
     Ok(())
 }
 
-/// The obstacles, or else the `Ready` condition, because an older operator publishes none.
+/// The obstacles, or else the `Ready` condition and any failure of the source, because an older operator publishes none.
 pub(super) fn describe(workspace: &Workspace) -> String {
     let obstacles = obstacles::current(workspace);
     if !obstacles.is_empty() {
         return render(obstacles);
     }
     let ready = cluster::current_ready(workspace);
-    let summary = match ready.and_then(|ready| Reason::parse(&ready.reason)) {
+    let reason = ready.and_then(|ready| Reason::parse(&ready.reason));
+    let mut conditions = workspace.status.iter().flat_map(|status| &status.conditions);
+    let source_failure =
+        conditions.find(|condition| condition.type_ == "SourceReady" && condition.status == "False");
+    let summary = match reason {
         Some(Reason::Fetching | Reason::Planning | Reason::Applying | Reason::Stopping) => {
             "A run is in progress.\n"
         }
-        Some(Reason::Applied | Reason::NoChanges) => "The Workspace is up to date.\n",
+        Some(Reason::Applied | Reason::NoChanges) if source_failure.is_none() => {
+            "The Workspace is up to date.\n"
+        }
         _ => "",
     };
-    let status = escape_line(&cluster::describe(workspace).replace('\n', " "));
-    format!("{summary}Workspace status: {status}\n")
+    let line = |text: String| escape_line(&text.replace('\n', " ")) + "\n";
+    let mut text = summary.to_owned();
+    text += &line(format!("Workspace status: {}", cluster::describe(workspace)));
+    if let Some(failure) = source_failure {
+        text += &line(format!(
+            "The source is not ready: {}: {}",
+            failure.reason, failure.message
+        ));
+    }
+    if ready.is_some_and(|ready| ready.status == "False") && reason != Some(Reason::ChangesDeferred) {
+        text += "The status lists no obstacles. The operator or its CRDs may be older than this plugin.\n";
+    }
+    text
 }
 
 /// One paragraph for each obstacle. A command that several obstacles share appears once, in the last of them.
@@ -202,6 +219,53 @@ Delayed: AwaitingWindow
                 format!("{summary}Workspace status: {reason}: Details.\n")
             );
         }
+    }
+
+    /// Each condition is a type, a status and a reason.
+    fn describe_conditions(conditions: &[[&str; 3]]) -> String {
+        let conditions = conditions.iter().map(|[ty, status, reason]| {
+            let condition = json!({
+                "type": ty, "status": status, "reason": reason, "message": "Details.",
+                "lastTransitionTime": "2026-01-01T00:00:00Z",
+            });
+            serde_json::from_value(condition).unwrap()
+        });
+        let mut workspace = Workspace::new("app", WorkspaceSpec::default());
+        workspace.status = Some(WorkspaceStatus {
+            conditions: conditions.collect(),
+            ..WorkspaceStatus::default()
+        });
+        describe(&workspace)
+    }
+
+    #[test]
+    fn a_failure_without_obstacles_suggests_an_older_operator() {
+        for (reason, expected) in [("AwaitingApproval", true), ("ChangesDeferred", false)] {
+            let text = describe_conditions(&[["Ready", "False", reason]]);
+            assert_eq!(text.contains("may be older than this plugin"), expected, "{text}");
+        }
+    }
+
+    #[test]
+    fn a_workspace_whose_source_fails_is_not_reported_as_up_to_date() {
+        assert_eq!(
+            describe_conditions(&[
+                ["Ready", "True", "NoChanges"],
+                ["SourceReady", "False", "SourceFailed"]
+            ]),
+            "Workspace status: NoChanges: Details.\nThe source is not ready: SourceFailed: Details.\n"
+        );
+    }
+
+    #[test]
+    fn resolve_rejects_the_placeholder_for_an_id() {
+        let parse = |id| Cli::try_parse_from(["kubectl-ashlar", "resolve", "app", "a.b", "--import", id]);
+        let error = parse(ashlar_api::ID_PLACEHOLDER).err().unwrap().to_string();
+        assert!(
+            error.contains("replace this placeholder with the ID of the object"),
+            "{error}"
+        );
+        assert!(parse("<id>").is_ok());
     }
 
     #[test]

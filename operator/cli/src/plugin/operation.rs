@@ -50,7 +50,7 @@ pub(super) enum Command {
         /// Address from the Workspace's `status.run.uncertain`.
         address: String,
         /// The object was created: import it with this ID.
-        #[arg(long, value_name = "ID")]
+        #[arg(long, value_name = "ID", value_parser = parse_import_id)]
         import: Option<String>,
         /// The change left no object that is missing from the state.
         #[arg(long)]
@@ -143,6 +143,12 @@ pub(super) struct Request {
     /// How long to wait until the Operation ends or needs approval. With `0s`, the command only creates it.
     #[arg(long, default_value = "2m", value_parser = parse_timeout)]
     timeout: Duration,
+}
+
+fn parse_import_id(text: &str) -> Result<String, &'static str> {
+    (text != ashlar_api::ID_PLACEHOLDER)
+        .then(|| text.to_owned())
+        .ok_or("replace this placeholder with the ID of the object")
 }
 
 /// The author of a pull request could push another commit with the same abbreviated ID.

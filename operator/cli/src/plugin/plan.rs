@@ -4,11 +4,14 @@ use std::time::{Duration, Instant};
 
 use anyhow::Context;
 use ashlar_api::{
-    Obstacle, PlanDiff, PlanReview, PlanStatus, RuleResult, Standing, Workspace, escape_controls,
+    Hold, Obstacle, PlanDiff, PlanReview, PlanStatus, RuleResult, Standing, Workspace, escape_controls,
     escape_line, escape_message,
 };
 pub(super) use ashlar_client::plan::current;
-use ashlar_client::{diff, obstacles, plan::other_results};
+use ashlar_client::{
+    diff, obstacles,
+    plan::{other_results, unlisted_holds},
+};
 use kube::Client;
 
 use super::{cluster, differences, explain, output::document, selection::Selection};
@@ -88,7 +91,7 @@ pub(super) fn print_context(workspace: &Workspace, plan: &PlanStatus, printer: &
         printer.note(&format!("Warning: {}", escape_message(warning)));
     }
     let results = plan.rules.as_ref().map_or(&[][..], |rules| &rules.results);
-    print_other_rules(results, obstacles::current(workspace), printer);
+    print_rules_and_holds(results, workspace, obstacles::current(workspace), printer);
     if plan.standing == Standing::Applied {
         printer.note("This plan has already been applied.");
     }
@@ -96,11 +99,32 @@ pub(super) fn print_context(workspace: &Workspace, plan: &PlanStatus, printer: &
     printer.note(&format!("\n{}", explain::describe(workspace).trim_end()));
 }
 
-/// Prints the results that no obstacle reports, such as warnings.
-pub(super) fn print_other_rules(results: &[RuleResult], obstacles: &[Obstacle], printer: &Printer) {
+/// Prints the results that no obstacle reports, such as warnings, and the holds that the obstacles may omit.
+pub(super) fn print_rules_and_holds(
+    results: &[RuleResult],
+    workspace: &Workspace,
+    obstacles: &[Obstacle],
+    printer: &Printer,
+) {
     for result in other_results(results, obstacles) {
         printer.note(&escape_line(&format!("{:?}: {}", result.effect, result.message)));
     }
+    for hold in unlisted_holds(workspace, obstacles) {
+        printer.note(&escape_line(&describe_hold(hold)));
+    }
+}
+
+fn describe_hold(hold: &Hold) -> String {
+    let changes = hold.changes.iter().map(|(action, addresses)| {
+        let addresses = Vec::from_iter(addresses.iter().map(String::as_str));
+        format!("{action} {}", addresses.join(", "))
+    });
+    let user = String::from_iter(hold.user.iter().map(|user| format!(", {user}")));
+    format!(
+        "Hold ({}{user}): {}",
+        hold.reason,
+        Vec::from_iter(changes).join("; ")
+    )
 }
 
 pub(super) async fn read_diff(
@@ -126,4 +150,21 @@ pub(super) async fn read_diff(
         )
     })?;
     diff::read(client, reference, &plan.digest, &replan).await
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_hold_names_its_origin_and_its_changes() {
+        let hold = serde_json::json!({
+            "reason": "Cancelled", "user": "bob", "since": "2026-01-01T00:00:00Z",
+            "changes": {"create": ["a.b", "a.c"], "delete": ["a.d"]},
+        });
+        assert_eq!(
+            describe_hold(&serde_json::from_value(hold).unwrap()),
+            "Hold (Cancelled, bob): create a.b, a.c; delete a.d"
+        );
+    }
 }

@@ -11,7 +11,7 @@ use jiff::Timestamp;
 use k8s_openapi::api::authentication::v1::UserInfo;
 use kube::{ResourceExt, api::ObjectMeta};
 
-use super::text::{clip, count, words};
+use super::text::{clip, words};
 
 const MAX_MESSAGE_CHARACTERS: usize = 240;
 
@@ -259,11 +259,7 @@ impl Summary {
     /// Such as `1 of 3 approvals`.
     pub(crate) fn progress(&self) -> Option<String> {
         let progress = obstacles::progress(&self.requirements)?;
-        Some(format!(
-            "{} of {}",
-            progress.present,
-            count(progress.required, "approval")
-        ))
+        Some(format!("{} of {} approvals", progress.present, progress.required))
     }
 
     /// Whether `user` has approved the plan already, or the approval would not count.

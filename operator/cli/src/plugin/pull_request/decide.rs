@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use anyhow::{Context, ensure};
+use anyhow::ensure;
 use ashlar_api::{ApprovalDecision, PreviewPhase, PullRequestState, escape_message};
 use ashlar_client::approval;
 use kube::Client;
@@ -15,7 +15,7 @@ use super::{
 use crate::{
     plugin::{
         cluster::current_user,
-        decide::{Args, QUESTION, announce, check_counts, confirm},
+        decide::{Args, QUESTION, announce, confirm},
     },
     ui::Printer,
 };
@@ -29,35 +29,23 @@ pub(in crate::plugin) async fn run(
 ) -> anyhow::Result<()> {
     let names = &args.selection.names;
     let (previews, workspaces) = lookup::find(&client, names, number, Duration::ZERO, printer).await?;
-    let (candidates, omissions) = previews.candidates(&workspaces, decision, !names.is_empty())?;
+    let (mut candidates, mut notes) = previews.candidates(&workspaces, decision, !names.is_empty())?;
     previews.check_digests(&candidates, &args.digest, args.yes)?;
     let user = current_user(&client).await?;
+    if decision == ApprovalDecision::Approve {
+        notes.extend(previews.retain_counting(&mut candidates, &user, args.yes)?);
+    }
     let mut objects = Vec::new();
-    for candidate in &candidates {
-        let Candidate { entry, plan, .. } = candidate;
+    for Candidate { workspace, plan, .. } in &candidates {
         let (pull_request, basis) = (Some(&previews.object), Some(&plan.basis));
-        let mut object = approval::new(
-            candidate.workspace,
-            pull_request,
-            &user,
-            decision,
-            &plan.digest,
-            basis,
-        );
+        let mut object = approval::new(workspace, pull_request, &user, decision, &plan.digest, basis);
         object.spec.comment.clone_from(&args.comment);
         // A missing permission is reported before the review, and before any decision is recorded.
         approval::create(&client, &object, true).await?;
-        if decision == ApprovalDecision::Approve {
-            let rejecters = previews.users(&plan.digest, ApprovalDecision::Reject);
-            let only_warn = args.yes || rejecters.contains(&&*object.spec.approver);
-            check_counts(&entry.obstacles, &user, only_warn, printer).with_context(|| {
-                format!("No decision was recorded, because of Workspace {:?}", entry.name)
-            })?;
-        }
         objects.push(object);
     }
-    for omission in omissions {
-        printer.note(&escape_message(&omission));
+    for note in notes {
+        printer.note(&escape_message(&note));
     }
     if decision == ApprovalDecision::Approve {
         review(&client, &previews, &candidates, args.yes, printer).await?;

@@ -5,7 +5,7 @@ use ashlar_api::{
     ApprovalDecision, PlanDiff, PreviewPhase, PreviewPlan, PullRequestState, Workspace, WorkspacePreview,
     escape_line, escape_message,
 };
-use ashlar_client::{diff, plan::preview_caveat};
+use ashlar_client::{diff, plan::preview_outlook};
 use kube::{Client, ResourceExt};
 use serde_json::Value as Json;
 
@@ -13,7 +13,7 @@ use super::{lookup, previews::Previews};
 use crate::{
     plugin::{
         explain,
-        plan::{Args, Format, encode, print_other_rules, review_text},
+        plan::{Args, Format, encode, print_rules_and_holds, review_text},
     },
     ui::Printer,
 };
@@ -34,7 +34,7 @@ pub(in crate::plugin) async fn run(
             Format::Text => review_text(workspace, &diff),
             format => encode(&diff.json, format)?,
         });
-        print_context(&previews, entry, printer);
+        print_context(&previews, workspace, entry, printer);
         return Ok(());
     }
     if workspaces.is_empty() {
@@ -50,7 +50,7 @@ pub(in crate::plugin) async fn run(
             }
             Ok((entry, diff)) => {
                 printer.note(&format!("=== Workspace {name} ==="));
-                print_context(&previews, entry, printer);
+                print_context(&previews, workspace, entry, printer);
                 printer.note("");
                 members.push(format!("{}:{}", Json::from(name), diff.json));
             }
@@ -107,22 +107,22 @@ pub(super) fn print_titled(
 ) {
     let (name, text) = (workspace.name_any(), review_text(workspace, diff));
     printer.result(&format!("=== Workspace {name} ===\n{text}"));
-    print_context(previews, entry, printer);
+    print_context(previews, workspace, entry, printer);
     printer.note("");
 }
 
 /// Prints what a reviewer needs to know in addition to the diff.
-fn print_context(previews: &Previews, entry: &WorkspacePreview, printer: &Printer) {
+fn print_context(previews: &Previews, workspace: &Workspace, entry: &WorkspacePreview, printer: &Printer) {
     let status = &previews.status;
     let print = |line: String| printer.note(&escape_line(&line));
     printer.note("");
     for note in &entry.notes {
         printer.note(&format!("Note: {}", escape_message(note)));
     }
-    print_other_rules(&entry.rules, &entry.obstacles, printer);
+    print_rules_and_holds(&entry.rules, workspace, &entry.obstacles, printer);
     explain::print(&entry.obstacles, printer);
-    if let Some(caveat) = preview_caveat(status.state, entry) {
-        printer.note(caveat);
+    if let Some(outlook) = preview_outlook(status.state, workspace, entry) {
+        printer.note(&outlook);
     }
     if entry.phase == PreviewPhase::Denied && entry.obstacles.is_empty() {
         print(previews.describe(entry));

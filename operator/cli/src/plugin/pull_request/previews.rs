@@ -7,6 +7,8 @@ use ashlar_api::{
     ApprovalDecision, Mode, PlanApprovalSpec, PreviewPhase, PreviewPlan, PullRequest, PullRequestState,
     PullRequestStatus, Workspace, WorkspacePreview,
 };
+use ashlar_client::obstacles::why_ignored;
+use k8s_openapi::api::authentication::v1::UserInfo;
 use kube::ResourceExt;
 
 /// A PullRequest that the operator has processed.
@@ -200,6 +202,36 @@ impl Previews {
             String::from_iter(omissions.iter().flat_map(|omission| ["\n", omission.as_str()]))
         );
         Ok((candidates, omissions))
+    }
+
+    /// Removes the candidates for which the user's approval would not count, and returns a note for each. Fails if none
+    /// remains. With `yes`, or if the approval withdraws a rejection, the candidate remains and the note is a warning.
+    pub(super) fn retain_counting(
+        &self,
+        candidates: &mut Vec<Candidate<'_>>,
+        user: &UserInfo,
+        yes: bool,
+    ) -> anyhow::Result<Vec<String>> {
+        let username = user.username.as_deref().unwrap_or_default();
+        let mut notes = Vec::new();
+        candidates.retain(|Candidate { entry, plan, .. }| {
+            let Some(reason) = why_ignored(&entry.obstacles, user) else {
+                return true;
+            };
+            let rejecters = self.users(&plan.digest, ApprovalDecision::Reject);
+            let is_recorded = yes || rejecters.contains(&username);
+            notes.push(match is_recorded {
+                true => format!("Warning: Workspace {:?}: {reason}", entry.name),
+                false => format!("Workspace {:?} is skipped. {reason}", entry.name),
+            });
+            is_recorded
+        });
+        ensure!(
+            !candidates.is_empty(),
+            "No decision was recorded.\n{}",
+            notes.join("\n")
+        );
+        Ok(notes)
     }
 
     fn check_open(&self, workspaces: &[Workspace], decision: ApprovalDecision) -> anyhow::Result<()> {

@@ -118,7 +118,7 @@ fn a_failed_apply_leads_while_the_next_plan_awaits_approval() {
         ),
         (Health::Failed, "Apply failed", "About Applied.", true)
     );
-    assert_eq!(summary.progress().as_deref(), Some("0 of 1 approval"));
+    assert_eq!(summary.progress().as_deref(), Some("0 of 1 approvals"));
 }
 
 #[test]

@@ -45,8 +45,8 @@ pub(super) struct Subject<'a> {
     pub(super) created_at: Option<Timestamp>,
     /// Empty unless the plan is pending. An older operator publishes none.
     pub(super) obstacles: &'a [Obstacle],
-    /// Why a preview's empty list of obstacles is no promise.
-    pub(super) caveat: Option<&'static str>,
+    /// What the merge is expected to do with a preview that lists no obstacles.
+    pub(super) outlook: Option<String>,
     pub(super) rules: &'a [RuleResult],
     pub(super) warnings: &'a [String],
     pub(super) basis: Option<&'a Basis>,
@@ -127,7 +127,7 @@ impl<'a> Records<'a> {
                 Stage::Open | Stage::Denied | Stage::PlanOnly => obstacles::current(self.workspace),
                 _ => &[],
             },
-            caveat: None,
+            outlook: None,
             rules: plan
                 .and_then(|plan| plan.rules.as_ref())
                 .map_or(&[], |rules| &rules.results),
@@ -177,7 +177,8 @@ impl<'a> Records<'a> {
             } else {
                 &[]
             },
-            caveat: plan::preview_caveat(status.state, entry).filter(|_| stage == Stage::Open),
+            outlook: plan::preview_outlook(status.state, self.workspace, entry)
+                .filter(|_| stage == Stage::Open),
             rules: if is_latest { &entry.rules } else { &[] },
             warnings: if is_latest { &entry.notes } else { &[] },
             basis: Some(&plan.basis),

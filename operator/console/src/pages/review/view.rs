@@ -2,7 +2,9 @@
 
 use std::sync::Arc;
 
-use ashlar_api::{ApprovalState, Obstacle, ObstacleEffect, PlanKind, RuleResult, plugin_command};
+use ashlar_api::{
+    ApprovalState, Hold, Obstacle, ObstacleEffect, PlanKind, RuleResult, WorkspaceKey, plugin_command,
+};
 use ashlar_client::{plan, workspace};
 use askama::Template;
 use kube::ResourceExt;
@@ -105,6 +107,9 @@ impl Review<'_> {
 
     /// The count of approvals, or else what happens to the plan.
     fn outlook(&self) -> String {
+        if let Some(outlook) = &self.subject.outlook {
+            return outlook.clone();
+        }
         let is_counted = self.subject.stage == Stage::Open && self.subject.pull_request.is_none();
         match self.header.summary.progress().filter(|_| is_counted) {
             Some(progress) => format!("The plan has {progress}."),
@@ -135,6 +140,13 @@ impl Review<'_> {
 
     fn other_results(&self) -> Vec<&RuleResult> {
         plan::other_results(self.subject.rules, self.subject.obstacles)
+    }
+
+    fn unlisted_holds(&self) -> &[Hold] {
+        match self.subject.is_decidable() {
+            true => plan::unlisted_holds(&self.header.workspace, self.subject.obstacles),
+            false => &[],
+        }
     }
 
     /// A long list shows only its headings, except for a few destructions.
@@ -176,16 +188,60 @@ impl Review<'_> {
         link(&format!("{}/text", self.url), &query)
     }
 
-    /// For a user who cannot approve here. The operator suggests none while an approval would be premature.
+    /// For a user who cannot approve here.
     fn command(&self) -> Option<String> {
-        let obstacles = self.subject.obstacles;
-        // Only a preview without obstacles, as an older operator writes it, has no command to show.
-        let Some(object) = self.subject.pull_request.filter(|_| obstacles.is_empty()) else {
-            let requirement = obstacles.iter().find(|obstacle| obstacle.approvals.is_some())?;
-            return requirement.commands.last().cloned();
-        };
-        let number = object.spec.number.to_string();
-        let arguments = ["--pull-request", &number, "--digest", self.subject.digest];
-        Some(plugin_command("approve", &self.header.summary.key, &arguments))
+        let subject = self.subject;
+        let number = subject.pull_request.map(|object| object.spec.number);
+        approve_command(
+            &self.header.summary.key,
+            number,
+            subject.digest,
+            subject.obstacles,
+        )
+    }
+}
+
+/// The command that the operator suggests, which is none while an approval would be premature. Without obstacles, as with
+/// an older operator or CRD, the command is built from the digest.
+fn approve_command(
+    key: &WorkspaceKey,
+    pull_request: Option<i64>,
+    digest: &str,
+    obstacles: &[Obstacle],
+) -> Option<String> {
+    if !obstacles.is_empty() {
+        let requirement = obstacles.iter().find(|obstacle| obstacle.approvals.is_some())?;
+        return requirement.commands.last().cloned();
+    }
+    Some(match pull_request {
+        Some(number) => plugin_command(
+            "approve",
+            key,
+            &["--pull-request", &number.to_string(), "--digest", digest],
+        ),
+        None => plugin_command("approve", key, &["--digest", digest]),
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_approval_command_is_built_only_without_obstacles() {
+        let key = WorkspaceKey::new("app", None, "team");
+        assert_eq!(
+            approve_command(&key, None, "sha256:1", &[]).unwrap(),
+            "kubectl ashlar approve app --digest sha256:1 -n team"
+        );
+        assert_eq!(
+            approve_command(&key, Some(7), "sha256:1", &[]).unwrap(),
+            "kubectl ashlar approve app --pull-request 7 --digest sha256:1 -n team"
+        );
+        let uncertain = serde_json::json!({
+            "effect": "NeedsApproval", "reason": "UncertainChanges", "message": "", "removedBy": "StateAdmin", "remedy": "",
+        });
+        let obstacles = [serde_json::from_value(uncertain).unwrap()];
+        assert_eq!(approve_command(&key, None, "sha256:1", &obstacles), None);
     }
 }

@@ -120,3 +120,30 @@ fn only_the_head_of_a_fork_can_be_allowed() {
     assert_fails(previews.check_fork("w0", "old"), "is head, not old");
     assert_fails(previews.check_fork("w1", "head"), "no preview for Workspace");
 }
+
+#[test]
+fn an_approval_skips_the_workspaces_in_which_it_would_not_count() {
+    let (mut previews, workspaces) = fixture(&[Planned, Planned]);
+    let requirement = serde_json::json!({
+        "effect": "NeedsApproval", "reason": "ManualApproval", "message": "", "removedBy": "Approver", "remedy": "",
+        "approvals": {"present": 0, "required": 1, "groups": ["sre"]},
+    });
+    previews.status.workspaces[0].obstacles = vec![serde_json::from_value(requirement).unwrap()];
+    let approve = |workspaces: &[Workspace], yes| {
+        let (mut candidates, _) = previews.candidates(workspaces, Approve, false).unwrap();
+        let notes = previews.retain_counting(&mut candidates, &UserInfo::default(), yes);
+        let names = Vec::from_iter(candidates.iter().map(|candidate| candidate.entry.name.clone()));
+        notes.map(|notes| (names, notes))
+    };
+    let reason = "Your approval would not count. A member of the group sre must approve.";
+
+    let (names, notes) = approve(&workspaces, false).unwrap();
+    assert_eq!(names, ["w1"]);
+    assert_eq!(notes, [format!("Workspace \"w0\" is skipped. {reason}")]);
+
+    let (names, notes) = approve(&workspaces, true).unwrap();
+    assert_eq!(names, ["w0", "w1"]);
+    assert_eq!(notes, [format!("Warning: Workspace \"w0\": {reason}")]);
+
+    assert_fails(approve(&workspaces[..1], false), reason);
+}
