@@ -336,10 +336,7 @@ spec:
                         type: string
                       type: array
                     obstacles:
-                      description: >-
-                        What would keep this plan from being applied if the open pull request were
-                        merged now. If the phase is `Planned` and there is none, the merge applies it, unless
-                        the operator or the CRD is too old to have this field.
+                      description: "What would keep this plan from being applied if the open pull request were merged now. This is a forecast: the plan after the merge can have other obstacles."
                       items:
                         description: One reason for which a plan is not applied.
                         properties:
@@ -376,14 +373,14 @@ spec:
                             maxItems: 16
                             type: array
                           effect:
-                            description: The schema takes this field's description from its type.
+                            description: "`Deny` (no approval helps, so something must change), `NeedsApproval`, or `Delay` (the work continues when the obstacle ends)."
                             enum:
                             - Deny
                             - NeedsApproval
                             - Delay
                             type: string
                           message:
-                            description: What is in the way.
+                            description: Description of the obstacle.
                             type: string
                           reason:
                             description: Condition reason, such as `PolicyDenied` or `AwaitingWindow`.
@@ -392,12 +389,13 @@ spec:
                             description: What to do or to edit.
                             type: string
                           removedBy:
-                            description: The schema takes this field's description from its type.
+                            description: "Who can remove the obstacle: an `Editor` of the Workspace or its source, an `Approver`, a `StateAdmin`, a cluster `Administrator`, a `Dependency` by becoming ready, or the `Operator` if it ends without a person."
                             enum:
                             - Editor
                             - Approver
                             - StateAdmin
                             - Administrator
+                            - Dependency
                             - Operator
                             type: string
                           until:

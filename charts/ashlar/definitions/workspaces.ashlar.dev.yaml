@@ -2441,14 +2441,14 @@ spec:
                       maxItems: 16
                       type: array
                     effect:
-                      description: The schema takes this field's description from its type.
+                      description: "`Deny` (no approval helps, so something must change), `NeedsApproval`, or `Delay` (the work continues when the obstacle ends)."
                       enum:
                       - Deny
                       - NeedsApproval
                       - Delay
                       type: string
                     message:
-                      description: What is in the way.
+                      description: Description of the obstacle.
                       type: string
                     reason:
                       description: Condition reason, such as `PolicyDenied` or `AwaitingWindow`.
@@ -2457,12 +2457,13 @@ spec:
                       description: What to do or to edit.
                       type: string
                     removedBy:
-                      description: The schema takes this field's description from its type.
+                      description: "Who can remove the obstacle: an `Editor` of the Workspace or its source, an `Approver`, a `StateAdmin`, a cluster `Administrator`, a `Dependency` by becoming ready, or the `Operator` if it ends without a person."
                       enum:
                       - Editor
                       - Approver
                       - StateAdmin
                       - Administrator
+                      - Dependency
                       - Operator
                       type: string
                     until:
