@@ -208,6 +208,13 @@ const OTHER_PAIRS: [Pair; 7] = [
         base.write(1, json!({}))?;
         case.write(1, json!({}))?;
         case.wait(&["ManualApproval"])?;
+        case.write(1, json!({"dependsOn": [{"name": "absent"}, {"name": "base"}]}))?;
+        case.wait(&["DependencyNotReady", "ManualApproval"])?;
+        let (_, text) = plugin(case.team, "bob", &format!("explain {}", case.name))?;
+        ensure!(
+            text.contains("/absent, which") && text.contains("/base, which"),
+            "{text}"
+        );
         case.write(1, json!({"dependsOn": [{"name": "base"}]}))?;
         case.assert_names(["DependencyNotReady", "ManualApproval"])?;
         base.follow()

@@ -108,9 +108,17 @@ pub(super) fn check_rejected(upgrade: &Upgrade) -> Result<()> {
     let workspace = check_still_pending(upgrade, name)?;
     assert_eq!(workspace["status"]["approval"]["state"], "Rejected");
     super::holds::check_held(upgrade, name, "ApprovalRejected")?;
-    // The original inputs yield the original changes, under a digest that also covers the provider settings.
+    // The original inputs yield the original changes. Their digest is new, unless it already covered the provider settings.
+    let is_same_digest = !upgrade.recorded_status(name)?["plan"]["basis"]["references"].is_null();
     upgrade.cluster.set_variable(name, "release", "second")?;
-    let held = upgrade.cluster.wait_for(name, "AwaitingApproval")?;
+    let held = match is_same_digest {
+        true => upgrade
+            .cluster
+            .wait(name, "the plan is rejected again", |workspace| {
+                workspace["status"]["approval"]["state"] == "Rejected"
+            })?,
+        false => upgrade.cluster.wait_for(name, "AwaitingApproval")?,
+    };
     assert_eq!(held["status"]["holds"][0]["reason"], "ApprovalRejected");
     upgrade
         .cluster

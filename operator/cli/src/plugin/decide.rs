@@ -73,10 +73,11 @@ pub(super) async fn run(
     let mut object = approval::new(&workspace, None, &user, decision, digest, basis);
     object.spec.comment.clone_from(&args.comment);
     if let Some(plan) = plan.filter(|_| decision == ApprovalDecision::Approve) {
+        let explain = |_: &anyhow::Error| explain::print(obstacles::current(&workspace), printer);
+        ensure_approvable(&workspace).inspect_err(explain)?;
         check_approver(&client, &workspace, &object, &user, args.yes, printer)
             .await
-            .and_then(|()| ensure_approvable(&workspace))
-            .inspect_err(|_| explain::print(obstacles::current(&workspace), printer))?;
+            .inspect_err(explain)?;
         review(&client, &workspace, plan, args.yes, printer).await?;
     }
     let created = create(&client, &object, false).await?;
@@ -159,6 +160,10 @@ async fn check_approver(
 ) -> anyhow::Result<()> {
     create(client, object, true).await?;
     let approval = workspace.status.iter().flat_map(|status| &status.approval);
+    let mut approvers = approval.clone().flat_map(|approval| &approval.approvers);
+    if approvers.any(|approver| approver.username == object.spec.approver) {
+        printer.note("Warning: You have already approved this plan, and each user counts once.");
+    }
     let mut rejections = approval.flat_map(|approval| &approval.rejected_by);
     let has_rejected = rejections.any(|rejection| rejection.username == object.spec.approver);
     if let Some(reason) = obstacles::why_ignored(obstacles::current(workspace), user) {

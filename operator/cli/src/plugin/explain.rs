@@ -27,8 +27,15 @@ pub(super) async fn run(client: Client, args: &Args, printer: &Printer) -> anyho
     Ok(())
 }
 
-/// The obstacles, or else the `Ready` condition and any failure of the source, because an older operator publishes none.
+/// The Workspace's warnings, and then its obstacles.
 pub(super) fn describe(workspace: &Workspace) -> String {
+    let warnings = workspace.status.iter().flat_map(|status| &status.warnings);
+    let warnings = warnings.map(|warning| format!("Warning: {}\n\n", escape_line(warning)));
+    String::from_iter(warnings) + &describe_obstacles(workspace)
+}
+
+/// The obstacles, or else the `Ready` condition and any failure of the source, because an older operator publishes none.
+fn describe_obstacles(workspace: &Workspace) -> String {
     let obstacles = obstacles::current(workspace);
     if !obstacles.is_empty() {
         return render(obstacles);
@@ -76,14 +83,11 @@ pub(super) fn render(obstacles: &[Obstacle]) -> String {
         }
         text += "\n";
         text += &field("Cause:", &obstacle.message);
-        text += &field("Who:", remover(obstacle.removed_by));
+        text += &field("Who:", &remover(obstacle));
         text += &field("Remedy:", &obstacle.remedy);
-        text.extend(
-            obstacle
-                .until
-                .iter()
-                .map(|time| field("Until:", &time.0.to_string())),
-        );
+        if let Some(time) = &obstacle.until {
+            text += &field("Time:", &format!("The next attempt is at {}.", time.0));
+        }
         for command in &obstacle.commands {
             if !obstacles[index + 1..]
                 .iter()
@@ -112,8 +116,15 @@ fn field(label: &str, text: &str) -> String {
     )
 }
 
-fn remover(remover: Remover) -> &'static str {
-    match remover {
+fn remover(obstacle: &Obstacle) -> String {
+    let groups = obstacle
+        .approvals
+        .as_ref()
+        .map_or(&[][..], |progress| &progress.groups);
+    let text = match obstacle.removed_by {
+        Remover::Approver if !groups.is_empty() => {
+            &format!("An approver in the group {}", groups.join(" or "))
+        }
         Remover::Editor => "An editor of the Workspace or its source",
         Remover::Approver => "An approver",
         Remover::StateAdmin => "A state administrator",
@@ -121,7 +132,8 @@ fn remover(remover: Remover) -> &'static str {
         Remover::Dependency => "The dependency, by becoming ready",
         Remover::Operator => "The operator, automatically",
         _ => "See the remedy",
-    }
+    };
+    text.to_owned()
 }
 
 /// The error of the last apply, if it failed, and an empty line. The Run is omitted if it was pruned or cannot be listed.
@@ -168,7 +180,7 @@ mod tests {
             },
             {
                 "effect": "NeedsApproval", "reason": "ManualApproval", "message": "Manual.", "removedBy": "Approver",
-                "remedy": "Approve.", "commands": [approve], "approvals": {"present": 1, "required": 3},
+                "remedy": "Approve.", "commands": [approve], "approvals": {"present": 1, "required": 3, "groups": ["sre"]},
             },
             {
                 "effect": "Delay", "reason": "AwaitingWindow", "message": "Closed.", "removedBy": "Operator",
@@ -185,7 +197,7 @@ Needs approval: ChangesHeld
 
 Needs approval: ManualApproval (1 of 3 approvals)
   Cause:  Manual.
-  Who:    An approver
+  Who:    An approver in the group sre
   Remedy: Approve.
   kubectl ashlar approve app -n team
 
@@ -193,9 +205,19 @@ Delayed: AwaitingWindow
   Cause:  Closed.
   Who:    The operator, automatically
   Remedy: Wait.
-  Until:  2026-01-01T00:00:00Z
+  Time:   The next attempt is at 2026-01-01T00:00:00Z.
 ";
         assert_eq!(render(&obstacles), expected);
+    }
+
+    #[test]
+    fn warnings_come_first() {
+        let mut workspace = Workspace::new("app", WorkspaceSpec::default());
+        workspace.status = Some(WorkspaceStatus {
+            warnings: vec!["An output is missing.".to_owned()],
+            ..WorkspaceStatus::default()
+        });
+        assert!(describe(&workspace).starts_with("Warning: An output is missing.\n\n"));
     }
 
     #[test]

@@ -94,6 +94,12 @@ pub(super) fn print_context(workspace: &Workspace, plan: &PlanStatus, printer: &
     print_rules_and_holds(results, workspace, obstacles::current(workspace), printer);
     if plan.standing == Standing::Applied {
         printer.note("This plan has already been applied.");
+    } else if workspace
+        .status
+        .iter()
+        .any(|status| status.spent_plans.contains(&plan.digest))
+    {
+        printer.note("An apply of this plan has started, so some of its changes may already be applied. It is not applied again.");
     }
     printer.note(&escape_line(&format!("Digest: {}", plan.digest)));
     printer.note(&format!("\n{}", explain::describe(workspace).trim_end()));

@@ -7,7 +7,11 @@ pub(crate) mod dependents;
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 use ashlar_api::{Workspace, WorkspaceKey};
-use ashlar_controller_model::{message::api_error, origin::repository, sharing::shares_with};
+use ashlar_controller_model::{
+    message::{api_error, join_truncated},
+    origin::repository,
+    sharing::shares_with,
+};
 use kube::{Api, Client, ResourceExt};
 use serde_json::json;
 
@@ -84,6 +88,7 @@ async fn visible(
 pub(crate) async fn read(client: &Client, workspace: &Workspace) -> Result<Dependencies, String> {
     let own = key_of(workspace);
     let mut dependencies = Dependencies::default();
+    let mut waits = Vec::new();
     for key in workspace.spec.dependencies(&own.namespace) {
         let found = visible(client, &key, &own.namespace).await?;
         let problem = match &found {
@@ -95,15 +100,14 @@ pub(crate) async fn read(client: &Client, workspace: &Workspace) -> Result<Depen
             Some(dependency) => not_ready_reason(dependency),
         };
         if let Some(problem) = problem {
-            dependencies.blocker.get_or_insert(Blocker::NotReady(format!(
-                "Waiting for Workspace {key}, which {problem}."
-            )));
+            waits.push(format!("Waiting for Workspace {key}, which {problem}."));
         }
         match found {
             Some(dependency) => drop(dependencies.workspaces.insert(key, dependency)),
             None => dependencies.missing.push(key),
         }
     }
+    dependencies.blocker = (!waits.is_empty()).then(|| Blocker::NotReady(join_truncated(&waits, " ", 800)));
     let (mut reached, mut peers) = (BTreeSet::new(), BTreeMap::new());
     let visit = |key: &WorkspaceKey, other: &Workspace| {
         reached.insert(key.to_string());

@@ -241,7 +241,14 @@ fn add_remedy(
         }
         (false, _) => (
             Remover::Approver,
-            "Review the plan and approve it.".to_owned(),
+            match obstacles
+                .iter()
+                .any(|obstacle| obstacle.reason == Reason::ApprovalRejected)
+            {
+                true => "Review the plan and approve it. This does not withdraw another user's rejection.",
+                false => "Review the plan and approve it.",
+            }
+            .to_owned(),
             Some(observed.command("approve", &["--digest", digest])),
         ),
     };

@@ -314,6 +314,30 @@ fn an_uncertain_change_has_two_complete_commands() {
 }
 
 #[test]
+fn approvers_learn_that_they_cannot_withdraw_another_users_rejection() {
+    let mut observed = pending();
+    review(&mut observed, "bob", ApprovalDecision::Reject);
+    assert!(
+        published(&observed)[1]
+            .remedy
+            .contains("another user's rejection")
+    );
+}
+
+#[test]
+fn an_invalid_window_is_corrected_by_its_owner() {
+    use ashlar_api::Remover::{Administrator, Editor};
+    for (origin, remover) in [("spec.applyWindows", Editor), ("PlanPolicy p", Administrator)] {
+        let mut observed = auto();
+        observed.findings.problems.push(Problem::new(
+            Reason::PolicyInconclusive,
+            format!("{origin} is invalid."),
+        ));
+        assert_eq!(published(&observed)[0].removed_by, remover);
+    }
+}
+
+#[test]
 fn no_command_ends_the_hold_of_a_cancellation() {
     for (reason, has_hold, has_command) in [
         (Reason::Cancelled, true, false),

@@ -370,7 +370,9 @@ pub(super) fn watched_objects(workspace: &Workspace) -> BTreeSet<ObjectKey> {
     {
         objects.insert(secret(&slot.secret()));
     }
-    if pending_plan(workspace, None).is_some() || workspace.spec.approval.require.is_some() {
+    // A freeze or a window is also listed beside other obstacles, before a plan exists.
+    let has_obstacles = workspace.status.iter().any(|status| !status.obstacles.is_empty());
+    if has_obstacles || pending_plan(workspace, None).is_some() || workspace.spec.approval.require.is_some() {
         objects.extend([policies::policy_key(), policies::namespace_key(namespace)]);
     }
     if !reviewable_plans(workspace, None).is_empty() {

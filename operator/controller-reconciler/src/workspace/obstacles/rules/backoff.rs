@@ -8,8 +8,7 @@ use crate::workspace::{
     obstacles::obstacle::{Event, Obstacle, Poll, Stops},
 };
 
-const ENDS_HOLD: &str =
-    "A request also ends the hold on cancelled changes, so the approval policy Auto can apply them.";
+const ENDS_HOLD: &str = "kubectl ashlar reconcile plans sooner, but it ends the hold on cancelled changes and leaves them to the approval policy.";
 
 pub(super) fn find(observed: &Observation) -> Vec<Obstacle> {
     let inputs = match (observed.task(), observed.task_inputs()) {
@@ -23,10 +22,10 @@ pub(super) fn find(observed: &Observation) -> Vec<Obstacle> {
     Vec::from_iter(failure.map(|failure| {
         let is_cancelled = failure.reason == Reason::Cancelled;
         let (effect, remedy) = match failure.reason {
-            Reason::Cancelled => (Effect::Deny, "Wait for the next plan, or request one now."),
+            Reason::Cancelled => (Effect::Deny, "Wait for the next plan, and approve it if the cancelled changes are wanted."),
             reason if is_permanent(reason) => (
                 Effect::Deny,
-                "Fix the cause. If that changes no input, request a new plan.",
+                "Fix the cause. A change to the Workspace or its inputs starts a new plan; after any other fix, request one.",
             ),
             _ => (
                 Effect::Delay,

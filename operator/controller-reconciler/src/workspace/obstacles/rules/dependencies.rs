@@ -29,7 +29,7 @@ pub(super) fn find(observed: &Observation) -> Vec<Obstacle> {
             Reason::DependencyNotReady,
             message.clone(),
             Remover::Dependency,
-            "Remove the obstacles of that Workspace, or correct the reference.",
+            "Remove the obstacles of each such Workspace. If one does not exist, create it or correct the reference.",
             Poll::Retry,
         ),
         _ => return Vec::new(),

@@ -48,7 +48,7 @@ fn of_error(observed: &Observation, error: &InputError) -> Obstacle {
         InputError::SourceNotReady(_) => (Effect::Delay, "Check the Flux source's own conditions."),
         InputError::SourceFailed(_) => (
             Effect::Delay,
-            "Check spec.source and its credentials. The operator retries.",
+            "Fix this cause, or correct spec.source or its credentials. The operator retries.",
         ),
     };
     Obstacle {

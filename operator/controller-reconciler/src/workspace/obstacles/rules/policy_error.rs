@@ -20,10 +20,11 @@ pub(super) fn find(observed: &Observation) -> Vec<Obstacle> {
         match reason {
             Reason::Unreadable => Obstacle::delay(Stops::Gate, *reason, message)
                 .remedy(Remover::Operator, "The plan is blocked until this succeeds."),
-            _ => Obstacle::denial(Stops::Gate, *reason, message).remedy(
-                Remover::Administrator,
-                "The plan is blocked until this is corrected.",
-            ),
+            _ if message.starts_with("spec.") => {
+                Obstacle::denial(Stops::Gate, *reason, message).remedy(Remover::Editor, "Correct that field.")
+            }
+            _ => Obstacle::denial(Stops::Gate, *reason, message)
+                .remedy(Remover::Administrator, "Correct that PlanPolicy."),
         }
     }))
 }

@@ -19,8 +19,8 @@ pub(super) fn find(observed: &Observation) -> Vec<Obstacle> {
     let message = format!("The plan was rejected by {}.", join_truncated(&users, ", ", 800));
     Vec::from_iter((!users.is_empty()).then(|| {
         Obstacle::denial(Stops::Gate, Reason::ApprovalRejected, message).remedy(
-            Remover::Editor,
-            "Change the configuration, or ask each user who rejected it to approve it.",
+            Remover::Approver,
+            "Each user who rejected it must approve it, or an editor must change the configuration.",
         )
     }))
 }

@@ -16,7 +16,7 @@ pub(super) fn find(observed: &Observation) -> Vec<Obstacle> {
             report: Report::Waiting,
             event: Event::Normal,
             ..Obstacle::delay(Stops::Apply, Reason::AwaitingWindow, closure.describe(origin))
-                .remedy(Remover::Operator, "Wait until the window opens.")
+                .remedy(Remover::Operator, "Wait until the windows allow applies.")
         }
     }))
 }

@@ -411,8 +411,8 @@ fn an_empty_destroy_plan_needs_no_approval_although_a_change_is_uncertain() {
 fn the_commands_in_conditions_name_the_workspace() {
     let mut observed = pending();
     assert!(ready_message(&observed).contains("`kubectl ashlar approve app -n team`"));
-    backoff(&mut observed, Reason::Cancelled, "A user cancelled the run.");
-    assert!(ready_message(&observed).contains("`kubectl ashlar reconcile app -n team`"));
+    observed.state.uncertain = vec!["a.b".to_owned()];
+    assert!(ready_message(&observed).contains("`kubectl ashlar explain app -n team`"));
 }
 
 #[test]
