@@ -123,7 +123,7 @@ pub(super) fn check_rejected(upgrade: &Upgrade) -> Result<()> {
     upgrade
         .cluster
         .user(REVIEWER)
-        .approve(name, &upgrade.cluster.pending_digest(name)?)?;
+        .approve(name, &plan_digest(&held)?)?;
     upgrade.cluster.wait_for(name, "Ready")?;
     let (recorded, current) = upgrade.states(name)?;
     assert_second_release(recorded, &current);
