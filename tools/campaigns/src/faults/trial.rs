@@ -196,10 +196,13 @@ impl<'a> Trial<'a> {
     /// Stops the operator, and reads the state, the Secrets and the provider's objects.
     fn collect(&mut self, user: User<'_>, point: Option<&Point>, initial: Vec<Secret>) -> Result<Evidence> {
         let deadline = Instant::now() + RELEASE_TIMEOUT;
-        while self.namespace.lock()?.is_some() && Instant::now() < deadline {
+        // The lock is not stuck if it was free once. A background run, such as one that stores the holds, may take it again.
+        let mut lock = self.namespace.lock()?;
+        while lock.is_some() && Instant::now() < deadline {
             sleep(Duration::from_secs(1));
+            lock = self.namespace.lock()?;
         }
-        let lock_holder = self.namespace.lock()?.map(|(holder, _)| holder);
+        let lock_holder = lock.map(|(holder, _)| holder);
         self.replica = None;
         user.remove_unused_keys()?;
         let state = self.namespace.pull_state()?;
