@@ -38,13 +38,20 @@ async fn a_holder_cannot_write_after_losing_the_lock() {
         .await;
     let (new_lock, new, recovered) = fixture.open().await;
     assert_eq!(summarize(&recovered), "0 t.a?");
-    for diags in [
-        old.journal(vec![outcome("t.a", 1)]).await.unwrap_err(),
-        old.save(state(1, 0), 0).await.unwrap_err(),
-        old.save(state(1, 1_500_000), 0).await.unwrap_err(),
-    ] {
-        assert!(diags.to_string().contains("taken over the state lock"), "{diags}");
-    }
+    // The fencing number rejects each write, unless a renewal has already detected the loss.
+    let is_fenced = |error: String| {
+        let is_fenced = error.contains("taken over the state lock");
+        assert!(is_fenced || error.contains("has lost the state lock"), "{error}");
+        is_fenced
+    };
+    is_fenced(
+        old.journal(vec![outcome("t.a", 1)])
+            .await
+            .unwrap_err()
+            .to_string(),
+    );
+    is_fenced(old.save(state(1, 0), 0).await.unwrap_err().to_string());
+    let has_written_chunks = is_fenced(old.save(state(1, 1_500_000), 0).await.unwrap_err().to_string());
     new.save(state(1, 0), 0).await.unwrap();
     // The next renewal detects the loss and stops the run.
     tokio::time::timeout(std::time::Duration::from_secs(30), async {
@@ -56,7 +63,7 @@ async fn a_holder_cannot_write_after_losing_the_lock() {
     .unwrap();
     assert!(old.journal(vec![intent("t.b")]).await.is_err());
     // The old holder's chunks remain until the store is opened again.
-    assert_ne!(fixture.chunks().await, 0);
+    assert!(!has_written_chunks || fixture.chunks().await > 0);
     // Releasing a lost lock does not affect its new holder.
     lock.release().await.unwrap();
     new.journal(vec![intent("t.c")]).await.unwrap();
