@@ -1,9 +1,9 @@
 //! `cargo xtask stories`: plays sequences of ordinary events, and checks the promises in `docs/guarantees.md`.
 //!
-//! The `driver` plays a story of any `family`: `single` for one Workspace, `fleet` for several, and `review` for pull
-//! requests and notifications. It reads each `line` from a file or gets it from the `generator`. Each family has the same
-//! parts: its `event`s, their `weights`, a `stage` that performs them and records a `history`, and a `judge` that checks
-//! the history. `shrink` shortens a story that fails.
+//! The `driver` plays a story of any `family`: `single` for one Workspace, `fleet` for several, `review` for pull
+//! requests and notifications, and `mixed` for detours. It reads each `line` from a file or gets it from the `generator`.
+//! Each family has the same parts: its `event`s, their `weights`, a `stage` that performs them and records a `history`,
+//! and a `judge` that checks the history. `shrink` shortens a story that fails.
 
 mod api;
 mod audience;
@@ -14,6 +14,7 @@ mod family;
 mod fleet;
 mod generator;
 mod line;
+mod mixed;
 mod operator;
 mod outcome;
 mod report;
@@ -53,10 +54,10 @@ pub(crate) struct Args {
     /// Seed of the first random story. Each further story uses the next number.
     #[arg(long, default_value_t = 1)]
     seed: u64,
-    /// Play only the stories of this family. By default, an odd seed is a single story and an even seed a fleet story.
+    /// Play only the stories of this family. By default, any five consecutive seeds cover all families.
     #[arg(long)]
     family: Option<Family>,
-    /// Number of events in a random story, without the final repairs [default: 25, or 14 in a review story].
+    /// Number of events in a random story, without the final repairs [default: 25, or 14 in a review or mixed story].
     #[arg(long)]
     events: Option<usize>,
     /// Kinds of events to leave out of random stories, separated by commas.

@@ -4,6 +4,7 @@ use std::time::Duration;
 
 use anyhow::Result;
 use ashlar_testkit::testbed::Api;
+use base64::Engine as _;
 use serde_json::{Value, json};
 
 pub(super) const ASHLAR: &str = "/apis/ashlar.dev/v1alpha1";
@@ -29,6 +30,13 @@ pub(super) fn object(kind: &str, name: &str, spec: &Value) -> Value {
 
 pub(super) fn list(api: &Api, collection: &str) -> Result<Vec<Value>> {
     Ok(serde_json::from_value(api.get(collection)?["items"].take())?)
+}
+
+/// Decodes a state file in a Secret.
+pub(super) fn decode_state(data: &Value) -> Result<Value> {
+    let compressed = base64::engine::general_purpose::STANDARD.decode(text(data))?;
+    let json = std::io::read_to_string(flate2::read::GzDecoder::new(compressed.as_slice()))?;
+    Ok(serde_json::from_str(&json)?)
 }
 
 /// Returns an empty string for any value that is not a string.

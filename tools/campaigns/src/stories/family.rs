@@ -6,7 +6,7 @@ use clap::ValueEnum;
 use super::driver::Story;
 use super::environment::Environment;
 use super::outcome::Outcome;
-use super::{fleet, review, single};
+use super::{fleet, mixed, review, single};
 
 /// Each family has its own events, weights, stage and judge.
 #[derive(Clone, Copy, Debug, PartialEq, ValueEnum)]
@@ -17,6 +17,8 @@ pub(super) enum Family {
     Fleet,
     /// Two Workspaces, a Git host and a Notifier: pull requests, outages and notifications.
     Review,
+    /// Pull requests, dependencies, windows and files together, replayed with detours.
+    Mixed,
 }
 
 /// The settings and entry points of a family, independent of its types.
@@ -40,14 +42,15 @@ pub(super) struct Definition {
 }
 
 impl Family {
-    pub(super) const ALL: [Self; 3] = [Self::Single, Self::Fleet, Self::Review];
+    pub(super) const ALL: [Self; 4] = [Self::Single, Self::Fleet, Self::Review, Self::Mixed];
 
-    /// The family of a random story, unless the user selects one.
+    /// The family of a random story, unless the user selects one. The period is odd, so each family gets odd and even seeds.
     pub(super) fn of_seed(seed: u64) -> Self {
-        if seed.is_multiple_of(2) {
-            Self::Fleet
-        } else {
-            Self::Single
+        match seed % 5 {
+            1 => Self::Single,
+            2 => Self::Fleet,
+            4 => Self::Review,
+            _ => Self::Mixed,
         }
     }
 
@@ -56,6 +59,7 @@ impl Family {
             Self::Single => single::DEFINITION,
             Self::Fleet => fleet::DEFINITION,
             Self::Review => review::DEFINITION,
+            Self::Mixed => mixed::DEFINITION,
         }
     }
 
@@ -125,6 +129,12 @@ mod tests {
         let (family, lines) = parse("review\nopen update app\nreview 1\n").unwrap();
         assert_eq!(family, Family::Review);
         assert_eq!(lines, ["open update app", "review 1"]);
+    }
+
+    #[test]
+    fn consecutive_seeds_cover_all_families() {
+        let families = Vec::from_iter((1003..1008).map(Family::of_seed));
+        assert!(Family::ALL.iter().all(|family| families.contains(family)));
     }
 
     #[test]

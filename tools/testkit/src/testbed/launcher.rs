@@ -1,4 +1,4 @@
-//! Starts replicas that manage one namespace and reach the API server through a proxy.
+//! Starts replicas that manage their own namespaces and reach the API server through a proxy.
 
 use std::fs;
 use std::net::SocketAddr;
@@ -14,7 +14,7 @@ const RBAC: &str = "/apis/rbac.authorization.k8s.io/v1/namespaces";
 const METRICS: &str = "ASHLAR_METRICS_ADDRESS";
 const WEBHOOKS: &str = "ASHLAR_WEBHOOK_ADDRESS";
 
-/// Starts replicas that each manage one namespace.
+/// Starts replicas that each manage one or two namespaces.
 ///
 /// It reads the Deployment and requests a token only once, because hundreds of replicas start.
 pub struct Launcher<'a> {
@@ -101,7 +101,13 @@ impl<'a> Launcher<'a> {
         metrics: SocketAddr,
     ) -> Result<Replica> {
         let cluster = self.cluster_behind(relay);
-        self.launch(id, namespace, operator_namespace, cluster, &[(METRICS, metrics)])
+        self.launch(
+            id,
+            namespace,
+            operator_namespace,
+            cluster,
+            &[(METRICS, metrics.to_string())],
+        )
     }
 
     /// Like [`Self::start_with_tls`]. The replica also receives the webhooks of Git hosts at `webhooks`.
@@ -113,8 +119,21 @@ impl<'a> Launcher<'a> {
         metrics: SocketAddr,
         webhooks: SocketAddr,
     ) -> Result<Replica> {
-        let addresses = [(METRICS, metrics), (WEBHOOKS, webhooks)];
+        let addresses = [(METRICS, metrics.to_string()), (WEBHOOKS, webhooks.to_string())];
         self.launch(id, namespace, namespace, self.cluster_behind(relay), &addresses)
+    }
+
+    /// Starts a replica behind a TLS relay, with additional environment variables. It manages `namespace`, which has its
+    /// key and Leases, and `second_namespace`.
+    pub fn start_with_variables(
+        &self,
+        id: String,
+        [namespace, second_namespace]: &[String; 2],
+        relay: SocketAddr,
+        variables: &[(&str, String)],
+    ) -> Result<Replica> {
+        let namespaces = format!("{namespace},{second_namespace}");
+        self.launch(id, &namespaces, namespace, self.cluster_behind(relay), variables)
     }
 
     fn cluster_behind(&self, relay: SocketAddr) -> Value {
@@ -123,14 +142,14 @@ impl<'a> Launcher<'a> {
         cluster
     }
 
-    /// `addresses` are the replica's listening addresses, each with the name of its environment variable.
+    /// `namespaces` are separated by commas.
     fn launch(
         &self,
         id: String,
-        namespace: &str,
+        namespaces: &str,
         operator_namespace: &str,
         cluster: Value,
-        addresses: &[(&str, SocketAddr)],
+        more_variables: &[(&str, String)],
     ) -> Result<Replica> {
         let scratch = &self.testbed.scratch.path;
         let directory = scratch.join(&id);
@@ -144,12 +163,8 @@ impl<'a> Launcher<'a> {
             .args(self.template.get_args())
             .env_clear()
             .envs(variables.filter_map(|(name, value)| Some((name, value?))))
-            .envs(
-                addresses
-                    .iter()
-                    .map(|(name, address)| (name, address.to_string())),
-            )
-            .env("ASHLAR_NAMESPACES", namespace)
+            .envs(more_variables.iter().cloned())
+            .env("ASHLAR_NAMESPACES", namespaces)
             .env("ASHLAR_OPERATOR_NAMESPACE", operator_namespace)
             .env("ASHLAR_WORK_DIR", directory.join("w"))
             .env("KUBECONFIG", directory.join("kubeconfig"));

@@ -7,8 +7,8 @@ use anyhow::{Context, Result, ensure};
 use super::state::{Account, CommitStatus, Review, State};
 use super::{StandIn, clock, gitlab, webhooks};
 use crate::git_hosts::host::{
-    ApiRequest, BOT, Comment, DEFAULT_BRANCH, GitHost, MergeMethod, NewPullRequest, Provider, Push, Status,
-    StatusState, User, Verdict,
+    ApiRequest, BOT, Comment, GitHost, MergeMethod, NewPullRequest, Provider, Push, Status, StatusState,
+    User, Verdict,
 };
 
 impl StandIn {
@@ -22,6 +22,18 @@ impl StandIn {
     /// Removes a pull request's entry from the merge queue, if it has one.
     pub fn leave_merge_queue(&self, number: u64) -> Result<()> {
         self.act(|state| state.leave_merge_queue(number))
+    }
+
+    /// Changes the target branch of an open pull request. Its head commit keeps its statuses.
+    pub fn retarget(&self, number: u64, base: &str) -> Result<()> {
+        self.act(|state| state.retarget(number, base))
+    }
+
+    /// Renames the default branch, with its protection, and retargets its open pull requests.
+    ///
+    /// GitHub does this in one step. On GitLab, a maintainer does each part.
+    pub fn rename_default_branch(&self, name: &str) -> Result<()> {
+        self.act(|state| state.rename_default_branch(name))
     }
 
     /// Delivers the webhooks after releasing the lock, because their receiver may call the API.
@@ -170,7 +182,7 @@ impl GitHost for StandIn {
         let branch = if state.is_github() {
             String::new()
         } else {
-            gitlab::pipeline_branch(&state, commit)?.unwrap_or_else(|| DEFAULT_BRANCH.to_owned())
+            gitlab::pipeline_branch(&state, commit)?.unwrap_or_else(|| state.default_branch.clone())
         };
         let status = CommitStatus {
             id: state.next_id(),

@@ -85,6 +85,43 @@ impl State {
         webhooks::pull(self, &pull, PullEvent::Reopened)
     }
 
+    pub(super) fn retarget(&mut self, number: u64, base: &str) -> Result<()> {
+        ensure!(
+            self.pull(number)?.closed.is_none(),
+            "pull request {number} is not open"
+        );
+        ensure!(self.branch(base).is_some(), "there is no branch {base:?}");
+        self.leave_merge_queue(number)?;
+        self.update_pull(number, |pull| pull.base = base.to_owned())?;
+        let pull = self.synchronize(number)?;
+        webhooks::pull(self, &pull, PullEvent::Retargeted)
+    }
+
+    pub(super) fn rename_default_branch(&mut self, name: &str) -> Result<()> {
+        ensure!(self.branch(name).is_none(), "the branch {name:?} already exists");
+        let old = std::mem::replace(&mut self.default_branch, name.to_owned());
+        let (from, to) = (branch_reference(&old, false), branch_reference(name, false));
+        let commit = self
+            .references
+            .remove(&from)
+            .context("the default branch does not exist")?;
+        self.move_branch(&to, &commit)?;
+        self.git.run(&["symbolic-ref", "HEAD", &to])?;
+        self.git.run(&["update-ref", "-d", &from])?;
+        webhooks::push(self, &from, Some(&commit), None)?;
+        if let Some(context) = self.protections.remove(&old) {
+            self.protections.insert(name.to_owned(), context);
+        }
+        let open = self
+            .pulls
+            .iter()
+            .filter(|pull| pull.closed.is_none() && pull.base == old);
+        for number in Vec::from_iter(open.map(|pull| pull.number)) {
+            self.retarget(number, name)?;
+        }
+        Ok(())
+    }
+
     pub(super) fn merge(&mut self, number: u64, method: MergeMethod) -> Result<bool> {
         let pull = self.pull(number)?.clone();
         let has_status = self.protections.get(&pull.base).is_none_or(|context| {

@@ -129,6 +129,7 @@ pub(super) struct State {
     pub(super) provider: Provider,
     pub(super) origin: String,
     pub(super) git: BareRepository,
+    pub(super) default_branch: String,
     /// A copy of the references in `git`, by their full names.
     pub(super) references: BTreeMap<String, String>,
     /// In the order of their numbers, which start at 1.
@@ -169,6 +170,7 @@ impl State {
             provider,
             origin,
             git,
+            default_branch: DEFAULT_BRANCH.to_owned(),
             references: BTreeMap::from([(main, commit)]),
             pulls: Vec::new(),
             notes: Vec::new(),

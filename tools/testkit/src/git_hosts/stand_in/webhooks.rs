@@ -22,6 +22,7 @@ const NO_COMMIT: &str = "0000000000000000000000000000000000000000";
 pub(super) enum PullEvent {
     Opened,
     Pushed,
+    Retargeted,
     Closed,
     Reopened,
     Merged,
@@ -85,6 +86,7 @@ pub(super) fn pull(state: &mut State, pull: &Pull, event: PullEvent) -> Result<(
     let (github_action, gitlab_action) = match event {
         PullEvent::Opened => ("opened", "open"),
         PullEvent::Pushed => ("synchronize", "update"),
+        PullEvent::Retargeted => ("edited", "update"),
         PullEvent::Closed => ("closed", "close"),
         PullEvent::Reopened => ("reopened", "reopen"),
         PullEvent::Merged => ("closed", "merge"),

@@ -2,11 +2,10 @@
 
 use anyhow::{Context, Result};
 use ashlar_testkit::testbed::kiln::Entry;
-use base64::Engine as _;
 use serde_json::Value;
 
 use super::Stage;
-use crate::stories::api::{condition, items, list, reason, text};
+use crate::stories::api::{condition, decode_state, items, list, reason, text};
 use crate::stories::single::commit::{COPY, OUTPUT, short_address};
 use crate::stories::single::event::Account;
 use crate::stories::single::history::{
@@ -74,7 +73,7 @@ impl Stage<'_> {
         let secret = self
             .api
             .get(&format!("{}/tfstate-default-{}", self.secrets(), self.name))?;
-        let state = decode(&secret["data"]["tfstate"])?;
+        let state = decode_state(&secret["data"]["tfstate"])?;
         self.now.state = instances(&state);
         self.now.view.addresses = addresses_of(&self.now.state);
         self.now.view.output = state["outputs"][OUTPUT]["value"].as_u64().unwrap_or_default();
@@ -166,7 +165,7 @@ impl Stage<'_> {
             self.api,
             &format!("{}?labelSelector=ashlar.dev/history-of", self.secrets()),
         )? {
-            let state = decode(&secret["data"]["state"])?;
+            let state = decode_state(&secret["data"]["state"])?;
             if state["serial"] == *serial {
                 return Ok(Some(instances(&state)));
             }
@@ -214,13 +213,6 @@ fn call(entry: &Entry) -> Result<Option<Call>> {
             _ => return Ok(None),
         },
     ))
-}
-
-/// Decodes a state file in a Secret.
-fn decode(data: &Value) -> Result<Value> {
-    let compressed = base64::engine::general_purpose::STANDARD.decode(text(data))?;
-    let json = std::io::read_to_string(flate2::read::GzDecoder::new(compressed.as_slice()))?;
-    Ok(serde_json::from_str(&json)?)
 }
 
 pub(super) fn instances(state: &Value) -> State {

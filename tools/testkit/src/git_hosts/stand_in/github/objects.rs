@@ -3,7 +3,7 @@
 use serde_json::{Value, json};
 
 use super::APP_BOT;
-use crate::git_hosts::host::{DEFAULT_BRANCH, OUTSIDER, OWNER, REPOSITORY, Verdict};
+use crate::git_hosts::host::{OUTSIDER, OWNER, REPOSITORY, Verdict};
 use crate::git_hosts::stand_in::clock::in_seconds;
 use crate::git_hosts::stand_in::state::{Account, CommitStatus, Note, Pull, Review, State};
 
@@ -22,7 +22,7 @@ pub(in crate::git_hosts::stand_in) fn repository(state: &State, is_fork: bool) -
     json!({
         "id": id, "name": REPOSITORY, "full_name": format!("{owner}/{REPOSITORY}"),
         "owner": Account::named(owner).ok().map(user), "private": true, "fork": is_fork, "archived": false,
-        "html_url": url, "clone_url": format!("{url}.git"), "default_branch": DEFAULT_BRANCH,
+        "html_url": url, "clone_url": format!("{url}.git"), "default_branch": state.default_branch,
     })
 }
 

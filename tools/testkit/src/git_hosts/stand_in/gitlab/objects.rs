@@ -2,7 +2,7 @@
 
 use serde_json::{Value, json};
 
-use crate::git_hosts::host::{DEFAULT_BRANCH, OWNER, REPOSITORY};
+use crate::git_hosts::host::{OWNER, REPOSITORY};
 use crate::git_hosts::stand_in::clock::in_milliseconds;
 use crate::git_hosts::stand_in::state::{Account, CommitStatus, Note, Pull, State};
 
@@ -15,7 +15,7 @@ pub(in crate::git_hosts::stand_in) fn project(state: &State) -> Value {
     let url = format!("{}/{OWNER}/{REPOSITORY}", state.origin);
     json!({
         "id": State::REPOSITORY_ID, "name": REPOSITORY, "path": REPOSITORY,
-        "path_with_namespace": format!("{OWNER}/{REPOSITORY}"), "default_branch": DEFAULT_BRANCH,
+        "path_with_namespace": format!("{OWNER}/{REPOSITORY}"), "default_branch": state.default_branch,
         "web_url": url, "http_url_to_repo": format!("{url}.git"), "git_http_url": format!("{url}.git"),
         "visibility": "private", "archived": false,
     })

@@ -1,0 +1,84 @@
+//! The record of a mixed story, which is all that the judge receives.
+
+use std::collections::BTreeSet;
+
+use super::event::{Event, Line};
+use crate::stories::outcome::Played;
+
+/// One event or detour, and its results in both plays.
+pub(super) struct Step {
+    pub(super) line: Line,
+    pub(super) original: Facts,
+    pub(super) replay: Facts,
+}
+
+/// The results of one step in one play.
+#[derive(Clone, Default)]
+pub(super) struct Facts {
+    /// The successful changes in the provider's log.
+    pub(super) changes: Vec<Change>,
+    /// The existing objects that are in the state of no Workspace.
+    pub(super) orphans: BTreeSet<String>,
+    /// The open pull requests whose required status is successful, each with the index of the status's namespace.
+    pub(super) green: BTreeSet<(usize, usize)>,
+    /// Like `green`, in the middle of a detour.
+    pub(super) green_midway: BTreeSet<(usize, usize)>,
+    /// The deletions that a merge with a successful status caused, and whether its report covered each.
+    pub(super) merged_deletions: Vec<(String, bool)>,
+    /// The Workspaces that are not ready, for reports.
+    pub(super) problems: Vec<String>,
+}
+
+#[derive(Clone, Debug, PartialEq)]
+pub(super) struct Change {
+    pub(super) object: String,
+    /// The new value, or `None` for a deletion.
+    pub(super) value: Option<String>,
+}
+
+impl Step {
+    pub(super) fn new(line: Line) -> Self {
+        Self {
+            line,
+            original: Facts::default(),
+            replay: Facts::default(),
+        }
+    }
+
+    pub(super) fn is_detour(&self) -> bool {
+        matches!(self.line.event, Event::Detour(_))
+    }
+
+    pub(super) fn describe(&self) -> Played {
+        let (original, replay) = (self.original.describe(), self.replay.describe());
+        let result = if self.is_detour() {
+            format!("DETOUR: {replay}")
+        } else if original == replay {
+            original
+        } else {
+            format!("{original}; REPLAY: {replay}")
+        };
+        Played {
+            text: self.line.text.clone(),
+            results: vec![result],
+        }
+    }
+}
+
+impl Facts {
+    fn describe(&self) -> String {
+        let changes = self.changes.iter().map(|change| match change.value {
+            Some(_) => format!("write {}", change.object),
+            None => format!("delete {}", change.object),
+        });
+        let mut results = Vec::from_iter(changes);
+        // The order of independent changes varies.
+        results.sort();
+        results.extend(self.problems.iter().cloned());
+        let green = self.green.iter();
+        results.extend(
+            green.map(|(number, namespace)| format!("{number} is green{}", ["", " for far"][*namespace])),
+        );
+        results.join(", ")
+    }
+}
