@@ -189,6 +189,14 @@ reasons! {
     HostRejected,
     /// A Notifier could not deliver its last message.
     DeliveryFailed,
+    /// Deletions are held because they follow from a generated file that the operator lost or could not keep.
+    FilesLost,
+    /// Changes are held because another tool wrote the state in the module's backend after the cut-over.
+    BackendChanged,
+    /// The destroy needs approval because another Workspace names the state, or may still use its resources.
+    StateInUse,
+    /// Deletions are held because their pull request was merged with the successful status of another target branch.
+    DeletionNotPreviewed,
 }
 
 impl Reason {
