@@ -39,6 +39,7 @@ pub(crate) fn track(
         next.incomplete |= awaits_input
             || is_automation(workspace)
             || has_changed_object(workspace, status)
+            || has_fetched_changes(workspace, status)
             || (status.authorship.is_none() && has_earlier_changes(workspace));
     }
     let spec_hash = spec_hash(&workspace.spec, keys);
@@ -139,6 +140,13 @@ fn has_changed_object(workspace: &Workspace, status: &WorkspaceStatus) -> bool {
         .any(|(old, new)| (&old.kind, &old.name) == (&new.kind, &new.name) && old.hash != new.hash)
 }
 
+/// Whether a Git, OCI or Flux source has other files than in the stored status. The editor of the spec only selects them.
+fn has_fetched_changes(workspace: &Workspace, status: &WorkspaceStatus) -> bool {
+    let files = |status: &WorkspaceStatus| status.source.as_ref()?.config_digest.clone();
+    let fetched = files(status).filter(|_| workspace.spec.source.is_fetched());
+    fetched.is_some() && fetched != workspace.status.as_ref().and_then(files)
+}
+
 /// Whether there may be unapplied changes from before the author annotation was added.
 fn has_earlier_changes(workspace: &Workspace) -> bool {
     let generation = workspace.metadata.generation.unwrap_or_default();
@@ -173,4 +181,50 @@ fn spec_hash(spec: &WorkspaceSpec, keys: &WorkspaceKeys) -> String {
         ..spec.clone()
     };
     keys.keyed_hash(json!({"authored": authored}).to_string().as_bytes())
+}
+
+#[cfg(test)]
+mod tests {
+    use ashlar_api::SourceStatus;
+    use ashlar_store::kube::OperatorKey;
+
+    use super::*;
+
+    #[test]
+    fn files_that_are_fetched_after_an_edit_have_no_known_author() {
+        let keys = OperatorKey::new([1; 32]).workspace("uid");
+        let git = json!({"git": {"url": "https://git.test/a.git"}});
+        let inline = json!({"inline": {"files": {"main.tf": ""}}});
+        let source = |revision: &str, files: &str| SourceStatus {
+            revision: Some(revision.to_owned()),
+            config_digest: Some(files.to_owned()),
+            ..SourceStatus::default()
+        };
+        for (location, before, expected) in [
+            (&git, Some("other"), true),
+            (&git, None, true),
+            (&git, Some("files"), false),
+            (&inline, None, false),
+        ] {
+            let mut workspace = Workspace::new(
+                "app",
+                serde_json::from_value(json!({"source": location})).unwrap(),
+            );
+            workspace
+                .annotations_mut()
+                .insert(AUTHOR.to_owned(), "alice".to_owned());
+            let mut status = WorkspaceStatus {
+                source: before.map(|files| source("first", files)),
+                ..WorkspaceStatus::default()
+            };
+            workspace.status = Some(status.clone());
+            let unfetched = Err(InputError::SourceFailed(String::new()));
+            status.authorship = track(&workspace, &status, Some(&unfetched), &keys);
+            workspace.status = Some(status.clone());
+
+            status.source = Some(source("second", "files"));
+            let tracked = track(&workspace, &status, Some(&Ok("inputs".to_owned())), &keys);
+            assert_eq!(tracked.unwrap().incomplete, expected, "{location} {before:?}");
+        }
+    }
 }
