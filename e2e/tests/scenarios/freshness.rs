@@ -56,6 +56,18 @@ fn edits_and_imports_use_the_latest_commit() -> Result<()> {
 }
 
 #[test]
+fn a_deletion_that_is_reverted_during_a_freeze_is_not_applied() -> Result<()> {
+    let app = Unattended::start("reverted", &pots("a b"), json!({}))?;
+    app.team.set_policy(json!({"freeze": true}))?;
+    assert_eq!(ready(&app.push(&pots("a"))?), "Frozen");
+    app.commit(&pots("a b"))?;
+    app.team.set_policy(json!({"freeze": false}))?;
+    app.settled(|status| status["plan"]["standing"] != "Pending")?;
+    assert_eq!(app.objects()?, "pot-a-1 pot-b-1");
+    Ok(())
+}
+
+#[test]
 fn an_import_only_reads_its_object() -> Result<()> {
     let app = Unattended::start("reads", &pots("a b"), json!({"suspend": true}))?;
     app.operate("state rm", "kiln_pot.b")?;

@@ -86,7 +86,7 @@ impl FluxSources {
         };
         let api: Api<DynamicObject> = Api::namespaced_with(client.clone(), namespace, &resource);
         let artifact = match api.get_opt(&source.name).await {
-            Ok(Some(object)) => parse_artifact(&object.data),
+            Ok(Some(object)) => parse_artifact(&object.data, object.metadata.generation),
             Ok(None) => Err("does not exist. Reconciliation resumes when it is created".to_owned()),
             Err(kube::Error::Api(status)) if status.code == 404 => {
                 self.invalidate(source.kind);
@@ -106,7 +106,7 @@ impl FluxSources {
 }
 
 /// The error completes a sentence that starts with the object's name.
-fn parse_artifact(object: &serde_json::Value) -> Result<Artifact, String> {
+fn parse_artifact(object: &serde_json::Value, generation: Option<i64>) -> Result<Artifact, String> {
     let status = &object["status"];
     let artifact = &status["artifact"];
     let mut conditions = status["conditions"].as_array().into_iter().flatten();
@@ -121,6 +121,10 @@ fn parse_artifact(object: &serde_json::Value) -> Result<Artifact, String> {
         text.map(str::to_owned)
             .ok_or_else(|| format!("has no status.artifact.{name}"))
     };
+    // An ExternalArtifact has no `status.observedGeneration`, and a suspended source is meant to keep its artifact.
+    let both = status["observedGeneration"].as_i64().zip(generation);
+    let is_for_earlier_spec =
+        both.is_some_and(|(observed, current)| observed < current) && object["spec"]["suspend"] != true;
     Ok(Artifact {
         url: field("url")?,
         revision: field("revision")?,
@@ -128,6 +132,7 @@ fn parse_artifact(object: &serde_json::Value) -> Result<Artifact, String> {
         source_error: ready
             .filter(|ready| ready["status"] == "False")
             .map(|_| format!("is not ready, so its last artifact is used{cause}")),
+        is_for_earlier_spec,
     })
 }
 
@@ -188,14 +193,35 @@ mod tests {
                 "artifact": {"url": "u", "revision": "r", "digest": "d"},
                 "conditions": [{"type": "Ready", "status": status, "message": "cannot clone"}],
             }});
-            assert_eq!(parse_artifact(&object).unwrap().source_error.as_deref(), expected);
+            assert_eq!(
+                parse_artifact(&object, Some(1)).unwrap().source_error.as_deref(),
+                expected
+            );
+        }
+    }
+
+    #[test]
+    fn an_artifact_is_outdated_until_flux_has_processed_the_spec() {
+        for (observed, suspend, expected) in [
+            (Some(1), false, true),
+            (Some(2), false, false),
+            (Some(1), true, false),
+            (None, false, false),
+        ] {
+            let object = json!({"spec": {"suspend": suspend}, "status": {
+                "artifact": {"url": "u", "revision": "r", "digest": "d"},
+                "conditions": [{"type": "Ready", "status": "True"}],
+                "observedGeneration": observed,
+            }});
+            let artifact = parse_artifact(&object, Some(2)).unwrap();
+            assert_eq!(artifact.is_for_earlier_spec, expected, "{object}");
         }
     }
 
     #[test]
     fn a_missing_artifact_is_explained() {
         let ready = json!({"status": {"artifact": {"url": "http://s/a.tar.gz", "revision": "main@sha1:1", "digest": "sha256:2"}}});
-        let artifact = parse_artifact(&ready).unwrap();
+        let artifact = parse_artifact(&ready, Some(1)).unwrap();
         assert_eq!(
             (&*artifact.url, &*artifact.revision),
             ("http://s/a.tar.gz", "main@sha1:1")
@@ -211,7 +237,7 @@ mod tests {
                 "has no status.artifact.digest",
             ),
         ] {
-            assert_eq!(parse_artifact(&object), Err(want.to_owned()), "{object}");
+            assert_eq!(parse_artifact(&object, Some(1)), Err(want.to_owned()), "{object}");
         }
     }
 }

@@ -46,6 +46,11 @@ impl ResolvedSource {
         matches!(self.request.location, SourceLocation::Artifact(_))
     }
 
+    /// Whether Flux has yet to produce the artifact for the current spec of its source.
+    pub(crate) fn awaits_flux(&self) -> bool {
+        matches!(&self.request.location, SourceLocation::Artifact(artifact) if artifact.is_for_earlier_spec)
+    }
+
     /// The error for the `SourceReady` condition.
     pub(crate) fn error(&self) -> Option<InputError> {
         match &self.request.location {

@@ -12,7 +12,7 @@ use jiff::Timestamp;
 use kube::ResourceExt;
 use parking_lot::Mutex;
 
-use super::observation::LockWait;
+use super::observation::{LockWait, Recheck};
 
 const LOCK_RETRY: Duration = Duration::from_secs(5);
 const FIRST_RETRY: Duration = Duration::from_secs(2);
@@ -23,6 +23,8 @@ const STORE_RETRY: Duration = Duration::from_secs(30);
 pub(super) struct Memo {
     first_seen: Timestamp,
     last_fetch: Option<Timestamp>,
+    /// It starts as due, because the Workspace has also waited while no process reconciled it.
+    pub(super) recheck: Recheck,
     /// The retry time of a failure that happened before this process first saw the Workspace.
     pub(super) inherited_retry: Option<Timestamp>,
     /// Set if the last run found the state locked.
@@ -46,6 +48,7 @@ impl Memo {
         Self {
             first_seen: now,
             last_fetch: None,
+            recheck: Recheck::Due,
             inherited_retry: failed.and_then(|status| Some(status.next_run_at.as_ref()?.0)),
             lock: None,
             store_holds_at: None,
@@ -94,6 +97,12 @@ impl Memos {
             }
             if matches!(run.info.kind, RunKind::Fetch(_)) {
                 memo.last_fetch = Some(now);
+                // The result of a Job can be from before a restart.
+                if result.outcome.is_ok() && run.info.id.requested_at >= memo.first_seen {
+                    memo.recheck = Recheck::NotNeeded;
+                } else if memo.recheck == Recheck::Started {
+                    memo.recheck = Recheck::Failed;
+                }
             }
         }
         memo.clone()
@@ -113,6 +122,12 @@ impl Memos {
         let since = &mut memos.get_mut(uid)?.blocked_since;
         *since = since.or(Some(now)).filter(|_| is_blocked);
         Some(FIRST_RETRY.max(now.duration_since((*since)?).unsigned_abs() / 8))
+    }
+
+    pub(super) fn set_recheck(&self, uid: &str, recheck: Recheck) {
+        if let Some(memo) = self.0.lock().get_mut(uid) {
+            memo.recheck = recheck;
+        }
     }
 
     /// Prevents a loop of applies that each take the lock and are cancelled.

@@ -52,7 +52,7 @@ pub use self::{
 use self::{
     act::{ActionOutcome, act, confirm, key_copy, markers, outputs, retained},
     context::Context,
-    decide::{background, decide, preempts_drift_check, preempts_replica_check},
+    decide::{background, decide, preempts_drift_check, preempts_replica_check, recheck_after},
     decision::Decision,
     error::ReconcileError,
     memo::Memo,
@@ -174,6 +174,9 @@ async fn reconcile_decoded(context: &Context, mut workspace: Workspace) -> Resul
     observed.observation.outputs_error = outputs::publish(context, &observed).await.err();
     let decision = decide(&observed.observation);
     tracing::debug!(?decision, "decided");
+    if let Some(recheck) = recheck_after(&observed.observation, &decision) {
+        context.memos.set_recheck(&uid, recheck);
+    }
 
     retained::update(context, &observed).await;
     key_copy::update(context, &observed).await;

@@ -12,7 +12,7 @@ use ashlar_controller_model::request::{Cause, RunKind};
 
 use super::{
     decision::{Decision, Idle},
-    observation::{Correction, Freshness, Observation},
+    observation::{Correction, Freshness, Observation, Recheck},
     obstacles::{
         assess,
         obstacle::{Obstacle, Stops},
@@ -88,14 +88,41 @@ fn decide_unlocked(mut observed: Observation) -> Decision {
 /// would never start.
 pub(super) fn decide_under_lock(observed: &Observation) -> Decision {
     let mut observed = observed.clone();
-    observed.due = None;
+    (observed.due, observed.lock) = (None, None);
     if let Some(source) = &mut observed.source
         && matches!(source.freshness, Freshness::PollAt(_))
         && !source.requested
     {
         source.freshness = Freshness::NothingToFetch;
     }
-    decide_unlocked(observed)
+    decide(&observed)
+}
+
+fn without_recheck(observed: &Observation) -> Observation {
+    let mut observed = observed.clone();
+    if let Some(source) = &mut observed.source {
+        source.recheck = Recheck::NotNeeded;
+    }
+    observed
+}
+
+/// What `decision` means for the check that precedes a deletion, or `None` if it changes nothing.
+///
+/// Any wait counts, even before a plan exists: a dependency can delay the plan of a revision that is reverted meanwhile.
+pub(super) fn recheck_after(observed: &Observation, decision: &Decision) -> Option<Recheck> {
+    let has_failed = observed
+        .source
+        .iter()
+        .any(|source| source.recheck == Recheck::Failed);
+    match decision {
+        _ if observed.is_up_to_date() => Some(Recheck::NotNeeded),
+        _ if has_failed && decision.waits_for(Reason::SourceUnverified) => None,
+        Decision::Wait(_) | Decision::Idle(_) => Some(Recheck::Due),
+        Decision::Fetch(_) => {
+            matches!(decide(&without_recheck(observed)), Decision::Apply { .. }).then_some(Recheck::Started)
+        }
+        _ => None,
+    }
 }
 
 /// Whether `decision` starts a periodic check that no apply is waiting for.
@@ -106,7 +133,10 @@ pub(super) fn is_low_priority(observed: &Observation, decision: &Decision) -> bo
             cause: Cause::Interval,
             ..
         }
-    ) && !matches!(decide_under_lock(observed), Decision::Apply { .. })
+    ) && !matches!(
+        decide_under_lock(&without_recheck(observed)),
+        Decision::Apply { .. }
+    )
 }
 
 /// Whether a queued drift check has become urgent, or is no longer the next step. `observed` is the Workspace without it.

@@ -5,13 +5,14 @@ use ashlar_controller_model::request::Cause;
 
 use crate::workspace::{
     decision::Decision,
-    observation::{Freshness, Observation},
+    observation::{Freshness, Observation, Recheck},
 };
 
 /// Whether to fetch before `next`, the step for a plan of this kind. `is_stopped` is whether an obstacle prevents that step.
 pub(super) fn precedes(observed: &Observation, kind: PlanKind, next: &Decision, is_stopped: bool) -> bool {
     if kind != PlanKind::Destroy {
-        return is_fetch_due(observed, true);
+        let applies = matches!(next, Decision::Apply { .. }) && !is_stopped;
+        return is_fetch_due(observed, true) || (applies && needs_recheck(observed));
     }
     // A destroy does not wait for a fetch, but a pending destroy still notices a commit that adds `prevent_destroy`.
     let proceeds = match next {
@@ -19,6 +20,14 @@ pub(super) fn precedes(observed: &Observation, kind: PlanKind, next: &Decision, 
         next => matches!(next, Decision::Apply { .. }),
     };
     (!proceeds || is_stopped || observed.deleting) && is_fetch_due(observed, false)
+}
+
+/// Only a run finds out that a lock is free again. So that each attempt does not cost a fetch, the check waits for its confirmation.
+fn needs_recheck(observed: &Observation) -> bool {
+    let source = observed.source.as_ref();
+    source.is_some_and(|source| matches!(source.recheck, Recheck::Due | Recheck::Started))
+        && observed.deletes_objects()
+        && observed.lock.is_none()
 }
 
 /// With `checks_edits`, a fetch is also due after an edit or for an Operation.

@@ -68,8 +68,10 @@ pub(crate) struct Observation {
     pub(crate) is_cancelled: bool,
     /// Whether a cancellation has left a hold, which a request for a plan would end.
     pub(crate) has_cancelled_hold: bool,
-    /// If the state's copy of the holds is outdated, when to update it.
+    /// If the state's copy of the holds or of the consents is outdated, when to update it.
     pub(crate) store_holds_at: Option<Timestamp>,
+    /// Why the PlanApprovals could not be read, if the state would have to store the hold of a rejection among them.
+    pub(crate) unread_rejections: Option<String>,
     /// The digests of the interrupted plans whose approvals cover the pending one.
     pub(crate) continues: Vec<String>,
     pub(crate) correction: Correction,
@@ -82,6 +84,10 @@ pub(crate) struct Observation {
     pub(crate) blocker: Option<Blocker>,
     /// The Workspaces that must be destroyed first. They are read only if this one is to be destroyed.
     pub(crate) dependents: Vec<WorkspaceKey>,
+    /// The namespaces that have dependents, but may no longer delay the destroy.
+    pub(crate) unshared_dependents: Vec<String>,
+    /// The other Workspaces that name the state. They are read only if this one is to be destroyed.
+    pub(crate) state_sharers: Vec<String>,
     /// Whether a dependency was removed after the latest plan.
     pub(crate) has_unplanned_dependencies: bool,
     /// Whether an `outputRef` could not be read.
@@ -174,8 +180,22 @@ pub(crate) struct ObservedSource {
     pub(crate) needs_check: bool,
     /// Whether the check of the branch or tag has not succeeded yet.
     pub(crate) is_unverified: bool,
+    /// Concerns only a source that the operator polls.
+    pub(crate) recheck: Recheck,
     /// Why the source is not ready. After a failed poll, the last revision can still be planned.
     pub(crate) error: Option<InputError>,
+}
+
+/// The check of the branch or tag that precedes a deletion if the Workspace has waited, because the commit may have been reverted.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(crate) enum Recheck {
+    /// The Workspace has not waited since the last fetch, or has applied the fetched revision.
+    #[default]
+    NotNeeded,
+    /// It is made when nothing else stops the apply. A poll that fails until then does not replace it.
+    Due,
+    Started,
+    Failed,
 }
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]

@@ -1,7 +1,8 @@
 //! Determines whether the fetched source is recent enough to plan. Pure.
 //!
 //! A user who edits the spec or the state has often just pushed a matching commit. So the branch or tag is checked once for each
-//! generation, set of variables, Operation and request of a dependent, in addition to the polls.
+//! generation, set of variables, Operation and request of a dependent, in addition to the polls. It is also checked before a
+//! deletion that has waited; see [`Recheck`].
 
 use ashlar_api::{CHECK_SOURCE, Operation, Workspace, WorkspaceStatus};
 use ashlar_controller_model::{inputs::InputError, request::HandledAnnotations};
@@ -13,7 +14,7 @@ use crate::{
     resolve::source::ResolvedSource,
     workspace::{
         memo::Memo,
-        observation::{Freshness, ObservedSource},
+        observation::{Freshness, ObservedSource, Recheck},
         schedule::Schedule,
     },
 };
@@ -44,7 +45,7 @@ pub(crate) fn update_checked_for(
     let is_spec_handled = generation == Some(status.observed_generation);
     if let Some(status) = &mut status.source {
         // Skip the fetch if Flux watches the source, or after an upgrade, when all Workspaces would fetch together.
-        if (source.is_watched() && source.error().is_none())
+        if (source.is_watched() && source.error().is_none() && !source.awaits_flux())
             || (status.checked_for.is_none() && is_spec_handled)
         {
             status.checked_for = Some(wanted.clone());
@@ -79,8 +80,19 @@ pub(crate) fn observe(
     let is_unverified = wanted_check.is_some() && wanted_check != checked;
     let failed_check =
         failure.filter(|failure| is_unverified && failure.checked_for.as_ref() == wanted_check);
+    let recheck = match memo.recheck {
+        _ if source.poll_interval.is_none() => Recheck::NotNeeded,
+        // The failed request has changed, for example by new credentials.
+        Recheck::Failed if failure.is_none() => Recheck::Due,
+        recheck => recheck,
+    };
+    let failed_recheck = failure.filter(|_| recheck == Recheck::Failed);
+    // Flux does the checking of its sources, which counts while they are ready.
+    let has_waited = memo.recheck != Recheck::NotNeeded;
+    let is_flux_behind =
+        source.awaits_flux() || (source.is_watched() && has_waited && source.error().is_some());
     ObservedSource {
-        freshness: match (source.poll_interval, failed_check) {
+        freshness: match (source.poll_interval, failed_check.or(failed_recheck)) {
             _ if source.outdated => Freshness::Outdated,
             (None, _) => Freshness::NothingToFetch,
             (Some(_), Some(failure)) => Freshness::PollAt(failure.retry_at.0),
@@ -90,7 +102,8 @@ pub(crate) fn observe(
         requested: requests
             .is_new_request(status.and_then(|status| status.last_handled_reconcile_at.as_ref())),
         needs_check: is_unverified && failed_check.is_none() && source.poll_interval.is_some(),
-        is_unverified,
+        is_unverified: is_unverified || failed_recheck.is_some() || is_flux_behind,
+        recheck,
         error: source.error(),
     }
 }

@@ -13,6 +13,7 @@ mod ownership;
 mod policy;
 mod reporting;
 mod reviews;
+mod sources;
 mod warnings;
 
 use std::{cell::RefCell, sync::Arc};

@@ -151,6 +151,38 @@ fn a_deletion_does_not_need_the_source() {
     );
 }
 
+#[test]
+fn a_deletion_that_waited_for_the_lock_is_checked_once_the_lock_is_free() {
+    let mut observed = pending();
+    auto(&mut observed);
+    observed.plan.as_mut().unwrap().deletes = true;
+    source(Freshness::PollAt(at(2000)))(&mut observed);
+    busy(&mut observed);
+    let waiting = decide(&observed);
+    assert_eq!(recheck_after(&observed, &waiting), Some(Recheck::Due));
+
+    observed.source.as_mut().unwrap().recheck = Recheck::Due;
+    observed.now = at(1005);
+    assert_eq!(
+        (decide(&observed), decide_under_lock(&observed)),
+        (apply(), FETCH)
+    );
+    observed.lock = None;
+    assert_eq!(decide(&observed), FETCH);
+    assert_eq!(recheck_after(&observed, &FETCH), Some(Recheck::Started));
+}
+
+#[test]
+fn a_wait_counts_before_the_plan_exists_but_not_after_the_revision_is_applied() {
+    for (is_applied, expected) in [(false, Recheck::Due), (true, Recheck::NotNeeded)] {
+        let mut observed = pending();
+        standing(Standing::Applied)(&mut observed);
+        observed.plan.take_if(|_| !is_applied);
+        observed.blocker = Some(crate::cluster::dependencies::Blocker::NotReady(String::new()));
+        assert_eq!(recheck_after(&observed, &decide(&observed)), Some(expected));
+    }
+}
+
 fn edited(observed: &mut Observation) {
     observed.source.as_mut().unwrap().needs_check = true;
 }

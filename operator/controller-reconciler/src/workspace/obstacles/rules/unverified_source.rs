@@ -14,6 +14,6 @@ pub(super) fn find(observed: &Observation) -> Vec<Obstacle> {
             "The plan deletes or replaces objects, and the source could not be checked for a revision newer than {:.150}.",
             observed.revision.as_deref().unwrap_or_default()
         );
-        Obstacle::needs_approval(Reason::SourceUnverified, message, "Fix the error in the SourceReady condition, or check that revision.")
+        Obstacle::needs_approval(Reason::SourceUnverified, message, "Fix any error in the SourceReady condition or the Flux source, or check that revision.")
     }))
 }

@@ -1,0 +1,123 @@
+//! A deletion that has waited is applied only after the branch is checked again.
+
+use ashlar_controller_model::{result::FetchFailure, source_mac::FetchedRevision};
+
+use super::*;
+
+const FETCH: Option<RunKind> = Some(RunKind::Fetch(PlanKind::Apply));
+const PLAN: Option<RunKind> = Some(RunKind::Plan(PlanKind::Apply, Cause::InputsChanged));
+
+/// Completes the active fetch with this revision, or fails it.
+async fn finish_fetch(fixture: &Fixture, revision: Option<&str>) {
+    let request = fixture.run().request;
+    let RunAction::Fetch(fetch) = &request.action else {
+        panic!("not a fetch: {:?}", fixture.run_kind())
+    };
+    let previous_mac = fetch.previous_mac.clone();
+    let outcome = match revision {
+        Some(revision) => {
+            let fetched = FetchedRevision {
+                revision: revision.to_owned(),
+                digest: revision.to_owned(),
+                config_digest: revision.to_owned(),
+                depends_on_variables: false,
+            };
+            let keys = fixture.context.key.workspace("uid");
+            Ok(Outcome::Fetched {
+                source: Box::new(fetch.key.sign(&fetched, Vec::new(), &keys)),
+                previous_mac,
+            })
+        }
+        None => Err(RunError::FetchFailed(Box::new(FetchFailure {
+            previous_mac,
+            attempt: fetch.attempt.clone(),
+            revision: None,
+            message: "The token has expired.".to_owned(),
+        }))),
+    };
+    fixture.finish(outcome).await;
+}
+
+/// The Workspace follows a branch, and has started to plan the revision `removal`.
+async fn planning(policy: &str) -> Fixture {
+    let fixture = Fixture::applied().await;
+    let git = json!({"url": "https://git.test/app.git", "interval": "24h"});
+    fixture.edit(json!({"source": {"inline": null, "git": git}, "approval": {"policy": policy}}));
+    fixture.reconcile().await;
+    finish_fetch(&fixture, Some("removal")).await;
+    fixture
+}
+
+async fn finish_deleting_plan(fixture: &Fixture) {
+    fixture
+        .finish_plan_with(OTHER, Standing::Pending, "delete rule.ssh")
+        .await;
+}
+
+/// The plan of `removal` waits only for the end of a freeze.
+async fn frozen(policy: &str) -> Fixture {
+    let fixture = planning(policy).await;
+    fixture.set_policy(json!({"freeze": true}));
+    finish_deleting_plan(&fixture).await;
+    if policy == "Manual" {
+        fixture.review("bob", json!({"spec": {"digest": OTHER}}));
+    }
+    assert_contains(fixture.held().await, "False/Frozen");
+    fixture
+}
+
+async fn unfreeze(fixture: &Fixture) {
+    fixture.api.remove("planpolicies/p");
+    fixture.reconcile().await;
+}
+
+#[tokio::test]
+async fn a_deletion_that_did_not_wait_needs_no_fetch() {
+    let fixture = planning("Auto").await;
+    finish_deleting_plan(&fixture).await;
+    assert_eq!(fixture.run_kind(), Some(RunKind::Apply(PlanKind::Apply)));
+    assert!(fixture.lock().await);
+}
+
+#[tokio::test]
+async fn a_plan_without_deletions_needs_no_fetch_after_a_wait() {
+    let fixture = planning("Auto").await;
+    fixture.set_policy(json!({"freeze": true}));
+    fixture.finish_plan(OTHER, Standing::Pending).await;
+    unfreeze(&fixture).await;
+    assert!(fixture.starts_apply().await);
+}
+
+#[tokio::test]
+async fn a_deletion_that_has_waited_is_applied_only_if_the_branch_still_has_it() {
+    for policy in ["Auto", "Manual"] {
+        for (restarts, revision) in [(false, "revert"), (true, "revert"), (false, "removal")] {
+            let mut fixture = frozen(policy).await;
+            if restarts {
+                fixture = Fixture::start_operator(fixture.api);
+            }
+            unfreeze(&fixture).await;
+            assert_eq!(fixture.run_kind(), FETCH, "{policy} {restarts}");
+            finish_fetch(&fixture, Some(revision)).await;
+            match revision {
+                "revert" => assert_eq!(fixture.run_kind(), PLAN),
+                _ => assert!(fixture.starts_apply().await && fixture.lock().await),
+            }
+        }
+    }
+}
+
+#[tokio::test]
+async fn a_failed_check_after_a_wait_holds_the_deletion_until_a_retry_succeeds() {
+    let fixture = frozen("Auto").await;
+    unfreeze(&fixture).await;
+    finish_fetch(&fixture, None).await;
+    assert_contains(fixture.held().await, "False/AwaitingApproval");
+    assert_eq!(fixture.status().obstacles[0].reason, "SourceUnverified");
+
+    let due = json!({"status": {"source": {"failure": {"retryAt": "2020-01-01T00:00:00Z"}}}});
+    fixture.api.patch(WORKSPACE, &due);
+    fixture.reconcile().await;
+    finish_fetch(&fixture, Some("removal")).await;
+    assert!(fixture.starts_apply().await);
+}
