@@ -147,6 +147,13 @@ fn another_namespace_needs_consent() -> Result<()> {
         write(&consumer, "env", APP, json!({"env": [from("network", "token")]})),
         "allowed only in spec.variables",
     );
+
+    // The dependent outlasts the consent. It cannot block the destroy, but the owner must decide.
+    producer.patch("network", &json!({"spec": {"mode": "Destroy"}}))?;
+    let digest = producer.pending("network", "")?;
+    assert!(message(&producer.workspace("network")?, "Ready").contains(&consumer.name));
+    producer.approve("network", &digest)?;
+    producer.wait_reason("network", "Destroyed")?;
     Ok(())
 }
 

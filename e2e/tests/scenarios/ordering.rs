@@ -112,3 +112,26 @@ fn a_destroyed_workspace_needs_no_output_of_its_dependency() -> Result<()> {
     assert_eq!(fleet.calls("delete", "key")?, "app net");
     Ok(())
 }
+
+#[test]
+fn a_destroy_waits_for_a_member_of_its_cycle_and_for_a_reader_of_its_outputs() -> Result<()> {
+    let fleet = Fleet::start("cycle", &[])?;
+    let namespace = &fleet.namespace;
+    let outputs = json!({"outputs": {"secretRef": {"name": "net-outputs"}}});
+    fleet.create("net", &module("net", false), outputs)?;
+    fleet.create("app", &module("app", true), uses("net"))?;
+    let inputs = json!({"variablesFrom": [{"kind": "Secret", "name": "net-outputs"}]});
+    fleet.create("web", &module("web", true), inputs)?;
+    fleet.edit("net", json!({"dependsOn": [{"name": "app"}]}))?;
+    namespace.wait_reason("net", "DependencyCycle")?;
+
+    fleet.kubectl("delete workspace net --wait=false")?;
+    let waiting = namespace.wait_reason("net", "DependentsExist")?;
+    let text = message(&waiting, "Ready");
+    assert!(text.contains("/app") && text.contains("/web"), "{text}");
+    fleet.remove("web")?;
+    fleet.remove("app")?;
+    namespace.wait_gone("net")?;
+    assert_eq!(fleet.calls("delete", "key")?, "web app net");
+    Ok(())
+}

@@ -3,7 +3,7 @@
 use std::os::unix::process::CommandExt as _;
 
 use anyhow::Result;
-use ashlar_e2e::{eventually, message};
+use ashlar_e2e::{eventually, message, reason};
 use serde_json::{Value, json};
 
 use crate::{
@@ -42,6 +42,40 @@ fn a_successor_receives_the_state_and_falls_back_only_on_a_plan_that_finds_every
     fleet.write("new", &pots("a b c"), spec)?;
     namespace.pending("new", &complete)?;
     assert_eq!(fallback()?, complete);
+    Ok(())
+}
+
+#[test]
+fn a_cautious_rename_keeps_the_resources_and_the_outputs_secret() -> Result<()> {
+    let fleet = Fleet::start("cautious", &[])?;
+    let (namespace, text) = (&fleet.namespace, module("a", false));
+    let spec = |mode: &str| {
+        let outputs = json!({"secretRef": {"name": "out"}});
+        json!({"mode": mode, "state": {"secretSuffix": "old"}, "outputs": outputs, "retryInterval": "1h"})
+    };
+    let outputs = || {
+        let metadata = namespace.get("secret", "out")?.unwrap_or_default()["metadata"].take();
+        anyhow::Ok(json!([metadata["uid"], metadata["ownerReferences"][0]["name"]]))
+    };
+    fleet.create("old", &text, spec("Manage"))?;
+    let uid = outputs()?[0].take();
+    fleet.write("new", &text, spec("PlanOnly"))?;
+    fleet.kubectl("delete workspace old --wait=false")?;
+    let waiting = namespace.wait_reason("old", "AwaitingApproval")?;
+    assert_eq!(
+        reason(&waiting, "AwaitingApproval").as_deref(),
+        Some("StateInUse")
+    );
+
+    fleet.edit("new", json!({"mode": "Manage", "deletionPolicy": "Retain"}))?;
+    namespace.wait_gone("old")?;
+    namespace.wait_reason("new", "NoChanges")?;
+    assert_eq!(outputs()?, json!([uid, "new"]));
+
+    fleet.write("third", &text, spec("Manage"))?;
+    fleet.remove("new")?;
+    assert_eq!(outputs()?, json!([uid, "third"]));
+    assert_eq!(fleet.objects()?, "pot-a-1");
     Ok(())
 }
 

@@ -2,18 +2,13 @@
 
 use std::collections::BTreeMap;
 
-use ashlar_api::{StateSettings, Workspace, WorkspaceSpec};
+use ashlar_api::{DeletionPolicy, Workspace};
 use ashlar_controller_model::workspace_ref::WorkspaceRef;
 use ashlar_diag::Diags;
 use ashlar_store::kube::{Slot, StateEntry};
-use kube::{
-    Client, Resource,
-    api::{ListParams, ObjectMeta},
-    core::Request,
-};
-use serde::Deserialize;
+use kube::{Client, api::ListParams};
 
-use super::{api_errors::failed_to, identity::validated_metadata};
+use super::{api_errors::failed_to, outline};
 
 /// Where a Workspace stores its state, until its namespace is deleted.
 pub fn state_slot(workspace: &Workspace) -> Result<Slot, Diags> {
@@ -38,12 +33,8 @@ impl StateUsers {
         if self.namespaces.contains_key(namespace) {
             return Ok(());
         }
-        let request = Request::new(Workspace::url_path(&(), Some(namespace)))
-            .list(&ListParams::default())
-            .map_err(kube::Error::BuildRequest)?;
-        let text = client.request_text(request).await?;
-        let list: List = serde_json::from_str(&text).map_err(kube::Error::SerdeError)?;
-        let users = list.items.into_iter().map(User::of).collect();
+        let workspaces = outline::list(client, namespace).await?;
+        let users = workspaces.into_iter().map(User::of).collect();
         self.namespaces.insert(namespace.to_owned(), users);
         Ok(())
     }
@@ -115,57 +106,15 @@ struct User {
 }
 
 impl User {
-    fn of(Item { metadata, spec }: Item) -> Self {
-        let destroys = spec.deletion_policy.as_deref() == Some("Destroy");
-        let spec = WorkspaceSpec {
-            terraform_workspace: spec.terraform_workspace.unwrap_or_else(|| "default".to_owned()),
-            state: spec.state.map(|state| StateSettings {
-                secret_suffix: state.secret_suffix,
-                ..StateSettings::default()
-            }),
-            ..WorkspaceSpec::default()
-        };
-        let workspace = Workspace {
-            metadata,
-            spec,
-            status: None,
-        };
+    fn of(workspace: Workspace) -> Self {
         Self {
             secret: state_slot(&workspace).ok().map(|slot| slot.secret()),
             is_deleted: workspace.metadata.deletion_timestamp.is_some(),
-            destroys,
+            destroys: workspace.spec.deletion_policy == DeletionPolicy::Destroy,
             name: workspace.metadata.name.unwrap_or_default(),
             uid: workspace.metadata.uid.unwrap_or_default(),
         }
     }
-}
-
-#[derive(Deserialize)]
-struct List {
-    items: Vec<Item>,
-}
-
-/// Only the fields that concern the state, so that a Workspace that cannot be decoded still counts.
-#[derive(Deserialize)]
-struct Item {
-    #[serde(deserialize_with = "validated_metadata")]
-    metadata: ObjectMeta,
-    #[serde(default)]
-    spec: ItemSpec,
-}
-
-#[derive(Default, Deserialize)]
-#[serde(rename_all = "camelCase")]
-struct ItemSpec {
-    deletion_policy: Option<String>,
-    terraform_workspace: Option<String>,
-    state: Option<ItemState>,
-}
-
-#[derive(Deserialize)]
-#[serde(rename_all = "camelCase")]
-struct ItemState {
-    secret_suffix: Option<String>,
 }
 
 #[cfg(test)]
@@ -193,7 +142,7 @@ mod tests {
     }
 
     fn users(metadata: &Value, spec: &Value) -> StateUsers {
-        let item = serde_json::from_str(&json!({"metadata": metadata, "spec": spec}).to_string()).unwrap();
+        let item = outline::decode(&json!({"metadata": metadata, "spec": spec}).to_string()).unwrap();
         StateUsers {
             namespaces: [("team".to_owned(), vec![User::of(item)])].into(),
         }

@@ -2,13 +2,13 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use ashlar_api::{DeletionPolicy, Mode, Workspace, WorkspaceKey};
-use ashlar_controller_model::{state_record::StateRecord, workspace_ref::WorkspaceRef};
+use ashlar_api::{DeletionPolicy, InputKind, Mode, Reason, Workspace, WorkspaceKey, WorkspaceSpec};
+use ashlar_controller_model::{origin, state_record::StateRecord, workspace_ref::WorkspaceRef};
 use ashlar_store::kube::StateEntry;
 use kube::{Client, ResourceExt};
 
 use super::key_of;
-use crate::cluster::{api_errors::failed_to, custom, state_users::list_states};
+use crate::cluster::{api_errors::failed_to, outline, state_users::list_states};
 
 /// A Workspace in the dependency graph that orders destroys.
 #[derive(Clone)]
@@ -22,9 +22,16 @@ struct Node {
     declared: BTreeSet<String>,
     /// `status.dependencies`.
     applied: BTreeSet<String>,
+    /// The Secrets and ConfigMaps that the Workspace takes inputs from.
+    reads: BTreeSet<(InputKind, String)>,
+    /// Its outputs Secret and ConfigMap.
+    writes: BTreeSet<(InputKind, String)>,
     may_have_resources: bool,
     is_destroyed: bool,
 }
+
+/// The nodes of each namespace that has been read.
+type Namespaces = BTreeMap<String, Vec<Node>>;
 
 impl Node {
     fn of(workspace: &Workspace) -> Self {
@@ -42,24 +49,65 @@ impl Node {
                 .into_iter()
                 .flat_map(|status| status.dependencies.clone())
                 .collect(),
-            may_have_resources: status.is_some_and(|status| {
-                status.run.is_some()
-                    || status
-                        .state
-                        .as_ref()
-                        .is_some_and(|state| state.resource_count > 0)
-            }),
+            reads: input_objects(spec),
+            writes: output_objects(spec),
+            may_have_resources: has_state_elsewhere(workspace)
+                || status.is_some_and(|status| {
+                    status.run.is_some()
+                        || status
+                            .state
+                            .as_ref()
+                            .is_some_and(|state| state.resource_count > 0)
+                }),
             is_destroyed: is_destroyed(workspace),
             key,
         }
     }
 
-    fn uses(&self, other: &Self) -> bool {
-        other
-            .names
-            .iter()
-            .any(|name| self.declared.contains(name) || self.applied.contains(name))
+    fn has_applied(&self, other: &Self) -> bool {
+        !self.applied.is_disjoint(&other.names)
     }
+
+    fn uses(&self, other: &Self) -> bool {
+        self.has_applied(other)
+            || !self.declared.is_disjoint(&other.names)
+            || (self.key.namespace == other.key.namespace && !self.reads.is_disjoint(&other.writes))
+    }
+}
+
+fn input_objects(spec: &WorkspaceSpec) -> BTreeSet<(InputKind, String)> {
+    let sources = (spec.variables.iter().map(|variable| &variable.value_from))
+        .chain(spec.env.iter().map(|variable| &variable.value_from))
+        .chain(spec.credential_files.iter().map(|file| &file.value_from));
+    let whole = spec.variables_from.iter();
+    let mut objects = BTreeSet::from_iter(whole.map(|from| (from.kind, from.name.clone())));
+    for source in sources.flatten() {
+        let (secret, map) = (source.secret_key_ref.as_ref(), source.config_map_key_ref.as_ref());
+        objects.extend(secret.map(|key| (InputKind::Secret, key.name.clone())));
+        objects.extend(map.map(|key| (InputKind::ConfigMap, key.name.clone())));
+    }
+    objects
+}
+
+fn output_objects(spec: &WorkspaceSpec) -> BTreeSet<(InputKind, String)> {
+    let mut objects = BTreeSet::new();
+    if let Some(outputs) = &spec.outputs {
+        let (secret, map) = (outputs.secret_ref.as_ref(), outputs.config_map_ref.as_ref());
+        objects.extend(secret.map(|secret| (InputKind::Secret, secret.name.clone())));
+        objects.extend(map.map(|map| (InputKind::ConfigMap, map.name.clone())));
+    }
+    objects
+}
+
+/// Whether the Workspace is known to have a state that `status.state` does not describe: in its backend, or in a backup.
+pub(crate) fn has_state_elsewhere(workspace: &Workspace) -> bool {
+    let status = workspace.status.as_ref();
+    let is_reported = status.is_some_and(|status| {
+        let failure = status.last_failure.as_ref();
+        status.backend.iter().any(|backend| backend.resource_count > 0)
+            || failure.is_some_and(|failure| failure.reason == Reason::StateElsewhere.as_str())
+    });
+    is_reported || (status.is_none_or(|status| status.state.is_none()) && origin::has_own_marker(workspace))
 }
 
 pub(crate) fn is_destroyed(workspace: &Workspace) -> bool {
@@ -92,13 +140,59 @@ pub(crate) async fn find(
             Ok(dependents) => return Ok(dependents),
             Err(unread) => unread,
         };
-        let workspaces = match custom::list::<Workspace>(client, Some(&unread)).await {
-            // The operator does not watch that namespace.
-            Err(kube::Error::Api(status)) if status.code == 403 => Vec::new(),
-            list => list.map_err(failed_to("list the Workspaces of a dependent namespace"))?,
-        };
-        namespaces.insert(unread, nodes(client, &workspaces, &moved).await?);
+        let others = read_nodes(client, &unread, &moved).await?;
+        namespaces.insert(unread, others);
     }
+}
+
+/// The namespaces that have lost their consent, but still have a Workspace that has applied this one. `record` is that of its state.
+///
+/// They do not delay the destroy, because another tenant could then block it against the owner's will.
+pub(crate) async fn find_unshared(
+    client: &Client,
+    workspace: &Workspace,
+    local: &[Workspace],
+    record: &StateRecord,
+) -> Result<Vec<String>, String> {
+    let mut own = Node::of(workspace);
+    let is_reused = |name: &str| {
+        let mut others = local.iter();
+        others.any(|other| other.name_any() == name && secret_of(other) != secret_of(workspace))
+    };
+    for name in &record.baseline.former_owners {
+        if !is_reused(name) {
+            own.names.insert(format!("{}/{name}", own.key.namespace));
+        }
+    }
+    // A Workspace without resources can pass the outputs on to a third namespace.
+    let may_use = |node: &Node| node.may_have_resources || (node.namespaces.len() > 1 && !node.is_destroyed);
+    // A tenant can edit the record, and must not choose the path of a request.
+    let is_allowed = |byte: u8| matches!(byte, b'a'..=b'z' | b'0'..=b'9' | b'-');
+    let mut found = Vec::new();
+    for namespace in BTreeSet::from_iter(&record.shared_with) {
+        let is_valid = (1..=63).contains(&namespace.len()) && namespace.bytes().all(is_allowed);
+        if is_valid && !own.namespaces.contains(namespace) {
+            let others = read_nodes(client, namespace, &[]).await?;
+            if others.iter().any(|node| node.has_applied(&own) && may_use(node)) {
+                found.push(namespace.clone());
+            }
+        }
+    }
+    Ok(found)
+}
+
+/// The name of the Workspace's state Secret, unless it would be invalid.
+pub(crate) fn secret_of(workspace: &Workspace) -> Option<String> {
+    Some(WorkspaceRef::of(workspace).slot().ok()?.secret())
+}
+
+async fn read_nodes(client: &Client, namespace: &str, moved: &[StateEntry]) -> Result<Vec<Node>, String> {
+    let workspaces = match outline::list(client, namespace).await {
+        // The operator does not watch that namespace.
+        Err(kube::Error::Api(status)) if status.code == 403 => Vec::new(),
+        list => list.map_err(failed_to("list the Workspaces of a dependent namespace"))?,
+    };
+    nodes(client, &workspaces, moved).await
 }
 
 /// Builds the nodes of one namespace. After a restore or a handover, only the state Secret lists the dependencies.
@@ -117,10 +211,11 @@ async fn nodes(client: &Client, workspaces: &[Workspace], moved: &[StateEntry]) 
         let ((origin, secret), owner) = (state.moved_from.as_ref()?, state.owner.as_ref()?);
         (*origin == namespace && uids.get(&owner.name) == Some(&owner.uid)).then(|| (secret.clone(), state))
     }));
-    let secrets = BTreeMap::from_iter(workspaces.iter().filter_map(|workspace| {
-        let slot = WorkspaceRef::of(workspace).slot().ok()?;
-        Some((workspace.name_any(), slot.secret()))
-    }));
+    let secrets = BTreeMap::from_iter(
+        workspaces
+            .iter()
+            .filter_map(|workspace| Some((workspace.name_any(), secret_of(workspace)?))),
+    );
     let nodes = workspaces.iter().map(|workspace| {
         let mut node = Node::of(workspace);
         let secret = secrets.get(&node.key.name);
@@ -156,20 +251,51 @@ async fn nodes(client: &Client, workspaces: &[Workspace], moved: &[StateEntry]) 
     Ok(nodes.collect())
 }
 
-/// Returns the Workspaces that depend on `own` and may have resources, directly or through dependents without any.
+/// Returns the Workspaces that the destroy of `own` waits for.
 ///
 /// The error is a namespace that the caller must add to `namespaces` before it calls again.
-fn find_dependents(
-    own: &Node,
-    namespaces: &BTreeMap<String, Vec<Node>>,
-) -> Result<Vec<WorkspaceKey>, String> {
-    let (mut found, mut seen) = (BTreeSet::new(), BTreeSet::from([&own.key]));
+fn find_dependents(own: &Node, namespaces: &Namespaces) -> Result<Vec<WorkspaceKey>, String> {
+    let mut found = BTreeSet::new();
+    for (node, shown) in users(own, namespaces)? {
+        if !(own.is_destroyed && node.is_destroyed && is_deadlock(own, node, namespaces)?) {
+            found.insert(shown.clone());
+        }
+    }
+    Ok(found.into_iter().collect())
+}
+
+/// Whether the destroy of `dependent` waits for that of `own` in turn, directly or through other destroys.
+///
+/// A cycle is broken at its references that were never applied, if it has any. The resources are then still destroyed in order.
+fn is_deadlock(own: &Node, dependent: &Node, namespaces: &Namespaces) -> Result<bool, String> {
+    let is_applied = dependent.has_applied(own);
+    let (mut pending, mut seen) = (vec![dependent], BTreeSet::from([&dependent.key]));
+    while let Some(used) = pending.pop() {
+        for (node, _) in users(used, namespaces)? {
+            if !node.is_destroyed || (is_applied && !node.has_applied(used)) {
+                continue;
+            }
+            if node.key == own.key {
+                return Ok(true);
+            }
+            if seen.insert(&node.key) {
+                pending.push(node);
+            }
+        }
+    }
+    Ok(false)
+}
+
+/// The Workspaces that depend on `own` and may have resources, directly or through dependents without any. Each comes with the
+/// name under which it may be reported.
+fn users<'a>(own: &'a Node, namespaces: &'a Namespaces) -> Result<Vec<(&'a Node, &'a WorkspaceKey)>, String> {
+    let (mut found, mut seen) = (Vec::new(), BTreeSet::from([&own.key]));
     let mut pending = vec![(own, &own.key)];
     while let Some((used, shown)) = pending.pop() {
         for namespace in &used.namespaces {
             for node in namespaces.get(namespace).ok_or(namespace)? {
                 // If an edit has reversed a dependency, follow the applied direction to avoid a deadlock.
-                let goes_last = node.is_destroyed && !own.applied.is_disjoint(&node.names);
+                let goes_last = node.is_destroyed && own.has_applied(node);
                 if goes_last || !node.uses(used) || !seen.insert(&node.key) {
                     continue;
                 }
@@ -180,72 +306,15 @@ fn find_dependents(
                     shown
                 };
                 if node.may_have_resources {
-                    found.insert(shown.clone());
+                    found.push((node, shown));
                 } else {
                     pending.push((node, shown));
                 }
             }
         }
     }
-    Ok(found.into_iter().collect())
+    Ok(found)
 }
 
 #[cfg(test)]
-mod tests {
-    use super::*;
-
-    /// `text` is `NAMESPACE/NAME` and words: `spec:KEY`, `applied:KEY`, `was:KEY`, `share:NAMESPACE`, `empty` and `destroyed`.
-    fn node(text: &str) -> Node {
-        let words = Vec::from_iter(text.split(' '));
-        let values = |prefix: &str| {
-            BTreeSet::from_iter(
-                words
-                    .iter()
-                    .filter_map(|word| Some(word.strip_prefix(prefix)?.to_owned())),
-            )
-        };
-        let (namespace, name) = words[0].split_once('/').unwrap();
-        Node {
-            key: WorkspaceKey::new(name, None, namespace),
-            names: values("was:").into_iter().chain([words[0].to_owned()]).collect(),
-            namespaces: values("share:")
-                .into_iter()
-                .chain([namespace.to_owned()])
-                .collect(),
-            declared: values("spec:"),
-            applied: values("applied:"),
-            may_have_resources: !words.contains(&"empty"),
-            is_destroyed: words.contains(&"destroyed"),
-        }
-    }
-
-    #[test]
-    fn a_workspace_waits_for_the_resources_that_may_use_it() {
-        for (texts, expected) in [
-            ("a/net, a/app spec:a/new applied:a/net", "a/app"),
-            ("a/net, a/app spec:a/net empty", ""),
-            ("a/net, a/facts spec:a/net empty, a/app spec:a/facts", "a/app"),
-            ("a/net was:a/old, a/app applied:a/old", "a/app"),
-            ("a/net, b/app applied:a/net", ""),
-            (
-                "a/net share:b, b/facts spec:a/net share:c empty, c/app spec:b/facts",
-                "b/facts",
-            ),
-            ("a/net applied:a/app, a/app spec:a/net destroyed", ""),
-            ("a/net applied:a/old, a/app was:a/old spec:a/net destroyed", ""),
-            ("a/net applied:a/app, a/app spec:a/net", "a/app"),
-            ("a/app spec:a/net, a/net applied:a/app destroyed", "a/net"),
-        ] {
-            let nodes = Vec::from_iter(texts.split(", ").map(node));
-            let of =
-                |name: &str| Vec::from_iter(nodes.iter().filter(|node| node.key.namespace == name).cloned());
-            let namespaces = BTreeMap::from(["a", "b", "c"].map(|name| (name.to_owned(), of(name))));
-            let found = find_dependents(&nodes[0], &namespaces).unwrap();
-            assert_eq!(
-                Vec::from_iter(found.iter().map(ToString::to_string)).join(" "),
-                expected,
-                "{texts}"
-            );
-        }
-    }
-}
+mod tests;

@@ -3,6 +3,8 @@
 //! It cannot if it needs something to be created there: a Job, a PlanApproval or a token. Nor can it if a rule denies it, a resource
 //! has `prevent_destroy`, or it waits for a Workspace that outlives the namespace. A wait that an edit of the spec ends, such as
 //! `approvedPlan`, `suspend` or `deletionProtection`, is no obstacle. Without a plan, a rule counts if it might match.
+//!
+//! Another Workspace that names the same state is no obstacle either, because it is deleted with the namespace.
 
 use std::collections::BTreeSet;
 
@@ -13,7 +15,7 @@ use ashlar_api::{
 use ashlar_controller_model::workspace_ref::WorkspaceRef;
 use ashlar_policy::matches_any;
 
-use crate::cluster::service_accounts::wants_kubeconfig;
+use crate::cluster::{dependencies::dependents::has_state_elsewhere, service_accounts::wants_kubeconfig};
 
 /// The types of the providers that read `KUBE_CONFIG_PATH`.
 const KUBERNETES_PROVIDERS: [&str; 3] = ["kubernetes", "helm", "kubectl"];
@@ -115,7 +117,7 @@ pub(super) fn foreign_dependencies(workspace: &Workspace) -> BTreeSet<String> {
     let Some(status) = workspace
         .status
         .as_ref()
-        .filter(|status| stays && may_have_resources(status))
+        .filter(|status| stays && (may_have_resources(status) || has_state_elsewhere(workspace)))
     else {
         return BTreeSet::new();
     };

@@ -37,6 +37,10 @@ pub(super) async fn act(
     decision: &Decision,
 ) -> Result<ActionOutcome, ReconcileError> {
     let workspace = &observed.workspace;
+    if matches!(decision, Decision::Finalize { .. } | Decision::RemoveFinalizer) {
+        let handed = outputs::handover::hand_over(context, observed).await;
+        handed.map_err(ReconcileError::api("hand the outputs over"))?;
+    }
     Ok(match decision {
         Decision::Idle(Idle::Gone) => forget(context, &observed.reference).await,
         Decision::Watch(_) | Decision::Idle(_) | Decision::Wait(_) => ActionOutcome::PublishStatus,

@@ -3,7 +3,7 @@
 //! The decisions are those of `decide` and `decide_under_lock`, with all their rules. The model supplies the objects, a watch that can be
 //! arbitrarily stale, and the state lock.
 
-use ashlar_api::{ApprovalDecision, ApprovalPolicy, Basis, RuleEffect, Standing};
+use ashlar_api::{ApprovalDecision, ApprovalPolicy, Basis, Mode, PlanKind, RuleEffect, Standing};
 use stateright::{Checker, Model, Property};
 
 use super::{decide, decide_under_lock, tests::pending};
@@ -54,8 +54,10 @@ enum Block {
     Rejection,
     Freeze,
     Window,
-    /// Unlike the others, this does not prevent an approved apply.
+    /// Unlike the others, this and the next do not prevent an approved apply.
     Hold,
+    /// The plan is a destroy, and another Workspace names the state.
+    StateInUse,
 }
 
 /// The objects in the API server.
@@ -163,6 +165,12 @@ impl GateModel {
             Some(Block::Freeze) => observed.findings.freezes.push("p".to_owned()),
             Some(Block::Window) => close_window(&mut observed),
             Some(Block::Hold) => hold(&mut observed),
+            Some(Block::StateInUse) => {
+                (observed.mode, observed.state_sharers) = (Mode::Destroy, vec!["new".to_owned()]);
+                if let Some(plan) = &mut observed.plan {
+                    plan.kind = PlanKind::Destroy;
+                }
+            }
             None => {}
         }
         observed
@@ -195,8 +203,8 @@ impl Model for GateModel {
             return;
         }
         if world.edits < MAX_EDITS {
-            use Block::{Denial, Freeze, Hold, Rejection, Suspend, Window};
-            let blocks = [Suspend, Denial, Rejection, Freeze, Window, Hold].map(Some);
+            use Block::{Denial, Freeze, Hold, Rejection, StateInUse, Suspend, Window};
+            let blocks = [Suspend, Denial, Rejection, Freeze, Window, Hold, StateInUse].map(Some);
             let blocks = blocks.into_iter().chain([None]).map(Edit::Block);
             let approvals = [world.cluster.plan, None].map(Edit::Approve);
             let approvals = approvals.into_iter().filter(|_| self.0 != Policy::Auto);
@@ -299,12 +307,12 @@ impl Model for GateModel {
                 },
             ),
             Property::<Self>::always(
-                "only an approved plan is applied despite a hold, and none despite another block",
+                "only an approved plan is applied despite a hold or a shared state, and none despite another block",
                 |_, world| {
                     world.confirmed.is_none_or(|(_, cluster)| {
-                        cluster
-                            .block
-                            .is_none_or(|block| block == Block::Hold && cluster.is_approved())
+                        cluster.block.is_none_or(|block| {
+                            matches!(block, Block::Hold | Block::StateInUse) && cluster.is_approved()
+                        })
                     })
                 },
             ),

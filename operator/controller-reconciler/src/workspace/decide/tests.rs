@@ -86,6 +86,7 @@ pub(crate) fn pending() -> Observation {
         operation: None,
         is_cancelled: false,
         has_cancelled_hold: false,
+        unread_rejections: None,
         continues: Vec::new(),
         correction: Correction::Allowed,
         revision: None,
@@ -93,6 +94,8 @@ pub(crate) fn pending() -> Observation {
         detects_drift: false,
         blocker: None,
         dependents: Vec::new(),
+        unshared_dependents: Vec::new(),
+        state_sharers: Vec::new(),
         has_unplanned_dependencies: false,
         has_unreadable_outputs: false,
         successor: None,
@@ -518,6 +521,18 @@ fn an_unreadable_state_is_not_treated_as_empty() {
     // Retaining the state does not require reading it.
     let delete = |observed: &mut Observation| observed.deleting = true;
     check(&[&unreadable, &delete], Decision::RemoveFinalizer);
+}
+
+#[test]
+fn a_deletion_stores_its_holds_although_an_input_is_unreadable() {
+    let delete = |observed: &mut Observation| {
+        (observed.deleting, observed.unreadable) = (true, Some("why".to_owned()));
+    };
+    let held = |observed: &mut Observation| observed.store_holds_at = Some(at(1000));
+    let unread = |observed: &mut Observation| observed.unread_rejections = Some("why".to_owned());
+    check(&[&delete], Decision::RemoveFinalizer);
+    check(&[&delete, &held], Decision::Finalize { delete_state: false });
+    check(&[&delete, &unread], Expected::Wait(Reason::Unreadable));
 }
 
 #[test]

@@ -59,6 +59,8 @@ pub(super) struct Observed {
     pub(super) operations: Queue,
     /// Set if dependencies with the same source are at another revision.
     pub(super) source_check: Option<SourceCheck>,
+    /// The namespaces that `spec.outputs.shareWith` lists or has listed.
+    pub(super) consents: Vec<String>,
     /// The outputs in the state, if they are to be published now.
     pub(super) outputs: Option<BTreeMap<Arc<str>, OutputState>>,
     /// The outputs that a ConfigMap must not contain, although they are not sensitive.
@@ -92,6 +94,7 @@ pub(super) fn observe(snapshot: Snapshot<'_>) -> Observed {
         observation,
         status,
         operations,
+        consents: ordering::consents(&subject.workspace.spec, &resolved.stored.record),
         workspace: subject.workspace,
         reference: subject.reference,
         run: subject.run,

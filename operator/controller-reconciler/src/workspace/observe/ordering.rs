@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use ashlar_api::{Mode, PlanKind, Reason, WorkspaceKey, WorkspaceSpec, WorkspaceStatus};
-use ashlar_controller_model::state_record::MAX_DEPENDENCIES;
+use ashlar_controller_model::state_record::{MAX_DEPENDENCIES, StateRecord};
 use serde_json::{Value, json};
 use sha2::{Digest, Sha256};
 
@@ -15,6 +15,9 @@ use crate::{
         read::neighbors::Neighbors,
     },
 };
+
+/// How many namespaces a state's record lists after they have lost their consent.
+const MAX_FORMER_CONSENTS: usize = 500;
 
 /// A request that a Workspace and some of its dependencies check their common source.
 pub(crate) struct SourceCheck {
@@ -69,11 +72,12 @@ pub(crate) fn track(
         status.dependencies.clear();
         status.planned_dependencies = None;
     }
-    if status
+    let has_plan = status
         .plan
         .as_ref()
-        .is_some_and(|plan| plan.kind == PlanKind::Apply && plan.basis.inputs == inputs)
-    {
+        .is_some_and(|plan| plan.kind == PlanKind::Apply && plan.basis.inputs == inputs);
+    // Nothing is applied in a cycle. The list keeps the direction that orders the destroys of its members.
+    if has_plan && !matches!(neighbors.blocker, Some(Blocker::Cycle(_))) {
         let all = BTreeSet::from_iter(used.iter().chain(&status.dependencies).cloned());
         status.dependencies = all.into_iter().take(MAX_DEPENDENCIES).collect();
     }
@@ -83,6 +87,14 @@ pub(crate) fn track(
         planned_for: removes.then_some(hash),
         needs_plan: removes && !is_planned,
     }
+}
+
+/// The next value of [`StateRecord::shared_with`]. A dependent can outlast the consent of its namespace.
+pub(crate) fn consents(spec: &WorkspaceSpec, record: &StateRecord) -> Vec<String> {
+    let current = Vec::from_iter(spec.outputs.iter().flat_map(|outputs| &outputs.share_with));
+    let former = record.shared_with.iter().filter(|name| !current.contains(name));
+    let all = current.iter().copied().chain(former.take(MAX_FORMER_CONSENTS));
+    all.cloned().collect()
 }
 
 fn has_unused(status: &WorkspaceStatus, neighbors: &Neighbors) -> bool {

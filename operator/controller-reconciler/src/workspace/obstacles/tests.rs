@@ -142,6 +142,9 @@ const CASES: &[(&str, Reason, Effect, Edit, Edit)] = &[
     ("holds", Reason::ChangesHeld, Effect::NeedsApproval, |o| { hold(o); o.plan.as_mut().unwrap().held[0].0.reason = "Cancelled".to_owned() }, |o| o.plan.as_mut().unwrap().held.clear()),
     ("unverified_source", Reason::SourceUnverified, Effect::NeedsApproval, |o| { delete(o); o.source = Some(ObservedSource { is_unverified: true, ..ObservedSource::default() }) }, approve),
     ("switch_to_flux", Reason::SourceChanged, Effect::NeedsApproval, |o| { delete(o); o.is_new_to_flux = true }, approve),
+    ("state_in_use", Reason::StateInUse, Effect::NeedsApproval, |o| { destroy(o); o.state_sharers.push("new".to_owned()) }, |o| o.state_sharers.clear()),
+    ("state_in_use", Reason::StateInUse, Effect::NeedsApproval, |o| { destroy(o); (o.deleting, o.mode) = (false, Mode::Destroy); o.state_sharers.push("new".to_owned()) }, approve),
+    ("state_in_use", Reason::StateInUse, Effect::NeedsApproval, |o| { destroy(o); o.unshared_dependents.push("other".to_owned()) }, |o| o.approval.safeguards = Some(ashlar_api::Safeguards::Disabled)),
     ("drift", Reason::DriftDetected, Effect::NeedsApproval, |o| o.correction = Correction::NeedsApproval, approve),
     ("drift", Reason::DriftDetected, Effect::NeedsApproval, |o| o.correction = Correction::Withheld, approve),
     ("approval_rules", Reason::PolicyRequiresApproval, Effect::NeedsApproval, |o| rule(o, RuleEffect::RequireApproval, false), approve),
@@ -160,6 +163,7 @@ const CASES: &[(&str, Reason, Effect, Edit, Edit)] = &[
     ("replica", Reason::ReplicaConflict, Effect::Delay, |o| o.replica.other_writer = Some(problem(Reason::ReplicaConflict)), |o| o.replica.other_writer = None),
     ("successor", Reason::Progressing, Effect::Delay, |o| { destroy(o); o.successor_deadline = Some(later()) }, |o| o.now = later()),
     ("release", Reason::Unreadable, Effect::Delay, |o| { (o.deleting, o.finalization) = (true, Some(Err("It failed.".to_owned()))) }, |o| o.finalization = None),
+    ("release", Reason::Unreadable, Effect::Delay, |o| { (o.deleting, o.unread_rejections) = (true, Some("It failed.".to_owned())) }, |o| o.unread_rejections = None),
     ("outputs", Reason::OutputsFailed, Effect::Delay, |o| { o.plan.as_mut().unwrap().standing = Standing::Applied; o.outputs_error = Some("It failed.".to_owned()) }, |o| o.outputs_error = None),
     ("lock", Reason::LockHeld, Effect::Delay, |o| o.lock = Some(LockWait { lock: Box::new(HeldLock { message: "It is locked.".to_owned(), ..HeldLock::default() }), until: later() }), |o| o.lock = None),
 ];

@@ -165,13 +165,15 @@ pub(super) async fn read_snapshot<'a>(
                 Ok((reviews, merged)) => (Ok(reviews), merged),
                 Err(error) => (Err(error), MergedRequests::default()),
             };
+            let stored = state.as_ref().ok().map(|state| &state.stored);
+            let neighbors = neighbors::read(context, &workspace, dependencies, stored).await;
             Contents::Read {
                 state,
                 objects: objects.map(|(mut objects, configs)| {
                     objects.is_namespace_terminating = reference.relocation.is_some();
                     (objects, configs)
                 }),
-                neighbors: neighbors::read(context, &workspace, dependencies).await,
+                neighbors,
                 decisions: Decisions {
                     policies: context.policies.read(client, &reference.namespace).await,
                     reviews,

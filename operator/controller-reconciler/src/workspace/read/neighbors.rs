@@ -1,18 +1,18 @@
-//! Reads the related Workspaces: dependencies, dependents and the successor.
+//! Reads the related Workspaces: dependencies, dependents, and those that name the same state.
 
 use std::collections::BTreeSet;
 
-use ashlar_api::{Mode, Workspace, WorkspaceKey};
-use ashlar_controller_model::workspace_ref::WorkspaceRef;
-use ashlar_store::StateOwner;
+use ashlar_api::{Mode, Safeguards, Workspace, WorkspaceKey};
+use ashlar_controller_model::state_record::StateRecord;
+use ashlar_store::{Recovered, StateOwner};
 use jiff::{SignedDuration, Timestamp};
 use kube::ResourceExt;
 
 use crate::{
     cluster::{
         api_errors::failed_to,
-        custom,
         dependencies::{self, Blocker, Dependencies, Peer, dependents},
+        outline,
     },
     workspace::context::Context,
 };
@@ -34,6 +34,10 @@ pub(crate) struct Neighbors {
     pub(crate) used: Option<BTreeSet<String>>,
     pub(crate) peers: Vec<Peer>,
     pub(crate) dependents: Vec<WorkspaceKey>,
+    /// The namespaces that have dependents, but are no longer in `spec.outputs.shareWith`.
+    pub(crate) unshared_dependents: Vec<String>,
+    /// The names of the other Workspaces that name the state. Like the dependents, they are read only for a destroy.
+    pub(crate) state_sharers: Vec<String>,
     /// The Workspace that takes over the state if this one is being deleted.
     pub(crate) successor: Option<StateOwner>,
 }
@@ -42,6 +46,7 @@ pub(crate) async fn read(
     context: &Context,
     workspace: &Workspace,
     dependencies: Result<Dependencies, String>,
+    stored: Option<&Recovered>,
 ) -> Result<Neighbors, String> {
     let own = dependencies::key_of(workspace);
     let watch = |object| context.index.add(&own.namespace, &own.name, object);
@@ -62,29 +67,46 @@ pub(crate) async fn read(
     };
     if dependents::is_destroyed(workspace) {
         watch(dependencies::new_workspace_key(&own.namespace));
-        let local = custom::list::<Workspace>(&context.client, Some(&own.namespace)).await;
+        let local = outline::list(&context.client, &own.namespace).await;
         let local = local.map_err(failed_to("list the Workspaces"))?;
-        neighbors.successor = successor(workspace, &local);
+        let sharers = state_sharers(workspace, &local);
+        for sharer in &sharers {
+            watch(dependencies::watch_key(&dependencies::key_of(sharer)));
+            neighbors.state_sharers.push(sharer.name_any());
+        }
+        neighbors.successor = successor(workspace, &sharers);
         let options = &context.options;
         let rescue_namespace = options
             .protects_namespaces
             .then_some(&*options.operator_namespace);
         neighbors.dependents = dependents::find(&context.client, rescue_namespace, workspace, &local).await?;
-        // The members of a cycle would wait for each other.
-        neighbors.dependents.retain(|key| !cycle.contains(key));
+        if workspace.spec.approval.safeguards == Some(Safeguards::Disabled) {
+            neighbors.dependents.retain(|key| !cycle.contains(key));
+        } else if let Some(record) = stored.map(StateRecord::read) {
+            neighbors.unshared_dependents =
+                dependents::find_unshared(&context.client, workspace, &local, &record).await?;
+        }
     }
     Ok(neighbors)
 }
 
-fn successor(workspace: &Workspace, others: &[Workspace]) -> Option<StateOwner> {
-    workspace.metadata.deletion_timestamp.as_ref()?;
-    let secret = |workspace: &Workspace| Some(WorkspaceRef::of(workspace).slot().ok()?.secret());
-    let own = secret(workspace)?;
-    let found = others.iter().find(|other| {
-        other.spec.mode == Mode::Manage
+/// The Workspaces in `local` that name the state of `workspace`, in any mode. One that is being deleted has no claim to it.
+pub(crate) fn state_sharers<'a>(workspace: &Workspace, local: &'a [Workspace]) -> Vec<&'a Workspace> {
+    let own = dependents::secret_of(workspace);
+    Vec::from_iter(local.iter().filter(|other| {
+        other.metadata.name != workspace.metadata.name
             && other.metadata.deletion_timestamp.is_none()
-            && secret(other).as_ref() == Some(&own)
-    });
+            && own.is_some()
+            && dependents::secret_of(other) == own
+    }))
+}
+
+fn successor(workspace: &Workspace, sharers: &[&Workspace]) -> Option<StateOwner> {
+    workspace.metadata.deletion_timestamp.as_ref()?;
+    let found = sharers
+        .iter()
+        .copied()
+        .find(|other| other.spec.mode == Mode::Manage);
     found.map(|other| StateOwner {
         name: other.name_any(),
         uid: other.uid().unwrap_or_default(),

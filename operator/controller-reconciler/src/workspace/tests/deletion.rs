@@ -138,3 +138,43 @@ async fn after_a_handover_the_former_owner_does_not_wait_for_its_successor() {
     fixture.reconcile().await;
     assert_eq!((fixture.api.get(WORKSPACE), fixture.run_kind()), (None, None));
 }
+
+/// The destroy of `app` is planned under `Auto`, while `new` names its state and has these fields.
+async fn shared_with(spec: Value) -> Fixture {
+    let fixture = Fixture::applied().await;
+    put_successor(&fixture, None);
+    fixture.api.patch("workspaces/new", &json!({"spec": spec}));
+    fixture.edit(json!({"deletionPolicy": "Destroy", "approval": {"policy": "Auto"}}));
+    fixture.delete();
+    fixture.reconcile().await;
+    fixture.finish_plan("sha256:dd", Standing::Pending).await;
+    assert_contains(fixture.held().await, "False/AwaitingApproval");
+    assert_eq!(fixture.status().obstacles[0].reason, "StateInUse");
+    fixture
+}
+
+#[tokio::test]
+async fn a_state_that_another_workspace_names_is_handed_over_once_that_one_manages_it() {
+    for mode in ["PlanOnly", "Observe", "Destroy", "Future"] {
+        let fixture = shared_with(json!({"mode": mode, "suspend": true})).await;
+        fixture
+            .api
+            .patch("workspaces/new", &json!({"spec": {"mode": "Manage"}}));
+        fixture.reconcile().await;
+        assert!(!deletes_state(&fixture), "{mode}");
+    }
+}
+
+#[tokio::test]
+async fn the_destroy_of_a_shared_state_needs_no_approval_once_the_other_workspace_is_being_deleted() {
+    let fixture = shared_with(json!({"mode": "PlanOnly"})).await;
+    put_successor(&fixture, Some("2026-01-01T00:00:00Z"));
+    assert!(fixture.starts_apply().await);
+
+    // The confirmation notices a Workspace that appears while the destroy is queued.
+    put_successor(&fixture, None);
+    fixture
+        .api
+        .patch("workspaces/new", &json!({"spec": {"mode": "Observe"}}));
+    assert!(!fixture.lock().await);
+}

@@ -80,3 +80,37 @@ async fn an_optional_reference_to_a_missing_output_is_a_warning() {
         "\"subnte\" of Workspace team/net",
     );
 }
+
+async fn starts_destroy(fixture: &Fixture) -> bool {
+    fixture.reconcile().await;
+    matches!(fixture.run_kind(), Some(RunKind::Plan(PlanKind::Destroy, _)))
+}
+
+#[tokio::test]
+async fn a_cycle_excuses_a_dependent_that_stays_only_without_safeguards() {
+    let fixture = Fixture::applied().await;
+    put_neighbor(&fixture, "web", &["app"], &["team/app"]);
+    fixture.edit(json!({"dependsOn": [{"name": "web"}], "mode": "Destroy"}));
+    assert_contains(fixture.held().await, "/DependentsExist");
+    fixture.edit(json!({"approval": {"safeguards": "Disabled"}}));
+    assert!(starts_destroy(&fixture).await);
+}
+
+#[tokio::test]
+async fn a_dependent_counts_if_it_is_undecodable_has_its_state_elsewhere_or_reads_the_outputs() {
+    let backend = json!({"location": "s3://a/b", "lineage": "l", "serial": 1, "resourceCount": 1});
+    for patch in [
+        json!({"spec": {"mode": "Future"}}),
+        json!({"status": {"state": null, "backend": backend}}),
+        json!({"spec": {"dependsOn": [], "variablesFrom": [{"kind": "Secret", "name": "out"}]}}),
+    ] {
+        let fixture = Fixture::applied().await;
+        put_neighbor(&fixture, "web", &["app"], &[]);
+        fixture.api.patch("workspaces/web", &patch);
+        fixture.edit(json!({"deletionPolicy": "Destroy", "outputs": {"secretRef": {"name": "out"}}}));
+        fixture.delete();
+        assert_contains(fixture.held().await, "/DependentsExist");
+        fixture.api.remove("workspaces/web");
+        assert!(starts_destroy(&fixture).await, "{patch}");
+    }
+}

@@ -1,6 +1,7 @@
 //! Keeps the outputs Secret and ConfigMap equal to the outputs in the state, independently of any run.
 
 mod data;
+pub(crate) mod handover;
 
 use std::{collections::BTreeMap, fmt::Debug};
 
@@ -13,10 +14,9 @@ use k8s_openapi::{
 use kube::{Api, Client, Resource, ResourceExt};
 use serde::{Serialize, de::DeserializeOwned};
 
+use self::handover::OUTPUTS_OF;
 use crate::workspace::{context::Context, observe::Observed};
 
-/// Holds the name of the Workspace. Unlike the owner reference, it survives a backup.
-const OUTPUTS_OF: &str = "ashlar.dev/outputs-of";
 /// Lists the labels that came from the spec, so that they can be removed.
 const OWN_LABELS: &str = "ashlar.dev/output-labels";
 

@@ -241,3 +241,31 @@ fn an_idle_workspace_requests_a_check_only_to_remove_a_dependency() {
         assert_eq!(check.is_awaited(&decision), expected, "{used} {decision:?}");
     }
 }
+
+#[test]
+fn a_cycle_adds_no_dependency() {
+    let neighbors = Neighbors {
+        blocker: Some(Blocker::Cycle(Vec::new())),
+        ..using("new")
+    };
+    let mut status = planned(Standing::Applied);
+    track(&mut status, Mode::Manage, &neighbors, INPUTS, true);
+    assert_eq!(status.dependencies, ["old"]);
+}
+
+#[test]
+fn a_consent_is_remembered_after_its_removal() {
+    let mut record = StateRecord::default();
+    for (shared, expected) in [
+        (json!(["a", "b"]), "a b"),
+        (json!(["c", "b"]), "c b a"),
+        (json!([]), "c b a"),
+    ] {
+        let spec: WorkspaceSpec =
+            serde_json::from_value(json!({"source": {}, "outputs": {"shareWith": shared}})).unwrap();
+        record.shared_with = consents(&spec, &record);
+        assert_eq!(record.shared_with.join(" "), expected);
+        // Otherwise the record would be written endlessly.
+        assert_eq!(consents(&spec, &record), record.shared_with);
+    }
+}

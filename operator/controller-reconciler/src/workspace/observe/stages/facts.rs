@@ -21,7 +21,7 @@ use crate::{
     workspace::{
         memo::Memo,
         observation::{Failure, Observation, ObservedOperation, ObservedPlan, ObservedReplica},
-        observe::{drift, holds, replica},
+        observe::{drift, holds, ordering, replica},
         operations::queue::Queue,
         read::{Subject, has_finalizer, neighbors::successor_deadline},
     },
@@ -40,6 +40,9 @@ pub(crate) fn collect(
     let run_inputs = resolved.resolution.as_ref().and_then(Resolution::run_inputs);
     let references = run_inputs.map(|inputs| binding::references(inputs, keys));
     let has_unstored_holds = stored.is_writable && stored.record.holds != status.holds;
+    let has_unstored_consents = stored.is_writable
+        && stored.state.entry_count > 0
+        && ordering::consents(spec, &stored.record) != stored.record.shared_with;
     let is_namespace_terminating = subject.reference.relocation.is_some();
     let settled = annotations.settled.iter().flat_map(|list| split_addresses(list));
     let mut observation = Observation {
@@ -63,16 +66,22 @@ pub(crate) fn collect(
             && (spec.plan.refresh || spec.mode == Mode::Observe),
         blocker: neighbors.blocker.clone(),
         dependents: neighbors.dependents.clone(),
+        unshared_dependents: neighbors.unshared_dependents.clone(),
         has_unplanned_dependencies: tracked.has_unplanned_dependencies,
         // Every other Workspace of a terminating namespace is about to be deleted.
         successor: neighbors.successor.clone().filter(|_| !is_namespace_terminating),
         successor_deadline: successor_deadline(workspace).filter(|_| !is_namespace_terminating),
+        state_sharers: match is_namespace_terminating {
+            true => Vec::new(),
+            false => neighbors.state_sharers.clone(),
+        },
         has_unreadable_outputs: resolved.has_unreadable_outputs,
         outputs_error: None,
         replica: ObservedReplica::default(),
         run: run.filter(|run| run.result().is_none()).map(|run| run.info.kind),
         is_run_outdated: run.is_some_and(|run| Some(run.info.generation) != metadata.generation),
-        store_holds_at: has_unstored_holds.then(|| memo.store_holds_at.unwrap_or(subject.now)),
+        store_holds_at: (has_unstored_holds || has_unstored_consents)
+            .then(|| memo.store_holds_at.unwrap_or(subject.now)),
         finalization: run.and_then(|run| finalization(run, workspace)),
         draining: subject.draining,
         operation: operations
@@ -83,6 +92,10 @@ pub(crate) fn collect(
             .holds
             .iter()
             .any(|hold| hold.reason == Reason::Cancelled.as_str()),
+        unread_rejections: tracked
+            .review_error
+            .take()
+            .filter(|_| stored.is_writable && stored.state.entry_count > 0),
         continues: take(&mut tracked.continues),
         inputs: resolved.inputs.clone(),
         source: tracked.source.take(),

@@ -31,6 +31,8 @@ pub(crate) struct Tracked {
     pub(crate) continues: Vec<String>,
     pub(crate) rules: Rules,
     pub(crate) findings: Findings,
+    /// Why the PlanApprovals could not be read.
+    pub(crate) review_error: Option<String>,
 }
 
 pub(crate) fn update(
@@ -72,6 +74,8 @@ pub(crate) fn update(
         true => continuation::continued_plans(status).to_vec(),
         false => Vec::new(),
     };
+    let reviews = resolved.decisions.as_ref().map(|decisions| &decisions.reviews);
+    let review_error = reviews.and_then(|reviews| reviews.as_ref().err().cloned());
     let (rules, findings) = resolved
         .decisions
         .take()
@@ -98,6 +102,7 @@ pub(crate) fn update(
         continues,
         rules,
         findings,
+        review_error,
     }
 }
 

@@ -21,6 +21,7 @@ mod protection;
 mod rejection;
 mod release;
 mod replica;
+mod state_in_use;
 mod successor;
 mod suspension;
 mod switch_to_flux;
@@ -52,6 +53,7 @@ pub(super) const TABLE: &[Rule] = &[
     ("holds", holds::find),
     ("unverified_source", unverified_source::find),
     ("switch_to_flux", switch_to_flux::find),
+    ("state_in_use", state_in_use::find),
     ("drift", drift::find),
     ("approval_rules", approval_rules::find),
     ("manual", manual::find),

@@ -1,0 +1,97 @@
+//! Passes the outputs Secret and ConfigMap of a deleted Workspace to the one that names its state.
+//!
+//! Otherwise the garbage collector deletes them before the new Workspace can write them, and their readers lose their inputs.
+
+use std::fmt::Debug;
+
+use ashlar_api::Mode;
+use ashlar_controller_model::{field_manager::post_params, message::api_error, workspace_ref::WorkspaceRef};
+use k8s_openapi::{
+    NamespaceResourceScope,
+    api::core::v1::{ConfigMap, Secret},
+};
+use kube::{Api, Client, Resource, ResourceExt};
+use serde::{Serialize, de::DeserializeOwned};
+
+use crate::{
+    cluster::outline,
+    workspace::{context::Context, observe::Observed, read::neighbors::state_sharers},
+};
+
+/// Holds the name of the Workspace. Unlike the owner reference, it survives a backup.
+pub(super) const OUTPUTS_OF: &str = "ashlar.dev/outputs-of";
+
+/// Fails only if a retry can help. A missing ServiceAccount or permission must not block the deletion.
+pub(crate) async fn hand_over(context: &Context, observed: &Observed) -> kube::Result<()> {
+    ignore_rejection(transfer_all(context, observed).await)
+}
+
+async fn transfer_all(context: &Context, observed: &Observed) -> kube::Result<()> {
+    let (workspace, observation, own) = (&observed.workspace, &observed.observation, &observed.reference);
+    let is_retained = observation.state.entry_count > 0 && !observation.is_namespace_terminating;
+    let Some(outputs) = workspace.spec.outputs.as_ref().filter(|_| is_retained) else {
+        return Ok(());
+    };
+    let local = outline::list(&context.client, &own.namespace).await?;
+    let sharers = state_sharers(workspace, &local).into_iter();
+    let Some(successor) = sharers.min_by_key(|other| other.spec.mode != Mode::Manage) else {
+        return Ok(());
+    };
+    let successor = WorkspaceRef::of(successor);
+    let (accounts, account) = (
+        &context.options.service_accounts,
+        workspace.spec.service_account_name.as_deref(),
+    );
+    let Ok(client) = accounts.client(&context.client, &own.namespace, account).await? else {
+        return Ok(());
+    };
+    if let Some(target) = &outputs.secret_ref {
+        ignore_rejection(transfer::<Secret>(&client, &target.name, own, &successor).await)?;
+    }
+    if let Some(target) = &outputs.config_map_ref {
+        transfer::<ConfigMap>(&client, &target.name, own, &successor).await?;
+    }
+    Ok(())
+}
+
+fn ignore_rejection(result: kube::Result<()>) -> kube::Result<()> {
+    match result {
+        Err(kube::Error::Api(status)) if matches!(status.code, 400 | 403 | 404 | 422) => {
+            let error = api_error(&kube::Error::Api(status));
+            tracing::warn!(
+                error,
+                "failed to hand the outputs over to the state's next Workspace"
+            );
+            Ok(())
+        }
+        result => result,
+    }
+}
+
+async fn transfer<K>(client: &Client, name: &str, from: &WorkspaceRef, to: &WorkspaceRef) -> kube::Result<()>
+where
+    K: Resource<DynamicType = (), Scope = NamespaceResourceScope>
+        + Clone
+        + Debug
+        + Serialize
+        + DeserializeOwned,
+{
+    let api: Api<K> = Api::namespaced(client.clone(), &from.namespace);
+    let Some(mut object) = api.get_opt(name).await? else {
+        return Ok(());
+    };
+    let mut is_own = object.annotations().get(OUTPUTS_OF) == Some(&from.name);
+    for owner in object.meta_mut().owner_references.iter_mut().flatten() {
+        if owner.uid == from.uid {
+            *owner = to.owner_reference();
+            is_own = true;
+        }
+    }
+    if !is_own {
+        return Ok(());
+    }
+    object
+        .annotations_mut()
+        .insert(OUTPUTS_OF.to_owned(), to.name.clone());
+    api.replace(name, &post_params(), &object).await.map(drop)
+}
