@@ -2,10 +2,10 @@
 
 use anyhow::Result;
 use ashlar_e2e::message;
-use serde_json::json;
+use serde_json::{Value, json};
 
 use crate::{
-    s3_stack::{LOCK, SECRET, Stack},
+    s3_stack::{LOCK, SECRET, STATE, Stack},
     team::APP,
 };
 
@@ -131,5 +131,50 @@ fn a_stack_that_returned_to_terraform_is_not_adopted_with_its_outdated_secret() 
         namespace.wait_reason(APP, "NoChanges")?["status"]["state"]["resourceCount"],
         2
     );
+    Ok(())
+}
+
+#[test]
+fn a_later_terraform_apply_holds_the_next_apply() -> Result<()> {
+    let stack = Stack::start("cutover-later", &[])?;
+    let namespace = stack.namespace();
+    let warnings = |workspace: &Value| workspace["status"]["plan"]["warnings"].to_string();
+    stack.put_state("first", 7, 1);
+    stack.create(json!({"approval": {"policy": "Auto"}}))?;
+    stack.request("author", "copy", "Cutover")?;
+    stack.wait_operation("copy", "Succeeded")?;
+    namespace.wait_reason(APP, "NoChanges")?;
+    stack.resize(2, "Applied")?;
+
+    // Terraform applies while a plan waits, and leaves a lower serial than Ashlar's.
+    let closed = json!([{"name": "never", "kind": "Deny", "schedule": "* * * * *", "duration": "1h"}]);
+    stack.edit(json!({"applyWindows": closed}), "Applied")?;
+    stack.resize(3, "AwaitingWindow")?;
+    stack.put_state("first", 8, 3);
+    namespace.patch(APP, &json!({"spec": {"applyWindows": null}}))?;
+    let held = namespace.wait(APP, "the plan is held or applied", |workspace| {
+        let is_held = message(workspace, "Ready").contains("after the cut-over");
+        (is_held || workspace["status"]["state"]["resourceCount"] == 3).then(|| workspace.clone())
+    })?;
+    assert_eq!(held["status"]["holds"][0]["reason"], "BackendChanged");
+    assert!(warnings(&held).contains("s3://states/app.tfstate has changes (serial 8)"));
+
+    // The approval accepts that version, and an outage or an emptied backend only warns.
+    namespace.approve(APP, &namespace.pending(APP, "")?)?;
+    namespace.wait_reason(APP, "Applied")?;
+    assert!(stack.resize(4, "Applied")?["status"]["holds"].is_null());
+    stack.objects.set_unavailable(true);
+    assert!(warnings(&stack.resize(5, "Applied")?).contains("cannot be checked"));
+    stack.objects.set_unavailable(false);
+    stack.objects.delete(STATE);
+    assert!(warnings(&stack.resize(6, "Applied")?).contains("was emptied"));
+
+    // A recovery also ends the hold.
+    stack.put_state("first", 9, 7);
+    stack.resize(7, "AwaitingApproval")?;
+    namespace.patch(APP, &json!({"spec": {"state": {"replica": {}}}}))?;
+    stack.request("admin", "recover", "Recover")?;
+    stack.wait_operation("recover", "Succeeded")?;
+    assert!(namespace.wait_reason(APP, "NoChanges")?["status"]["holds"].is_null());
     Ok(())
 }

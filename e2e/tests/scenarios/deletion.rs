@@ -13,6 +13,8 @@ use ashlar_e2e::{Bench, Namespace, Operator, eventually, message};
 use ashlar_testkit::process;
 use serde_json::{Value, json};
 
+use crate::{fleet::Fleet, unattended::pot};
+
 const MODULE: &str = r#"
 terraform {
   required_providers {
@@ -278,4 +280,37 @@ fn a_deleted_namespace_destroys_or_retains_every_state() -> Result<()> {
     eventually("the retained states have no Leases", || {
         Ok(run(&system, "get leases --selector=tfstate --output=name")?.is_empty())
     })
+}
+
+#[test]
+fn a_destroy_without_its_source_respects_a_protection_that_was_never_applied() -> Result<()> {
+    let fleet = Fleet::start("unapplied-protection", &[])?;
+    let protect = "lifecycle { prevent_destroy = true }";
+    // The protection itself fails the replacement.
+    for (name, change, reason) in [
+        ("pending", "size = 9", "AwaitingApproval"),
+        ("failed", "clay = \"white\"", ""),
+    ] {
+        fleet.create(name, &pot(name, ""), json!({}))?;
+        let manual = json!({"approval": {"policy": "Manual"}});
+        fleet.write(name, &pot(name, &format!("{change}\n{protect}")), manual)?;
+        match reason {
+            "" => fleet.namespace.wait_for(name, "Planned", "False")?,
+            reason => fleet.namespace.wait_reason(name, reason)?,
+        };
+        let source = json!({"inline": null, "configMapRef": {"name": "missing"}});
+        fleet.edit(
+            name,
+            json!({"mode": "Destroy", "approval": {"policy": "Auto"}, "source": source}),
+        )?;
+        let ended = fleet
+            .namespace
+            .wait(name, "the destroy has failed or ended", |workspace| {
+                let is_stopped = message(workspace, "Ready")
+                    .contains("the last configuration set lifecycle.prevent_destroy");
+                (is_stopped || workspace["status"]["state"]["resourceCount"] == 0).then(|| workspace.clone())
+            })?;
+        assert_eq!(ended["status"]["state"]["resourceCount"], 1, "{name}");
+    }
+    Ok(())
 }

@@ -1,7 +1,7 @@
 //! Decisions that outlive a plan's digest: rejections, cancellations, state edits and missing objects.
 
 use anyhow::Result;
-use ashlar_e2e::{eventually, message, reason};
+use ashlar_e2e::{condition, eventually, message, reason};
 use ashlar_testkit::process;
 use serde_json::{Value, json};
 
@@ -176,6 +176,13 @@ fn a_state_edit_holds_what_would_undo_it() -> Result<()> {
     app.team.set_policy(json!({"rules": []}))?;
     app.namespace().wait_reason(NAME, "Applied")?;
     assert_eq!(app.objects()?, "pot-a-1 pot-b-2 pot-b-3");
+
+    // The state can be edited while it has no Workspace.
+    app.namespace()
+        .kubectl(&["delete", "workspace", NAME, "--timeout=120s"])?;
+    process::output(app.namespace().bench.cli().args(arguments))?;
+    app.create()?;
+    assert_held(&app.settled(|_| true)?, "StateEdited: create kiln_pot.b");
     Ok(())
 }
 
@@ -219,15 +226,10 @@ fn another_account_does_not_recreate_everything() -> Result<()> {
         ("NoChanges".to_owned(), 0)
     );
 
-    // With the same inputs, missing objects are ordinary drift, even if there is also a new commit.
-    for id in ["pot-a-1", "pot-b-1"] {
-        app.namespace().world.break_pot(id)?;
-    }
-    assert_eq!(
-        causes(&app.push(&pots("a b"))?),
-        ["create kiln_pot.a Missing", "create kiln_pot.b Missing"]
-    );
-    assert_eq!(app.objects()?, "pot-a-2 pot-b-2");
+    // With the same inputs, a missing object is ordinary drift, even if there is also a new commit.
+    app.namespace().world.break_pot("pot-a-1")?;
+    assert_eq!(causes(&app.push(&pots("a b"))?), ["create kiln_pot.a Missing"]);
+    assert_eq!(app.objects()?, "pot-a-2 pot-b-1");
 
     // A provider block selects an account too.
     let block = format!("provider \"kiln\" {{ dir = {other:?} }}\n");
@@ -237,6 +239,72 @@ fn another_account_does_not_recreate_everything() -> Result<()> {
         "Applied"
     );
     assert!(other.join("objects/kiln_pot/pot-a-1.json").exists());
+    Ok(())
+}
+
+#[test]
+fn missing_objects_are_held_after_new_inputs_or_if_none_of_several_is_found() -> Result<()> {
+    let app = Unattended::start("missing", &pots("global regional"), json!({}))?;
+    let world = &app.namespace().world;
+    let pots_before = [world.pot("pot-global-1")?, world.pot("pot-regional-1")?];
+    world.break_pot("pot-regional-1")?;
+    assert_held(&app.rotate("")?, "ObjectsMissing: create kiln_pot.regional");
+    world.put_pot("pot-regional-1", &pots_before[1])?;
+    assert_eq!(ready(&app.reconcile()?), "NoChanges");
+
+    // The same credentials have lost their access.
+    world.break_pot("pot-global-1")?;
+    world.break_pot("pot-regional-1")?;
+    assert_held(
+        &app.reconcile()?,
+        "ObjectsMissing: create kiln_pot.global, create kiln_pot.regional",
+    );
+    world.put_pot("pot-global-1", &pots_before[0])?;
+    world.put_pot("pot-regional-1", &pots_before[1])?;
+
+    // A plan that waits, or only observes, also shows that new inputs find every object.
+    app.team.set_policy(json!({"freeze": true}))?;
+    assert_eq!(ready(&app.push(&pots("global regional new"))?), "Frozen");
+    assert_eq!(ready(&app.rotate("")?), "Frozen");
+    world.break_pot("pot-regional-1")?;
+    assert!(holds(&app.reconcile()?).is_empty());
+    world.put_pot("pot-regional-1", &pots_before[1])?;
+    app.edit(json!({"mode": "Observe"}))?;
+    app.rotate("")?;
+    world.break_pot("pot-regional-1")?;
+    let workspace = app.reconcile()?;
+    assert_eq!((&*ready(&workspace), holds(&workspace).len()), ("Frozen", 0));
+    Ok(())
+}
+
+#[test]
+fn a_rejection_outlasts_a_deletion_during_a_users_lock() -> Result<()> {
+    let app = Unattended::start("locked", &pots("a b"), json!({"approval": {"policy": "Manual"}}))?;
+    let namespace = app.namespace();
+    app.push(&pots("a"))?;
+    let set_holder = |holder: Value| {
+        let patch = json!({"spec": {"holderIdentity": holder}}).to_string();
+        namespace.kubectl(&[
+            "patch",
+            "lease",
+            "lock-tfstate-default-pots",
+            "--type=merge",
+            "--patch",
+            &patch,
+        ])
+    };
+    set_holder(json!("dana"))?;
+    app.decide("bob", "reject")?;
+    namespace.kubectl(&["delete", "workspace", NAME, "--wait=false"])?;
+    namespace.wait(NAME, "the deletion waits for the lock", |workspace| {
+        let is_deleting = workspace["metadata"]["deletionTimestamp"].is_string();
+        (is_deleting && condition(workspace, "Ready").is_some() && ready(workspace) == "LockHeld")
+            .then_some(())
+    })?;
+    set_holder(Value::Null)?;
+    namespace.wait_gone(NAME)?;
+    app.create()?;
+    assert_held(&app.settled(|_| true)?, "ApprovalRejected: delete kiln_pot.b");
     Ok(())
 }
 

@@ -1,10 +1,10 @@
 //! The files that an apply writes are kept, so a module with `local_file` converges.
 
 use anyhow::Result;
-use ashlar_e2e::{Bench, Namespace, Operator, output, reason};
+use ashlar_e2e::{Bench, Namespace, Operator, eventually, message, output, reason};
 use serde_json::{Value, json};
 
-use crate::variable_files::reconcile;
+use crate::{unattended::holds, variable_files::reconcile};
 
 /// Writes files that would fail the next plan if they were loaded.
 const FILES: &str = r#"
@@ -14,6 +14,16 @@ resource "local_sensitive_file" "it" {
   content  = "not valid {"
 }
 "#;
+
+/// Creating the file again replaces the server.
+const SERVER: &str = r#"
+resource "local_file" "inventory" {
+  filename = "inventory.ini"
+  content  = "new"
+}
+resource "terraform_data" "server" { triggers_replace = local_file.inventory.id }
+"#;
+const HELD: [&str; 1] = ["FilesLost: delete terraform_data.server"];
 
 fn with_command(command: &str) -> String {
     format!(
@@ -85,7 +95,7 @@ resource "terraform_data" "function" { input = data.archive_file.fn.output_md5 }
 }
 
 #[test]
-fn a_failed_job_keeps_its_files_until_the_workspace_is_deleted() -> Result<()> {
+fn a_failed_job_keeps_its_files_until_the_state_is_deleted() -> Result<()> {
     let values = ["jobs.mode=optional", "allowLocalExec=true"].map(str::to_owned);
     let namespace = Namespace::with_values(&Bench::open()?, "kept-job", &values)?;
     let _operator = Operator::start(&namespace, &[])?;
@@ -102,7 +112,90 @@ fn a_failed_job_keeps_its_files_until_the_workspace_is_deleted() -> Result<()> {
     namespace.kubectl(&["delete", "workspaces.ashlar.dev", "w", "--wait=false"])?;
     namespace.wait_gone("w")?;
     let secrets = namespace.kubectl(&["get", "secrets", "--output=name"])?;
-    assert!(!secrets.contains("ashlar-plan-"), "{secrets}");
+    assert!(
+        !secrets.contains("ashlar-plan-") && secrets.contains("ashlar-files-"),
+        "{secrets}"
+    );
+    namespace.kubectl(&["delete", "secret", "tfstate-default-w"])?;
+    eventually("the files are deleted", || {
+        Ok(!namespace
+            .kubectl(&["get", "secrets", "--output=name"])?
+            .contains("ashlar-files-"))
+    })
+}
+
+#[test]
+fn files_follow_a_rename_and_their_loss_replaces_nothing() -> Result<()> {
+    let namespace = Namespace::new(&Bench::open()?, "kept-rename")?;
+    let _operator = Operator::start(&namespace, &[])?;
+    let rename = |old: &str, new: &str, module: &str| {
+        let mut spec = spec(module);
+        spec["state"] = json!({"secretSuffix": "first"});
+        namespace.kubectl(&[
+            "delete",
+            "workspace",
+            old,
+            "--cascade=foreground",
+            "--timeout=120s",
+        ])?;
+        namespace.apply_workspace(new, &spec)?;
+        namespace.wait(new, "the first plan has a result", |workspace| {
+            let ready = reason(workspace, "Ready")?;
+            matches!(&*ready, "NoChanges" | "Applied" | "AwaitingApproval").then(|| workspace.clone())
+        })
+    };
+    namespace.apply_workspace("first", &spec(SERVER))?;
+    namespace.wait_reason("first", "Applied")?;
+    assert_converged(&rename("first", "second", SERVER)?);
+
+    namespace.kubectl(&["delete", "secrets", "--selector=ashlar.dev/plans-of"])?;
+    // The operator's cache may report the deletion later than the request.
+    let attempts = std::cell::Cell::new(0);
+    eventually("the loss is noticed", || {
+        attempts.set(attempts.get() + 1);
+        Ok(holds(&reconcile(&namespace, "second", &attempts.get().to_string())?) == HELD)
+    })?;
+    namespace.approve("second", &namespace.pending("second", "")?)?;
+    assert!(holds(&namespace.wait_reason("second", "Applied")?).is_empty());
+
+    // The path of the working directory contains the Workspace's name.
+    let module =
+        format!("{SERVER}resource \"terraform_data\" \"path\" {{ triggers_replace = md5(path.cwd) }}");
+    namespace.patch("second", &json!({"spec": spec(&module)}))?;
+    namespace.wait_reason("second", "Applied")?;
+    assert_eq!(
+        holds(&rename("second", "third", &module)?),
+        ["FilesLost: delete terraform_data.path"]
+    );
+    Ok(())
+}
+
+#[test]
+fn a_generated_file_that_is_also_committed_replaces_nothing() -> Result<()> {
+    let namespace = Namespace::new(&Bench::open()?, "kept-committed")?;
+    let _operator = Operator::start(&namespace, &[])?;
+    let mut spec = spec(SERVER);
+    spec["source"]["inline"]["files"]["inventory.ini"] = json!("old");
+    namespace.apply_workspace("w", &spec)?;
+    namespace.wait_reason("w", "Applied")?;
+    let held = reconcile(&namespace, "w", "again")?;
+    assert_eq!(holds(&held), HELD);
+    assert!(message(&held, "Ready").contains("remove that file from the source"));
+    assert!(
+        held["status"]["plan"]["warnings"]
+            .to_string()
+            .contains("inventory.ini")
+    );
+
+    // The remedy needs one approval, after which the Workspace converges.
+    let first = namespace.pending("w", "")?;
+    namespace.patch(
+        "w",
+        &json!({"spec": {"source": {"inline": {"files": {"inventory.ini": null}}}}}),
+    )?;
+    namespace.approve("w", &namespace.pending("w", &first)?)?;
+    namespace.wait_reason("w", "Applied")?;
+    assert_converged(&reconcile(&namespace, "w", "converged")?);
     Ok(())
 }
 

@@ -3,13 +3,15 @@
 use std::{path::Path, process::Command};
 
 use anyhow::{Context, Result, ensure};
-use ashlar_e2e::{Bench, Hosts, Namespace, Operator, World};
+use ashlar_e2e::{Bench, Hosts, Namespace, Operator, World, condition, eventually, message, reason};
 use ashlar_testkit::{
     cluster::Cluster,
     layout, process,
     tools::{self, Group},
 };
 use serde_json::{Value, json};
+
+use crate::{events::wait_event, fleet::Fleet, unattended::pots};
 
 const NAME: &str = "app";
 
@@ -128,4 +130,94 @@ fn a_restored_workspace_plans_no_changes_and_repeats_nothing() -> Result<()> {
     let restored = restore();
     second.destroy()?;
     restored
+}
+
+#[test]
+fn a_workspace_without_its_state_is_not_ready_in_any_mode_that_applies() -> Result<()> {
+    let fleet = Fleet::start("stateless", &[])?;
+    let namespace = &fleet.namespace;
+    fleet.create(NAME, &pots("a"), json!({"deletionPolicy": "Retain"}))?;
+    let marker =
+        || anyhow::Ok(namespace.workspace(NAME)?["metadata"]["annotations"]["ashlar.dev/has-state"].take());
+    eventually("the marker is set", || Ok(marker()?.is_string()))?;
+    let mut backup = namespace.workspace(NAME)?;
+    backup["metadata"] = json!({"name": NAME, "annotations": {"ashlar.dev/has-state": marker()?}});
+    fleet.remove(NAME)?;
+    fleet.kubectl("delete secret tfstate-default-app ashlar-journal-default-app")?;
+    namespace.apply(&backup.to_string())?;
+    namespace.wait_reason(NAME, "StateElsewhere")?;
+    for mode in ["Observe", "Destroy"] {
+        fleet.edit(NAME, json!({"mode": mode, "deletionPolicy": "Destroy"}))?;
+        let workspace = namespace.wait(NAME, "the plan has a result", |workspace| {
+            (condition(workspace, "Ready")? != "Unknown").then(|| workspace.clone())
+        })?;
+        assert_eq!(
+            reason(&workspace, "Ready").as_deref(),
+            Some("StateElsewhere"),
+            "{mode}"
+        );
+    }
+    fleet.remove(NAME)?;
+    wait_event(
+        namespace,
+        "reason=ResourcesRetained",
+        "the Workspace has no state",
+    )
+}
+
+#[test]
+fn an_outdated_backup_of_a_state_is_not_read_by_other_workspaces() -> Result<()> {
+    let fleet = Fleet::start(
+        "outdated",
+        &["jobs.mode=optional", "identity.serviceAccounts=optional"],
+    )?;
+    let namespace = &fleet.namespace;
+    fleet.kubectl("create serviceaccount infra")?;
+    fleet.kubectl("annotate serviceaccount infra ashlar.dev/allow-workspaces=true")?;
+    fleet.kubectl("create role infra --verb=get,list --resource=secrets")?;
+    fleet.kubectl(&format!(
+        "create rolebinding infra --role=infra --serviceaccount={}:infra",
+        namespace.name
+    ))?;
+    let producer = |size: u32| format!("output \"size\" {{ value = {size} }}\n{}", pots("net"));
+    fleet.create("net", &producer(1), json!({}))?;
+    let backup = namespace
+        .get("secret", "tfstate-default-net")?
+        .context("there is no state")?;
+    fleet.create("net", &producer(2), json!({}))?;
+    let reader = format!(
+        r#"
+data "terraform_remote_state" "net" {{
+  backend = "kubernetes"
+  config  = {{ secret_suffix = "net", namespace = {:?} }}
+}}
+resource "terraform_data" "server" {{ count = data.terraform_remote_state.net.outputs.size }}
+"#,
+        namespace.name
+    );
+    let readers = [("local", "InProcess"), ("job", "Job")];
+    for (name, mode) in readers {
+        let spec = json!({"execution": {"mode": mode}, "serviceAccountName": "infra", "retryInterval": "1h"});
+        fleet.create(name, &reader, spec)?;
+    }
+    let patch = json!({"data": backup["data"]}).to_string();
+    namespace.kubectl(&[
+        "patch",
+        "secret",
+        "tfstate-default-net",
+        "--type=merge",
+        "--patch",
+        &patch,
+    ])?;
+    for (name, _) in readers {
+        namespace.request(name, "again")?;
+        let workspace = namespace.wait(name, "the request is handled", |workspace| {
+            (workspace["status"]["lastHandledReconcileAt"] == "again").then(|| workspace.clone())
+        })?;
+        assert!(
+            message(&workspace, "Ready").contains("not the one in its Workspace's status"),
+            "{workspace:#}"
+        );
+    }
+    Ok(())
 }

@@ -138,9 +138,18 @@ fn a_destroy_without_inputs_leaves_the_former_location_and_warns() -> Result<()>
     namespace.apply_workspace(APP, &spec)?;
     stack.wait_replica("Replicated")?;
     stack.edit(json!({"source": source("moved.tfstate")}), "NoChanges")?;
-    namespace.wait(APP, "the replica has moved", |workspace| {
-        (workspace["status"]["replica"]["location"] == "s3://states/moved.tfstate").then_some(())
+    let moved = namespace.wait(APP, "the replica has moved", |workspace| {
+        (workspace["status"]["replica"]["location"] == "s3://states/moved.tfstate").then(|| workspace.clone())
     })?;
+    assert_eq!(
+        moved["status"]["replica"]["formerLocation"],
+        "s3://states/app.tfstate"
+    );
+    wait_event(
+        namespace,
+        "type=Warning",
+        "from s3://states/app.tfstate to s3://states/moved.tfstate",
+    )?;
     let former = stack.object()?;
     let missing = json!({"inline": null, "configMapRef": {"name": "missing"}});
     stack.edit(json!({"source": missing}), "InputMissing")?;

@@ -3,7 +3,7 @@
 use std::cell::Cell;
 
 use anyhow::Result;
-use ashlar_e2e::{Hosts, Namespace, condition, reason};
+use ashlar_e2e::{Hosts, Namespace, condition, eventually, reason};
 use serde_json::{Value, json};
 
 use crate::{
@@ -201,4 +201,77 @@ impl Unattended {
                 (is_resting && is_reached(&workspace["status"])).then(|| workspace.clone())
             })
     }
+}
+
+/// Each plan finds both timestamps expired, and the certificate due for renewal.
+const EXPIRING: &str = r#"
+resource "time_rotating" "key" {
+  count         = 2
+  rfc3339       = "2000-01-01T00:00:00Z"
+  rotation_days = 1
+}
+resource "terraform_data" "key" { triggers_replace = time_rotating.key[0].id }
+resource "tls_private_key" "site" { algorithm = "ED25519" }
+resource "tls_self_signed_cert" "site" {
+  private_key_pem       = tls_private_key.site.private_key_pem
+  validity_period_hours = 1
+  early_renewal_hours   = 2
+  allowed_uses          = ["server_auth"]
+  subject { common_name = "site" }
+}
+"#;
+
+#[test]
+fn ordinary_work_needs_no_person() -> Result<()> {
+    let app = Unattended::start("ordinary", &pots("a b"), json!({}))?;
+    let (namespace, world) = (app.namespace(), &app.namespace().world);
+    let assert_applied = |workspace: Value, expected: &[&str]| {
+        assert_eq!(ready(&workspace), "Applied", "{workspace:#}");
+        let found = causes(&workspace);
+        for change in expected {
+            assert!(
+                found.iter().any(|cause| cause.starts_with(change)),
+                "{change}: {found:?}"
+            );
+        }
+    };
+    assert_applied(app.push(&pots("a"))?, &["delete kiln_pot.b"]);
+
+    // The only object is deleted, before and after a rotation.
+    world.break_pot("pot-a-1")?;
+    assert_applied(app.reconcile()?, &["create kiln_pot.a Missing"]);
+    assert_eq!(ready(&app.rotate("")?), "NoChanges");
+    world.break_pot("pot-a-2")?;
+    assert_applied(app.reconcile()?, &["create kiln_pot.a Missing"]);
+    assert_applied(
+        app.operate("taint", "kiln_pot.a")?,
+        &["replace kiln_pot.a Request"],
+    );
+
+    let image = world.path().join("image");
+    let server = format!(
+        "data \"local_file\" \"image\" {{ filename = {image:?} }}\n\
+         resource \"terraform_data\" \"server\" {{ triggers_replace = data.local_file.image.content }}\n"
+    );
+    std::fs::write(&image, "first")?;
+    assert_applied(app.push(&(pots("a") + &server + EXPIRING))?, &[]);
+    std::fs::write(&image, "second")?;
+    let renewals = [
+        "replace terraform_data.server",
+        "create time_rotating.key[0] Missing",
+        "create time_rotating.key[1] Missing",
+        "replace tls_self_signed_cert.site",
+    ];
+    assert_applied(app.rotate("")?, &renewals);
+    assert_applied(app.push(&pots("a"))?, &["delete terraform_data.server"]);
+
+    // A rename changes the key of the stored hashes, and the first plan records them again.
+    let mut spec = namespace.workspace(NAME)?["spec"].take();
+    spec["state"] = json!({"secretSuffix": NAME});
+    namespace.kubectl(&["delete", "workspace", NAME, "--timeout=120s"])?;
+    namespace.apply_workspace("renamed", &spec)?;
+    namespace.wait_reason("renamed", "NoChanges")?;
+    world.break_pot("pot-a-4")?;
+    namespace.request("renamed", "check")?;
+    eventually("the object is created again", || Ok(app.objects()? == "pot-a-5"))
 }

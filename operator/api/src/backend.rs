@@ -87,6 +87,9 @@ pub struct ReplicaStatus {
     /// Location of the replica, such as `s3://bucket/key`. Absent until it is known.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub location: String,
+    /// Location from which the replica has moved. The state there is no longer updated or checked.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub former_location: Option<String>,
     /// Lineage of the last state that was replicated.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub lineage: Option<String>,

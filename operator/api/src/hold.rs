@@ -14,7 +14,8 @@ pub type ChangeSet = BTreeMap<String, BTreeSet<String>>;
 #[derive(KubeSchema, Clone, Debug, Deserialize, Serialize, PartialEq)]
 #[serde(rename_all = "camelCase")]
 pub struct Hold {
-    /// Origin of the hold: `ApprovalRejected`, `Cancelled`, `StateEdited`, `StateAdopted`, `StateRecovered` or `ObjectsMissing`.
+    /// Origin of the hold: `ApprovalRejected`, `Cancelled`, `StateEdited`, `StateAdopted`, `StateRecovered`,
+    /// `ObjectsMissing`, `FilesLost` or `BackendChanged`.
     pub reason: String,
     /// User who rejected the plan or requested the Operation, if there is one.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -41,14 +42,14 @@ pub struct UnappliedPlan {
 }
 
 /// With `Enabled` (the default), a plan needs approval under every policy if it undoes a state edit, repeats
-/// cancelled changes, or follows new credentials that find none of a provider's objects. `Disabled` leaves such
-/// plans to `policy`. It does not affect rejections, recoveries or PlanPolicies.
+/// cancelled changes, recreates objects that may be in another account, or deletes objects because a generated file was
+/// lost. `Disabled` leaves such plans to `policy`. It does not affect rejections, recoveries, other writers or PlanPolicies.
 #[derive(Clone, Copy, Debug, Default, Deserialize, Serialize, PartialEq, Eq, JsonSchema)]
 pub enum Safeguards {
-    /// State edits, cancellations and missing objects hold changes.
+    /// State edits, cancellations, missing objects and lost files hold changes.
     #[default]
     Enabled,
-    /// Only rejections and recoveries hold changes.
+    /// Only rejections, recoveries and other writers hold changes.
     Disabled,
 }
 

@@ -91,7 +91,7 @@ reasons! {
     SourceUnverified,
     /// Changes are held because the state was edited.
     StateEdited,
-    /// Changes are held because a provider found none of its objects after its inputs changed.
+    /// Changes are held because a provider did not find objects after its inputs changed, or found none of several.
     ObjectsMissing,
     /// Deletions are held because the state comes from another tool.
     StateAdopted,
@@ -183,6 +183,8 @@ reasons! {
     ReplicaLocked,
     /// The replica has another writer's state, so applies wait.
     ReplicaConflict,
+    /// The replica has another location, and the state at the former one is no longer updated.
+    ReplicaMoved,
     /// A Repository's Git host is unreachable, or has limited the rate of requests. The operator tries again.
     HostUnavailable,
     /// A Repository's Git host rejected a request.

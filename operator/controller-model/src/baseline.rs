@@ -2,7 +2,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use ashlar_api::PlanSettings;
 use serde::{Deserialize, Serialize};
+use sha2::{Digest, Sha256};
 
 use crate::withheld::Withheld;
 
@@ -21,6 +23,9 @@ pub struct Baseline {
     /// The drift that an apply saved to the state without correcting it, so that later plans still recognize it.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     pub drift: KnownDrift,
+    /// The first address whose drift is in the state, but exceeded the size limit. Later addresses are missing too.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub forgotten_drift: Option<String>,
     /// A keyed hash of the inputs of each provider configuration.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     pub providers: BTreeMap<String, String>,
@@ -30,9 +35,18 @@ pub struct Baseline {
     /// The outputs that contain a secret without being sensitive. Each save of an apply updates this in the same write.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     pub withheld: Withheld,
-    /// Whether the source of the last complete plan was a Flux artifact.
+    /// A keyed hash of the files that the last apply was to keep, if there were any.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub files: Option<String>,
+    /// The namespace and name of an earlier owner, in whose working directory the last complete plan was created.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub former_directory: Option<String>,
+    /// Whether a complete plan has used a Flux artifact since the last plan from another source.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub is_from_flux: Option<bool>,
+    /// The [`limits`] of the last plan from a Flux artifact, if none was complete.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub flux_limits: Option<String>,
     /// The latest Workspaces that were deleted without destroying this state. Dependents may still use their names.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub former_owners: Vec<String>,
@@ -44,12 +58,43 @@ pub struct Baseline {
     pub suspected: BTreeSet<String>,
 }
 
+/// Identifies the settings that keep a plan from reading or changing some objects. A stored format.
+pub fn limits(settings: &PlanSettings) -> String {
+    let [targets, exclude] = [&settings.targets, &settings.exclude].map(BTreeSet::from_iter);
+    let text = serde_json::json!([targets, exclude, settings.refresh]).to_string();
+    hex::encode(&Sha256::digest(text)[..6])
+}
+
 impl Baseline {
     pub fn is_empty(&self) -> bool {
         *self == Self::default()
     }
 
-    pub fn add_former_owner(&mut self, name: &str) {
+    /// Records the source of a normal plan. `limits` is `None` if the plan has no targets or exclusions.
+    pub fn set_source(&mut self, is_from_flux: bool, limits: Option<String>) {
+        if !is_from_flux || limits.is_none() {
+            self.is_from_flux = Some(is_from_flux);
+        }
+        self.flux_limits = limits.filter(|_| is_from_flux && self.is_from_flux == Some(false));
+    }
+
+    /// Whether a plan from a Flux artifact would be the first with these settings, after a plan from another source.
+    pub fn is_new_to_flux(&self, settings: &PlanSettings) -> bool {
+        self.is_from_flux == Some(false)
+            && self
+                .flux_limits
+                .as_ref()
+                .is_none_or(|known| *known != limits(settings))
+    }
+
+    /// Whether this Workspace's working directory differs from that of the last complete plan.
+    pub fn has_other_directory(&self, namespace: &str, name: &str) -> bool {
+        matches!(&self.former_directory, Some(former) if *former != format!("{namespace}/{name}"))
+    }
+
+    pub fn add_former_owner(&mut self, namespace: &str, name: &str) {
+        self.former_directory
+            .get_or_insert_with(|| format!("{namespace}/{name}"));
         self.former_owners.retain(|other| other != name);
         self.former_owners.insert(0, name.to_owned());
         self.former_owners.truncate(MAX_FORMER_OWNERS);
@@ -65,13 +110,62 @@ impl Baseline {
         self.suspected.retain(|name| self.withheld.contains_key(name));
     }
 
-    /// Drops the drift that exceeds the size limit, and returns whether all of it fits.
-    pub fn limit_drift(&mut self) -> bool {
+    /// Drops the drift that exceeds the size limit, and returns its first address.
+    pub fn limit_drift(&mut self) -> Option<String> {
         let mut bytes = 0;
-        self.drift.retain(|address, attributes| {
+        let (first, _) = self.drift.iter().find(|(address, attributes)| {
             bytes += serde_json::json!([address, attributes]).to_string().len();
-            bytes <= MAX_DRIFT_BYTES
-        });
-        bytes <= MAX_DRIFT_BYTES
+            bytes > MAX_DRIFT_BYTES
+        })?;
+        let first = first.clone();
+        self.drift.retain(|address, _| *address < first);
+        Some(first)
+    }
+
+    /// Records that the drift that [`Self::limit_drift`] has dropped stays in the state.
+    pub fn forget_drift(&mut self, first: Option<String>) {
+        self.forgotten_drift = self.forgotten_drift.take().into_iter().chain(first).min();
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+
+    #[test]
+    fn a_switch_to_flux_is_checked_once_for_each_selection() {
+        let [whole, limited]: [PlanSettings; 2] = [json!({}), json!({"exclude": ["a.b"]})]
+            .map(|settings| serde_json::from_value(settings).unwrap());
+        let mut baseline = Baseline::default();
+        let mut plan = |is_from_flux, is_limited: bool| {
+            baseline.set_source(is_from_flux, is_limited.then(|| limits(&limited)));
+            [&whole, &limited].map(|settings| baseline.is_new_to_flux(settings))
+        };
+        assert_eq!(plan(true, true), [false, false]);
+        assert_eq!(plan(false, true), [true, true]);
+        assert_eq!(plan(true, true), [true, false]);
+        assert_eq!(plan(true, false), [false, false]);
+        assert_eq!(plan(false, false), [true, true]);
+    }
+
+    #[test]
+    fn the_first_address_beyond_the_limit_is_remembered() {
+        let entry = |index| {
+            (
+                format!("a.b{index:04}"),
+                BTreeMap::from([("tags".to_owned(), "0".repeat(16))]),
+            )
+        };
+        let mut baseline = Baseline {
+            drift: (0..3000).map(entry).collect(),
+            ..Baseline::default()
+        };
+        for _ in 0..2 {
+            let dropped = baseline.limit_drift();
+            baseline.forget_drift(dropped);
+            assert_eq!(baseline.forgotten_drift, Some(entry(baseline.drift.len()).0));
+        }
     }
 }

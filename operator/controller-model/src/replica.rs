@@ -9,6 +9,9 @@ pub struct ReplicaReport {
     pub phase: ReplicaPhase,
     /// Empty if the run could not determine it.
     pub location: String,
+    /// The location that was written before, if the run has changed it.
+    #[serde(default)]
+    pub former_location: Option<String>,
     pub message: String,
     /// The lineage and serial of the Workspace's state, if the replica now has that state.
     pub version: Option<(String, i64)>,

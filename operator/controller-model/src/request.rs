@@ -10,7 +10,10 @@ use ashlar_api::{
     RunApproval, StateStatus, WorkspaceSpec, WorkspaceStatus,
 };
 use ashlar_policy::Rules;
-use ashlar_store::{StateOwner, kube::Keyring};
+use ashlar_store::{
+    StateOwner,
+    kube::{Keyring, WorkspaceKeys},
+};
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 use sha2::{Digest, Sha256};
@@ -156,6 +159,14 @@ impl Cause {
     }
 }
 
+/// See [`RunInfo::lane`].
+pub fn lane(workspace: &WorkspaceRef, preview: Option<&PreviewInfo>) -> String {
+    match preview {
+        Some(preview) => format!("{}/{}", workspace.name, preview.uid),
+        None => workspace.name.clone(),
+    }
+}
+
 impl RunInfo {
     /// The name of the Run object.
     pub fn object_name(&self) -> String {
@@ -170,10 +181,7 @@ impl RunInfo {
 
     /// Identifies the runs that cannot execute concurrently: those of a Workspace, or its previews of one pull request.
     pub fn lane(&self) -> String {
-        match &self.preview {
-            Some(preview) => format!("{}/{}", self.workspace.name, preview.uid),
-            None => self.workspace.name.clone(),
-        }
+        lane(&self.workspace, self.preview.as_ref())
     }
 
     fn name_suffix(&self) -> String {
@@ -414,7 +422,7 @@ pub struct RunSettings {
     /// Whether stored plans must survive a foreground deletion of the Workspace.
     #[serde(default)]
     pub destroys_on_deletion: bool,
-    /// Whether to look for a state stored elsewhere before the first resources are created.
+    /// Whether to look for a state stored elsewhere while the Workspace has no resources.
     pub check_external_state: bool,
     /// `spec.state.ignoreExternal`.
     #[serde(default)]
@@ -426,6 +434,9 @@ pub struct RunSettings {
     pub retained_states: usize,
     #[serde(default)]
     pub keyring: Keyring,
+    /// The keys of the state's kept files. A request of an earlier release has none.
+    #[serde(default)]
+    pub file_keys: Option<WorkspaceKeys>,
     /// Whether `spec.state.encryption` has an active key.
     #[serde(default)]
     pub is_encrypted: bool,
@@ -460,10 +471,11 @@ impl RunSettings {
             service_account: spec.service_account_name.clone(),
             ignored_drift: spec.drift_detection.clone().unwrap_or_default().ignore,
             ignore_external,
-            check_external_state: spec.mode == Mode::Manage && !ignore_external,
+            check_external_state: spec.mode != Mode::PlanOnly && !ignore_external,
             retained_plans: limits.plans.try_into().unwrap_or(0),
             retained_states: limits.states.try_into().unwrap_or(0),
             keyring: Keyring::default(),
+            file_keys: None,
             is_encrypted: encryption.is_some_and(|encryption| encryption.active_key.is_some()),
             backend: spec.backend().cloned(),
             replica: spec.replica().cloned(),

@@ -101,10 +101,16 @@ pub enum Outcome {
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct PlanContents {
     pub changes: ChangeSet,
-    /// The changes that recreate or drop objects because a provider with changed inputs found none of its objects.
+    /// The changes that recreate or drop objects because their provider may be using the wrong account.
     pub lost_objects: ChangeSet,
     /// The held creations of lost objects that an earlier apply removed from the state. No refresh can find them again.
     pub dropped_objects: ChangeSet,
+    /// The deletions that may result from a file that the operator lost or could not keep.
+    #[serde(default)]
+    pub lost_files: ChangeSet,
+    /// Whether the module's backend has another writer's state. `None` if the plan did not find that out.
+    #[serde(default)]
+    pub is_backend_changed: Option<bool>,
     pub moves: Vec<Move>,
     /// Whether the plan refreshed every object and deferred nothing.
     pub is_exhaustive: bool,

@@ -28,9 +28,43 @@ pub fn shares_with(workspace: &Workspace, namespace: &str) -> bool {
 
 /// Whether the state is the one in the Workspace's status, or a later version of it.
 pub fn is_current(producer: &Workspace, stored: &Recovered) -> bool {
-    let expected = producer.status.as_ref().and_then(|status| status.state.as_ref());
-    let found = state_identity(stored);
-    expected.is_none_or(|expected| expected.lineage == found.lineage && expected.serial <= found.serial)
+    ProducerStatus::of(producer).accepts(stored)
+}
+
+/// What the reader of a state needs from the status of its Workspace. It contains no values.
+#[derive(Default, Serialize, Deserialize)]
+pub struct ProducerStatus {
+    /// The lineage and serial.
+    expected: Option<(String, i64)>,
+    pub withheld: Vec<OutputStatus>,
+}
+
+impl ProducerStatus {
+    pub fn of(producer: &Workspace) -> Self {
+        let Some(status) = &producer.status else {
+            return Self::default();
+        };
+        Self {
+            expected: status
+                .state
+                .as_ref()
+                .map(|state| (state.lineage.clone(), state.serial)),
+            withheld: status
+                .outputs
+                .iter()
+                .filter(|output| output.withheld)
+                .cloned()
+                .collect(),
+        }
+    }
+
+    /// Whether the state is the expected one, or a later version of it.
+    pub fn accepts(&self, stored: &Recovered) -> bool {
+        let found = state_identity(stored);
+        self.expected
+            .as_ref()
+            .is_none_or(|(lineage, serial)| *lineage == found.lineage && *serial <= found.serial)
+    }
 }
 
 /// A state of the `kubernetes` backend, as a module names it.
@@ -95,6 +129,9 @@ impl StateOutputs {
 pub struct OutputsQuery {
     pub id: String,
     pub state: StateName,
+    /// Asks for the [`ProducerStatus`] of a state in the Job's namespace, instead of its outputs.
+    #[serde(default)]
+    pub only_status: bool,
 }
 
 /// The operator's response to the [`OutputsQuery`] with the same ID.
@@ -103,6 +140,8 @@ pub struct OutputsResponse {
     pub id: String,
     /// The location of the [`StateOutputs`], or `None` if the state is missing or not shared.
     pub outputs: Result<Option<Payload>, String>,
+    #[serde(default)]
+    pub producer: ProducerStatus,
 }
 
 #[cfg(test)]

@@ -4,7 +4,7 @@ use ashlar_api::{Hold, ModulePin, ProviderVersion, WorkspaceStatus};
 use ashlar_store::Recovered;
 use serde::{Deserialize, Serialize};
 
-use crate::baseline::Baseline;
+use crate::{baseline::Baseline, state::state_identity};
 
 /// The annotations of one object may total 256 KiB.
 const MAX_BYTES: usize = 200 << 10;
@@ -21,7 +21,16 @@ pub fn add_requester(requesters: &mut Vec<String>, requester: &str) {
     }
 }
 
-/// A stored format. Each field but the last three copies the status field of the same name.
+/// Identifies a version of a state, without a key. A stored format.
+pub fn version(stored: &Recovered) -> String {
+    let identity = state_identity(stored);
+    format!(
+        "{:.64} {} {}",
+        identity.lineage, identity.serial, identity.resource_count
+    )
+}
+
+/// A stored format. Each field before `origin` copies the status field of the same name.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default, rename_all = "camelCase")]
 pub struct StateRecord {
@@ -45,6 +54,9 @@ pub struct StateRecord {
     /// The users whose Operations have edited the state since the last apply or plan without changes.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub requesters: Vec<String>,
+    /// The [`version`] of the state when its last Workspace was deleted. The next apply or plan without changes removes it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub released: Option<String>,
     /// Runs maintain this, so it is empty in a request.
     #[serde(skip_serializing_if = "Baseline::is_empty")]
     pub baseline: Baseline,
@@ -66,6 +78,7 @@ impl StateRecord {
             dependencies: status.dependencies.clone(),
             origin: None,
             requesters: Vec::new(),
+            released: None,
             baseline: Baseline::default(),
         }
     }

@@ -36,7 +36,11 @@ use super::{
     remote_states::RemoteStates,
     session::{Admission, RunSession, cancelled_in_queue, require_inputs, run_blocking},
     stored_plan::{self, StoredPlan},
-    transfer::replica::Replica,
+    transfer::{
+        backend_check::{self, BackendCheck},
+        ledger::Ledger,
+        replica::Replica,
+    },
     variables,
     workdir::{Changes, Snapshot, format_1_name},
 };
@@ -74,11 +78,14 @@ async fn run_admitted(
     let locked = LockedState::acquire(session, "OperationTypeApply").await?;
     let applied = async {
         // This comes first, so that the gate is evaluated after any delay, and a held apply records no Run.
-        *report = Box::pin(check_backends(session, &locked, params)).await?;
+        let backend;
+        (backend, *report) = Box::pin(check_backends(session, &locked, params)).await?;
         if report.is_some() {
             return Err(RunError::Abandoned);
         }
         locked.confirm(session).await?;
+        let accepted = backend.accept(&locked.store, params.reviewed).await;
+        accepted.map_err(RunError::with_reason(Reason::ApplyFailed))?;
         apply(session, &locked, params, sidecars.as_ref(), report).await
     };
     let applied = applied.await;
@@ -98,30 +105,43 @@ async fn run_admitted(
     Ok(result_with_state(Ok(outcome), &slot, &stored))
 }
 
-/// Returns the report of a replica that holds the apply. Fails if the Workspace has no state, but a backend may have one.
+/// Checks the module's backend, and returns the report of a replica that holds the apply.
+///
+/// Fails if the Workspace has no state but a backend may have one, or if the backend has changes that the plan did not report.
 async fn check_backends(
     session: &RunSession,
     locked: &LockedState,
     params: &ApplyParams,
-) -> Result<Option<ReplicaReport>, RunError> {
-    let settings = &session.settings;
-    if settings.replica.is_none() && !Evidence::Occupied.counts_in(session, &locked.stored) {
-        return Ok(None);
+) -> Result<(BackendCheck, Option<ReplicaReport>), RunError> {
+    let (own, mut backend) = (&locked.stored, BackendCheck::default());
+    let has_backend = backend_check::is_needed(session, own);
+    if session.settings.replica.is_none() && !has_backend && !Evidence::Occupied.counts_in(session, own) {
+        return Ok((backend, None));
     }
-    let bundle = match load_verified(session, &locked.stored, params).await {
-        Ok(stored) => stored.bundle,
+    let (bundle, binding) = match load_verified(session, own, params).await {
+        Ok(stored) => (stored.bundle, stored.notes.binding),
         // An outdated plan is a failure only if the reconciler still wants it applied.
         Err(error) => return locked.confirm(session).await.and(Err(error)),
     };
     let planned = Configuration::Current(SourceFiles::Inline(bundle.clone()));
-    elsewhere::check_vacancy(session, &locked.stored, &planned, &params.inputs).await?;
+    elsewhere::check_vacancy(session, own, &planned, &params.inputs).await?;
+    if has_backend {
+        let ledger = Ledger::parse(locked.store.replica_record().await);
+        backend = backend_check::run(session, &own.state, &ledger, &planned, &params.inputs).await;
+    }
+    if !backend.is_covered_by(session, binding.as_deref()) {
+        return Err(RunError::Superseded {
+            digest: params.digest.clone(),
+            message: "Another tool wrote the state in the backend after the plan was created.".to_owned(),
+        });
+    }
     let inputs = require_inputs(&params.inputs, Reason::ApplyFailed)?;
     let credentials = session.credentials(inputs, Reason::ApplyFailed).await?;
     let Some(Ok(replica)) = Replica::open(session, &bundle, inputs, &credentials) else {
-        return Ok(None);
+        return Ok((backend, None));
     };
-    let problem = replica.check(&locked.store, &locked.stored.state).await.err();
-    Ok(problem.filter(|problem| problem.phase.holds_applies()))
+    let problem = replica.check(&locked.store, &own.state).await.err();
+    Ok((backend, problem.filter(|problem| problem.phase.holds_applies())))
 }
 
 /// Waits for a slot. A large apply first waits for other large runs, without occupying one.
@@ -303,7 +323,7 @@ async fn apply(
             initial: &files,
             restored: &notes.restored,
         };
-        kept_files::keep(session, directory, &inputs.redactor, outcome).await;
+        kept_files::keep(session, &locked.store, directory, &inputs.redactor, outcome).await;
     }
     conclude(session, &locked.stored, outcome?, inputs, &guard)
 }

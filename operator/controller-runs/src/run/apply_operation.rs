@@ -97,7 +97,8 @@ async fn write(
     let mut baseline = StateRecord::read(&locked.stored).baseline;
     let moved = Move::of_operation(&params.operation.spec);
     follow_drift(&mut baseline.drift, moved.as_slice());
-    baseline.limit_drift();
+    let dropped = baseline.limit_drift();
+    baseline.forget_drift(dropped);
     if params.operation.spec.ty == OperationType::RestoreState || edit.copied.is_some() {
         after_restore(&state, &locked.stored.state, &mut baseline);
     }
@@ -123,6 +124,9 @@ async fn write(
         // One write stores the copy and permits overwriting its source.
         Some(version) => {
             let mut ledger = Ledger::parse(store.replica_record().await);
+            if params.operation.spec.ty == OperationType::Cutover {
+                ledger.accept_backend(&version);
+            }
             ledger.add(version);
             store
                 .save_copy(&bytes, resolved.len(), completed, ledger.encode())

@@ -9,13 +9,14 @@ pub(crate) mod shared;
 use std::{collections::BTreeMap, sync::Arc};
 
 use ashlar_controller_model::{
+    job,
     message::{api_error, format_errors},
-    sharing::{StateName, StateOutputs},
+    request::lane,
+    sharing::{ProducerStatus, StateName, StateOutputs},
     withheld::NamedSecret,
     workspace_ref::{Relocation, WorkspaceRef},
 };
 use ashlar_port::{ClusterAccess, RemoteStateLocation, RemoteStateReader};
-use ashlar_runner::until_stopped;
 use ashlar_state::State;
 use ashlar_store::{
     Recovered,
@@ -27,8 +28,8 @@ use k8s_openapi::api::core::v1::Namespace;
 use kube::{Api, Client};
 use parking_lot::Mutex;
 
-use self::last_known::LastKnown;
-use super::{handle::RunHandle, session::RunSession, stored_plan};
+use self::{last_known::LastKnown, shared::Channel};
+use super::{session::RunSession, stored_plan};
 
 pub(super) struct RemoteStates {
     reader: WorkspaceRef,
@@ -36,8 +37,9 @@ pub(super) struct RemoteStates {
     states: SecretStates,
     /// The operator's client, or that of a Job's storage account.
     client: Client,
-    /// Present in a Job, which waits for the operator's response until the run is stopped.
-    job: Option<Arc<RunHandle>>,
+    /// Present in a Job.
+    job: Option<Channel>,
+    destroys: bool,
     /// Empty unless the run destroys.
     last_known: LastKnown,
     withheld: Mutex<Vec<NamedSecret>>,
@@ -72,7 +74,13 @@ impl RemoteStates {
             has_account: session.settings.service_account.is_some(),
             reader: workspace.clone(),
             client: session.client().clone(),
-            job: is_job.then(|| session.handle.clone()),
+            job: is_job.then(|| Channel {
+                client: session.client().clone(),
+                namespace: workspace.namespace.clone(),
+                secret: job::secret_name(&lane(workspace, session.preview.as_ref())),
+                stop: session.handle.stop.clone(),
+            }),
+            destroys,
             states: SecretStates::OfNamespace(session.tenant_client(), workspace.namespace.clone()),
             last_known,
             withheld: Mutex::default(),
@@ -84,11 +92,19 @@ impl RemoteStates {
     }
 
     async fn read_shared(&self, name: &StateName) -> Result<Option<StateOutputs>, String> {
-        let Some(job) = &self.job else {
-            return shared::read(&self.client, &self.reader.namespace, name).await;
-        };
-        let response = until_stopped(&job.stop, shared::request(&self.client, &self.reader, name)).await;
-        response.ok_or("The run was stopped while it waited for shared outputs.")?
+        match &self.job {
+            Some(job) => job.read(name).await,
+            None => shared::read(&self.client, &self.reader.namespace, name).await,
+        }
+    }
+
+    /// The status of the owner of a state in the reader's namespace. A destroy does not depend on that Workspace.
+    async fn producer(&self, name: &StateName) -> Result<ProducerStatus, String> {
+        match &self.job {
+            _ if self.destroys || name.namespace != self.reader.namespace => Ok(ProducerStatus::default()),
+            Some(job) => job.producer(name).await,
+            None => shared::producer(&self.client, name).await,
+        }
     }
 
     /// Tries the original location first. That checks the Workspace's permission, and a move deletes the original last.
@@ -173,8 +189,18 @@ impl RemoteStateReader for RemoteStates {
                         spec.pullRequests.serviceAccountName to an account that may read it."
                 .to_owned());
         }
+        // In the other order, an apply that ends between the two reads would make the state look outdated.
+        let producer = self.producer(&name).await;
         let found = match self.read(place, workspace).await {
-            Ok(Some(stored)) => StateOutputs::of(&stored, &[])?,
+            Ok(Some(stored)) => {
+                let producer = producer?;
+                if !producer.accepts(&stored) {
+                    return Err(format!(
+                        "The state {suffix:?} is not the one in its Workspace's status. Check that Workspace."
+                    ));
+                }
+                StateOutputs::of(&stored, &producer.withheld)?
+            }
             Ok(None) => return Ok(last_known),
             Err(error) if is_new || *access != ClusterAccess::default() => return Err(error),
             // The owner's consent replaces the permission to read the state's Secrets.

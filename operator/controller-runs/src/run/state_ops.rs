@@ -1,16 +1,20 @@
 //! Runs that change only the stored state and start no provider.
 
-use ashlar_api::Reason;
+use ashlar_api::{Mode, Reason};
 use ashlar_controller_model::{
     result::{Outcome, RunError, RunResult},
     state::entry_count,
+    state_record::{self, StateRecord},
 };
 use ashlar_diag::Diags;
 use ashlar_port::{Intent, Record, RunStore};
 use ashlar_state::{State, outcome_from_state};
-use ashlar_store::{StateOwner, kube::lock_exists};
+use ashlar_store::{
+    StateOwner,
+    kube::{lock_exists, peek},
+};
 
-use super::{lock::LockedState, session::RunSession};
+use super::{kept_files, lock::LockedState, session::RunSession};
 
 /// Records that a user has checked these uncertain changes.
 pub(super) async fn settle(session: &RunSession, addresses: &[String]) -> Result<RunResult, RunError> {
@@ -74,8 +78,14 @@ pub(super) async fn finalize(
         return Ok(Outcome::Finalized);
     }
     let locked = match LockedState::acquire_for(session, "OperationTypeDelete", successor).await {
-        // A user's lock protects the state, which stays. It does not block the deletion of the Workspace.
-        Err(RunError::LockHeld(lock)) if !lock.by_replica => return Ok(Outcome::Finalized),
+        // A user's lock protects the state, which stays. It delays the deletion only if holds would be lost.
+        Err(RunError::LockHeld(lock)) if !lock.by_replica => {
+            if delete_state || !has_unstored_holds(session).await.map_err(failed)? {
+                kept_files::migrate(session).await;
+                return Ok(Outcome::Finalized);
+            }
+            return Err(RunError::LockHeld(lock));
+        }
         locked => locked?,
     };
     if !delete_state {
@@ -86,7 +96,12 @@ pub(super) async fn finalize(
             .clone_from(&session.history.record.dependencies);
         // The record of an earlier release has no origin.
         record.origin = record.origin.or_else(|| session.history.record.origin.clone());
-        record.baseline.add_former_owner(&session.workspace.name);
+        record
+            .baseline
+            .add_former_owner(&session.workspace.namespace, &session.workspace.name);
+        record.released =
+            (!locked.stored.state.lineage.is_empty()).then(|| state_record::version(&locked.stored));
+        kept_files::migrate(session).await;
         locked.store.set_record(record.encode());
         let stored = locked.store.claim().await;
         locked.retain().await.and(stored).map_err(failed)?;
@@ -97,4 +112,14 @@ pub(super) async fn finalize(
         return Err(RunError::Abandoned);
     }
     Ok(Outcome::Finalized)
+}
+
+/// Whether the request has a hold that the state lacks. `PlanOnly` mode stores none.
+async fn has_unstored_holds(session: &RunSession) -> Result<bool, Diags> {
+    let wanted = &session.history.record.holds;
+    if wanted.is_empty() || session.settings.mode == Mode::PlanOnly {
+        return Ok(false);
+    }
+    let stored = StateRecord::read(&peek(session.client(), &session.slot()?).await?).holds;
+    Ok(wanted.iter().any(|hold| !stored.contains(hold)))
 }

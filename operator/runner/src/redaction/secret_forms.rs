@@ -2,6 +2,8 @@
 
 use std::sync::LazyLock;
 
+use ashlar_eval::source_text;
+use ashlar_value::Value;
 use base64::{Engine, prelude::BASE64_STANDARD_NO_PAD};
 use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, percent_decode_str, utf8_percent_encode};
 use regex::Regex;
@@ -39,7 +41,7 @@ const SETTINGS: [&str; 19] = [
 ];
 
 /// The longest secret whose JSON-escaped, percent-encoded and embedded base64 forms are generated. A longer secret,
-/// such as a private key, gets only its plain base64 form. Its lines are redacted individually, which also covers
+/// such as a private key, gets only its plain base64 and HCL forms. Its lines are redacted individually, which also covers
 /// escaped text.
 const MAX_ESCAPED_BYTES: usize = 256;
 const MAX_BASE64_BYTES: usize = 16 << 10;
@@ -147,6 +149,9 @@ fn encodings(text: &str) -> Vec<String> {
     let mut forms = Vec::new();
     if (4..=MAX_BASE64_BYTES).contains(&text.len()) {
         forms.push(BASE64_STANDARD_NO_PAD.encode(text));
+        // Unlike JSON, HCL escapes `${`, `%{` and every unprintable character.
+        let literal = source_text(&Value::string(text));
+        forms.push(literal[1..literal.len() - 1].to_owned());
     }
     if (4..=MAX_ESCAPED_BYTES).contains(&text.len()) {
         forms.extend(escapes(text));
@@ -332,6 +337,17 @@ mod tests {
     #[test]
     fn a_setting_that_looks_generated_is_no_credential_field() {
         assert_eq!(credential_fields(r#"{"size":"Standard_D16s_v5"}"#), [""; 0]);
+    }
+
+    #[test]
+    fn a_password_is_found_in_an_hcl_literal() {
+        let long = format!("{}${{x}}", "a".repeat(MAX_ESCAPED_BYTES));
+        for password in ["pa${ss}word", "pa%{ss}word", "pass\u{200b}word", &long] {
+            let url = format!("postgres://app:{password}@db/app");
+            let (literal, forms) = (source_text(&Value::string(&url)), secret_forms(&url));
+            let is_password = |form: &String| literal.contains(&format!(":{form}@"));
+            assert!(forms.iter().any(is_password), "{literal}");
+        }
     }
 
     #[test]

@@ -46,7 +46,7 @@ pub use names::{MAX_STATE_BYTES, Slot};
 pub use payload::Payload;
 pub use plans::PlanStore;
 pub use presence::Presence;
-pub use read::{owner_of, peek, pull};
+pub use read::{owner_of, peek, peek_replica_record, pull};
 pub use relocate::{
     SpareKeys, StateCopy, delete_leftovers, delete_unused_leases, is_held, move_state, move_state_with_keys,
     owned_states,

@@ -15,29 +15,33 @@ use super::{
     envelope::{self, Binding, Envelope},
     guarded::into_entry,
     key::{OperatorKey, WorkspaceKeys},
-    names::{new_secret, short_hash},
+    names::{Slot, new_secret, short_hash},
     request::{
         OrDiags, StoreError, StoreResult, get_optional, list_names, remove, send, with_retries, write_params,
     },
+    stored_keys::state_metadata,
 };
 
 const STORE_FAILED: &str = "Failed to store the plan";
 const READ_FAILED: &str = "Failed to read plan";
 const KEY: &str = "manifest";
-/// On manifests: the UID of the Workspace.
+/// On manifests: the ID of the store.
 const PLANS_OF: &str = "ashlar.dev/plans-of";
-/// The label on chunks, whose value is the UID of the Workspace. Chunks cannot use `PLANS_OF`, because earlier releases
+/// The label on chunks, whose value is the ID of the store. Chunks cannot use `PLANS_OF`, because earlier releases
 /// treat every Secret with that label as a manifest.
 const CHUNKS_OF: &str = "ashlar.dev/plan-chunks-of";
 
-/// The plans of one workspace.
+/// The plans of one workspace, or the files of one state.
 pub struct PlanStore {
     client: Client,
     api: Api<Secret>,
     keys: WorkspaceKeys,
     namespace: String,
-    owner: OwnerReference,
-    is_owned: bool,
+    /// The UID of the Workspace, or a hash of the state's name.
+    id: String,
+    /// Starts the names of the Secrets.
+    prefix: &'static str,
+    owner: Option<OwnerReference>,
 }
 
 /// The content of a manifest Secret. A stored format.
@@ -61,18 +65,46 @@ impl PlanStore {
             api: Api::namespaced(client.clone(), namespace),
             keys,
             namespace: namespace.to_owned(),
-            owner,
-            is_owned: true,
+            id: owner.uid.clone(),
+            prefix: "ashlar-plan",
+            owner: Some(owner),
         }
+    }
+
+    /// The files that belong to a state, whichever Workspace uses it. `keys` must not depend on a Workspace.
+    pub fn of_state(client: &Client, keys: WorkspaceKeys, slot: &Slot) -> Self {
+        Self {
+            client: client.clone(),
+            api: slot.secrets(client),
+            keys,
+            namespace: slot.namespace().to_owned(),
+            id: short_hash(&[&slot.secret()]),
+            prefix: "ashlar-files",
+            owner: None,
+        }
+    }
+
+    /// Saves entries that are garbage collected with the state's Secret. Fails if that does not exist.
+    pub async fn owned_by_state(self, slot: &Slot) -> Result<Self, Diags> {
+        let metadata = state_metadata(&self.client, slot).await.or_diags(STORE_FAILED)?;
+        let missing = || Diag::error(STORE_FAILED, format!("Secret {} does not exist.", slot.secret()));
+        let owner = OwnerReference {
+            api_version: "v1".to_owned(),
+            kind: "Secret".to_owned(),
+            name: slot.secret(),
+            uid: metadata.and_then(|metadata| metadata.uid).ok_or_else(missing)?,
+            ..OwnerReference::default()
+        };
+        Ok(Self {
+            owner: Some(owner),
+            ..self
+        })
     }
 
     /// Saves plans without an owner reference, so that they remain until they are removed explicitly.
     #[must_use]
     pub fn without_owner(self) -> Self {
-        Self {
-            is_owned: false,
-            ..self
-        }
+        Self { owner: None, ..self }
     }
 
     /// Removes the owner references of a stored plan.
@@ -127,9 +159,9 @@ impl PlanStore {
         let json = serde_json::to_vec(&stored)
             .map_err(|_| StoreError::unusable("the manifest", "JSON encoding failed"))?;
         let object = self.describe(&name);
-        let mut secret = new_secret(&name, self.is_owned.then_some(&self.owner), KEY, json);
+        let mut secret = new_secret(&name, self.owner.as_ref(), KEY, json);
         let labels = secret.metadata.labels.get_or_insert_default();
-        labels.insert(PLANS_OF.to_owned(), self.owner.uid.clone());
+        labels.insert(PLANS_OF.to_owned(), self.id.clone());
         secret.type_ = Some("Opaque".to_owned());
         let params = write_params();
         match with_retries("create", &object, || self.api.create(&params, &secret)).await {
@@ -207,9 +239,9 @@ impl PlanStore {
         Ok(())
     }
 
-    /// The names of the Secrets in which this label has the Workspace's UID.
+    /// The names of the Secrets in which this label has the store's ID.
     async fn names_with_label(&self, label: &str) -> StoreResult<Vec<String>> {
-        let params = ListParams::default().labels(&format!("{label}={}", self.owner.uid));
+        let params = ListParams::default().labels(&format!("{label}={}", self.id));
         list_names(&self.api, &params).await
     }
 
@@ -222,13 +254,13 @@ impl PlanStore {
     fn binding<'a>(&'a self, digest: &'a str) -> Binding<'a> {
         Binding {
             namespace: &self.namespace,
-            uid: &self.owner.uid,
+            uid: &self.id,
             digest,
         }
     }
 
     fn name(&self, digest: &str) -> String {
-        format!("ashlar-plan-{}", short_hash(&[&self.owner.uid, digest]))
+        format!("{}-{}", self.prefix, short_hash(&[&self.id, digest]))
     }
 
     fn describe(&self, name: &str) -> String {
@@ -236,8 +268,7 @@ impl PlanStore {
     }
 
     fn chunks(&self, name: &str) -> Chunks {
-        let owner = self.is_owned.then(|| self.owner.clone());
-        Chunks::new(&self.client, &self.namespace, name.to_owned(), owner)
-            .with_labels(BTreeMap::from([(CHUNKS_OF.to_owned(), self.owner.uid.clone())]))
+        Chunks::new(&self.client, &self.namespace, name.to_owned(), self.owner.clone())
+            .with_labels(BTreeMap::from([(CHUNKS_OF.to_owned(), self.id.clone())]))
     }
 }

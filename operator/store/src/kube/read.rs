@@ -8,7 +8,7 @@ use serde::de::DeserializeOwned;
 use super::{
     guarded::annotation,
     journal,
-    names::{HISTORY, OPERATIONS, OWNER, RECORD, STARTED_PLAN, Slot},
+    names::{HISTORY, OPERATIONS, OWNER, RECORD, REPLICA, STARTED_PLAN, Slot},
     request::{OrDiags, get_metadata, get_optional},
     state,
     stored_keys::{key_reference, state_metadata, with_stored_keys},
@@ -24,6 +24,21 @@ const MAX_READ_ATTEMPTS: u32 = 5;
 pub async fn owner_of(client: &Client, slot: &Slot) -> Result<Option<StateOwner>, Diags> {
     let metadata = state_metadata(client, slot).await.or_diags(READ_FAILED)?;
     Ok(metadata.and_then(|metadata| serde_json::from_str(metadata.annotations?.get(OWNER)?).ok()))
+}
+
+/// Reads the text that `KubeStore::replica_record` would return, without locking.
+pub async fn peek_replica_record(client: &Client, slot: &Slot) -> Result<Option<String>, Diags> {
+    let Some(metadata) = state_metadata(client, slot).await.or_diags(READ_FAILED)? else {
+        return Ok(None);
+    };
+    let slot = with_stored_keys(client, slot, Some(&metadata))
+        .await
+        .or_diags(READ_FAILED)?;
+    let secret = Secret {
+        metadata,
+        ..Secret::default()
+    };
+    Ok(state::decrypt_annotation(&slot, &secret, REPLICA))
 }
 
 /// Reads the state and its journal without locking, so the result may already be outdated.

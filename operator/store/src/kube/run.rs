@@ -274,6 +274,16 @@ impl KubeStore {
         self.save_with(state, covered, &[(RECORD, Some(record))]).await
     }
 
+    /// The record that is stored now.
+    pub async fn stored_record(&self) -> Option<String> {
+        annotation(self.state.lock().await.secret(), RECORD).map(str::to_owned)
+    }
+
+    /// Replaces the stored record, and changes neither the state nor its owner.
+    pub async fn replace_record(&self, record: String) -> Result<(), Diags> {
+        self.set_annotations(&[(RECORD, Some(record))]).await
+    }
+
     /// Records that the Workspace owns the state, if there is one.
     pub async fn claim(&self) -> Result<(), Diags> {
         let annotations = self.ownership();

@@ -1,6 +1,6 @@
 //! Looks for the state of a Workspace that was restored, renamed or recreated without it.
 
-use ashlar_api::HAS_STATE;
+use ashlar_api::{DeletionPolicy, HAS_STATE, Reason};
 use ashlar_controller_model::{
     origin,
     request::{Elsewhere, RunSettings},
@@ -13,6 +13,7 @@ use ashlar_store::kube::{StateEntry, peek};
 use crate::{
     cluster::{
         api_errors::failed_to,
+        events::Notice,
         state_users::{StateUsers, list_states},
     },
     workspace::{context::Context, observe::Observed},
@@ -78,6 +79,19 @@ pub(crate) async fn find(context: &Context, observed: &Observed) -> Result<Optio
         text,
         is_of_provider_objects: true,
     }))
+}
+
+/// The event for a deletion that destroyed nothing, because the Workspace was restored without its state.
+pub(crate) fn deletion_notice(observed: &Observed) -> Option<Notice> {
+    let (observation, status) = (&observed.observation, &observed.status);
+    let lacks_state = observation.is_state_empty() && status.state.is_none() && status.spent_plans.is_empty();
+    let destroys = observation.deletion_policy == DeletionPolicy::Destroy;
+    let message = format!(
+        "Nothing was destroyed despite deletionPolicy Destroy, because the Workspace has no state. Its annotation {HAS_STATE} \
+         shows that it had one, so its resources may still exist."
+    );
+    (destroys && lacks_state && origin::has_own_marker(&observed.workspace))
+        .then(|| Notice::warning(Reason::ResourcesRetained, message))
 }
 
 /// The first state with objects that no Workspace manages any longer.

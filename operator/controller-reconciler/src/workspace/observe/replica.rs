@@ -21,6 +21,7 @@ use kube::ResourceExt;
 use serde_json::json;
 
 use crate::{
+    cluster::events::Notice,
     policy::Problem,
     workspace::observation::{Freshness, Observation, ObservedReplica},
 };
@@ -88,10 +89,19 @@ fn merge_report(
     }
     let location = truncate(&report.location);
     if !location.is_empty() && location != replica.location {
+        // A location that was never written has no outdated state.
+        let former = replica
+            .serial
+            .map(|_| replica.location.clone())
+            .or(replica.former_location.take());
         *replica = ReplicaStatus {
+            former_location: former.filter(|former| *former != location),
             location,
             ..ReplicaStatus::default()
         };
+    }
+    if let Some(former) = &report.former_location {
+        replica.former_location = Some(truncate(former));
     }
     // An outage or an invalid setting does not undo another writer's changes.
     let is_inconclusive =
@@ -181,6 +191,22 @@ pub(crate) fn has_problem(replica: &ReplicaStatus) -> bool {
     !matches!(replica.phase, ReplicaPhase::Current | ReplicaPhase::Pending)
 }
 
+fn describe_move(replica: &ReplicaStatus) -> Option<String> {
+    Some(format!(
+        "The replica has moved from {} to {}. The state at the former location is no longer updated or checked, so point its \
+         readers at the new one.",
+        replica.former_location.as_ref()?,
+        replica.location
+    ))
+}
+
+/// The event for a replica that has just moved.
+pub(crate) fn move_notice(old: &WorkspaceStatus, new: &WorkspaceStatus) -> Option<Notice> {
+    let [before, after] = [old, new].map(|status| describe_move(status.replica.as_ref()?));
+    let message = after.filter(|after| Some(after) != before.as_ref())?;
+    Some(Notice::warning(Reason::ReplicaMoved, message))
+}
+
 /// The reason and message of the `Replicated` condition.
 pub(crate) fn condition(replica: &ReplicaStatus) -> Problem {
     let problem = replica.message.clone();
@@ -188,9 +214,12 @@ pub(crate) fn condition(replica: &ReplicaStatus) -> Problem {
         ReplicaPhase::Current => (
             Reason::Replicated,
             format!(
-                "{} has serial {} of the state.",
+                "{} has serial {} of the state.{}",
                 replica.location,
-                replica.serial.unwrap_or_default()
+                replica.serial.unwrap_or_default(),
+                describe_move(replica)
+                    .map(|text| format!(" {text}"))
+                    .unwrap_or_default()
             ),
         ),
         ReplicaPhase::Pending => (

@@ -7,7 +7,7 @@ use std::{
 
 use ashlar_api::{Mode, SETTLED, Standing, Workspace, WorkspaceStatus};
 use ashlar_controller_model::{
-    request::RunKind,
+    request::Precondition,
     result::{Outcome, RunError},
     run_state::Run,
     state::{
@@ -15,7 +15,7 @@ use ashlar_controller_model::{
         state_status,
     },
     state_conflict::{self, Conflict},
-    state_record::StateRecord,
+    state_record::{self, StateRecord},
     withheld,
 };
 use ashlar_state::OutputState;
@@ -115,6 +115,10 @@ pub(crate) fn merge(
                 .state
                 .as_ref()
                 .is_none_or(|state| state.resource_count == 0);
+        // The state was edited while it had no Workspace.
+        let released = found.record.released.as_ref();
+        let was_edited = status.state.is_none()
+            && released.is_some_and(|version| *version != state_record::version(&stored));
         continuation::merge_state(status, &stored, keys);
         merge_state(status, spec, &read.slot, &stored, now);
         // The status of an earlier release lists no addresses. Only a run adds them, because an older CRD drops them again.
@@ -125,9 +129,10 @@ pub(crate) fn merge(
             (state.addresses, state.omitted_addresses) = managed_addresses(&stored);
         }
         // In a read-only mode, another tool may be managing the state.
-        found.is_edited = state_edits::track(status, &stored, keys)
-            && !run.is_some_and(may_have_changed_objects)
-            && (spec.mode.changes_infrastructure() || !found.state.foreign);
+        let is_tracked = spec.mode.changes_infrastructure() || !found.state.foreign || released.is_some();
+        let is_edited = state_edits::track(status, &stored, keys)
+            && !run.is_some_and(|run| may_have_changed_objects(run, &stored));
+        found.is_edited = was_edited || (is_edited && is_tracked);
         found.is_adopting = spec.mode != Mode::PlanOnly
             && found.state.has_managed_resources
             && if found.state.foreign {
@@ -195,10 +200,14 @@ fn observe_state(stored: &Recovered, workspace: &Workspace, status: &WorkspaceSt
 }
 
 /// Whether the run may have changed addresses or IDs. Even an empty plan can, because it saves its refresh.
-fn may_have_changed_objects(run: &Run) -> bool {
+fn may_have_changed_objects(run: &Run, stored: &Recovered) -> bool {
     match run.result().map(|result| &result.outcome) {
         None | Some(Err(RunError::LockHeld(_) | RunError::Abandoned)) => false,
         Some(Ok(Outcome::Planned { plan, .. })) => plan.standing != Standing::Pending,
-        Some(_) => matches!(run.info.kind, RunKind::Apply(_)),
+        // An apply can fail or be stopped before it begins.
+        Some(_) => matches!(
+            &run.info.precondition,
+            Some(Precondition::Approved { digest, .. }) if stored.begun.as_ref() == Some(digest)
+        ),
     }
 }

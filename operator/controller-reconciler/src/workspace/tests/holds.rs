@@ -149,3 +149,78 @@ async fn a_rejection_overrides_an_earlier_approval_of_another_plan() {
     fixture.finish_apply(2).await;
     assert_eq!(fixture.ready(), "True/Applied");
 }
+
+/// Completes a pending plan with these contents.
+async fn finish_plan_from(fixture: &Fixture, digest: &str, contents: PlanContents) {
+    assert!(fixture.lock().await);
+    let plan = PlanStatus {
+        basis: fixture.basis(),
+        ..plan(digest, Standing::Pending)
+    };
+    let outcome = Outcome::Planned {
+        plan: Box::new(plan),
+        outputs: None,
+        providers: Vec::new(),
+        remainder_of: None,
+        contents: Some(PlanContents {
+            is_exhaustive: true,
+            is_managing: true,
+            ..contents
+        }),
+    };
+    fixture.finish(Ok(outcome)).await;
+}
+
+#[tokio::test]
+async fn a_deletion_after_a_lost_file_is_held_unless_safeguards_are_disabled() {
+    let fixture = replanning("create a.b").await;
+    let contents = PlanContents {
+        changes: parse("create local_file.f, create a.b, delete a.b"),
+        lost_files: parse("delete a.b"),
+        ..PlanContents::default()
+    };
+    finish_plan_from(&fixture, OTHER, contents).await;
+    assert_contains(fixture.held().await, "not kept, so the plan would delete a.b.");
+    fixture.edit(json!({"approval": {"safeguards": "Disabled"}}));
+    assert!(fixture.starts_apply().await);
+}
+
+#[tokio::test]
+async fn the_hold_of_another_writer_ends_only_on_evidence() {
+    for (later, is_held) in [(None, true), (Some(true), true), (Some(false), false)] {
+        let fixture = Fixture::applied().await;
+        let approval = json!({"policy": "Auto", "safeguards": "Disabled"});
+        fixture.edit(json!({"approval": approval, "state": {"backend": {}}}));
+        for (digest, is_backend_changed) in [(OTHER, Some(true)), ("sha256:cc", later)] {
+            fixture.edit(json!({"variables": [{"name": "round", "value": digest}]}));
+            fixture.reconcile().await;
+            let contents = PlanContents {
+                changes: parse(&format!("update a.{}", &digest[7..])),
+                is_backend_changed,
+                ..PlanContents::default()
+            };
+            finish_plan_from(&fixture, digest, contents).await;
+        }
+        assert_eq!(fixture.starts_apply().await, !is_held, "{later:?}");
+        fixture.edit(json!({"state": null}));
+        assert!(fixture.starts_apply().await);
+    }
+}
+
+#[tokio::test]
+async fn an_edit_is_held_although_the_queued_apply_was_stopped() {
+    let fixture = Fixture::applied().await;
+    fixture.edit(json!({"approval": {"policy": "Auto"}, "variables": [{"name": "size", "value": 2}]}));
+    fixture.reconcile().await;
+    fixture.finish_plan(OTHER, Standing::Pending).await;
+    assert!(fixture.starts_apply().await);
+    let edited = Basis {
+        serial: fixture.basis().serial + 1,
+        ..fixture.basis()
+    };
+    fixture.api.put_state(STATE, &edited, 2);
+    fixture
+        .finish(Err(RunError::Cancelled("Stopped.".to_owned())))
+        .await;
+    assert_eq!(fixture.status().holds[0].reason, "StateEdited");
+}

@@ -16,7 +16,7 @@ use crate::run::{elsewhere::source::CLUSTER_ARGUMENTS, session::RunSession};
 pub(super) struct SecretBackend {
     slot: Slot,
     /// Whether the backend names the Workspace's own state.
-    is_own: bool,
+    pub(super) is_own: bool,
     workspace_name: String,
     secret_client: Client,
     lease_client: Client,

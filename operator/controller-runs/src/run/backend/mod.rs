@@ -122,6 +122,11 @@ impl ExternalState {
         &self.location
     }
 
+    /// Whether this is the Workspace's own state Secret.
+    pub(super) fn is_own_state(&self) -> bool {
+        matches!(&self.target, Target::Secret(backend) if backend.is_own)
+    }
+
     /// Returns `None` if the state does not exist.
     pub(super) async fn read(&self) -> Result<Option<ExternalObject>, BackendError> {
         let unversioned = |bytes| ExternalObject { bytes, version: None };

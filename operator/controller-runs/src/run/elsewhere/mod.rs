@@ -8,21 +8,19 @@ use ashlar_api::Reason;
 use ashlar_config::backend_type;
 use ashlar_controller_model::{
     bundle::{Bundle, engine_dialect},
-    request::{Configuration, Inputs, PlanParams, RunSettings},
+    request::{Configuration, Inputs, RunSettings},
     result::RunError,
     state::{has_managed_resources, is_absent},
 };
-use ashlar_plan::{Action, Change, Plan};
+use ashlar_plan::{Action, Change, Mode, Plan};
 use ashlar_runner::with_evaluation_limits;
-use ashlar_state::same_content;
 use ashlar_store::{Recovered, kube::Slot};
 
 use self::source::in_source;
 use super::{
-    backend::ExternalState,
     session::{RunSession, require_inputs},
     stored_plan,
-    transfer::access::{Access, CHECK_TIMEOUT, bounded},
+    transfer::access::Access,
 };
 
 /// A sign of another state.
@@ -34,8 +32,6 @@ pub enum Evidence {
     Source,
     /// Any state in the backend or the replica. `spec.state.ignoreExternal` does not disable this check.
     Occupied,
-    /// A later version of the Workspace's own state in the backend, which Terraform has written since the cut-over.
-    Superseded,
 }
 
 /// What a Workspace has of its own.
@@ -54,7 +50,6 @@ impl Evidence {
             Self::Cluster => may_duplicate && !has_applied,
             Self::Source => may_duplicate,
             Self::Occupied => settings.requires_vacancy() && own == OwnState::Absent,
-            Self::Superseded => settings.backend.is_some() && own != OwnState::Absent && !has_applied,
         }
     }
 
@@ -68,7 +63,7 @@ impl Evidence {
     }
 }
 
-/// Fails if the plan creates resources despite evidence in the cluster or the source.
+/// Fails if the plan creates resources, or destroys or observes an absent state, despite evidence in the cluster or the source.
 pub(super) async fn check_plan(
     session: &RunSession,
     slot: &Slot,
@@ -78,20 +73,22 @@ pub(super) async fn check_plan(
 ) -> Result<(), RunError> {
     let is_created = |change: &&Change| change.action == Action::Create;
     let created = || plan.changes.iter().filter(is_created);
-    if created().next().is_none() || !Evidence::Source.counts_in(session, stored) {
+    let is_vacuous = plan.options.mode != Mode::Normal && plan.options.invoke.is_empty() && is_absent(stored);
+    if (created().next().is_none() && !is_vacuous) || !Evidence::Source.counts_in(session, stored) {
         return Ok(());
     }
     let dialect = engine_dialect(session.settings.dialect);
     let search = |bundle: &Bundle| with_evaluation_limits(|| in_source(bundle, dialect, slot));
     let evidence = match session.history.applied_plan() {
         None => {
-            let uses_provider = created().any(|change| !change.provider.provider.is_builtin());
+            let uses_provider = is_vacuous || created().any(|change| !change.provider.provider.is_builtin());
             let in_cluster = session.history.elsewhere.as_ref();
             let in_cluster = in_cluster.filter(|found| uses_provider || !found.is_of_provider_objects);
             in_cluster
                 .map(|found| found.text.clone())
                 .or_else(|| search(bundle))
         }
+        Some(_) if is_vacuous => None,
         // A Workspace that has destroyed its resources can create them again. Only evidence added since then counts.
         Some(digest) => {
             let stored = stored_plan::load(session, digest).await.ok().flatten();
@@ -99,8 +96,9 @@ pub(super) async fn check_plan(
         }
     };
     let Some(evidence) = evidence else { return Ok(()) };
+    let risk = if is_vacuous { "overlooked" } else { "created again" };
     let mut message = format!(
-        "Nothing is applied, because existing resources could be created again: this Workspace's state is empty, \
+        "Nothing is applied, because existing resources could be {risk}: this Workspace's state is empty, \
          but {evidence}. If no resources exist yet, set spec.state.ignoreExternal to true instead."
     );
     let backend = backend_type(&bundle.root_files(dialect), dialect);
@@ -167,46 +165,6 @@ async fn find_occupied(session: &RunSession, access: &Access<'_>) -> Result<Opti
     Ok(is_occupied.then(|| format!("its backend {location} has one. To take it over, run `{cutover}`.")))
 }
 
-/// Fails if the backend has a later version of the state. An unreadable backend is ignored, because it may have been retired.
-pub(super) async fn check_superseded(
-    session: &RunSession,
-    own: &Recovered,
-    params: &PlanParams,
-) -> Result<(), RunError> {
-    if params.scope.deleting || !Evidence::Superseded.counts_in(session, own) {
-        return Ok(());
-    }
-    let inputs = require_inputs(&params.inputs, Reason::PlanFailed)?;
-    let access = Access::open(session, &params.configuration, inputs).await?;
-    let Ok(backend) = access.backend() else {
-        return Ok(());
-    };
-    let location = backend.location();
-    // A replica at this location has its own check, which also finds locks and other lineages.
-    let has_replica = session.settings.replica.is_some() && !session.history.is_read_only;
-    let is_same_location = |replica: ExternalState| replica.location() == location;
-    if has_replica && access.replica().is_ok_and(is_same_location) {
-        return Ok(());
-    }
-    let object = bounded(&session.handle.stop, CHECK_TIMEOUT, location, backend.read()).await;
-    let later = object
-        .ok()
-        .flatten()
-        .and_then(|object| ashlar_state::read(&object.bytes).ok())
-        .filter(|found| found.lineage == own.state.lineage && found.serial >= own.state.serial)
-        .filter(|found| !same_content(found, &own.state));
-    let Some(later) = later else { return Ok(()) };
-    let message = format!(
-        "Nothing is planned, because {location} has changes (serial {}) that the state Secret (serial {}) lacks. Stop \
-         applying with Terraform. Then set spec.state.replica to {{}} and run `{}`, or copy the state with \
-         `ashlar state push`. To discard those changes instead, remove spec.state.backend.",
-        later.serial,
-        own.state.serial,
-        session.workspace.command("recover", &[])
-    );
-    Err(RunError::failed(Reason::BackendFailed, message))
-}
-
 #[cfg(test)]
 mod tests {
     use super::{Evidence::*, OwnState::*, *};
@@ -216,13 +174,17 @@ mod tests {
         let mut spec = serde_json::json!({"source": {"inline": {"files": {}}}, "state": {"backend": {}}});
         let counted = |spec: &serde_json::Value, own, has_applied| {
             let settings = RunSettings::of(&serde_json::from_value(spec.clone()).unwrap());
-            [Cluster, Source, Superseded].map(|evidence| evidence.counts(&settings, own, has_applied))
+            [Cluster, Source].map(|evidence| evidence.counts(&settings, own, has_applied))
         };
-        assert_eq!(counted(&spec, Absent, false), [true, true, false]);
-        assert_eq!(counted(&spec, WithoutResources, false), [true, true, true]);
-        assert_eq!(counted(&spec, WithoutResources, true), [false, true, false]);
-        assert_eq!(counted(&spec, WithResources, false), [false, false, true]);
+        assert_eq!(counted(&spec, Absent, false), [true, true]);
+        assert_eq!(counted(&spec, WithoutResources, false), [true, true]);
+        assert_eq!(counted(&spec, WithoutResources, true), [false, true]);
+        assert_eq!(counted(&spec, WithResources, false), [false, false]);
+        for (mode, expected) in [("PlanOnly", false), ("Observe", true), ("Destroy", true)] {
+            spec["mode"] = mode.into();
+            assert_eq!(counted(&spec, Absent, false), [expected; 2], "{mode}");
+        }
         spec["state"]["ignoreExternal"] = true.into();
-        assert_eq!(counted(&spec, WithoutResources, false), [false, false, true]);
+        assert_eq!(counted(&spec, WithoutResources, false), [false, false]);
     }
 }

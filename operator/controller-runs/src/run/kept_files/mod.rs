@@ -1,10 +1,11 @@
 //! Keeps the files that an apply writes, so that a resource such as `local_file` finds them in later runs.
 //!
-//! The plan store holds them as one encrypted entry. A plan restores them, and stores them with the files that it writes itself,
+//! They are one encrypted entry, which belongs to the state. A plan restores them, and stores them with the files that it writes itself,
 //! so its digest covers them and its apply receives exactly those. Configuration and variables come only from the bundle.
 
 mod capture;
 mod paths;
+mod storage;
 
 use std::collections::BTreeSet;
 
@@ -12,18 +13,22 @@ use ashlar_addr::Mode;
 use ashlar_api::Reason;
 use ashlar_controller_model::{
     bundle::Bundle,
-    kept_files::entry_name,
     message::{Redactor, format_errors},
     path::parents,
     result::RunError,
+    state_record::StateRecord,
 };
 use ashlar_diag::{Diag, Diags};
 use ashlar_runner::{ApplyOutcome, Persistence};
 use ashlar_state::State;
-use serde::{Deserialize, Serialize};
+use ashlar_store::{Recovered, kube::KubeStore};
 
 pub(super) use self::capture::AppliedDirectory;
-use self::paths::{SourcePaths, named_in};
+pub(super) use self::storage::migrate;
+use self::{
+    paths::{SourcePaths, named_in},
+    storage::KeptFiles,
+};
 use super::{
     session::RunSession,
     workdir::{Changes, Snapshot},
@@ -33,37 +38,74 @@ const NOT_KEPT: &str = "Some files that an apply wrote were not kept";
 /// Divides the limit for the files of a plan. Kept files are also stored with the pending plan and the last applied ones.
 const LIMIT_DIVISOR: u64 = 4;
 
-/// A stored format.
-#[derive(Default, PartialEq, Serialize, Deserialize)]
-pub(super) struct KeptFiles {
-    pub(super) files: Changes,
-    /// Why the last apply could not keep all of its files.
-    warnings: Vec<String>,
+/// How the files of a plan compare with those that earlier applies wrote.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(super) enum Completeness {
+    #[default]
+    Complete,
+    /// Some files could not be kept.
+    Partial,
+    /// The stored files are not those that the last apply was to keep.
+    Lost,
 }
 
-impl KeptFiles {
-    pub(super) fn warnings(&self) -> impl Iterator<Item = Diag> {
-        self.warnings.iter().map(|text| Diag::warning(NOT_KEPT, text))
-    }
+#[derive(Default)]
+pub(super) struct Restored {
+    pub(super) files: Changes,
+    pub(super) warnings: Vec<Diag>,
+    pub(super) completeness: Completeness,
+}
+
+fn warnings(kept: &KeptFiles) -> Vec<Diag> {
+    kept.warnings
+        .iter()
+        .map(|text| Diag::warning(NOT_KEPT, text))
+        .collect()
+}
+
+/// The value of `Baseline::files`.
+fn fingerprint(session: &RunSession, files: &Changes) -> Option<String> {
+    let keys = session
+        .settings
+        .file_keys
+        .as_ref()
+        .filter(|_| !files.is_empty())?;
+    Some(format!("{:.16}", keys.keyed_hash(&files.fingerprint())))
 }
 
 /// The files to add to `source` for a plan, with their directories.
 pub(super) async fn restore(
     session: &RunSession,
-    state: &State,
+    stored: &Recovered,
     bundle: &Bundle,
     source: &Snapshot,
-) -> Result<KeptFiles, RunError> {
+) -> Result<Restored, RunError> {
+    let state = &stored.state;
     if !has_resources(state) {
-        return Ok(KeptFiles::default());
+        return Ok(Restored::default());
     }
-    let mut kept = load(session).await.map_err(|diags| {
+    if session.preview.is_none() {
+        migrate(session).await;
+    }
+    let mut kept = storage::load(session).await.map_err(|diags| {
         let message = format!(
             "Failed to load the files of earlier applies. {}",
             format_errors(&diags)
         );
         RunError::failed(Reason::PlanFailed, message)
     })?;
+    let expected = StateRecord::read(stored).baseline.files;
+    let completeness = if expected.is_some() && expected != fingerprint(session, &kept.files) {
+        Completeness::Lost
+    } else if kept.warnings.is_empty() {
+        Completeness::Complete
+    } else {
+        Completeness::Partial
+    };
+    if completeness == Completeness::Lost && kept.warnings.is_empty() {
+        kept.warnings
+            .push("Their stored copy is missing or outdated. The next apply replaces it.".to_owned());
+    }
     let (paths, mut named) = (SourcePaths::of(bundle), None::<BTreeSet<String>>);
     // A resource that was removed from the configuration no longer selects its path, but still has to delete its file.
     kept.files.retain(|path| {
@@ -74,13 +116,17 @@ pub(super) async fn restore(
         !paths.is_lock_file(path)
             && (paths.is_free(path) || names.any(|name| named.get_or_insert_with(list).contains(name)))
     });
-    kept.files = source.additions(kept.files);
-    Ok(kept)
+    Ok(Restored {
+        warnings: warnings(&kept),
+        files: source.additions(kept.files),
+        completeness,
+    })
 }
 
 /// Stores the files of an apply, whether or not it succeeded. Problems become warnings of the apply.
 pub(super) async fn keep(
     session: &RunSession,
+    store: &KubeStore,
     directory: AppliedDirectory<'_>,
     redactor: &Redactor,
     outcome: &mut ApplyOutcome,
@@ -99,50 +145,27 @@ pub(super) async fn keep(
         let warnings = warnings.iter().map(|text| redactor.redact(text)).collect();
         kept = KeptFiles { files, warnings };
     }
-    outcome.diags.extend(kept.warnings());
-    if let Err(diags) = save(session, &kept).await {
+    outcome.diags.extend(warnings(&kept));
+    // Each is attempted even if the other fails, so that the next plan notices either failure.
+    let recorded = record(store, fingerprint(session, &kept.files)).await;
+    if let Err(diags) = storage::save(session, &kept).await.and(recorded) {
         let error = format_errors(&diags);
         tracing::warn!(error, "failed to store the files that the apply wrote");
         outcome.diags.push(Diag::warning(NOT_KEPT, error));
     }
 }
 
+async fn record(store: &KubeStore, fingerprint: Option<String>) -> Result<(), Diags> {
+    let mut record = StateRecord::parse(store.stored_record().await.as_deref());
+    if record.baseline.files == fingerprint {
+        return Ok(());
+    }
+    record.baseline.files = fingerprint;
+    store.replace_record(record.encode()).await
+}
+
 fn has_resources(state: &State) -> bool {
     state
         .objects()
         .any(|(address, ..)| address.resource.resource.mode == Mode::Managed)
-}
-
-async fn load(session: &RunSession) -> Result<KeptFiles, Diags> {
-    let name = entry_name(&session.env.keys);
-    let bytes = match session.plans(session.cached_client()).load(&name).await {
-        Ok(None) if session.workspace.relocation.is_some() => {
-            let original = session.plans_in(session.client(), &session.workspace.namespace);
-            match original.load_if_intact(&name).await? {
-                None => return Ok(KeptFiles::default()),
-                bytes => bytes,
-            }
-        }
-        Ok(None) => return Ok(KeptFiles::default()),
-        Ok(bytes) => bytes,
-        Err(_) => session.plans(session.client()).load_if_intact(&name).await?,
-    };
-    let decoded = bytes.and_then(|bytes| rmp_serde::from_slice(&bytes).ok());
-    Ok(decoded.unwrap_or_else(|| KeptFiles {
-        files: Changes::default(),
-        warnings: vec!["Their stored copy is damaged. The next apply replaces it.".to_owned()],
-    }))
-}
-
-async fn save(session: &RunSession, kept: &KeptFiles) -> Result<(), Diags> {
-    if load(session).await.is_ok_and(|stored| stored == *kept) {
-        return Ok(());
-    }
-    let (store, name) = (session.plans(session.client()), entry_name(&session.env.keys));
-    if *kept == KeptFiles::default() {
-        return store.remove(&name).await;
-    }
-    let bytes = rmp_serde::to_vec_named(kept)
-        .map_err(|error| Diag::error("Failed to encode the files", format!("{error}.")))?;
-    store.save(&name, &bytes).await
 }

@@ -270,7 +270,7 @@ fn is_requested(plan: &Plan, change: &Change) -> bool {
 }
 
 /// The data sources whose results differ from the stored ones. A new data source is not among them.
-fn changed_data_sources(plan: &Plan) -> BTreeSet<ConfigResource> {
+pub(super) fn changed_data_sources(plan: &Plan) -> BTreeSet<ConfigResource> {
     let result = |state: &State, address: &ResourceInstance| {
         serde_json::from_slice::<serde_json::Value>(&state.current(address)?.attributes).ok()
     };

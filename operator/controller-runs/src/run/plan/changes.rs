@@ -14,18 +14,23 @@ use ashlar_state::State;
 use super::moves;
 use crate::run::session::RunSession;
 
-/// `lost_objects` are the addresses of the objects that a provider with changed inputs did not find.
-pub(super) fn contents(
-    session: &RunSession,
-    plan: &Plan,
-    stored: &State,
-    lost_objects: &BTreeSet<String>,
-) -> PlanContents {
+/// The addresses whose changes may not be intended.
+pub(super) struct Losses {
+    /// The missing objects that may be in another account.
+    pub(super) objects: BTreeSet<String>,
+    /// The deletions that may result from a lost file.
+    pub(super) deletions: BTreeSet<String>,
+}
+
+pub(super) fn contents(session: &RunSession, plan: &Plan, stored: &State, losses: &Losses) -> PlanContents {
     let changes = match plan.wants_approval() {
         true => of_plan(plan, stored),
         false => ChangeSet::new(),
     };
-    let mut lost = change_set::intersection(&changes, &change_set::product(&[CREATE, FORGET], lost_objects));
+    let planned = |actions: &[&str], addresses: &BTreeSet<String>| {
+        change_set::intersection(&changes, &change_set::product(actions, addresses))
+    };
+    let mut lost = planned(&[CREATE, FORGET], &losses.objects);
     // Once an object is removed from the state, the next plan creates it.
     if let Some(forgotten) = lost.get(FORGET).cloned() {
         change_set::extend(&mut lost, &change_set::product(&[CREATE], &forgotten));
@@ -36,6 +41,8 @@ pub(super) fn contents(
         changes: change_set::bounded(&changes, MAX_BYTES),
         lost_objects: change_set::bounded(&lost, MAX_BYTES),
         dropped_objects: dropped_objects(&session.history.record.holds, stored),
+        lost_files: change_set::bounded(&planned(&[DELETE], &losses.deletions), MAX_BYTES),
+        is_backend_changed: None,
         moves: bounded(moves),
         is_exhaustive: plan.options.refresh && plan.options.invoke.is_empty() && plan.is_complete(),
         is_fallback: false,

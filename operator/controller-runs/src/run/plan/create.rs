@@ -30,7 +30,7 @@ use crate::run::{
     elsewhere,
     fetch::variable_files,
     hooks::{Preserved, RunHooks},
-    kept_files,
+    kept_files::{self, Completeness},
     output_guard::{Exposure, providers},
     remote_states::RemoteStates,
     session::{RunSession, require_inputs},
@@ -62,6 +62,7 @@ pub(super) struct Created {
     pub(super) written: Changes,
     /// The entries of `written` that come from earlier applies.
     pub(super) restored: BTreeSet<String>,
+    pub(super) completeness: Completeness,
     pub(super) preserved: Preserved,
     /// A hash of the inputs of each provider configuration.
     pub(super) provider_inputs: BTreeMap<String, String>,
@@ -97,7 +98,7 @@ pub(super) async fn create(
     options.refresh &= !variant.is_hypothetical;
     let bundle = prepared.bundle;
     let source_files = Snapshot::of(&bundle);
-    let kept = kept_files::restore(session, &stored.state, &bundle, &source_files).await?;
+    let kept = kept_files::restore(session, stored, &bundle, &source_files).await?;
     let initial_files = source_files.with(kept.files.clone());
     let workdir_name = session.workdir_name(&bundle, &stored.state);
     let workdir = session.workdir(&workdir_name, &initial_files, Reason::PlanFailed)?;
@@ -153,7 +154,7 @@ pub(super) async fn create(
         .with_unknown_time(variant.is_hypothetical);
     let outcome = plan_with(&settings, request, progress(session, is_reported), extensions).await;
     let (schemas, sources, mut diags) = (outcome.schemas, outcome.sources, outcome.diags);
-    diags.extend(kept.warnings());
+    diags.extend(kept.warnings);
     let diags = with_advice(diags, session, stored, &bundle);
     let redactor = inputs.redactor.with_engine(outcome.redact);
     if is_reported {
@@ -175,19 +176,21 @@ pub(super) async fn create(
         let changes = workdir.changes(&initial_files, session.env.shared.plan_files_limit);
         written = changes.map_err(|error| storage_failure(&error, &redactor, &sources))?;
     }
-    let of_providers = providers::storable(&hooks.provider_arguments(), &schemas);
+    let (path, arguments) = (workdir.path(), hooks.provider_arguments());
+    let of_providers = providers::storable(&arguments, &schemas);
     let unmarked = [inputs.withheld.clone(), remote_states.withheld(), of_providers].concat();
     let tree = prepared.tree.as_ref().filter(|_| is_reported);
     Ok(Created {
         is_from_last_applied: prepared.is_from_last_applied,
         exposure: tree.map(|tree| Exposure::of_plan(&plan, tree, &schemas, unmarked)),
-        provider_inputs: provider_inputs::hashes(session, inputs, &plan, &bundle, hooks.provider_arguments()),
-        provider_arguments: hooks.provider_arguments(),
+        provider_inputs: provider_inputs::hashes(session, inputs, &plan, &bundle, path, arguments.clone()),
+        provider_arguments: arguments,
         plan,
         encoded,
         bundle,
         restored: kept.files.untouched_by(&written),
         written: kept.files.then(written),
+        completeness: kept.completeness,
         preserved: variant.preserved,
         tree: prepared.tree,
         tree_sources: prepared.tree_sources,

@@ -3,12 +3,16 @@
 //! Without drift, this runs the engine once. With drift, a hypothetical plan separates its effects from those of the
 //! configuration. A drift correction that would revert ignored attributes is planned once more without them.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 use ashlar_addr::ConfigResource;
 use ashlar_api::{ChangeCause, ChangeSet, DriftStatus, Reason};
 use ashlar_controller_model::{
-    baseline::Baseline, change_set, moves::follow_drift, request::PlanParams, result::RunError,
+    baseline::{Baseline, limits},
+    change_set,
+    moves::follow_drift,
+    request::PlanParams,
+    result::RunError,
     state_record::StateRecord,
 };
 use ashlar_diag::Diag;
@@ -17,15 +21,17 @@ use ashlar_store::{Recovered, kube::Slot};
 
 use super::{
     cause::{DriftScope, Evidence},
+    changes::Losses,
     create::{Created, Variant, create},
     drift::ClassifiedDrift,
     known_drift::DriftMemory,
-    moves,
+    lost_files, lost_objects, moves,
     protection::protected_resource,
-    provider_inputs::{lost_objects, verified},
+    provider_inputs::Comparison,
 };
 use crate::run::{
     hooks::Preserved,
+    kept_files::Completeness,
     output_guard::{OutputGuard, providers},
     session::{RunSession, require_inputs},
 };
@@ -37,8 +43,7 @@ pub(super) struct Explained {
     pub(super) drift: Option<DriftStatus>,
     /// Names the ignored drift that the plan reverts.
     pub(super) warning: Option<Diag>,
-    /// The addresses of the objects that a provider with changed inputs did not find.
-    pub(super) lost_objects: BTreeSet<String>,
+    pub(super) losses: Losses,
     /// What to store with the state if the plan is applied, or has no changes.
     pub(super) baseline: Baseline,
 }
@@ -50,7 +55,10 @@ pub(super) async fn explain(
     params: &PlanParams,
 ) -> Result<Explained, RunError> {
     let rules = &session.settings.ignored_drift;
-    let earlier = StateRecord::read(stored).baseline;
+    let (mut earlier, workspace) = (StateRecord::read(stored).baseline, &session.workspace);
+    if let Some(owner) = session.former_owner(stored) {
+        earlier.add_former_owner(&workspace.namespace, owner);
+    }
     let always = Preserved::always(rules);
     let plan_with = |also_preserved: &[Drifted], is_hypothetical| {
         let variant = Variant {
@@ -68,6 +76,7 @@ pub(super) async fn explain(
     follow_drift(&mut known, &moves::of_plan(plan));
     let memory = DriftMemory {
         known: &known,
+        forgotten: earlier.forgotten_drift.as_deref(),
         key: session.env.keys.hash_key(),
     };
     let scope = DriftScope::new(plan, schemas, memory.reverted_by(plan, schemas));
@@ -90,33 +99,43 @@ pub(super) async fn explain(
         .reverted
         .iter()
         .filter(|drifted| !causes.configured.contains(&drifted.address));
+    let inputs = Comparison {
+        current: &created.provider_inputs,
+        earlier: &earlier.providers,
+        limits: (!created.refreshes_all).then(|| limits(&session.settings.plan)),
+    };
     let mut baseline = Baseline {
         drift: memory.after(plan, schemas, unconfigured, &always.rules),
-        providers: verified(plan, &created.provider_inputs, &earlier.providers),
-        protected: match &created.tree {
-            Some(tree) if !created.is_from_last_applied => protected_resource(tree, resources(plan)),
-            _ => earlier.protected.clone(),
-        },
-        is_from_flux: match plan.is_complete() && plan.options.mode == Mode::Normal {
-            true => Some(session.history.is_from_flux),
-            false => earlier.is_from_flux,
-        },
-        ..earlier.clone()
+        providers: inputs.verified(&lost_objects::providers_with_objects(plan)),
+        ..next_baseline(session, &created, &earlier)
     };
-    if let Some(owner) = session.former_owner(stored) {
-        baseline.add_former_owner(owner);
+    let dropped_drift = baseline.limit_drift();
+    let remembers_all = dropped_drift.is_none();
+    if plan.options.mode == Mode::RefreshOnly {
+        baseline.forget_drift(dropped_drift);
     }
-    let remembers_all = baseline.limit_drift();
-    let lost_objects = lost_objects(plan, &created.provider_inputs, &earlier.providers);
+    // Every value that contains the path of the working directory changes with it.
+    let has_moved = earlier.has_other_directory(&workspace.namespace, &workspace.name)
+        && created.bundle.may_use_absolute_paths();
+    let files = if has_moved {
+        Completeness::Lost
+    } else {
+        created.completeness
+    };
+    let losses = Losses {
+        objects: lost_objects::find(plan, &inputs, &stored.uncertain),
+        deletions: lost_files::deletions(plan, &scope.reverted, files),
+    };
 
     let is_correction = causes.is_correction && plan.options.mode == Mode::Normal;
-    if is_correction && !drift.ignored.is_empty() {
+    // Forgotten drift may be a user's edit, which must not be dropped.
+    if is_correction && !drift.ignored.is_empty() && earlier.forgotten_drift.is_none() {
         if drift.reported.is_empty() && plan.is_explained_by(&scope.reverted, schemas) {
             discard_changes(&mut created.plan);
             drift.ignored.clear();
             causes.of_changes.clear();
             // Keep the earlier hashes, because the new provider inputs may select the wrong account.
-            if !lost_objects.is_empty() {
+            if !losses.objects.is_empty() {
                 baseline.providers.clone_from(&earlier.providers);
             }
         } else if remembers_all {
@@ -142,15 +161,43 @@ pub(super) async fn explain(
         };
         baseline.set_withheld(guard.withheld(created.plan.state_to_save().as_ref().unwrap_or(&stored.state)));
     }
+    if has_moved && !losses.deletions.is_empty() {
+        created.diags.push(Diag::warning(
+            "The working directory has moved",
+            "The state comes from a Workspace with another name, so path.cwd and abspath have new values. Until a plan without \
+             targets or exclusions is applied or empty, the resulting deletions need approval.",
+        ));
+    }
     let reverts = created.plan.options.mode == Mode::Normal;
     Ok(Explained {
         drift: drift.status(&causes, reverts, rules),
         warning: drift.warning().filter(|_| reverts),
         causes: causes.of_changes,
         created,
-        lost_objects,
+        losses,
         baseline,
     })
+}
+
+/// The earlier baseline, with what the plan shows about the configuration, the source and the working directory.
+fn next_baseline(session: &RunSession, created: &Created, earlier: &Baseline) -> Baseline {
+    let (plan, mut baseline) = (&created.plan, earlier.clone());
+    if let Some(tree) = created.tree.as_ref().filter(|_| !created.is_from_last_applied) {
+        baseline.protected = protected_resource(tree, resources(plan));
+    }
+    let is_from_flux = session.history.is_from_flux;
+    if plan.options.mode == Mode::Normal && (!is_from_flux || plan.deferred.is_empty()) {
+        let is_limited = !plan.options.selection.is_whole();
+        baseline.set_source(is_from_flux, is_limited.then(|| limits(&session.settings.plan)));
+    }
+    if plan.is_complete() && plan.options.mode != Mode::RefreshOnly {
+        (baseline.former_directory, baseline.forgotten_drift) = (None, None);
+        // The files that were lost have no effect.
+        baseline
+            .files
+            .take_if(|_| created.completeness == Completeness::Lost && !plan.wants_approval());
+    }
+    baseline
 }
 
 /// The resources in the prior state and in the changes of a plan.

@@ -20,6 +20,8 @@ const WHOLE_OBJECT: &str = "";
 
 pub(super) struct DriftMemory<'a> {
     pub(super) known: &'a KnownDrift,
+    /// Any address from this one on may have drift that `known` lacks.
+    pub(super) forgotten: Option<&'a str>,
     /// The Workspace's hash key.
     pub(super) key: &'a [u8],
 }
@@ -27,19 +29,29 @@ pub(super) struct DriftMemory<'a> {
 impl DriftMemory<'_> {
     /// The known drift that the plan reverts.
     pub(super) fn reverted_by(&self, plan: &Plan, schemas: &Schemas) -> Vec<Drifted> {
-        if self.known.is_empty() || plan.options.mode != Mode::Normal {
+        if (self.known.is_empty() && self.forgotten.is_none()) || plan.options.mode != Mode::Normal {
             return Vec::new();
         }
         let reverted = |change: &Change| {
-            let known = self.known.get(&change.address.to_string())?;
+            let name = change.address.to_string();
+            let may_update = change.action == Action::Update || change.action.is_replace();
+            let is_forgotten = self.forgotten.is_some_and(|first| first <= name.as_str());
+            let known = |path: &str| self.known.get(&name).and_then(|hashes| hashes.get(path));
             let mut attributes = BTreeSet::new();
             if change.action == Action::Create {
-                known.get(WHOLE_OBJECT)?;
+                (is_forgotten || known(WHOLE_OBJECT).is_some()).then_some(())?;
+            } else if is_forgotten && may_update {
+                attributes = change.changed_paths(schemas);
+                attributes.first()?;
             } else {
+                self.known.get(&name)?;
                 attributes = change.changed_paths(schemas);
                 let swapped = change.swapped_blocks(schemas);
-                attributes
-                    .retain(|path| known.get(path) == Some(&self.hash(plan, &change.after, path, &swapped)));
+                attributes.retain(|path| {
+                    known(path).is_some_and(|stored| {
+                        may_match(stored, &self.hash(plan, &change.after, path, &swapped))
+                    })
+                });
                 attributes.first()?;
             }
             let address = change.address.clone();
@@ -100,22 +112,33 @@ impl DriftMemory<'_> {
     }
 
     /// The hash of a value that is not sensitive depends only on the state, so that it stays valid in a restored Workspace.
+    /// Any other hash ends with the fingerprint of its key.
     /// The blocks in `swapped` have no values, so their hashes also cover where they are present.
     fn hash(&self, plan: &Plan, object: &Value, path: &str, swapped: &BTreeSet<String>) -> String {
         let name = path.split('.').next().unwrap_or(path);
         let Some(attribute) = object.as_entries().and_then(|attributes| attributes.get(name)) else {
             return String::new();
         };
-        let key = match attribute.marks_deep().contains(Mark::Sensitive) {
-            true => self.key,
-            false => plan.previous_state.lineage.as_bytes(),
+        let (key, suffix) = match attribute.marks_deep().contains(Mark::Sensitive) {
+            true => (self.key, format!("@{:.8}", keyed_bytes(self.key, b"known drift"))),
+            false => (plan.previous_state.lineage.as_bytes(), String::new()),
         };
         let values = values_at(object, path).into_iter();
         let mut text = String::from_iter(values.map(|(position, value)| position + &keyed_hash(key, &value)));
         if swapped.contains(path) {
             text += &block_layout(object, &Vec::from_iter(path.split('.')));
         }
-        format!("{:.16}", keyed_bytes(key, text.as_bytes()))
+        format!("{:.16}{suffix}", keyed_bytes(key, text.as_bytes()))
+    }
+}
+
+/// Whether two hashes may be of the same value. With different keys, as after a rename, that cannot be ruled out.
+fn may_match(stored: &str, planned: &str) -> bool {
+    match (stored.split_once('@'), planned.split_once('@')) {
+        (Some((_, stored_key)), Some((_, key))) if stored_key != key => true,
+        // An earlier release stored no fingerprint.
+        (None, Some((hash, _))) => stored == hash,
+        _ => stored == planned,
     }
 }
 
@@ -150,7 +173,7 @@ pub(super) fn current_changes(plan: &Plan) -> BTreeMap<&ResourceInstance, &Chang
 }
 
 #[cfg(test)]
-mod tests {
+pub(super) mod tests {
     use std::sync::Arc;
 
     use ashlar_addr::{InstanceKey, Module, Provider, ProviderConfig};
@@ -158,7 +181,7 @@ mod tests {
     use ashlar_plan::Options;
     use ashlar_state::State;
     use ashlar_value::{
-        json,
+        Marks, json,
         schema::{Block, NestedBlock, Nesting, ProviderSchema, Schema},
     };
 
@@ -193,7 +216,7 @@ mod tests {
         }
     }
 
-    fn update(before: &str, after: &str) -> Change {
+    pub(crate) fn update(before: &str, after: &str) -> Change {
         let object = |text: &str| json::decode(text.as_bytes(), &schema().block.ty()).unwrap();
         Change {
             address: "kiln_pot.a".parse().unwrap(),
@@ -242,6 +265,50 @@ mod tests {
     }
 
     #[test]
+    fn drift_that_can_no_longer_be_compared_still_counts() {
+        let (schemas, none) = (schemas(), KnownDrift::new());
+        let sensitive = |change: Change| {
+            let attributes = change.after.as_entries().unwrap().iter();
+            let marked =
+                attributes.map(|(name, value)| (name.clone(), value.clone().with_marks(Marks::SENSITIVE)));
+            let after = Value::object_of(marked.collect());
+            Change { after, ..change }
+        };
+        let mut plan = plan_without_changes(Options::default(), State::default());
+        plan.changes = vec![update(BLOCK, ALLOW)];
+        for (forgotten, expected) in [(None, 0), (Some("kiln_pot.a"), 1), (Some("kiln_pot.b"), 0)] {
+            let memory = DriftMemory {
+                known: &none,
+                forgotten,
+                key: b"key",
+            };
+            assert_eq!(
+                memory.reverted_by(&plan, &schemas).len(),
+                expected,
+                "{forgotten:?}"
+            );
+        }
+
+        let hash = |key: &[u8], after: &str| {
+            let memory = DriftMemory {
+                known: &none,
+                forgotten: None,
+                key,
+            };
+            memory.hash(
+                &plan,
+                &sensitive(update(BLOCK, after)).after,
+                "action",
+                &BTreeSet::new(),
+            )
+        };
+        let stored = hash(b"former", ALLOW);
+        assert!(may_match(&stored, &hash(b"renamed", ALLOW)));
+        assert!(may_match(&stored[..16], &stored));
+        assert!(!may_match(&stored, &hash(b"former", r#"{"action": []}"#)));
+    }
+
+    #[test]
     fn reverting_swapped_blocks_is_a_correction() {
         let schemas = schemas();
         let mut plan = plan_without_changes(Options::default(), State::default());
@@ -263,6 +330,7 @@ mod tests {
         // The drift is still recognized after it is saved in the state.
         let empty = DriftMemory {
             known: &KnownDrift::new(),
+            forgotten: None,
             key: b"key",
         };
         let known = empty.after(&plan, &schemas, reverted.iter(), &[]);

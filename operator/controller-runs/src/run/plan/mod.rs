@@ -6,8 +6,11 @@ mod create;
 mod diff;
 mod drift;
 mod explain;
+mod findings;
 mod input_changes;
 mod known_drift;
+mod lost_files;
+mod lost_objects;
 mod moves;
 pub(super) mod operation;
 pub mod options;
@@ -31,7 +34,7 @@ use ashlar_addr::Mode;
 use ashlar_api::Reason;
 use ashlar_controller_model::{
     request::PlanParams,
-    result::{Outcome, RunError, RunResult},
+    result::{Outcome, PlanContents, RunError, RunResult},
 };
 use ashlar_plan::Plan;
 use ashlar_runner::until_stopped;
@@ -40,7 +43,7 @@ use tokio::time::{Instant, timeout_at};
 
 use self::{
     create::{Created, Variant, create},
-    explain::explain,
+    explain::{Explained, explain},
     record::{needs_lock, record},
     state::PlanState,
 };
@@ -49,7 +52,10 @@ use super::{
     queue::Priority,
     session::{RunSession, run_blocking},
     stored_plan,
-    transfer::trial,
+    transfer::{
+        backend_check::{self, BackendCheck},
+        trial,
+    },
 };
 
 pub(super) async fn run(session: &RunSession, params: PlanParams) -> Result<RunResult, RunError> {
@@ -76,16 +82,18 @@ async fn run_admitted(session: &RunSession, params: PlanParams) -> Result<RunRes
         let deadline = Instant::now() + session.timeout;
         let work = elsewhere::check_vacancy(session, state.stored(), &params.configuration, &params.inputs);
         run_until(session, deadline, Box::pin(work))?;
-        let work = elsewhere::check_superseded(session, state.stored(), &params);
-        run_until(session, deadline, Box::pin(work))?;
+        let work = backend_check::for_plan(session, state.slot(), state.stored(), &params);
+        let checked = run_until(session, deadline, Box::pin(work))?;
+        let records_backend = checked.is_unrecorded() && !session.history.is_read_only;
         let work = Box::pin(trial::read(session, state.stored(), &params));
         let external;
         (external, backend) = run_until(session, deadline, work)?.unzip();
         // Only the engine sees the state of a trial. The basis and the outputs are those of the Workspace's own state.
         let planned = external.as_ref().unwrap_or(state.stored());
         session.handle.set_total(planned.state.objects().count());
+        let may_share = external.is_none() && checked.warning.is_none() && !records_backend;
         let attempt =
-            async { Ok(external.is_none() && shared_check::finds_no_change(session, &state, &params).await) };
+            async { Ok(may_share && shared_check::finds_no_change(session, &state, &params).await) };
         let attempted_at = Instant::now();
         if run_until(session, deadline, Box::pin(attempt))? {
             state.verify(session, false).await?;
@@ -97,28 +105,55 @@ async fn run_admitted(session: &RunSession, params: PlanParams) -> Result<RunRes
         // Sharing must not make a check time out that would succeed without it.
         let deadline = deadline + attempted_at.elapsed();
         let work = Box::pin(explain(session, state.slot(), planned, &params));
-        let explained = run_until(session, deadline, work)?;
+        let explained = run_until(session, deadline, work);
+        let explained = keep_protection(session, deadline, &state, &params, explained)?;
         shared_check::record_private_plan(session, &explained.created.plan);
-        let work = retained_plan(session, &state, &params, &explained.created);
+        let work = retained_plan(session, &state, &params, &explained.created, &checked);
         if let Some(pending) = run_until(session, deadline, work)? {
-            let contents =
-                changes::contents(session, &pending, &state.stored().state, &explained.lost_objects);
+            let contents = PlanContents {
+                is_backend_changed: checked.is_changed(),
+                ..changes::contents(session, &pending, &state.stored().state, &explained.losses)
+            };
             return Ok(Outcome::Rechecked {
                 contents: Some(contents),
                 drift: explained.drift,
             });
         }
         // This is not cancelled, because an interrupted request could leave the state locked.
-        state
-            .verify(session, needs_lock(session, state.stored(), &explained))
-            .await?;
-        run_until(session, deadline, record(session, &mut state, &params, explained))
+        let writes = records_backend || needs_lock(session, state.stored(), &explained);
+        state.verify(session, writes).await?;
+        run_until(
+            session,
+            deadline,
+            record(session, &mut state, &params, explained, &checked),
+        )
     };
     let outcome = outcome.await;
     Ok(RunResult {
         backend,
         ..state.finish(outcome).await
     })
+}
+
+/// Returns `result`. If planning has failed, first stores the configuration's `prevent_destroy`.
+fn keep_protection(
+    session: &RunSession,
+    deadline: Instant,
+    state: &PlanState,
+    params: &PlanParams,
+    result: Result<Explained, RunError>,
+) -> Result<Explained, RunError> {
+    if let (Err(RunError::Failed { reason, .. }), PlanState::Locked(locked)) = (&result, state)
+        && matches!(reason, Reason::PlanFailed | Reason::InvalidConfiguration)
+    {
+        // This fails if the configuration does not load, which the plan's own error reports.
+        let _ = run_until(
+            session,
+            deadline,
+            Box::pin(findings::after_failure(session, locked, params)),
+        );
+    }
+    result
 }
 
 /// The plan that awaits approval, if it is retained instead of `created`.
@@ -129,6 +164,7 @@ async fn retained_plan(
     state: &PlanState,
     params: &PlanParams,
     created: &Created,
+    backend: &BackendCheck,
 ) -> Result<Option<Plan>, RunError> {
     let Some(digest) = params.recheck.as_ref().filter(|_| created.plan.wants_approval()) else {
         return Ok(None);
@@ -137,8 +173,9 @@ async fn retained_plan(
         return Ok(None);
     };
     let found_same = |other: &Plan, mode| created.plan.found_same_objects(other, mode);
-    let has_same_settings =
-        pending.plan.providers == created.plan.providers && pending.notes.preserved == created.preserved;
+    let has_same_settings = pending.plan.providers == created.plan.providers
+        && pending.notes.preserved == created.preserved
+        && backend.is_covered_by(session, pending.notes.binding.as_deref());
     if !has_same_settings || !found_same(&pending.plan, Mode::Managed) {
         return Ok(None);
     }

@@ -1,20 +1,25 @@
-//! Notices providers that find none of their objects after their inputs changed, which suggests the wrong account. Pure.
+//! Hashes everything that can select a provider's account, and compares it with the stored hashes. Pure.
+//!
+//! A stored hash has the form `ALL[.STABLE][@LIMITS]`. `STABLE` leaves out the sensitive arguments, which a data source may renew in
+//! every run. `LIMITS` means that only plans with these limits have used the inputs.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::{
+    cell::LazyCell,
+    collections::{BTreeMap, BTreeSet},
+    path::Path,
+};
 
-use ashlar_addr::{Mode as ResourceMode, ProviderConfig};
+use ashlar_addr::ProviderConfig;
 use ashlar_controller_model::{
     bundle::Bundle,
+    hash::canonical,
     inputs::{CREDENTIALS_VERSION, RunInputs},
 };
-use ashlar_plan::{Mode, Plan, digest::keyed_hash, unmarked};
+use ashlar_plan::{Plan, digest::keyed_hash, unmarked};
 use ashlar_value::{Mark, Value, ops::OpError};
 use serde_json::json;
 
 use crate::run::{session::RunSession, variables::listed_ephemeral};
-
-/// The objects of these providers are files in the working directory, so they belong to no account.
-const FILE_PROVIDERS: [&str; 2] = ["hashicorp/local", "hashicorp/archive"];
 
 /// Replaces the hash after a limited plan has used new inputs without finding an object. It may have created objects in the
 /// wrong account, so finding some of them later proves nothing.
@@ -26,6 +31,7 @@ pub(super) fn hashes(
     inputs: &RunInputs,
     plan: &Plan,
     bundle: &Bundle,
+    workdir: &Path,
     arguments: BTreeMap<ProviderConfig, Value>,
 ) -> BTreeMap<String, String> {
     let keys = &session.env.keys;
@@ -46,104 +52,217 @@ pub(super) fn hashes(
     let ephemeral = json!(Vec::from_iter(
         ephemeral.map(|(_, value)| &value.text).chain(listed.values())
     ));
+    let configuration = LazyCell::new(|| {
+        let values = plan
+            .variables
+            .values()
+            .map(|value| keyed_hash(keys.hash_key(), &unmarked(value)));
+        json!([
+            keys.keyed_hash(&canonical(bundle.parts())),
+            Vec::from_iter(values)
+        ])
+    });
     let hash = |(config, arguments): (ProviderConfig, Value)| {
         let provider = config.provider.to_string();
         let own = Vec::from_iter(inputs.providers.iter().filter(|own| own.provider == provider));
-        let variables = arguments
-            .marks_deep()
-            .contains(Mark::Ephemeral)
-            .then_some(&ephemeral);
-        let arguments = keyed_hash(keys.hash_key(), &without_ephemeral(&arguments));
-        let hash = keys.keyed_hash(json!([shared, own, variables, arguments]).to_string().as_bytes());
-        (config.to_string(), format!("{hash:.24}"))
+        let marks = arguments.marks_deep();
+        let variables = marks.contains(Mark::Ephemeral).then_some(&ephemeral);
+        let hash_with = |arguments: &Value, further: Vec<serde_json::Value>| {
+            let arguments = keyed_hash(keys.hash_key(), &without_ephemeral(arguments));
+            let mut parts = vec![json!(shared), json!(own), json!(variables), json!(arguments)];
+            parts.extend(further);
+            format!("{:.24}", keys.keyed_hash(json!(parts).to_string().as_bytes()))
+        };
+        let files = named_files(&arguments, bundle, workdir).into_iter();
+        let mut hash = hash_with(
+            &arguments,
+            files.map(|content| json!(keys.keyed_hash(content))).collect(),
+        );
+        if marks.contains(Mark::Sensitive) {
+            let stable = hash_with(&without(Mark::Sensitive, &arguments), vec![json!(*configuration)]);
+            hash = format!("{hash}.{stable}");
+        }
+        (config.to_string(), hash)
     };
     arguments.into_iter().map(hash).collect()
 }
 
+/// The contents of the source files that arguments name, such as a kubeconfig.
+fn named_files<'a>(arguments: &Value, bundle: &'a Bundle, workdir: &Path) -> Vec<&'a [u8]> {
+    let mut contents = Vec::new();
+    without_ephemeral(arguments).walk(&mut |_, part| {
+        if let Some(text) = part.as_str() {
+            contents.extend(match Path::new(&**text).strip_prefix(workdir) {
+                Ok(inner) => inner
+                    .to_str()
+                    .and_then(|path| bundle.files.get(path))
+                    .map(|bytes| &**bytes),
+                Err(_) => bundle.relative_file(text),
+            });
+        }
+        true
+    });
+    contents
+}
+
 /// Excludes ephemeral values from the hash, because an ephemeral resource can return a new token in every run.
 pub(super) fn without_ephemeral(arguments: &Value) -> Value {
-    let stable = arguments.transform::<OpError>(&mut |_, value| {
-        Ok(match value.marks().contains(Mark::Ephemeral) {
+    unmarked(&without(Mark::Ephemeral, arguments))
+}
+
+/// Replaces the parts that have this mark with null.
+fn without(mark: Mark, arguments: &Value) -> Value {
+    let rest = arguments.transform::<OpError>(&mut |_, value| {
+        Ok(match value.marks().contains(mark) {
             true => Value::null(value.ty()),
             false => value,
         })
     });
-    unmarked(stable.as_ref().unwrap_or(arguments))
+    rest.unwrap_or_else(|_| arguments.clone())
 }
 
-/// The missing objects whose provider may be using the wrong account, because its inputs differ from `earlier` and it found no object.
-pub(super) fn lost_objects(
-    plan: &Plan,
-    current: &BTreeMap<String, String>,
-    earlier: &BTreeMap<String, String>,
-) -> BTreeSet<String> {
-    let missing = plan.vanished();
-    if missing.is_empty() {
-        return BTreeSet::new();
-    }
-    let successful = providers_with_objects(plan);
-    let is_suspect = |config: &ProviderConfig| {
-        let (name, source) = (config.to_string(), config.provider.to_string());
-        let hash = earlier.get(&name);
-        let is_changed = hash.is_none_or(|hash| current.get(&name) != Some(hash));
-        !FILE_PROVIDERS.iter().any(|suffix| source.ends_with(suffix))
-            && ((is_changed && !successful.contains(config)) || hash.is_some_and(|hash| hash == UNVERIFIED))
-    };
-    // The configuration may have assigned the resource to another provider configuration.
-    let mut read_with = BTreeMap::new();
-    for drift in &plan.drift {
-        let address = drift.previous_address.as_ref().unwrap_or(&drift.address);
-        read_with.insert(address, &drift.provider);
-    }
-    let lost = missing.into_iter().filter(|(address, _)| {
-        let stored = plan.previous_state.resources.get(&address.resource);
-        let stored = stored.map(|resource| resource.provider_of(&address.key));
-        let config = read_with.get(address).copied().or(stored.as_ref());
-        config.is_some_and(is_suspect)
-    });
-    lost.map(|(address, _)| address.to_string()).collect()
+/// How the inputs of a provider configuration differ from the stored ones.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Difference {
+    None,
+    /// Only sensitive arguments differ, although the files, the variables and the environment are the same.
+    Token,
+    /// Anything else differs, or is not known to be the same.
+    Inputs,
 }
 
-/// The hashes to store with the state. A plan shows that new inputs select the same account if it finds an object with them.
-pub(super) fn verified(
-    plan: &Plan,
-    current: &BTreeMap<String, String>,
-    earlier: &BTreeMap<String, String>,
-) -> BTreeMap<String, String> {
-    let mut hashes = current.clone();
-    if plan.options.refresh && plan.options.selection.is_whole() {
-        return hashes;
-    }
-    let successful = providers_with_objects(plan)
-        .into_iter()
-        .filter(|_| plan.options.refresh);
-    let successful = BTreeSet::from_iter(successful.map(|config| config.to_string()));
-    for (name, old) in earlier {
-        let hash = hashes.entry(name.clone()).or_insert_with(|| old.clone());
-        if old == UNVERIFIED || (hash != old && !successful.contains(name)) {
-            UNVERIFIED.clone_into(hash);
+/// The hashes of a plan and the stored ones, by provider configuration.
+pub(super) struct Comparison<'a> {
+    pub(super) current: &'a BTreeMap<String, String>,
+    pub(super) earlier: &'a BTreeMap<String, String>,
+    /// Set unless the plan reads every object.
+    pub(super) limits: Option<String>,
+}
+
+impl Comparison<'_> {
+    pub(super) fn difference(&self, config: &str) -> Difference {
+        let Some((earlier, current)) = self.earlier.get(config).zip(self.current.get(config)) else {
+            return Difference::Inputs;
+        };
+        match earlier.split_once('@') {
+            Some((_, limits)) if Some(limits) != self.limits.as_deref() => Difference::Inputs,
+            _ => compare(earlier, current),
         }
     }
-    hashes
+
+    /// The hashes to store with the state. `successful` has the configurations with which the plan found an object.
+    pub(super) fn verified(&self, successful: &BTreeSet<ProviderConfig>) -> BTreeMap<String, String> {
+        let Some(limits) = &self.limits else {
+            return self.current.clone();
+        };
+        let successful = BTreeSet::from_iter(successful.iter().map(ToString::to_string));
+        let mut hashes = self.earlier.clone();
+        for (name, hash) in self.current {
+            let stored = match self.earlier.get(name) {
+                Some(old) if old == UNVERIFIED => continue,
+                Some(old) if compare(old, hash) != Difference::None && !successful.contains(name) => {
+                    UNVERIFIED.to_owned()
+                }
+                Some(old) if compare(old, hash) != Difference::Inputs && !old.contains('@') => hash.clone(),
+                _ => format!("{hash}@{limits}"),
+            };
+            hashes.insert(name.clone(), stored);
+        }
+        hashes
+    }
 }
 
-/// The provider configurations that found a managed object of the state.
-fn providers_with_objects(plan: &Plan) -> BTreeSet<ProviderConfig> {
-    if plan.options.mode == Mode::RefreshOnly {
-        let managed = plan
-            .prior_state
-            .resources
-            .iter()
-            .filter(|(address, _)| address.resource.mode == ResourceMode::Managed);
-        return managed
-            .flat_map(|(_, resource)| resource.instances.keys().map(|key| resource.provider_of(key)))
-            .collect();
+/// Compares two hashes, without regard to their limits.
+fn compare(earlier: &str, current: &str) -> Difference {
+    let [(earlier, earlier_stable), (current, stable)] = [earlier, current].map(parts);
+    if earlier == current {
+        Difference::None
+    } else if !stable.is_empty() && earlier_stable == stable {
+        Difference::Token
+    } else {
+        Difference::Inputs
     }
-    // The state also has the objects that a targeted plan did not read.
-    let found = plan.changes.iter().filter(|change| {
-        change.address.resource.resource.mode == ResourceMode::Managed
-            && !change.before.is_null()
-            && change.importing.is_none()
-    });
-    found.map(|change| change.provider.clone()).collect()
+}
+
+fn parts(stored: &str) -> (&str, &str) {
+    let hashes = stored.split_once('@').map_or(stored, |(hashes, _)| hashes);
+    hashes.split_once('.').unwrap_or((hashes, ""))
+}
+
+#[cfg(test)]
+mod tests {
+    use ashlar_addr::{InstanceKey, Module, Provider};
+
+    use super::*;
+
+    /// Stores the hashes of a plan with the limits `a`. Returns how later plans with the same inputs compare: one with those
+    /// limits, and a complete one.
+    fn after_limited_plan(earlier: Option<&str>, current: &str, finds_object: bool) -> [Difference; 2] {
+        let config = ProviderConfig {
+            module: Module::root(),
+            provider: Provider::implied("kiln"),
+            alias: None,
+            key: InstanceKey::None,
+        };
+        let name = config.to_string();
+        let [earlier, current] = [earlier, Some(current)]
+            .map(|hash| BTreeMap::from_iter(hash.map(|hash| (name.clone(), hash.to_owned()))));
+        let limited = Comparison {
+            current: &current,
+            earlier: &earlier,
+            limits: Some("a".to_owned()),
+        };
+        let stored = limited.verified(&BTreeSet::from_iter(finds_object.then_some(config)));
+        [Some("a".to_owned()), None].map(|limits| {
+            let later = Comparison {
+                current: &current,
+                earlier: &stored,
+                limits,
+            };
+            later.difference(&name)
+        })
+    }
+
+    #[test]
+    fn a_limited_plan_verifies_new_inputs_only_for_the_same_limits() {
+        let (same, changed) = (Difference::None, Difference::Inputs);
+        for (earlier, current, finds_object, expected) in [
+            (Some("old"), "old", false, [same, same]),
+            (Some("old"), "new", true, [same, changed]),
+            (Some("old"), "new", false, [changed, changed]),
+            (None, "new", false, [same, changed]),
+            (Some("new@b"), "new", true, [same, changed]),
+            (Some(UNVERIFIED), "new", true, [changed, changed]),
+            (Some("old.stable"), "new.stable", true, [same, same]),
+        ] {
+            assert_eq!(
+                after_limited_plan(earlier, current, finds_object),
+                expected,
+                "{earlier:?} {current}"
+            );
+        }
+    }
+
+    #[test]
+    fn a_renewed_token_is_distinguished_from_other_inputs() {
+        for (earlier, current, expected) in [
+            ("a", "a.x", Difference::None),
+            ("a.x", "a.y", Difference::None),
+            ("a.x", "b.x", Difference::Token),
+            ("a.x", "b.y", Difference::Inputs),
+            ("a", "b", Difference::Inputs),
+        ] {
+            assert_eq!(compare(earlier, current), expected, "{earlier} {current}");
+        }
+    }
+
+    #[test]
+    fn a_file_that_an_argument_names_is_an_input() {
+        let bundle = Bundle::of_texts([("kubeconfig".to_owned(), "north".to_owned())].into());
+        for (argument, count) in [("./kubeconfig", 1), ("/work/app/kubeconfig", 1), ("eu-west-1", 0)] {
+            let arguments = Value::object_of([("config_path".into(), Value::string(argument))].into());
+            let found = named_files(&arguments, &bundle, Path::new("/work/app"));
+            assert_eq!(found, vec![&b"north"[..]; count], "{argument}");
+        }
+    }
 }

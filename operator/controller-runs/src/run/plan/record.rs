@@ -27,7 +27,7 @@ use super::{
     diff,
     drift::unmatched_rules,
     explain::Explained,
-    input_changes, publish, review,
+    findings, input_changes, publish, review,
     state::PlanState,
     summary::{add_causes, plan_status, plan_warnings},
     unmatched,
@@ -38,6 +38,7 @@ use crate::run::{
     session::{RunSession, require_inputs},
     state_ops::resolve_intents,
     stored_plan::{self, PlanNotes},
+    transfer::backend_check::BackendCheck,
 };
 
 /// Whether recording the plan writes the state or prunes earlier plans.
@@ -46,10 +47,13 @@ pub(super) fn needs_lock(session: &RunSession, stored: &Recovered, explained: &E
     if plan.wants_approval() {
         return !session.history.is_empty || !stored.state.lineage.is_empty();
     }
+    if !session.settings.mode.changes_infrastructure() {
+        return !session.history.is_read_only && amended_record(session, stored, explained).is_some();
+    }
     let is_owned = matches!(&stored.owner, Some(owner) if owner.uid == session.workspace.uid);
     let is_claimed = stored.state.lineage.is_empty()
         || (is_owned && stored.record == Some(state_record(session, plan, &explained.baseline)));
-    session.settings.mode.changes_infrastructure() && (!is_claimed || plan.state_to_save().is_some())
+    !is_claimed || plan.state_to_save().is_some()
 }
 
 /// A sidecar of unknown version reports 0.0.0.
@@ -70,35 +74,52 @@ fn state_record(session: &RunSession, plan: &Plan, baseline: &Baseline) -> Strin
     record.encode()
 }
 
+/// The stored record with the findings of a plan that does not replace it, if they change it.
+fn amended_record(session: &RunSession, stored: &Recovered, explained: &Explained) -> Option<String> {
+    let earlier = StateRecord::parse(Some(stored.record.as_deref()?));
+    let mut record = earlier.clone();
+    findings::add(&mut record.baseline, explained);
+    if let Some(owner) = session.former_owner(stored) {
+        record
+            .baseline
+            .add_former_owner(&session.workspace.namespace, owner);
+    }
+    (record != earlier).then(|| record.encode())
+}
+
 pub(super) async fn record(
     session: &RunSession,
     state: &mut PlanState,
     params: &PlanParams,
     explained: Explained,
+    backend: &BackendCheck,
 ) -> Result<Outcome, RunError> {
+    if let PlanState::Locked(locked) = state {
+        let updated = update_state(session, locked, &explained, backend).await;
+        let Created {
+            redactor, sources, ..
+        } = &explained.created;
+        updated.map_err(|diags| RunError::failed(Reason::PlanFailed, redactor.errors(&diags, sources)))?;
+    }
     let Explained {
         created,
         causes,
         drift,
         warning,
-        lost_objects,
+        losses,
         baseline,
     } = explained;
     let (plan, bundle, written) = (&created.plan, &created.bundle, &created.written);
     let (redactor, sources) = (&created.redactor, &created.sources);
     let failed = |diags: Diags| RunError::failed(Reason::PlanFailed, redactor.errors(&diags, sources));
     let (has_changes, providers) = (plan.wants_approval(), provider_versions(plan));
-    if let PlanState::Locked(locked) = state {
-        update_state(session, locked, plan, &baseline, created.refreshes_all)
-            .await
-            .map_err(failed)?;
-    }
     let stored = state.stored();
     let inputs = require_inputs(&params.inputs, Reason::PlanFailed)?;
     let keys = &session.env.keys;
     let digest_with = |binding| stored_plan::digest(session, stored, plan, bundle, written, binding);
-    let keeps_digest = matches!(&params.unbound_digest, Some(digest) if *digest == digest_with(None));
-    let binding = (!keeps_digest).then(|| session.binding(inputs, plan));
+    let keeps_digest = backend.is_changed() != Some(true)
+        && matches!(&params.unbound_digest, Some(digest) if *digest == digest_with(None));
+    let binding = (!keeps_digest).then(|| session.binding(inputs, plan) + &backend.binding(session));
     let digest = digest_with(binding.as_deref());
     let outputs = (!has_changes).then(|| outputs::status_outputs(&stored.state, &baseline.withheld));
     let (mut remainder_of, mut pending) = (None, None);
@@ -109,7 +130,7 @@ pub(super) async fn record(
         pending = Some((review, applied_inputs));
     }
     let (review, applied_inputs) = pending.unzip();
-    let is_fallback = is_fallback(session, params, stored, &created, &lost_objects);
+    let is_fallback = is_fallback(session, params, stored, &created, &losses.objects);
     if has_changes || is_fallback {
         let notes = PlanNotes {
             preserved: created.preserved,
@@ -129,7 +150,7 @@ pub(super) async fn record(
 
     let (plan, tree, schemas) = (created.plan, created.tree, created.schemas);
     let mut warnings = stored.warnings.clone();
-    warnings.extend(warning);
+    warnings.extend(backend.warning.clone().into_iter().chain(warning));
     warnings.extend(unmatched_rules(&plan, &session.settings.ignored_drift));
     let is_current = matches!(params.configuration, Configuration::Current(_)) && !params.scope.deleting;
     let (settings, rules) = (&session.settings, &params.rules);
@@ -144,8 +165,8 @@ pub(super) async fn record(
     status.basis.references = (has_changes && !keeps_digest).then(|| binding::references(inputs, keys));
     status.drift = drift.filter(|_| has_changes);
     add_causes(&mut status, &plan, &causes);
-    let mut contents = changes::contents(session, &plan, &stored.state, &lost_objects);
-    contents.is_fallback = is_fallback;
+    let mut contents = changes::contents(session, &plan, &stored.state, &losses);
+    (contents.is_fallback, contents.is_backend_changed) = (is_fallback, backend.is_changed());
     if let Some(review) = review {
         let has_rules = !rules.is_empty();
         let rendered = diff::render(plan, tree.as_ref(), &schemas, redactor, &causes, has_rules);
@@ -213,29 +234,36 @@ async fn interrupted_plan(
 async fn update_state(
     session: &RunSession,
     locked: &mut LockedState,
-    plan: &Plan,
-    baseline: &Baseline,
-    refreshes_all: bool,
+    explained: &Explained,
+    backend: &BackendCheck,
 ) -> Result<(), Diags> {
-    let journal_records = if refreshes_all {
+    let plan = &explained.created.plan;
+    let journal_records = if explained.created.refreshes_all {
         resolve_refreshed(locked, plan).await?
     } else {
         0
     };
+    if backend.is_unrecorded() {
+        backend.accept(&locked.store, false).await?;
+    }
+    let amended = amended_record(session, &locked.stored, explained);
     if !session.settings.mode.changes_infrastructure() {
-        return Ok(());
+        return match amended {
+            Some(record) => locked.store.replace_record(record).await,
+            None => Ok(()),
+        };
     }
     // The pins of a pending plan are recorded when its apply begins. A state of format 1 has no record yet.
     if !plan.wants_approval() {
-        locked.store.set_record(state_record(session, plan, baseline));
-    } else if locked.stored.record.is_none() {
         locked
             .store
-            .set_record(state_record(session, plan, &Baseline::default()));
-    } else if let Some(owner) = session.former_owner(&locked.stored) {
-        let mut record = StateRecord::read(&locked.stored);
-        record.baseline.add_former_owner(owner);
-        locked.store.set_record(record.encode());
+            .set_record(state_record(session, plan, &explained.baseline));
+    } else if locked.stored.record.is_none() {
+        let mut baseline = Baseline::default();
+        findings::add(&mut baseline, explained);
+        locked.store.set_record(state_record(session, plan, &baseline));
+    } else if let Some(record) = amended {
+        locked.store.set_record(record);
     }
     // The first Workspace that plans to manage a state owns it until that Workspace is deleted.
     locked.store.claim().await?;

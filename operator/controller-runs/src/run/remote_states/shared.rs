@@ -1,6 +1,6 @@
 //! Reads the outputs of a state whose Workspace lists the reader's namespace in `spec.outputs.shareWith`.
 //!
-//! Only the operator can check that consent, so a Job asks the operator through the Job's Secret. A reader cannot
+//! Only the operator can read that Workspace, so a Job asks the operator through the Job's Secret. A reader cannot
 //! distinguish a missing state from one that is not shared.
 
 use std::time::Duration;
@@ -10,10 +10,13 @@ use ashlar_controller_model::{
     field_manager::patch_params,
     job::{self, key},
     message::{api_error, format_errors},
-    sharing::{OutputsQuery, OutputsResponse, StateName, StateOutputs, is_current, shares_with},
+    sharing::{
+        OutputsQuery, OutputsResponse, ProducerStatus, StateName, StateOutputs, is_current, shares_with,
+    },
     workspace_ref::WorkspaceRef,
 };
-use ashlar_port::{ClusterAccess, RemoteStateLocation};
+use ashlar_port::{ClusterAccess, RemoteStateLocation, StopFlag};
+use ashlar_runner::until_stopped;
 use ashlar_store::kube::{SecretStates, Slot, StateEntry};
 use k8s_openapi::api::core::v1::Secret;
 use kube::{Api, Client, ResourceExt, api::Patch};
@@ -35,12 +38,7 @@ pub(crate) async fn read(
         Ok(_) | Err(kube::Error::SerdeError(_)) => return Ok(None),
         // The operator does not watch that namespace.
         Err(kube::Error::Api(status)) if status.code == 403 => return Ok(None),
-        Err(error) => {
-            return Err(format!(
-                "Failed to find the Workspace of the state: {}.",
-                api_error(&error)
-            ));
-        }
+        Err(error) => return Err(lookup_failure(&error)),
     };
     let place = RemoteStateLocation::Kubernetes {
         namespace: None,
@@ -80,48 +78,96 @@ async fn owner(client: &Client, slot: &Slot) -> kube::Result<Option<Workspace>> 
     Ok(workspace.filter(|workspace| WorkspaceRef::of(workspace).slot().is_ok_and(|used| used == *slot)))
 }
 
-/// Asks the operator to call [`read`]. The runner reads one state at a time, so a Job has at most one open query.
-pub(super) async fn request(
-    client: &Client,
-    reader: &WorkspaceRef,
-    name: &StateName,
-) -> Result<Option<StateOutputs>, String> {
-    let response = timeout(RESPONSE_TIMEOUT, exchange(client, reader, name))
-        .await
-        .map_err(|_| "The operator did not respond to the Job's request for shared outputs. Check that it is running.")?
-        .map_err(|error| format!("Failed to request shared outputs from the operator: {}.", api_error(&error)))?;
-    let Some(payload) = response.outputs? else {
-        return Ok(None);
+/// The status of the Workspace that owns a state. Without one, any state is accepted.
+pub(crate) async fn producer(operator: &Client, name: &StateName) -> Result<ProducerStatus, String> {
+    let found = match name.slot() {
+        Some(slot) => owner(operator, &slot).await,
+        None => Ok(None),
     };
-    let bytes = payload
-        .read(client, &reader.namespace)
-        .await
-        .map_err(|diags| format_errors(&diags))?;
-    rmp_serde::from_slice(&bytes)
-        .map(Some)
-        .map_err(|_| "Failed to decode the shared outputs.".to_owned())
+    match found {
+        Ok(owner) => Ok(owner.as_ref().map(ProducerStatus::of).unwrap_or_default()),
+        Err(kube::Error::SerdeError(_)) => {
+            Err("The Workspace of the state cannot be decoded. Check that Workspace.".to_owned())
+        }
+        Err(error) => Err(lookup_failure(&error)),
+    }
 }
 
-async fn exchange(
-    client: &Client,
-    reader: &WorkspaceRef,
-    state: &StateName,
-) -> kube::Result<OutputsResponse> {
-    let api = Api::<Secret>::namespaced(client.clone(), &reader.namespace);
-    let name = job::secret_name(&reader.name);
-    let secret = api.get(&name).await?;
-    // Each query changes the Secret, so its version is a unique ID.
-    let query = OutputsQuery {
-        id: secret.resource_version().unwrap_or_default(),
-        state: state.clone(),
-    };
-    let patch = Patch::Merge(job::patch(&secret, key::OUTPUTS_QUERY, &query));
-    api.patch(&name, &patch_params(), &patch).await?;
-    loop {
-        sleep(POLL_INTERVAL).await;
-        let response = job::decode::<OutputsResponse>(&api.get(&name).await?, key::OUTPUTS_RESPONSE);
-        if let Some(response) = response.filter(|response| response.id == query.id) {
-            return Ok(response);
+fn lookup_failure(error: &kube::Error) -> String {
+    format!("Failed to find the Workspace of the state: {}.", api_error(error))
+}
+
+/// A Job's connection to the operator. The runner reads one state at a time, so a Job has at most one open query.
+pub(super) struct Channel {
+    pub(super) client: Client,
+    pub(super) namespace: String,
+    /// The name of the Job's Secret.
+    pub(super) secret: String,
+    /// The Job waits for a response until this is set.
+    pub(super) stop: StopFlag,
+}
+
+impl Channel {
+    /// Asks the operator to call [`read`].
+    pub(super) async fn read(&self, name: &StateName) -> Result<Option<StateOutputs>, String> {
+        let Some(payload) = self.ask(name, false).await?.outputs? else {
+            return Ok(None);
+        };
+        let bytes = payload
+            .read(&self.client, &self.namespace)
+            .await
+            .map_err(|diags| format_errors(&diags))?;
+        rmp_serde::from_slice(&bytes)
+            .map(Some)
+            .map_err(|_| "Failed to decode the shared outputs.".to_owned())
+    }
+
+    /// Asks the operator to call [`producer`].
+    pub(super) async fn producer(&self, name: &StateName) -> Result<ProducerStatus, String> {
+        let OutputsResponse {
+            outputs, producer, ..
+        } = self.ask(name, true).await?;
+        outputs.map(|_| producer)
+    }
+
+    async fn ask(&self, name: &StateName, only_status: bool) -> Result<OutputsResponse, String> {
+        until_stopped(
+            &self.stop,
+            timeout(RESPONSE_TIMEOUT, self.exchange(name, only_status)),
+        )
+        .await
+        .ok_or("The run was stopped while it waited for the outputs of another Workspace.")?
+        .map_err(
+            |_| "The operator did not respond to the Job's request for outputs. Check that it is running.",
+        )?
+        .map_err(|error| {
+            format!(
+                "Failed to request outputs from the operator: {}.",
+                api_error(&error)
+            )
+        })
+    }
+
+    async fn exchange(&self, state: &StateName, only_status: bool) -> kube::Result<OutputsResponse> {
+        let (api, name) = (
+            Api::<Secret>::namespaced(self.client.clone(), &self.namespace),
+            &self.secret,
+        );
+        let secret = api.get(name).await?;
+        // Each query changes the Secret, so its version is a unique ID.
+        let query = OutputsQuery {
+            id: secret.resource_version().unwrap_or_default(),
+            state: state.clone(),
+            only_status,
+        };
+        let patch = Patch::Merge(job::patch(&secret, key::OUTPUTS_QUERY, &query));
+        api.patch(name, &patch_params(), &patch).await?;
+        loop {
+            sleep(POLL_INTERVAL).await;
+            let response = job::decode::<OutputsResponse>(&api.get(name).await?, key::OUTPUTS_RESPONSE);
+            if let Some(response) = response.filter(|response| response.id == query.id) {
+                return Ok(response);
+            }
         }
     }
 }

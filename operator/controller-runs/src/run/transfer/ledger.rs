@@ -1,4 +1,4 @@
-//! Decides whether the content of a replica may be overwritten. Pure.
+//! Recognizes the versions of external states that Ashlar knows, and decides whether a replica may be overwritten. Pure.
 //!
 //! Versions are identified by content, because Azure changes an ETag whenever Terraform takes the lock.
 
@@ -30,6 +30,12 @@ impl Version {
 #[derive(Default, Serialize, Deserialize)]
 pub(in crate::run) struct Ledger {
     versions: Vec<Version>,
+    /// The hash of the version in the module's backend that the Workspace has taken into account. This permits no write.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    backend: Option<String>,
+    /// The location to which the replica was last written.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    replica: Option<String>,
 }
 
 impl Ledger {
@@ -57,6 +63,39 @@ impl Ledger {
     /// Ignores the location, so that a replica can be moved.
     pub(super) fn contains(&self, version: &Version) -> bool {
         self.versions.iter().any(|known| known.hash == version.hash)
+    }
+
+    /// Returns whether this changes the ledger.
+    pub(in crate::run) fn accept_backend(&mut self, version: &Version) -> bool {
+        self.backend.replace(version.hash.clone()).as_ref() != Some(&version.hash)
+    }
+
+    /// Whether this version of the backend has nothing that the Workspace does not know about.
+    pub(super) fn accounts_for(&self, version: &Version) -> bool {
+        self.backend.as_ref() == Some(&version.hash) || self.contains(version)
+    }
+
+    /// Whether any version of the backend at this location is known.
+    pub(super) fn knows_backend(&self, version: &Version) -> bool {
+        self.backend.is_some() || self.has_location(version)
+    }
+
+    fn has_location(&self, version: &Version) -> bool {
+        self.versions
+            .iter()
+            .any(|known| known.location == version.location)
+    }
+
+    /// Records the location of a version that is about to be written, and returns the previous location if it differs.
+    pub(super) fn move_replica(&mut self, version: &Version) -> Option<String> {
+        // The ledger of an earlier release has only the versions.
+        let newest = self
+            .versions
+            .first()
+            .filter(|newest| !self.has_location(version) && self.backend.as_ref() != Some(&newest.hash));
+        let newest = newest.map(|newest| newest.location.clone());
+        let previous = self.replica.replace(version.location.clone()).or(newest);
+        previous.filter(|previous| *previous != version.location)
     }
 }
 
@@ -111,6 +150,24 @@ mod tests {
         ] {
             assert_eq!(loss(&found, &own).is_some(), is_lost, "{case}");
         }
+    }
+
+    #[test]
+    fn a_replica_moves_from_where_it_was_written_and_not_from_the_source_of_a_cutover() {
+        let [copied, first, second] =
+            ["backend", "first", "second"].map(|place| Version::of(place, place.as_bytes()));
+        let mut ledger = Ledger::default();
+        ledger.accept_backend(&copied);
+        ledger.add(copied);
+        for (version, former) in [(&first, None), (&first, None), (&second, Some("first"))] {
+            assert_eq!(ledger.move_replica(version).as_deref(), former);
+            ledger.add(version.clone());
+        }
+        let released = json!({"versions": [first]}).to_string();
+        assert_eq!(
+            Ledger::parse(Some(released)).move_replica(&second).as_deref(),
+            Some("first")
+        );
     }
 
     #[test]

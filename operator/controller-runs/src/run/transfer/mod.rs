@@ -1,9 +1,10 @@
 //! Moves states between the Secret and a backend. The Secret remains the state of record.
 //!
 //! `trial` reads the module's backend for a plan, `copy` serves the `Cutover` and `Recover` Operations, and `replica` writes
-//! saved states out. None of them takes the backend's lock.
+//! saved states out. `backend_check` notices later writes to the backend. None of them takes the backend's lock.
 
 pub(super) mod access;
+pub(super) mod backend_check;
 pub(super) mod copy;
 pub(super) mod ledger;
 pub(super) mod replica;

@@ -3,7 +3,7 @@
 //! The ledger records a version before it is written. No crash or lost response can therefore make Ashlar's own write look
 //! like another writer's, and a run that has lost the state lock cannot start a write.
 
-use std::time::Duration;
+use std::{sync::OnceLock, time::Duration};
 
 use ashlar_api::ReplicaPhase;
 use ashlar_controller_model::{
@@ -41,6 +41,7 @@ const MAX_WRITE_ATTEMPTS: usize = 3;
 pub(in crate::run) struct Replica<'a> {
     session: &'a RunSession,
     external: ExternalState,
+    former_location: OnceLock<String>,
 }
 
 /// What the replica's location contains.
@@ -64,7 +65,11 @@ impl<'a> Replica<'a> {
         let external = ExternalState::replica(session, bundle, inputs, credentials);
         Some(external.map_err(backend_problem).and_then(|external| {
             require_known_location(session, external.location())?;
-            Ok(Self { session, external })
+            Ok(Self {
+                session,
+                external,
+                former_location: OnceLock::new(),
+            })
         }))
     }
 
@@ -130,7 +135,11 @@ impl<'a> Replica<'a> {
         for _ in 0..MAX_WRITE_ATTEMPTS {
             let (found, mut ledger) = self.check(store, &own).await?;
             self.require_plaintext()?;
-            ledger.add(Version::of(location, &bytes));
+            let version = Version::of(location, &bytes);
+            if let Some(former) = ledger.move_replica(&version) {
+                self.former_location.get_or_init(|| former);
+            }
+            ledger.add(version);
             self.save(store, &ledger).await?;
             // Equal content is written too, because an interrupted write can leave an outdated DynamoDB digest.
             let write = self.external.write(&bytes, found.as_ref());
@@ -235,6 +244,7 @@ impl<'a> Replica<'a> {
     fn located(&self, report: ReplicaReport) -> ReplicaReport {
         ReplicaReport {
             location: self.external.location().to_owned(),
+            former_location: self.former_location.get().cloned(),
             ..report
         }
     }

@@ -36,6 +36,14 @@ pub(super) fn new(reason: Reason, user: Option<&str>, changes: &ChangeSet, now: 
     }
 }
 
+/// A hold on every change, including those of outputs.
+pub(super) fn of_everything(reason: Reason, user: Option<&str>, now: Timestamp) -> Hold {
+    Hold {
+        changes: change_set::all(&ACTIONS),
+        ..new(reason, user, &ChangeSet::new(), now)
+    }
+}
+
 /// Adds the changes that are not already held for the same reason.
 pub(super) fn add(status: &mut WorkspaceStatus, mut hold: Hold) {
     let is_alike =

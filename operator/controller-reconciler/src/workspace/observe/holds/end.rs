@@ -9,7 +9,7 @@ use ashlar_controller_model::{
 };
 use jiff::Timestamp;
 
-use super::{begin, recovery};
+use super::{backend, begin, losses, recovery};
 
 pub(super) fn merge_result(status: &mut WorkspaceStatus, run: &Run, now: Timestamp) {
     let Some(result) = run.result() else { return };
@@ -19,7 +19,11 @@ pub(super) fn merge_result(status: &mut WorkspaceStatus, run: &Run, now: Timesta
                 planned(status, contents, now);
             }
         }
-        Ok(Outcome::Applied { digest, .. } | Outcome::StateEdited { digest, .. }) => applied(status, digest),
+        Ok(Outcome::Applied { digest, .. }) => {
+            backend::end(status);
+            applied(status, digest);
+        }
+        Ok(Outcome::StateEdited { digest, .. }) => applied(status, digest),
         Ok(_) => {}
         Err(_) => shrink(status, |changes| {
             change_set::remainder(changes, &result.completed, false)
@@ -45,15 +49,7 @@ fn planned(status: &mut WorkspaceStatus, contents: &PlanContents, now: Timestamp
     for changes in held.chain(status.unapplied_plans.iter_mut().map(|plan| &mut plan.changes)) {
         follow_changes(changes, &contents.moves);
     }
-    if contents.is_exhaustive {
-        // In any mode, a plan that reads all objects narrows these holds to the objects that are still missing.
-        let mut missing = contents.lost_objects.clone();
-        change_set::extend(&mut missing, &contents.dropped_objects);
-        let holds = status.holds.iter_mut();
-        for hold in holds.filter(|hold| hold.reason == Reason::ObjectsMissing.as_str()) {
-            hold.changes = change_set::intersection(&hold.changes, &missing);
-        }
-    }
+    losses::narrow(status, contents);
     // Lost objects suggest the wrong account, so such a plan does not show that a held change is obsolete.
     if contents.is_exhaustive && contents.is_managing && contents.lost_objects.is_empty() {
         if !is_pending {
@@ -64,10 +60,8 @@ fn planned(status: &mut WorkspaceStatus, contents: &PlanContents, now: Timestamp
             change_set::essential(&change_set::intersection(earlier, &planned))
         });
     }
-    begin::add(
-        status,
-        begin::new(Reason::ObjectsMissing, None, &contents.lost_objects, now),
-    );
+    losses::hold(status, contents, now);
+    backend::planned(status, contents, now);
     if is_pending {
         status
             .unapplied_plans
@@ -107,7 +101,7 @@ fn shrink(status: &mut WorkspaceStatus, remaining: impl Fn(&ChangeSet) -> Change
     let held = status
         .holds
         .iter_mut()
-        .filter(|hold| !recovery::is_recovery(hold))
+        .filter(|hold| !recovery::is_recovery(hold) && !backend::is_backend_change(hold))
         .map(|hold| &mut hold.changes);
     for changes in held.chain(status.unapplied_plans.iter_mut().map(|plan| &mut plan.changes)) {
         *changes = remaining(changes);

@@ -7,9 +7,11 @@
 //! `status.unappliedPlans` has the changes of recent plans. They shrink in the same way as holds do, so that a rejection
 //! has the same effect whenever the operator learns of it.
 
+mod backend;
 pub(crate) mod begin;
 mod end;
 mod limit;
+mod losses;
 mod recovery;
 pub(crate) mod state_edits;
 
@@ -69,6 +71,7 @@ pub(crate) fn update(
         begin::add(status, begin::new(Reason::StateAdopted, None, &deletions, now));
     }
     end::cancellations(status, workspace);
+    backend::end_if_obsolete(status, &workspace.spec);
     limit::conclude(status, &before);
 }
 
@@ -89,9 +92,19 @@ pub(crate) fn of_pending_plan<'a>(
         return Vec::new();
     };
     let has_safeguards = spec.approval.safeguards.unwrap_or_default() == Safeguards::Enabled;
-    let enforced = status.holds.iter().filter(|hold| {
-        has_safeguards || recovery::is_recovery(hold) || hold.reason == Reason::ApprovalRejected.as_str()
-    });
+    let is_operation = status
+        .plan
+        .as_ref()
+        .is_some_and(|plan| plan.kind == PlanKind::Operation);
+    let enforced = status
+        .holds
+        .iter()
+        .filter(|hold| match Reason::parse(&hold.reason) {
+            Some(Reason::ApprovalRejected | Reason::StateRecovered) => true,
+            // An Operation changes no object, and can be the remedy.
+            Some(Reason::BackendChanged) => !is_operation,
+            _ => has_safeguards,
+        });
     enforced
         .map(|hold| (hold, change_set::intersection(&hold.changes, &planned)))
         .filter(|(_, shared)| !shared.is_empty())

@@ -3,21 +3,16 @@
 //! A replica can lack the last changes to any object, so no plan narrows this hold. It covers everything until a user has
 //! approved a whole plan, or a complete plan is empty.
 
-use ashlar_api::{ChangeSet, Hold, PlanKind, Reason, WorkspaceStatus};
-use ashlar_controller_model::change_set::{self, ACTIONS, FORGET, OUTPUT, REFRESH};
-use jiff::Timestamp;
-
-use super::begin;
-
-pub(super) fn hold(user: Option<&str>, now: Timestamp) -> Hold {
-    Hold {
-        changes: change_set::all(&ACTIONS),
-        ..begin::new(Reason::StateRecovered, user, &ChangeSet::new(), now)
-    }
-}
+use ashlar_api::{Hold, PlanKind, Reason, WorkspaceStatus};
+use ashlar_controller_model::change_set::{ACTIONS, FORGET, OUTPUT, REFRESH};
 
 pub(super) fn is_recovery(hold: &Hold) -> bool {
     hold.reason == Reason::StateRecovered.as_str()
+}
+
+/// Whether this is the hold of a recovery, and no plan has ended a part of it.
+pub(super) fn covers_everything(hold: &Hold) -> bool {
+    is_recovery(hold) && hold.changes.len() == ACTIONS.len()
 }
 
 /// Ends the hold on the kinds of change that the latest plan could have had. That plan is complete, and empty or applied.

@@ -10,7 +10,7 @@ use ashlar_store::{Recovered, kube::WorkspaceKeys};
 use jiff::Timestamp;
 use serde_json::json;
 
-use super::{begin, limit, recovery};
+use super::{begin, limit};
 
 /// Adds the hold of the Operation whose plan has this digest. Its run stores the result before it edits the state.
 pub(crate) fn hold_operation(
@@ -37,7 +37,7 @@ pub(crate) fn hold_operation(
             &change_set::all(&[CREATE, DELETE]),
             now,
         ),
-        OperationType::Recover => recovery::hold(user, now),
+        OperationType::Recover => begin::of_everything(Reason::StateRecovered, user, now),
         _ => begin::new(Reason::StateEdited, user, &changes, now),
     };
     begin::add(status, hold);

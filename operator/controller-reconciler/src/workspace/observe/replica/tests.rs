@@ -162,3 +162,28 @@ fn a_deletion_tries_an_outdated_replica_once() {
     assert_eq!(next(&[Unreachable], TOKEN, delete), finalize);
     assert_eq!(next(&[Current], "settings.deleted", delete), finalize);
 }
+
+#[test]
+fn a_move_is_reported_once_with_both_locations() {
+    let old = WorkspaceStatus {
+        replica: reported(&[Current]),
+        ..WorkspaceStatus::default()
+    };
+    // After an edit of the settings, only the run knows the former location.
+    for (replica, former) in [(old.replica.clone(), None), (None, Some("s3://a/b"))] {
+        let report = ReplicaReport {
+            location: "s3://a/c".to_owned(),
+            former_location: former.map(str::to_owned),
+            ..ReplicaReport::problem(Current, "")
+        };
+        let mut replica = replica.unwrap_or_default();
+        merge_report(&mut replica, report, TOKEN, RETRY, pending().now);
+        assert!(condition(&replica).message.contains("from s3://a/b to s3://a/c"));
+        let new = WorkspaceStatus {
+            replica: Some(replica),
+            ..WorkspaceStatus::default()
+        };
+        assert!(move_notice(&old, &new).is_some() && move_notice(&new, &new).is_none());
+    }
+    assert!(move_notice(&WorkspaceStatus::default(), &old).is_none());
+}

@@ -69,9 +69,24 @@ fn describe(observed: &Observation, hold: &Hold, changes: &ChangeSet) -> Obstacl
         ),
         Some(Reason::ObjectsMissing) => (
             format!(
-                "A provider found none of its objects after its inputs changed, so the plan would {list}."
+                "A provider did not find objects after its inputs changed, or found none of several, so the plan would {list}."
             ),
             "Check the account, region and credentials.",
+        ),
+        Some(Reason::FilesLost) => (
+            format!("A generated file was lost, moved or not kept, so the plan would {list}."),
+            "If status.plan.warnings reports a file that was not kept, every plan repeats this until you remove that file from \
+             the source or raise the limit.",
+        ),
+        Some(Reason::BackendChanged) => (
+            format!(
+                "Another tool wrote the state in the backend after the cut-over, and the plan would {list}."
+            ),
+            &*format!(
+                "Stop that tool. To continue from its state, set spec.state.replica to {{}} and run `{}`. An approval keeps the \
+                 Workspace's state instead.",
+                observed.command("recover", &[])
+            ),
         ),
         _ => (format!("The plan has held changes: {list}."), ""),
     };

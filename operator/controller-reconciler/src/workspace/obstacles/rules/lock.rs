@@ -10,9 +10,9 @@ use crate::workspace::{
 pub(super) fn find(observed: &Observation) -> Vec<Obstacle> {
     let active = observed.lock.iter().filter(|wait| wait.until > observed.now);
     Vec::from_iter(active.map(|wait| {
-        // Another replica may still be creating resources. A user's lock does not block a deletion.
+        // Another replica may still be creating resources. A user's lock delays a deletion only if holds would be lost.
         let stops = Stops::Locking {
-            and_release: wait.lock.by_replica,
+            and_release: wait.lock.by_replica || observed.store_holds_at.is_some(),
         };
         Obstacle {
             is_complete: true,

@@ -3,9 +3,9 @@
 use super::timeline::{Fact, Timeline};
 use crate::stories::single::event::{Account, Event, Switch};
 
-/// Returns the indexes of the plans that found no object in an account that was not accepted.
+/// Returns the indexes of the plans that missed an object in an account that was not accepted.
 pub(super) fn wrong_plans(timeline: &Timeline<'_>) -> Vec<usize> {
-    // The accounts that may have been used for the last apply, or for the last plan without changes.
+    // The accounts that may have been used for the last apply, or for a later plan that found every object.
     let mut accepted = vec![Account::Main];
     let mut is_wrong = Vec::new();
     for (_, setup, fact) in timeline.facts() {
@@ -24,8 +24,11 @@ pub(super) fn wrong_plans(timeline: &Timeline<'_>) -> Vec<usize> {
         match fact {
             Fact::Started(apply) => accepted = vec![apply.plan.account],
             Fact::Planned(plan) => {
-                let is_suspect = plan.finds_nothing() && !accepted.contains(&plan.account);
-                if plan.is_complete && !is_suspect && plan.certain().next().is_none() {
+                let is_suspect = plan.misses_object() && !accepted.contains(&plan.account);
+                if plan.is_complete
+                    && !is_suspect
+                    && (!plan.misses_object() || plan.certain().next().is_none())
+                {
                     accepted.push(plan.account);
                 }
                 is_wrong.push(is_suspect);

@@ -219,10 +219,12 @@ pub(super) fn check_state_edits(timeline: &Timeline<'_>, verdict: &mut Verdict) 
 pub(super) fn check_credentials(timeline: &Timeline<'_>, verdict: &mut Verdict) {
     let mut holds = Holds::new(
         timeline,
-        "an object was created again in another account without approval",
+        "an object that may be in another account was created again without approval",
     );
     // The objects that must not leave the state.
     let mut unapproved: Vec<String> = Vec::new();
+    // An interrupted deletion can explain a missing object.
+    let mut was_interrupted = false;
     for (step, setup, fact) in timeline.facts() {
         if setup.spec.safeguards == Switch::Disabled {
             unapproved.clear();
@@ -232,6 +234,7 @@ pub(super) fn check_credentials(timeline: &Timeline<'_>, verdict: &mut Verdict) 
             Fact::Event(event) if matches!(event.line.event, Event::Approve | Event::ApproveInSpec) => {
                 unapproved.clear()
             }
+            Fact::Ended(apply) => was_interrupted |= !apply.is_complete(),
             Fact::Planned(plan) if plan.is_complete => {
                 for address in plan.lost.iter().filter(|address| unapproved.contains(address)) {
                     verdict.require(
@@ -244,11 +247,24 @@ pub(super) fn check_credentials(timeline: &Timeline<'_>, verdict: &mut Verdict) 
                 unapproved.retain(|address| plan.misplaced.contains(address));
                 if plan.is_in_wrong_account {
                     verdict.is_exercised = true;
+                    holds.held.retain(|held| {
+                        let managed = plan.managed.get(plan.address_of(&held.address));
+                        managed.is_none_or(|managed| managed.found.is_none())
+                    });
                     unapproved.clone_from(&plan.misplaced);
                     for address in &plan.misplaced {
                         holds.add(plan.stored_address_of(address), Action::Create, plan.step);
                     }
-                } else if !plan.finds_nothing() {
+                } else if plan.finds_none_of_several() && !was_interrupted {
+                    // An approval outlasts a repetition of the plan.
+                    for address in plan
+                        .managed
+                        .keys()
+                        .filter(|address| plan.contains(address, Action::Create))
+                    {
+                        holds.add(plan.stored_address_of(address), Action::Create, 0);
+                    }
+                } else {
                     // No plan can find an object that has left the state, so its creation stays held.
                     holds
                         .held

@@ -25,6 +25,8 @@ struct Obstacles {
     is_source_doubtful: bool,
     /// The provider inputs of the last complete apply, unless they have changed since.
     inputs: Option<(Binding, Credentials)>,
+    /// The last complete plan may have begun a hold on missing objects.
+    may_have_lost_objects: bool,
 }
 
 pub(super) fn check(timeline: &Timeline<'_>, verdict: &mut Verdict) {
@@ -123,7 +125,7 @@ impl Obstacles {
     fn is_narrowed_by(&self, timeline: &Timeline<'_>, plan: &Plan) -> bool {
         timeline.setups[plan.step].spec.mode == Mode::Manage
             && plan.step > self.since
-            && !plan.finds_nothing()
+            && !self.may_have_lost_objects
     }
 
     fn follow(&mut self, timeline: &Timeline<'_>, step: usize, fact: Fact<'_>) {
@@ -152,6 +154,8 @@ impl Obstacles {
                 _ => self.addresses.extend(edit.addresses.iter().cloned()),
             },
             Fact::Planned(plan) if plan.is_complete => {
+                self.may_have_lost_objects =
+                    plan.finds_none_of_several() || (plan.misses_object() && self.inputs.is_none());
                 if self.is_narrowed_by(timeline, plan) {
                     let planned = plan.addresses();
                     let may_hold_any = std::mem::take(&mut self.may_hold_any);
@@ -163,8 +167,9 @@ impl Obstacles {
                         &self.addresses & &planned
                     };
                 }
-                if plan.finds_nothing() && self.inputs.is_none() {
-                    self.addresses.extend(plan.managed.keys().cloned());
+                if self.may_have_lost_objects {
+                    let missing = plan.managed.iter().filter(|(_, managed)| managed.found.is_none());
+                    self.addresses.extend(missing.map(|(address, _)| address.clone()));
                     self.addresses
                         .extend(plan.moved.iter().map(|moved| moved.from.clone()));
                 }
@@ -212,6 +217,16 @@ mod tests {
             11,
             "an apply omitted a change",
             "remove a; remove b; reconcile: plan, delete a",
+        );
+    }
+
+    #[test]
+    fn a_missing_object_waits_only_after_new_inputs_or_with_all_others() {
+        breaks(11, WAITING, "outside-delete a; wait: plan");
+        keeps(11, "outside-delete a; rotate-secret: plan");
+        keeps(
+            11,
+            "outside-delete a; outside-delete b; outside-delete c; wait: plan",
         );
     }
 

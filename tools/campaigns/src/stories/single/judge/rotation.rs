@@ -35,9 +35,9 @@ pub(super) fn check(timeline: &Timeline<'_>, verdict: &mut Verdict) {
                     approved.insert(&review.digest);
                 }
             }
-            // New credentials that find no object add a hold, and with it a requirement.
+            // New credentials that miss an object add a hold, and with it a requirement.
             Fact::Planned(plan) => {
-                is_planned = plan.is_complete && plan.step == step && !plan.finds_nothing()
+                is_planned = plan.is_complete && plan.step == step && !plan.misses_object()
             }
             Fact::Started(_) | Fact::Edited(_) => is_planned = false,
             Fact::Ended(_) | Fact::Moved(_) => {}

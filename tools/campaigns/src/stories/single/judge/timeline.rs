@@ -68,7 +68,7 @@ pub(super) struct Plan {
     pub(super) may_change_output: bool,
     /// It may create or delete the `terraform_data`, which is a user's change to an object.
     pub(super) may_change_copy: bool,
-    /// It found no object, and certainly used another account than the last accepted plan.
+    /// It missed an object, and certainly used another account than the last accepted plan.
     pub(super) is_in_wrong_account: bool,
     /// The instances in the state, with the results of its reads.
     pub(super) managed: BTreeMap<String, Managed>,
@@ -229,8 +229,12 @@ impl Plan {
         changed.chain(moved).chain(output).collect()
     }
 
-    pub(super) fn finds_nothing(&self) -> bool {
-        !self.managed.is_empty() && self.managed.values().all(|managed| managed.found.is_none())
+    pub(super) fn misses_object(&self) -> bool {
+        self.managed.values().any(|managed| managed.found.is_none())
+    }
+
+    pub(super) fn finds_none_of_several(&self) -> bool {
+        self.managed.len() > 1 && self.managed.values().all(|managed| managed.found.is_none())
     }
 }
 

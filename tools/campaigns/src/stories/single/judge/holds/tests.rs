@@ -143,7 +143,7 @@ fn a_state_edit_holds_creations_and_deletions() {
 
 #[test]
 fn another_account_needs_approval() {
-    let summary = "an object was created again in another account without approval";
+    let summary = "an object that may be in another account was created again without approval";
     breaks(6, summary, "credentials other: plan, create a");
     keeps(
         6,
@@ -169,5 +169,16 @@ fn another_account_needs_approval() {
         6,
         summary,
         "mode observe; credentials other: plan, forget a, plan",
+    );
+}
+
+#[test]
+fn all_of_several_missing_objects_need_approval() {
+    let summary = "an object that may be in another account was created again without approval";
+    let missing = "outside-delete a; outside-delete b; outside-delete c; wait: plan";
+    breaks(6, summary, &format!("{missing}, create a, create b, create c"));
+    keeps(
+        6,
+        &format!("{missing}; approve [create a, create b, create c]: create a, create b, create c"),
     );
 }

@@ -1,0 +1,32 @@
+//! The hold after another tool has written the state in the module's backend.
+//!
+//! That tool can have changed any object, so no plan narrows this hold. An unreadable backend neither begins nor ends it.
+
+use ashlar_api::{Hold, Reason, WorkspaceSpec, WorkspaceStatus};
+use ashlar_controller_model::result::PlanContents;
+use jiff::Timestamp;
+
+use super::{begin, recovery};
+
+pub(super) fn is_backend_change(hold: &Hold) -> bool {
+    hold.reason == Reason::BackendChanged.as_str()
+}
+
+pub(super) fn planned(status: &mut WorkspaceStatus, contents: &PlanContents, now: Timestamp) {
+    match contents.is_backend_changed {
+        Some(true) => begin::add(status, begin::of_everything(Reason::BackendChanged, None, now)),
+        Some(false) => end(status),
+        None => {}
+    }
+}
+
+pub(super) fn end(status: &mut WorkspaceStatus) {
+    status.holds.retain(|hold| !is_backend_change(hold));
+}
+
+/// Ends the hold without `spec.state.backend`, and after a recovery, whose own hold takes its place.
+pub(super) fn end_if_obsolete(status: &mut WorkspaceStatus, spec: &WorkspaceSpec) {
+    if spec.backend().is_none() || status.holds.iter().any(recovery::covers_everything) {
+        end(status);
+    }
+}

@@ -1,0 +1,31 @@
+//! The holds that a plan itself begins, because objects or files are missing for a reason that no user intended.
+
+use ashlar_api::{Reason, WorkspaceStatus};
+use ashlar_controller_model::{change_set, result::PlanContents};
+use jiff::Timestamp;
+
+use super::begin;
+
+/// In any mode, a plan that reads all objects narrows their holds to the objects that are still missing.
+///
+/// The hold after a lost file remains, because an apply can write the file again and then fail.
+pub(super) fn narrow(status: &mut WorkspaceStatus, contents: &PlanContents) {
+    if !contents.is_exhaustive {
+        return;
+    }
+    let mut missing = contents.lost_objects.clone();
+    change_set::extend(&mut missing, &contents.dropped_objects);
+    let holds = status.holds.iter_mut();
+    for hold in holds.filter(|hold| hold.reason == Reason::ObjectsMissing.as_str()) {
+        hold.changes = change_set::intersection(&hold.changes, &missing);
+    }
+}
+
+pub(super) fn hold(status: &mut WorkspaceStatus, contents: &PlanContents, now: Timestamp) {
+    for (reason, changes) in [
+        (Reason::ObjectsMissing, &contents.lost_objects),
+        (Reason::FilesLost, &contents.lost_files),
+    ] {
+        begin::add(status, begin::new(reason, None, changes, now));
+    }
+}

@@ -1,0 +1,110 @@
+//! Loads and saves the kept files.
+//!
+//! They are stored under the state's name and keys, so that they follow it to the next Workspace. An entry in the Workspace's
+//! own plan store takes precedence: an earlier release wrote it, or the state has left a terminating namespace.
+
+use ashlar_controller_model::{
+    kept_files::{STATE_ENTRY, entry_name, state_slot},
+    message::format_errors,
+};
+use ashlar_diag::{Diag, Diags};
+use ashlar_store::kube::{PlanStore, Slot, WorkspaceKeys};
+use serde::{Deserialize, Serialize};
+
+use crate::run::{session::RunSession, workdir::Changes};
+
+/// A stored format.
+#[derive(Default, PartialEq, Serialize, Deserialize)]
+pub(super) struct KeptFiles {
+    pub(super) files: Changes,
+    /// Why the last apply could not keep all of its files.
+    pub(super) warnings: Vec<String>,
+}
+
+pub(super) async fn load(session: &RunSession) -> Result<KeptFiles, Diags> {
+    if let Some(kept) = load_own(session).await? {
+        return Ok(kept);
+    }
+    let Some((keys, slot)) = of_state(session) else {
+        return Ok(KeptFiles::default());
+    };
+    let stores = [session.cached_client(), session.client()]
+        .map(|client| PlanStore::of_state(client, keys.clone(), &slot));
+    Ok(read(stores, STATE_ENTRY).await?.unwrap_or_default())
+}
+
+pub(super) async fn save(session: &RunSession, kept: &KeptFiles) -> Result<(), Diags> {
+    if load(session).await.is_ok_and(|stored| stored == *kept) {
+        return Ok(());
+    }
+    replace(session, kept).await
+}
+
+/// Moves the files that an earlier release has kept to the state. After a failure, they remain readable for this Workspace.
+pub(in crate::run) async fn migrate(session: &RunSession) {
+    if session.workspace.relocation.is_some() || session.settings.file_keys.is_none() {
+        return;
+    }
+    let moved = match load_own(session).await {
+        Ok(Some(kept)) => replace(session, &kept).await,
+        other => other.map(drop),
+    };
+    if let Err(diags) = moved {
+        tracing::warn!(
+            error = format_errors(&diags),
+            "failed to move the kept files to the state"
+        );
+    }
+}
+
+fn of_state(session: &RunSession) -> Option<(&WorkspaceKeys, Slot)> {
+    Some((
+        session.settings.file_keys.as_ref()?,
+        state_slot(&session.workspace)?,
+    ))
+}
+
+async fn load_own(session: &RunSession) -> Result<Option<KeptFiles>, Diags> {
+    let (name, workspace) = (entry_name(&session.env.keys), &session.workspace);
+    let clients = [session.cached_client(), session.client()];
+    let stores = clients.map(|client| session.plans(client));
+    let kept = read(stores, &name).await?;
+    if kept.is_some() || workspace.relocation.is_none() {
+        return Ok(kept);
+    }
+    let stores = clients.map(|client| session.plans_in(client, &workspace.namespace));
+    read(stores, &name).await
+}
+
+async fn read([cached, uncached]: [PlanStore; 2], name: &str) -> Result<Option<KeptFiles>, Diags> {
+    let bytes = match cached.load(name).await {
+        Ok(None) => return Ok(None),
+        Ok(bytes) => bytes,
+        Err(_) => uncached.load_if_intact(name).await?,
+    };
+    let decoded = bytes.and_then(|bytes| rmp_serde::from_slice(&bytes).ok());
+    Ok(Some(decoded.unwrap_or_else(|| KeptFiles {
+        files: Changes::default(),
+        warnings: vec!["Their stored copy is damaged. The next apply replaces it.".to_owned()],
+    })))
+}
+
+async fn replace(session: &RunSession, kept: &KeptFiles) -> Result<(), Diags> {
+    let (own, name) = (session.plans(session.client()), entry_name(&session.env.keys));
+    let place = of_state(session).filter(|_| session.workspace.relocation.is_none());
+    let Some((keys, slot)) = place else {
+        return write(&own, &name, kept).await;
+    };
+    let store = PlanStore::of_state(session.client(), keys.clone(), &slot);
+    write(&store.owned_by_state(&slot).await?, STATE_ENTRY, kept).await?;
+    own.remove(&name).await
+}
+
+async fn write(store: &PlanStore, name: &str, kept: &KeptFiles) -> Result<(), Diags> {
+    if *kept == KeptFiles::default() {
+        return store.remove(name).await;
+    }
+    let bytes = rmp_serde::to_vec_named(kept)
+        .map_err(|error| Diag::error("Failed to encode the files", format!("{error}.")))?;
+    store.save(name, &bytes).await
+}

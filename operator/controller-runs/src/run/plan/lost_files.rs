@@ -1,0 +1,117 @@
+//! Finds the deletions that may result from a file that the operator lost or could not keep. Pure.
+//!
+//! A killed apply or an unreadable file leaves no record, so the plan itself is the first evidence: it creates a file again.
+
+use std::collections::BTreeSet;
+
+use ashlar_addr::ConfigResource;
+use ashlar_plan::{Change, Drifted, Mode, Plan, Reason};
+
+use super::cause::changed_data_sources;
+use crate::run::kept_files::Completeness;
+
+/// The resources and data sources of these providers read and write the working directory.
+const FILE_PROVIDERS: [&str; 2] = ["archive", "local"];
+
+/// The addresses of the deletions and replacements to hold. `drift` is what the plan reverts.
+pub(super) fn deletions(plan: &Plan, drift: &[Drifted], files: Completeness) -> BTreeSet<String> {
+    if plan.options.mode != Mode::Normal {
+        return BTreeSet::new();
+    }
+    let missing = drift.iter().filter(|drifted| drifted.attributes.is_empty());
+    let mut causes = BTreeSet::from_iter(missing.map(|drifted| drifted.address.resource.config()));
+    if files == Completeness::Partial {
+        causes.extend(changed_data_sources(plan));
+    }
+    causes.retain(|cause: &ConfigResource| FILE_PROVIDERS.contains(&cause.resource.implied_provider()));
+    // A function such as `fileexists` reads a file without a dependency.
+    let may_result = |change: &&Change| {
+        files == Completeness::Lost
+            || change
+                .dependencies
+                .iter()
+                .any(|resource| causes.contains(resource))
+    };
+    let deletions = plan.changes.iter().filter(|change| is_consequence(change));
+    deletions
+        .filter(may_result)
+        .map(|change| change.address.to_string())
+        .collect()
+}
+
+/// Whether the change destroys an object because of a value, as opposed to a request or a removed block.
+fn is_consequence(change: &Change) -> bool {
+    let is_requested = matches!(
+        change.reason,
+        Some(
+            Reason::ReplaceBecauseTainted
+                | Reason::ReplaceByRequest
+                | Reason::DeleteBecauseNoResourceConfig
+                | Reason::DeleteBecauseNoMoveTarget
+        )
+    );
+    change.action.destroys() && change.deposed.is_none() && !is_requested
+}
+
+#[cfg(test)]
+mod tests {
+    use ashlar_addr::ResourceInstance;
+    use ashlar_plan::{Action, Options};
+    use ashlar_state::State;
+
+    use super::*;
+    use crate::run::plan::{drift::tests::plan_without_changes, known_drift::tests::update};
+
+    #[test]
+    fn only_the_deletions_that_a_file_can_cause_are_held() {
+        let instance = |address: &str| address.parse::<ResourceInstance>().unwrap();
+        let change = |address: &str, action, reason, dependency: &str| Change {
+            address: instance(address),
+            action,
+            reason,
+            dependencies: [instance(dependency).resource.config()].into(),
+            ..update(r#"{"action": []}"#, r#"{"action": []}"#)
+        };
+        let (replace, forced) = (Action::DeleteThenCreate, Some(Reason::ReplaceBecauseCannotUpdate));
+        let mut plan = plan_without_changes(Options::default(), State::default());
+        plan.changes = vec![
+            change("a.replaced", replace, forced, "local_file.f"),
+            change(
+                "a.counted[1]",
+                Action::Delete,
+                Some(Reason::DeleteBecauseCountIndex),
+                "local_file.f",
+            ),
+            change("a.updated", Action::Update, None, "local_file.f"),
+            change(
+                "a.tainted",
+                replace,
+                Some(Reason::ReplaceBecauseTainted),
+                "local_file.f",
+            ),
+            change(
+                "a.removed",
+                Action::Delete,
+                Some(Reason::DeleteBecauseNoResourceConfig),
+                "local_file.f",
+            ),
+            change("a.rotated", replace, forced, "time_rotating.t"),
+        ];
+        for (missing, files, expected) in [
+            ("local_file.f", Completeness::Complete, "a.counted[1] a.replaced"),
+            ("local_file.other", Completeness::Partial, ""),
+            ("time_rotating.t", Completeness::Complete, ""),
+            ("a.other", Completeness::Lost, "a.counted[1] a.replaced a.rotated"),
+        ] {
+            let drift = [Drifted {
+                address: instance(missing),
+                attributes: BTreeSet::new(),
+            }];
+            assert_eq!(
+                Vec::from_iter(deletions(&plan, &drift, files)).join(" "),
+                expected,
+                "{missing}"
+            );
+        }
+    }
+}

@@ -1,0 +1,325 @@
+//! Notices a state that another tool has written to the module's backend since the cut-over.
+//!
+//! The serials of the two states advance independently, so versions are compared by content. A plan reports another writer's
+//! version, which starts a hold, and its digest covers that version. An approval therefore accepts only a version that was known.
+
+use ashlar_addr::Mode;
+use ashlar_api::Reason;
+use ashlar_controller_model::{
+    request::{Configuration, Inputs, PlanParams},
+    result::RunError,
+    state::is_absent,
+};
+use ashlar_diag::{Diag, Diags};
+use ashlar_state::{State, same_content};
+use ashlar_store::{
+    Recovered,
+    kube::{KubeStore, Slot, peek_replica_record},
+};
+
+use super::{
+    access::{Access, CHECK_TIMEOUT, bounded},
+    ledger::{Ledger, Version},
+};
+use crate::run::{
+    backend::ExternalState,
+    session::{RunSession, require_inputs},
+};
+
+const UNCHECKED: &str = "The backend cannot be checked for other writers";
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Verdict {
+    /// The ledger has this version.
+    Known,
+    /// It has the content of the Workspace's state, as after `ashlar state push`.
+    Equal,
+    /// It is an earlier version of that state, and no version of the backend is on record.
+    Presumed,
+    /// Another tool wrote it. `is_later` is whether its serial shows that too.
+    Changed {
+        serial: u64,
+        is_later: bool,
+    },
+    Empty,
+    Undecodable,
+}
+
+/// The default value means that the backend was not compared.
+#[derive(Default)]
+pub(in crate::run) struct BackendCheck {
+    found: Option<(Version, Verdict)>,
+    pub(in crate::run) warning: Option<Diag>,
+}
+
+pub(in crate::run) fn is_needed(session: &RunSession, own: &Recovered) -> bool {
+    session.settings.backend.is_some() && !is_absent(own)
+}
+
+/// Checks the backend for a plan. A Workspace that would adopt an outdated state Secret fails instead.
+pub(in crate::run) async fn for_plan(
+    session: &RunSession,
+    slot: &Slot,
+    own: &Recovered,
+    params: &PlanParams,
+) -> Result<BackendCheck, RunError> {
+    if !is_needed(session, own) {
+        return Ok(BackendCheck::default());
+    }
+    let record = peek_replica_record(session.client(), slot).await;
+    let ledger = Ledger::parse(record.map_err(RunError::with_reason(Reason::PlanFailed))?);
+    let check = run(
+        session,
+        &own.state,
+        &ledger,
+        &params.configuration,
+        &params.inputs,
+    )
+    .await;
+    let is_owner = matches!(&own.owner, Some(owner) if owner.uid == session.workspace.uid);
+    let is_adopting = !is_owner && session.history.applied_plan().is_none() && !params.scope.deleting;
+    match &check.found {
+        Some((
+            version,
+            Verdict::Changed {
+                serial,
+                is_later: true,
+            },
+        )) if is_adopting => {
+            let message = format!(
+                "Nothing is planned, because {} has changes (serial {serial}) that the state Secret (serial {}) lacks. Stop \
+                 applying with Terraform. Then set spec.state.replica to {{}} and run `{}`, or copy the state with \
+                 `ashlar state push`. To discard those changes instead, remove spec.state.backend.",
+                version.location,
+                own.state.serial,
+                session.workspace.command("recover", &[])
+            );
+            Err(RunError::failed(Reason::BackendFailed, message))
+        }
+        _ => Ok(check),
+    }
+}
+
+/// A backend that cannot be read only causes a warning, because it may have been retired.
+pub(in crate::run) async fn run(
+    session: &RunSession,
+    own: &State,
+    ledger: &Ledger,
+    configuration: &Configuration,
+    inputs: &Inputs,
+) -> BackendCheck {
+    match Box::pin(read(session, configuration, inputs)).await {
+        Ok(Some((location, bytes))) => BackendCheck::of(&location, &bytes, own, ledger),
+        Err(RunError::Failed { message, .. }) => BackendCheck {
+            found: None,
+            warning: Some(Diag::warning(UNCHECKED, message)),
+        },
+        Ok(None) | Err(_) => BackendCheck::default(),
+    }
+}
+
+/// The location and content of the backend. `None` if it is the state Secret or the replica, which have their own checks.
+async fn read(
+    session: &RunSession,
+    configuration: &Configuration,
+    inputs: &Inputs,
+) -> Result<Option<(String, Vec<u8>)>, RunError> {
+    let access = Access::open(
+        session,
+        configuration,
+        require_inputs(inputs, Reason::BackendFailed)?,
+    )
+    .await?;
+    let backend = access.backend()?;
+    let location = backend.location();
+    let has_replica = session.settings.replica.is_some() && !session.history.is_read_only;
+    let is_same_location = |replica: ExternalState| replica.location() == location;
+    if backend.is_own_state() || (has_replica && access.replica().is_ok_and(is_same_location)) {
+        return Ok(None);
+    }
+    let object = bounded(&session.handle.stop, CHECK_TIMEOUT, location, backend.read()).await;
+    let object = object.map_err(|error| RunError::failed(Reason::BackendFailed, error.to_string()))?;
+    Ok(Some((
+        location.to_owned(),
+        object.map(|object| object.bytes).unwrap_or_default(),
+    )))
+}
+
+fn compare(version: &Version, bytes: &[u8], own: &State, ledger: &Ledger) -> Verdict {
+    if bytes.is_empty() {
+        return Verdict::Empty;
+    }
+    if ledger.accounts_for(version) {
+        return Verdict::Known;
+    }
+    let Ok(found) = ashlar_state::read(bytes) else {
+        return Verdict::Undecodable;
+    };
+    let has_resources = found
+        .objects()
+        .any(|(address, ..)| address.resource.resource.mode == Mode::Managed);
+    let is_same_lineage = found.lineage == own.lineage;
+    if is_same_lineage && same_content(&found, own) {
+        Verdict::Equal
+    } else if !has_resources {
+        Verdict::Empty
+    } else if is_same_lineage && found.serial < own.serial && !ledger.knows_backend(version) {
+        Verdict::Presumed
+    } else {
+        Verdict::Changed {
+            serial: found.serial,
+            is_later: is_same_lineage && found.serial >= own.serial,
+        }
+    }
+}
+
+impl BackendCheck {
+    fn of(location: &str, bytes: &[u8], own: &State, ledger: &Ledger) -> Self {
+        let version = Version::of(location, bytes);
+        let verdict = compare(&version, bytes, own, ledger);
+        let warning = match verdict {
+            Verdict::Changed { serial, .. } => Some((
+                "Another tool has written the state in the backend",
+                format!("{location} has changes (serial {serial}) that the Workspace's state lacks."),
+            )),
+            Verdict::Presumed => Some((
+                "The version of the backend that was copied is unknown",
+                format!(
+                    "{location} has a lower serial than the Workspace's state, so only later writes are detected."
+                ),
+            )),
+            Verdict::Empty if ledger.knows_backend(&version) => Some((
+                "The state in the backend was emptied",
+                format!(
+                    "{location} no longer has resources. If the backend is retired, remove spec.state.backend."
+                ),
+            )),
+            Verdict::Undecodable => Some((
+                UNCHECKED,
+                format!("{location} does not contain a valid Terraform state."),
+            )),
+            Verdict::Known | Verdict::Equal | Verdict::Empty => None,
+        };
+        Self {
+            found: Some((version, verdict)),
+            warning: warning.map(|(summary, detail)| Diag::warning(summary, detail)),
+        }
+    }
+
+    /// Whether the backend has another writer's state, if that is known.
+    pub(in crate::run) fn is_changed(&self) -> Option<bool> {
+        match self.found.as_ref()?.1 {
+            Verdict::Changed { .. } => Some(true),
+            Verdict::Known | Verdict::Equal | Verdict::Presumed => Some(false),
+            Verdict::Empty | Verdict::Undecodable => None,
+        }
+    }
+
+    /// Whether the version must be recorded now. Once the Workspace's state changes, it would look like another writer's.
+    pub(in crate::run) fn is_unrecorded(&self) -> bool {
+        matches!(self.found, Some((_, Verdict::Equal | Verdict::Presumed)))
+    }
+
+    /// What a plan appends to its binding, so that its digest covers another writer's version. Otherwise empty.
+    pub(in crate::run) fn binding(&self, session: &RunSession) -> String {
+        match &self.found {
+            Some((version, Verdict::Changed { .. })) => {
+                format!(
+                    " backend:{}",
+                    session.env.keys.keyed_hash(version.hash.as_bytes())
+                )
+            }
+            _ => String::new(),
+        }
+    }
+
+    /// Whether the plan with this binding was created with knowledge of the backend's version.
+    pub(in crate::run) fn is_covered_by(&self, session: &RunSession, binding: Option<&str>) -> bool {
+        binding.unwrap_or_default().ends_with(&self.binding(session))
+    }
+
+    /// Records the version, so that it causes no later hold. Another writer's version needs an approval.
+    pub(in crate::run) async fn accept(&self, store: &KubeStore, is_approved: bool) -> Result<(), Diags> {
+        let is_acceptable = self
+            .is_changed()
+            .is_some_and(|is_changed| !is_changed || is_approved);
+        let Some((version, _)) = self.found.as_ref().filter(|_| is_acceptable) else {
+            return Ok(());
+        };
+        let mut ledger = Ledger::parse(store.replica_record().await);
+        match ledger.accept_backend(version) {
+            true => store.save_replica_record(ledger.encode()).await,
+            false => Ok(()),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+
+    fn file(lineage: &str, serial: u64, ids: &[&str]) -> Vec<u8> {
+        let resources = ids.iter().map(|id| {
+            json!({
+                "mode": "managed", "type": "terraform_data", "name": id,
+                "provider": "provider[\"terraform.io/builtin/terraform\"]",
+                "instances": [{"schema_version": 0, "attributes": {"id": id}}],
+            })
+        });
+        let resources = Vec::from_iter(resources);
+        json!({"version": 4, "terraform_version": "1.15.5", "lineage": lineage, "serial": serial, "resources": resources})
+            .to_string()
+            .into()
+    }
+
+    /// The result and whether it warns, for a Workspace at serial 9.
+    fn check(found: &[u8], ledger: &Ledger) -> (Option<bool>, bool) {
+        let own = ashlar_state::read(&file("own", 9, &["a", "b"])).unwrap();
+        let check = BackendCheck::of("s3://a/b", found, &own, ledger);
+        (check.is_changed(), check.warning.is_some())
+    }
+
+    #[test]
+    fn every_version_but_the_copied_one_is_another_writers_whatever_its_serial() {
+        let copied = file("own", 5, &["a"]);
+        // An earlier release recorded only the copy.
+        let mut ledger = Ledger::default();
+        ledger.add(Version::of("s3://a/b", &copied));
+        for (case, found, expected) in [
+            ("the copy", copied, (Some(false), false)),
+            (
+                "a pushed state",
+                file("own", 12, &["a", "b"]),
+                (Some(false), false),
+            ),
+            ("a lower serial", file("own", 6, &["a", "c"]), (Some(true), true)),
+            (
+                "a higher serial",
+                file("own", 10, &["a", "c"]),
+                (Some(true), true),
+            ),
+            ("another lineage", file("other", 1, &["c"]), (Some(true), true)),
+            ("an emptied state", file("own", 6, &[]), (None, true)),
+            ("a deleted object", Vec::new(), (None, true)),
+            ("another document", b"[]".to_vec(), (None, true)),
+        ] {
+            assert_eq!(check(&found, &ledger), expected, "{case}");
+        }
+    }
+
+    #[test]
+    fn an_accepted_version_is_known_but_may_not_be_overwritten() {
+        let (pushed, applied) = (file("own", 5, &["a"]), file("own", 6, &["a", "c"]));
+        let mut ledger = Ledger::default();
+        assert_eq!(check(&[], &ledger), (None, false));
+        assert_eq!(check(&pushed, &ledger), (Some(false), true));
+        ledger.accept_backend(&Version::of("s3://a/b", &pushed));
+        assert_eq!(check(&applied, &ledger), (Some(true), true));
+        let version = Version::of("s3://a/b", &applied);
+        ledger.accept_backend(&version);
+        assert_eq!(check(&applied, &ledger), (Some(false), false));
+        assert!(!ledger.contains(&version));
+    }
+}
