@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use ashlar_api::{GitProvider, HostReview};
+use ashlar_api::{GitProvider, HostReview, PullRequestState};
 use ashlar_sources::ApiClient;
 use jiff::Timestamp;
 use serde::Deserialize;
@@ -13,9 +13,9 @@ use crate::{
     comments::{self, OwnUser},
     error::{HostErrorKind, Result},
     github::{self, gitea},
-    gitlab,
+    gitlab, history,
     location::Location,
-    model::{Comment, CommitStatus, Request, StatusState, commit_id},
+    model::{Comment, CommitStatus, Request, Restoration, StatusState, StatusTarget, commit_id},
     secret::HostSecret,
     session::Session,
 };
@@ -96,19 +96,80 @@ impl Host {
         }
     }
 
-    /// The merge base of a pull request's head and its target branch.
-    pub async fn merge_base(&self, request: &Request) -> Result<String> {
-        if let Some(base) = &request.merge_base {
-            return Ok(base.clone());
-        }
+    /// The most recently updated pull requests that were merged into `branch`, from one page of the listing.
+    ///
+    /// For a fast-forward merge train, GitLab reports a merge commit that the branch may not contain.
+    pub async fn merged_requests(&self, branch: &str) -> Result<Vec<Request>> {
         let session = &self.session;
-        let description = format!("find the merge base for pull request {} of", request.number);
-        let action = session.action(Access::Contents, &description);
+        let action = session.action(Access::Requests, "list the merged pull requests of");
+        let mut requests = match session.provider {
+            GitProvider::GitLab => gitlab::merged_requests(session, &action, branch).await?,
+            _ => github::closed_requests(session, &action, branch).await?,
+        };
+        requests
+            .retain(|request| request.state == PullRequestState::Merged && request.target_branch == branch);
+        Ok(requests)
+    }
+
+    /// When a pull request was last reopened, or `None` if it never was.
+    pub async fn reopened_at(&self, number: i64) -> Result<Option<Timestamp>> {
+        let session = &self.session;
+        let description = format!("list the events of pull request {number} of");
+        let action = session.action(Access::Comments, &description);
+        match session.provider {
+            GitProvider::GitLab => gitlab::reopened_at(session, &action, number).await,
+            GitProvider::Gitea => gitea::reopened_at(session, &action, number).await,
+            _ => github::reopened_at(session, &action, number).await,
+        }
+    }
+
+    /// The commit at which a branch points, or `None` if the branch does not exist.
+    pub async fn branch_commit(&self, branch: &str) -> Result<Option<String>> {
+        let action = self.session.action(Access::Contents, "read a branch of");
+        history::latest_commit(&self.session, &action, &format!("refs/heads/{branch}"), None).await
+    }
+
+    /// The merge base of a pull request's head and its target branch. Unrelated histories are an error.
+    pub async fn merge_base(&self, request: &Request) -> Result<String> {
+        self.find_merge_base(request).await?.ok_or_else(|| {
+            let reason = "The branches have no common commit.";
+            self.merge_base_action(request)
+                .error(HostErrorKind::Rejected, reason)
+        })
+    }
+
+    /// Like [`merge_base`](Self::merge_base), but returns `None` if the host states that the histories are unrelated.
+    pub async fn find_merge_base(&self, request: &Request) -> Result<Option<String>> {
+        if request.merge_base.is_some() {
+            return Ok(request.merge_base.clone());
+        }
+        let (session, action) = (&self.session, self.merge_base_action(request));
         match session.provider {
             GitProvider::GitLab => gitlab::merge_base(session, &action, request).await,
-            GitProvider::Gitea => gitea::merge_base(session, &action, request).await,
+            GitProvider::Gitea => gitea::merge_base(session, &action, request).await.map(Some),
             _ => github::merge_base(session, &action, request).await,
         }
+    }
+
+    fn merge_base_action(&self, request: &Request) -> Action {
+        let description = format!("find the merge base for pull request {} of", request.number);
+        self.session.action(Access::Contents, &description)
+    }
+
+    /// Whether the commits after `merge`, up to `revision`, changed a file of a pull request and then restored its
+    /// content, as a revert followed by the same change does. Both arguments are commit IDs.
+    ///
+    /// It checks up to 25 paths, with two to four requests each, and none if at most one commit follows the merge.
+    pub async fn restoration(&self, number: i64, merge: &str, revision: &str) -> Result<Restoration> {
+        let description = format!("read the history after pull request {number} of");
+        let action = self.session.action(Access::Contents, &description);
+        let (Some(merge), Some(revision)) = (commit_id(merge), commit_id(revision)) else {
+            return Err(action.error(
+                HostErrorKind::Invalid,
+                "A commit ID must have 40 hexadecimal digits.",
+            ));
+        };
+        history::restoration(&self.session, &action, number, (&merge, &revision)).await
     }
 
     /// Whether `commit` is `revision` or one of its ancestors. It is false if the host does not know one of them.
@@ -124,7 +185,9 @@ impl Host {
         match session.provider {
             GitProvider::GitLab => gitlab::contains(session, &action, revision, &commit).await,
             GitProvider::Gitea => gitea::contains(session, &action, revision, &commit).await,
-            _ => github::contains(session, &action, revision, &commit).await,
+            _ => Ok(github::distance(session, &action, revision, &commit)
+                .await?
+                .is_some()),
         }
     }
 
@@ -166,10 +229,32 @@ impl Host {
     /// Posts a commit status, and returns its time. The description is shortened to the host's limit. GitLab does not
     /// update the description of a status that remains pending.
     pub async fn set_status(&self, commit: &str, status: &CommitStatus) -> Result<Timestamp> {
+        self.set_status_at(&StatusTarget::commit(commit), status).await
+    }
+
+    /// Where a status gates the merge of a pull request whose head is `head`. Only GitLab is asked: there it is the
+    /// current pipeline.
+    pub async fn status_target(&self, number: i64, head: &str) -> Result<StatusTarget> {
         let session = &self.session;
-        let (action, commit) = self.status_action("set", commit)?;
+        if session.provider != GitProvider::GitLab {
+            return Ok(StatusTarget::commit(head));
+        }
+        let description = format!("find the pipeline of merge request {number} of");
+        gitlab::status_target(
+            session,
+            &session.action(Access::Requests, &description),
+            number,
+            head,
+        )
+        .await
+    }
+
+    /// Like [`set_status`](Self::set_status), for the result of [`status_target`](Self::status_target).
+    pub async fn set_status_at(&self, target: &StatusTarget, status: &CommitStatus) -> Result<Timestamp> {
+        let session = &self.session;
+        let (action, commit) = self.status_action("set", &target.commit)?;
         match session.provider {
-            GitProvider::GitLab => gitlab::set_status(session, &action, &commit, status).await,
+            GitProvider::GitLab => gitlab::set_status(session, &action, target, status).await,
             _ => github::set_status(session, &action, &commit, status).await,
         }
     }
@@ -177,12 +262,26 @@ impl Host {
     /// The latest state that anyone posted for `context`. It is `None` without a status, and for other states such as
     /// `skipped`.
     pub async fn status(&self, commit: &str, context: &str) -> Result<Option<StatusState>> {
+        let mut states = self.statuses(&StatusTarget::commit(commit), context).await?;
+        Ok(states.remove(context))
+    }
+
+    /// The latest state of each context that starts with `prefix`. Those with other states, such as `skipped`, are omitted.
+    pub async fn statuses(
+        &self,
+        target: &StatusTarget,
+        prefix: &str,
+    ) -> Result<BTreeMap<String, StatusState>> {
         let session = &self.session;
-        let (action, commit) = self.status_action("read", commit)?;
-        match session.provider {
-            GitProvider::GitLab => gitlab::status(session, &action, &commit, context).await,
-            _ => github::status(session, &action, &commit, context).await,
-        }
+        let (action, commit) = self.status_action("read", &target.commit)?;
+        let states = match session.provider {
+            GitProvider::GitLab => gitlab::statuses(session, &action, target, prefix).await?,
+            _ => github::statuses(session, &action, &commit, prefix).await?,
+        };
+        let known = states
+            .into_iter()
+            .filter_map(|(context, state)| Some((context, state?)));
+        Ok(known.collect())
     }
 
     /// The pull request number and the commit of each entry in GitHub's merge queues. Other hosts have none.
@@ -235,6 +334,11 @@ mod tests {
         assert_send(host.edit_comment(1, 1, ""));
         assert_send(host.set_status("", &CommitStatus::new("", StatusState::Pending, "")));
         assert_send(host.status("", ""));
+        assert_send(host.status_target(1, ""));
+        assert_send(host.merged_requests(""));
+        assert_send(host.reopened_at(1));
+        assert_send(host.branch_commit(""));
+        assert_send(host.restoration(1, "", ""));
         assert_send(host.queued_commits());
         assert_send(host);
     }

@@ -6,6 +6,7 @@
 //! | Module | Responsibility |
 //! |---|---|
 //! | `host` | [`Host`], which selects the API for each operation |
+//! | `history` | Whether a file was changed and then restored |
 //! | [`webhook`] | Verifies and parses webhook deliveries |
 //! | `github`, `gitlab` | The endpoints and formats of each API. Gitea shares GitHub's |
 //! | `comments` | Comments, whose format is nearly the same on all hosts |
@@ -20,7 +21,7 @@
 //!
 //! - Every URL is built from the configured API base. No redirect or link is followed, so the token stays on its host.
 //! - No request is repeated after a failure whose outcome is unknown.
-//! - A listing is complete, or it is an error.
+//! - A listing is complete, or it is an error, unless its method says that it reads one page.
 //! - Errors never contain a token, and text from the host is escaped and truncated.
 
 mod action;
@@ -28,6 +29,7 @@ mod comments;
 mod error;
 mod github;
 mod gitlab;
+mod history;
 mod host;
 mod location;
 mod model;
@@ -38,4 +40,4 @@ pub mod webhook;
 pub use error::{HostError, HostErrorKind};
 pub use host::Host;
 pub use location::{is_same_site, same_repository};
-pub use model::{Comment, CommitStatus, Request, StatusState};
+pub use model::{Comment, CommitStatus, Request, Restoration, StatusState, StatusTarget};

@@ -30,6 +30,46 @@ pub struct Request {
     /// Whether its author may lack push access: the head is in another or an unknown repository, or was pushed with
     /// Gitea's AGit flow.
     pub fork: bool,
+    /// The time of its last change, which includes comments.
+    pub updated_at: Option<Timestamp>,
+    /// The time of the merge.
+    pub merged_at: Option<Timestamp>,
+    /// The repository's current default branch. GitLab does not report it.
+    pub default_branch: Option<String>,
+}
+
+/// Where the statuses of a pull request belong: a commit, and on GitLab one of its pipelines.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct StatusTarget {
+    /// The commit. That of a merged results pipeline is not the head.
+    pub commit: String,
+    /// The ID of the pipeline, if one exists.
+    pub pipeline: Option<i64>,
+    /// The pipeline's branch or other reference.
+    pub(crate) reference: Option<String>,
+}
+
+impl StatusTarget {
+    /// A commit, in whichever pipeline the host selects.
+    pub fn commit(commit: impl Into<String>) -> Self {
+        Self {
+            commit: commit.into(),
+            pipeline: None,
+            reference: None,
+        }
+    }
+}
+
+/// The result of [`Host::restoration`](crate::Host::restoration).
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Restoration {
+    /// Later commits changed a file of the pull request, and then restored its content.
+    Yes,
+    /// They did not.
+    No,
+    /// The pull request changes too many files to check, or the revision does not contain the merge.
+    Unknown,
 }
 
 /// A comment on a pull request.

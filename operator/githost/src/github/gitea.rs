@@ -3,8 +3,9 @@
 //! Gitea's comparison endpoint is not used. It has no merge base, and reports unrelated histories like equal ones.
 
 use ashlar_api::PullRequestState;
+use jiff::Timestamp;
 
-use super::wire::Commit;
+use super::wire::{Commit, Event, last_reopening};
 use crate::{
     action::Action,
     error::{HostErrorKind, Result},
@@ -51,20 +52,52 @@ pub(crate) async fn contains(
     let Some(revision) = resolve(session, action, revision).await? else {
         return Ok(false);
     };
-    let path = format!("{}&not={}", history_path(commit), action.commit(&revision.sha)?);
+    let path = format!(
+        "{}&not={}",
+        history_path(commit, 1),
+        action.commit(&revision.sha)?
+    );
     let missing: Option<Vec<Commit>> = session.get(action, &path).await?.optional()?;
     Ok(missing.is_some_and(|commits| commits.is_empty()))
 }
 
+/// How many commits `revision` has that `commit` lacks, up to `limit`. Both must exist.
+pub(crate) async fn count_after(
+    session: &Session,
+    action: &Action,
+    (commit, revision): (&str, &str),
+    limit: usize,
+) -> Result<usize> {
+    let path = format!("{}&not={commit}", history_path(revision, limit));
+    let commits: Vec<Commit> = session.get(action, &path).await?.json()?;
+    Ok(commits.len())
+}
+
+/// The timeline has no total, and omits comments on code after paging, so a page in the middle can be empty. Without a
+/// page number, Gitea returns all of it, but does not document that. Both forms are therefore read.
+pub(crate) async fn reopened_at(
+    session: &Session,
+    action: &Action,
+    number: i64,
+) -> Result<Option<Timestamp>> {
+    let path = format!("/issues/{number}/timeline");
+    let whole: Option<Vec<Event>> = session.get(action, &path).await?.json()?;
+    let paged: Vec<Event> = session.list_until_empty(action, &path).await?;
+    Ok(last_reopening(whole.into_iter().flatten().chain(paged)))
+}
+
 async fn resolve(session: &Session, action: &Action, revision: &str) -> Result<Option<Commit>> {
-    let commits: Option<Vec<Commit>> = session.get(action, &history_path(revision)).await?.optional()?;
+    let commits: Option<Vec<Commit>> = session
+        .get(action, &history_path(revision, 1))
+        .await?
+        .optional()?;
     Ok(commits.into_iter().flatten().next())
 }
 
-/// Lists the newest commit of a history, without the details that are slow to compute.
-fn history_path(revision: &str) -> String {
+/// Lists the newest commits of a history, without the details that are slow to compute.
+pub(super) fn history_path(revision: &str, limit: usize) -> String {
     format!(
-        "/commits?sha={}&limit=1&stat=false&verification=false&files=false",
+        "/commits?sha={}&limit={limit}&stat=false&verification=false&files=false",
         encode(revision)
     )
 }

@@ -3,21 +3,25 @@
 pub(crate) mod gitea;
 mod wire;
 
-use ashlar_api::HostReview;
+use std::collections::BTreeMap;
+
+use ashlar_api::{GitProvider, HostReview};
 use http::Method;
 use jiff::Timestamp;
-use serde_json::json;
+use serde_json::{Value, json};
 
 use crate::{
     action::Action,
     error::Result,
     location::encode,
     model::{CommitStatus, Request, StatusState, whole_seconds},
-    session::Session,
+    session::{Reply, Session},
 };
 
 /// GitHub's limit. Gitea has none.
 const DESCRIPTION_CHARACTERS: usize = 140;
+/// Distinguishes unrelated histories from a missing commit or missing access, which also have status 404.
+const UNRELATED: &str = "No common ancestor";
 
 pub(crate) async fn open_requests(session: &Session, action: &Action) -> Result<Vec<Request>> {
     let path = session.with_page_size("/pulls?state=open");
@@ -37,22 +41,104 @@ pub(crate) async fn request(session: &Session, action: &Action, number: i64) -> 
     pull.map(|pull| pull.decode(session.provider, action)).transpose()
 }
 
-pub(crate) async fn merge_base(session: &Session, action: &Action, request: &Request) -> Result<String> {
-    let path = comparison_path(&request.target_branch, &request.head_commit);
-    let comparison: wire::Comparison = session.get(action, &path).await?.json()?;
-    action.commit(&comparison.merge_base_commit.sha)
+/// Unmerged requests take places on the page too, because no filter excludes them.
+pub(crate) async fn closed_requests(
+    session: &Session,
+    action: &Action,
+    branch: &str,
+) -> Result<Vec<Request>> {
+    let query = match session.provider {
+        GitProvider::Gitea => "sort=recentupdate&base_branch",
+        _ => "sort=updated&direction=desc&base",
+    };
+    let path = format!("/pulls?state=closed&{query}={}", encode(branch));
+    let (pulls, _) = session.page::<wire::Pull>(action, &path, 1).await?;
+    pulls
+        .into_iter()
+        .filter(wire::Pull::has_head)
+        .map(|pull| pull.decode(session.provider, action))
+        .collect()
 }
 
-pub(crate) async fn contains(
+pub(crate) async fn reopened_at(
+    session: &Session,
+    action: &Action,
+    number: i64,
+) -> Result<Option<Timestamp>> {
+    let path = session.with_page_size(&format!("/issues/{number}/events"));
+    let events: Vec<wire::Event> = session.list(action, &path).await?;
+    Ok(wire::last_reopening(events))
+}
+
+pub(crate) async fn merge_base(
+    session: &Session,
+    action: &Action,
+    request: &Request,
+) -> Result<Option<String>> {
+    let reply = compare(session, action, &request.target_branch, &request.head_commit).await?;
+    if reply.is_error(404, UNRELATED) {
+        return Ok(None);
+    }
+    let comparison: wire::Comparison = reply.json()?;
+    action.commit(&comparison.merge_base_commit.sha).map(Some)
+}
+
+/// How many commits `revision` has after `commit`, or `None` if it does not contain that commit.
+pub(crate) async fn distance(
     session: &Session,
     action: &Action,
     revision: &str,
     commit: &str,
-) -> Result<bool> {
-    let path = comparison_path(commit, revision);
-    // GitHub also returns 404 for unrelated histories.
-    let comparison: Option<wire::Comparison> = session.get(action, &path).await?.optional()?;
-    Ok(comparison.is_some_and(|comparison| matches!(comparison.status.as_str(), "ahead" | "identical")))
+) -> Result<Option<usize>> {
+    let comparison: Option<wire::Comparison> =
+        compare(session, action, commit, revision).await?.optional()?;
+    let contained =
+        comparison.filter(|comparison| matches!(comparison.status.as_str(), "ahead" | "identical"));
+    Ok(contained.map(|comparison| comparison.ahead_by))
+}
+
+/// The newest commit of `revision`, or the newest one that changed `file`.
+pub(crate) async fn latest_commit(
+    session: &Session,
+    action: &Action,
+    revision: &str,
+    file: Option<&str>,
+) -> Result<Option<String>> {
+    let mut path = match session.provider {
+        GitProvider::Gitea => gitea::history_path(revision, 1),
+        _ => format!("/commits?sha={}&per_page=1", encode(revision)),
+    };
+    path.extend(file.map(|file| format!("&path={}", encode(file))));
+    let commits: Option<Vec<wire::Commit>> = session.get(action, &path).await?.optional()?;
+    let latest = commits.into_iter().flatten().next();
+    latest.map(|commit| action.commit(&commit.sha)).transpose()
+}
+
+/// The old and new paths of a request's files, or `None` if they exceed one page.
+pub(crate) async fn changed_paths(
+    session: &Session,
+    action: &Action,
+    number: i64,
+) -> Result<Option<Vec<String>>> {
+    let path = format!("/pulls/{number}/files");
+    let (files, has_more) = session.page::<wire::ChangedFile>(action, &path, 1).await?;
+    let paths = files
+        .into_iter()
+        .flat_map(|file| [Some(file.filename), file.previous_filename]);
+    Ok((!has_more).then(|| paths.flatten().collect()))
+}
+
+pub(crate) async fn blob(
+    session: &Session,
+    action: &Action,
+    commit: &str,
+    file: &str,
+) -> Result<Option<String>> {
+    let segments = Vec::from_iter(file.split('/').map(encode));
+    let path = format!("/contents/{}?ref={commit}", segments.join("/"));
+    // A directory is an array.
+    let entry: Option<Value> = session.get(action, &path).await?.optional()?;
+    Ok(entry.and_then(|entry| entry["sha"].as_str().map(str::to_owned)))
 }
 
 pub(crate) async fn reviews(session: &Session, action: &Action, number: i64) -> Result<Vec<HostReview>> {
@@ -83,17 +169,17 @@ pub(crate) async fn set_status(
     Ok(whole_seconds(created.created_at))
 }
 
-pub(crate) async fn status(
+pub(crate) async fn statuses(
     session: &Session,
     action: &Action,
     commit: &str,
-    context: &str,
-) -> Result<Option<StatusState>> {
+    prefix: &str,
+) -> Result<BTreeMap<String, Option<StatusState>>> {
     let path = session.with_page_size(&format!("/commits/{commit}/status"));
     let statuses = session
         .list_with(action, &path, wire::CombinedStatus::into_statuses)
         .await?;
-    Ok(wire::state_of(&statuses, session.provider, context))
+    Ok(wire::states(&statuses, session.provider, prefix))
 }
 
 pub(crate) async fn queued_commits(session: &Session, action: &Action) -> Result<Vec<(i64, String)>> {
@@ -107,7 +193,13 @@ pub(crate) async fn queued_commits(session: &Session, action: &Action) -> Result
         .collect()
 }
 
-/// The commits of the comparison are not needed.
-fn comparison_path(base: &str, head: &str) -> String {
-    format!("/compare/{}...{}?per_page=1", encode(base), encode(head))
+/// Only the first page has the patch of every file, which GitHub can fail to compute. It is read only if the host
+/// does not serve the second.
+async fn compare<'a>(session: &Session, action: &'a Action, base: &str, head: &str) -> Result<Reply<'a>> {
+    let path = format!("/compare/{}...{}?per_page=1", encode(base), encode(head));
+    let reply = session.get(action, &format!("{path}&page=2")).await?;
+    if matches!(reply.status(), 404 | 422) && !reply.is_error(404, UNRELATED) {
+        return session.get(action, &path).await;
+    }
+    Ok(reply)
 }

@@ -23,6 +23,7 @@ pub(super) struct Pull {
     head: Branch,
     base: Branch,
     draft: Option<bool>,
+    updated_at: Option<Timestamp>,
     merged_at: Option<Timestamp>,
     /// Before the merge, GitHub reports a test merge here.
     merge_commit_sha: Option<String>,
@@ -38,9 +39,10 @@ struct Branch {
     repo: Option<Repository>,
 }
 
-#[derive(Deserialize, PartialEq)]
+#[derive(Deserialize)]
 struct Repository {
     id: i64,
+    default_branch: Option<String>,
 }
 
 #[derive(Deserialize)]
@@ -73,13 +75,16 @@ impl Pull {
         };
         // An AGit request has its head in the target repository, and only its empty label shows that it has no branch.
         let is_agit = provider == GitProvider::Gitea && self.head.label.as_deref().is_none_or(str::is_empty);
+        let id = |branch: &Branch| branch.repo.as_ref().map(|repository| repository.id);
+        let fork = is_agit || id(&self.head).is_none() || id(&self.head) != id(&self.base);
+        let default_branch = self.base.repo.and_then(|repository| repository.default_branch);
         Ok(Request {
             number: self.number,
             state,
             title: self.title,
             url: self.html_url,
             author: self.user.map(HostUser::from).unwrap_or_default(),
-            fork: is_agit || self.head.repo.is_none() || self.head.repo != self.base.repo,
+            fork,
             target_branch: self.base.name,
             head_commit: action.head_commit(self.head.sha.as_deref())?,
             merge_base: optional_commit(self.merge_base)?,
@@ -88,6 +93,9 @@ impl Pull {
                     .filter(|_| state == PullRequestState::Merged),
             )?,
             draft: self.draft.unwrap_or_default(),
+            updated_at: self.updated_at.map(whole_seconds),
+            merged_at: self.merged_at.map(whole_seconds),
+            default_branch: default_branch.filter(|name| !name.is_empty()),
         })
     }
 }
@@ -101,7 +109,28 @@ pub(super) struct Commit {
 pub(super) struct Comparison {
     /// The position of the head relative to the base.
     pub(super) status: String,
+    pub(super) ahead_by: usize,
     pub(super) merge_base_commit: Commit,
+}
+
+/// An entry of GitHub's events or of Gitea's timeline.
+#[derive(Deserialize)]
+pub(super) struct Event {
+    #[serde(alias = "type")]
+    event: String,
+    created_at: Timestamp,
+}
+
+pub(super) fn last_reopening(events: impl IntoIterator<Item = Event>) -> Option<Timestamp> {
+    let events = events.into_iter();
+    let reopenings = events.filter(|event| matches!(event.event.as_str(), "reopened" | "reopen"));
+    reopenings.map(|event| whole_seconds(event.created_at)).max()
+}
+
+#[derive(Deserialize)]
+pub(super) struct ChangedFile {
+    pub(super) filename: String,
+    pub(super) previous_filename: Option<String>,
 }
 
 #[derive(Deserialize)]
@@ -167,13 +196,22 @@ impl CombinedStatus {
     }
 }
 
-/// Only GitHub ignores the case of a context.
-pub(super) fn state_of(statuses: &[Status], provider: GitProvider, context: &str) -> Option<StatusState> {
-    let status = statuses.iter().find(|status| {
-        status.context == context
-            || (provider == GitProvider::GitHub && status.context.eq_ignore_ascii_case(context))
-    })?;
-    StatusState::parse(&status.state)
+/// The states of the contexts that start with `prefix`. Only GitHub ignores the case, so there they get that of `prefix`.
+pub(super) fn states(
+    statuses: &[Status],
+    provider: GitProvider,
+    prefix: &str,
+) -> BTreeMap<String, Option<StatusState>> {
+    let mut states = BTreeMap::new();
+    for status in statuses {
+        if let Some((start, rest)) = status.context.split_at_checked(prefix.len())
+            && (start == prefix || (provider == GitProvider::GitHub && start.eq_ignore_ascii_case(prefix)))
+        {
+            let state = StatusState::parse(&status.state);
+            states.entry(format!("{prefix}{rest}")).or_insert(state);
+        }
+    }
+    states
 }
 
 #[derive(Deserialize)]
@@ -305,9 +343,9 @@ mod tests {
             {"context": "b", "status": "skipped"},
         ]}))
         .into_statuses();
-        assert_eq!(state_of(&statuses, GitHub, "a"), Some(StatusState::Failure));
-        assert_eq!(state_of(&statuses, Gitea, "a"), Some(StatusState::Success));
-        assert_eq!(state_of(&statuses, Gitea, "b"), None);
+        assert_eq!(states(&statuses, GitHub, "a")["a"], Some(StatusState::Failure));
+        assert_eq!(states(&statuses, Gitea, "a")["a"], Some(StatusState::Success));
+        assert_eq!(states(&statuses, Gitea, "b")["b"], None);
     }
 
     #[test]

@@ -2,6 +2,8 @@
 
 mod wire;
 
+use std::collections::BTreeMap;
+
 use ashlar_api::HostReview;
 use http::Method;
 use jiff::Timestamp;
@@ -11,7 +13,7 @@ use crate::{
     action::Action,
     error::Result,
     location::encode,
-    model::{CommitStatus, Request, StatusState, whole_seconds},
+    model::{CommitStatus, Request, StatusState, StatusTarget, whole_seconds},
     session::Session,
 };
 
@@ -34,12 +36,102 @@ pub(crate) async fn request(session: &Session, action: &Action, number: i64) -> 
     request.map(|request| request.decode(action)).transpose()
 }
 
-pub(crate) async fn merge_base(session: &Session, action: &Action, request: &Request) -> Result<String> {
+pub(crate) async fn merged_requests(
+    session: &Session,
+    action: &Action,
+    branch: &str,
+) -> Result<Vec<Request>> {
+    let path = format!(
+        "/merge_requests?state=merged&order_by=updated_at&target_branch={}",
+        encode(branch)
+    );
+    let (requests, _) = session.page::<wire::MergeRequest>(action, &path, 1).await?;
+    requests
+        .into_iter()
+        .filter(wire::MergeRequest::has_head)
+        .map(|request| request.decode(action))
+        .collect()
+}
+
+pub(crate) async fn reopened_at(
+    session: &Session,
+    action: &Action,
+    number: i64,
+) -> Result<Option<Timestamp>> {
+    let path = session.with_page_size(&format!("/merge_requests/{number}/resource_state_events"));
+    let events: Vec<wire::StateEvent> = session.list(action, &path).await?;
+    let reopenings = events.iter().filter(|event| event.state == "reopened");
+    Ok(reopenings.map(|event| whole_seconds(event.created_at)).max())
+}
+
+pub(crate) async fn status_target(
+    session: &Session,
+    action: &Action,
+    number: i64,
+    head: &str,
+) -> Result<StatusTarget> {
+    let path = format!("/merge_requests/{number}");
+    let gate: wire::Gate = session.get(action, &path).await?.json()?;
+    Ok(gate.target(head))
+}
+
+/// The newest commits of a revision or a range, or the newest ones that changed `file`.
+pub(crate) async fn commits(
+    session: &Session,
+    action: &Action,
+    (revision, file): (&str, Option<&str>),
+    limit: usize,
+) -> Result<Vec<String>> {
+    let mut path = format!(
+        "/repository/commits?ref_name={}&per_page={limit}",
+        encode(revision)
+    );
+    path.extend(file.map(|file| format!("&path={}", encode(file))));
+    let commits: Option<Vec<wire::Commit>> = session.get(action, &path).await?.optional()?;
+    commits
+        .iter()
+        .flatten()
+        .map(|commit| action.commit(&commit.id))
+        .collect()
+}
+
+/// The old and new paths of a request's files, or `None` if they exceed one page.
+pub(crate) async fn changed_paths(
+    session: &Session,
+    action: &Action,
+    number: i64,
+) -> Result<Option<Vec<String>>> {
+    let path = format!("/merge_requests/{number}/diffs");
+    let (diffs, has_more) = session.page::<wire::Diff>(action, &path, 1).await?;
+    let paths = diffs.into_iter().flat_map(|diff| [diff.old_path, diff.new_path]);
+    Ok((!has_more).then(|| paths.collect()))
+}
+
+pub(crate) async fn blob(
+    session: &Session,
+    action: &Action,
+    commit: &str,
+    file: &str,
+) -> Result<Option<String>> {
+    let path = format!("/repository/files/{}?ref={commit}", encode(file));
+    let file: Option<wire::File> = session.get(action, &path).await?.optional()?;
+    Ok(file.map(|file| file.blob_id))
+}
+
+pub(crate) async fn merge_base(
+    session: &Session,
+    action: &Action,
+    request: &Request,
+) -> Result<Option<String>> {
     // A tag with the same name would take precedence over the branch.
     let target = format!("refs/heads/{}", request.target_branch);
     let path = merge_base_path(&target, &request.head_commit);
-    let base: wire::Commit = session.get(action, &path).await?.json()?;
-    action.commit(&base.id)
+    let reply = session.get(action, &path).await?;
+    if reply.is_error(404, "Merge Base Not Found") {
+        return Ok(None);
+    }
+    let base: wire::Commit = reply.json()?;
+    action.commit(&base.id).map(Some)
 }
 
 pub(crate) async fn contains(
@@ -68,9 +160,10 @@ pub(crate) async fn reviews(session: &Session, action: &Action, number: i64) -> 
 pub(crate) async fn set_status(
     session: &Session,
     action: &Action,
-    commit: &str,
+    target: &StatusTarget,
     status: &CommitStatus,
 ) -> Result<Timestamp> {
+    let commit = target.commit.as_str();
     let state = match status.state {
         StatusState::Pending => "pending",
         StatusState::Success => "success",
@@ -82,6 +175,12 @@ pub(crate) async fn set_status(
         && url.len() <= MAX_TARGET_URL_BYTES
     {
         body["target_url"] = url.as_str().into();
+    }
+    if let Some(reference) = &target.reference {
+        body["ref"] = reference.as_str().into();
+    }
+    if let Some(pipeline) = target.pipeline {
+        body["pipeline_id"] = pipeline.into();
     }
     let path = format!("/statuses/{commit}");
     let mut reply = session.write(action, Method::POST, &path, &body).await?;
@@ -104,17 +203,31 @@ pub(crate) async fn set_status(
         .map_or_else(|| reply.host_time(), whole_seconds))
 }
 
-pub(crate) async fn status(
+pub(crate) async fn statuses(
     session: &Session,
     action: &Action,
-    commit: &str,
-    context: &str,
-) -> Result<Option<StatusState>> {
-    let path = format!("/repository/commits/{commit}/statuses?name={}", encode(context));
-    let statuses: Vec<wire::Status> = session.list(action, &session.with_page_size(&path)).await?;
-    // Each pipeline of the commit can have a status with this name.
-    let latest = statuses.iter().max_by_key(|status| status.id);
-    Ok(latest.and_then(|status| StatusState::parse(&status.status)))
+    target: &StatusTarget,
+    prefix: &str,
+) -> Result<BTreeMap<String, Option<StatusState>>> {
+    let mut path = format!("/repository/commits/{}/statuses", target.commit);
+    path.extend(
+        target
+            .reference
+            .iter()
+            .map(|reference| format!("?ref={}", encode(reference))),
+    );
+    let mut statuses: Vec<wire::Status> = session.list(action, &session.with_page_size(&path)).await?;
+    statuses.retain(|status| {
+        let pipelines = status.pipeline_id.zip(target.pipeline);
+        status.name.starts_with(prefix) && pipelines.is_none_or(|(found, wanted)| found == wanted)
+    });
+    // Each pipeline of the commit can have a status with the same name.
+    statuses.sort_by_key(|status| status.id);
+    let mut states = BTreeMap::new();
+    for status in statuses {
+        states.insert(status.name, StatusState::parse(&status.status));
+    }
+    Ok(states)
 }
 
 fn merge_base_path(first: &str, second: &str) -> String {

@@ -10,7 +10,7 @@ use serde::Deserialize;
 use crate::{
     action::Action,
     error::Result,
-    model::{Request, whole_seconds},
+    model::{Request, StatusTarget, whole_seconds},
 };
 
 #[derive(Deserialize)]
@@ -27,6 +27,66 @@ pub(super) struct MergeRequest {
     merge_commit_sha: Option<String>,
     squash_commit_sha: Option<String>,
     draft: Option<bool>,
+    updated_at: Option<Timestamp>,
+    merged_at: Option<Timestamp>,
+}
+
+/// The fields of a single merge request that determine which pipeline gates it.
+#[derive(Deserialize)]
+pub(super) struct Gate {
+    source_branch: String,
+    source_project_id: Option<i64>,
+    target_project_id: i64,
+    head_pipeline: Option<Pipeline>,
+}
+
+#[derive(Deserialize)]
+struct Pipeline {
+    id: i64,
+    sha: String,
+    #[serde(rename = "ref")]
+    reference: String,
+    project_id: Option<i64>,
+}
+
+impl Gate {
+    pub(super) fn target(self, head: &str) -> StatusTarget {
+        let project = self.target_project_id;
+        // After a push, the head pipeline remains that of the previous commit for a while. A fork's is not accessible.
+        let pipeline = self.head_pipeline.filter(|pipeline| {
+            let kind = pipeline.reference.strip_prefix("refs/merge-requests/");
+            let is_of_merge = kind.is_some_and(|kind| kind.ends_with("/merge") || kind.ends_with("/train"));
+            (pipeline.sha == head || is_of_merge) && pipeline.project_id.is_none_or(|id| id == project)
+        });
+        match pipeline {
+            Some(pipeline) => StatusTarget {
+                commit: pipeline.sha,
+                pipeline: Some(pipeline.id),
+                reference: Some(pipeline.reference),
+            },
+            None => StatusTarget {
+                reference: (self.source_project_id == Some(project)).then_some(self.source_branch),
+                ..StatusTarget::commit(head)
+            },
+        }
+    }
+}
+
+#[derive(Deserialize)]
+pub(super) struct StateEvent {
+    pub(super) state: String,
+    pub(super) created_at: Timestamp,
+}
+
+#[derive(Deserialize)]
+pub(super) struct Diff {
+    pub(super) old_path: String,
+    pub(super) new_path: String,
+}
+
+#[derive(Deserialize)]
+pub(super) struct File {
+    pub(super) blob_id: String,
 }
 
 #[derive(Deserialize)]
@@ -73,6 +133,9 @@ impl MergeRequest {
             merge_commit: merge_commit.map(|sha| action.commit(&sha)).transpose()?,
             draft: self.draft.unwrap_or_default(),
             fork: self.source_project_id != Some(self.target_project_id),
+            updated_at: self.updated_at.map(whole_seconds),
+            merged_at: self.merged_at.map(whole_seconds),
+            default_branch: None,
         })
     }
 }
@@ -85,6 +148,9 @@ pub(super) struct Commit {
 #[derive(Deserialize)]
 pub(super) struct Status {
     pub(super) id: i64,
+    pub(super) name: String,
+    /// Older versions do not report it.
+    pub(super) pipeline_id: Option<i64>,
     pub(super) status: String,
     pub(super) finished_at: Option<Timestamp>,
 }

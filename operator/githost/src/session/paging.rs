@@ -7,7 +7,7 @@ use serde::de::DeserializeOwned;
 use super::Session;
 use crate::{
     action::Action,
-    error::{HostErrorKind, Result},
+    error::{HostError, HostErrorKind, Result},
 };
 
 const MAX_PAGES: usize = 100;
@@ -28,6 +28,38 @@ impl Session {
     /// Reads a listing whose pages are arrays.
     pub(crate) async fn list<T: DeserializeOwned>(&self, action: &Action, path: &str) -> Result<Vec<T>> {
         self.list_with(action, path, |page: Vec<T>| page).await
+    }
+
+    /// Reads one page of a listing whose pages are arrays. Also returns whether the first page has a successor.
+    pub(crate) async fn page<T: DeserializeOwned>(
+        &self,
+        action: &Action,
+        path: &str,
+        number: usize,
+    ) -> Result<(Vec<T>, bool)> {
+        let path = with_parameter(&self.with_page_size(path), &format!("page={number}"));
+        let reply = self.get(action, &path).await?;
+        // Gitea returns null instead of an empty array.
+        let items = reply.json::<Option<Vec<T>>>()?.unwrap_or_default();
+        let has_more = has_next_page(&reply.response, number, items.len(), items.len());
+        Ok((items, has_more))
+    }
+
+    /// Reads a listing whose headers do not announce the next page.
+    pub(crate) async fn list_until_empty<T: DeserializeOwned>(
+        &self,
+        action: &Action,
+        path: &str,
+    ) -> Result<Vec<T>> {
+        let mut all = Vec::new();
+        for number in 1..=MAX_PAGES {
+            let (items, _) = self.page::<T>(action, path, number).await?;
+            if items.is_empty() {
+                return Ok(all);
+            }
+            all.extend(items);
+        }
+        Err(too_long(action))
     }
 
     /// Reads a listing whose pages have the type `P`.
@@ -58,9 +90,13 @@ impl Session {
                 return Ok(all);
             }
         }
-        let reason = format!("The listing exceeds the limit of {MAX_PAGES} pages.");
-        Err(action.error(HostErrorKind::Unavailable, &reason))
+        Err(too_long(action))
     }
+}
+
+fn too_long(action: &Action) -> HostError {
+    let reason = format!("The listing exceeds the limit of {MAX_PAGES} pages.");
+    action.error(HostErrorKind::Unavailable, &reason)
 }
 
 fn with_parameter(url: &str, parameter: &str) -> String {

@@ -4,11 +4,11 @@ use std::fs;
 
 use anyhow::{Context, Result};
 use ashlar_api::PullRequestState;
-use ashlar_githost::{CommitStatus, Host, HostErrorKind, Request, StatusState};
+use ashlar_githost::{CommitStatus, Host, HostErrorKind, Request, Restoration, StatusState};
 use ashlar_sources::{Credentials, Fetcher, GitSource, Limits, Reference};
 use ashlar_testkit::git_hosts::{
-    self, BOT, DEFAULT_BRANCH, GitHost, Gitea, MergeMethod, NewPullRequest, OUTSIDER, Provider, Push, Status,
-    Verdict,
+    self, BOT, DEFAULT_BRANCH, GitHost, Gitea, MergeMethod, NewPullRequest, OUTSIDER, PipelineKind, Provider,
+    Push, Status, Verdict,
 };
 use ashlar_testkit::tools::Group;
 
@@ -32,6 +32,33 @@ async fn gitea() -> Result<()> {
     }
 }
 
+#[tokio::test(flavor = "multi_thread")]
+async fn a_status_gates_the_current_pipeline_on_gitlab() -> Result<()> {
+    with_stand_in(Provider::GitLab, async |host| {
+        let (client, pull) = (connect(host)?, open(host, "change")?);
+        host.require_successful_pipelines();
+        let denial = CommitStatus::new(CONTEXT, StatusState::Failure, "Denied");
+        for kind in [
+            PipelineKind::Branch,
+            PipelineKind::Branch,
+            PipelineKind::MergedResults,
+        ] {
+            host.run_pipeline(pull.id, kind)?;
+            let target = client.status_target(pull.number, &pull.head).await?;
+            assert_eq!(target.commit == pull.head, kind == PipelineKind::Branch);
+            assert!(client.statuses(&target, CONTEXT).await?.is_empty() && host.pipeline_succeeds(pull.id)?);
+            client.set_status_at(&target, &denial).await?;
+            assert_eq!(
+                client.statuses(&target, CONTEXT).await?[CONTEXT],
+                StatusState::Failure
+            );
+            assert!(!host.merge(pull.id, MergeMethod::Squash)?);
+        }
+        Ok(())
+    })
+    .await
+}
+
 async fn check_all(host: &dyn GitHost) -> Result<()> {
     let client = connect(host)?;
     authentication(host, &client).await.context("authentication")?;
@@ -40,6 +67,7 @@ async fn check_all(host: &dyn GitHost) -> Result<()> {
         .await
         .context("drafts and forks")?;
     history(host, &client).await.context("history")?;
+    restorations(host, &client).await.context("restorations")?;
     comments(host, &client).await.context("comments")?;
     reviews(host, &client).await.context("reviews")?;
     statuses(host, &client).await.context("statuses")?;
@@ -99,7 +127,10 @@ async fn life_cycle(host: &dyn GitHost, client: &Host) -> Result<()> {
     assert_eq!(read(client, pull.number).await?.state, PullRequestState::Closed);
     assert!(client.open_requests().await?.is_empty());
     assert!(!host.merge(pull.id, MergeMethod::Squash)?);
+    assert_eq!(client.reopened_at(pull.number).await?, None);
     host.reopen(pull.id)?;
+    let reopened_at = client.reopened_at(pull.number).await?;
+    assert!(reopened_at.is_some());
     assert_eq!(read(client, pull.number).await?.state, PullRequestState::Open);
 
     let head = host.commit(
@@ -120,6 +151,21 @@ async fn life_cycle(host: &dyn GitHost, client: &Host) -> Result<()> {
     host.commit("cycle", DEFAULT_BRANCH, &[("late.tf", Some(""))])?;
     let merged = read(client, pull.number).await?;
     assert_eq!(merged.state, PullRequestState::Merged);
+    assert_eq!(client.reopened_at(pull.number).await?, reopened_at);
+    assert_eq!(
+        client.branch_commit(DEFAULT_BRANCH).await?.as_ref(),
+        Some(&merge_commit)
+    );
+    assert_eq!(client.branch_commit("missing").await?, None);
+    host.close(open(host, "abandoned")?.id)?;
+    assert!(client.merged_requests("cycle").await?.is_empty());
+    let listed = client.merged_requests(DEFAULT_BRANCH).await?;
+    assert_eq!(listed.len(), 1, "{listed:?}");
+    assert_eq!(
+        (listed[0].number, &listed[0].head_commit, &listed[0].merge_commit),
+        (pull.number, &head, &merged.merge_commit)
+    );
+    assert!(listed[0].merged_at >= reopened_at);
     assert_eq!(
         (merged.head_commit, merged.merge_commit),
         (head, Some(merge_commit))
@@ -205,6 +251,50 @@ async fn history(host: &dyn GitHost, client: &Host) -> Result<()> {
     assert!(!host.merge(conflicting.id, MergeMethod::MergeCommit)?);
     assert!(host.merge(pull.id, MergeMethod::MergeCommit)?);
     assert!(client.contains(DEFAULT_BRANCH, &pull.head).await?);
+    Ok(())
+}
+
+async fn restorations(host: &dyn GitHost, client: &Host) -> Result<()> {
+    const ADDED: &str = "stack/added.tf";
+    const DELETED: &str = "stack/deleted.tf";
+    let commit =
+        |path: &str, text: Option<&str>| host.commit(DEFAULT_BRANCH, DEFAULT_BRANCH, &[(path, text)]);
+    let before = commit(DELETED, Some("old"))?;
+    host.commit(
+        "restored",
+        DEFAULT_BRANCH,
+        &[(ADDED, Some("new")), (DELETED, None)],
+    )?;
+    let id = host.open_pull_request(&NewPullRequest::new("restored"))?;
+    assert!(host.merge(id, MergeMethod::Squash)?);
+    let (number, merge) = (i64::try_from(id)?, host.head(DEFAULT_BRANCH)?);
+    for (step, (revision, expected)) in [
+        (before, Restoration::Unknown),
+        (merge.clone(), Restoration::No),
+        (commit("unrelated.tf", Some(""))?, Restoration::No),
+        (commit(DELETED, Some("old"))?, Restoration::No),
+        (commit(DELETED, None)?, Restoration::Yes),
+    ]
+    .into_iter()
+    .enumerate()
+    {
+        assert_eq!(
+            client.restoration(number, &merge, &revision).await?,
+            expected,
+            "step {step}"
+        );
+    }
+
+    let paths = Vec::from_iter((0..26).map(|index| format!("many/{index}.tf")));
+    let files = Vec::from_iter(paths.iter().map(|path| (path.as_str(), Some("text"))));
+    host.commit("many", DEFAULT_BRANCH, &files)?;
+    let id = host.open_pull_request(&NewPullRequest::new("many"))?;
+    assert!(host.merge(id, MergeMethod::Squash)?);
+    let (number, merge) = (i64::try_from(id)?, host.head(DEFAULT_BRANCH)?);
+    for (text, expected) in [("first", Restoration::No), ("second", Restoration::Unknown)] {
+        let revision = commit("unrelated.tf", Some(text))?;
+        assert_eq!(client.restoration(number, &merge, &revision).await?, expected);
+    }
     Ok(())
 }
 
@@ -320,6 +410,14 @@ async fn statuses(host: &dyn GitHost, client: &Host) -> Result<()> {
         )
         .await?;
     assert_eq!(host.status(&pull.head, CONTEXT)?, Some(success));
+
+    let target = client.status_target(pull.number, &pull.head).await?;
+    let longer = CommitStatus::new(format!("{CONTEXT}/main"), StatusState::Success, "Passed");
+    client.set_status_at(&target, &longer).await?;
+    assert_eq!(
+        Vec::from_iter(client.statuses(&target, CONTEXT).await?),
+        [CONTEXT.to_owned(), longer.context].map(|context| (context, StatusState::Success))
+    );
     assert!(host.merge(pull.id, MergeMethod::Squash)?);
     Ok(())
 }

@@ -85,6 +85,23 @@ impl BareRepository {
         self.query(&["merge-base", first, second])
     }
 
+    /// The commits of a revision or a range, newest first. With a `path`, only those that changed it.
+    pub(super) fn log(&self, revision: &str, path: Option<&str>) -> Result<Vec<String>> {
+        let mut arguments = vec!["rev-list", revision, "--"];
+        arguments.extend(path);
+        Ok(self.run(&arguments)?.lines().map(str::to_owned).collect())
+    }
+
+    /// The paths that `head` has changed since it branched from `base`.
+    pub(super) fn changed_paths(&self, base: &str, head: &str) -> Result<Vec<String>> {
+        let paths = self.run(&["diff", "--name-only", "--no-renames", &format!("{base}...{head}")])?;
+        Ok(paths.lines().map(str::to_owned).collect())
+    }
+
+    pub(super) fn blob(&self, commit: &str, path: &str) -> Result<Option<String>> {
+        self.query(&["rev-parse", "--verify", "--quiet", &format!("{commit}:{path}")])
+    }
+
     /// The tree that results from merging two commits, or `None` if they conflict.
     pub(super) fn merge_tree(&self, base: &str, head: &str) -> Result<Option<String>> {
         self.query(&["merge-tree", "--write-tree", base, head])

@@ -14,4 +14,6 @@ pub use host::{
     ApiRequest, BOT, Comment, DEFAULT_BRANCH, GitHost, MergeMethod, NewPullRequest, OUTSIDER, OWNER,
     Provider, Push, REPOSITORY, Status, StatusState, USERS, User, Verdict,
 };
-pub use stand_in::{APP_BOT, APP_ID, Description, INSTALLATION_ID, Limits, Outage, Quota, StandIn};
+pub use stand_in::{
+    APP_BOT, APP_ID, Description, INSTALLATION_ID, Limits, Outage, PipelineKind, Quota, StandIn,
+};

@@ -208,6 +208,20 @@ impl GitHost for Gitea {
 }
 
 impl Gitea {
+    /// Changes the target branch of an open pull request. Its head commit keeps its statuses.
+    pub fn retarget(&self, number: u64, base: &str) -> Result<()> {
+        let path = format!("/pulls/{number}");
+        self.call_repository(DEVELOPER, "PATCH", &path, &json!({"base": base}))
+            .map(drop)
+    }
+
+    /// Renames a branch, with its protection, and retargets its open pull requests.
+    pub fn rename_branch(&self, old: &str, new: &str) -> Result<()> {
+        let path = format!("/branches/{old}");
+        self.call_repository(OWNER, "PATCH", &path, &json!({"name": new}))
+            .map(drop)
+    }
+
     fn get(&self, path: &str) -> Result<Value> {
         self.call_repository(OWNER, "GET", path, &Value::Null)
     }

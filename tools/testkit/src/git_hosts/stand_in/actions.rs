@@ -5,7 +5,7 @@ use std::mem;
 use anyhow::{Context, Result, ensure};
 
 use super::state::{Account, CommitStatus, Review, State};
-use super::{StandIn, clock, gitlab, webhooks};
+use super::{PipelineKind, StandIn, clock, webhooks};
 use crate::git_hosts::host::{
     ApiRequest, BOT, Comment, GitHost, MergeMethod, NewPullRequest, Provider, Push, Status, StatusState,
     User, Verdict,
@@ -22,6 +22,27 @@ impl StandIn {
     /// Removes a pull request's entry from the merge queue, if it has one.
     pub fn leave_merge_queue(&self, number: u64) -> Result<()> {
         self.act(|state| state.leave_merge_queue(number))
+    }
+
+    /// Turns on GitLab's setting "Pipelines must succeed".
+    pub fn require_successful_pipelines(&self) {
+        self.state().requires_pipelines = true;
+    }
+
+    /// Runs a new pipeline for a merge request on GitLab. Its jobs succeed, and it has no commit status yet.
+    pub fn run_pipeline(&self, number: u64, kind: PipelineKind) -> Result<()> {
+        self.act(|state| state.run_pipeline(number, kind))
+    }
+
+    /// Whether the pipeline that gates a merge request on GitLab allows the merge.
+    pub fn pipeline_succeeds(&self, number: u64) -> Result<bool> {
+        let state = self.state();
+        Ok(state.pipeline_succeeds(state.pull(number)?))
+    }
+
+    /// Merges like GitLab's fast-forward merge train, which rebases the changes and reports no resulting commit.
+    pub fn merge_with_train(&self, number: u64) -> Result<bool> {
+        self.act(|state| state.merge_with_train(number))
     }
 
     /// Changes the target branch of an open pull request. Its head commit keeps its statuses.
@@ -179,10 +200,10 @@ impl GitHost for StandIn {
 
     fn post_status(&self, commit: &str, context: &str, user: &str, status: &Status) -> Result<()> {
         let mut state = self.state();
-        let branch = if state.is_github() {
-            String::new()
+        let pipeline = if state.is_github() {
+            None
         } else {
-            gitlab::pipeline_branch(&state, commit)?.unwrap_or_else(|| state.default_branch.clone())
+            state.pipeline_for_status(commit, None, None)?
         };
         let status = CommitStatus {
             id: state.next_id(),
@@ -192,7 +213,8 @@ impl GitHost for StandIn {
             description: Some(status.description.clone()),
             target_url: None,
             author: writer(user)?,
-            branch,
+            pipeline: pipeline.as_ref().map(|pipeline| pipeline.id),
+            branch: pipeline.map(|pipeline| pipeline.reference).unwrap_or_default(),
             created: clock::now(),
             updated: clock::now(),
         };

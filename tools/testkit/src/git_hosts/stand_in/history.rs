@@ -3,6 +3,7 @@
 use anyhow::{Context, Result, ensure};
 
 use super::clock;
+use super::pipelines::PipelineKind;
 use super::state::{Account, Merge, Pull, State, branch_reference};
 use super::webhooks::{self, PullEvent};
 use crate::git_hosts::host::{MergeMethod, NewPullRequest, Push};
@@ -57,6 +58,7 @@ impl State {
             created: time,
             updated: time,
             closed: None,
+            events: Vec::new(),
             merge: None,
         });
         let pull = self.synchronize(number)?;
@@ -70,7 +72,10 @@ impl State {
             "pull request {number} is not open"
         );
         self.leave_merge_queue(number)?;
-        let pull = self.update_pull(number, |pull| pull.closed = Some(clock::now()))?;
+        let pull = self.update_pull(number, |pull| {
+            pull.closed = Some(clock::now());
+            pull.events.push(("closed", clock::now()));
+        })?;
         webhooks::pull(self, &pull, PullEvent::Closed)
     }
 
@@ -80,7 +85,10 @@ impl State {
             pull.closed.is_some() && pull.merge.is_none(),
             "pull request {number} is open or merged"
         );
-        self.update_pull(number, |pull| pull.closed = None)?;
+        self.update_pull(number, |pull| {
+            pull.closed = None;
+            pull.events.push(("reopened", clock::now()));
+        })?;
         let pull = self.synchronize(number)?;
         webhooks::pull(self, &pull, PullEvent::Reopened)
     }
@@ -123,6 +131,40 @@ impl State {
     }
 
     pub(super) fn merge(&mut self, number: u64, method: MergeMethod) -> Result<bool> {
+        let merge = self.create_merge(self.pull(number)?, method)?;
+        self.finish_merge(number, merge)
+    }
+
+    /// Merges a copy of the changes that is rebased onto the target branch.
+    pub(super) fn merge_with_train(&mut self, number: u64) -> Result<bool> {
+        ensure!(!self.is_github(), "only GitLab has merge trains");
+        let merge = self.create_merge(self.pull(number)?, MergeMethod::Squash)?;
+        let rebased = merge.and_then(|merge| merge.squash_commit).map(|commit| Merge {
+            commit,
+            squash_commit: None,
+            is_rebased: true,
+        });
+        self.finish_merge(number, rebased)
+    }
+
+    pub(super) fn run_pipeline(&mut self, number: u64, kind: PipelineKind) -> Result<()> {
+        ensure!(!self.is_github(), "only GitLab has pipelines");
+        let pull = self.pull(number)?.clone();
+        match kind {
+            PipelineKind::Branch => self.add_pipeline(&pull.head, &pull.branch, None),
+            PipelineKind::MergedResults => {
+                let merge = self.create_merge(&pull, MergeMethod::MergeCommit)?;
+                let commit = merge.context("the pull request has conflicts")?.commit;
+                let reference = format!("refs/merge-requests/{number}/merge");
+                self.set_reference(&reference, &commit)?;
+                self.add_pipeline(&commit, &reference, Some(&pull))
+            }
+        };
+        Ok(())
+    }
+
+    /// `merge` is `None` if there is a conflict.
+    fn finish_merge(&mut self, number: u64, merge: Option<Merge>) -> Result<bool> {
         let pull = self.pull(number)?.clone();
         let has_status = self.protections.get(&pull.base).is_none_or(|context| {
             let latest = self
@@ -130,10 +172,11 @@ impl State {
                 .find(|status| self.has_context(status, context));
             latest.is_some_and(|status| status.state == "success")
         });
-        if pull.closed.is_some() || pull.is_draft || !has_status {
+        let has_pipeline = !self.requires_pipelines || self.pipeline_succeeds(&pull);
+        if pull.closed.is_some() || pull.is_draft || !has_status || !has_pipeline {
             return Ok(false);
         }
-        let Some(merge) = self.create_merge(&pull, method)? else {
+        let Some(merge) = merge else {
             return Ok(false);
         };
         self.leave_merge_queue(number)?;
@@ -166,6 +209,7 @@ impl State {
         Ok(Some(Merge {
             commit,
             squash_commit,
+            is_rebased: false,
         }))
     }
 

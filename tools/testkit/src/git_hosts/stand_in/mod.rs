@@ -13,6 +13,7 @@ mod gitlab;
 mod history;
 mod limits;
 mod paging;
+mod pipelines;
 mod server;
 mod smart_http;
 mod state;
@@ -28,6 +29,7 @@ use tempfile::TempDir;
 pub use self::description::Description;
 pub use self::github::{APP_BOT, APP_ID, INSTALLATION_ID};
 pub use self::limits::{Limits, Quota};
+pub use self::pipelines::PipelineKind;
 use self::state::State;
 use super::git::BareRepository;
 use super::host::Provider;
@@ -114,6 +116,11 @@ impl StandIn {
     /// The current outage. [`Outage::LostResponse`] ends by itself.
     pub fn api_outage(&self) -> Option<Outage> {
         self.state().outage
+    }
+
+    /// Answers the API requests whose path or query contains `text` with this status, or stops that with `None`.
+    pub fn fail_requests(&self, failure: Option<(&str, u16)>) {
+        self.state().failure = failure.map(|(text, status)| (text.to_owned(), status));
     }
 
     /// During an outage, Git requests fail with status 503.

@@ -100,6 +100,11 @@ fn segments(state: &State, request: &Request) -> Vec<String> {
 }
 
 fn dispatch(state: &mut State, request: &Request, path: &[&str]) -> Response {
+    if let Some((text, status)) = &state.failure
+        && request.target.contains(text.as_str())
+    {
+        return Response::new(*status, "text/plain", "The request failed.");
+    }
     let answer = if state.is_github() {
         github::answer
     } else {

@@ -59,6 +59,8 @@ pub(super) struct Pull {
     pub(super) created: Duration,
     pub(super) updated: Duration,
     pub(super) closed: Option<Duration>,
+    /// `closed` or `reopened`, with the time of each such event.
+    pub(super) events: Vec<(&'static str, Duration)>,
     pub(super) merge: Option<Merge>,
 }
 
@@ -67,6 +69,18 @@ pub(super) struct Merge {
     /// The commit at which the target branch pointed after the merge.
     pub(super) commit: String,
     pub(super) squash_commit: Option<String>,
+    /// Whether a fast-forward merge train added the commit, in which case GitLab does not report it.
+    pub(super) is_rebased: bool,
+}
+
+/// A pipeline of GitLab. Its own jobs have succeeded, so only its commit statuses can stop a merge.
+#[derive(Clone)]
+pub(super) struct Pipeline {
+    pub(super) id: u64,
+    pub(super) commit: String,
+    pub(super) reference: String,
+    /// For a merge request pipeline, the number of the request and its head at that time.
+    pub(super) request: Option<(u64, String)>,
 }
 
 #[derive(Clone)]
@@ -103,6 +117,8 @@ pub(super) struct CommitStatus {
     pub(super) author: Account,
     /// The branch of GitLab's pipeline. It is empty on GitHub.
     pub(super) branch: String,
+    /// The ID of GitLab's pipeline.
+    pub(super) pipeline: Option<u64>,
     pub(super) created: Duration,
     pub(super) updated: Duration,
 }
@@ -138,6 +154,10 @@ pub(super) struct State {
     pub(super) reviews: Vec<Review>,
     /// In the order of their last change.
     pub(super) statuses: Vec<CommitStatus>,
+    /// Oldest first.
+    pub(super) pipelines: Vec<Pipeline>,
+    /// GitLab's setting "Pipelines must succeed".
+    pub(super) requires_pipelines: bool,
     /// The required status context of each protected branch.
     pub(super) protections: BTreeMap<String, String>,
     pub(super) installation_tokens: BTreeMap<String, InstallationToken>,
@@ -146,6 +166,8 @@ pub(super) struct State {
     pub(super) outbox: Vec<(SocketAddr, Request)>,
     pub(super) limiter: Limiter,
     pub(super) outage: Option<Outage>,
+    /// The text that selects the failing requests, and their status.
+    pub(super) failure: Option<(String, u16)>,
     pub(super) is_git_down: bool,
     pub(super) is_closed: bool,
     pub(super) description: Option<Description>,
@@ -176,12 +198,15 @@ impl State {
             notes: Vec::new(),
             reviews: Vec::new(),
             statuses: Vec::new(),
+            pipelines: Vec::new(),
+            requires_pipelines: false,
             protections: BTreeMap::new(),
             installation_tokens: BTreeMap::new(),
             webhooks: Vec::new(),
             outbox: Vec::new(),
             limiter: Limiter::new(limits),
             outage: None,
+            failure: None,
             is_git_down: false,
             is_closed: false,
             description: None,
@@ -288,7 +313,7 @@ impl State {
         for status in self.statuses_of(commit) {
             if !current
                 .iter()
-                .any(|later| later.branch == status.branch && self.has_context(later, &status.context))
+                .any(|later| later.pipeline == status.pipeline && self.has_context(later, &status.context))
             {
                 current.push(status);
             }

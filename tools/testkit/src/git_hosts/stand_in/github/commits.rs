@@ -1,4 +1,4 @@
-//! GitHub's endpoints for statuses, comparisons and references. `None` means status 404.
+//! GitHub's endpoints for commits, contents, statuses, comparisons and references. `None` means status 404.
 
 use anyhow::Result;
 use serde_json::{Value, json};
@@ -37,6 +37,7 @@ pub(super) fn create_status(
         target_url: field("target_url"),
         author: caller,
         branch: String::new(),
+        pipeline: None,
         created: clock::now(),
         updated: clock::now(),
     };
@@ -101,6 +102,34 @@ pub(super) fn combined_status(state: &State, request: &Request, revision: &str) 
     })))
 }
 
+pub(super) fn list(state: &State, request: &Request) -> Result<Option<Response>> {
+    let name = request
+        .parameter("sha")
+        .unwrap_or_else(|| state.default_branch.clone());
+    let Some(revision) = state.resolve(&name)? else {
+        return Ok(None);
+    };
+    let commits = state.git.log(&revision, request.parameter("path").as_deref())?;
+    Ok(Some(paging::list(
+        state,
+        request,
+        &commits,
+        |commit| json!({"sha": commit}),
+    )))
+}
+
+/// The response omits the content.
+pub(super) fn contents(state: &State, request: &Request, path: &str) -> Result<Option<Response>> {
+    let name = request
+        .parameter("ref")
+        .unwrap_or_else(|| state.default_branch.clone());
+    let Some(commit) = state.resolve(&name)? else {
+        return Ok(None);
+    };
+    let blob = state.git.blob(&commit, path)?;
+    Ok(blob.map(|blob| Response::json(200, &json!({"type": "file", "path": path, "sha": blob}))))
+}
+
 /// The response omits the changed files.
 pub(super) fn compare(state: &State, request: &Request, range: &str) -> Result<Option<Response>> {
     let Some((base, head)) = range.split_once("...") else {
@@ -110,7 +139,10 @@ pub(super) fn compare(state: &State, request: &Request, range: &str) -> Result<O
         return Ok(None);
     };
     let Some(merge_base) = state.git.merge_base(&base, &head)? else {
-        return Ok(None);
+        return Ok(Some(error(
+            404,
+            &format!("No common ancestor between {base} and {head}."),
+        )));
     };
     let commits = state.git.run(&[
         "rev-list",

@@ -1,6 +1,7 @@
 //! GitHub's endpoints for pull requests, reviews and comments. `None` means status 404.
 
 use anyhow::Result;
+use serde_json::json;
 
 use super::{error, invalid, objects};
 use crate::git_hosts::host::{OUTSIDER, OWNER};
@@ -39,6 +40,29 @@ pub(super) fn get(state: &State, number: &str) -> Option<Response> {
     Some(Response::json(
         200,
         &objects::detailed_pull(state, state.find_pull(number)?),
+    ))
+}
+
+pub(super) fn files(state: &State, request: &Request, number: &str) -> Result<Option<Response>> {
+    let Some(pull) = state.find_pull(number) else {
+        return Ok(None);
+    };
+    let paths = state.git.changed_paths(&pull.base_commit, &pull.head)?;
+    Ok(Some(paging::list(
+        state,
+        request,
+        &paths,
+        |path| json!({"filename": path}),
+    )))
+}
+
+pub(super) fn events(state: &State, request: &Request, number: &str) -> Option<Response> {
+    let events = &state.find_pull(number)?.events;
+    Some(paging::list(
+        state,
+        request,
+        events,
+        |(event, time)| json!({"event": event, "created_at": clock::in_seconds(*time)}),
     ))
 }
 

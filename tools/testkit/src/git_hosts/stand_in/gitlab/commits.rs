@@ -1,4 +1,4 @@
-//! GitLab's endpoints for commit statuses and merge bases.
+//! GitLab's endpoints for commits, their files and statuses, and merge bases.
 
 use anyhow::Result;
 use serde_json::json;
@@ -31,6 +31,41 @@ pub(super) fn merge_base(state: &State, request: &Request) -> Result<Response> {
     })
 }
 
+/// An unknown revision has no commits.
+pub(super) fn list(state: &State, request: &Request) -> Result<Response> {
+    let name = request
+        .parameter("ref_name")
+        .unwrap_or_else(|| state.default_branch.clone());
+    let revision = if name.contains("..") {
+        Some(name)
+    } else {
+        state.resolve(&name)?
+    };
+    let commits = match revision {
+        Some(revision) => state.git.log(&revision, request.parameter("path").as_deref())?,
+        None => Vec::new(),
+    };
+    Ok(paging::list(
+        state,
+        request,
+        &commits,
+        |commit| json!({"id": commit}),
+    ))
+}
+
+pub(super) fn file(state: &State, request: &Request, path: &str) -> Result<Response> {
+    let Some(commit) = state.resolve(&request.parameter("ref").unwrap_or_default())? else {
+        return Ok(error(404, "404 Commit Not Found"));
+    };
+    Ok(match state.git.blob(&commit, path)? {
+        Some(blob) => Response::json(
+            200,
+            &json!({"file_path": path, "blob_id": blob, "commit_id": commit}),
+        ),
+        None => error(404, "404 File Not Found"),
+    })
+}
+
 pub(super) fn statuses(state: &State, request: &Request, revision: &str) -> Result<Response> {
     let Some(commit) = state.resolve(revision)? else {
         return Ok(error(404, "404 Commit Not Found"));
@@ -54,7 +89,7 @@ pub(super) fn statuses(state: &State, request: &Request, revision: &str) -> Resu
     }))
 }
 
-/// Updates the caller's unfinished status with the same name and branch, or else creates one.
+/// Updates the caller's unfinished status with the same name and pipeline, or else creates one.
 pub(super) fn create_status(
     state: &mut State,
     request: &Request,
@@ -76,11 +111,8 @@ pub(super) fn create_status(
             return Ok(Response::json(400, &json!({"message": message})));
         }
     }
-    let branch = match field(request, "ref") {
-        None => pipeline_branch(state, &commit)?,
-        branch => branch,
-    };
-    let Some(branch) = branch else {
+    let (reference, id) = (field(request, "ref"), request.json()["pipeline_id"].as_u64());
+    let Some(pipeline) = state.pipeline_for_status(&commit, reference.as_deref(), id)? else {
         return Ok(error(404, "404 References for commit Not Found"));
     };
     let context = field(request, "name").or_else(|| field(request, "context"));
@@ -92,7 +124,8 @@ pub(super) fn create_status(
         description: field(request, "description"),
         target_url: field(request, "target_url"),
         author: caller,
-        branch,
+        branch: pipeline.reference,
+        pipeline: Some(pipeline.id),
         created: clock::now(),
         updated: clock::now(),
     };
@@ -119,7 +152,7 @@ fn is_continued_by(earlier: &CommitStatus, next: &CommitStatus) -> bool {
         && earlier.author == next.author
         && earlier.commit == next.commit
         && earlier.context == next.context
-        && earlier.branch == next.branch
+        && earlier.pipeline == next.pipeline
 }
 
 /// Returns GitLab's message if an unfinished status cannot change from `current` to `next`.
@@ -133,23 +166,4 @@ fn check_transition(current: &str, next: &str) -> Option<String> {
     Some(format!(
         "Cannot transition status via :{event} from :{current} (Reason(s): Status cannot transition via \"{event}\")"
     ))
-}
-
-/// The branch for a status that names none: that of the commit's latest pipeline, or the first that contains the commit.
-///
-/// A commit that is only in a fork has none.
-pub(in crate::git_hosts::stand_in) fn pipeline_branch(state: &State, commit: &str) -> Result<Option<String>> {
-    if let Some(status) = state.statuses_of(commit).next() {
-        return Ok(Some(status.branch.clone()));
-    }
-    let format = "--format=%(refname:lstrip=2)";
-    let branch = state.git.run(&[
-        "for-each-ref",
-        "--count=1",
-        format,
-        "--contains",
-        commit,
-        "refs/heads",
-    ])?;
-    Ok((!branch.is_empty()).then_some(branch))
 }

@@ -56,8 +56,24 @@ pub(super) fn answer(
             let mut object = objects::merge_request(state, pull);
             object["diff_refs"] =
                 json!({"base_sha": merge_base, "start_sha": pull.base_commit, "head_sha": pull.head});
+            object["head_pipeline"] = json!(state.head_pipeline(pull).map(objects::pipeline));
             Response::json(200, &object)
         }
+        ("GET", ["diffs"]) => {
+            let paths = state.git.changed_paths(&pull.base_commit, &pull.head)?;
+            paging::list(
+                state,
+                request,
+                &paths,
+                |path| json!({"old_path": path, "new_path": path}),
+            )
+        }
+        ("GET", ["resource_state_events"]) => paging::list(
+            state,
+            request,
+            &pull.events,
+            |(event, time)| json!({"state": event, "created_at": clock::in_milliseconds(*time)}),
+        ),
         ("GET", ["approvals"]) => approvals(state, pull),
         ("GET", ["reviewers"]) => reviewers(state, request, pull),
         ("GET", ["notes"]) => {

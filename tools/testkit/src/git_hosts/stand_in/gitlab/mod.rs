@@ -8,7 +8,6 @@ mod table;
 use anyhow::{Result, bail};
 use serde_json::json;
 
-pub(super) use self::commits::pipeline_branch;
 pub(super) use self::table::operations;
 use super::limits::Exceeded;
 use super::state::{Account, State};
@@ -70,6 +69,8 @@ fn route(state: &mut State, request: &Request, path: &[&str], caller: Account) -
             Some(pull) => merge_requests::answer(state, request, &pull, rest, caller)?,
             None => not_found(),
         },
+        ("GET", ["repository", "commits"]) => commits::list(state, request)?,
+        ("GET", ["repository", "files", file]) => commits::file(state, request, file)?,
         ("GET", ["repository", "merge_base"]) => commits::merge_base(state, request)?,
         ("GET", ["repository", "commits", commit, "statuses"]) => commits::statuses(state, request, commit)?,
         ("POST", ["statuses", commit]) => commits::create_status(state, request, commit, caller)?,

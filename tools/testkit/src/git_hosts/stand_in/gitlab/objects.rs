@@ -4,7 +4,7 @@ use serde_json::{Value, json};
 
 use crate::git_hosts::host::{OWNER, REPOSITORY};
 use crate::git_hosts::stand_in::clock::in_milliseconds;
-use crate::git_hosts::stand_in::state::{Account, CommitStatus, Note, Pull, State};
+use crate::git_hosts::stand_in::state::{Account, CommitStatus, Note, Pipeline, Pull, State};
 
 pub(in crate::git_hosts::stand_in) fn user(account: Account) -> Value {
     json!({"id": account.id, "username": account.name, "name": account.name, "state": "active"})
@@ -43,13 +43,17 @@ pub(in crate::git_hosts::stand_in) fn merge_request(state: &State, pull: &Pull) 
         "draft": pull.is_draft, "work_in_progress": pull.is_draft,
         "project_id": State::REPOSITORY_ID, "target_project_id": State::REPOSITORY_ID, "source_project_id": source,
         "source_branch": pull.branch, "target_branch": pull.base, "sha": pull.head,
-        "merge_commit_sha": merge.map(|merge| &merge.commit),
+        "merge_commit_sha": merge.filter(|merge| !merge.is_rebased).map(|merge| &merge.commit),
         "squash_commit_sha": merge.and_then(|merge| merge.squash_commit.as_ref()),
         "merge_status": "unchecked", "detailed_merge_status": "unchecked",
         "created_at": in_milliseconds(pull.created), "updated_at": in_milliseconds(pull.updated),
         "merged_at": merge.and(ended.as_ref()), "closed_at": ended.as_ref().filter(|_| merge.is_none()),
         "web_url": format!("{}/{OWNER}/{REPOSITORY}/-/merge_requests/{}", state.origin, pull.number),
     })
+}
+
+pub(super) fn pipeline(pipeline: &Pipeline) -> Value {
+    json!({"id": pipeline.id, "project_id": State::REPOSITORY_ID, "sha": pipeline.commit, "ref": pipeline.reference})
 }
 
 pub(super) fn note(note: &Note) -> Value {
@@ -64,7 +68,7 @@ pub(super) fn status(status: &CommitStatus) -> Value {
     let finished = status.is_finished().then(|| in_milliseconds(status.updated));
     json!({
         "id": status.id, "sha": status.commit, "ref": status.branch, "status": status.state,
-        "name": status.context, "description": status.description, "target_url": status.target_url,
+        "pipeline_id": status.pipeline, "name": status.context, "description": status.description, "target_url": status.target_url,
         "author": user(status.author), "created_at": in_milliseconds(status.created), "finished_at": finished,
     })
 }

@@ -42,6 +42,7 @@ pub(in crate::git_hosts::stand_in) fn operations() -> Vec<Operation> {
         string("context"),
         string("description"),
         string("target_url"),
+        ("pipeline_id", json!({"type": "integer"})),
     ];
     let merge_request = "/projects/{id}/merge_requests/{iid}";
     let (notes, note) = (
@@ -60,6 +61,25 @@ pub(in crate::git_hosts::stand_in) fn operations() -> Vec<Operation> {
         operation("GET", merge_request, &[], &[]),
         operation("GET", &format!("{merge_request}/approvals"), &[], &[]),
         operation("GET", &format!("{merge_request}/reviewers"), &pages, &[]),
+        operation("GET", &format!("{merge_request}/diffs"), &pages, &[]),
+        operation(
+            "GET",
+            &format!("{merge_request}/resource_state_events"),
+            &pages,
+            &[],
+        ),
+        operation(
+            "GET",
+            "/projects/{id}/repository/commits",
+            &[pages.clone(), [string("ref_name"), string("path")]].concat(),
+            &[],
+        ),
+        operation(
+            "GET",
+            "/projects/{id}/repository/files/{file_path}",
+            &[string("ref")],
+            &["ref"],
+        ),
         operation("GET", &notes, &listing, &[]),
         operation("POST", &notes, &[string("body")], &["body"]),
         operation("GET", &note, &[], &[]),

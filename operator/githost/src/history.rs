@@ -1,0 +1,98 @@
+//! Finds out whether a file was changed and then restored, from the history of each of its paths.
+
+use std::collections::BTreeSet;
+
+use ashlar_api::GitProvider;
+
+use crate::{
+    action::Action,
+    error::Result,
+    github::{self, gitea},
+    gitlab,
+    model::Restoration,
+    session::Session,
+};
+
+const MAX_PATHS: usize = 25;
+/// A change and its reversal need this many commits.
+const MIN_COMMITS: usize = 2;
+
+pub(crate) async fn restoration(
+    session: &Session,
+    action: &Action,
+    number: i64,
+    (merge, revision): (&str, &str),
+) -> Result<Restoration> {
+    match distance(session, action, merge, revision).await? {
+        None => return Ok(Restoration::Unknown),
+        Some(count) if count < MIN_COMMITS => return Ok(Restoration::No),
+        Some(_) => {}
+    }
+    let paths = match session.provider {
+        GitProvider::GitLab => gitlab::changed_paths(session, action, number).await?,
+        _ => github::changed_paths(session, action, number).await?,
+    };
+    // Gitea reports an empty previous name for a file that was not renamed.
+    let paths = BTreeSet::from_iter(paths.into_iter().flatten().filter(|path| !path.is_empty()));
+    // A URL would resolve such a segment.
+    let is_unsafe = |path: &String| path.split('/').any(|name| matches!(name, "." | ".."));
+    if paths.is_empty() || paths.len() > MAX_PATHS || paths.iter().any(is_unsafe) {
+        return Ok(Restoration::Unknown);
+    }
+    for path in &paths {
+        let before = latest_commit(session, action, merge, Some(path)).await?;
+        if before == latest_commit(session, action, revision, Some(path)).await? {
+            continue;
+        }
+        let merged = blob(session, action, merge, path).await?;
+        if merged == blob(session, action, revision, path).await? {
+            return Ok(Restoration::Yes);
+        }
+    }
+    Ok(Restoration::No)
+}
+
+/// The newest commit of `revision`, or the newest one that changed `file`.
+pub(crate) async fn latest_commit(
+    session: &Session,
+    action: &Action,
+    revision: &str,
+    file: Option<&str>,
+) -> Result<Option<String>> {
+    match session.provider {
+        GitProvider::GitLab => Ok(gitlab::commits(session, action, (revision, file), 1).await?.pop()),
+        _ => github::latest_commit(session, action, revision, file).await,
+    }
+}
+
+/// How many commits follow `merge`, counted at least up to `MIN_COMMITS`. It is `None` if `revision` lacks the merge.
+async fn distance(session: &Session, action: &Action, merge: &str, revision: &str) -> Result<Option<usize>> {
+    if merge == revision {
+        return Ok(Some(0));
+    }
+    match session.provider {
+        GitProvider::GitLab => {
+            if !gitlab::contains(session, action, revision, merge).await? {
+                return Ok(None);
+            }
+            let range = format!("{merge}..{revision}");
+            let commits = gitlab::commits(session, action, (&range, None), MIN_COMMITS).await?;
+            Ok(Some(commits.len()))
+        }
+        GitProvider::Gitea => {
+            if !gitea::contains(session, action, revision, merge).await? {
+                return Ok(None);
+            }
+            let count = gitea::count_after(session, action, (merge, revision), MIN_COMMITS).await?;
+            Ok(Some(count))
+        }
+        _ => github::distance(session, action, revision, merge).await,
+    }
+}
+
+async fn blob(session: &Session, action: &Action, commit: &str, file: &str) -> Result<Option<String>> {
+    match session.provider {
+        GitProvider::GitLab => gitlab::blob(session, action, commit, file).await,
+        _ => github::blob(session, action, commit, file).await,
+    }
+}
