@@ -25,6 +25,10 @@ pub(super) struct Facts {
     pub(super) gate: Gate,
     pub(super) drift: Finding,
     pub(super) uncertain: Finding,
+    /// The hash of the last plan whose apply has started.
+    pub(super) last_attempt: u32,
+    /// Whether the latest plan is an Operation's, which can resolve an uncertain change.
+    pub(super) is_after_operation: bool,
     pub(super) last_apply: Option<Apply>,
     /// Describes the latest plan.
     pub(super) plan: Details,
@@ -93,6 +97,8 @@ impl Facts {
             gate: gate(status, metadata.generation),
             drift: drift(status),
             uncertain: uncertain(status),
+            last_attempt: hash(&json!([status.spent_plans.first()])),
+            is_after_operation: plan.is_some_and(|plan| plan.kind == PlanKind::Operation),
             last_apply: last_apply(status),
             plan: plan.map(|plan| details(status, plan)).unwrap_or_default(),
             revision: revision.map(|text| truncate_to(text, MAX_REVISION_BYTES)),

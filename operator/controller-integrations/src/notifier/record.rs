@@ -17,6 +17,8 @@ pub(super) struct Record {
     pub(super) drift: u32,
     pub(super) uncertain: u32,
     pub(super) uncertain_count: u32,
+    /// The hash of the last plan that had started when the uncertain changes were seen. Earlier releases omit it.
+    pub(super) uncertain_attempt: u32,
     /// One bit for each reason that was reported since the Workspace last succeeded, and [`APPLY_FAILED`].
     pub(super) failures: u32,
 }
@@ -25,7 +27,7 @@ pub(super) struct Record {
 pub(super) const APPLY_FAILED: u32 = 1 << 31;
 
 impl Record {
-    fn fields(&mut self) -> [(&'static str, &mut u32); 7] {
+    fn fields(&mut self) -> [(&'static str, &mut u32); 8] {
         [
             ("a", &mut self.applied),
             ("g", &mut self.gate),
@@ -33,6 +35,7 @@ impl Record {
             ("d", &mut self.drift),
             ("u", &mut self.uncertain),
             ("n", &mut self.uncertain_count),
+            ("r", &mut self.uncertain_attempt),
             ("f", &mut self.failures),
         ]
     }
@@ -73,9 +76,10 @@ mod tests {
             drift: 4,
             uncertain: 5,
             uncertain_count: 6,
+            uncertain_attempt: 7,
             failures: APPLY_FAILED | 4,
         };
-        let line = "app uid a=a1 g=2 t=3 d=4 u=5 n=6 f=80000004";
+        let line = "app uid a=a1 g=2 t=3 d=4 u=5 n=6 r=7 f=80000004";
         assert_eq!(record.encode("app", "uid"), line);
         assert_eq!(Record::decode(line), Some(("uid", record)));
         assert_eq!(

@@ -172,15 +172,20 @@ impl Observation<'_> {
         match self.facts.uncertain {
             Finding::Present(Resources { count, hash }) if self.rules.wants(event) => {
                 // The list shrinks while a user resolves the changes.
-                if hash != record.uncertain && count >= record.uncertain_count {
+                let attempt = self.facts.last_attempt;
+                let is_same_apply =
+                    self.facts.is_after_operation || [0, attempt].contains(&record.uncertain_attempt);
+                if hash != record.uncertain && (count >= record.uncertain_count || !is_same_apply) {
                     next.messages.push(Notification {
                         resources: Some(count.into()),
                         ..self.message(event, Reason::UncertainChanges, &Details::default())
                     });
                 }
-                (record.uncertain, record.uncertain_count) = (hash, count);
+                (record.uncertain, record.uncertain_count, record.uncertain_attempt) = (hash, count, attempt);
             }
-            Finding::Present(_) | Finding::Absent => (record.uncertain, record.uncertain_count) = (0, 0),
+            Finding::Present(_) | Finding::Absent => {
+                (record.uncertain, record.uncertain_count, record.uncertain_attempt) = (0, 0, 0);
+            }
             Finding::Unknown => {}
         }
     }

@@ -176,6 +176,17 @@ fn resolving_an_uncertain_change_repeats_nothing() {
 }
 
 #[test]
+fn fewer_uncertain_changes_of_another_apply_are_reported() {
+    let reported = "UncertainChanges/UncertainChanges";
+    let mut later = App::new().uncertain(&["d"]);
+    later.status.spent_plans = vec!["later".to_owned()];
+    check(&[
+        (App::new().uncertain(&["a", "b", "c"]), 9, reported),
+        (later, 9, reported),
+    ]);
+}
+
+#[test]
 fn the_destroy_of_a_deleted_workspace_is_reported() {
     let mut destroyed = App::new().applied("b").ready("Unknown", "Progressing");
     destroyed.metadata.deletion_timestamp = Some(parse(json!(at(START))));
