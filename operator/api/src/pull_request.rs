@@ -129,12 +129,12 @@ pub enum PullRequestState {
 /// The combined result of a pull request's previews.
 #[derive(Clone, Copy, Debug, Default, Deserialize, Serialize, PartialEq, Eq, JsonSchema)]
 pub enum PreviewResult {
-    /// A preview has not finished.
+    /// The effect on a Workspace is not known yet.
     #[default]
     Pending,
-    /// No plan failed or is denied.
+    /// Each Workspace was previewed or is unaffected, and no plan is denied.
     Succeeded,
-    /// A plan failed or is denied.
+    /// A plan failed or is denied, or the host rejected the comparison with the target branch.
     Failed,
 }
 
@@ -182,7 +182,7 @@ pub struct WorkspacePreview {
     /// Name of the Workspace.
     pub name: String,
     /// `Pending` (queued or planning), `Waiting` (for what `message` names), `Unaffected` (no file of the Workspace changes),
-    /// `Skipped` (the Workspace is suspended), `NoChanges`, `Planned`, `Denied` (by a PlanPolicy) or `Failed`.
+    /// `NoChanges`, `Planned`, `Denied` (by a PlanPolicy), `Failed`, or `Skipped` (an earlier release did not plan it).
     pub phase: PreviewPhase,
     /// Hash of everything that the preview depends on. For internal use: if it changes, the operator plans again.
     pub basis: String,
@@ -250,7 +250,7 @@ pub enum PreviewPhase {
     Waiting,
     /// The pull request changes no file of the Workspace.
     Unaffected,
-    /// The pull request changes files of a suspended Workspace.
+    /// An earlier release did not plan the Workspace, because it was suspended.
     Skipped,
     /// The plan has no changes.
     NoChanges,

@@ -11,6 +11,7 @@
 )]
 
 mod condition;
+mod decode;
 pub mod notifier;
 pub mod repository;
 pub mod supervisor;

@@ -7,56 +7,140 @@ use std::{
 
 use ashlar_api::Workspace;
 use ashlar_controller_reconciler::cluster::{custom, index::ObjectKey};
-use kube::ResourceExt;
+use kube::{ResourceExt, api::ListParams};
 use tokio::time::Instant;
 
-use crate::task::Task;
+use crate::{decode, task::Task};
 
 /// A watch that has to list again reports no deletions, so the view is rebuilt after this time.
 const REBUILD_INTERVAL: Duration = Duration::from_secs(600);
+/// No watch reports the changes in other shards.
+const SHARD_INTERVAL: Duration = Duration::from_secs(60);
+
+/// Whether this operator can act on a Workspace.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Access {
+    Full,
+    /// It has only the fields that could be decoded.
+    Undecodable,
+    OtherShard,
+}
+
+impl Access {
+    fn new(is_in_shard: bool, is_complete: bool) -> Self {
+        match (is_in_shard, is_complete) {
+            (false, _) => Self::OtherShard,
+            (true, false) => Self::Undecodable,
+            (true, true) => Self::Full,
+        }
+    }
+}
+
+type Select<T> = Box<dyn Fn(Workspace, Access) -> Option<T> + Send + Sync>;
 
 /// Holds what `select` returns for each Workspace. After the first list, it reads only the Workspaces that change.
 pub(crate) struct WorkspaceView<T> {
-    select: Box<dyn Fn(Workspace) -> Option<T> + Send + Sync>,
+    select: Select<T>,
+    lists_other_shards: bool,
     pub(crate) by_name: BTreeMap<String, T>,
     outdated: BTreeSet<String>,
+    /// Sets of labels that are known to match the shard's selector.
+    shard_labels: BTreeSet<BTreeMap<String, String>>,
     rebuild_at: Instant,
 }
 
 impl<T> WorkspaceView<T> {
-    pub(crate) fn new(select: impl Fn(Workspace) -> Option<T> + Send + Sync + 'static) -> Self {
+    pub(crate) fn new(select: impl Fn(Workspace, Access) -> Option<T> + Send + Sync + 'static) -> Self {
         Self {
             select: Box::new(select),
+            lists_other_shards: false,
             by_name: BTreeMap::new(),
             outdated: BTreeSet::new(),
+            shard_labels: BTreeSet::new(),
             rebuild_at: Instant::now(),
         }
     }
 
+    pub(crate) fn with_other_shards(mut self) -> Self {
+        self.lists_other_shards = true;
+        self
+    }
+
     /// Reads the Workspaces among `changed`. After an error, the next call reads the remaining ones.
     pub(crate) async fn refresh(&mut self, task: &Task, changed: &BTreeSet<ObjectKey>) -> kube::Result<()> {
-        let (context, namespace) = (task.context(), &task.namespace);
         let workspaces = changed
             .iter()
             .filter(|key| key.kind == "Workspace" && !key.name.is_empty());
         self.outdated.extend(workspaces.map(|key| key.name.clone()));
         if Instant::now() >= self.rebuild_at {
-            let select = &self.select;
-            let named = |workspace: Workspace| Some((workspace.name_any(), select(workspace)?));
-            let selector = task.services.label_selector.as_deref();
-            let all = custom::scan(&context.client, namespace, selector, named).await?;
-            self.by_name = all.into_iter().collect();
-            self.outdated.clear();
-            self.rebuild_at = Instant::now() + REBUILD_INTERVAL;
+            self.rebuild(task).await?;
         }
         while let Some(name) = self.outdated.first().cloned() {
-            let workspace = custom::get::<Workspace>(&context.cached_client, namespace, &name).await?;
+            let client = &task.context().cached_client;
+            let text = custom::get_text::<Workspace>(client, &task.namespace, &name).await?;
+            let mut selected = None;
+            if let Some((workspace, is_complete)) = text.as_deref().and_then(decode::workspace) {
+                let access = Access::new(self.is_in_shard(task, &workspace).await?, is_complete);
+                selected = (self.select)(workspace, access);
+            }
             self.outdated.remove(&name);
-            match workspace.and_then(&self.select) {
+            match selected {
                 Some(selected) => self.by_name.insert(name, selected),
                 None => self.by_name.remove(&name),
             };
         }
         Ok(())
     }
+
+    async fn rebuild(&mut self, task: &Task) -> kube::Result<()> {
+        let selector = task.services.label_selector.clone();
+        let (mut all, mut interval) = (BTreeMap::new(), REBUILD_INTERVAL);
+        if selector.is_some() && self.lists_other_shards {
+            all.extend(list(task, &self.select, None, false).await?);
+            interval = SHARD_INTERVAL;
+        }
+        all.extend(list(task, &self.select, selector, true).await?);
+        let selected = all
+            .into_iter()
+            .filter_map(|(name, selected)| Some((name, selected?)));
+        self.by_name = selected.collect();
+        self.outdated.clear();
+        self.shard_labels.clear();
+        self.rebuild_at = Instant::now() + interval;
+        Ok(())
+    }
+
+    /// A read by name ignores the selector, so the API server is asked whether it matches.
+    async fn is_in_shard(&mut self, task: &Task, workspace: &Workspace) -> kube::Result<bool> {
+        let selector = task.services.label_selector.as_deref();
+        let Some(selector) = selector.filter(|_| !self.shard_labels.contains(workspace.labels())) else {
+            return Ok(true);
+        };
+        let field = format!("metadata.name={}", workspace.name_any());
+        let params = ListParams::default().labels(selector).fields(&field);
+        let labels = |text: &str| decode::workspace(text).map(|(found, _)| found.labels().clone());
+        let client = &task.context().client;
+        let found = custom::scan_text::<Workspace, _>(client, &task.namespace, params, labels).await?;
+        let is_selected = !found.is_empty();
+        self.shard_labels.extend(found);
+        Ok(is_selected)
+    }
+}
+
+async fn list<T>(
+    task: &Task,
+    select: &Select<T>,
+    label_selector: Option<String>,
+    is_in_shard: bool,
+) -> kube::Result<Vec<(String, Option<T>)>> {
+    let params = ListParams {
+        label_selector,
+        ..ListParams::default()
+    };
+    let named = |text: &str| {
+        let (workspace, is_complete) = decode::workspace(text)?;
+        let access = Access::new(is_in_shard, is_complete);
+        Some((workspace.name_any(), select(workspace, access)))
+    };
+    custom::scan_text::<Workspace, _>(&task.context().client, &task.namespace, params, named).await
 }

@@ -1,10 +1,12 @@
-//! Authenticates the status of a PullRequest, and compares a preview with the plan after the merge.
+//! Authenticates the status of a PullRequest, names its commit statuses, and compares a preview with the plan after the merge.
 
 use ashlar_api::{
-    PlanStatus, PreviewPlan, PullRequest, PullRequestStatus, WorkspacePreview, WorkspaceStatus,
+    PlanStatus, PreviewPlan, PullRequest, PullRequestStatus, RepositorySpec, WorkspacePreview,
+    WorkspaceStatus,
 };
 use ashlar_store::kube::WorkspaceKeys;
 use serde_json::json;
+use sha2::{Digest, Sha256};
 
 /// How many addresses a preview records, of its destructions and of its drift.
 pub const MAX_ADDRESSES: usize = 10;
@@ -34,6 +36,22 @@ pub fn verified<'a>(object: &'a PullRequest, keys: &WorkspaceKeys) -> Option<&'a
 /// The UID of the Repository.
 pub fn owner_uid(object: &PullRequest) -> Option<&str> {
     Some(&object.metadata.owner_references.as_ref()?.first()?.uid)
+}
+
+/// The name of a Repository's commit status.
+pub fn status_context(spec: &RepositorySpec, namespace: &str) -> String {
+    let configured = spec.pull_requests.status_context.clone();
+    configured.unwrap_or_else(|| format!("ashlar/{namespace}"))
+}
+
+/// The name of the commit status for one target branch. A long or non-ASCII branch name is shortened, and gets a hash.
+pub fn target_context(context: &str, branch: &str) -> String {
+    const MAX_BRANCH_BYTES: usize = 100;
+    if branch.len() <= MAX_BRANCH_BYTES && branch.is_ascii() {
+        return format!("{context}/{branch}");
+    }
+    let start = String::from_iter(branch.chars().filter(char::is_ascii).take(MAX_BRANCH_BYTES - 13));
+    format!("{context}/{start}-{}", hex::encode(&Sha256::digest(branch)[..6]))
 }
 
 pub fn entry<'a>(status: &'a PullRequestStatus, workspace: &str) -> Option<&'a WorkspacePreview> {
@@ -112,6 +130,17 @@ mod tests {
         status.workspaces[0].name = "other".to_owned();
         object.status = Some(status);
         assert!(verified(&object, &keys).is_none());
+    }
+
+    #[test]
+    fn each_target_has_a_short_context_of_its_own() {
+        assert_eq!(
+            target_context("ashlar/team", "release/1"),
+            "ashlar/team/release/1"
+        );
+        let [first, second] = ["b", "c"].map(|last| target_context("c", &("a".repeat(300) + last)));
+        assert!(first != second && first.len() == 102, "{first}");
+        assert!(target_context("c", "\u{1F41B}").is_ascii());
     }
 
     #[test]

@@ -263,6 +263,16 @@ impl<H: GitHost> Fixture<H> {
     }
 }
 
+/// Fails with the error of every step that failed, so that one failure does not hide the others.
+pub(super) fn all_steps<const N: usize>(steps: [(&str, Result<()>); N]) -> Result<()> {
+    let errors = steps
+        .into_iter()
+        .filter_map(|(name, result)| Some(format!("{name}: {:#}", result.err()?)));
+    let errors = Vec::from_iter(errors);
+    ensure!(errors.is_empty(), "{}", errors.join("\n\n"));
+    Ok(())
+}
+
 /// A Workspace's entry in the status of a PullRequest, or null.
 pub(super) fn entry<'a>(status: &'a Value, workspace: &str) -> &'a Value {
     let mut entries = status["workspaces"].as_array().into_iter().flatten();

@@ -1,5 +1,8 @@
 //! Pull requests on a real Gitea. Each test covers several behaviors, because Gitea starts slowly.
 
+mod coverage;
+mod targets;
+
 use std::collections::{BTreeMap, BTreeSet};
 
 use anyhow::{Context, Result, ensure};
@@ -365,6 +368,18 @@ fn start(prefix: &str, settings: Value) -> Result<Fixture> {
     )?;
     fixture.create_repository(json!({"pullRequests": settings}))?;
     Ok(fixture)
+}
+
+/// The file that declares one resource in a Workspace's directory.
+fn resource(workspace: &str, name: &str) -> (String, String) {
+    let text = format!("resource \"terraform_data\" \"{name}\" {{}}\n");
+    (format!("stacks/{workspace}/{name}.tf"), text)
+}
+
+/// Opens a pull request for `main`, and returns its number and its head commit. `None` deletes a file.
+fn propose(host: &Gitea, branch: &str, files: &[(&str, Option<&str>)]) -> Result<(u64, String)> {
+    let head = host.commit(branch, "main", files)?;
+    Ok((host.open_pull_request(&NewPullRequest::new(branch))?, head))
 }
 
 fn pots(glaze: &str, size: u32) -> String {

@@ -1,9 +1,11 @@
 //! Scenarios on the stand-ins for GitHub and GitLab, and the steps that they share with `isolation`.
 
+mod comparisons;
 mod console;
 mod forecasts;
 mod forged_status;
 mod outages;
+mod pipelines;
 mod polling;
 mod reviews;
 mod webhooks;

@@ -8,7 +8,10 @@ use k8s_openapi::apimachinery::pkg::apis::meta::v1::LabelSelector;
 use kube::ResourceExt;
 
 use super::facts::Facts;
-use crate::{task::Task, workspaces::WorkspaceView};
+use crate::{
+    task::Task,
+    workspaces::{Access, WorkspaceView},
+};
 
 pub(super) struct Selection {
     selector: LabelSelector,
@@ -67,9 +70,10 @@ impl Selection {
 }
 
 fn view(selector: LabelSelector) -> WorkspaceView<Facts> {
-    WorkspaceView::new(move |workspace: Workspace| {
+    WorkspaceView::new(move |workspace: Workspace, access: Access| {
         // The schema rejects an invalid selector.
-        let is_selected = ashlar_policy::selects(&selector, workspace.labels()).unwrap_or(false);
+        let is_selected = access != Access::OtherShard
+            && ashlar_policy::selects(&selector, workspace.labels()).unwrap_or(false);
         is_selected.then(|| Facts::of(&workspace.metadata, &workspace.status.unwrap_or_default()))
     })
 }

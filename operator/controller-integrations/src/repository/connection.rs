@@ -1,6 +1,6 @@
 //! A task's client of the Git host, and the schedule of its polls.
 
-use std::time::Duration;
+use std::{collections::BTreeMap, time::Duration};
 
 use ashlar_api::{HostReview, InputKind, PullRequest, Reason, Repository, RepositorySpec};
 use ashlar_controller_model::{
@@ -39,7 +39,13 @@ pub(super) struct Connection {
     /// Whether an event caused the current poll.
     pub(super) is_prompted: bool,
     pub(super) default_branch: Option<String>,
-    /// How many open pull requests exceed `maxOpen`.
+    /// The commits of the branches that a stalled Workspace follows.
+    pub(super) branch_commits: BTreeMap<String, String>,
+    /// Another Repository of the namespace that posts the same commit status.
+    pub(super) rival: Option<String>,
+    /// Why the host rejected the last request for a merge queue.
+    pub(super) queue_problem: Option<String>,
+    /// How many open pull requests are not tracked because of a limit.
     pub(super) excess: usize,
 }
 
@@ -70,6 +76,9 @@ impl Connection {
             problem: None,
             is_prompted: false,
             default_branch: None,
+            branch_commits: BTreeMap::new(),
+            rival: None,
+            queue_problem: None,
             excess: 0,
         }
     }
@@ -119,6 +128,10 @@ impl Connection {
             .last_poll
             .map_or_else(Instant::now, |last| last + MIN_POLL_SPACING);
         self.next_poll = self.next_poll.min(earliest);
+    }
+
+    pub(super) fn poll_by(&mut self, time: Instant) {
+        self.next_poll = self.next_poll.min(time);
     }
 
     pub(super) fn poll_at(&self) -> Instant {

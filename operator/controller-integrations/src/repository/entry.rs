@@ -25,16 +25,55 @@ pub(super) const MAX_RULES: usize = 5;
 /// Follows the hashes in the basis of an entry that records everything that a forecast needs. Earlier releases omitted the
 /// kind of drift, and rule results beyond `MAX_RULES`.
 const COMPLETE: &str = ".all";
+/// Precedes each of the caveats at the end of a basis.
+const CAVEAT: char = ';';
 const MAX_DECIDED_PLANS: usize = 4;
 const MAX_CHANGES_BYTES: usize = 2 << 10;
 const SHORT_RETRY: Duration = Duration::from_secs(2);
 const LONG_RETRY: Duration = Duration::from_secs(60);
 const MAX_RETRY: Duration = Duration::from_secs(3600);
 
+/// What limits the result of a preview. It is stored in the basis, because an older CRD would prune a separate field.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub(super) enum Caveat {
+    /// The merge of a file could not be computed, so other files than the merged ones were planned.
+    Conflict,
+    /// The plan defers changes.
+    Deferred,
+    /// The pull request removes the root module.
+    Removed,
+}
+
+impl Caveat {
+    fn name(self) -> &'static str {
+        match self {
+            Self::Conflict => "conflict",
+            Self::Deferred => "deferred",
+            Self::Removed => "removed",
+        }
+    }
+
+    pub(super) fn add_to(self, entry: &mut WorkspacePreview) {
+        entry.basis += &format!("{CAVEAT}{}", self.name());
+    }
+
+    pub(super) fn applies_to(self, entry: &WorkspacePreview) -> bool {
+        entry.basis.split(CAVEAT).skip(1).any(|name| name == self.name())
+    }
+}
+
 /// How a preview ended.
 pub(super) enum Evaluation {
     Unaffected,
-    Suspended,
+    /// It starts again when the basis changes. Holds the cause.
+    Waiting(String),
+    /// The files seem unchanged, but the merge of this path could not be computed.
+    Conflict(String),
+    /// The pull request removes the root module. The note explains what is at stake.
+    Removed {
+        note: String,
+        has_resources: bool,
+    },
     /// The head is a fork's commit that no user has allowed.
     NotAllowed,
     Locked,
@@ -58,6 +97,8 @@ pub(super) struct Origin {
     pub(super) base_commit: String,
     pub(super) config_digest: String,
     pub(super) uses_other_files: bool,
+    /// A path whose merge could not be computed.
+    pub(super) conflict: Option<String>,
     pub(super) notes: Vec<String>,
 }
 
@@ -95,7 +136,11 @@ impl WorkspaceBasis {
                 status.providers,
             ])
         });
-        let files = json!([metadata.uid, metadata.generation, inputs, source, target.flux]);
+        let mut files = json!([metadata.uid, metadata.generation, inputs, source, target.flux]);
+        // A preview merges into the branch's current commit, whose changes a stalled Workspace's status does not show.
+        if target.unfetched.is_some() || target.unavailable.is_some() {
+            files = json!([files, target.unfetched, target.unavailable]);
+        }
         Self {
             files: hash(&files),
             plan: hash(&json!([plan, policies])),
@@ -114,7 +159,8 @@ impl WorkspaceBasis {
 /// Whether the entry describes `basis`. Only the parts that can change its result are compared.
 pub(super) fn is_current(entry: &WorkspacePreview, basis: &str) -> bool {
     let parts = match entry.phase {
-        PreviewPhase::Unaffected | PreviewPhase::Skipped => 1,
+        PreviewPhase::Skipped => return false,
+        PreviewPhase::Unaffected => 1,
         phase if phase == PreviewPhase::Failed || entry.uses_other_files => 3,
         _ => 2,
     };
@@ -137,7 +183,7 @@ fn record_drift(entry: &mut WorkspacePreview, drift: &DriftStatus) {
 /// The drift in the entry's plan, as far as the gate depends on it.
 pub(super) fn recorded_drift(entry: &WorkspacePreview) -> Option<DriftStatus> {
     let (_, flags) = entry.basis.split_once(COMPLETE)?;
-    let &[b'.', explains, edit, ignored] = flags.as_bytes() else {
+    let &[b'.', explains, edit, ignored] = flags.split(CAVEAT).next()?.as_bytes() else {
         return None;
     };
     Some(DriftStatus {
@@ -183,10 +229,16 @@ pub(super) fn record(entry: &mut WorkspacePreview, evaluation: Evaluation, allow
     match evaluation {
         Evaluation::Interrupted => {}
         Evaluation::Unaffected => entry.phase = PreviewPhase::Unaffected,
-        Evaluation::Suspended => {
-            entry.phase = PreviewPhase::Skipped;
-            entry.message = Some("The Workspace is suspended.".to_owned());
+        Evaluation::Waiting(message) => wait(entry, message),
+        Evaluation::Conflict(path) => {
+            let message = format!(
+                "Both branches changed {path:.200}, and its merge may affect the Workspace. Update the pull request."
+            );
+            wait(entry, escape_line(&message));
+            entry.uses_other_files = true;
+            Caveat::Conflict.add_to(entry);
         }
+        Evaluation::Removed { note, has_resources } => record_removal(entry, &note, has_resources),
         Evaluation::NotAllowed => wait(
             entry,
             format!("This commit is from a fork. Read it, and then run: {allow}"),
@@ -201,7 +253,11 @@ pub(super) fn record(entry: &mut WorkspacePreview, evaluation: Evaluation, allow
             entry.reason = Some(reason.as_str().to_owned());
             entry.message = Some(truncate_to(&message, 1000));
         }
-        Evaluation::Planned(planned) => record_plan(entry, *planned),
+        Evaluation::Planned(planned) => {
+            let (conflict, deferred) = (planned.origin.conflict.clone(), planned.plan.summary.deferred);
+            record_plan(entry, *planned);
+            record_caveats(entry, conflict, deferred);
+        }
     }
     // A failure is often temporary, and the same plan follows it.
     if !matches!(entry.phase, PreviewPhase::Waiting | PreviewPhase::Failed) {
@@ -225,6 +281,44 @@ fn retry_delay(reason: Reason, failures: i32) -> Duration {
 
 fn backoff(first: Duration, failures: i32) -> Duration {
     MAX_RETRY.min(first * (1 << (failures.clamp(1, 12) - 1)))
+}
+
+fn record_removal(entry: &mut WorkspacePreview, note: &str, has_resources: bool) {
+    (entry.phase, entry.notes) = (PreviewPhase::NoChanges, vec![escape_line(note)]);
+    if has_resources {
+        (entry.phase, entry.message) = (PreviewPhase::Failed, Some(escape_line(note)));
+        entry.reason = Some(Reason::SourceFailed.as_str().to_owned());
+    }
+    Caveat::Removed.add_to(entry);
+}
+
+fn record_caveats(entry: &mut WorkspacePreview, conflict: Option<String>, deferred: i64) {
+    if let Some(path) = conflict {
+        entry.notes.push(escape_line(&format!(
+            "The target branch also changed {path:.200}, and the pull request's version was planned. Update the pull request."
+        )));
+        entry.uses_other_files = true;
+        Caveat::Conflict.add_to(entry);
+    }
+    if deferred > 0 {
+        entry.notes.push(format!(
+            "The preview is incomplete. Deferred changes: {deferred}. They are planned after the merge, and can destroy resources."
+        ));
+        Caveat::Deferred.add_to(entry);
+    }
+}
+
+/// Whether the preview shows that the merge may change outputs.
+pub(super) fn changes_outputs(entry: &WorkspacePreview) -> bool {
+    Caveat::Deferred.applies_to(entry) || entry.plan.as_ref().is_some_and(|plan| plan.outputs > 0)
+}
+
+/// Whether the preview shows that the merge changes no output.
+pub(super) fn retains_outputs(entry: &WorkspacePreview) -> bool {
+    use PreviewPhase::{Denied, NoChanges, Planned, Unaffected};
+    matches!(entry.phase, Unaffected | NoChanges | Planned | Denied)
+        && !changes_outputs(entry)
+        && !Caveat::Conflict.applies_to(entry)
 }
 
 fn record_plan(entry: &mut WorkspacePreview, planned: Planned) {
@@ -309,6 +403,31 @@ pub(super) fn restore_after_merge(status: &mut PullRequestStatus, has_moved: boo
     }
 }
 
+/// Gives a merged pull request an entry for each of the `followers` of its final target. The entries of `others`, which
+/// follow another branch, retain only their earlier plans.
+pub(super) fn align_after_merge(status: &mut PullRequestStatus, followers: &[String], others: &[String]) {
+    for entry in status
+        .workspaces
+        .iter_mut()
+        .filter(|entry| others.contains(&entry.name))
+    {
+        *entry = WorkspacePreview {
+            phase: PreviewPhase::Unaffected,
+            earlier_plans: entry.plans().cloned().collect(),
+            name: std::mem::take(&mut entry.name),
+            ..WorkspacePreview::default()
+        };
+    }
+    for name in followers {
+        if !status.workspaces.iter().any(|entry| entry.name == *name) {
+            status.workspaces.push(WorkspacePreview {
+                name: name.clone(),
+                ..WorkspacePreview::default()
+            });
+        }
+    }
+}
+
 /// Whether the Workspace may still act on the merge.
 pub(super) fn is_followed(entry: &WorkspacePreview) -> bool {
     let outcome = entry.outcome.as_ref();
@@ -374,6 +493,48 @@ mod tests {
     }
 
     #[test]
+    fn a_merge_into_another_target_is_followed_in_its_workspaces() {
+        let mut status = PullRequestStatus {
+            workspaces: vec![WorkspacePreview {
+                name: "staging".to_owned(),
+                phase: PreviewPhase::Planned,
+                plan: Some(plan('a')),
+                ..WorkspacePreview::default()
+            }],
+            ..PullRequestStatus::default()
+        };
+        align_after_merge(&mut status, &["prod".to_owned()], &["staging".to_owned()]);
+        let entries = status.workspaces.iter();
+        assert_eq!(
+            Vec::from_iter(entries.map(|entry| (&*entry.name, is_followed(entry), entry.plans().count()))),
+            [("staging", false, 1), ("prod", true, 0)]
+        );
+    }
+
+    #[test]
+    fn a_result_ends_with_the_target_commit_even_if_the_workspace_does_not_fetch() {
+        let basis = |commit: &str| {
+            let target = Target {
+                workspace: Workspace::new("app", ashlar_api::WorkspaceSpec::default()).into(),
+                branch: crate::repository::origin::Branch::Default,
+                flux: None,
+                unavailable: None,
+                is_stalled: true,
+                unfetched: Some(commit.to_owned()),
+            };
+            WorkspaceBasis::of(&target, "").with("request", false)
+        };
+        let mut entry = WorkspacePreview {
+            phase: PreviewPhase::Unaffected,
+            basis: basis("a"),
+            ..WorkspacePreview::default()
+        };
+        assert!(is_current(&entry, &basis("a")) && !is_current(&entry, &basis("b")));
+        entry.phase = PreviewPhase::Skipped;
+        assert!(!is_current(&entry, &basis("a")));
+    }
+
+    #[test]
     fn every_result_that_can_stop_the_plan_is_recorded() {
         let result = |effect, inconclusive| RuleResult {
             policy: None,
@@ -422,6 +583,8 @@ mod tests {
                 ..DriftStatus::default()
             };
             record_drift(&mut entry, &drift);
+            record_caveats(&mut entry, None, 1);
+            assert!(Caveat::Deferred.applies_to(&entry) && !Caveat::Conflict.applies_to(&entry));
             assert_eq!(recorded_drift(&entry), Some(drift));
             assert!(is_current(&entry, &basis) && is_complete(&entry));
         }

@@ -24,15 +24,21 @@ use ashlar_controller_runs::run::{
     fetch::{error::FetchError, proposed},
     queue::Permit,
 };
+use ashlar_githost::same_repository;
 use ashlar_sources::{Content, Credentials};
 use futures::FutureExt;
 use kube::{Api, ResourceExt};
+use serde_json::json;
 use tokio::sync::watch;
 
 use super::{
     entry::{Evaluation, Origin, Planned},
-    target::{Branch, Target},
-    trees::{Downloads, TreeRequest, Trees},
+    origin::Branch,
+    places::AT_LIMIT,
+    reach::Reach,
+    removal,
+    target::Target,
+    trees::{Download, Downloads, TreeRequest, Trees, relevant_conflict},
 };
 use crate::task::Services;
 
@@ -47,7 +53,9 @@ pub(super) struct Subject {
     pub(super) is_fork: bool,
     /// False for a fork's commit that no user has allowed.
     pub(super) is_allowed: bool,
-    /// The URL and the credentials with which a Flux source's commits are downloaded. They never reach a run.
+    /// False if the pull request exceeds `maxOpen`, so that its files are only compared.
+    pub(super) has_place: bool,
+    /// The Repository's URL and credentials, for Flux sources and for sources that cannot be read. They never reach a run.
     pub(super) repository: (String, ObjectData),
 }
 
@@ -55,14 +63,63 @@ pub(super) struct Subject {
 struct Comparison {
     /// Whether they include files of the target branch that the Workspace does not use yet.
     uses_other_files: bool,
-    /// A file that both branches changed, and that the Workspace uses before or after the merge.
+    /// A file that both branches changed, and whose merge may change them.
     conflict: Option<String>,
+}
+
+/// The effect of the merge on a Workspace's files.
+enum Change {
+    /// Holds a conflict that makes this uncertain.
+    Same(Option<String>),
+    /// They can be loaded neither before nor after the merge.
+    Unloadable(FetchError),
+    RootRemoved,
+    Files(Box<Result<LoadedFiles, FetchError>>, Comparison),
+}
+
+impl Comparison {
+    fn new(
+        trees: &Trees,
+        base: &Result<LoadedFiles, FetchError>,
+        merged: &Result<LoadedFiles, FetchError>,
+    ) -> Self {
+        let uses = |files: &Result<LoadedFiles, FetchError>, path: &str| {
+            files.iter().any(|files| files.bundle.files.contains_key(path))
+        };
+        let has = |content: &Content, path: &str| content.folder.join(path).exists();
+        // The files of remote modules are in none of the trees.
+        let is_new = |path: &String| {
+            trees
+                .ancestor
+                .as_ref()
+                .is_some_and(|ancestor| !has(ancestor, path))
+                && (has(&trees.base, path) || has(&trees.merged, path))
+        };
+        let mut used = base
+            .iter()
+            .chain(merged)
+            .flat_map(|files| files.bundle.files.keys());
+        let uses_new_file = !trees.conflicts.is_empty() && used.any(is_new);
+        let is_used = |path: &str| uses(base, path) || uses(merged, path);
+        let mut paths = merged.iter().flat_map(|merged| merged.bundle.files.keys());
+        Self {
+            uses_other_files: paths.any(|path| !uses(base, path) && has(&trees.base, path)),
+            conflict: relevant_conflict(&trees.conflicts, is_used, uses_new_file),
+        }
+    }
 }
 
 pub(super) async fn run(subject: Subject, mut cancel: watch::Receiver<()>) -> Evaluation {
     let context = &subject.services.context;
     let prepare = async {
-        let proposal = Proposal::read(context, &subject.target.workspace).await?;
+        if let Some(cause) = subject.target.unavailable {
+            let waiting = Evaluation::Waiting(cause.to_owned());
+            return Err(Box::pin(subject.unless_out_of_reach(waiting, None)).await);
+        }
+        let proposal = match Proposal::read(context, &subject.target.workspace).await {
+            Ok(proposal) => proposal,
+            Err(problem) => return Err(Box::pin(subject.unless_out_of_reach(problem.into(), None)).await),
+        };
         let (request, origin, permit) = Box::pin(subject.prepare(&proposal)).await?;
         Ok((request, proposal.keys, origin, permit))
     };
@@ -77,7 +134,17 @@ pub(super) async fn run(subject: Subject, mut cancel: watch::Receiver<()>) -> Ev
     let cancelled = async { drop(cancel.changed().await) };
     let run = Box::pin(subject.services.previews.run(request, keys, cancelled)).await;
     let name = subject.record(&run).await;
+    let settings = subject.target.workspace.spec.pull_requests.as_ref();
+    let has_own_identity = settings.is_some_and(|settings| settings.has_own_identity());
     match run.result().map(|result| result.outcome.clone()) {
+        Some(Ok(Outcome::Planned {
+            contents: Some(contents),
+            ..
+        })) if has_own_identity && !contents.lost_objects.is_empty() => {
+            let message = "The preview's credentials did not find objects that are in the state, so its plan can differ from \
+                           the one after the merge. Give the identity in spec.pullRequests read access to them.";
+            Evaluation::Failed(Problem::new(Reason::ObjectsMissing, message), name)
+        }
         Some(Ok(Outcome::Planned { plan, contents, .. })) => Evaluation::Planned(Box::new(Planned {
             plan: *plan,
             changes: contents.unwrap_or_default().changes,
@@ -106,17 +173,37 @@ impl Subject {
     /// The error is the result of a preview that needs no run.
     async fn prepare(&self, proposal: &Proposal<'_>) -> Result<(RunRequest, Origin, Permit), Evaluation> {
         let workspace = &self.target.workspace;
-        let download = self.downloads.share(self.tree_request(&proposal.fetch)?);
         let previews = &self.services.previews;
-        let trees = self.downloads.trees(previews.fetcher(), &download).await;
-        let trees = trees.map_err(source_failed)?;
-        let changed = self.changed_files(proposal, &trees).await;
-        let (files, comparison) = changed.ok_or(Evaluation::Unaffected)?;
-        if workspace.spec.suspend {
-            return Err(Evaluation::Suspended);
-        }
-        if !self.is_allowed {
-            return Err(Evaluation::NotAllowed);
+        let (_download, trees) = match self.download(&proposal.fetch).await {
+            Ok(downloaded) => downloaded,
+            Err(failure) => return Err(self.unless_out_of_reach(failure, Some(&proposal.fetch)).await),
+        };
+        let hides_submodules = self.wants_submodules(&proposal.fetch) && !self.is_allowed;
+        let (files, comparison) = match self.compare(proposal, &trees).await {
+            Change::Same(Some(path)) => return Err(Evaluation::Conflict(path)),
+            Change::Same(None) if !hides_submodules || trees.missing_submodules.is_empty() => {
+                return Err(Evaluation::Unaffected);
+            }
+            Change::Unloadable(error) => {
+                let failure = match self.is_allowed {
+                    true => source_failed(error),
+                    false => Evaluation::NotAllowed,
+                };
+                let is_unchanged = self.is_out_of_reach(trees, Some(&proposal.fetch)).await;
+                return Err(if is_unchanged {
+                    Evaluation::Unaffected
+                } else {
+                    failure
+                });
+            }
+            Change::RootRemoved if self.is_allowed => return Err(removal::evaluate(workspace)),
+            Change::Files(files, comparison) if self.is_allowed => (*files, comparison),
+            Change::Same(None) | Change::RootRemoved | Change::Files(..) => {
+                return Err(Evaluation::NotAllowed);
+            }
+        };
+        if !self.has_place {
+            return Err(Evaluation::Waiting(AT_LIMIT.to_owned()));
         }
         let mut files = files.map_err(source_failed)?;
         let mut admission = pin!(previews.plans.admit(&proposal.reference.namespace));
@@ -135,7 +222,8 @@ impl Subject {
             base_commit: trees.base.revision.clone(),
             config_digest: files.config_digest.clone(),
             uses_other_files: comparison.uses_other_files,
-            notes: self.notes(comparison.conflict),
+            conflict: comparison.conflict,
+            notes: self.notes(),
         };
         let change = ProposedSource {
             files,
@@ -148,66 +236,125 @@ impl Subject {
         Ok((proposal.request(settings, change).await?, origin, permit))
     }
 
-    fn tree_request(&self, fetch: &FetchRequest) -> Result<TreeRequest, Evaluation> {
-        let (url, credentials, submodules) = match (&self.target.branch, &fetch.location, &self.target.flux) {
-            (Branch::Unknown(message), ..) => return Err(source_failed(message)),
-            (_, SourceLocation::Git { url, submodules, .. }, _) => {
-                let credentials = fetch.source_credentials().map_err(source_failed)?;
-                (url, credentials, *submodules)
-            }
-            (_, _, flux) => {
-                let (url, secret) = &self.repository;
-                let credentials = Credentials::from_secret(secret).map_err(source_failed)?;
-                let submodules = flux.as_ref().is_some_and(|flux| flux.submodules);
-                (url, credentials, submodules)
-            }
+    /// Other previews share the download for as long as the caller holds it.
+    async fn download(&self, fetch: &FetchRequest) -> Result<(Arc<Download>, Trees), Evaluation> {
+        let (url, credentials) = match (&self.target.branch, &fetch.location) {
+            (Branch::Unknown(message), _) => return Err(source_failed(message)),
+            (_, SourceLocation::Git { url, .. }) => (url, fetch.source_credentials().map_err(source_failed)?),
+            _ => (&self.repository.0, self.repository_credentials()?),
         };
-        Ok(TreeRequest {
-            url: url.clone(),
+        // The author of a fork chooses the URLs of its submodules.
+        let submodules = self.wants_submodules(fetch) && self.is_allowed;
+        self.trees(url, credentials, submodules).await
+    }
+
+    fn wants_submodules(&self, fetch: &FetchRequest) -> bool {
+        match &fetch.location {
+            SourceLocation::Git { submodules, .. } => *submodules,
+            _ => self.target.flux.as_ref().is_some_and(|flux| flux.submodules),
+        }
+    }
+
+    fn repository_credentials(&self) -> Result<Credentials, Evaluation> {
+        Credentials::from_secret(&self.repository.1).map_err(source_failed)
+    }
+
+    async fn trees(
+        &self,
+        url: &str,
+        credentials: Credentials,
+        submodules: bool,
+    ) -> Result<(Arc<Download>, Trees), Evaluation> {
+        let target = &self.target;
+        let download = self.downloads.share(TreeRequest {
+            url: url.to_owned(),
             credentials,
-            // The author of a fork chooses the URLs of its submodules.
-            submodules: submodules && self.is_allowed,
-            flux: self.target.flux.clone(),
+            submodules,
+            flux: target.flux.clone(),
             target_branch: self.target_branch.clone(),
             head: self.head.clone(),
             merge_base: self.merge_base.clone(),
-            fetched: self.target.commit().map(str::to_owned),
-        })
+            fetched: target.unfetched.as_deref().or(target.commit()).map(str::to_owned),
+        });
+        let trees = self
+            .downloads
+            .trees(self.services.previews.fetcher(), &download)
+            .await;
+        Ok((download, trees.map_err(source_failed)?))
     }
 
-    /// The files after the merge, or `None` if the merge changes none that the Workspace can use.
-    async fn changed_files(
-        &self,
-        proposal: &Proposal<'_>,
-        trees: &Trees,
-    ) -> Option<(Result<LoadedFiles, FetchError>, Comparison)> {
+    /// Replaces the result for a Workspace that cannot read its source, if the pull request changes nothing that it could use.
+    async fn unless_out_of_reach(&self, result: Evaluation, fetch: Option<&FetchRequest>) -> Evaluation {
+        let (url, git) = (&self.repository.0, self.target.workspace.spec.source.git.as_ref());
+        let is_same_repository = git.is_none_or(|git| same_repository(&git.url, url));
+        let (true, Ok(credentials)) = (is_same_repository, self.repository_credentials()) else {
+            return result;
+        };
+        let Ok((_download, trees)) = self.trees(url, credentials, false).await else {
+            return result;
+        };
+        match self.is_out_of_reach(trees, fetch).await {
+            true => Evaluation::Unaffected,
+            false => result,
+        }
+    }
+
+    async fn is_out_of_reach(&self, trees: Trees, fetch: Option<&FetchRequest>) -> bool {
+        let workspace = &self.target.workspace;
+        let (spec, values) = (
+            &workspace.spec,
+            fetch.and_then(|fetch| fetch.variables.as_ref().ok()),
+        );
+        let has_references = !spec.variables_from.is_empty()
+            || spec
+                .variables
+                .iter()
+                .any(|variable| variable.value_from.is_some());
+        let reach = Reach {
+            root: spec.source.path.clone().unwrap_or_default(),
+            settings: json!([spec, values]).to_string(),
+            has_unknown_values: has_references && values.is_none(),
+            missing: trees.missing_submodules.clone(),
+        };
+        let namespace = workspace.namespace().unwrap_or_default();
+        let _permit = self.services.previews.comparisons.admit(&namespace).await;
+        let compare = move || {
+            // The whole value must move, because it keeps the files in the cache.
+            let owned = trees;
+            owned.conflicts.is_empty()
+                && matches!(
+                    reach.is_unchanged(&owned.base.folder, &owned.merged.folder),
+                    Ok(true)
+                )
+        };
+        matches!(tokio::task::spawn_blocking(compare).await, Ok(true))
+    }
+
+    async fn compare(&self, proposal: &Proposal<'_>, trees: &Trees) -> Change {
         let comparisons = &self.services.previews.comparisons;
         let _permit = comparisons.admit(&proposal.reference.namespace).await;
         let merged = self.load(proposal, &trees.merged).await;
         if let (Ok(merged), Some(fetched)) = (&merged, &proposal.fetch.fetched)
+            && trees.conflicts.is_empty()
             && self.target.commit() == Some(&trees.base.revision)
             && merged.config_digest == fetched.config_digest
         {
-            return None;
+            return Change::Same(None);
         }
         // The fetched digest can differ for other reasons, so the target branch is loaded in the same way.
         let base = self.load(proposal, &trees.base).await;
-        let is_same = match (&base, &merged) {
-            (Ok(base), Ok(merged)) => base.config_digest == merged.config_digest,
-            (Err(base), Err(merged)) => base.is_missing_root() && merged.is_missing_root(),
-            _ => false,
-        };
-        let uses = |files: &Result<LoadedFiles, FetchError>, path: &str| {
-            files.iter().any(|files| files.bundle.files.contains_key(path))
-        };
-        let is_other_file = |path: &String| !uses(&base, path) && trees.base.folder.join(path).exists();
-        let is_used = |path: &&String| uses(&base, path) || uses(&merged, path);
-        let mut paths = merged.iter().flat_map(|merged| merged.bundle.files.keys());
-        let comparison = Comparison {
-            uses_other_files: paths.any(is_other_file),
-            conflict: trees.conflicts.iter().find(is_used).cloned(),
-        };
-        (!is_same).then_some((merged, comparison))
+        let comparison = Comparison::new(trees, &base, &merged);
+        match (base, merged) {
+            (Ok(base), Ok(merged)) if base.config_digest == merged.config_digest => {
+                Change::Same(comparison.conflict)
+            }
+            (Err(base), Err(merged)) if base.is_missing_root() && merged.is_missing_root() => {
+                Change::Same(None)
+            }
+            (_, Err(merged)) if merged.is_missing_root() => Change::RootRemoved,
+            (Err(_), Err(merged)) => Change::Unloadable(merged),
+            (_, merged) => Change::Files(Box::new(merged), comparison),
+        }
     }
 
     async fn load(&self, proposal: &Proposal<'_>, content: &Content) -> Result<LoadedFiles, FetchError> {
@@ -220,18 +367,13 @@ impl Subject {
         proposed::load(fetcher, content, &request, workspace, proposal.timeout()).await
     }
 
-    fn notes(&self, conflict: Option<String>) -> Vec<String> {
+    fn notes(&self) -> Vec<String> {
         let Target { workspace, flux, .. } = &self.target;
         let providers = workspace.spec.providers.as_ref();
         let sidecars = providers.and_then(|providers| providers.sidecars.as_ref());
         let run = workspace.status.as_ref().and_then(|status| status.run.as_ref());
         let mut notes = Vec::new();
         let mut note = |text: &str| notes.push(text.to_owned());
-        if let Some(path) = conflict {
-            note(&format!(
-                "The target branch also changed {path:.200}, and the pull request's version was planned. Update the pull request."
-            ));
-        }
         if self.merge_base.is_none() {
             note("The branches have no common commit, so the head was planned without a merge.");
         }

@@ -2,36 +2,51 @@
 //!
 //! | Step | Result |
 //! |---|---|
-//! | `poll` | One PullRequest for each open pull request, and its state after a merge or close |
+//! | `poll`, `transition` | One PullRequest for each open pull request, and its state after a merge or close |
 //! | `previews` | For each Workspace, a task (`evaluate`) that compares its files and plans them |
+//! | `coverage`, `verdict` | The Workspaces that are not covered, and the result |
 //! | `forecasts` | The obstacles that each preview would meet after a merge |
 //! | `outcome` | What the Workspaces did after a merge |
-//! | `publish`, `report` | The comment and the commit status |
+//! | `publish`, `report`, `statuses` | The comment and the commit statuses |
 //!
 //! `store` reads and writes the PullRequests. `webhook` serves any replica's port, and only wakes this task.
 
 mod comment;
 mod connection;
+mod coverage;
 mod entry;
 mod evaluate;
+mod failure;
 mod forecasts;
+mod omissions;
+mod origin;
 mod outcome;
+mod places;
 mod poll;
 mod previews;
 mod publish;
+mod reach;
+mod removal;
 mod report;
 mod status;
+mod statuses;
 mod store;
 mod target;
+mod transition;
 mod trees;
+mod verdict;
 pub mod webhook;
 
 use std::{collections::BTreeSet, time::Duration};
 
 use ashlar_api::Repository;
 use ashlar_controller_model::message::api_error;
-use ashlar_controller_reconciler::{cluster::index::ObjectKey, policy::Problem};
+use ashlar_controller_reconciler::{
+    cluster::{custom, index::ObjectKey},
+    policy::Problem,
+};
 use futures::{FutureExt, future::BoxFuture};
+use kube::ResourceExt;
 use tokio::time::{Instant, sleep_until};
 
 pub use self::connection::HostReviews;
@@ -111,18 +126,17 @@ async fn run(task: &Task, repository: Repository) {
 
 /// Selects the objects whose changes wake the task.
 fn filter(task: &Task, repository: &Repository) -> impl Fn(&ObjectKey) -> bool + use<> {
-    let (namespace, name, spec) = (task.namespace.clone(), task.name.clone(), &repository.spec);
+    let (namespace, spec) = (task.namespace.clone(), &repository.spec);
     let secrets = (spec.secret_ref.iter()).chain(spec.webhook.iter().map(|webhook| &webhook.secret_ref));
     let secrets = Vec::from_iter(secrets.map(|secret| secret.name.clone()));
     move |key| match &*key.kind {
         "PlanPolicy" => true,
         "Namespace" => key.name == namespace,
         _ if key.namespace != namespace => false,
-        "Repository" => key.name == name,
         "Secret" => secrets.contains(&key.name),
         kind => matches!(
             kind,
-            "Workspace" | "PlanApproval" | "PullRequest" | "Operation" | "GitRepository"
+            "Repository" | "Workspace" | "PlanApproval" | "PullRequest" | "Operation" | "GitRepository"
         ),
     }
 }
@@ -186,23 +200,40 @@ impl Worker<'_> {
             }
         }
         store.refresh(task, changed).await?;
+        // No watch reports a Repository in another shard.
+        if connection.is_poll_due()
+            || changed
+                .iter()
+                .any(|key| key.kind == "Repository" && key.name != task.name)
+        {
+            let all =
+                custom::list::<Repository>(&task.context().cached_client, Some(&task.namespace)).await?;
+            let rival = all.iter().find(|other| statuses::are_rivals(repository, other));
+            connection.rival = rival.map(ResourceExt::name_any);
+        }
         if connection.is_poll_due() {
             poll::run(task, repository, connection, targets, store).await?;
-            publisher.audit(task, repository, connection, store).await;
+            publisher
+                .audit(task, repository, connection, targets, store)
+                .await;
         }
-        targets.resolve_branches(connection.default_branch.as_deref());
+        targets.resolve_branches(connection.default_branch.as_deref(), &connection.branch_commits);
         let retry_at = previews
             .update(task, repository, connection, targets, store)
             .await?;
         let has_host = connection.healthy_host().is_some();
         forecasts.update(task, targets, store, has_host).await;
-        outcome::follow(connection, targets, store).await;
+        outcome::follow(task, connection, targets, store).await;
         store.save(task).await?;
         let publish_at = publisher
             .publish(task, repository, connection, targets, store)
             .await?;
         store.prune(task, repository, &previews.active_requests()).await?;
-        let due = retry_at.into_iter().chain(publish_at);
+        let failures = store.requests.values().flat_map(|tracked| &tracked.failure);
+        let retries = failures
+            .filter(|failure| !failure.is_due())
+            .map(|failure| failure.retry_at);
+        let due = retries.chain(retry_at).chain(publish_at);
         Ok(due.fold(connection.poll_at(), Instant::min))
     }
 }

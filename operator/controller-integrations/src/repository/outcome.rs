@@ -1,39 +1,98 @@
 //! Follows the Workspaces of a merged pull request until they have applied it.
 
+use std::collections::BTreeMap;
+
 use ashlar_api::{
-    MergeOutcome, MergePhase, PlanKind, PlanStatus, PullRequestState, Reason, Standing, Workspace,
-    WorkspacePreview, approval_progress, escape_line,
+    MergeOutcome, MergePhase, PlanKind, PlanStatus, PullRequestState, Reason, Run, RunType, Standing,
+    WORKSPACE_LABEL, Workspace, WorkspacePreview, approval_progress, escape_line,
 };
-use ashlar_controller_model::pull_request::difference;
-use ashlar_githost::{Host, HostError, HostErrorKind};
+use ashlar_controller_model::{message::api_error, pull_request::difference};
+use ashlar_controller_reconciler::cluster::custom;
+use ashlar_githost::{Host, HostError};
+use kube::ResourceExt;
 
 use super::{
     connection::Connection,
-    entry::is_followed,
+    entry::{Caveat, is_followed},
+    failure::HostFailure,
+    origin::Branch,
     store::{Store, Tracked},
-    target::{Branch, Targets},
+    target::{Targets, commit_of, is_input_problem},
 };
+use crate::task::Task;
 
-pub(super) async fn follow(connection: &mut Connection, targets: &Targets, store: &mut Store) {
+/// When a Workspace last applied a plan.
+#[derive(Clone, Copy, PartialEq)]
+enum LastApply {
+    AfterMerge,
+    BeforeMerge,
+    /// No Run records its revision.
+    Unknown,
+}
+
+/// Finds out which commits contain a merge.
+struct History<'a> {
+    host: Option<&'a Host>,
+    merge: String,
+    known: &'a mut BTreeMap<String, bool>,
+    failure: &'a mut Option<HostFailure>,
+}
+
+impl History<'_> {
+    /// Returns `None` while the host does not answer.
+    async fn has_merge(&mut self, commit: &str) -> Result<Option<bool>, HostError> {
+        if commit == self.merge {
+            return Ok(Some(true));
+        }
+        let is_due =
+            !self.known.contains_key(commit) && self.failure.as_ref().is_none_or(HostFailure::is_due);
+        if let Some(host) = self.host.filter(|_| is_due) {
+            match host.contains(commit, &self.merge).await {
+                Ok(contains) => {
+                    self.known.insert(commit.to_owned(), contains);
+                    *self.failure = None;
+                }
+                Err(error) => HostFailure::record(self.failure, error)?,
+            }
+        }
+        Ok(self.known.get(commit).copied())
+    }
+}
+
+pub(super) async fn follow(task: &Task, connection: &mut Connection, targets: &Targets, store: &mut Store) {
     for tracked in store.requests.values_mut() {
-        if tracked.status.state == PullRequestState::Merged
-            && let Err(error) = follow_request(connection.healthy_host(), targets, tracked).await
-        {
+        if tracked.status.state != PullRequestState::Merged {
+            continue;
+        }
+        if let Err(error) = follow_request(task, connection.healthy_host(), targets, tracked).await {
             connection.record_failure(&error);
+        }
+        if !tracked.awaits_outcome() {
+            tracked.failure = None;
         }
     }
 }
 
 async fn follow_request(
+    task: &Task,
     host: Option<&Host>,
     targets: &Targets,
     tracked: &mut Tracked,
 ) -> Result<(), HostError> {
     let status = &mut tracked.status;
-    let merge = status.merge_commit.as_ref().unwrap_or(&status.head_commit);
-    for entry in status.workspaces.iter_mut().filter(|entry| is_followed(entry)) {
+    let mut history = History {
+        host,
+        merge: status
+            .merge_commit
+            .as_ref()
+            .unwrap_or(&status.head_commit)
+            .clone(),
+        known: &mut tracked.contains_merge,
+        failure: &mut tracked.failure,
+    };
+    for entry in &mut status.workspaces {
         let target = targets.by_name.get(&entry.name);
-        if target.is_some_and(|target| target.branch == Branch::Default) {
+        if !is_followed(entry) || target.is_some_and(|target| target.branch == Branch::Default) {
             continue;
         }
         let Some(target) = target.filter(|target| target.follows(&status.target_branch)) else {
@@ -42,21 +101,48 @@ async fn follow_request(
             continue;
         };
         let Some(commit) = target.commit() else { continue };
-        if entry.outcome.is_none() && commit != merge {
-            if let (Some(host), false) = (host, tracked.contains_merge.contains_key(commit)) {
-                let contains = match host.contains(commit, merge).await {
-                    Err(error) if error.kind == HostErrorKind::Rejected => false,
-                    contains => contains?,
-                };
-                tracked.contains_merge.insert(commit.to_owned(), contains);
-            }
-            if tracked.contains_merge.get(commit) != Some(&true) {
-                continue;
-            }
+        if entry.outcome.is_none() && history.has_merge(commit).await? != Some(true) {
+            continue;
         }
-        entry.outcome = Some(of_workspace(&target.workspace, entry, &status.head_commit));
+        let (workspace, head) = (&*target.workspace, status.head_commit.as_str());
+        let mut found = of_workspace(workspace, entry, head, LastApply::AfterMerge);
+        // Only an outcome that names an apply depends on its time.
+        if found.phase == MergePhase::Applied {
+            let last_apply = match applied_revision(task, workspace).await {
+                Ok(None) => LastApply::Unknown,
+                Ok(Some(revision)) => match history.has_merge(commit_of(&revision)).await? {
+                    Some(true) => LastApply::AfterMerge,
+                    Some(false) => LastApply::BeforeMerge,
+                    None => continue,
+                },
+                Err(error) => {
+                    tracing::warn!(
+                        error = api_error(&error),
+                        "failed to list the Runs of a Workspace"
+                    );
+                    continue;
+                }
+            };
+            found = of_workspace(workspace, entry, head, last_apply);
+        }
+        entry.outcome = Some(found);
     }
     Ok(())
+}
+
+/// The revision that the Workspace had when it applied `status.lastAppliedPlan`.
+async fn applied_revision(task: &Task, workspace: &Workspace) -> kube::Result<Option<String>> {
+    let digest = workspace
+        .status
+        .as_ref()
+        .and_then(|status| status.last_applied_plan.as_ref());
+    let selector = format!("{WORKSPACE_LABEL}={}", workspace.uid().unwrap_or_default());
+    let select = |run: Run| {
+        let is_last = run.spec.ty == RunType::Apply && run.spec.digest.as_ref() == digest;
+        is_last.then_some((run.spec.requested_at.0, run.spec.revision))
+    };
+    let runs = custom::scan(&task.context().client, &task.namespace, Some(&selector), select).await?;
+    Ok(runs.into_iter().max().and_then(|(_, revision)| revision))
 }
 
 fn outcome(phase: MergePhase, message: &str) -> MergeOutcome {
@@ -67,7 +153,12 @@ fn outcome(phase: MergePhase, message: &str) -> MergeOutcome {
 }
 
 /// Describes a Workspace that has fetched the merge of `head`. The message names reasons, but quotes no error.
-fn of_workspace(workspace: &Workspace, entry: &WorkspacePreview, head: &str) -> MergeOutcome {
+fn of_workspace(
+    workspace: &Workspace,
+    entry: &WorkspacePreview,
+    head: &str,
+    last_apply: LastApply,
+) -> MergeOutcome {
     use MergePhase::{Applied, AwaitingApproval, Blocked, Failed, InProgress, NotApplied, UpToDate};
     let status = workspace.status.clone().unwrap_or_default();
     let mut conditions = status.conditions.iter();
@@ -82,6 +173,10 @@ fn of_workspace(workspace: &Workspace, entry: &WorkspacePreview, head: &str) -> 
     let applied = entry.plans().find(|preview| {
         preview.head_commit == head && status.last_applied_plan.as_ref() == Some(&preview.digest)
     });
+    // Another round follows a plan that defers changes.
+    let is_deferring = status.plan.as_ref().is_some_and(|plan| !plan.deferred.is_empty());
+    let is_last_round = !is_deferring && !Caveat::Deferred.applies_to(entry);
+    let applied = applied.filter(|_| is_last_round && last_apply != LastApply::BeforeMerge);
     // An older CRD prunes the obstacles, so the condition's reason counts as one.
     let find = |wanted: &[Reason]| {
         let obstacles = status.obstacles.iter().map(|obstacle| &*obstacle.reason);
@@ -94,7 +189,9 @@ fn of_workspace(workspace: &Workspace, entry: &WorkspacePreview, head: &str) -> 
         Reason::ApprovalRejected,
     ]);
     // These phases are final and settle a rejection. A Workspace that is not ready may still have the plan from before the merge.
-    let is_ready = ready.is_some_and(|ready| ready.status == "True") && reason != Reason::Suspended.as_str();
+    let is_ready = ready.is_some_and(|ready| ready.status == "True")
+        && reason != Reason::Suspended.as_str()
+        && !is_deferring;
     let is_incomplete = |plan: &PlanStatus| plan.partial || plan.kind == PlanKind::Refresh;
     match (plan, applied, veto) {
         (_, Some(preview), _) => {
@@ -105,11 +202,13 @@ fn of_workspace(workspace: &Workspace, entry: &WorkspacePreview, head: &str) -> 
             let message = "The Workspace's plans are partial or refresh-only, so changes may remain.";
             outcome(NotApplied, message)
         }
-        (Some(plan), ..) if is_ready && plan.standing == Standing::Applied => {
+        (Some(plan), ..)
+            if is_ready && plan.standing == Standing::Applied && last_apply == LastApply::AfterMerge =>
+        {
             let message = format!("A new plan ({}) was applied.", plan.summary.text);
             outcome(Applied, &message)
         }
-        (Some(plan), ..) if is_ready && plan.standing == Standing::Empty => {
+        (Some(plan), ..) if is_ready && plan.standing != Standing::Pending => {
             outcome(UpToDate, "There is nothing to apply.")
         }
         (Some(plan), ..) if plan.standing == Standing::Pending && find(&[Reason::PlanOnly]).is_some() => {
@@ -141,15 +240,6 @@ fn of_workspace(workspace: &Workspace, entry: &WorkspacePreview, head: &str) -> 
     }
 }
 
-/// Whether the Workspace cannot compute its inputs, so that its status has those of an earlier revision.
-fn is_input_problem(reason: &str) -> bool {
-    use Reason::{InputMissing, InvalidConfiguration, SourceFailed, SourceNotReady, Unreadable};
-    matches!(
-        Reason::parse(reason),
-        Some(InputMissing | InvalidConfiguration | SourceFailed | SourceNotReady | Unreadable)
-    )
-}
-
 #[cfg(test)]
 mod tests {
     use ashlar_api::{Basis, PlanSummary, WorkspaceSpec};
@@ -157,7 +247,7 @@ mod tests {
 
     use super::*;
 
-    fn describe(reason: &str, obstacles: Value) -> MergeOutcome {
+    fn workspace(reason: &str, obstacles: Value) -> Workspace {
         const TIME: &str = "2026-01-01T00:00:00Z";
         let summary = PlanSummary {
             text: "+1 ~0 -0".to_owned(),
@@ -172,7 +262,39 @@ mod tests {
         });
         let mut workspace = Workspace::new("app", WorkspaceSpec::default());
         workspace.status = Some(serde_json::from_value(status).unwrap());
-        of_workspace(&workspace, &WorkspacePreview::default(), "head")
+        workspace
+    }
+
+    fn describe(reason: &str, obstacles: Value) -> MergeOutcome {
+        let workspace = workspace(reason, obstacles);
+        of_workspace(
+            &workspace,
+            &WorkspacePreview::default(),
+            "head",
+            LastApply::AfterMerge,
+        )
+    }
+
+    #[test]
+    fn only_a_complete_apply_after_the_merge_is_named() {
+        for (last_apply, deferred, expected) in [
+            (LastApply::AfterMerge, json!([]), MergePhase::Applied),
+            (LastApply::BeforeMerge, json!([]), MergePhase::UpToDate),
+            (LastApply::Unknown, json!([]), MergePhase::UpToDate),
+            (
+                LastApply::AfterMerge,
+                json!([{"address": "a.b", "reason": "unknown"}]),
+                MergePhase::InProgress,
+            ),
+        ] {
+            let mut workspace = workspace("Applied", json!([]));
+            let status = workspace.status.as_mut().unwrap();
+            status.conditions[0].status = "True".to_owned();
+            let plan = status.plan.as_mut().unwrap();
+            (plan.standing, plan.deferred) = (Standing::Applied, serde_json::from_value(deferred).unwrap());
+            let found = of_workspace(&workspace, &WorkspacePreview::default(), "head", last_apply);
+            assert_eq!(found.phase, expected);
+        }
     }
 
     #[test]

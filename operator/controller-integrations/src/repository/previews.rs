@@ -7,8 +7,7 @@ use std::{
 };
 
 use ashlar_api::{
-    Approval, Operation, OperationPhase, OperationType, PreviewPhase, PreviewResult, Reason, Repository,
-    WorkspacePreview,
+    Approval, Operation, OperationPhase, OperationType, PreviewPhase, Reason, Repository, WorkspacePreview,
 };
 use ashlar_controller_model::{preview::PreviewInfo, workspace_ref::WorkspaceRef};
 use ashlar_controller_reconciler::{
@@ -23,17 +22,25 @@ use tokio::{sync::watch, task::JoinSet, time::Instant};
 use tracing::Instrument;
 
 use super::{
-    comment::summarize,
     connection::Connection,
+    coverage,
     entry::{self, Evaluation, WorkspaceBasis},
     evaluate::{self, Subject},
+    failure::HostFailure,
+    places::{self, AT_LIMIT, is_at_limit},
     store::{Store, Tracked},
-    target::{Target, Targets},
+    target::{Following, Target, Targets},
     trees::Downloads,
+    verdict::{Evidence, judge},
 };
 use crate::task::Task;
 
 const DRAFT: &str = "Drafts are not previewed.";
+const RIVAL: &str =
+    "Another Repository in the namespace posts this status. Set spec.pullRequests.statusContext.";
+const REJECTED: &str = "The Git host rejected a request for this pull request. See the Repository's status.";
+const UNCOMPARED: &str = "The Git host has not compared this pull request with its target yet.";
+const OUTDATED: &str = "The previews could not be updated. See the Repository's status.";
 
 /// The number of a pull request, and the name of a Workspace.
 type Key = (i64, String);
@@ -84,26 +91,38 @@ impl Previews {
         store: &mut Store,
     ) -> kube::Result<Option<Instant>> {
         self.collect(task, store);
-        // Without the host, a pull request may have been merged or changed unnoticed.
+        if store.open().next().is_none() {
+            self.cancel_outdated(store);
+            return Ok(None);
+        }
         let host = connection.healthy_host();
-        if host.is_some() {
-            let policies = task.context().read_policies(&task.namespace).await.ok();
-            let rules = policies.and_then(|policies| policy::rules(&policies, &Approval::default()).ok());
-            let policies = rules.map(|rules| rules.fingerprint()).unwrap_or_default();
-            let targets = targets.by_name.values();
-            let bases = Vec::from_iter(targets.map(|target| (target, WorkspaceBasis::of(target, &policies))));
-            for tracked in store.open_mut() {
+        let policies = task.context().read_policies(&task.namespace).await.ok();
+        let rules = policies.and_then(|policies| policy::rules(&policies, &Approval::default()).ok());
+        let policies = rules.map(|rules| rules.fingerprint()).unwrap_or_default();
+        let all = targets.by_name.values();
+        let bases = Vec::from_iter(all.map(|target| (target, WorkspaceBasis::of(target, &policies))));
+        for tracked in store.open_mut() {
+            // Without the host, a Workspace may have fetched an unnoticed merge, so only a changed pull request loses its results.
+            if host.is_some() || (targets.are_resolved() && !is_listed(repository, tracked)) {
                 list_entries(task, repository, &bases, tracked).await?;
             }
         }
+        places::assign(
+            store,
+            usize::try_from(repository.spec.pull_requests.max_open).unwrap_or(0),
+        );
+        coverage::update(task, &repository.spec.url, targets, store).await;
         self.cancel_outdated(store);
         let (now, mut next_retry) = (Timestamp::now(), None::<Timestamp>);
         for tracked in store.open_mut() {
-            (tracked.status.result, tracked.status.message) = summarize(&tracked.status.workspaces);
-            if tracked.status.draft && !repository.spec.pull_requests.drafts {
-                (tracked.status.result, tracked.status.message) = (PreviewResult::Pending, DRAFT.to_owned());
-            }
-            let Some(host) = host else { continue };
+            let verdict = judge(
+                &evidence(repository, connection, targets, &bases, tracked),
+                &tracked.omissions,
+            );
+            (tracked.status.result, tracked.status.message) = verdict;
+            let Some(host) = host.filter(|_| tracked.is_compared()) else {
+                continue;
+            };
             for entry in &tracked.status.workspaces {
                 let key = (tracked.object.spec.number, entry.name.clone());
                 let target = targets.by_name.get(&entry.name);
@@ -190,6 +209,7 @@ impl Previews {
             merge_base: status.merge_base.clone(),
             is_fork: status.fork,
             is_allowed: !status.fork || entry.allowed_by.is_some(),
+            has_place: tracked.has_place,
             repository,
         }
     }
@@ -209,6 +229,72 @@ impl Previews {
     }
 }
 
+fn is_ignored_draft(repository: &Repository, tracked: &Tracked) -> bool {
+    tracked.status.draft && !repository.spec.pull_requests.drafts
+}
+
+/// The start of every entry's basis.
+fn request_hash(repository: &Repository, tracked: &Tracked) -> String {
+    let status = &tracked.status;
+    entry::hash(&json!([
+        status.head_commit,
+        status.merge_base,
+        status.target_branch,
+        is_ignored_draft(repository, tracked)
+    ]))
+}
+
+/// Whether the pull request has entries, and they are for its current commits and target.
+fn is_listed(repository: &Repository, tracked: &Tracked) -> bool {
+    let (entries, request) = (&tracked.status.workspaces, request_hash(repository, tracked));
+    !entries.is_empty() && entries.iter().all(|entry| entry.basis.starts_with(&request))
+}
+
+/// Everything that the result depends on. It starts from the Workspaces, so that a missing entry is unknown.
+fn evidence<'a>(
+    repository: &Repository,
+    connection: &Connection,
+    targets: &Targets,
+    bases: &[(&Target, WorkspaceBasis)],
+    tracked: &'a Tracked,
+) -> Vec<Evidence<'a>> {
+    let (status, request) = (&tracked.status, request_hash(repository, tracked));
+    let following = targets.following(&status.target_branch);
+    let is_followed = matches!(following, Following::Only | Following::Several);
+    let is_rejected = tracked.failure.as_ref().is_some_and(HostFailure::is_rejection);
+    let facts = [
+        (connection.rival.is_some(), Evidence::Unknown(RIVAL)),
+        (is_ignored_draft(repository, tracked), Evidence::Unknown(DRAFT)),
+        (!targets.are_resolved(), Evidence::Unknown(OUTDATED)),
+        (is_followed && is_rejected, Evidence::Error(REJECTED)),
+        (
+            is_followed && !tracked.is_compared(),
+            Evidence::Unknown(UNCOMPARED),
+        ),
+        (
+            status.workspaces.iter().any(is_at_limit),
+            Evidence::Unknown(AT_LIMIT),
+        ),
+        (following == Following::Others, Evidence::Unfollowed),
+    ];
+    let mut evidence = Vec::from_iter(
+        facts
+            .into_iter()
+            .filter_map(|(applies, fact)| applies.then_some(fact)),
+    );
+    let entries = BTreeMap::from_iter(status.workspaces.iter().map(|entry| (entry.name.as_str(), entry)));
+    for (target, basis) in bases
+        .iter()
+        .filter(|(target, _)| target.follows(&status.target_branch))
+    {
+        let entry = entries.get(target.workspace.name_any().as_str()).copied();
+        let current =
+            entry.filter(|entry| entry::is_current(entry, &basis.with(&request, entry.allowed_by.is_some())));
+        evidence.push(current.map_or(Evidence::Unknown(OUTDATED), Evidence::Current));
+    }
+    evidence
+}
+
 /// Gives a pull request one entry for each Workspace on its target branch, and resets those that are outdated.
 async fn list_entries(
     task: &Task,
@@ -217,13 +303,10 @@ async fn list_entries(
     tracked: &mut Tracked,
 ) -> kube::Result<()> {
     let status = &tracked.status;
-    let is_ignored_draft = status.draft && !repository.spec.pull_requests.drafts;
-    let request = entry::hash(&json!([
-        status.head_commit,
-        status.merge_base,
-        status.target_branch,
-        is_ignored_draft
-    ]));
+    let (is_ignored_draft, request) = (
+        is_ignored_draft(repository, tracked),
+        request_hash(repository, tracked),
+    );
     let earlier = BTreeMap::from_iter(status.workspaces.iter().map(|entry| (&*entry.name, entry)));
     let (mut entries, mut approvals) = (Vec::new(), None);
     for (target, basis) in bases

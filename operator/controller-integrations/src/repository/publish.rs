@@ -2,7 +2,7 @@
 
 use std::{collections::BTreeMap, time::Duration};
 
-use ashlar_api::{GitProvider, MergePhase, PreviewPhase, PullRequestState, Repository};
+use ashlar_api::{GitProvider, MergePhase, PreviewPhase, PreviewResult, PullRequestState, Repository};
 use ashlar_githost::{CommitStatus, Host, HostError, HostErrorKind};
 use tokio::time::Instant;
 
@@ -27,8 +27,16 @@ pub(super) struct Publisher {
     turn: usize,
     audited_at: Option<Instant>,
     default_branch_read: Option<Instant>,
-    /// The commits in GitHub's merge queue, with their pull request and the status that they have.
-    queued: BTreeMap<String, (i64, Option<CommitStatus>)>,
+    /// The entries of GitHub's merge queue, by commit.
+    queued: BTreeMap<String, QueueEntry>,
+}
+
+#[derive(Default)]
+struct QueueEntry {
+    number: i64,
+    posted: Vec<CommitStatus>,
+    /// The time of the next attempt after a rejected write, and its error.
+    rejection: Option<(Instant, String)>,
 }
 
 impl Publisher {
@@ -44,10 +52,17 @@ impl Publisher {
         let Some(host) = connection.healthy_host() else {
             return Ok(None);
         };
-        let (reporter, now) = (Reporter::new(task, repository, host, store), Instant::now());
+        let (reporter, now) = (
+            Reporter::new(task, repository, host, targets, store),
+            Instant::now(),
+        );
         if let Err(error) = self.publish_queue(&reporter, store).await {
             connection.record_failure(&error);
             return Ok(None);
+        }
+        for tracked in store.open_mut().filter(|tracked| tracked.progress.is_current) {
+            tracked.progress.is_current =
+                tracked.status.report.status_hash == Some(reporter.status_hash(tracked));
         }
         let requests = store.requests.values_mut();
         let outdated = requests.filter(|tracked| tracked.is_known() && !tracked.progress.is_current);
@@ -59,7 +74,7 @@ impl Publisher {
         if due > now {
             return Ok(Some(due));
         }
-        let result = reporter.report(targets, tracked).await;
+        let result = reporter.report(tracked).await;
         // The ID of a new comment is stored even if a later request failed.
         tracked.save(task).await?;
         let progress = &mut tracked.progress;
@@ -89,13 +104,34 @@ impl Publisher {
 
     /// A merge queue waits for the required status on a commit of its own, which gets that of the pull request.
     async fn publish_queue(&mut self, reporter: &Reporter<'_>, store: &Store) -> Result<(), HostError> {
-        for (commit, (number, posted)) in &mut self.queued {
-            let wanted = store.requests.get(number).filter(|tracked| tracked.is_open());
-            let wanted = wanted.map(|tracked| reporter.commit_status(tracked));
-            if let Some(status) = wanted.filter(|status| Some(status) != posted.as_ref()) {
+        for (commit, entry) in &mut self.queued {
+            let is_due = entry
+                .rejection
+                .as_ref()
+                .is_none_or(|(retry_at, _)| *retry_at <= Instant::now());
+            let Some(tracked) = store
+                .requests
+                .get(&entry.number)
+                .filter(|tracked| tracked.is_open() && is_due)
+            else {
+                continue;
+            };
+            for wanted in reporter.commit_statuses(tracked) {
+                let status = wanted.status;
+                if wanted.is_replacement || entry.posted.contains(&status) {
+                    continue;
+                }
+                entry.posted.retain(|earlier| earlier.context != status.context);
                 match reporter.host.set_status(commit, &status).await {
-                    Err(error) if error.kind != HostErrorKind::Rejected => return Err(error),
-                    _ => *posted = Some(status),
+                    Ok(_) => {
+                        entry.posted.push(status);
+                        entry.rejection = None;
+                    }
+                    Err(error) if error.kind == HostErrorKind::Rejected => {
+                        entry.rejection = Some((Instant::now() + REJECTION_RETRY, error.message));
+                        break;
+                    }
+                    Err(error) => return Err(error),
                 }
             }
         }
@@ -108,13 +144,20 @@ impl Publisher {
         task: &Task,
         repository: &Repository,
         connection: &mut Connection,
+        targets: &Targets,
         store: &mut Store,
     ) {
         let is_prompted = std::mem::take(&mut connection.is_prompted);
         let Some(host) = connection.healthy_host() else {
             return;
         };
-        let reporter = Reporter::new(task, repository, host, store);
+        let reporter = Reporter::new(task, repository, host, targets, store);
+        if repository.spec.provider == GitProvider::GitLab
+            && let Err(error) = verify_pipelines(&reporter, store).await
+        {
+            connection.record_failure(&error);
+            return;
+        }
         let read_at = *self.default_branch_read.get_or_insert_with(Instant::now);
         let has_queue =
             repository.spec.provider == GitProvider::GitHub && store.requests.values().any(Tracked::is_open);
@@ -125,7 +168,13 @@ impl Publisher {
             (self.turn, self.audited_at) = (self.turn + 1, Some(Instant::now()));
         }
         let result = if has_queue && (is_prompted || self.turn.is_multiple_of(2)) {
-            self.read_queue(host).await
+            let read = self.read_queue(host).await;
+            let mut rejections = self.queued.values().flat_map(|entry| &entry.rejection);
+            connection.queue_problem = match &read {
+                Err(error) if error.kind == HostErrorKind::Rejected => Some(error.message.clone()),
+                _ => rejections.next().map(|(_, message)| message.clone()),
+            };
+            read
         } else if is_prompted {
             // Skip the audit: an event caused this poll, and the request would delay the preview of a push.
             Ok(())
@@ -152,11 +201,42 @@ impl Publisher {
         let commits = host.queued_commits().await?.into_iter();
         let entries = commits.map(|(number, commit)| {
             let known = self.queued.remove(&commit);
-            (commit, known.unwrap_or((number, None)))
+            (
+                commit,
+                QueueEntry {
+                    number,
+                    ..known.unwrap_or_default()
+                },
+            )
         });
         self.queued = entries.collect();
         Ok(())
     }
+}
+
+/// A pull request whose pipeline cannot be read gets its status again, which reports the error.
+async fn verify_pipelines(reporter: &Reporter<'_>, store: &mut Store) -> Result<(), HostError> {
+    for tracked in store.open_mut() {
+        match reporter.verify_pipeline(tracked).await {
+            Err(error) if error.retry_after.is_some() => return Err(error),
+            Err(_) => tracked.status.report.status_hash = None,
+            Ok(()) => {}
+        }
+    }
+    Ok(())
+}
+
+/// Whether the host shows a success for another target, or for a plan that is no longer current.
+fn has_outdated_success(tracked: &Tracked) -> bool {
+    let status = &tracked.status;
+    let was_planned = status
+        .workspaces
+        .iter()
+        .any(|entry| entry.plans().next().is_some());
+    tracked.is_open()
+        && status.result != PreviewResult::Succeeded
+        && tracked.successful_head.as_ref() == Some(&status.head_commit)
+        && (status.report.status_hash.is_none() || was_planned)
 }
 
 fn due_at(tracked: &mut Tracked, now: Instant) -> Instant {
@@ -173,7 +253,11 @@ fn due_at(tracked: &mut Tracked, now: Instant) -> Instant {
             }),
         PullRequestState::Closed => false,
     };
+    let is_urgent = has_outdated_success(tracked);
     let progress = &mut tracked.progress;
-    progress.report_at = is_working.then(|| progress.report_at.unwrap_or(now + QUIET_PERIOD));
+    progress.report_at = is_working.then(|| match is_urgent {
+        true => now,
+        false => progress.report_at.unwrap_or(now + QUIET_PERIOD),
+    });
     progress.report_at.max(progress.retry_at).unwrap_or(now)
 }

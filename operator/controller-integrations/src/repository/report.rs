@@ -1,6 +1,6 @@
 //! Writes the comment and the commit status of a pull request, and notices if another user has changed them.
 //!
-//! Neither proves anything: the gate never reads them.
+//! Neither can approve a plan, because users with write access can forge them.
 
 use std::{collections::BTreeMap, time::Duration};
 
@@ -8,14 +8,15 @@ use ashlar_api::{
     CommentMode, MergePhase, Plan, PlanDiff, PreviewPhase, PreviewResult, PullRequestState,
     PullRequestStatus, Repository, WorkspacePreview,
 };
-use ashlar_controller_model::time::status_time;
-use ashlar_githost::{Comment, CommitStatus, Host, HostError, HostErrorKind, StatusState};
+use ashlar_controller_model::{pull_request::status_context, time::status_time};
+use ashlar_githost::{Comment, Host, HostError, StatusTarget};
 use jiff::{SignedDuration, Timestamp};
 use serde_json::json;
 
 use super::{
     comment::{Report, render},
     entry::hash,
+    statuses::{Statuses, Wanted},
     store::{Store, Tracked},
     target::Targets,
 };
@@ -37,36 +38,28 @@ pub(super) struct Reporter<'a> {
     task: &'a Task,
     repository: &'a Repository,
     pub(super) host: &'a Host,
-    /// The worst result for each head commit. Pull requests with the same head share one commit status.
-    results: BTreeMap<String, (PreviewResult, String)>,
+    targets: &'a Targets,
+    statuses: Statuses,
 }
 
 impl<'a> Reporter<'a> {
-    pub(super) fn new(task: &'a Task, repository: &'a Repository, host: &'a Host, store: &Store) -> Self {
-        let mut statuses = Vec::from_iter(store.open().map(|tracked| &tracked.status));
-        statuses.sort_by_key(|status| match status.result {
-            PreviewResult::Succeeded => 0,
-            PreviewResult::Pending => 1,
-            PreviewResult::Failed => 2,
-        });
-        let mut results = BTreeMap::new();
-        for status in statuses {
-            results.insert(
-                status.head_commit.clone(),
-                (status.result, status.message.clone()),
-            );
-        }
+    pub(super) fn new(
+        task: &'a Task,
+        repository: &'a Repository,
+        host: &'a Host,
+        targets: &'a Targets,
+        store: &Store,
+    ) -> Self {
+        let open = store.open().map(|tracked| &tracked.status);
+        let open = Vec::from_iter(open.map(|status| (status, targets.following(&status.target_branch))));
+        let context = status_context(&repository.spec, &task.namespace);
         Self {
             task,
             repository,
             host,
-            results,
+            targets,
+            statuses: Statuses::new(context, repository.spec.provider, open),
         }
-    }
-
-    fn context(&self) -> String {
-        let configured = self.repository.spec.pull_requests.status_context.clone();
-        configured.unwrap_or_else(|| format!("ashlar/{}", self.task.namespace))
     }
 
     /// The pull request's page in the console.
@@ -75,27 +68,40 @@ impl<'a> Reporter<'a> {
         Some(console.pull_request(&self.task.namespace, &tracked.object.spec.object_name()))
     }
 
-    pub(super) fn commit_status(&self, tracked: &Tracked) -> CommitStatus {
+    pub(super) fn commit_statuses(&self, tracked: &Tracked) -> Vec<Wanted> {
         let status = &tracked.status;
-        let own = (status.result, status.message.clone());
-        let (result, message) = self.results.get(&status.head_commit).cloned().unwrap_or(own);
-        let state = match result {
-            PreviewResult::Pending => StatusState::Pending,
-            PreviewResult::Succeeded => StatusState::Success,
-            PreviewResult::Failed => StatusState::Failure,
-        };
-        let mut wanted = CommitStatus::new(self.context(), state, message);
-        wanted.target_url = self.link(tracked);
-        wanted
+        let mut all = self
+            .statuses
+            .wanted(status, self.targets.following(&status.target_branch));
+        for wanted in &mut all {
+            wanted.status.target_url = self.link(tracked);
+        }
+        all
     }
 
-    /// Attempts both writes, so that a comment that cannot be written does not block the merge.
-    pub(super) async fn report(&self, targets: &Targets, tracked: &mut Tracked) -> Result<(), Failure> {
-        let commented = self.write_comment(targets, tracked).await;
-        let posted = match &commented {
-            Err(Failure::Host(error)) if error.kind != HostErrorKind::Rejected => None,
-            _ => self.write_status(tracked).await?,
-        };
+    /// The value of `statusHash` once the commit statuses are current. They also depend on other pull requests and Workspaces.
+    pub(super) fn status_hash(&self, tracked: &Tracked) -> String {
+        let status = &tracked.status;
+        let mut facts = vec![json!(status.head_commit)];
+        for Wanted { status: wanted, .. } in self.commit_statuses(tracked) {
+            facts.extend([
+                json!(wanted.context),
+                json!(wanted.description),
+                json!(wanted.target_url),
+            ]);
+        }
+        facts.extend([
+            json!(status.result),
+            json!(status.message),
+            json!(digests(status)),
+        ]);
+        hash(&json!(facts))
+    }
+
+    /// Attempts both writes, so that a comment that cannot be written neither blocks the merge nor leaves an earlier success.
+    pub(super) async fn report(&self, tracked: &mut Tracked) -> Result<(), Failure> {
+        let commented = self.write_comment(tracked).await;
+        let posted = self.write_status(tracked).await?;
         let shown_at = match self.repository.spec.pull_requests.comment {
             CommentMode::None => posted,
             _ => commented?,
@@ -106,16 +112,8 @@ impl<'a> Reporter<'a> {
 
     /// Returns the host's time, if it posted the status.
     async fn write_status(&self, tracked: &mut Tracked) -> Result<Option<Timestamp>, Failure> {
-        let (wanted, status) = (self.commit_status(tracked), &mut tracked.status);
-        let facts = hash(&json!([
-            status.head_commit,
-            wanted.context,
-            wanted.description,
-            wanted.target_url,
-            status.result,
-            status.message,
-            digests(status)
-        ]));
+        let facts = self.status_hash(tracked);
+        let status = &mut tracked.status;
         let must_publish =
             self.repository.spec.pull_requests.comment == CommentMode::None && has_unpublished_plan(status);
         let is_current = status.report.status_hash.as_ref() == Some(&facts) && !must_publish;
@@ -126,29 +124,41 @@ impl<'a> Reporter<'a> {
         if status.report.status_hash.take().is_some() {
             tracked.save(self.task).await.map_err(Failure::Api)?;
         }
-        let posted = self.host.set_status(&tracked.status.head_commit, &wanted).await;
-        let time = posted.map_err(Failure::Host)?;
+        let time = self.post_statuses(tracked).await.map_err(Failure::Host)?;
         tracked.status.report.status_hash = Some(facts);
-        Ok(Some(time))
+        Ok(time)
+    }
+
+    async fn post_statuses(&self, tracked: &mut Tracked) -> Result<Option<Timestamp>, HostError> {
+        let head = tracked.status.head_commit.clone();
+        let target = self.host.status_target(tracked.object.spec.number, &head).await?;
+        let (all, mut time) = (self.commit_statuses(tracked), None);
+        for wanted in &all {
+            if !wanted.is_replacement
+                || !wanted.is_shown(&self.host.statuses(&target, &self.statuses.context).await?)
+            {
+                time = Some(self.host.set_status_at(&target, &wanted.status).await?);
+            }
+        }
+        let is_success = tracked.status.result == PreviewResult::Succeeded;
+        (tracked.status_target, tracked.successful_head) = (Some(target), is_success.then_some(head));
+        Ok(time)
     }
 
     /// Returns the host's time, if it wrote the comment.
-    async fn write_comment(
-        &self,
-        targets: &Targets,
-        tracked: &mut Tracked,
-    ) -> Result<Option<Timestamp>, Failure> {
+    async fn write_comment(&self, tracked: &mut Tracked) -> Result<Option<Timestamp>, Failure> {
         let mode = self.repository.spec.pull_requests.comment;
         let number = tracked.object.spec.number;
         let status = &tracked.status;
-        let has_news = status.state != PullRequestState::Closed && status.workspaces.iter().any(is_news);
+        let has_news = (status.state != PullRequestState::Closed && status.workspaces.iter().any(is_news))
+            || (tracked.is_open() && !tracked.omissions.is_empty());
         let may_exist = status.report.comment_id.is_some() || status.report.comment_claimed_at.is_some();
         if mode == CommentMode::None || !(has_news || may_exist) {
             return Ok(None);
         }
-        let id = hash(&json!([self.context(), self.task.name]));
+        let id = hash(&json!([self.statuses.context, self.task.name]));
         let marker = format!("<!-- ashlar:{id} -->");
-        let (dependents, link) = (self.dependents(targets, status), self.link(tracked));
+        let link = self.link(tracked);
         let text = |diffs: &BTreeMap<String, PlanDiff>| {
             render(&Report {
                 marker: &marker,
@@ -158,7 +168,7 @@ impl<'a> Reporter<'a> {
                 is_detailed: mode == CommentMode::Diff,
                 diffs,
                 forecasts: &tracked.forecasts,
-                dependents: &dependents,
+                omissions: &tracked.omissions,
                 link: link.as_deref(),
             })
         };
@@ -214,17 +224,6 @@ impl<'a> Reporter<'a> {
         self.host.create_comment(number, text).await
     }
 
-    /// Includes those with a plan of their own, which used the current outputs.
-    fn dependents(&self, targets: &Targets, status: &PullRequestStatus) -> Vec<String> {
-        let entries = status.workspaces.iter();
-        let changed = entries.filter(|entry| entry.plan.as_ref().is_some_and(|plan| plan.outputs > 0));
-        let names = Vec::from_iter(changed.map(|entry| &*entry.name));
-        targets
-            .dependents(&self.task.namespace, &names)
-            .cloned()
-            .collect()
-    }
-
     /// Omits a diff that is missing or does not match its checksum.
     async fn read_diffs(&self, status: &PullRequestStatus) -> kube::Result<BTreeMap<String, PlanDiff>> {
         let api = self.task.api::<Plan>();
@@ -252,7 +251,7 @@ impl<'a> Reporter<'a> {
             return Ok(());
         };
         let tracked = open.swap_remove(index);
-        let (wanted, status) = (self.commit_status(tracked), &mut tracked.status);
+        let status = &mut tracked.status;
         match status.report.comment_id.filter(|_| turn.is_multiple_of(2)) {
             Some(id) => {
                 let comment = self.host.comment(tracked.object.spec.number, id).await?;
@@ -261,11 +260,49 @@ impl<'a> Reporter<'a> {
                 }
             }
             None => {
-                if self.host.status(&status.head_commit, &wanted.context).await? != Some(wanted.state) {
-                    status.report.status_hash = None;
-                }
+                let target = self
+                    .host
+                    .status_target(tracked.object.spec.number, &status.head_commit)
+                    .await?;
+                self.verify_statuses(tracked, target).await?;
             }
         }
+        Ok(())
+    }
+
+    /// Notices a new pipeline on GitLab, which lacks the status that blocks the merge. No listing shows one.
+    pub(super) async fn verify_pipeline(&self, tracked: &mut Tracked) -> Result<(), HostError> {
+        let status = &tracked.status;
+        if status.result == PreviewResult::Succeeded || status.report.status_hash.is_none() {
+            return Ok(());
+        }
+        let target = self
+            .host
+            .status_target(tracked.object.spec.number, &status.head_commit)
+            .await?;
+        if tracked.status_target.as_ref() != Some(&target) {
+            self.verify_statuses(tracked, target).await?;
+        }
+        Ok(())
+    }
+
+    async fn verify_statuses(&self, tracked: &mut Tracked, target: StatusTarget) -> Result<(), HostError> {
+        let states = self.host.statuses(&target, &self.statuses.context).await?;
+        // An older GitLab does not report to which pipeline a status belongs.
+        let earlier = tracked
+            .status_target
+            .as_ref()
+            .and_then(|earlier| earlier.pipeline);
+        let is_new_pipeline = earlier.is_some() && earlier != target.pipeline;
+        if is_new_pipeline
+            || !self
+                .commit_statuses(tracked)
+                .iter()
+                .all(|wanted| wanted.is_shown(&states))
+        {
+            tracked.status.report.status_hash = None;
+        }
+        tracked.status_target = Some(target);
         Ok(())
     }
 }

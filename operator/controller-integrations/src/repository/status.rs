@@ -8,10 +8,7 @@ use kube::api::Patch;
 use serde_json::json;
 
 use super::{
-    connection::Connection,
-    store::Store,
-    target::{Branch, Targets},
-    webhook,
+    connection::Connection, origin::Branch, places::is_at_limit, store::Store, target::Targets, webhook,
 };
 use crate::{condition::conditions, task::Task};
 
@@ -65,8 +62,20 @@ async fn problem(task: &Task, repository: &Repository, health: &Health<'_>) -> O
         let message = "The Repository is suspended. Set spec.suspend to false to resume.";
         return Some(Problem::new(Reason::Suspended, message));
     }
+    if let Some(other) = &health.connection.rival {
+        let message = format!(
+            "Repository {other:?} posts the same commit status for this URL, so the status remains pending. Set \
+             spec.pullRequests.statusContext in one of them."
+        );
+        return Some(Problem::new(Reason::InvalidConfiguration, message));
+    }
     let mut requests = health.store.requests.values();
-    let of_request = requests.find_map(|tracked| tracked.progress.problem.as_ref());
+    let of_request = requests.find_map(|tracked| {
+        let rejection = tracked.failure.as_ref().filter(|failure| failure.is_rejection());
+        rejection
+            .map(|failure| &failure.problem)
+            .or(tracked.progress.problem.as_ref())
+    });
     let of_host = health.connection.problem.as_ref();
     if let Some(problem) = of_host.or(health.api_problem.as_ref()).or(of_request) {
         return Some(problem.clone());
@@ -91,19 +100,46 @@ fn warnings(task: &Task, repository: &Repository, health: &Health<'_>) -> Vec<St
                 .to_owned(),
         );
     }
-    if health.connection.excess > 0 {
+    let waiting = health
+        .store
+        .open()
+        .filter(|tracked| tracked.status.workspaces.iter().any(is_at_limit));
+    let excess = health.connection.excess + waiting.count();
+    if excess > 0 {
         warnings.push(format!(
-            "Open pull requests that are not previewed: {}. Raise spec.pullRequests.maxOpen; forks can use half of it.",
-            health.connection.excess
+            "Open pull requests that are not previewed: {excess}. Raise spec.pullRequests.maxOpen; forks can use half of it."
         ));
     }
+    warnings.extend(health.connection.queue_problem.clone());
+    let failures = health
+        .store
+        .requests
+        .values()
+        .flat_map(|tracked| &tracked.failure);
+    warnings.extend(
+        failures
+            .filter(|failure| !failure.is_rejection())
+            .map(|failure| failure.problem.message.clone()),
+    );
     for (name, target) in &health.targets.by_name {
         if let Branch::None(cause) = &target.branch {
             warnings.push(format!("Workspace {name:?} is not previewed, because {cause}."));
         }
+        warnings.extend(
+            target
+                .unavailable
+                .map(|cause| format!("Workspace {name:?} is not previewed. {cause}")),
+        );
     }
-    warnings.extend(health.targets.elsewhere().map(|(name, other)| {
-        format!("Workspace {name:?} uses this URL, but names Repository {other:?}. This Repository's commit status does not cover it.")
-    }));
+    for (name, branch) in &health.targets.unpreviewed {
+        let cause = match health.targets.other_repository(name) {
+            Some(other) => format!("names Repository {other:?}"),
+            None if matches!(branch, Branch::None(_) | Branch::Unknown(_)) => continue,
+            None => "does not name this Repository in spec.pullRequests".to_owned(),
+        };
+        warnings.push(format!(
+            "Workspace {name:?} uses this URL, but {cause}. This Repository's commit status does not cover it."
+        ));
+    }
     bounded(warnings)
 }

@@ -7,8 +7,8 @@ use std::{
 };
 
 use ashlar_api::{
-    ApprovalDecision, PULL_REQUEST_LABEL, Plan, PullRequest, PullRequestSpec, PullRequestState,
-    PullRequestStatus, Repository, Run, WorkspacePreview,
+    ApprovalDecision, PULL_REQUEST_LABEL, Plan, PreviewResult, PullRequest, PullRequestSpec,
+    PullRequestState, PullRequestStatus, Repository, Run, WorkspacePreview,
 };
 use ashlar_controller_model::{
     field_manager::post_params,
@@ -21,6 +21,7 @@ use ashlar_controller_reconciler::{
     policy::Problem,
     workspace::proposal::Forecast,
 };
+use ashlar_githost::StatusTarget;
 use jiff::{SignedDuration, Timestamp};
 use kube::{
     Api, Resource, ResourceExt,
@@ -29,7 +30,7 @@ use kube::{
 use serde::de::DeserializeOwned;
 use tokio::time::Instant;
 
-use super::entry::is_followed;
+use super::{entry::is_followed, failure::HostFailure, omissions::Omissions};
 use crate::task::Task;
 
 /// How long a pull request remains after everything about it has been reported, or has failed to be.
@@ -55,6 +56,20 @@ pub(super) struct Tracked {
     pub(super) reviews_read_at: Option<Timestamp>,
     /// Whether the host has reported the pull request since a Workspace last fetched a new commit.
     pub(super) is_state_current: bool,
+    /// The commits of the target branch that were known when the host last reported the merge base.
+    pub(super) compared_with: Option<BTreeSet<String>>,
+    pub(super) failure: Option<HostFailure>,
+    /// The pull request's time of update when its events were last read.
+    pub(super) events_read_for: Option<Timestamp>,
+    /// The latest reopening whose earlier approvals have been withdrawn.
+    pub(super) reopened_at: Option<Timestamp>,
+    /// Whether it is within `maxOpen`.
+    pub(super) has_place: bool,
+    pub(super) omissions: Omissions,
+    /// Where the commit statuses were last written or found.
+    pub(super) status_target: Option<StatusTarget>,
+    /// The head commit for which the host shows a success.
+    pub(super) successful_head: Option<String>,
 }
 
 /// How far the report on one pull request is. Only the hashes in its status survive a restart.
@@ -78,8 +93,11 @@ impl Tracked {
     fn new(task: &Task, mut object: PullRequest) -> Self {
         object.status = verified(&object, &task.context().pull_request_keys()).cloned();
         object.metadata.managed_fields = None;
+        let status = object.status.clone().unwrap_or_default();
+        let shows_success = status.result == PreviewResult::Succeeded && status.report.status_hash.is_some();
         Self {
-            status: object.status.clone().unwrap_or_default(),
+            successful_head: shows_success.then(|| status.head_commit.clone()),
+            status,
             object,
             progress: Progress::default(),
             forecasts: BTreeMap::new(),
@@ -87,6 +105,13 @@ impl Tracked {
             needs_pruning: true,
             reviews_read_at: None,
             is_state_current: false,
+            compared_with: None,
+            failure: None,
+            events_read_for: None,
+            reopened_at: None,
+            has_place: false,
+            omissions: Omissions::default(),
+            status_target: None,
         }
     }
 
@@ -96,6 +121,11 @@ impl Tracked {
 
     pub(super) fn is_open(&self) -> bool {
         self.is_known() && self.status.state == PullRequestState::Open
+    }
+
+    /// Whether `mergeBase` is the host's answer. Without one, it may be outdated, or absent although the histories are related.
+    pub(super) fn is_compared(&self) -> bool {
+        self.failure.is_none() && (self.status.merge_base.is_some() || self.compared_with.is_some())
     }
 
     /// The entries of the Workspaces that may still act on the merge.
@@ -137,10 +167,11 @@ impl Tracked {
         Ok(all.into_iter().filter(is_own).collect())
     }
 
-    /// Deletes the approvals. Rejections remain in force.
-    pub(super) async fn withdraw_approvals(&self, task: &Task) -> kube::Result<()> {
+    /// Deletes the approvals that are not later than `until`. Rejections remain in force.
+    pub(super) async fn withdraw_approvals(&self, task: &Task, until: Timestamp) -> kube::Result<()> {
         for approval in self.approvals(task).await? {
-            if approval.spec.decision == ApprovalDecision::Approve {
+            let is_earlier = approval.creation_timestamp().is_none_or(|time| time.0 <= until);
+            if approval.spec.decision == ApprovalDecision::Approve && is_earlier {
                 delete(&task.api::<StoredApproval>(), &approval.name_any()).await?;
             }
         }

@@ -1,21 +1,24 @@
-//! The Workspaces whose pull requests a Repository previews, and the branch that each of them follows.
+//! The Workspaces whose pull requests a Repository previews, and the other Workspaces of its namespace.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
     sync::Arc,
 };
 
-use ashlar_api::{Repository, SourceKind, SourceRef, Workspace, WorkspaceKey};
-use ashlar_controller_model::message::api_error;
+use ashlar_api::{Reason, Repository, Source, Workspace, WorkspaceKey};
 use ashlar_controller_reconciler::cluster::index::ObjectKey;
 use ashlar_githost::same_repository;
-use kube::{Api, ResourceExt, api::DynamicObject};
-use serde_json::Value;
+use kube::ResourceExt;
 
-use crate::{task::Task, workspaces::WorkspaceView};
+use super::origin::{Branch, FluxFilter, Origin};
+use crate::{
+    task::Task,
+    workspaces::{Access, WorkspaceView},
+};
 
-/// Flux follows this branch if its source names no reference.
-const FLUX_DEFAULT_BRANCH: &str = "master";
+const OTHER_SHARD: &str =
+    "The Workspace is in another shard than the Repository. Give both the same shard label.";
+const UNDECODABLE: &str = "The operator cannot decode the Workspace. See its Ready condition.";
 
 /// A Workspace that has previews enabled.
 #[derive(Clone)]
@@ -23,213 +26,287 @@ pub(super) struct Target {
     pub(super) workspace: Arc<Workspace>,
     pub(super) branch: Branch,
     pub(super) flux: Option<FluxFilter>,
+    /// Why this operator cannot plan it.
+    pub(super) unavailable: Option<&'static str>,
+    /// Whether it is not fetching its branch.
+    pub(super) is_stalled: bool,
+    /// The branch's commit, if the Workspace is stalled at another one.
+    pub(super) unfetched: Option<String>,
 }
 
-#[derive(Clone, Debug, PartialEq)]
-pub(super) enum Branch {
-    Named(String),
-    /// The repository's default branch, until its name is known.
-    Default,
-    /// Why no pull request can change the source.
-    None(String),
-    /// Why the source cannot be read. It may follow any branch.
-    Unknown(String),
-}
-
-/// The settings of a GitRepository that select the files of its artifact.
-#[derive(Clone, Debug, Default, PartialEq, serde::Serialize)]
-pub(super) struct FluxFilter {
-    pub(super) ignore: Option<String>,
-    pub(super) sparse_checkout: Vec<String>,
-    pub(super) submodules: bool,
-    pub(super) has_includes: bool,
-}
-
-struct Seen {
-    dependencies: BTreeSet<WorkspaceKey>,
+/// Any Workspace of the namespace.
+pub(super) struct Seen {
+    pub(super) dependencies: BTreeSet<WorkspaceKey>,
+    /// The namespaces in `spec.outputs.shareWith`.
+    pub(super) shared_with: Vec<String>,
+    origin: Origin,
+    access: Access,
     /// Set if the Workspace refers to this Repository.
     workspace: Option<Arc<Workspace>>,
     /// The Repository that it names instead, although its source has this one's URL.
     other_repository: Option<String>,
 }
 
+/// How a branch relates to those that the targets follow.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Following {
+    /// They follow only this branch.
+    Only,
+    /// They follow this branch and others.
+    Several,
+    /// They follow only other branches.
+    Others,
+    /// They follow no branch.
+    Nothing,
+}
+
 pub(super) struct Targets {
     view: WorkspaceView<Seen>,
+    url: String,
     pub(super) by_name: BTreeMap<String, Target>,
+    /// The other Workspaces whose source is or may be this repository.
+    pub(super) unpreviewed: BTreeMap<String, Branch>,
+    pub(super) default_branch: Option<String>,
+    /// Whether a Workspace follows the default branch, whatever its name is.
+    pub(super) uses_default_branch: bool,
 }
 
 impl Target {
     pub(super) fn follows(&self, branch: &str) -> bool {
-        match &self.branch {
-            Branch::Named(name) => name == branch,
-            Branch::Unknown(_) => true,
-            Branch::Default | Branch::None(_) => false,
-        }
+        self.branch != Branch::Default && self.branch.may_be(branch, None)
     }
 
-    /// The commit that the Workspace has fetched. Flux prefixes it with the branch and the hash algorithm.
+    /// The commit that the Workspace has fetched.
     pub(super) fn commit(&self) -> Option<&str> {
         let source = self.workspace.status.as_ref()?.source.as_ref()?;
-        source.revision.as_ref()?.rsplit([':', '/']).next()
+        source.revision.as_deref().map(commit_of)
+    }
+}
+
+/// Flux prefixes a commit with the branch and the hash algorithm.
+pub(super) fn commit_of(revision: &str) -> &str {
+    revision.rsplit([':', '/']).next().unwrap_or(revision)
+}
+
+/// The dependencies in the spec, and those that the resources still use.
+pub(super) fn dependencies(workspace: &Workspace) -> BTreeSet<WorkspaceKey> {
+    let mut keys = workspace
+        .spec
+        .dependencies(&workspace.namespace().unwrap_or_default());
+    let recorded = workspace.status.iter().flat_map(|status| &status.dependencies);
+    let recorded = recorded.filter_map(|key| key.split_once('/'));
+    keys.extend(recorded.map(|(namespace, name)| WorkspaceKey::new(name, None, namespace)));
+    keys
+}
+
+/// Whether the Workspace cannot compute its inputs, so that its status has those of an earlier revision.
+pub(super) fn is_input_problem(reason: &str) -> bool {
+    use Reason::{InputMissing, InvalidConfiguration, SourceFailed, SourceNotReady, Unreadable};
+    matches!(
+        Reason::parse(reason),
+        Some(InputMissing | InvalidConfiguration | SourceFailed | SourceNotReady | Unreadable)
+    )
+}
+
+fn is_stalled(workspace: &Workspace) -> bool {
+    workspace.spec.suspend
+        || workspace.status.as_ref().is_some_and(|status| {
+            let mut conditions = status.conditions.iter();
+            status
+                .source
+                .as_ref()
+                .is_some_and(|source| source.failure.is_some())
+                || conditions
+                    .any(|condition| condition.type_ == "Ready" && is_input_problem(&condition.reason))
+        })
+}
+
+impl Seen {
+    /// A Workspace that is being deleted fetches no further commit.
+    fn of(mut workspace: Workspace, access: Access, repository: &str, url: &str) -> Option<Self> {
+        if workspace.metadata.deletion_timestamp.is_some() {
+            return None;
+        }
+        workspace.metadata.managed_fields = None;
+        let spec = &workspace.spec;
+        let named = spec
+            .pull_requests
+            .as_ref()
+            .map(|settings| settings.repository_ref.name.clone());
+        let is_target = named.as_deref() == Some(repository);
+        let has_url = (spec.source.git.as_ref()).is_some_and(|git| same_repository(&git.url, url));
+        let origin = if access == Access::Undecodable && spec.source == Source::default() {
+            Origin::Git {
+                url: url.to_owned(),
+                branch: Branch::Unknown(UNDECODABLE.to_owned()),
+            }
+        } else {
+            Origin::of(&spec.source)
+        };
+        let shared_with = Vec::from_iter(spec.outputs.iter().flat_map(|outputs| outputs.share_with.clone()));
+        Some(Self {
+            dependencies: dependencies(&workspace),
+            shared_with,
+            origin,
+            access,
+            other_repository: named.filter(|_| has_url && !is_target),
+            workspace: is_target.then(|| Arc::new(workspace)),
+        })
+    }
+
+    fn unavailable(&self) -> Option<&'static str> {
+        match self.access {
+            Access::Full => None,
+            Access::Undecodable => Some(UNDECODABLE),
+            Access::OtherShard => Some(OTHER_SHARD),
+        }
     }
 }
 
 impl Targets {
     pub(super) fn new(repository: &Repository) -> Self {
-        let (repository, url) = (repository.name_any(), repository.spec.url.clone());
-        let select = move |mut workspace: Workspace| {
-            let namespace = workspace.metadata.namespace.as_deref()?;
-            let dependencies = workspace.spec.dependencies(namespace);
-            let settings = workspace.spec.pull_requests.as_ref();
-            let is_target = settings.is_some_and(|settings| settings.repository_ref.name == repository)
-                && workspace.metadata.deletion_timestamp.is_none();
-            let has_url =
-                (workspace.spec.source.git.as_ref()).is_some_and(|git| same_repository(&git.url, &url));
-            let named = settings.map(|settings| settings.repository_ref.name.clone());
-            let other_repository = named.filter(|name| has_url && *name != repository);
-            workspace.metadata.managed_fields = None;
-            (is_target || other_repository.is_some() || !dependencies.is_empty()).then(|| Seen {
-                other_repository,
-                dependencies,
-                workspace: is_target.then(|| Arc::new(workspace)),
-            })
-        };
+        let (name, url) = (repository.name_any(), repository.spec.url.clone());
+        let select = move |workspace: Workspace, access: Access| Seen::of(workspace, access, &name, &url);
         Self {
-            view: WorkspaceView::new(select),
+            view: WorkspaceView::new(select).with_other_shards(),
+            url: repository.spec.url.clone(),
             by_name: BTreeMap::new(),
+            unpreviewed: BTreeMap::new(),
+            default_branch: None,
+            uses_default_branch: false,
         }
     }
 
-    /// Returns whether a Workspace has fetched another commit.
+    /// Returns whether a Workspace has fetched another commit. Call `resolve_branches` next.
     pub(super) async fn refresh(&mut self, task: &Task, changed: &BTreeSet<ObjectKey>) -> kube::Result<bool> {
         self.view.refresh(task, changed).await?;
-        let (mut targets, mut has_moved) = (BTreeMap::new(), false);
+        let (mut targets, mut unpreviewed, mut has_moved) = (BTreeMap::new(), BTreeMap::new(), false);
         for (name, seen) in &self.view.by_name {
             let Some(workspace) = seen.workspace.clone() else {
+                let branch = seen.origin.branch_of(task, &task.namespace, &self.url).await;
+                unpreviewed.extend(branch.map(|branch| (name.clone(), branch)));
                 continue;
             };
-            let (branch, flux) = match &workspace.spec.source.source_ref {
-                Some(source) => match read_flux(task, source).await {
-                    Ok(spec) => (flux_branch(&spec["ref"]), Some(flux_filter(&spec))),
-                    Err(message) => (Branch::Unknown(message), None),
-                },
-                None => (git_branch(&workspace), None),
-            };
+            let location = seen.origin.locate(task, &task.namespace).await;
             let target = Target {
+                is_stalled: location.is_stalled || is_stalled(&workspace),
                 workspace,
-                branch,
-                flux,
+                branch: location.branch,
+                flux: location.flux,
+                unavailable: seen.unavailable(),
+                unfetched: None,
             };
             let earlier = self.by_name.get(name);
             has_moved |= earlier.is_some_and(|earlier| earlier.commit() != target.commit());
             targets.insert(name.clone(), target);
         }
-        self.by_name = targets;
+        (self.by_name, self.unpreviewed) = (targets, unpreviewed);
+        let branches = self.by_name.values().map(|target| &target.branch);
+        let mut branches = branches.chain(self.unpreviewed.values());
+        self.uses_default_branch = branches.any(|branch| *branch == Branch::Default);
         Ok(has_moved)
     }
 
-    pub(super) fn resolve_branches(&mut self, default_branch: Option<&str>) {
+    /// Adds the facts from the host. `commits` has the commit of each branch in `stalled_branches`.
+    pub(super) fn resolve_branches(
+        &mut self,
+        default_branch: Option<&str>,
+        commits: &BTreeMap<String, String>,
+    ) {
+        self.default_branch = default_branch.map(str::to_owned);
         for target in self.by_name.values_mut() {
             if let (Branch::Default, Some(name)) = (&target.branch, default_branch) {
                 target.branch = Branch::Named(name.to_owned());
             }
+            let commit = match &target.branch {
+                Branch::Named(name) if target.is_stalled => commits.get(name),
+                _ => None,
+            };
+            target.unfetched = commit
+                .filter(|commit| target.commit() != Some(commit.as_str()))
+                .cloned();
         }
     }
 
-    /// The Workspaces with this Repository's URL that name another Repository, and that name.
-    pub(super) fn elsewhere(&self) -> impl Iterator<Item = (&String, &String)> {
-        let all = self.view.by_name.iter();
-        all.filter_map(|(name, seen)| Some((name, seen.other_repository.as_ref()?)))
+    /// Whether `follows` is conclusive for every target.
+    pub(super) fn are_resolved(&self) -> bool {
+        self.by_name
+            .values()
+            .all(|target| target.branch != Branch::Default)
     }
 
-    /// The Workspaces that depend directly on one of `names`.
-    pub(super) fn dependents(&self, namespace: &str, names: &[&str]) -> impl Iterator<Item = &String> {
-        let is_named = move |key: &WorkspaceKey| key.namespace == namespace && names.contains(&&*key.name);
-        let all = self.view.by_name.iter();
-        all.filter(move |(_, seen)| seen.dependencies.iter().any(is_named))
-            .map(|(name, _)| name)
+    /// The branches whose commits no Workspace's status reveals.
+    pub(super) fn stalled_branches(&self) -> BTreeSet<String> {
+        let stalled = self.by_name.values().filter_map(|target| match &target.branch {
+            Branch::Named(name) if target.is_stalled => Some(name.clone()),
+            _ => None,
+        });
+        stalled.collect()
     }
-}
 
-fn git_branch(workspace: &Workspace) -> Branch {
-    let Some(git) = &workspace.spec.source.git else {
-        return Branch::None("its source is not in Git".to_owned());
-    };
-    let reference = git.reference.clone().unwrap_or_default();
-    if reference.commit.is_some() || reference.semver.is_some() || reference.tag.is_some() {
-        return Branch::None("its source follows a tag or a commit instead of a branch".to_owned());
+    pub(super) fn followers(&self, branch: &str) -> Vec<&Target> {
+        Vec::from_iter(self.by_name.values().filter(|target| target.follows(branch)))
     }
-    reference.branch.map_or(Branch::Default, Branch::Named)
-}
 
-/// The spec of a GitRepository.
-async fn read_flux(task: &Task, source: &SourceRef) -> Result<Value, String> {
-    let context = task.context();
-    let namespace = source.namespace.as_deref().unwrap_or(&task.namespace);
-    let missing = || format!("GitRepository \"{namespace}/{}\" is not available.", source.name);
-    let is_allowed = namespace == task.namespace || context.options.allow_cross_namespace_refs;
-    if source.kind != SourceKind::GitRepository || !is_allowed {
-        return Err(missing());
+    pub(super) fn following(&self, branch: &str) -> Following {
+        let (mut is_followed, mut has_others) = (false, false);
+        for target in self.by_name.values() {
+            is_followed |= target.follows(branch);
+            has_others |= match &target.branch {
+                Branch::Named(name) => name != branch,
+                Branch::Default | Branch::Unknown(_) => true,
+                Branch::None(_) => false,
+            };
+        }
+        match (is_followed, has_others) {
+            (true, false) => Following::Only,
+            (true, true) => Following::Several,
+            (false, true) => Following::Others,
+            (false, false) => Following::Nothing,
+        }
     }
-    let failed = |error| format!("Failed to read the GitRepository: {}.", api_error(&error));
-    let client = &context.cached_client;
-    let resource = context.flux.discover(client, source.kind).await.map_err(failed)?;
-    let api =
-        Api::<DynamicObject>::namespaced_with(client.clone(), namespace, &resource.ok_or_else(missing)?);
-    let object = api.get_opt(&source.name).await.map_err(failed)?;
-    Ok(object.ok_or_else(missing)?.data["spec"].take())
-}
 
-/// Applies Flux's order of precedence.
-fn flux_branch(reference: &Value) -> Branch {
-    let field = |name: &str| reference[name].as_str().filter(|text| !text.is_empty());
-    let branch = match (field("commit"), field("name"), field("semver").or(field("tag"))) {
-        (None, Some(name), _) => name.strip_prefix("refs/heads/"),
-        (None, None, None) => field("branch").or(Some(FLUX_DEFAULT_BRANCH)),
-        _ => None,
-    };
-    branch.map_or_else(
-        || Branch::None("its GitRepository follows a tag or a commit instead of a branch".to_owned()),
-        |name| Branch::Named(name.to_owned()),
-    )
-}
+    /// All Workspaces of the namespace, by name.
+    pub(super) fn all(&self) -> &BTreeMap<String, Seen> {
+        &self.view.by_name
+    }
 
-fn flux_filter(spec: &Value) -> FluxFilter {
-    let paths = spec["sparseCheckout"].as_array().into_iter().flatten();
-    FluxFilter {
-        ignore: spec["ignore"].as_str().map(str::to_owned),
-        sparse_checkout: paths.filter_map(Value::as_str).map(str::to_owned).collect(),
-        submodules: spec["recurseSubmodules"] == true,
-        has_includes: spec["include"]
-            .as_array()
-            .is_some_and(|includes| !includes.is_empty()),
+    /// The Repository that a Workspace with this one's URL names instead.
+    pub(super) fn other_repository(&self, name: &str) -> Option<&String> {
+        self.view.by_name.get(name)?.other_repository.as_ref()
     }
 }
 
 #[cfg(test)]
 mod tests {
-    use serde_json::json;
+    use ashlar_api::{PreviewSettings, WorkspaceSpec};
 
     use super::*;
 
     #[test]
-    fn a_flux_source_follows_a_branch_unless_another_field_takes_precedence() {
-        for (reference, expected) in [
-            (json!(null), Some("master")),
-            (json!({"branch": "main"}), Some("main")),
-            (
-                json!({"name": "refs/heads/release/1", "tag": "v1"}),
-                Some("release/1"),
-            ),
-            (json!({"name": "refs/tags/v1", "branch": "main"}), None),
-            (json!({"semver": "1.x", "branch": "main"}), None),
-            (json!({"commit": "abc", "branch": "main"}), None),
+    fn a_workspace_that_cannot_be_planned_remains_a_target() {
+        let mut settings = PreviewSettings::default();
+        settings.repository_ref.name = "infra".to_owned();
+        let spec = WorkspaceSpec {
+            pull_requests: Some(settings),
+            ..WorkspaceSpec::default()
+        };
+        let seen = |access| Seen::of(Workspace::new("app", spec.clone()), access, "infra", "url").unwrap();
+        for (access, cause) in [
+            (Access::Full, None),
+            (Access::OtherShard, Some(OTHER_SHARD)),
+            (Access::Undecodable, Some(UNDECODABLE)),
         ] {
-            let found = match flux_branch(&reference) {
-                Branch::Named(name) => Some(name),
-                _ => None,
-            };
-            assert_eq!(found.as_deref(), expected, "{reference}");
+            assert!(seen(access).workspace.is_some());
+            assert_eq!(seen(access).unavailable(), cause);
         }
+        let origin = seen(Access::Undecodable).origin;
+        assert!(matches!(
+            origin,
+            Origin::Git {
+                branch: Branch::Unknown(_),
+                ..
+            }
+        ));
     }
 }

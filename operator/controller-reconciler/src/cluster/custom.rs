@@ -56,15 +56,26 @@ pub async fn scan<K, T>(
 where
     K: Resource<DynamicType = ()> + DeserializeOwned,
 {
-    let mut params = ListParams {
+    let params = ListParams {
         label_selector: label_selector.map(str::to_owned),
-        limit: Some(PAGE_SIZE),
         ..ListParams::default()
     };
+    let decode = move |text: &str| serde_json::from_str::<K>(text).ok().and_then(&select);
+    scan_text::<K, T>(client, namespace, params, decode).await
+}
+
+/// Like [`scan`], but passes the JSON of every object to `select`.
+pub async fn scan_text<K: Resource<DynamicType = ()>, T>(
+    client: &Client,
+    namespace: &str,
+    mut params: ListParams,
+    select: impl Fn(&str) -> Option<T>,
+) -> kube::Result<Vec<T>> {
+    params.limit = Some(PAGE_SIZE);
     let mut selected = Vec::new();
     loop {
         let page = read_page::<K>(client, Some(namespace), &params).await?;
-        selected.extend(page.decode().filter_map(&select));
+        selected.extend(page.items.iter().filter_map(|item| select(item.get())));
         params.continue_token = page.metadata.continue_.filter(|token| !token.is_empty());
         if params.continue_token.is_none() {
             return Ok(selected);
@@ -77,12 +88,22 @@ pub async fn get<K>(client: &Client, namespace: &str, name: &str) -> kube::Resul
 where
     K: Resource<DynamicType = ()> + DeserializeOwned,
 {
+    let text = get_text::<K>(client, namespace, name).await?;
+    Ok(text.and_then(|text| serde_json::from_str(&text).ok()))
+}
+
+/// The JSON of an object, or `None` if it does not exist.
+pub async fn get_text<K: Resource<DynamicType = ()>>(
+    client: &Client,
+    namespace: &str,
+    name: &str,
+) -> kube::Result<Option<String>> {
     let request = Request::new(K::url_path(&(), Some(namespace)))
         .get(name, &GetParams::default())
         .map_err(kube::Error::BuildRequest)?;
     match client.request_text(request).await {
         Err(kube::Error::Api(status)) if status.code == 404 => Ok(None),
-        text => Ok(serde_json::from_str(&text?).ok()),
+        text => text.map(Some),
     }
 }
 

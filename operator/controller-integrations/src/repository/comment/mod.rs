@@ -19,6 +19,7 @@ use ashlar_controller_reconciler::workspace::proposal::Forecast;
 
 pub(super) use self::tally::summarize;
 use self::{budget::Section, commands::Commands};
+use super::omissions::Omissions;
 
 /// GitHub accepts 65,536 characters, and the other hosts more.
 const MAX_BYTES: usize = 60_000;
@@ -36,8 +37,7 @@ pub(super) struct Report<'a> {
     pub(super) diffs: &'a BTreeMap<String, PlanDiff>,
     /// By Workspace name. An entry can be missing.
     pub(super) forecasts: &'a BTreeMap<String, Forecast>,
-    /// Unaffected Workspaces that depend on an affected one whose outputs change.
-    pub(super) dependents: &'a [String],
+    pub(super) omissions: &'a Omissions,
     /// The pull request's page in the console.
     pub(super) link: Option<&'a str>,
 }
@@ -66,6 +66,12 @@ pub(super) fn render(report: &Report<'_>) -> String {
                  This pull request was closed at commit {commit}. Its approvals in namespace {namespace} were withdrawn.\n"
             );
         }
+        _ if entries.is_empty() && !report.omissions.is_empty() => {
+            let text = format!(
+                "**Ashlar:** commit {commit} changes no previewed Workspace in namespace {namespace}.\n"
+            );
+            (vec![Section::text(text)], Section::new("", Vec::new()))
+        }
         _ if entries.is_empty() => {
             return format!(
                 "{marker}\n\n**Ashlar:** commit {commit} affects no Workspace in namespace {namespace}.\n"
@@ -93,7 +99,7 @@ pub(super) fn render(report: &Report<'_>) -> String {
             false => sections::failures(&entries, &commands),
         },
         sections::notes(&entries, report.forecasts),
-        sections::dependents(report.dependents),
+        sections::omissions(report.omissions),
         next_steps,
     ]);
 

@@ -13,10 +13,10 @@ use super::{
     markdown::{code, count, fenced_line, list, name, prose, row, short_hash},
     tally::destroys,
 };
-use crate::repository::entry::MAX_RULES;
+use crate::repository::{entry::MAX_RULES, omissions::Omissions};
 
 const MAX_ADDRESSES: usize = 10;
-const MAX_DEPENDENTS: usize = 20;
+const MAX_OMISSIONS: usize = 20;
 const MAX_ERROR_BYTES: usize = 2000;
 
 pub(super) fn destructions(entries: &[&WorkspacePreview]) -> Section {
@@ -142,9 +142,27 @@ pub(super) fn notes(entries: &[&WorkspacePreview], forecasts: &BTreeMap<String, 
     Section::new("#### Notes\n\n", items)
 }
 
-pub(super) fn dependents(dependents: &[String]) -> Section {
-    let names = list(dependents, MAX_DEPENDENTS, |dependent| name(dependent));
-    let text =
-        format!("Workspaces that are possibly affected, because they depend on changed outputs: {names}.\n");
-    Section::new("", (!dependents.is_empty()).then_some(text))
+pub(super) fn omissions(omissions: &Omissions) -> Section {
+    let groups = [
+        (
+            "Workspaces that use this repository, but are not previewed here",
+            &omissions.unpreviewed,
+        ),
+        (
+            "Workspaces that are possibly affected, because they depend on outputs that may change",
+            &omissions.dependents,
+        ),
+        (
+            "Namespaces with which such outputs are shared",
+            &omissions.namespaces,
+        ),
+    ];
+    let items = groups.into_iter().filter(|(_, names)| !names.is_empty());
+    let items = items.map(|(label, names)| {
+        format!(
+            "- {label}: {}.\n",
+            list(names, MAX_OMISSIONS, |other| name(other))
+        )
+    });
+    Section::new("#### Not covered\n\n", items)
 }

@@ -1,8 +1,9 @@
 //! Orders and counts the previews of a pull request.
 
-use ashlar_api::{PreviewPhase, PreviewResult, WorkspacePreview};
+use ashlar_api::{PreviewPhase, WorkspacePreview};
 
 use super::markdown::{count, plain_name};
+use crate::repository::{entry::Caveat, omissions::Omissions};
 
 /// GitHub's limit for the description of a commit status.
 const MAX_MESSAGE_CHARS: usize = 140;
@@ -16,34 +17,70 @@ const PHASES: [(PreviewPhase, &str); 7] = [
     (PreviewPhase::Skipped, "skipped"),
     (PreviewPhase::NoChanges, "without changes"),
 ];
+const CAVEATS: [(Caveat, &str); 3] = [
+    (Caveat::Conflict, "; conflicts with the target"),
+    (Caveat::Deferred, "; preview incomplete"),
+    (Caveat::Removed, "; directory removed"),
+];
 
-/// The result and the message of the PullRequest's status and of the commit status.
-pub(crate) fn summarize(workspaces: &[WorkspacePreview]) -> (PreviewResult, String) {
+/// The message of the PullRequest's status and of the commit status. It drops names until it fits.
+pub(in crate::repository) fn summarize(
+    workspaces: Vec<&WorkspacePreview>,
+    omissions: &Omissions,
+    is_followed: bool,
+) -> String {
     let entries = affected(workspaces);
-    let has = |phases: [PreviewPhase; 2]| entries.iter().any(|entry| phases.contains(&entry.phase));
-    let result = if has([PreviewPhase::Denied, PreviewPhase::Failed]) {
-        PreviewResult::Failed
-    } else if has([PreviewPhase::Pending, PreviewPhase::Waiting]) {
-        PreviewResult::Pending
-    } else {
-        PreviewResult::Succeeded
+    let nothing = match (is_followed, omissions.is_empty()) {
+        (true, true) => "No Workspace is affected",
+        (true, false) => "No previewed Workspace changes",
+        (false, true) => "No Workspace follows the target branch",
+        (false, false) => "No previewed Workspace follows the target branch",
     };
-    if entries.is_empty() {
-        return (result, "No Workspace is affected".to_owned());
-    }
     let named = describe(&entries, |group| {
         let names = Vec::from_iter(group.iter().map(|entry| plain_name(&entry.name)));
         format!(" ({})", names.join(", "))
     });
-    let message = match named.len() <= MAX_MESSAGE_CHARS {
-        true => named,
-        false => headline(&entries).chars().take(MAX_MESSAGE_CHARS).collect(),
+    let (named, counted) = match entries.is_empty() {
+        true => (nothing.to_owned(), nothing.to_owned()),
+        false => (named, headline(&entries)),
     };
-    (result, message)
+    let caveats = CAVEATS
+        .into_iter()
+        .filter(|(caveat, _)| entries.iter().any(|entry| caveat.applies_to(entry)));
+    let mut long = String::from_iter(caveats.map(|(_, text)| text));
+    let mut short = long.clone();
+    if !omissions.is_empty() {
+        let workspaces = omissions.unpreviewed.iter().chain(&omissions.dependents);
+        let mut names = Vec::from_iter(workspaces.map(|name| plain_name(name)));
+        names.extend(
+            omissions
+                .namespaces
+                .iter()
+                .map(|name| format!("dependents in {}", plain_name(name))),
+        );
+        long += &format!("; not covered ({})", names.join(", "));
+        short += "; others not covered";
+    }
+    let candidates = [
+        format!("{named}{long}"),
+        format!("{counted}{long}"),
+        format!("{named}{short}"),
+    ];
+    let fitting = candidates
+        .into_iter()
+        .find(|text| text.len() <= MAX_MESSAGE_CHARS);
+    fitting.unwrap_or_else(|| {
+        format!(
+            "{counted:.width$}{short}",
+            width = MAX_MESSAGE_CHARS - short.len()
+        )
+    })
 }
 
 /// The affected Workspaces, in the order in which a reviewer should see them.
-pub(super) fn affected(workspaces: &[WorkspacePreview]) -> Vec<&WorkspacePreview> {
+pub(super) fn affected<'a>(
+    workspaces: impl IntoIterator<Item = &'a WorkspacePreview>,
+) -> Vec<&'a WorkspacePreview> {
     let mut entries = Vec::from_iter(workspaces);
     entries.retain(|entry| entry.phase != PreviewPhase::Unaffected);
     entries.sort_by_key(|entry| {

@@ -1,13 +1,13 @@
 //! Typical comments and commit statuses.
 
 use ashlar_api::{
-    MergeOutcome, MergePhase, ObstacleEffect, PlanReview, PreviewPhase, PreviewResult, PullRequestState,
-    RuleEffect, RuleResult, WorkspacePreview,
+    MergeOutcome, MergePhase, ObstacleEffect, PlanReview, PreviewPhase, PullRequestState, RuleEffect,
+    RuleResult, WorkspacePreview,
 };
 use expect_test::expect;
 use serde_json::json;
 
-use super::{super::summarize, Fixture, entry, obstacle, planned};
+use super::{super::summarize, Fixture, Omissions, entry, obstacle, planned};
 
 const DIFF: &str = r#"This plan uses the following symbols:
   ~ update in-place
@@ -68,7 +68,7 @@ fn a_summary_leads_with_destructions_and_omits_diagnostics() {
         failed(),
         entry("web", PreviewPhase::Unaffected),
     ]);
-    fixture.dependents = vec!["web".to_owned()];
+    fixture.omissions.dependents = vec!["web".to_owned()];
     expect![[r#"
         <!-- ashlar:team/infra -->
 
@@ -106,7 +106,9 @@ fn a_summary_leads_with_destructions_and_omits_diagnostics() {
         - `app`: The branch conflicts with main.
         - `cache`: An apply is in progress.
 
-        Workspaces that are possibly affected, because they depend on changed outputs: `web`.
+        #### Not covered
+
+        - Workspaces that are possibly affected, because they depend on outputs that may change: `web`.
 
         #### Review
 
@@ -281,38 +283,34 @@ fn no_affected_workspace_takes_one_line() {
 }
 
 #[test]
-fn the_most_urgent_phase_decides_the_result() {
-    use PreviewResult::{Failed, Pending, Succeeded};
+fn omissions_are_named_even_without_a_plan() {
+    let mut fixture = Fixture::new([entry("app", PreviewPhase::Unaffected)]);
+    fixture.omissions.unpreviewed = vec!["legacy".to_owned()];
+    expect![[r#"
+        <!-- ashlar:team/infra -->
+
+        **Ashlar:** commit `0123456789ab` changes no previewed Workspace in namespace `team`.
+
+        #### Not covered
+
+        - Workspaces that use this repository, but are not previewed here: `legacy`.
+    "#]]
+    .assert_eq(&fixture.render());
+}
+
+#[test]
+fn the_most_urgent_phase_leads_the_message() {
     let app = |phase| entry("app", phase);
-    for (entries, result, message) in [
-        (vec![], Succeeded, "No Workspace is affected"),
-        (
-            vec![app(PreviewPhase::Unaffected)],
-            Succeeded,
-            "No Workspace is affected",
-        ),
-        (
-            vec![app(PreviewPhase::Skipped)],
-            Succeeded,
-            "1 Workspace skipped (app)",
-        ),
-        (
-            vec![app(PreviewPhase::Waiting)],
-            Pending,
-            "1 Workspace waiting (app)",
-        ),
-        (
-            vec![app(PreviewPhase::Pending); 100],
-            Pending,
-            "100 Workspaces pending",
-        ),
-        (vec![failed()], Failed, "1 Workspace failed (dns)"),
+    for (entries, message) in [
+        (vec![app(PreviewPhase::Pending); 100], "100 Workspaces pending"),
         (
             vec![app(PreviewPhase::Pending), denied()],
-            Failed,
             "1 Workspace denied (db), 1 pending (app); 2 resources to destroy",
         ),
     ] {
-        assert_eq!(summarize(&entries), (result, message.to_owned()));
+        assert_eq!(
+            summarize(Vec::from_iter(&entries), &Omissions::default(), true),
+            message
+        );
     }
 }

@@ -13,7 +13,7 @@ use ashlar_api::{
 };
 use serde_json::json;
 
-use super::{Forecast, Report, render};
+use super::{Forecast, Omissions, Report, render};
 
 const MARKER: &str = "<!-- ashlar:team/infra -->";
 
@@ -23,7 +23,7 @@ struct Fixture {
     is_detailed: bool,
     diffs: BTreeMap<String, PlanDiff>,
     forecasts: BTreeMap<String, Forecast>,
-    dependents: Vec<String>,
+    omissions: Omissions,
 }
 
 impl Fixture {
@@ -55,7 +55,7 @@ impl Fixture {
             is_detailed: self.is_detailed,
             diffs: &self.diffs,
             forecasts: &self.forecasts,
-            dependents: &self.dependents,
+            omissions: &self.omissions,
         })
     }
 }

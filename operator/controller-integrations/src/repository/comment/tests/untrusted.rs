@@ -104,7 +104,9 @@ impl Random {
         fixture.status.state = self.pick(&[Open, Open, Open, Merged, Merged, Closed]);
         fixture.status.head_commit = self.text();
         fixture.status.merge_commit = Some(self.text());
-        fixture.dependents = self.texts(30);
+        fixture.omissions.dependents = self.texts(30);
+        fixture.omissions.unpreviewed = self.texts(3);
+        fixture.omissions.namespaces = self.texts(3);
         for entry in fixture.status.workspaces.clone().iter().take(10) {
             let review: PlanReview = serde_json::from_value(json!({
                 "provisioners": [{"type": self.text(), "addresses": self.texts(3), "arguments": self.texts(3)}],
@@ -134,7 +136,11 @@ fn untrusted_text_is_inert_and_bounded() {
             panic!("seed {seed}: {violation}");
         }
         assert!(fixture.is_detailed || !text.contains(DIAGNOSTIC), "seed {seed}");
-        let (_, message) = summarize(&fixture.status.workspaces);
+        let message = summarize(
+            Vec::from_iter(&fixture.status.workspaces),
+            &fixture.omissions,
+            true,
+        );
         let is_plain = |byte: u8| byte.is_ascii_alphanumeric() || b" ,;()._-".contains(&byte);
         assert!(
             message.len() <= 140 && message.bytes().all(is_plain),

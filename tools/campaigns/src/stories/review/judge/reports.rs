@@ -69,8 +69,11 @@ fn check_open(moment: Moment<'_>, number: usize, page: &Page, verdict: &mut Verd
         !text.contains(CLOSED) && hashes.iter().all(|hash| text.contains(&format!("{hash:.12}")))
     });
     verdict.require(is_current, index, "the comment is outdated", &detail);
+    // The result of a conflict is unknown, unless the lines of the file can be merged.
+    let has_conflict = now.setup.has_conflict(number);
     for stack in Stack::ALL {
-        let expected = expected_results(now, &merged, stack);
+        let mut expected = expected_results(now, &merged, stack);
+        expected.extend(has_conflict.then_some(Some("Waiting")));
         let is_expected = expected.contains(&rows.get(&stack).copied());
         let detail = format!("{} should be one of {expected:?}. {detail}", stack.name());
         verdict.require(is_expected, index, "the comment has a wrong result", detail);
@@ -81,8 +84,15 @@ fn check_open(moment: Moment<'_>, number: usize, page: &Page, verdict: &mut Verd
         StatusState::Success
     };
     let agrees = page.status.as_ref().is_some_and(|status| {
-        let is_named = |stack: Stack| status.description.contains(stack.name());
-        status.state == state
+        let covered = status
+            .description
+            .split("; not covered")
+            .next()
+            .unwrap_or_default();
+        let is_named = |stack: Stack| covered.contains(stack.name());
+        let is_unknown =
+            has_conflict && (state, status.state) == (StatusState::Success, StatusState::Pending);
+        (status.state == state || is_unknown)
             && Stack::ALL
                 .into_iter()
                 .all(|stack| is_named(stack) == rows.contains_key(&stack))
@@ -99,13 +109,6 @@ fn check_open(moment: Moment<'_>, number: usize, page: &Page, verdict: &mut Verd
 fn expected_results(now: &Situation, merged: &Tree, stack: Stack) -> Vec<Option<&'static str>> {
     let setup = &now.setup;
     let is_affected = merged.content(stack) != setup.main.content(stack);
-    if setup.suspended.contains(&stack) {
-        // It was compared with the last commit that it fetched, or with a later one.
-        let is_behind = now.workspace(stack).revision != now.main_commit;
-        let mut results = vec![is_affected.then_some("Skipped")];
-        results.extend(is_behind.then_some((!is_affected).then_some("Skipped")));
-        return results;
-    }
     if !is_affected {
         return vec![None];
     }

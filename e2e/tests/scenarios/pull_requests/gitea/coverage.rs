@@ -1,0 +1,126 @@
+//! A report covers suspended, broken and removed Workspaces, and names those that it does not cover.
+
+use anyhow::{Result, ensure};
+use ashlar_e2e::{Bench, Namespace};
+use ashlar_testkit::git_hosts::{GitHost, Gitea, StatusState};
+use serde_json::json;
+
+use super::{Fixture, create_automatic, propose, push, resource, wait_current};
+use crate::pull_requests::{fixture::all_steps, stand_ins::create_git_secret};
+
+const OUTPUT: &str = "stacks/net/output.tf";
+
+#[test]
+fn a_report_covers_every_workspace_or_names_it() -> Result<()> {
+    let bench = Bench::open()?;
+    let other = Namespace::without_release(&bench, "gitea-upstream")?;
+    let host = Gitea::start(&ashlar_e2e::tool("ASHLAR_GITEA")?)?;
+    let watched = format!("watchNamespaces[1]={}", other.name);
+    let fixture = Fixture::start(&bench, "gitea-coverage", host, &[&watched])?;
+    fixture.create_repository(json!({}))?;
+    let mut files = Vec::from(["app", "old", "qa", "plain", "far", "web"].map(|name| resource(name, "a")));
+    files.extend([resource("app", "db"), resource("old", "db")]);
+    files.push((OUTPUT.to_owned(), output("one")));
+    push(&fixture.host, "main", &files)?;
+    create_automatic(&fixture, "app", json!({}))?;
+    create_automatic(&fixture, "old", json!({"deletionPolicy": "Destroy"}))?;
+    wait_current(&fixture, &["app", "old"])?;
+    all_steps([
+        ("suspended Workspace", check_suspended(&fixture)),
+        ("removed directory", check_removed(&fixture)),
+        ("Workspace without previews", check_unpreviewed(&fixture)),
+        (
+            "upstream in another namespace",
+            check_dependents(&fixture, &other),
+        ),
+        ("broken Workspace", check_broken(&fixture)),
+    ])
+}
+
+fn output(value: &str) -> String {
+    format!("output \"id\" {{ value = \"{value}\" }}\n")
+}
+
+fn check_suspended(fixture: &Fixture) -> Result<()> {
+    fixture
+        .namespace
+        .patch("app", &json!({"spec": {"suspend": true}}))?;
+    let (number, head) = propose(&fixture.host, "suspended", &[("stacks/app/db.tf", None)])?;
+    let status = fixture.wait_status(&head, StatusState::Success)?;
+    ensure!(status.description.contains("1 resource to destroy"), "{status:?}");
+    fixture.host.close(number)
+}
+
+fn check_removed(fixture: &Fixture) -> Result<()> {
+    let (first, second) = (resource("new", "a"), resource("new", "db"));
+    let files = [
+        ("stacks/old/a.tf", None),
+        ("stacks/old/db.tf", None),
+        (first.0.as_str(), Some(first.1.as_str())),
+        (second.0.as_str(), Some(second.1.as_str())),
+    ];
+    let (number, head) = propose(&fixture.host, "moved", &files)?;
+    fixture.wait_status(&head, StatusState::Failure)?;
+    let comment = fixture.wait_comment(number, &["**Failed**"])?.text;
+    ensure!(
+        comment.contains("would destroy 2 resources") && comment.contains("first set `spec.source.path`"),
+        "{comment}"
+    );
+
+    fixture
+        .namespace
+        .patch("old", &json!({"spec": {"source": {"path": "stacks/new"}}}))?;
+    fixture.wait_phase(number, &head, "old", "NoChanges")?;
+    fixture.wait_status(&head, StatusState::Success)?;
+    fixture.host.close(number)
+}
+
+fn check_unpreviewed(fixture: &Fixture) -> Result<()> {
+    create_automatic(fixture, "plain", json!({"pullRequests": null}))?;
+    wait_current(fixture, &["plain"])?;
+    let (number, head) = propose(&fixture.host, "unpreviewed", &[("stacks/plain/a.tf", Some(""))])?;
+    let status = fixture.wait_status(&head, StatusState::Success)?;
+    ensure!(
+        status.description == "No previewed Workspace changes; not covered (plain)",
+        "{status:?}"
+    );
+    fixture.wait_comment(number, &["Not covered", "`plain`"])?;
+    fixture.host.close(number)
+}
+
+/// `web` depends on `far`, which depends on `net` in the other namespace.
+fn check_dependents(fixture: &Fixture, other: &Namespace) -> Result<()> {
+    let host = &fixture.host;
+    create_git_secret(other, "git", host)?;
+    let net = json!({
+        "source": {"git": {"url": host.url(), "secretRef": {"name": "git"}}, "path": "stacks/net"},
+        "approval": {"policy": "Auto"}, "outputs": {"shareWith": [fixture.namespace.name]},
+    });
+    other.api().create_workspace(&other.name, "net", &net)?;
+    create_automatic(
+        fixture,
+        "far",
+        json!({"dependsOn": [{"name": "net", "namespace": other.name}]}),
+    )?;
+    create_automatic(fixture, "web", json!({"dependsOn": [{"name": "far"}]}))?;
+    wait_current(fixture, &["far", "web"])?;
+    let (number, head) = propose(host, "upstream", &[(OUTPUT, Some(output("two").as_str()))])?;
+    let status = fixture.wait_status(&head, StatusState::Success)?;
+    ensure!(status.description.ends_with("far, web)"), "{status:?}");
+    fixture.wait_comment(number, &["possibly affected", "`far`, `web`"])?;
+    host.close(number)
+}
+
+fn check_broken(fixture: &Fixture) -> Result<()> {
+    create_automatic(fixture, "qa", json!({"variableFiles": ["qa.tfvars"]}))?;
+    fixture.namespace.wait_for("qa", "Ready", "False")?;
+    for (branch, path, expected) in [
+        ("unrelated", "README.md", "Unaffected"),
+        ("still-broken", "stacks/qa/b.tf", "Failed"),
+        ("repaired", "stacks/qa/qa.tfvars", "Planned"),
+    ] {
+        let (number, head) = propose(&fixture.host, branch, &[(path, Some("# Changed\n"))])?;
+        fixture.wait_phase(number, &head, "qa", expected)?;
+    }
+    Ok(())
+}

@@ -1,0 +1,181 @@
+//! Finds the Workspaces that the report on each open pull request does not cover.
+//!
+//! It follows a dependency into another namespace only where `spec.outputs.shareWith` allows the dependent to read it.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use ashlar_api::{PullRequest, PullRequestSpec, Workspace, WorkspaceKey};
+use ashlar_controller_model::{
+    pull_request::{entry, verified},
+    sharing::shares_with,
+};
+use ashlar_controller_reconciler::cluster::custom;
+use ashlar_githost::same_repository;
+
+use super::{
+    entry::{changes_outputs, retains_outputs},
+    omissions::{Graph, Omissions, dependents},
+    origin::{Branch, Origin},
+    store::{Store, Tracked},
+    target::{Targets, dependencies},
+};
+use crate::task::Task;
+
+/// Further dependencies in other namespaces are not read, and count as changed.
+const MAX_UPSTREAMS: usize = 500;
+
+/// A dependency in another namespace whose source is or may be this repository.
+struct Upstream {
+    branch: Branch,
+    /// The Repository that previews it.
+    repository: Option<String>,
+}
+
+pub(super) async fn update(task: &Task, url: &str, targets: &Targets, store: &mut Store) {
+    if store.open().next().is_none() {
+        return;
+    }
+    let (graph, upstreams) = read_graph(task, url, targets).await;
+    let default_branch = targets.default_branch.as_deref();
+    for tracked in store.open_mut() {
+        let mut changed = BTreeSet::new();
+        for (key, upstream) in &upstreams {
+            if upstream
+                .branch
+                .may_be(&tracked.status.target_branch, default_branch)
+                && !is_shown_unchanged(task, tracked, key, upstream).await
+            {
+                changed.insert(key.clone());
+            }
+        }
+        let omissions = find(&task.namespace, targets, &graph, tracked, changed);
+        tracked.progress.is_current &= omissions == tracked.omissions;
+        tracked.omissions = omissions;
+    }
+}
+
+/// `changed` has the Workspaces of other namespaces whose outputs may change.
+fn find(
+    namespace: &str,
+    targets: &Targets,
+    graph: &Graph,
+    tracked: &Tracked,
+    mut changed: BTreeSet<WorkspaceKey>,
+) -> Omissions {
+    let (status, default_branch) = (&tracked.status, targets.default_branch.as_deref());
+    let mut unpreviewed = BTreeSet::new();
+    for (name, branch) in &targets.unpreviewed {
+        if branch.may_be(&status.target_branch, default_branch) {
+            unpreviewed.insert(name.clone());
+            changed.insert(WorkspaceKey::new(name, None, namespace));
+        }
+    }
+    // They get the merge once their reference moves.
+    let pinned = targets
+        .by_name
+        .iter()
+        .filter(|(_, target)| matches!(target.branch, Branch::None(_)));
+    unpreviewed.extend(pinned.map(|(name, _)| name.clone()));
+    let entries = status.workspaces.iter().filter(|entry| changes_outputs(entry));
+    changed.extend(entries.map(|entry| WorkspaceKey::new(&entry.name, None, namespace)));
+
+    let mut reached = dependents(graph, &changed);
+    reached.retain(|key| key.namespace == namespace);
+    changed.retain(|key| key.namespace == namespace);
+    let producers = changed
+        .union(&reached)
+        .filter_map(|key| targets.all().get(&key.name));
+    let shared = producers.flat_map(|seen| &seen.shared_with);
+    let namespaces = BTreeSet::from_iter(shared.filter(|other| other.as_str() != namespace).cloned());
+    let names = reached.into_iter().map(|key| key.name);
+    Omissions {
+        dependents: names.filter(|name| !unpreviewed.contains(name)).collect(),
+        unpreviewed: unpreviewed.into_iter().collect(),
+        namespaces: namespaces.into_iter().collect(),
+    }
+}
+
+async fn read_graph(task: &Task, url: &str, targets: &Targets) -> (Graph, BTreeMap<WorkspaceKey, Upstream>) {
+    let (mut graph, mut upstreams) = (Graph::new(), BTreeMap::new());
+    let mut pending: Vec<(WorkspaceKey, BTreeSet<WorkspaceKey>)> = Vec::new();
+    for (name, seen) in targets.all() {
+        pending.push((
+            WorkspaceKey::new(name, None, &task.namespace),
+            seen.dependencies.clone(),
+        ));
+    }
+    let mut visited = BTreeSet::<WorkspaceKey>::new();
+    while let Some((reader, used)) = pending.pop() {
+        for key in used {
+            if key.namespace != task.namespace {
+                let found = match visited.len() < MAX_UPSTREAMS {
+                    true => read_shared(task, &key, &reader.namespace).await,
+                    false => Shared::Unknown,
+                };
+                match found {
+                    Shared::No => continue,
+                    Shared::Unknown => {
+                        let branch = Branch::Unknown(String::new());
+                        upstreams.insert(
+                            key.clone(),
+                            Upstream {
+                                branch,
+                                repository: None,
+                            },
+                        );
+                    }
+                    Shared::Yes(workspace) => {
+                        if visited.insert(key.clone()) {
+                            let origin = Origin::of(&workspace.spec.source);
+                            let settings = workspace.spec.pull_requests.as_ref();
+                            let repository = settings.map(|settings| settings.repository_ref.name.clone());
+                            if let Some(branch) = origin.branch_of(task, &key.namespace, url).await {
+                                upstreams.insert(key.clone(), Upstream { branch, repository });
+                            }
+                            pending.push((key.clone(), dependencies(&workspace)));
+                        }
+                    }
+                }
+            }
+            graph.entry(reader.clone()).or_default().insert(key);
+        }
+    }
+    (graph, upstreams)
+}
+
+/// Whether a Workspace exists and shares its outputs with a namespace.
+enum Shared {
+    Yes(Box<Workspace>),
+    No,
+    Unknown,
+}
+
+async fn read_shared(task: &Task, key: &WorkspaceKey, reader: &str) -> Shared {
+    match custom::get::<Workspace>(&task.context().cached_client, &key.namespace, &key.name).await {
+        Ok(Some(found)) if key.namespace == reader || shares_with(&found, reader) => {
+            Shared::Yes(Box::new(found))
+        }
+        Ok(_) => Shared::No,
+        // The operator does not watch that namespace.
+        Err(kube::Error::Api(status)) if status.code == 403 => Shared::No,
+        Err(_) => Shared::Unknown,
+    }
+}
+
+/// Whether the upstream's own preview of the same pull request shows that its outputs remain the same.
+async fn is_shown_unchanged(task: &Task, tracked: &Tracked, key: &WorkspaceKey, upstream: &Upstream) -> bool {
+    let Some(repository) = upstream.repository.clone() else {
+        return false;
+    };
+    let (context, own, number) = (task.context(), &tracked.status, tracked.object.spec.number);
+    let name = PullRequestSpec { repository, number }.object_name();
+    let Ok(Some(object)) = custom::get::<PullRequest>(&context.cached_client, &key.namespace, &name).await
+    else {
+        return false;
+    };
+    verified(&object, &context.pull_request_keys()).is_some_and(|status| {
+        same_repository(&status.repository_url, &own.repository_url)
+            && (&status.head_commit, &status.target_branch) == (&own.head_commit, &own.target_branch)
+            && entry(status, &key.name).is_some_and(retains_outputs)
+    })
+}

@@ -1,0 +1,65 @@
+//! The Workspaces that a merge may change, although the report on its pull request does not cover them. Pure.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use ashlar_api::WorkspaceKey;
+
+/// The dependencies of each Workspace.
+pub(super) type Graph = BTreeMap<WorkspaceKey, BTreeSet<WorkspaceKey>>;
+
+/// It names no Workspace of another namespace.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub(super) struct Omissions {
+    /// The Workspaces that use the repository, but that this Repository does not preview.
+    pub(super) unpreviewed: Vec<String>,
+    /// The direct and indirect dependents of Workspaces whose outputs may change.
+    pub(super) dependents: Vec<String>,
+    /// The other namespaces with which such outputs are shared.
+    pub(super) namespaces: Vec<String>,
+}
+
+impl Omissions {
+    pub(super) fn is_empty(&self) -> bool {
+        *self == Self::default()
+    }
+}
+
+/// The Workspaces that depend on one of `changed`, directly or through others.
+pub(super) fn dependents(graph: &Graph, changed: &BTreeSet<WorkspaceKey>) -> BTreeSet<WorkspaceKey> {
+    let (mut found, mut latest) = (BTreeSet::<WorkspaceKey>::new(), changed.clone());
+    while !latest.is_empty() {
+        let next = graph
+            .iter()
+            .filter(|(key, used)| !found.contains(*key) && !used.is_disjoint(&latest));
+        let next = BTreeSet::from_iter(next.map(|(key, _)| key.clone()));
+        found.extend(next.iter().cloned());
+        latest = next;
+    }
+    found
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn dependents_include_indirect_ones_and_end_at_a_cycle() {
+        let keys = |names: &str| {
+            BTreeSet::from_iter(
+                names
+                    .split_whitespace()
+                    .map(|name| WorkspaceKey::new(name, None, "team")),
+            )
+        };
+        let edges = [
+            ("app", "net"),
+            ("web", "app dns"),
+            ("dns", "web"),
+            ("other", "base"),
+        ];
+        let graph =
+            Graph::from_iter(edges.map(|(name, used)| (WorkspaceKey::new(name, None, "team"), keys(used))));
+        assert_eq!(dependents(&graph, &keys("net")), keys("app web dns"));
+        assert_eq!(dependents(&graph, &keys("other")), keys(""));
+    }
+}

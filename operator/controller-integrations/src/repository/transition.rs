@@ -1,0 +1,220 @@
+//! Records what the host reports about one pull request: a push, another target, a close, a reopening or the merge.
+
+use std::collections::BTreeSet;
+
+use ashlar_api::{
+    CHECK_SOURCE, GitProvider, PullRequestState, PullRequestStatus, RepositorySpec, WorkspaceKey, escape_line,
+};
+use ashlar_controller_model::time::status_time;
+use ashlar_controller_reconciler::workspace::annotate;
+use ashlar_githost::{Host, HostError, HostErrorKind, Request};
+use jiff::Timestamp;
+
+use super::{
+    entry::{align_after_merge, restore_after_merge},
+    failure::HostFailure,
+    store::Tracked,
+    target::Targets,
+};
+use crate::task::Task;
+
+const MAX_TITLE_CHARS: usize = 200;
+
+pub(super) enum PollError {
+    Host(HostError),
+    Api(kube::Error),
+}
+
+impl From<HostError> for PollError {
+    fn from(error: HostError) -> Self {
+        Self::Host(error)
+    }
+}
+
+impl From<kube::Error> for PollError {
+    fn from(error: kube::Error) -> Self {
+        Self::Api(error)
+    }
+}
+
+pub(super) struct Recorder<'a> {
+    pub(super) task: &'a Task,
+    pub(super) spec: &'a RepositorySpec,
+    pub(super) host: &'a Host,
+    pub(super) targets: &'a Targets,
+}
+
+impl Recorder<'_> {
+    pub(super) async fn update(&self, tracked: &mut Tracked, mut request: Request) -> Result<(), PollError> {
+        let before = tracked.status.state;
+        let is_retargeted = tracked.status.target_branch != request.target_branch;
+        let has_moved = is_retargeted || tracked.status.head_commit != request.head_commit;
+        // The approvals are gone before the status says so. One can also be created while the pull request is closed.
+        if (request.state == PullRequestState::Closed) != (before == PullRequestState::Closed) {
+            tracked.withdraw_approvals(self.task, Timestamp::MAX).await?;
+            withdraw_reviews(&mut tracked.status);
+        }
+        let is_merged_now = request.state == PullRequestState::Merged && before != request.state;
+        let mut merge_base = tracked.status.merge_base.clone();
+        if request.state == PullRequestState::Open {
+            self.check_open_events(tracked, &request).await?;
+            merge_base = self.compare(tracked, &request, has_moved).await?;
+        } else {
+            // The gate acts on the merge, so it is not recorded until the approvals that must not count are gone.
+            if is_merged_now && let Err(error) = self.prepare_merge(tracked, &mut request).await {
+                tracked.is_state_current = false;
+                return match error {
+                    PollError::Host(error) => Ok(HostFailure::record(&mut tracked.failure, error)?),
+                    PollError::Api(error) => Err(error.into()),
+                };
+            }
+            (tracked.failure, tracked.compared_with) = (None, None);
+        }
+        tracked.is_state_current = true;
+        let status = &mut tracked.status;
+        if status.head_commit != request.head_commit {
+            for entry in &mut status.workspaces {
+                entry.allowed_by = None;
+            }
+        }
+        // Another pull request with the same head may have replaced the commit status meanwhile.
+        if is_retargeted || before != request.state {
+            status.report.status_hash = None;
+        }
+        status.closed_at = (request.state != PullRequestState::Open).then(|| status_time(Timestamp::now()));
+        status.title = format!("{:.MAX_TITLE_CHARS$}", escape_line(&request.title));
+        status.url = format!("{:.1000}", escape_line(&request.url));
+        (status.repository_url, status.api_url) = (self.spec.url.clone(), self.spec.api_url.clone());
+        (status.state, status.draft, status.fork) = (request.state, request.draft, request.fork);
+        (status.author, status.target_branch) = (request.author, request.target_branch);
+        (status.head_commit, status.merge_base) = (request.head_commit, merge_base);
+        status.merge_commit = request.merge_commit;
+        if is_merged_now {
+            restore_after_merge(status, has_moved);
+            let (mut followers, mut others) = (Vec::new(), Vec::new());
+            for (name, target) in &self.targets.by_name {
+                if target.follows(&status.target_branch) {
+                    followers.push(name.clone());
+                } else if is_retargeted {
+                    others.push(name.clone());
+                }
+            }
+            align_after_merge(status, &followers, &others);
+            request_fetch(self.task, self.targets, tracked).await;
+        }
+        Ok(())
+    }
+
+    /// Returns the merge base. It also changes when the target branch gets some of the pull request's commits.
+    async fn compare(
+        &self,
+        tracked: &mut Tracked,
+        request: &Request,
+        has_moved: bool,
+    ) -> Result<Option<String>, HostError> {
+        let mut base = tracked.status.merge_base.clone();
+        if has_moved {
+            (base, tracked.failure, tracked.compared_with) = (None, None, None);
+        }
+        let mut commits = BTreeSet::new();
+        for target in self.targets.followers(&request.target_branch) {
+            commits.extend(target.unfetched.as_deref().or(target.commit()).map(str::to_owned));
+        }
+        let is_due = match &tracked.failure {
+            Some(failure) => failure.is_due(),
+            None => base.is_none() || tracked.compared_with.as_ref() != Some(&commits),
+        };
+        if is_due || request.merge_base.is_some() {
+            match self.host.find_merge_base(request).await {
+                Ok(found) => (base, tracked.failure, tracked.compared_with) = (found, None, Some(commits)),
+                Err(error) => HostFailure::record(&mut tracked.failure, error)?,
+            }
+        }
+        Ok(base)
+    }
+
+    /// Keeps the forecast true. The merge reads the events again, so an error here can be ignored.
+    async fn check_open_events(&self, tracked: &mut Tracked, request: &Request) -> kube::Result<()> {
+        let has_plan = tracked
+            .status
+            .workspaces
+            .iter()
+            .any(|entry| entry.plans().next().is_some());
+        if has_plan && tracked.events_read_for != request.updated_at {
+            match self.host.reopened_at(request.number).await {
+                Ok(time) => self.withdraw_until(tracked, time).await?,
+                Err(error) => tracing::debug!(%error, "failed to read the events of a pull request"),
+            }
+            tracked.events_read_for = request.updated_at;
+        }
+        Ok(())
+    }
+
+    async fn prepare_merge(&self, tracked: &mut Tracked, request: &mut Request) -> Result<(), PollError> {
+        match self.host.reopened_at(request.number).await {
+            Ok(time) => self.withdraw_until(tracked, time).await?,
+            Err(error) if error.kind == HostErrorKind::Rejected => {
+                tracing::warn!(%error, "withdrawing the approvals of a pull request that may have been closed before");
+                tracked.withdraw_approvals(self.task, Timestamp::MAX).await?;
+                withdraw_reviews(&mut tracked.status);
+            }
+            Err(error) => return Err(error.into()),
+        }
+        // A fast-forward merge train merges a rebased copy, whose commit GitLab does not report.
+        if self.spec.provider == GitProvider::GitLab
+            && let Some(reported) = request.merge_commit.clone()
+            && let Some(latest) = self.host.branch_commit(&request.target_branch).await?
+            && latest != reported
+            && !self.host.contains(&latest, &reported).await?
+        {
+            request.merge_commit = Some(latest);
+        }
+        Ok(())
+    }
+
+    /// Withdraws the approvals and reviews from before a reopening. No listing shows one that happens between two polls.
+    async fn withdraw_until(
+        &self,
+        tracked: &mut Tracked,
+        reopened_at: Option<Timestamp>,
+    ) -> kube::Result<()> {
+        let Some(time) = reopened_at.filter(|_| reopened_at != tracked.reopened_at) else {
+            return Ok(());
+        };
+        tracked.withdraw_approvals(self.task, time).await?;
+        for entry in &mut tracked.status.workspaces {
+            for plan in entry.plan.iter_mut().chain(&mut entry.earlier_plans) {
+                if let Some(published) = &mut plan.published_at {
+                    published.0 = published.0.max(time);
+                }
+            }
+        }
+        tracked.reopened_at = reopened_at;
+        Ok(())
+    }
+}
+
+/// The host retains its reviews. They count only if they follow the report of a plan, so each plan must be reported again.
+fn withdraw_reviews(status: &mut PullRequestStatus) {
+    for entry in &mut status.workspaces {
+        for plan in entry.plan.iter_mut().chain(&mut entry.earlier_plans) {
+            plan.published_at = None;
+        }
+    }
+}
+
+/// Asks the Workspaces that a merge affects to fetch it now. If that fails, they find it with their next poll.
+async fn request_fetch(task: &Task, targets: &Targets, tracked: &Tracked) {
+    let Some(commit) = tracked.status.merge_commit.as_deref() else {
+        return;
+    };
+    for entry in tracked.followed() {
+        let target = targets.by_name.get(&entry.name);
+        if target.is_some_and(|target| target.flux.is_none() && target.commit() != Some(commit)) {
+            let key = WorkspaceKey::new(&entry.name, None, &task.namespace);
+            if let Err(error) = annotate(task.context(), &key, CHECK_SOURCE, Some(commit)).await {
+                tracing::warn!(%error, "failed to request a fetch after a merge");
+            }
+        }
+    }
+}
