@@ -23,6 +23,9 @@ pub struct Artifact {
     /// Why the source is not ready, in which case the artifact can be outdated.
     #[serde(skip)]
     pub source_error: Option<String>,
+    /// Whether the source has a newer spec that Flux has not processed yet.
+    #[serde(skip)]
+    pub is_for_earlier_spec: bool,
 }
 
 #[derive(Clone, Serialize, Deserialize)]

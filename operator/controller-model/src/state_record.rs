@@ -51,6 +51,9 @@ pub struct StateRecord {
     /// Identifies the settings with which the objects were created; see `model::origin`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub origin: Option<String>,
+    /// The namespaces that `spec.outputs.shareWith` lists or has listed. They may have dependents.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub shared_with: Vec<String>,
     /// The users whose Operations have edited the state since the last apply or plan without changes.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub requesters: Vec<String>,
@@ -77,6 +80,7 @@ impl StateRecord {
             holds_version: Some(status.holds_version).filter(|version| *version > 0),
             dependencies: status.dependencies.clone(),
             origin: None,
+            shared_with: Vec::new(),
             requesters: Vec::new(),
             released: None,
             baseline: Baseline::default(),

@@ -6,7 +6,7 @@ use std::{
 };
 
 use ashlar_api::{HostReview, PullRequest};
-use ashlar_controller_model::{ownership::Ownership, policies::Policies, workspace_ref::WorkspaceRef};
+use ashlar_controller_model::{kept_files, ownership::Ownership, policies::Policies, workspace_ref::WorkspaceRef};
 use ashlar_controller_runs::executor::Executor;
 use ashlar_controller_telemetry::metrics::Metrics;
 use ashlar_store::kube::{OperatorKey, PlanStore, WorkspaceKeys};
@@ -118,6 +118,11 @@ impl Context {
     /// The keys that authenticate PullRequests. Their name is not a valid UID, so no Workspace has the same keys.
     pub fn pull_request_keys(&self) -> WorkspaceKeys {
         self.key.workspace("pull-requests")
+    }
+
+    /// The keys of the files that belong to a Workspace's state. They are the same for its successor.
+    pub(super) fn file_keys(&self, workspace: &WorkspaceRef) -> Option<WorkspaceKeys> {
+        Some(self.key.workspace(&kept_files::key_name(workspace)?))
     }
 
     /// Holds the copy of a Workspace's referenced objects, which is encrypted like a plan.

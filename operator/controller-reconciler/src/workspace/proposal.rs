@@ -97,7 +97,7 @@ impl<'a> Proposal<'a> {
     /// Whether the last apply used a source other than Flux. An earlier release did not record it.
     pub async fn was_applied_without_flux(&self) -> Result<bool, Problem> {
         let record = StateRecord::read(&self.state().await?.stored);
-        Ok(record.baseline.is_from_flux == Some(false))
+        Ok(record.baseline.is_new_to_flux(&self.workspace.spec.plan))
     }
 
     /// The request has the preview's credentials, and a description of the Workspace's own for the digest.
@@ -124,7 +124,8 @@ impl<'a> Proposal<'a> {
             scope: PlanScope {
                 kind,
                 deleting: false,
-                invoked: self.status.invoked.clone(),
+                // A plan that invokes actions would show none of the changes.
+                invoked: spec.plan.invoke.clone(),
                 replaced: self.status.replaced.clone(),
             },
             configuration: Configuration::Current(SourceFiles::Inline(change.files.bundle)),
@@ -161,6 +162,7 @@ impl<'a> Proposal<'a> {
             })),
             settings: RunSettings {
                 keyring: state.keys.keyring,
+                file_keys: context.file_keys(&self.reference),
                 service_account,
                 ..RunSettings::of(spec)
             },

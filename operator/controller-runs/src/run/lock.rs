@@ -122,23 +122,27 @@ impl LockedState {
         self.store.archive_before(&attempt, state, limit).await
     }
 
-    /// Brings the holds in the state up to date, and leaves the rest of its record unchanged.
+    /// Brings the holds and the consents in the state up to date, and leaves the rest of its record unchanged.
     pub(super) async fn store_holds(&self, session: &RunSession) -> Result<(), Diags> {
         let record = self.record_with_holds(session);
-        if record.holds == StateRecord::read(&self.stored).holds {
+        let stored = StateRecord::read(&self.stored);
+        if record.holds == stored.holds && record.shared_with == stored.shared_with {
             return Ok(());
         }
         self.store.set_record(record.encode());
         self.store.save_record().await
     }
 
-    /// The stored record, with the request's holds unless the stored holds are newer.
+    /// The stored record, with the request's consents, and with its holds unless the stored holds are newer.
     pub(super) fn record_with_holds(&self, session: &RunSession) -> StateRecord {
         let wanted = &session.history.record;
         let mut record = match self.stored.record {
             Some(_) => StateRecord::read(&self.stored),
             None => wanted.clone(),
         };
+        if !wanted.shared_with.is_empty() {
+            record.shared_with.clone_from(&wanted.shared_with);
+        }
         if record.holds_version <= wanted.holds_version {
             record.holds.clone_from(&wanted.holds);
             record.holds_version = wanted.holds_version;

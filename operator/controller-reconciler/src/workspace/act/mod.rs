@@ -66,7 +66,7 @@ pub(super) async fn act(
             if let Err(error) = approvals.prune(client, &observed.reference, &[]).await {
                 tracing::warn!(error, "failed to delete the PlanApprovals of a deleted Workspace");
             }
-            if let Some(notice) = retention_notice(&observed.observation) {
+            if let Some(notice) = retention_notice(&observed.observation).or_else(|| elsewhere::deletion_notice(observed)) {
                 context.events.publish(workspace, notice).await;
             }
             forget(context, &observed.reference).await
@@ -97,8 +97,9 @@ pub(super) async fn act(
 
 async fn start(context: &Context, observed: &Observed, decision: &Decision) -> Result<(), ReconcileError> {
     let mut request = run_request(observed, decision).ok_or(ReconcileError::Unresolved)?;
+    request.settings.file_keys = context.file_keys(&observed.reference);
     if let Decision::Plan { kind, .. } | Decision::Apply { kind, .. } = decision
-        && *kind == PlanKind::Apply
+        && *kind != PlanKind::Operation
     {
         request.history.elsewhere = elsewhere::find(context, observed)
             .await

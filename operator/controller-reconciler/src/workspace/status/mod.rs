@@ -34,7 +34,7 @@ use super::{
     context::Context,
     decision::{Decision, Idle},
     error::ReconcileError,
-    observe::Observed,
+    observe::{Observed, replica::move_notice},
 };
 
 /// How soon a Workspace is reconciled again while another replica runs it.
@@ -81,6 +81,7 @@ pub(super) async fn publish(
             finished,
             drift_notice(&old, &new),
             replica_notice(&old, &new),
+            move_notice(&old, &new),
             warning_notice(&old, &new),
             mistakes,
             wait_notice(decision, &old, &new),

@@ -60,8 +60,8 @@ async fn plan(session: &RunSession, params: &PreviewParams) -> Result<Outcome, R
         return Err(RunError::Abandoned);
     }
     let explained = explained?;
-    let (plan, lost_objects) = (&explained.created.plan, &explained.lost_objects);
-    let contents = changes::contents(session, plan, &stored.state, lost_objects);
+    let (plan, losses) = (&explained.created.plan, &explained.losses);
+    let contents = changes::contents(session, plan, &stored.state, losses);
     Ok(Outcome::Planned {
         plan: Box::new(report(session, params, &stored, explained).await?),
         outputs: None,

@@ -191,7 +191,9 @@ impl Situation {
         }
         for (number, request) in &self.pull_requests {
             let mut phases = request.previews.values().map(|preview| preview.phase.as_str());
-            let is_planning = phases.any(|phase| matches!(phase, "Pending" | "Waiting"));
+            // A preview waits for as long as the branches conflict.
+            let can_merge = !self.setup.has_conflict(*number);
+            let is_planning = phases.any(|phase| phase == "Pending" || (phase == "Waiting" && can_merge));
             if request.state == "Open" && is_planning {
                 return Some(format!("PullRequest {number} is being previewed"));
             }
