@@ -118,7 +118,7 @@ pub struct PlanApprovalSpec {
     /// Name of the Workspace, in the same namespace.
     #[schemars(length(min = 1, max = 253))]
     pub workspace: String,
-    /// Digest of the plan, from the Workspace's `status.plan.digest`.
+    /// Digest of the plan, from the Workspace's `status.plan.digest`. `kubectl ashlar dismiss` names a hold instead.
     #[schemars(length(max = 71), regex(pattern = r"^sha256:[0-9a-f]{64}$"))]
     pub digest: String,
     /// Copy of the Workspace's `status.plan.basis.inputs`. Used only if `status.plan.basis.references` is absent. A

@@ -6,6 +6,10 @@ use k8s_openapi::apimachinery::pkg::apis::meta::v1::Time;
 use kube::KubeSchema;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use sha2::{Digest, Sha256};
+
+/// Begins the entry of a rejected preview in `Hold::earlier_requests`.
+const PREVIEW: &str = "preview:";
 
 /// Addresses by action. An address that ends in `*` stands for every address with that prefix.
 pub type ChangeSet = BTreeMap<String, BTreeSet<String>>;
@@ -15,7 +19,7 @@ pub type ChangeSet = BTreeMap<String, BTreeSet<String>>;
 #[serde(rename_all = "camelCase")]
 pub struct Hold {
     /// Origin of the hold: `ApprovalRejected`, `Cancelled`, `StateEdited`, `StateAdopted`, `StateRecovered`,
-    /// `ObjectsMissing`, `FilesLost` or `BackendChanged`.
+    /// `ObjectsMissing`, `FilesLost`, `BackendChanged` or `DeletionNotPreviewed`.
     pub reason: String,
     /// User who rejected the plan or requested the Operation, if there is one.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -26,9 +30,38 @@ pub struct Hold {
     /// replacement is both `create` and `delete`. A final `*` matches any text.
     #[schemars(with = "BTreeMap<String, Vec<String>>")]
     pub changes: ChangeSet,
-    /// Hashes of the reconcile requests that preceded a cancellation. Any other request ends its hold. For internal use.
+    /// The requests behind the hold. For internal use. For a cancellation, these are hashes of the reconcile requests that
+    /// preceded it, and any other request ends the hold. For a rejected preview, they name its PullRequest and PlanApproval.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub earlier_requests: Vec<String>,
+}
+
+impl Hold {
+    /// The entry of `earlier_requests` for a rejection on a pull request.
+    pub fn preview_request(pull_request: &str, plan_approval: &str) -> String {
+        format!("{PREVIEW}{pull_request}/{plan_approval}")
+    }
+
+    /// The names of the PullRequest and the PlanApproval of each rejected preview that caused the hold.
+    pub fn rejected_previews(&self) -> impl Iterator<Item = (&str, &str)> {
+        let requests = self.earlier_requests.iter();
+        requests.filter_map(|request| request.strip_prefix(PREVIEW)?.split_once('/'))
+    }
+
+    /// Whether a preview was rejected. Such a hold lasts even if a plan lacks its changes.
+    pub fn is_of_preview(&self) -> bool {
+        self.rejected_previews().next().is_some()
+    }
+
+    /// The digest that a PlanApproval names to dismiss the hold of a rejected preview. A further rejection changes it.
+    pub fn digest(&self) -> String {
+        let identity = format!(
+            "hold {} {}",
+            self.since.0.as_second(),
+            self.earlier_requests.join(" ")
+        );
+        format!("sha256:{:x}", Sha256::digest(identity))
+    }
 }
 
 /// The changes of a recent plan that are not applied yet.

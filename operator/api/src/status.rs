@@ -61,7 +61,7 @@ pub struct WorkspaceStatus {
     #[serde(skip_serializing_if = "Option::is_none")]
     pub approval: Option<ApprovalStatus>,
     /// Changes that need approval under every policy. A hold ends when its change is applied, or when a refreshed and
-    /// complete plan in `Manage` mode lacks it.
+    /// complete plan in `Manage` mode lacks it. That of a rejected preview outlasts such a plan.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(length(max = 16))]
     pub holds: Vec<Hold>,
@@ -133,6 +133,9 @@ pub struct WorkspaceStatus {
     /// Value of `inputs.digest` when the infrastructure was last up to date.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub synced_inputs: Option<String>,
+    /// Latest revision of the source that had `syncedInputs`. Present only with `spec.pullRequests`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub synced_revision: Option<String>,
     /// Hash of the source and variables behind `syncedInputs`, without the outputs of other Workspaces.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub synced_edits: Option<String>,

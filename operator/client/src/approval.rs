@@ -1,7 +1,12 @@
 //! Builds and creates PlanApprovals.
 
+use std::collections::BTreeMap;
+
 use anyhow::Context;
-use ashlar_api::{ApprovalDecision, Basis, PlanApproval, PlanApprovalSpec, PullRequest, Workspace};
+use ashlar_api::{
+    ApprovalDecision, Basis, PlanApproval, PlanApprovalSpec, PullRequest, REJECTED_CHANGES, REJECTED_STATE,
+    Workspace,
+};
 use k8s_openapi::api::authentication::v1::UserInfo;
 use kube::{
     Api, Client, Resource, ResourceExt,
@@ -26,8 +31,10 @@ pub fn new(
         Some(pull_request) => pull_request.owner_ref(&()),
         None => workspace.owner_ref(&()),
     };
+    let rejected = pull_request.filter(|_| decision == ApprovalDecision::Reject);
     PlanApproval {
         metadata: ObjectMeta {
+            annotations: rejected.map(|pull_request| describe_rejection(workspace, pull_request, digest)),
             // Only approvals get an owner. Otherwise an author could remove a rejection by deleting its owner with
             // foreground propagation.
             owner_references: owner
@@ -47,6 +54,23 @@ pub fn new(
         },
         status: None,
     }
+}
+
+/// The annotations with which a rejection outlasts its preview and the Workspace's name.
+fn describe_rejection(
+    workspace: &Workspace,
+    pull_request: &PullRequest,
+    digest: &str,
+) -> BTreeMap<String, String> {
+    let entries = pull_request.status.iter().flat_map(|status| &status.workspaces);
+    let mut plans = entries.flat_map(|entry| entry.plans());
+    let changes = plans
+        .find(|plan| plan.digest == digest)
+        .map(|plan| serde_json::json!(plan.changes));
+    let state = workspace.status.as_ref().and_then(|status| status.state.as_ref());
+    let changes = changes.map(|changes| (REJECTED_CHANGES.to_owned(), changes.to_string()));
+    let state = state.map(|state| (REJECTED_STATE.to_owned(), state.secret.clone()));
+    changes.into_iter().chain(state).collect()
 }
 
 /// Creates the object, or with `dry_run` checks that the user may.

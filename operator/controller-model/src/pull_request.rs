@@ -1,7 +1,7 @@
 //! Authenticates the status of a PullRequest, names its commit statuses, and compares a preview with the plan after the merge.
 
 use ashlar_api::{
-    PlanStatus, PreviewPlan, PullRequest, PullRequestStatus, RepositorySpec, WorkspacePreview,
+    PlanStatus, PreviewPlan, PullRequest, PullRequestStatus, RepositorySpec, Workspace, WorkspacePreview,
     WorkspaceStatus,
 };
 use ashlar_store::kube::WorkspaceKeys;
@@ -52,6 +52,19 @@ pub fn target_context(context: &str, branch: &str) -> String {
     }
     let start = String::from_iter(branch.chars().filter(char::is_ascii).take(MAX_BRANCH_BYTES - 13));
     format!("{context}/{start}-{}", hex::encode(&Sha256::digest(branch)[..6]))
+}
+
+/// Flux prefixes a commit with the branch and the hash algorithm.
+pub fn commit_of(revision: &str) -> &str {
+    revision.rsplit([':', '/']).next().unwrap_or(revision)
+}
+
+/// The branch in the spec, or in a Flux revision such as `main@sha1:…`.
+pub fn named_branch<'a>(workspace: &'a Workspace, revision: &'a str) -> Option<&'a str> {
+    match &workspace.spec.source.git {
+        Some(git) => git.reference.as_ref()?.branch.as_deref(),
+        None => Some(revision.rsplit_once('@')?.0.trim_start_matches("refs/heads/")),
+    }
 }
 
 pub fn entry<'a>(status: &'a PullRequestStatus, workspace: &str) -> Option<&'a WorkspacePreview> {

@@ -1,6 +1,7 @@
 //! Pull requests on a real Gitea. Each test covers several behaviors, because Gitea starts slowly.
 
 mod coverage;
+mod decisions;
 mod targets;
 
 use std::collections::{BTreeMap, BTreeSet};

@@ -57,6 +57,11 @@ pub(super) enum Command {
     Approve(decide::Args),
     /// Reject the pending plan of a Workspace. The plan is not applied unless you approve it later.
     Reject(decide::Args),
+    /// End the holds that rejected previews of pull requests have left in a Workspace.
+    ///
+    /// The command shows the held changes and asks. The user who rejected them can dismiss them alone. Other approvers must
+    /// meet the Workspace's spec.approval.require.
+    Dismiss(super::dismiss::Args),
     /// Group the drift of Workspaces by resource type and attribute.
     Drift(drift::Args),
     /// Show the dependencies between Workspaces, with each one below those that it depends on.

@@ -22,7 +22,7 @@ use super::{
 use crate::ui::Printer;
 
 pub(super) const QUESTION: &str = "Do you approve this plan?";
-const MAX_POLLS: usize = 40;
+pub(super) const MAX_POLLS: usize = 40;
 const REPLACED: &str =
     "That plan is out of date. A newer plan needs approval if it has any of the rejected changes.";
 

@@ -11,6 +11,7 @@ mod connection;
 mod create;
 mod decide;
 mod differences;
+mod dismiss;
 mod drift;
 mod edit;
 mod explain;
@@ -115,6 +116,7 @@ async fn run(Cli { connection, command }: Cli, printer: &Printer) -> anyhow::Res
         },
         Command::Approve(args) => decide(client.await?, ApprovalDecision::Approve, &args, printer).await?,
         Command::Reject(args) => decide(client.await?, ApprovalDecision::Reject, &args, printer).await?,
+        Command::Dismiss(args) => dismiss::run(client.await?, &args, printer).await?,
         Command::Operation(command) => operation::run(client.await?, command, printer).await?,
         Command::Ui(args) => ui::run(client.await?, &args, printer).await?,
         Command::Drift(args) => drift::run(client.await?, &args, printer).await?,

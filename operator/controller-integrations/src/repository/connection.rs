@@ -2,20 +2,12 @@
 
 use std::{collections::BTreeMap, time::Duration};
 
-use ashlar_api::{HostReview, InputKind, PullRequest, Reason, Repository, RepositorySpec};
-use ashlar_controller_model::{
-    inputs::ObjectData, message::api_error, pull_request::owner_uid, time::spec_duration,
-};
-use ashlar_controller_reconciler::{
-    cluster::{custom, objects},
-    policy::Problem,
-    workspace::context::ReviewReader,
-};
+use ashlar_api::{Reason, Repository, RepositorySpec};
+use ashlar_controller_model::{inputs::ObjectData, time::spec_duration};
+use ashlar_controller_reconciler::policy::Problem;
 use ashlar_githost::{Host, HostError, HostErrorKind};
 use ashlar_sources::ApiClient;
-use async_trait::async_trait;
 use jiff::Timestamp;
-use kube::{Client, ResourceExt};
 use tokio::time::Instant;
 
 use crate::task::Task;
@@ -58,7 +50,11 @@ pub(super) fn host_problem(error: &HostError) -> Problem {
     Problem::new(reason, &error.message)
 }
 
-fn connect(http: &ApiClient, spec: &RepositorySpec, secret: &ObjectData) -> Result<Host, HostError> {
+pub(super) fn connect(
+    http: &ApiClient,
+    spec: &RepositorySpec,
+    secret: &ObjectData,
+) -> Result<Host, HostError> {
     let api_url = spec.api_url.as_deref();
     Host::new(http.clone(), spec.provider, &spec.url, api_url, secret)
 }
@@ -162,32 +158,5 @@ impl Connection {
         if self.problem.replace(host_problem(error)).is_none() {
             tracing::warn!(%error, "a request to the Git host failed");
         }
-    }
-}
-
-/// Reads reviews for the confirmation of an apply, which can happen on any replica.
-pub struct HostReviews {
-    pub client: Client,
-    pub http: ApiClient,
-}
-
-#[async_trait]
-impl ReviewReader for HostReviews {
-    async fn read(&self, request: &PullRequest) -> Result<Vec<HostReview>, String> {
-        let (client, namespace) = (&self.client, request.namespace().unwrap_or_default());
-        let repository = custom::get::<Repository>(client, &namespace, &request.spec.repository).await;
-        let repository = repository.map_err(|error| api_error(&error))?;
-        let spec = repository
-            .filter(|found| found.metadata.uid.as_deref() == owner_uid(request) && !found.spec.suspend)
-            .ok_or("The Repository is deleted or suspended.")?
-            .spec;
-        let reference = spec.secret_ref.as_ref().ok_or("The Repository has no Secret.")?;
-        let secret = objects::read(client, InputKind::Secret, &namespace, &reference.name).await;
-        let secret =
-            (secret.map_err(|error| api_error(&error))?).ok_or("The Repository's Secret does not exist.")?;
-        let host = connect(&self.http, &spec, &secret).map_err(|error| error.message)?;
-        host.reviews(request.spec.number)
-            .await
-            .map_err(|error| error.message)
     }
 }

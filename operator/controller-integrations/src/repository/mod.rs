@@ -18,6 +18,7 @@ mod entry;
 mod evaluate;
 mod failure;
 mod forecasts;
+mod gate;
 mod omissions;
 mod origin;
 mod outcome;
@@ -49,7 +50,7 @@ use futures::{FutureExt, future::BoxFuture};
 use kube::ResourceExt;
 use tokio::time::{Instant, sleep_until};
 
-pub use self::connection::HostReviews;
+pub use self::gate::GateReader;
 use self::{
     connection::Connection, forecasts::Forecasts, previews::Previews, publish::Publisher, status::Health,
     store::Store, target::Targets,

@@ -6,7 +6,10 @@ use ashlar_api::{
     MergeOutcome, MergePhase, PlanKind, PlanStatus, PullRequestState, Reason, Run, RunType, Standing,
     WORKSPACE_LABEL, Workspace, WorkspacePreview, approval_progress, escape_line,
 };
-use ashlar_controller_model::{message::api_error, pull_request::difference};
+use ashlar_controller_model::{
+    message::api_error,
+    pull_request::{commit_of, difference},
+};
 use ashlar_controller_reconciler::cluster::custom;
 use ashlar_githost::{Host, HostError};
 use kube::ResourceExt;
@@ -17,7 +20,7 @@ use super::{
     failure::HostFailure,
     origin::Branch,
     store::{Store, Tracked},
-    target::{Targets, commit_of, is_input_problem},
+    target::{Targets, is_input_problem},
 };
 use crate::task::Task;
 

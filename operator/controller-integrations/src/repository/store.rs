@@ -275,9 +275,8 @@ impl Store {
 
     pub(super) async fn remove(&mut self, task: &Task, number: i64) -> kube::Result<()> {
         if let Some(tracked) = self.requests.get(&number) {
-            for decision in tracked.approvals(task).await? {
-                delete(&task.api::<StoredApproval>(), &decision.name_any()).await?;
-            }
+            // A rejection is deleted when its hold ends.
+            tracked.withdraw_approvals(task, Timestamp::MAX).await?;
             tracked.prune_records(task, &PullRequestStatus::default()).await?;
             delete(&task.api::<Identity<PullRequest>>(), &tracked.object.name_any()).await?;
         }

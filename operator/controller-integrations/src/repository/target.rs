@@ -6,6 +6,7 @@ use std::{
 };
 
 use ashlar_api::{Reason, Repository, Source, Workspace, WorkspaceKey};
+use ashlar_controller_model::pull_request::commit_of;
 use ashlar_controller_reconciler::cluster::index::ObjectKey;
 use ashlar_githost::same_repository;
 use kube::ResourceExt;
@@ -81,11 +82,6 @@ impl Target {
         let source = self.workspace.status.as_ref()?.source.as_ref()?;
         source.revision.as_deref().map(commit_of)
     }
-}
-
-/// Flux prefixes a commit with the branch and the hash algorithm.
-pub(super) fn commit_of(revision: &str) -> &str {
-    revision.rsplit([':', '/']).next().unwrap_or(revision)
 }
 
 /// The dependencies in the spec, and those that the resources still use.

@@ -1,6 +1,11 @@
 //! Reads, annotates and prunes the PlanApprovals of a Workspace.
 
-use ashlar_api::{PlanApproval, PlanApprovalSpec, WORKSPACE_LABEL};
+use std::collections::BTreeMap;
+
+use ashlar_api::{
+    ApprovalDecision, ChangeSet, PlanApproval, PlanApprovalSpec, REJECTED_CHANGES, REJECTED_STATE,
+    WORKSPACE_LABEL,
+};
 use ashlar_controller_model::{field_manager::patch_params, message::api_error, workspace_ref::WorkspaceRef};
 use ashlar_policy::Review;
 use jiff::Timestamp;
@@ -35,6 +40,13 @@ pub struct StoredApproval {
 impl StoredApproval {
     pub fn lacks_original_uid(&self) -> bool {
         !self.annotations().contains_key(ORIGINAL_UID)
+    }
+
+    /// Whether it rejects a preview for the state in this Secret.
+    fn rejects_preview_of(&self, secret: Option<&String>) -> bool {
+        self.spec.decision == ApprovalDecision::Reject
+            && self.spec.pull_request.is_some()
+            && secret.is_some_and(|secret| self.annotations().get(REJECTED_STATE) == Some(secret))
     }
 
     /// Whether this is a restored copy. The admission policy uses the same test, and does not verify copies.
@@ -98,6 +110,24 @@ impl Approvals {
         Ok(stored.into_iter().map(review).collect())
     }
 
+    /// The changes that rejections of previews list themselves, by the name of the PlanApproval.
+    pub(crate) async fn rejected_changes(
+        &self,
+        client: &Client,
+        workspace: &WorkspaceRef,
+    ) -> Result<BTreeMap<String, ChangeSet>, String> {
+        let listed = |approval: StoredApproval| {
+            let changes = serde_json::from_str(approval.annotations().get(REJECTED_CHANGES)?).ok()?;
+            Some((approval.name_any(), changes))
+        };
+        Ok(self
+            .list(client, workspace)
+            .await?
+            .into_iter()
+            .filter_map(listed)
+            .collect())
+    }
+
     pub async fn exist(&self, client: &Client, workspace: &WorkspaceRef) -> bool {
         self.list(client, workspace)
             .await
@@ -105,7 +135,7 @@ impl Approvals {
     }
 
     /// Deletes the PlanApprovals with the Workspace's label, except for these digests. Others may belong to a tool.
-    /// Those of a pull request are deleted with its PullRequest.
+    /// The approvals of a pull request are deleted with its PullRequest, and its rejections when their holds end.
     pub async fn prune(
         &self,
         client: &Client,
@@ -116,11 +146,8 @@ impl Approvals {
             let is_owned = approval.labels().get(WORKSPACE_LABEL) == Some(&workspace.uid);
             if is_owned && approval.spec.pull_request.is_none() && !retained.contains(&&*approval.spec.digest)
             {
-                let deleted = api(client, workspace)
-                    .delete(&approval.name_any(), &DeleteParams::default())
-                    .await;
-                // The garbage collector may already have deleted the object.
-                ignore_not_found(deleted).map_err(|error| api_error(&error))?;
+                let deleted = delete(client, workspace, &approval.name_any()).await;
+                deleted.map_err(|error| api_error(&error))?;
             }
         }
         Ok(())
@@ -128,9 +155,21 @@ impl Approvals {
 
     async fn list(&self, client: &Client, workspace: &WorkspaceRef) -> Result<Vec<StoredApproval>, String> {
         let mut stored = self.kind.list(&api(client, workspace)).await?;
-        stored.retain(|approval| approval.spec.workspace == workspace.name);
+        let secret = workspace.slot().ok().map(|slot| slot.secret());
+        stored.retain(|approval| {
+            approval.spec.workspace == workspace.name || approval.rejects_preview_of(secret.as_ref())
+        });
         Ok(stored)
     }
+}
+
+/// Deletes a PlanApproval, unless it is already gone.
+pub(crate) async fn delete(client: &Client, workspace: &WorkspaceRef, name: &str) -> kube::Result<()> {
+    ignore_not_found(
+        api(client, workspace)
+            .delete(name, &DeleteParams::default())
+            .await,
+    )
 }
 
 /// Annotates the PlanApprovals of a Workspace with their UIDs, so that a restored copy can be recognized.

@@ -1,10 +1,7 @@
 //! Reads the PullRequests of a Workspace. The gate learns about pull requests only from these objects.
 
-use ashlar_api::{PullRequest, PullRequestState};
-use ashlar_controller_model::{
-    pull_request::{entry, verified},
-    workspace_ref::WorkspaceRef,
-};
+use ashlar_api::{PullRequest, PullRequestStatus};
+use ashlar_controller_model::pull_request::verified;
 use ashlar_store::kube::WorkspaceKeys;
 use kube::{Client, Resource, ResourceExt, api::ObjectMeta};
 use serde::Deserialize;
@@ -33,25 +30,23 @@ impl WatchedPullRequest {
     }
 }
 
-/// The authentic PullRequests that have previewed the Workspace, and are merged or have one of the `names`.
+/// The authentic PullRequests of a namespace that are relevant, judging by their name and status.
 pub(crate) async fn read(
     client: &Client,
-    workspace: &WorkspaceRef,
-    names: &[&String],
+    namespace: &str,
     keys: &WorkspaceKeys,
+    is_relevant: impl Fn(&str, &PullRequestStatus) -> bool,
 ) -> Result<Vec<PullRequest>, String> {
-    let mut all = match custom::list::<PullRequest>(client, Some(&workspace.namespace)).await {
+    let mut all = match custom::list::<PullRequest>(client, Some(namespace)).await {
         Ok(all) => all,
         // An older installation lacks the CRD or the permission.
         Err(kube::Error::Api(status)) if matches!(status.code, 403 | 404) => Vec::new(),
         Err(error) => return Err(failed_to("list PullRequests")(error)),
     };
     all.retain(|object| {
-        let is_relevant = object.status.as_ref().is_some_and(|status| {
-            (status.state == PullRequestState::Merged || names.contains(&&object.name_any()))
-                && entry(status, &workspace.name).is_some()
-        });
-        is_relevant && verified(object, keys).is_some()
+        let status = object.status.as_ref();
+        status.is_some_and(|status| is_relevant(&object.name_any(), status))
+            && verified(object, keys).is_some()
     });
     Ok(all)
 }

@@ -4,6 +4,7 @@
 
 pub(crate) mod authorship;
 pub(crate) mod pull_requests;
+pub(crate) mod rejected_previews;
 
 use ashlar_api::{
     ApplyWindow, Approval, ApprovalDecision, ApprovalRequirement, PlanKind, PlanPolicySpec, PlanStatus,
@@ -14,9 +15,10 @@ use ashlar_policy::{Authors, Closure, Review, Rules, closure, covers};
 use ashlar_store::kube::WorkspaceKeys;
 use jiff::{SignedDuration, Timestamp};
 
-use self::pull_requests::{HostApproval, MergedRequests};
+use self::pull_requests::{ForeignMerge, HostApproval, MergedRequests};
 
 const READ_RETRY: SignedDuration = SignedDuration::from_secs(10);
+const HOST_RETRY: SignedDuration = SignedDuration::from_secs(30);
 
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(crate) struct Findings {
@@ -34,6 +36,8 @@ pub(crate) struct Findings {
     /// Whether the Workspace records its authors.
     pub(crate) has_authorship: bool,
     pub(crate) host: HostApproval,
+    /// Why the Git host did not rule out that the plan's deletions were merged with the status of another target branch.
+    pub(crate) unconfirmed_merge: Option<String>,
     /// When the findings for the pending plan can change with time alone.
     pub(crate) recheck_at: Option<Timestamp>,
 }
@@ -116,6 +120,11 @@ pub(crate) fn find(
             findings.problems.insert(0, problem);
         }
     }
+    if let ForeignMerge::Unknown(error) = &subject.merged.foreign_merge {
+        findings.unconfirmed_merge = Some(error.clone());
+    }
+    let retry_at = subject.now.checked_add(HOST_RETRY).ok();
+    recheck_at.extend(retry_at.filter(|_| subject.merged.needs_retry()));
     findings.recheck_at = recheck_at
         .into_iter()
         .chain(subject.merged.unconfirmed_until)

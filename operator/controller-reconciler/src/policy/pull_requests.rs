@@ -2,19 +2,22 @@
 //!
 //! They count only for a plan with the digest of the preview. No weaker comparison is used.
 
+use std::collections::BTreeMap;
+
 use ashlar_api::{
     ApprovalDecision, ChangeSet, HostReview, MergePhase, PlanKind, PreviewPlan, PullRequest,
-    PullRequestStatus, ReviewRequirement, RunReviews, UnappliedPlan, WorkspacePreview, WorkspaceStatus,
-    escape_line,
+    PullRequestStatus, ReviewRequirement, RunReviews, WorkspacePreview, WorkspaceStatus, escape_line,
 };
 use ashlar_controller_model::{
-    change_set,
+    change_set::{self, DELETE},
     pull_request::{difference, entry},
 };
 use ashlar_githost::{is_same_site, same_repository};
 use ashlar_policy::Review;
 use jiff::Timestamp;
 use kube::ResourceExt;
+
+use super::rejected_previews::PreviewDecisions;
 
 /// How many reviews that do not count are explained.
 const MAX_EXPLAINED: usize = 3;
@@ -25,10 +28,27 @@ pub(crate) struct MergedRequests {
     pub(crate) workspace: String,
     /// Their statuses are authentic.
     pub(crate) objects: Vec<PullRequest>,
-    /// The previews that a user has rejected, on merged and other pull requests.
-    pub(crate) rejected: Vec<UnappliedPlan>,
+    /// The decisions on the previews of merged and other pull requests.
+    pub(crate) decisions: PreviewDecisions,
+    /// Why the commits after a merge keep its approvals and reviews from counting, by the name of the PullRequest.
+    pub(crate) lapsed: BTreeMap<String, String>,
+    /// Whether the host did not answer a question about those commits.
+    pub(crate) awaits_host: bool,
+    pub(crate) foreign_merge: ForeignMerge,
     /// Set for a while after the host has not confirmed the reviews of an apply.
     pub(crate) unconfirmed_until: Option<Timestamp>,
+}
+
+/// Whether the pending plan follows the merge of a commit that has a successful status for another target branch.
+#[derive(Clone, Debug, Default)]
+pub(crate) enum ForeignMerge {
+    /// The plan has no deletion that a preview did not show, or the safeguard does not apply to it.
+    #[default]
+    Irrelevant,
+    Absent,
+    Found,
+    /// Why the host did not answer.
+    Unknown(String),
 }
 
 /// The effect of reviews on the Git host.
@@ -37,39 +57,6 @@ pub(crate) struct HostApproval {
     pub(crate) reviews: Option<RunReviews>,
     /// Sentences about the reviews that are missing or do not count.
     pub(crate) explanation: Vec<String>,
-}
-
-/// The changes that each rejection holds: those of all retained previews of its pull request, because a later push or
-/// another target branch gives the same changes a new digest. A rejection is settled once the Workspace has applied the merge.
-pub(crate) fn rejected_previews(
-    objects: &[PullRequest],
-    workspace: &str,
-    reviews: &[Review],
-) -> Vec<UnappliedPlan> {
-    let mut rejected = Vec::new();
-    for object in objects {
-        let Some(entry) = object.status.as_ref().and_then(|status| entry(status, workspace)) else {
-            continue;
-        };
-        let outcome = entry.outcome.as_ref().map(|outcome| outcome.phase);
-        if matches!(outcome, Some(MergePhase::Applied | MergePhase::UpToDate)) {
-            continue;
-        }
-        let mut changes = ChangeSet::new();
-        for plan in entry.plans() {
-            change_set::extend(&mut changes, &change_set::essential(&plan.changes));
-        }
-        let rejections = reviews.iter().filter(|review| {
-            review.spec.decision == ApprovalDecision::Reject
-                && (review.spec.pull_request == object.metadata.name
-                    || entry.plans().any(|plan| plan.digest == review.spec.digest))
-        });
-        rejected.extend(rejections.map(|review| UnappliedPlan {
-            digest: review.spec.digest.clone(),
-            changes: changes.clone(),
-        }));
-    }
-    rejected
 }
 
 /// Whether the Workspace has fetched the merge, and has not finished acting on it.
@@ -88,19 +75,61 @@ impl MergedRequests {
         Some((object.spec.number, object.status.as_ref()?)).filter(|_| is_later)
     }
 
-    /// Disqualifies the approvals of pull requests that are not merged. A rejection always counts.
+    /// Why the approvals and reviews of a merged pull request no longer count.
+    fn lapse(&self, name: &str, request: &PullRequestStatus) -> Option<&str> {
+        let outcome = entry(request, &self.workspace).and_then(|entry| entry.outcome.as_ref());
+        match outcome.map(|outcome| outcome.phase) {
+            Some(MergePhase::Applied | MergePhase::UpToDate) => {
+                Some("the Workspace has finished acting on its merge")
+            }
+            _ => self.lapsed.get(name).map(String::as_str),
+        }
+    }
+
+    /// Disqualifies the approvals of pull requests that are not merged, or were reverted. A rejection always counts.
     pub(crate) fn require_merge(&self, reviews: &mut [Review]) {
         for review in reviews {
-            if let Some(name) = &review.spec.pull_request
-                && review.spec.decision == ApprovalDecision::Approve
-                && self.of(review).is_none()
-            {
-                let problem = format!(
-                    "it was given for PullRequest {name:.100}, whose merge the operator has not seen"
-                );
-                review.unverified.get_or_insert(escape_line(&problem));
-            }
+            let name = review.spec.pull_request.as_ref();
+            let Some(name) = name.filter(|_| review.spec.decision == ApprovalDecision::Approve) else {
+                continue;
+            };
+            let problem = match self.of(review).map(|(_, request)| self.lapse(name, request)) {
+                None => "whose merge the operator has not seen".to_owned(),
+                Some(Some(cause)) => format!("and {cause}"),
+                Some(None) => continue,
+            };
+            let problem = format!("it was given for PullRequest {name:.100}, {problem}");
+            review.unverified.get_or_insert(escape_line(&problem));
         }
+    }
+
+    /// The deletions among the `changes` of the plan with this digest that no preview of a merged commit showed.
+    pub(crate) fn unpreviewed_deletions(&self, digest: &str, changes: &ChangeSet) -> ChangeSet {
+        let requests = self.objects.iter().flat_map(|object| &object.status);
+        let previews = Vec::from_iter(requests.filter_map(|request| {
+            let entry = entry(request, &self.workspace)?;
+            let is_unfinished = entry
+                .outcome
+                .as_ref()
+                .is_none_or(|outcome| !outcome.phase.is_final());
+            entry
+                .plan
+                .as_ref()
+                .filter(|plan| is_unfinished && plan.head_commit == request.head_commit)
+        }));
+        // A pattern also stands for deletions that its preview does not have.
+        let shows = |preview: &&PreviewPlan, address: &str| {
+            let mut deleted = preview.changes.get(DELETE).into_iter().flatten();
+            preview.digest == digest || (!address.ends_with('*') && deleted.any(|own| own == address))
+        };
+        change_set::filter(changes, |action, address| {
+            action == DELETE && !previews.iter().any(|preview| shows(preview, address))
+        })
+    }
+
+    /// Whether the host is to be asked again.
+    pub(super) fn needs_retry(&self) -> bool {
+        self.awaits_host || matches!(self.foreign_merge, ForeignMerge::Unknown(_))
     }
 
     /// Why an approval with another digest does not count, if the pending plan is the one that follows its merge.
@@ -141,7 +170,10 @@ impl MergedRequests {
             let previews = Vec::from_iter(entry.plans().filter(is_of_head));
             let same = previews.iter().find(|preview| digests.contains(&&preview.digest));
             let counted = match (same, previews.first(), &status.plan) {
-                (Some(preview), ..) => self.count(requirement, request, preview),
+                (Some(preview), ..) => match self.lapse(&object.name_any(), request) {
+                    Some(cause) => Err(cause.to_owned()),
+                    None => self.count(requirement, request, preview),
+                },
                 (None, Some(latest), Some(plan)) if is_in_progress(entry) => {
                     let cause = difference(latest, &request.head_commit, status, plan);
                     Err(format!("the plan differs from the preview: {cause}"))
@@ -324,34 +356,32 @@ mod tests {
     }
 
     #[test]
-    fn a_rejection_holds_later_previews_until_the_merge_is_applied() {
-        let mut objects = merged(json!([]), None).objects;
-        let entry = &mut objects[0].status.as_mut().unwrap().workspaces[0];
-        let changes = &mut entry.plan.as_mut().unwrap().changes;
-        change_set::insert(changes, change_set::DELETE, "a.b");
-        let expected = changes.clone();
-        change_set::insert(changes, change_set::OUTPUT, "shared");
-        let rejection = |name: &str| {
-            [Review {
-                name: "rejection".to_owned(),
-                created: time(9),
-                spec: PlanApprovalSpec {
-                    digest: "replaced".to_owned(),
-                    pull_request: Some(name.to_owned()),
-                    decision: ApprovalDecision::Reject,
-                    ..PlanApprovalSpec::default()
-                },
-                unverified: None,
-            }]
-        };
-        let held = rejected_previews(&objects, "app", &rejection("infra-7"));
-        assert_eq!((&*held[0].digest, &held[0].changes), ("replaced", &expected));
-        assert_eq!(rejected_previews(&objects, "app", &rejection("infra-8")), []);
-        objects[0].status.as_mut().unwrap().workspaces[0].outcome = Some(ashlar_api::MergeOutcome {
-            phase: MergePhase::Applied,
+    fn a_review_ends_with_a_revert() {
+        let requests = || merged(json!([review(2, true, Some("head"), 11)]), None);
+        let mut seen = requests();
+        seen.objects[0].status.as_mut().unwrap().workspaces[0].outcome = Some(ashlar_api::MergeOutcome {
+            phase: MergePhase::UpToDate,
             message: String::new(),
         });
-        assert_eq!(rejected_previews(&objects, "app", &rejection("infra-7")), []);
+        assert!(verdict(&seen, "d").unwrap_err().contains("has finished"));
+        let mut unseen = requests();
+        unseen
+            .lapsed
+            .insert("infra-7".to_owned(), "it was reverted".to_owned());
+        assert!(verdict(&unseen, "d").unwrap_err().contains("it was reverted"));
+    }
+
+    #[test]
+    fn only_an_exact_address_or_the_same_digest_shows_a_deletion() {
+        let mut requests = merged(json!([]), None);
+        let entry = &mut requests.objects[0].status.as_mut().unwrap().workspaces[0];
+        entry.plan.as_mut().unwrap().changes = change_set::parse("delete a.b, delete a.c[*");
+        let planned = change_set::parse("delete a.b, delete a.c[0], delete a.c[*, create a.d");
+        assert_eq!(
+            requests.unpreviewed_deletions("other", &planned),
+            change_set::parse("delete a.c[0], delete a.c[*")
+        );
+        assert_eq!(requests.unpreviewed_deletions("d", &planned), ChangeSet::new());
     }
 
     #[test]

@@ -5,10 +5,13 @@ use std::{
     sync::{Arc, atomic::AtomicBool},
 };
 
-use ashlar_api::{HostReview, PullRequest};
-use ashlar_controller_model::{kept_files, ownership::Ownership, policies::Policies, workspace_ref::WorkspaceRef};
+use ashlar_api::{HostReview, PullRequest, Workspace};
+use ashlar_controller_model::{
+    kept_files, ownership::Ownership, policies::Policies, workspace_ref::WorkspaceRef,
+};
 use ashlar_controller_runs::executor::Executor;
 use ashlar_controller_telemetry::metrics::Metrics;
+use ashlar_githost::Restoration;
 use ashlar_store::kube::{OperatorKey, PlanStore, WorkspaceKeys};
 use async_trait::async_trait;
 use kube::Client;
@@ -27,10 +30,22 @@ use crate::{
 /// Bounds memory use, because a state can decompress to many times its stored size.
 const MAX_CONCURRENT_STATE_READS: usize = 8;
 
-/// Reads the current reviews of a pull request from its Git host.
+/// What the gate asks a Git host. Each call ends within seconds.
 #[async_trait]
-pub trait ReviewReader: Send + Sync {
-    async fn read(&self, request: &PullRequest) -> Result<Vec<HostReview>, String>;
+pub trait HostReader: Send + Sync {
+    async fn reviews(&self, request: &PullRequest) -> Result<Vec<HostReview>, String>;
+
+    /// Whether the commits after `merge`, up to `commit`, reverted the pull request and then repeated its change.
+    async fn restoration(
+        &self,
+        request: &PullRequest,
+        merge: &str,
+        commit: &str,
+    ) -> Result<Restoration, String>;
+
+    /// Whether a pull request was merged since the Workspace was up to date, whose head has a successful status for another
+    /// target branch.
+    async fn foreign_merge(&self, workspace: &Workspace, revision: &str) -> Result<bool, String>;
 }
 
 #[derive(Default)]
@@ -49,7 +64,7 @@ pub struct Options {
     pub admission: crate::policy::Admission,
     /// Whether plans are held if the operator may not list PlanPolicies or PlanApprovals.
     pub require_policy_access: bool,
-    pub review_reader: Option<Arc<dyn ReviewReader>>,
+    pub host_reader: Option<Arc<dyn HostReader>>,
     pub metrics: Arc<Metrics>,
     /// Receives events in the format of Flux's notification-controller.
     pub notifications: Option<tokio::sync::mpsc::Sender<serde_json::Value>>,

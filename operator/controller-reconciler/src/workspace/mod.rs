@@ -66,6 +66,7 @@ use self::{
     },
     schedule::{Schedule, requeue_after},
 };
+use crate::cluster::approvals;
 
 /// How often the Pod of a Job is checked. A Job's own reports trigger a reconcile immediately.
 const JOB_POLL: Duration = Duration::from_secs(5);
@@ -178,6 +179,10 @@ async fn reconcile_decoded(context: &Context, mut workspace: Workspace) -> Resul
         context.memos.set_recheck(&uid, recheck);
     }
 
+    for name in &observed.ended_rejections {
+        let deleted = approvals::delete(&context.cached_client, &observed.reference, name).await;
+        deleted.map_err(ReconcileError::api("delete a rejection whose hold has ended"))?;
+    }
     retained::update(context, &observed).await;
     key_copy::update(context, &observed).await;
     operations::report(context, &observed, &decision).await?;

@@ -21,7 +21,7 @@ use std::{collections::BTreeMap, sync::Arc};
 use anyhow::Context as _;
 use ashlar_addr::Provider;
 use ashlar_controller_integrations::{
-    repository::{HostReviews, webhook},
+    repository::{GateReader, webhook},
     task::Services,
 };
 use ashlar_controller_model::kubeconfig::cluster_entry;
@@ -238,10 +238,7 @@ async fn options(
             automation_users: args.approvals.automation_users.clone(),
         },
         require_policy_access: args.approvals.require_policy_access,
-        review_reader: Some(Arc::new(HostReviews {
-            client: client.clone(),
-            http: http.clone(),
-        })),
+        host_reader: Some(Arc::new(GateReader::new(client.clone(), http.clone()))),
         metrics,
         notifications: None,
     })

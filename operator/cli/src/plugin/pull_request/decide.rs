@@ -35,9 +35,11 @@ pub(in crate::plugin) async fn run(
     if decision == ApprovalDecision::Approve {
         notes.extend(previews.retain_counting(&mut candidates, &user, args.yes)?);
     }
+    let mut pull_request = previews.object.clone();
+    pull_request.status = Some(previews.status.clone());
     let mut objects = Vec::new();
     for Candidate { workspace, plan, .. } in &candidates {
-        let (pull_request, basis) = (Some(&previews.object), Some(&plan.basis));
+        let (pull_request, basis) = (Some(&pull_request), Some(&plan.basis));
         let mut object = approval::new(workspace, pull_request, &user, decision, &plan.digest, basis);
         object.spec.comment.clone_from(&args.comment);
         // A missing permission is reported before the review, and before any decision is recorded.
@@ -55,9 +57,10 @@ pub(in crate::plugin) async fn run(
     }
     if decision == ApprovalDecision::Reject {
         printer.note(
-            "A rejection does not prevent the merge. After the merge, these changes need a new approval.",
+            "A rejection does not prevent the merge. These changes now need approval in every plan, even if the pull request \
+             is closed. To end that, run `kubectl ashlar dismiss`.",
         );
-        return Ok(());
+        return previews.check_rejected(&workspaces, &candidates);
     }
     // The approvals exist, so a failure to read the pull request again is not an error.
     if let Ok(Some(latest)) = lookup::read(&client, Some(&previews.object.spec.repository), number).await {

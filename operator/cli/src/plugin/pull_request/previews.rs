@@ -166,6 +166,16 @@ impl Previews {
         let (mut candidates, mut omissions) = (Vec::new(), Vec::new());
         for workspace in workspaces {
             let entry = self.entry(&workspace.name_any())?;
+            let may_change = !matches!(entry.phase, PreviewPhase::Unaffected | PreviewPhase::NoChanges);
+            // While a preview is repeated, the user has read the one before it.
+            if let Some(plan) = entry.plans().next().filter(|_| is_rejection && may_change) {
+                candidates.push(Candidate {
+                    workspace,
+                    entry,
+                    plan,
+                });
+                continue;
+            }
             let (obstacle, is_harmless) = match (entry.phase, &entry.plan) {
                 _ if workspace.spec.mode == Mode::PlanOnly => (
                     format!(
@@ -174,8 +184,7 @@ impl Previews {
                     ),
                     true,
                 ),
-                (PreviewPhase::Denied, _) if !is_rejection => (self.describe(entry), false),
-                (PreviewPhase::Planned | PreviewPhase::Denied, Some(plan)) => {
+                (PreviewPhase::Planned, Some(plan)) => {
                     candidates.push(Candidate {
                         workspace,
                         entry,
@@ -202,6 +211,29 @@ impl Previews {
             String::from_iter(omissions.iter().flat_map(|omission| ["\n", omission.as_str()]))
         );
         Ok((candidates, omissions))
+    }
+
+    /// Fails if a Workspace that the pull request may change has no plan that could be rejected.
+    pub(super) fn check_rejected(
+        &self,
+        workspaces: &[Workspace],
+        rejected: &[Candidate<'_>],
+    ) -> anyhow::Result<()> {
+        for workspace in workspaces {
+            let entry = self.entry(&workspace.name_any())?;
+            ensure!(
+                matches!(entry.phase, PreviewPhase::Unaffected | PreviewPhase::NoChanges)
+                    || rejected
+                        .iter()
+                        .any(|candidate| candidate.entry.name == entry.name),
+                "Nothing is rejected in Workspace {:?}. {}\nWhen it has a plan, run: kubectl ashlar reject {} {}",
+                entry.name,
+                self.describe(entry),
+                entry.name,
+                self.options()
+            );
+        }
+        Ok(())
     }
 
     /// Removes the candidates for which the user's approval would not count, and returns a note for each. Fails if none

@@ -66,7 +66,9 @@ pub(super) async fn act(
             if let Err(error) = approvals.prune(client, &observed.reference, &[]).await {
                 tracing::warn!(error, "failed to delete the PlanApprovals of a deleted Workspace");
             }
-            if let Some(notice) = retention_notice(&observed.observation).or_else(|| elsewhere::deletion_notice(observed)) {
+            if let Some(notice) =
+                retention_notice(&observed.observation).or_else(|| elsewhere::deletion_notice(observed))
+            {
                 context.events.publish(workspace, notice).await;
             }
             forget(context, &observed.reference).await

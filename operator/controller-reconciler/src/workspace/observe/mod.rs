@@ -65,6 +65,8 @@ pub(super) struct Observed {
     pub(super) outputs: Option<BTreeMap<Arc<str>, OutputState>>,
     /// The outputs that a ConfigMap must not contain, although they are not sensitive.
     pub(super) withheld_outputs: BTreeSet<String>,
+    /// The PlanApprovals to delete: rejections of previews whose holds have ended.
+    pub(super) ended_rejections: BTreeSet<String>,
     /// The annotations that a run would handle if it started now.
     pub(super) annotations: HandledAnnotations,
 }
@@ -99,6 +101,7 @@ pub(super) fn observe(snapshot: Snapshot<'_>) -> Observed {
         reference: subject.reference,
         run: subject.run,
         keys: subject.keys,
+        ended_rejections: resolved.ended_rejections,
         retainable: resolved.retainable,
         resolution: resolved.resolution,
         outputs: resolved.stored.outputs.filter(|_| publishes),

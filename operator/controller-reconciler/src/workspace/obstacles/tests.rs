@@ -141,6 +141,7 @@ const CASES: &[(&str, Reason, Effect, Edit, Edit)] = &[
     ("holds", Reason::ChangesHeld, Effect::NeedsApproval, hold, approve),
     ("holds", Reason::ChangesHeld, Effect::NeedsApproval, |o| { hold(o); o.plan.as_mut().unwrap().held[0].0.reason = "Cancelled".to_owned() }, |o| o.plan.as_mut().unwrap().held.clear()),
     ("unverified_source", Reason::SourceUnverified, Effect::NeedsApproval, |o| { delete(o); o.source = Some(ObservedSource { is_unverified: true, ..ObservedSource::default() }) }, approve),
+    ("unconfirmed_merge", Reason::DeletionNotPreviewed, Effect::NeedsApproval, |o| { delete(o); o.findings.unconfirmed_merge = Some("It failed.".to_owned()) }, approve),
     ("switch_to_flux", Reason::SourceChanged, Effect::NeedsApproval, |o| { delete(o); o.is_new_to_flux = true }, approve),
     ("state_in_use", Reason::StateInUse, Effect::NeedsApproval, |o| { destroy(o); o.state_sharers.push("new".to_owned()) }, |o| o.state_sharers.clear()),
     ("state_in_use", Reason::StateInUse, Effect::NeedsApproval, |o| { destroy(o); (o.deleting, o.mode) = (false, Mode::Destroy); o.state_sharers.push("new".to_owned()) }, approve),

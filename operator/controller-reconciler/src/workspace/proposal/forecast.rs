@@ -1,5 +1,7 @@
 //! Predicts what a merge would do, by applying a Workspace's rules to the plan of a preview. The gate never uses the result.
 
+use std::collections::BTreeMap;
+
 use ashlar_api::{
     ApprovalMethod, ChangeSet, DriftStatus, Obstacle, PlanKind, PlanStatus, PlanSummary, PreviewPlan,
     PullRequest, PullRequestSpec, PullRequestState, RuleResult, RunReviews, Standing, UnappliedPlan,
@@ -15,10 +17,7 @@ use jiff::Timestamp;
 
 use super::upstream::Upstream;
 use crate::{
-    policy::{
-        self,
-        pull_requests::{MergedRequests, rejected_previews},
-    },
+    policy::{self, pull_requests::MergedRequests, rejected_previews::PreviewDecisions},
     workspace::{
         context::{Context, Options},
         memo::Memos,
@@ -196,12 +195,13 @@ impl ForecastFacts<'_> {
                 let state = object.status.as_ref().map(|status| status.state);
                 object.spec == *request || state == Some(PullRequestState::Merged)
             };
+            merged.decisions = PreviewDecisions::new(&self.requests, workspace, reviews, &BTreeMap::new());
             let assumed = MergedRequests {
+                workspace: workspace.to_owned(),
                 objects: self.requests.iter().filter(is_merged).cloned().collect(),
                 ..MergedRequests::default()
             };
             assumed.require_merge(reviews);
-            merged.rejected = rejected_previews(&self.requests, workspace, reviews);
         }
         Decisions {
             policies: self.policies.clone(),

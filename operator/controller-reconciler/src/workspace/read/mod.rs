@@ -8,7 +8,7 @@ pub(super) mod undecodable;
 
 use std::{collections::BTreeSet, sync::atomic::Ordering};
 
-use ashlar_api::{FINALIZER, Mode, Operation, PlanKind, PlanStatus, Standing, Workspace};
+use ashlar_api::{FINALIZER, Hold, Mode, Operation, PlanKind, PlanStatus, Standing, Workspace};
 use ashlar_controller_model::{
     job,
     message::{api_error, format_errors},
@@ -226,16 +226,31 @@ async fn read_decisions(
     workspace: &Workspace,
     run: Option<&Run>,
 ) -> Result<(Vec<Review>, MergedRequests), String> {
-    let digests = reviewable_plans(workspace, run);
-    if digests.is_empty() {
+    if !has_decisions(workspace, run) {
         return Ok(Default::default());
     }
+    let dismissals = Vec::from_iter(preview_holds(workspace).map(Hold::digest));
+    let mut digests = reviewable_plans(workspace, run);
+    digests.extend(dismissals.iter().map(String::as_str));
     let mut reviews = context
         .approvals
         .read(client, &WorkspaceRef::of(workspace), &digests)
         .await?;
-    let merged = pull_requests::read(context, client, workspace, &mut reviews).await?;
+    let plan = pending_plan(workspace, run);
+    let merged = pull_requests::read(context, client, workspace, plan, &mut reviews).await?;
     Ok((reviews, merged))
+}
+
+/// Whether a PlanApproval can matter. A preview can be rejected while the Workspace has no plan of its own.
+fn has_decisions(workspace: &Workspace, run: Option<&Run>) -> bool {
+    workspace.spec.pull_requests.is_some()
+        || preview_holds(workspace).next().is_some()
+        || !reviewable_plans(workspace, run).is_empty()
+}
+
+fn preview_holds(workspace: &Workspace) -> impl Iterator<Item = &Hold> {
+    let holds = workspace.status.iter().flat_map(|status| &status.holds);
+    holds.filter(|hold| hold.is_of_preview())
 }
 
 /// The plan that is at the gate, including one that `run` has just created.
@@ -377,7 +392,7 @@ pub(super) fn watched_objects(workspace: &Workspace) -> BTreeSet<ObjectKey> {
     if has_obstacles || pending_plan(workspace, None).is_some() || workspace.spec.approval.require.is_some() {
         objects.extend([policies::policy_key(), policies::namespace_key(namespace)]);
     }
-    if !reviewable_plans(workspace, None).is_empty() {
+    if has_decisions(workspace, None) {
         objects.insert(approvals::watch_key(namespace, name));
     }
     objects

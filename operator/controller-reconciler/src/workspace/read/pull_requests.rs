@@ -1,52 +1,168 @@
-//! Reads what the gate needs to know about pull requests. Only the confirmation of an apply asks the Git host.
+//! Reads what the gate needs to know about pull requests.
+//!
+//! The Git host is asked only about a pending plan: if it relies on a pull request's approval or reviews, or has deletions
+//! that no preview showed.
 
-use std::time::Duration;
+use std::collections::BTreeMap;
 
-use ashlar_api::{ApprovalDecision, PullRequestState, Repository, RunReviews, Workspace};
-use ashlar_controller_model::workspace_ref::WorkspaceRef;
+use ashlar_api::{
+    ApprovalDecision, PlanKind, PlanStatus, PullRequestState, PullRequestStatus, Repository, RunReviews,
+    Safeguards, Workspace,
+};
+use ashlar_controller_model::{
+    change_set,
+    pull_request::{commit_of, entry, named_branch},
+    workspace_ref::WorkspaceRef,
+};
+use ashlar_githost::Restoration;
 use ashlar_policy::Review;
 use kube::{Api, Client, ResourceExt};
 
 use crate::{
-    cluster::{identity::Identity, index::ObjectKey, pull_requests},
-    policy::pull_requests::{MergedRequests, rejected_previews},
-    workspace::context::Context,
+    cluster::{api_errors::failed_to, custom, identity::Identity, index::ObjectKey, pull_requests},
+    policy::{
+        pull_requests::{ForeignMerge, MergedRequests},
+        rejected_previews::PreviewDecisions,
+    },
+    workspace::context::{Context, HostReader},
 };
 
-/// The apply holds the state lock meanwhile.
-const HOST_TIMEOUT: Duration = Duration::from_secs(10);
-
-/// Reads the merged PullRequests, if they can matter, and disqualifies the approvals that await a merge.
+/// Reads the PullRequests, if they can matter, and disqualifies the approvals that do not count.
 pub(crate) async fn read(
     context: &Context,
     client: &Client,
     workspace: &Workspace,
+    plan: Option<&PlanStatus>,
     reviews: &mut [Review],
 ) -> Result<MergedRequests, String> {
+    let (spec, reference) = (&workspace.spec, WorkspaceRef::of(workspace));
     let mut merged = MergedRequests {
-        workspace: workspace.name_any(),
+        workspace: reference.name.clone(),
         ..MergedRequests::default()
     };
-    if workspace.spec.approval.pull_request_reviews.is_some()
-        || reviews.iter().any(|review| review.spec.pull_request.is_some())
-    {
-        let reference = WorkspaceRef::of(workspace);
-        let key = pull_requests::watch_key(&reference.namespace);
-        context.index.add(&reference.namespace, &reference.name, key);
-        let rejections = reviews
-            .iter()
-            .filter(|review| review.spec.decision == ApprovalDecision::Reject);
-        let names = Vec::from_iter(rejections.flat_map(|review| &review.spec.pull_request));
-        let mut objects =
-            pull_requests::read(client, &reference, &names, &context.pull_request_keys()).await?;
-        merged.rejected = rejected_previews(&objects, &reference.name, reviews);
-        objects.retain(|object| {
-            (object.status.as_ref()).is_some_and(|status| status.state == PullRequestState::Merged)
-        });
-        merged.objects = objects;
-        merged.require_merge(reviews);
+    let names = Vec::from_iter(reviews.iter().flat_map(|review| review.spec.pull_request.clone()));
+    let deleting_plan = plan.filter(|plan| {
+        plan.kind == PlanKind::Apply
+            && plan.summary.deletes + plan.summary.replaces > 0
+            && spec.pull_requests.is_some()
+            && spec.approval.safeguards != Some(Safeguards::Disabled)
+    });
+    let counts_reviews = plan.is_some() && spec.approval.pull_request_reviews.is_some();
+    if names.is_empty() && deleting_plan.is_none() && !counts_reviews {
+        return Ok(merged);
     }
+    let key = pull_requests::watch_key(&reference.namespace);
+    context.index.add(&reference.namespace, &reference.name, key);
+    let is_merged = |status: &PullRequestStatus| status.state == PullRequestState::Merged;
+    let is_relevant = |name: &str, status: &PullRequestStatus| {
+        (is_merged(status) || names.iter().any(|own| own == name)) && entry(status, &reference.name).is_some()
+    };
+    let keys = context.pull_request_keys();
+    merged.objects = pull_requests::read(client, &reference.namespace, &keys, is_relevant).await?;
+    let listed = match reviews
+        .iter()
+        .any(|review| review.spec.decision == ApprovalDecision::Reject)
+    {
+        true => context.approvals.rejected_changes(client, &reference).await?,
+        false => BTreeMap::new(),
+    };
+    merged.decisions = PreviewDecisions::new(&merged.objects, &reference.name, reviews, &listed);
+    merged
+        .objects
+        .retain(|object| object.status.as_ref().is_some_and(is_merged));
+
+    let source = workspace
+        .status
+        .as_ref()
+        .and_then(|status| status.source.as_ref());
+    let revision = source.and_then(|source| source.revision.as_deref());
+    if let (Some(host), Some(plan), Some(revision)) = (context.options.host_reader.as_deref(), plan, revision)
+    {
+        let is_needed = |name: &String| counts_reviews || names.contains(name);
+        check_history(host, &mut merged, &plan.digest, commit_of(revision), is_needed).await;
+        let changes = change_set::of_status(plan);
+        if deleting_plan.is_some() && !merged.unpreviewed_deletions(&plan.digest, &changes).is_empty() {
+            merged.foreign_merge = match host.foreign_merge(workspace, revision).await {
+                Ok(false) => ForeignMerge::Absent,
+                Ok(true) => ForeignMerge::Found,
+                Err(error) if has_other_targets(context, client, workspace).await? => {
+                    ForeignMerge::Unknown(error)
+                }
+                Err(_) => ForeignMerge::Absent,
+            };
+        }
+    }
+    merged.require_merge(reviews);
     Ok(merged)
+}
+
+/// A digest recurs if a merge is reverted and its change is repeated, and the Workspace may have fetched neither step.
+async fn check_history(
+    host: &dyn HostReader,
+    merged: &mut MergedRequests,
+    digest: &str,
+    commit: &str,
+    is_needed: impl Fn(&String) -> bool,
+) {
+    for object in &merged.objects {
+        let (name, Some(status)) = (object.name_any(), &object.status) else {
+            continue;
+        };
+        let merge = status.merge_commit.as_ref().unwrap_or(&status.head_commit);
+        let mut previews = entry(status, &merged.workspace)
+            .into_iter()
+            .flat_map(|entry| entry.plans());
+        if merge == commit || !is_needed(&name) || !previews.any(|preview| preview.digest == digest) {
+            continue;
+        }
+        let cause = match host.restoration(object, merge, commit).await {
+            Ok(Restoration::No) => continue,
+            Ok(Restoration::Yes) => "its change was reverted after the merge".to_owned(),
+            Ok(Restoration::Unknown) => {
+                "the Workspace has not fetched its merge, or it has too many files to rule out a revert"
+                    .to_owned()
+            }
+            Err(error) => {
+                merged.awaits_host = true;
+                format!("the Git host did not confirm that no later commit reverted it ({error:.300})")
+            }
+        };
+        merged.lapsed.insert(name, cause);
+    }
+}
+
+/// Whether a commit can have a success for a branch that the Workspace does not follow, as far as the cluster shows.
+async fn has_other_targets(
+    context: &Context,
+    client: &Client,
+    workspace: &Workspace,
+) -> Result<bool, String> {
+    let WorkspaceRef { namespace, name, .. } = WorkspaceRef::of(workspace);
+    let is_foreign = |_: &str, status: &PullRequestStatus| {
+        status.report.status_hash.is_some() && entry(status, &name).is_none()
+    };
+    let foreign = pull_requests::read(client, &namespace, &context.pull_request_keys(), is_foreign).await?;
+    let own = followed(workspace);
+    let differs = |other: Workspace| {
+        let other = followed(&other).zip(own.clone());
+        other
+            .filter(|(other, own)| other.0 == own.0 && other.1 != own.1)
+            .map(drop)
+    };
+    let others = custom::scan(client, &namespace, None, differs).await;
+    Ok(!foreign.is_empty() || !others.map_err(failed_to("list Workspaces"))?.is_empty())
+}
+
+/// The names of a Workspace's Repository and branch. The branch is `None` for the default one.
+fn followed(workspace: &Workspace) -> Option<(String, Option<String>)> {
+    let repository = &workspace.spec.pull_requests.as_ref()?.repository_ref.name;
+    let source = workspace
+        .status
+        .as_ref()
+        .and_then(|status| status.source.as_ref());
+    let revision = source.and_then(|source| source.revision.as_deref());
+    let branch = named_branch(workspace, revision.unwrap_or_default());
+    Some((repository.clone(), branch.map(str::to_owned)))
 }
 
 /// The name in `spec.pullRequests.repositoryRef`, if that Repository is known not to exist.
@@ -62,12 +178,11 @@ pub(crate) async fn missing_repository(context: &Context, workspace: &Workspace)
 /// Replaces the recorded reviews with the host's current ones. If the host does not answer, none remain.
 pub(crate) async fn read_again(context: &Context, merged: &mut MergedRequests, counted: &RunReviews) {
     for object in &mut merged.objects {
-        let reader = context.options.review_reader.as_ref();
+        let reader = context.options.host_reader.as_ref();
         let Some(reader) = reader.filter(|_| object.name_any() == counted.pull_request) else {
             continue;
         };
-        let reviews = tokio::time::timeout(HOST_TIMEOUT, reader.read(object)).await;
-        let reviews = reviews.unwrap_or_else(|_| Err("The Git host did not answer in time.".to_owned()));
+        let reviews = reader.reviews(object).await;
         if let Err(error) = &reviews {
             tracing::warn!(error, "failed to confirm the reviews of a pull request");
         }

@@ -11,6 +11,7 @@ mod operations;
 mod ordering;
 mod ownership;
 mod policy;
+mod previews;
 mod reporting;
 mod reviews;
 mod sources;

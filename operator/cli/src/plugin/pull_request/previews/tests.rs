@@ -80,8 +80,21 @@ fn an_approval_of_all_workspaces_leaves_out_only_those_with_nothing_to_apply() {
         let (previews, workspaces) = fixture(&[Planned, phase]);
         assert_fails(previews.candidates(&workspaces, Approve, false), "name them");
         let (rejected, _) = previews.candidates(&workspaces, Reject, false).unwrap();
-        assert_eq!(rejected.len(), if phase == Denied { 2 } else { 1 });
+        assert_eq!(
+            previews.check_rejected(&workspaces, &rejected).is_ok(),
+            phase == Denied
+        );
     }
+}
+
+#[test]
+fn a_rejection_covers_a_repeated_preview_and_every_mode() {
+    let (mut previews, mut workspaces) = fixture(&[Planned, Pending, NoChanges]);
+    workspaces[0].spec.mode = Mode::PlanOnly;
+    previews.status.workspaces[1].earlier_plans = vec![PreviewPlan::default()];
+    let (rejected, _) = previews.candidates(&workspaces, Reject, false).unwrap();
+    assert_eq!(rejected.len(), 2);
+    previews.check_rejected(&workspaces, &rejected).unwrap();
 }
 
 #[test]

@@ -1,8 +1,8 @@
 //! Creates the holds of rejections and cancellations.
 
 use ashlar_api::{
-    ChangeSet, FLUX_REQUESTED_AT, Hold, REQUESTED_AT, Reason, Standing, UnappliedPlan, Workspace,
-    WorkspaceStatus, escape_line,
+    ApprovalDecision, ChangeSet, FLUX_REQUESTED_AT, Hold, REQUESTED_AT, Reason, Standing, UnappliedPlan,
+    Workspace, WorkspaceStatus, escape_line,
 };
 use ashlar_controller_model::{
     change_set::{self, ACTIONS},
@@ -67,8 +67,17 @@ pub(super) fn rejections(
     now: Timestamp,
 ) {
     let mut holds = Vec::new();
-    for plan in status.unapplied_plans.iter().chain(previews) {
-        let own = reviews.iter().filter(|review| review.spec.digest == plan.digest);
+    let plans = status.unapplied_plans.iter().map(|plan| (plan, false));
+    for (plan, is_preview) in plans.chain(previews.iter().map(|plan| (plan, true))) {
+        // The rejection of a preview has a hold of its own, also if the Workspace's plan has the same digest.
+        let is_counted = |review: &Review| {
+            is_preview
+                || review.spec.pull_request.is_none()
+                || review.spec.decision == ApprovalDecision::Approve
+        };
+        let own = reviews
+            .iter()
+            .filter(|review| review.spec.digest == plan.digest && is_counted(review));
         let counted = tally(&Vec::from_iter(own.cloned()), &[], &Authors::default(), now);
         if let Some(rejection) = counted.rejected_by.into_iter().next() {
             holds.push(Hold {

@@ -25,7 +25,7 @@ pub(super) fn merge_result(status: &mut WorkspaceStatus, run: &Run, now: Timesta
         }
         Ok(Outcome::StateEdited { digest, .. }) => applied(status, digest),
         Ok(_) => {}
-        Err(_) => shrink(status, |changes| {
+        Err(_) => shrink(status, Evidence::Applied, |changes| {
             change_set::remainder(changes, &result.completed, false)
         }),
     }
@@ -56,7 +56,7 @@ fn planned(status: &mut WorkspaceStatus, contents: &PlanContents, now: Timestamp
             recovery::end(status);
         }
         let planned = change_set::with_implied(&changes);
-        shrink(status, |earlier| {
+        shrink(status, Evidence::NotPlanned, |earlier| {
             change_set::essential(&change_set::intersection(earlier, &planned))
         });
     }
@@ -92,16 +92,24 @@ fn applied(status: &mut WorkspaceStatus, digest: &str) {
             hold.changes = change_set::filter(&hold.changes, |_, address| address != tainted.address);
         }
     }
-    shrink(status, |held| {
+    shrink(status, Evidence::Applied, |held| {
         change_set::remainder(held, &changes, is_whole_plan)
     });
 }
 
-fn shrink(status: &mut WorkspaceStatus, remaining: impl Fn(&ChangeSet) -> ChangeSet) {
+/// Why changes no longer need their hold.
+#[derive(Clone, Copy, PartialEq)]
+enum Evidence {
+    Applied,
+    NotPlanned,
+}
+
+fn shrink(status: &mut WorkspaceStatus, evidence: Evidence, remaining: impl Fn(&ChangeSet) -> ChangeSet) {
     let held = status
         .holds
         .iter_mut()
         .filter(|hold| !recovery::is_recovery(hold) && !backend::is_backend_change(hold))
+        .filter(|hold| evidence == Evidence::Applied || !hold.is_of_preview())
         .map(|hold| &mut hold.changes);
     for changes in held.chain(status.unapplied_plans.iter_mut().map(|plan| &mut plan.changes)) {
         *changes = remaining(changes);

@@ -34,16 +34,19 @@ pub(super) fn conclude(status: &mut WorkspaceStatus, before: &[Hold]) {
     }
 }
 
-/// Finds the oldest two holds with the same reason, and merges the older into the newer.
+/// Finds the oldest two holds of the same kind, and merges the older into the newer.
 fn merge_oldest_pair(holds: &mut Vec<Hold>) {
-    let next_alike =
-        |index: usize| (index + 1..holds.len()).find(|next| holds[*next].reason == holds[index].reason);
+    let kind = |index: usize| (&holds[index].reason, holds[index].is_of_preview());
+    let next_alike = |index: usize| (index + 1..holds.len()).find(|next| kind(*next) == kind(index));
     let (older, newer) = (0..holds.len())
         .find_map(|index| Some((index, next_alike(index)?)))
         .unwrap_or((0, 1));
     let older = holds.remove(older);
     let merged = &mut holds[newer - 1];
     change_set::extend(&mut merged.changes, &older.changes);
+    if older.is_of_preview() {
+        merged.earlier_requests.extend(older.earlier_requests);
+    }
     merged.user.take_if(|user| older.user.as_ref() != Some(user));
     merged.since.0 = merged.since.0.max(older.since.0);
 }

@@ -12,25 +12,31 @@ pub(crate) mod begin;
 mod end;
 mod limit;
 mod losses;
+mod previews;
 mod recovery;
 pub(crate) mod state_edits;
 
-use ashlar_api::{
-    ChangeSet, Hold, PlanKind, Reason, Safeguards, Standing, UnappliedPlan, WorkspaceSpec, WorkspaceStatus,
-};
+use std::collections::BTreeSet;
+
+use ashlar_api::{ChangeSet, Hold, PlanKind, Reason, Safeguards, Standing, WorkspaceSpec, WorkspaceStatus};
 use ashlar_controller_model::{change_set, request::RunKind};
 use jiff::Timestamp;
 
 use super::stored::Stored;
-use crate::workspace::read::{Decisions, Subject};
+use crate::{
+    policy::pull_requests::MergedRequests,
+    workspace::read::{Decisions, Subject},
+};
 
 /// The result of a finished run must already be in `status`. Repeating an update with the same arguments changes nothing.
+///
+/// Returns the names of the PlanApprovals to delete before the status is published: rejections of previews whose holds have ended.
 pub(crate) fn update(
     status: &mut WorkspaceStatus,
     subject: &Subject<'_>,
     stored: &Stored,
     decisions: Option<&Decisions>,
-) {
+) -> BTreeSet<String> {
     let (workspace, run, now) = (&subject.workspace, subject.run.as_ref(), subject.now);
     let record = &stored.record;
     let stored_version = record.holds_version.unwrap_or_default();
@@ -46,22 +52,27 @@ pub(crate) fn update(
             begin::add(status, hold);
         }
     }
+    let nothing = MergedRequests::default();
+    let merged = decisions.map_or(&nothing, |decisions| &decisions.merged);
+    let reviews = decisions.and_then(|decisions| decisions.reviews.as_deref().ok());
+    let reviews = reviews.unwrap_or_default();
+    previews::begin(status, &merged.decisions);
+    let mut rejections = previews::held_rejections(status);
+    rejections.extend(
+        merged
+            .decisions
+            .rejections
+            .iter()
+            .map(|rejection| rejection.review.name.clone()),
+    );
     if let Some(run) = run {
         end::merge_result(status, run, now);
     }
     begin::after_upgrade(status, workspace, now);
-    // A preview's changes are held once the Workspace plans them, because any earlier plan would end the hold.
-    let planned = pending_changes(status)
-        .map(change_set::with_implied)
-        .unwrap_or_default();
-    let rejected = decisions.iter().flat_map(|decisions| &decisions.merged.rejected);
-    let previews = rejected.map(|preview| UnappliedPlan {
-        digest: preview.digest.clone(),
-        changes: change_set::intersection(&preview.changes, &planned),
-    });
-    let previews = Vec::from_iter(previews.filter(|preview| !preview.changes.is_empty()));
-    let reviews = decisions.and_then(|decisions| decisions.reviews.as_deref().ok());
-    begin::rejections(status, &previews, reviews.unwrap_or_default(), now);
+    previews::end(status, subject, &merged.decisions, reviews);
+    let related = previews::related(status, &merged.decisions);
+    begin::rejections(status, &related, reviews, now);
+    previews::hold_unpreviewed(status, merged, now);
     if stored.is_edited {
         state_edits::hold_external(status, now);
     }
@@ -73,6 +84,7 @@ pub(crate) fn update(
     end::cancellations(status, workspace);
     backend::end_if_obsolete(status, &workspace.spec);
     limit::conclude(status, &before);
+    &rejections - &previews::held_rejections(status)
 }
 
 pub(crate) fn pending_changes(status: &WorkspaceStatus) -> Option<&ChangeSet> {

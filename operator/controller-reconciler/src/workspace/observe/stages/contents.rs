@@ -1,5 +1,7 @@
 //! Merges the stored state into the status, and resolves the inputs.
 
+use std::collections::BTreeSet;
+
 use ashlar_api::{DeletionPolicy, Workspace, WorkspaceStatus};
 use ashlar_controller_model::{inputs::InputError, request::HandledAnnotations};
 
@@ -34,6 +36,8 @@ pub(crate) struct Resolved {
     pub(crate) has_unreadable_outputs: bool,
     pub(crate) dependency_outputs: OutputNames,
     pub(crate) decisions: Option<Decisions>,
+    /// The PlanApprovals that rejected previews, and whose holds have ended.
+    pub(crate) ended_rejections: BTreeSet<String>,
     pub(crate) missing_repository: Option<String>,
     /// The reconcile requests, as they were before the state's record was restored.
     pub(crate) requests: HandledAnnotations,

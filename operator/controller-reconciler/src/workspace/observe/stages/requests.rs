@@ -40,7 +40,7 @@ pub(crate) fn merge(
     if queue.has_recovered() {
         replica::after_recovery(status);
     }
-    holds::update(status, subject, stored, decisions);
+    resolved.ended_rejections = holds::update(status, subject, stored, decisions);
     if is_listed && (run.is_none() || result.is_some()) {
         merge_operations(status, &queue, run, now);
     }

@@ -1,6 +1,6 @@
 //! Updates the parts of the status that follow the source, drift, dependencies and authors, and finds the policies that apply.
 
-use ashlar_api::{UPGRADE_PROVIDERS, WorkspaceStatus};
+use ashlar_api::{UPGRADE_PROVIDERS, WorkspaceSpec, WorkspaceStatus};
 use ashlar_controller_model::request::HandledAnnotations;
 use ashlar_policy::Rules;
 use kube::ResourceExt;
@@ -63,6 +63,7 @@ pub(crate) fn update(
 
     let is_source_verified = source.as_ref().is_none_or(|source| !source.is_unverified);
     let digest = inputs.and_then(|inputs| inputs.as_deref().ok());
+    track_synced_revision(status, spec, digest);
     let source_check = ordering::await_peers(&mut resolved.neighbors, spec, status);
     let dependencies = ordering::track(status, spec.mode, &resolved.neighbors, digest, is_source_verified);
     annotations.dependencies = dependencies.planned_for;
@@ -103,6 +104,15 @@ pub(crate) fn update(
         rules,
         findings,
         review_error,
+    }
+}
+
+/// The gate searches the merges after this revision for one that was not previewed.
+fn track_synced_revision(status: &mut WorkspaceStatus, spec: &WorkspaceSpec, inputs: Option<&str>) {
+    if spec.pull_requests.is_none() {
+        status.synced_revision = None;
+    } else if inputs.is_some() && inputs == status.synced_inputs.as_deref() {
+        status.synced_revision = status.source.as_ref().and_then(|source| source.revision.clone());
     }
 }
 

@@ -44,6 +44,17 @@ fn describe(observed: &Observation, hold: &Hold, changes: &ChangeSet) -> Obstacl
         .map(|user| format!(" by {user:.100}"))
         .unwrap_or_default();
     let (message, advice) = match Reason::parse(&hold.reason) {
+        Some(Reason::ApprovalRejected) if hold.is_of_preview() => (
+            format!("The plan has changes of a pull request that were rejected{user}: {list}."),
+            "",
+        ),
+        Some(Reason::DeletionNotPreviewed) => (
+            format!(
+                "A pull request was merged with a successful status for another target branch, and no preview showed that \
+                 the plan would {list}."
+            ),
+            "",
+        ),
         Some(Reason::ApprovalRejected) => (
             format!("The plan repeats changes that were rejected{user}: {list}."),
             "",

@@ -26,6 +26,7 @@ mod successor;
 mod suspension;
 mod switch_to_flux;
 mod uncertain;
+mod unconfirmed_merge;
 mod unreadable;
 mod unverified_source;
 mod window;
@@ -52,6 +53,7 @@ pub(super) const TABLE: &[Rule] = &[
     ("uncertain", uncertain::find),
     ("holds", holds::find),
     ("unverified_source", unverified_source::find),
+    ("unconfirmed_merge", unconfirmed_merge::find),
     ("switch_to_flux", switch_to_flux::find),
     ("state_in_use", state_in_use::find),
     ("drift", drift::find),

@@ -40,12 +40,13 @@ pub(super) fn check(moment: Moment<'_>, verdict: &mut Verdict) {
     }
 }
 
-/// A user's rejection of a preview holds its changes in the Workspace's pending plan, and the state stores that hold.
+/// A rejection of a preview begins a hold, the same user's approval can end it, and the state stores both.
 fn may_hold_changes(moment: Moment<'_>) -> bool {
-    let is_pending =
-        |stack: &Stack| !matches!(&*moment.before.workspace(*stack).reason, "NoChanges" | "Applied");
-    matches!(moment.event, Event::RejectPreview { .. })
-        && moment.before.decided_plans(moment.event).keys().any(is_pending)
+    match moment.event {
+        Event::RejectPreview { .. } => true,
+        Event::ApprovePreview { .. } => Stack::ALL.into_iter().any(|stack| moment.has_rejection(stack)),
+        _ => false,
+    }
 }
 
 fn concerns_only_a_pull_request(moment: Moment<'_>) -> bool {
@@ -113,16 +114,19 @@ mod tests {
     }
 
     #[test]
-    fn a_rejection_writes_only_for_a_pending_plan() {
-        let (preview, rejection) = (
+    fn an_approval_writes_only_after_a_rejection() {
+        let (preview, approval) = (
             "open update app: preview 1 app d2",
-            "reject-preview 1 app: write secrets/state",
+            "approve-preview 1 app: write secrets/state",
         );
-        keeps(25, &format!("{preview}, app is ApprovalRejected d1; {rejection}"));
+        keeps(
+            25,
+            &format!("{preview}; reject-preview 1 app: write secrets/state; {approval}"),
+        );
         breaks(
             25,
             "an open pull request caused a write",
-            &format!("{preview}; {rejection}"),
+            &format!("{preview}; {approval}"),
         );
     }
 

@@ -13,7 +13,7 @@ use crate::stories::review::manifest::REPOSITORY;
 use crate::stories::review::situation::{Preview, PullRequest, Workspace};
 
 /// Only this part of a message shows that a Workspace will repeat an apply on a timer.
-const UNCONFIRMED_REVIEWS: &str = "did not confirm";
+const UNCONFIRMED: &str = "the Git host did not confirm";
 
 impl Stage<'_> {
     /// The log is read last, so that it has every change that the Workspaces show.
@@ -114,7 +114,7 @@ fn workspace(object: &Value) -> Workspace {
         reports_drift: plan["standing"] == "Pending" && condition(status, "Drifted")["status"] == "True",
         is_working: is_working(object),
         has_open_request: has_open_request(object),
-        awaits_host: text(&ready["message"]).contains(UNCONFIRMED_REVIEWS),
+        awaits_host: text(&ready["message"]).contains(UNCONFIRMED),
     }
 }
 

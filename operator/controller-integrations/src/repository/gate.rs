@@ -1,0 +1,206 @@
+//! Answers the gate's questions about merged pull requests. Any replica can ask, so this does not use the Repository's task.
+
+use std::{collections::BTreeMap, time::Duration};
+
+use ashlar_api::{HostReview, InputKind, PullRequest, Reason, Repository, Workspace};
+use ashlar_controller_model::{
+    message::api_error,
+    pull_request::{commit_of, named_branch, owner_uid, status_context, target_context},
+};
+use ashlar_controller_reconciler::{
+    cluster::{custom, objects},
+    workspace::context::HostReader,
+};
+use ashlar_githost::{Host, HostError, HostErrorKind, Restoration, StatusState};
+use ashlar_sources::ApiClient;
+use async_trait::async_trait;
+use kube::{Client, ResourceExt};
+use parking_lot::Mutex;
+use tokio::time::{Instant, timeout};
+
+use super::connection::connect;
+
+/// A reconcile waits meanwhile, and the confirmation of an apply holds the state lock.
+const TIMEOUT: Duration = Duration::from_secs(10);
+const NO_ANSWER: &str = "The Git host did not answer in time.";
+/// How long a host that has failed is left alone, so that it cannot occupy every worker.
+const BACKOFF: Duration = Duration::from_secs(20);
+const MAX_ANSWERS: usize = 2000;
+
+/// Answers by question. A question names commits, whose history cannot change.
+struct Answers<T>(Mutex<BTreeMap<String, T>>);
+
+pub struct GateReader {
+    client: Client,
+    http: ApiClient,
+    restorations: Answers<Restoration>,
+    foreign_merges: Answers<bool>,
+    /// The last failure of each Repository, by UID, and when to ask again.
+    outages: Mutex<BTreeMap<String, (String, Instant)>>,
+}
+
+impl<T: Copy> Answers<T> {
+    async fn get_or_ask(
+        &self,
+        question: String,
+        ask: impl Future<Output = Result<T, String>>,
+    ) -> Result<T, String> {
+        if let Some(answer) = self.0.lock().get(&question) {
+            return Ok(*answer);
+        }
+        let answer = ask.await?;
+        let mut answers = self.0.lock();
+        if answers.len() >= MAX_ANSWERS {
+            answers.clear();
+        }
+        answers.insert(question, answer);
+        Ok(answer)
+    }
+}
+
+impl GateReader {
+    pub fn new(client: Client, http: ApiClient) -> Self {
+        Self {
+            client,
+            http,
+            restorations: Answers(Mutex::default()),
+            foreign_merges: Answers(Mutex::default()),
+            outages: Mutex::default(),
+        }
+    }
+
+    async fn repository(&self, namespace: &str, name: &str) -> Result<Option<Repository>, String> {
+        let repository = custom::get::<Repository>(&self.client, namespace, name).await;
+        repository.map_err(|error| format!("Failed to read the Repository: {}.", api_error(&error)))
+    }
+
+    async fn owner(&self, request: &PullRequest) -> Result<Repository, String> {
+        let namespace = request.namespace().unwrap_or_default();
+        let repository = self.repository(&namespace, &request.spec.repository).await?;
+        let owner = repository.filter(|found| found.metadata.uid.as_deref() == owner_uid(request));
+        owner.ok_or_else(|| "The Repository is deleted.".to_owned())
+    }
+
+    async fn host(&self, repository: &Repository) -> Result<Host, String> {
+        let (spec, namespace) = (&repository.spec, repository.namespace().unwrap_or_default());
+        if spec.suspend {
+            return Err("The Repository is suspended.".to_owned());
+        }
+        let reference = spec.secret_ref.as_ref().ok_or("The Repository has no Secret.")?;
+        let secret = objects::read(&self.client, InputKind::Secret, &namespace, &reference.name).await;
+        let secret =
+            (secret.map_err(|error| api_error(&error))?).ok_or("The Repository's Secret does not exist.")?;
+        connect(&self.http, spec, &secret).map_err(|error| error.message)
+    }
+
+    /// Sends no request while the host is known to be unavailable, which includes a rate limit.
+    async fn ask<T>(
+        &self,
+        repository: &Repository,
+        requests: impl Future<Output = Result<T, HostError>>,
+    ) -> Result<T, String> {
+        let mut conditions = repository.status.iter().flat_map(|status| &status.conditions);
+        if conditions.any(|condition| condition.reason == Reason::HostUnavailable.as_str()) {
+            return Err("The Git host is unavailable.".to_owned());
+        }
+        let uid = repository.uid().unwrap_or_default();
+        {
+            let mut outages = self.outages.lock();
+            outages.retain(|_, (_, until)| *until > Instant::now());
+            if let Some((message, _)) = outages.get(&uid) {
+                return Err(message.clone());
+            }
+        }
+        let (message, delay) = match timeout(TIMEOUT, requests).await {
+            Ok(Ok(answer)) => return Ok(answer),
+            Ok(Err(error)) if error.kind == HostErrorKind::Rejected => return Err(error.message),
+            Ok(Err(error)) => (error.message, error.retry_after.unwrap_or(BACKOFF)),
+            Err(_) => (NO_ANSWER.to_owned(), BACKOFF),
+        };
+        let outage = (message.clone(), Instant::now() + delay);
+        self.outages.lock().insert(uid, outage);
+        Err(message)
+    }
+}
+
+#[async_trait]
+impl HostReader for GateReader {
+    async fn reviews(&self, request: &PullRequest) -> Result<Vec<HostReview>, String> {
+        let read = async {
+            let host = self.host(&self.owner(request).await?).await?;
+            let reviews = host.reviews(request.spec.number).await;
+            reviews.map_err(|error| error.message)
+        };
+        timeout(TIMEOUT, read).await.map_err(|_| NO_ANSWER)?
+    }
+
+    async fn restoration(
+        &self,
+        request: &PullRequest,
+        merge: &str,
+        commit: &str,
+    ) -> Result<Restoration, String> {
+        let question = format!("{} {merge} {commit}", request.uid().unwrap_or_default());
+        let ask = async {
+            let repository = self.owner(request).await?;
+            let host = self.host(&repository).await?;
+            self.ask(&repository, host.restoration(request.spec.number, merge, commit))
+                .await
+        };
+        self.restorations.get_or_ask(question, ask).await
+    }
+
+    async fn foreign_merge(&self, workspace: &Workspace, revision: &str) -> Result<bool, String> {
+        let (Some(settings), Some(namespace)) = (&workspace.spec.pull_requests, workspace.namespace()) else {
+            return Ok(false);
+        };
+        let synced = (workspace.status.as_ref()).and_then(|status| status.synced_revision.as_deref());
+        let (uid, generation) = (workspace.uid(), workspace.metadata.generation);
+        let question = format!("{uid:?} {generation:?} {synced:?} {revision}");
+        let ask = async {
+            let repository = self.repository(&namespace, &settings.repository_ref.name).await?;
+            // Without a token, no statuses are posted.
+            let Some(repository) = repository.filter(|found| found.spec.secret_ref.is_some()) else {
+                return Ok(false);
+            };
+            let host = self.host(&repository).await?;
+            let context = status_context(&repository.spec, &namespace);
+            let search = async {
+                let branch = match named_branch(workspace, revision) {
+                    Some(name) => name.to_owned(),
+                    None => host.default_branch().await?,
+                };
+                find_foreign_merge(&host, &context, &branch, synced.map(commit_of)).await
+            };
+            self.ask(&repository, search).await
+        };
+        self.foreign_merges.get_or_ask(question, ask).await
+    }
+}
+
+/// Searches the merges after the commit `synced` for one whose head has a success for another target.
+async fn find_foreign_merge(
+    host: &Host,
+    context: &str,
+    branch: &str,
+    synced: Option<&str>,
+) -> Result<bool, HostError> {
+    let mut merged = host.merged_requests(branch).await?;
+    merged.sort_by_key(|request| std::cmp::Reverse(request.merged_at));
+    let (prefix, own) = (format!("{context}/"), target_context(context, branch));
+    for request in merged {
+        let merge = request.merge_commit.as_ref().unwrap_or(&request.head_commit);
+        if let Some(synced) = synced
+            && (synced == merge || host.contains(synced, merge).await?)
+        {
+            break;
+        }
+        let target = host.status_target(request.number, &request.head_commit).await?;
+        let mut statuses = host.statuses(&target, &prefix).await?.into_iter();
+        // A merge that the Workspace has not fetched yet is not excluded, because a merge train's commit is not always known.
+        if statuses.any(|(name, state)| name != own && state == StatusState::Success) {
+            return Ok(true);
+        }
+    }
+    Ok(false)
+}

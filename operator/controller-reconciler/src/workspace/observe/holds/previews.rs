@@ -1,0 +1,147 @@
+//! The holds of pull requests.
+//!
+//! The target branch never had the changes of a rejected preview, so a plan that lacks them does not end their hold. The
+//! PlanApproval of the rejection exists for as long as the hold does, and would begin it again.
+
+use std::collections::BTreeSet;
+
+use ashlar_api::{ApprovalRequirement, ChangeSet, Hold, Reason, UnappliedPlan, WorkspaceStatus, escape_line};
+use ashlar_controller_model::change_set;
+use ashlar_policy::{Review, tally};
+use jiff::Timestamp;
+
+use super::{begin, pending_changes};
+use crate::{
+    policy::{
+        authorship,
+        pull_requests::{ForeignMerge, MergedRequests},
+        rejected_previews::{PreviewDecisions, Rejection},
+    },
+    workspace::read::Subject,
+};
+
+/// The names of the PlanApprovals whose rejections have a hold.
+pub(super) fn held_rejections(status: &WorkspaceStatus) -> BTreeSet<String> {
+    let previews = status.holds.iter().flat_map(Hold::rejected_previews);
+    previews.map(|(_, name)| name.to_owned()).collect()
+}
+
+fn is_held(status: &WorkspaceStatus, rejection: &Rejection) -> bool {
+    let mut holds = status.holds.iter();
+    holds.any(|hold| {
+        hold.earlier_requests.contains(&rejection.request) && hold.since.0 >= rejection.review.created
+    })
+}
+
+pub(super) fn begin(status: &mut WorkspaceStatus, decisions: &PreviewDecisions) {
+    for rejection in &decisions.rejections {
+        if !rejection.is_applied && !is_held(status, rejection) {
+            let Review { spec, created, .. } = &rejection.review;
+            let (reason, user) = (Reason::ApprovalRejected, Some(&*spec.approver));
+            status.holds.push(Hold {
+                earlier_requests: vec![rejection.request.clone()],
+                ..begin::new(reason, user, &rejection.changes, *created)
+            });
+        }
+    }
+}
+
+/// Removes the changes that the rejecting user has approved since, and the holds that were dismissed.
+pub(super) fn end(
+    status: &mut WorkspaceStatus,
+    subject: &Subject<'_>,
+    decisions: &PreviewDecisions,
+    reviews: &[Review],
+) {
+    let workspace = &subject.workspace;
+    let authors = authorship::authors(workspace, status, &subject.admission.automation_users);
+    let requirement: [ApprovalRequirement; 1] = [workspace.spec.approval.require.clone().unwrap_or_default()];
+    for hold in status.holds.iter_mut().filter(|hold| hold.is_of_preview()) {
+        let is_by_rejecter = |review: &Review| {
+            hold.user == Some(escape_line(&review.spec.approver)) && review.created > hold.since.0
+        };
+        let digest = hold.digest();
+        let dismissals = Vec::from_iter(
+            reviews
+                .iter()
+                .filter(|review| review.spec.digest == digest)
+                .cloned(),
+        );
+        let own = Vec::from_iter(dismissals.iter().filter(|review| is_by_rejecter(review)).cloned());
+        let is_met = |reviews, requirement| {
+            tally(reviews, requirement, &authors, subject.now)
+                .shortfalls
+                .is_empty()
+        };
+        let mut remaining = hold.changes.clone();
+        if is_met(&dismissals, &requirement) || is_met(&own, &[ApprovalRequirement::default()]) {
+            remaining.clear();
+        }
+        for (approval, changes) in decisions
+            .approvals
+            .iter()
+            .filter(|(review, _)| is_by_rejecter(review))
+        {
+            let mut rejections = decisions.rejections.iter();
+            let is_withdrawal = rejections.any(|rejection| {
+                hold.earlier_requests == [&*rejection.request]
+                    && rejection.review.spec.digest == approval.spec.digest
+            });
+            remaining = change_set::filter(&remaining, |action, address| {
+                !is_withdrawal && !lists(changes, action, address)
+            });
+        }
+        hold.changes = remaining;
+    }
+    status.holds.retain(|hold| !hold.changes.is_empty());
+}
+
+/// A pattern also stands for changes that its preview does not have, so it covers only the same pattern.
+fn lists(changes: &ChangeSet, action: &str, address: &str) -> bool {
+    changes
+        .get(action)
+        .is_some_and(|addresses| addresses.contains(address))
+}
+
+/// The changes of the pending plan that come from another preview of a rejected pull request, such as a later push.
+pub(super) fn related(status: &WorkspaceStatus, decisions: &PreviewDecisions) -> Vec<UnappliedPlan> {
+    let planned = pending_changes(status)
+        .map(change_set::with_implied)
+        .unwrap_or_default();
+    let standing = decisions
+        .rejections
+        .iter()
+        .filter(|rejection| is_held(status, rejection));
+    let plans = standing.map(|rejection| {
+        let Review { spec, created, .. } = &rejection.review;
+        let is_rejected = change_set::includes(&rejection.changes);
+        let is_approved = |action: &str, address: &str| {
+            decisions.approvals.iter().any(|(approval, changes)| {
+                approval.spec.approver == spec.approver
+                    && approval.created > *created
+                    && lists(changes, action, address)
+            })
+        };
+        let shared = change_set::intersection(&rejection.related, &planned);
+        UnappliedPlan {
+            digest: spec.digest.clone(),
+            changes: change_set::filter(&shared, |action, address| {
+                !is_rejected(action, address) && !is_approved(action, address)
+            }),
+        }
+    });
+    plans.filter(|plan| !plan.changes.is_empty()).collect()
+}
+
+/// Holds the deletions that no preview showed, if a pull request was merged with a success for another target branch.
+pub(super) fn hold_unpreviewed(status: &mut WorkspaceStatus, merged: &MergedRequests, now: Timestamp) {
+    if let (ForeignMerge::Found, Some(plan), Some(changes)) =
+        (&merged.foreign_merge, &status.plan, pending_changes(status))
+    {
+        let deletions = merged.unpreviewed_deletions(&plan.digest, changes);
+        begin::add(
+            status,
+            begin::new(Reason::DeletionNotPreviewed, None, &deletions, now),
+        );
+    }
+}

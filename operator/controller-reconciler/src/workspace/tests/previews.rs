@@ -1,0 +1,82 @@
+//! The holds of rejected previews.
+
+use ashlar_api::{Hold, REJECTED_CHANGES, REJECTED_STATE};
+
+use super::*;
+
+const LONG_AGO: &str = "2025-01-01T00:00:00Z";
+
+/// The Workspace is up to date under `Auto`. Bob has rejected a preview whose PullRequest is gone.
+async fn rejected(annotations: Value, workspace: &str) -> Fixture {
+    let fixture = Fixture::applied().await;
+    fixture
+        .edit(json!({"approval": {"policy": "Auto"}, "pullRequests": {"repositoryRef": {"name": "infra"}}}));
+    let spec = json!({"workspace": workspace, "decision": "Reject", "digest": "sha256:cc", "pullRequest": "infra-7"});
+    let metadata = json!({"annotations": annotations, "creationTimestamp": LONG_AGO});
+    fixture.review("bob", json!({"metadata": metadata, "spec": spec}));
+    fixture.reconcile().await;
+    fixture
+}
+
+async fn rejected_deletion() -> Fixture {
+    rejected(json!({REJECTED_CHANGES: r#"{"delete": ["a.db"]}"#}), "app").await
+}
+
+async fn plan_again(fixture: &Fixture, digest: &str, standing: Standing, changes: &str) {
+    let request = json!({"metadata": {"annotations": {ashlar_api::REQUESTED_AT: digest}}});
+    fixture.api.patch(WORKSPACE, &request);
+    fixture.reconcile().await;
+    fixture.finish_plan_with(digest, standing, changes).await;
+}
+
+fn hold(fixture: &Fixture) -> Hold {
+    let [hold] = fixture.status().holds.try_into().unwrap();
+    hold
+}
+
+#[tokio::test]
+async fn the_hold_begins_immediately_and_lasts_until_its_change_is_applied() {
+    let fixture = rejected_deletion().await;
+    assert_eq!(hold(&fixture).changes, parse("delete a.db"));
+    assert_contains(fixture.api.get(STATE).unwrap().to_string(), "preview:infra-7/");
+    plan_again(&fixture, "sha256:dd", Standing::Empty, "").await;
+    plan_again(&fixture, OTHER, Standing::Pending, "delete a.db, create a.b").await;
+    assert_contains(fixture.held().await, "rejected by bob: delete a.db");
+
+    fixture.review("carol", json!({"spec": {"digest": OTHER}}));
+    assert!(fixture.starts_apply().await);
+    fixture.finish_apply(1).await;
+    assert_eq!(fixture.status().holds, []);
+    let approvals = fixture.api.list("planapprovals");
+    assert!(
+        approvals
+            .iter()
+            .all(|approval| approval["spec"]["decision"] != "Reject")
+    );
+}
+
+#[tokio::test]
+async fn a_rejection_follows_the_state_and_holds_everything_if_its_changes_are_unknown() {
+    let fixture = rejected(json!({REJECTED_STATE: "tfstate-default-app"}), "former-name").await;
+    assert!(hold(&fixture).changes["delete"].contains("*"));
+    let other = rejected(json!({REJECTED_STATE: "tfstate-default-other"}), "other").await;
+    assert_eq!(other.status().holds, []);
+}
+
+#[tokio::test]
+async fn a_dismissal_needs_the_rejecting_user_or_the_requirement() {
+    for (users, is_dismissed) in [
+        (&["carol"][..], false),
+        (&["carol", "dave"], true),
+        (&["bob"], true),
+    ] {
+        let fixture = rejected_deletion().await;
+        fixture.edit(json!({"approval": {"require": {"count": 2}}}));
+        let digest = hold(&fixture).digest();
+        for user in users {
+            fixture.review(user, json!({"spec": {"digest": digest}}));
+        }
+        fixture.reconcile().await;
+        assert_eq!(fixture.status().holds.is_empty(), is_dismissed, "{users:?}");
+    }
+}
