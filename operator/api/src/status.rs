@@ -217,6 +217,7 @@ impl Default for WorkspaceStatus {
             fallback_plan: None,
             planned_dependencies: None,
             synced_inputs: None,
+            synced_revision: None,
             synced_edits: None,
             spent_plans: Vec::new(),
             invoked: Vec::new(),

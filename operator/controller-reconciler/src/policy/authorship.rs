@@ -82,7 +82,7 @@ pub(crate) fn track_requesters(
 }
 
 /// An entry of `automation_users` can end in `*`.
-pub(super) fn authors(
+pub(crate) fn authors(
     workspace: &Workspace,
     status: &WorkspaceStatus,
     automation_users: &[String],
