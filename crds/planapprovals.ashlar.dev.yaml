@@ -60,7 +60,9 @@ spec:
                 - Reject
                 type: string
               digest:
-                description: Digest of the plan, from the Workspace's `status.plan.digest`.
+                description: >-
+                  Digest of the plan, from the Workspace's `status.plan.digest`. `kubectl ashlar
+                  dismiss` names a hold instead.
                 maxLength: 71
                 pattern: ^sha256:[0-9a-f]{64}$
                 type: string

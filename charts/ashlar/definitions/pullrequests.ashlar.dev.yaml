@@ -435,7 +435,7 @@ spec:
                       - phase
                       type: object
                     phase:
-                      description: "`Pending` (queued or planning), `Waiting` (for what `message` names), `Unaffected` (no file of the Workspace changes), `Skipped` (the Workspace is suspended), `NoChanges`, `Planned`, `Denied` (by a PlanPolicy) or `Failed`."
+                      description: "`Pending` (queued or planning), `Waiting` (for what `message` names), `Unaffected` (no file of the Workspace changes), `NoChanges`, `Planned`, `Denied` (by a PlanPolicy), `Failed`, or `Skipped` (an earlier release did not plan it)."
                       enum:
                       - Pending
                       - Waiting

@@ -224,9 +224,10 @@ spec:
                   safeguards:
                     description: >-
                       With `Enabled` (the default), a plan needs approval under every policy if it
-                      undoes a state edit, repeats cancelled changes, or follows new credentials that
-                      find none of a provider's objects. `Disabled` leaves such plans to `policy`. It does
-                      not affect rejections, recoveries or PlanPolicies.
+                      undoes a state edit, repeats cancelled changes, recreates objects that may be in
+                      another account, or deletes objects because a generated file was lost. `Disabled`
+                      leaves such plans to `policy`. It does not affect rejections, recoveries, other
+                      writers or PlanPolicies.
                     enum:
                     - Enabled
                     - Disabled
@@ -2245,7 +2246,8 @@ spec:
               holds:
                 description: >-
                   Changes that need approval under every policy. A hold ends when its change is
-                  applied, or when a refreshed and complete plan in `Manage` mode lacks it.
+                  applied, or when a refreshed and complete plan in `Manage` mode lacks it. That of
+                  a rejected preview outlasts such a plan.
                 items:
                   description: Changes that are not applied without approval, whichever plan contains them.
                   properties:
@@ -2258,13 +2260,14 @@ spec:
                       type: object
                     earlierRequests:
                       description: >-
-                        Hashes of the reconcile requests that preceded a cancellation. Any other
-                        request ends its hold. For internal use.
+                        The requests behind the hold. For internal use. For a cancellation, these are
+                        hashes of the reconcile requests that preceded it, and any other request ends the
+                        hold. For a rejected preview, they name its PullRequest and PlanApproval.
                       items:
                         type: string
                       type: array
                     reason:
-                      description: "Origin of the hold: `ApprovalRejected`, `Cancelled`, `StateEdited`, `StateAdopted`, `StateRecovered` or `ObjectsMissing`."
+                      description: "Origin of the hold: `ApprovalRejected`, `Cancelled`, `StateEdited`, `StateAdopted`, `StateRecovered`, `ObjectsMissing`, `FilesLost`, `BackendChanged` or `DeletionNotPreviewed`."
                       type: string
                     since:
                       description: Time at which the hold began.
@@ -2928,6 +2931,11 @@ spec:
                       Hashes of the settings, inputs and requests for which the replica was last
                       checked. For internal use.
                     type: string
+                  formerLocation:
+                    description: >-
+                      Location from which the replica has moved. The state there is no longer updated
+                      or checked.
+                    type: string
                   lineage:
                     description: Lineage of the last state that was replicated.
                     type: string
@@ -3223,6 +3231,11 @@ spec:
                 type: string
               syncedInputs:
                 description: Value of `inputs.digest` when the infrastructure was last up to date.
+                type: string
+              syncedRevision:
+                description: >-
+                  Latest revision of the source that had `syncedInputs`. Present only with
+                  `spec.pullRequests`.
                 type: string
               unappliedPlans:
                 description: >-

@@ -133,7 +133,7 @@ pub struct WorkspaceStatus {
     /// Value of `inputs.digest` when the infrastructure was last up to date.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub synced_inputs: Option<String>,
-    /// Latest revision of the source that had `syncedInputs`. Present only with `spec.pullRequests`.
+    /// Latest revision of the source for which a complete plan was applied or empty. Present only with `spec.pullRequests`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub synced_revision: Option<String>,
     /// Hash of the source and variables behind `syncedInputs`, without the outputs of other Workspaces.

@@ -76,8 +76,13 @@ impl Bundle {
 
     /// Whether a file mentions `abspath` or `path.cwd`, whose values contain the working directory.
     pub fn may_use_absolute_paths(&self) -> bool {
+        // A script's `os.path.abspath` is not the function.
+        let calls = |text: &str| {
+            text.match_indices("abspath")
+                .any(|(start, _)| !text[..start].ends_with('.'))
+        };
         let mentions = |bytes: &Arc<[u8]>| {
-            str::from_utf8(bytes).is_ok_and(|text| text.contains("abspath") || text.contains("path.cwd"))
+            str::from_utf8(bytes).is_ok_and(|text| calls(text) || text.contains("path.cwd"))
         };
         self.files
             .iter()

@@ -96,19 +96,20 @@ impl Host {
         }
     }
 
-    /// The most recently updated pull requests that were merged into `branch`, from one page of the listing.
+    /// The most recently updated pull requests that were merged into `branch`, from one page of the listing, and whether
+    /// another page follows.
     ///
     /// For a fast-forward merge train, GitLab reports a merge commit that the branch may not contain.
-    pub async fn merged_requests(&self, branch: &str) -> Result<Vec<Request>> {
+    pub async fn merged_requests(&self, branch: &str) -> Result<(Vec<Request>, bool)> {
         let session = &self.session;
         let action = session.action(Access::Requests, "list the merged pull requests of");
-        let mut requests = match session.provider {
+        let (mut requests, has_more) = match session.provider {
             GitProvider::GitLab => gitlab::merged_requests(session, &action, branch).await?,
             _ => github::closed_requests(session, &action, branch).await?,
         };
         requests
             .retain(|request| request.state == PullRequestState::Merged && request.target_branch == branch);
-        Ok(requests)
+        Ok((requests, has_more))
     }
 
     /// When a pull request was last reopened, or `None` if it never was.

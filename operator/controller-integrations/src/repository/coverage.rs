@@ -1,10 +1,10 @@
-//! Finds the Workspaces that the report on each open pull request does not cover.
+//! Finds the Workspaces that the report on each pull request does not cover.
 //!
 //! It follows a dependency into another namespace only where `spec.outputs.shareWith` allows the dependent to read it.
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use ashlar_api::{PullRequest, PullRequestSpec, Workspace, WorkspaceKey};
+use ashlar_api::{PullRequest, PullRequestSpec, PullRequestState, Workspace, WorkspaceKey};
 use ashlar_controller_model::{
     pull_request::{entry, verified},
     sharing::shares_with,
@@ -19,7 +19,7 @@ use super::{
     store::{Store, Tracked},
     target::{Targets, dependencies},
 };
-use crate::task::Task;
+use crate::{decode, task::Task};
 
 /// Further dependencies in other namespaces are not read, and count as changed.
 const MAX_UPSTREAMS: usize = 500;
@@ -32,12 +32,16 @@ struct Upstream {
 }
 
 pub(super) async fn update(task: &Task, url: &str, targets: &Targets, store: &mut Store) {
-    if store.open().next().is_none() {
+    // After a restart, the comment of a merged pull request would otherwise lose them.
+    let is_due = |tracked: &Tracked| {
+        tracked.is_open() || (tracked.status.state == PullRequestState::Merged && !tracked.has_omissions)
+    };
+    if !store.requests.values().any(is_due) {
         return;
     }
     let (graph, upstreams) = read_graph(task, url, targets).await;
     let default_branch = targets.default_branch.as_deref();
-    for tracked in store.open_mut() {
+    for tracked in store.requests.values_mut().filter(|tracked| is_due(tracked)) {
         let mut changed = BTreeSet::new();
         for (key, upstream) in &upstreams {
             if upstream
@@ -50,7 +54,7 @@ pub(super) async fn update(task: &Task, url: &str, targets: &Targets, store: &mu
         }
         let omissions = find(&task.namespace, targets, &graph, tracked, changed);
         tracked.progress.is_current &= omissions == tracked.omissions;
-        tracked.omissions = omissions;
+        (tracked.omissions, tracked.has_omissions) = (omissions, true);
     }
 }
 
@@ -99,10 +103,14 @@ async fn read_graph(task: &Task, url: &str, targets: &Targets) -> (Graph, BTreeM
     let (mut graph, mut upstreams) = (Graph::new(), BTreeMap::new());
     let mut pending: Vec<(WorkspaceKey, BTreeSet<WorkspaceKey>)> = Vec::new();
     for (name, seen) in targets.all() {
-        pending.push((
-            WorkspaceKey::new(name, None, &task.namespace),
-            seen.dependencies.clone(),
-        ));
+        let key = |name: &str| WorkspaceKey::new(name, None, &task.namespace);
+        let mut used = seen.dependencies.clone();
+        if !seen.reads.is_empty() {
+            let writers = targets.all().iter();
+            let writers = writers.filter(|(_, other)| !other.writes.is_disjoint(&seen.reads));
+            used.extend(writers.map(|(name, _)| key(name)));
+        }
+        pending.push((key(name), used));
     }
     let mut visited = BTreeSet::<WorkspaceKey>::new();
     while let Some((reader, used)) = pending.pop() {
@@ -151,8 +159,9 @@ enum Shared {
 }
 
 async fn read_shared(task: &Task, key: &WorkspaceKey, reader: &str) -> Shared {
-    match custom::get::<Workspace>(&task.context().cached_client, &key.namespace, &key.name).await {
-        Ok(Some(found)) if key.namespace == reader || shares_with(&found, reader) => {
+    let text = custom::get_text::<Workspace>(&task.context().cached_client, &key.namespace, &key.name).await;
+    match text.map(|text| decode::workspace(&text?)) {
+        Ok(Some((found, _))) if key.namespace == reader || shares_with(&found, reader) => {
             Shared::Yes(Box::new(found))
         }
         Ok(_) => Shared::No,

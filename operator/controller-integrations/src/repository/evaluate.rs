@@ -290,8 +290,11 @@ impl Subject {
         let (true, Ok(credentials)) = (is_same_repository, self.repository_credentials()) else {
             return result;
         };
-        let Ok((_download, trees)) = self.trees(url, credentials, false).await else {
-            return result;
+        let (_download, trees) = match self.trees(url, credentials, false).await {
+            Ok(downloaded) => downloaded,
+            // Only a failure is retried.
+            Err(failure) if matches!(result, Evaluation::Waiting(_)) => return failure,
+            Err(_) => return result,
         };
         match self.is_out_of_reach(trees, fetch).await {
             true => Evaluation::Unaffected,
@@ -314,6 +317,7 @@ impl Subject {
             root: spec.source.path.clone().unwrap_or_default(),
             settings: json!([spec, values]).to_string(),
             has_unknown_values: has_references && values.is_none(),
+            lists_variable_files: !spec.variable_files.is_empty(),
             missing: trees.missing_submodules.clone(),
         };
         let namespace = workspace.namespace().unwrap_or_default();

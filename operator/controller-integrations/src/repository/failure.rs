@@ -42,6 +42,15 @@ impl HostFailure {
         self.retry_at <= Instant::now()
     }
 
+    /// Whether the retry is worth a poll of its own. Later ones wait for the next poll.
+    pub(super) fn is_recent(&self) -> bool {
+        self.repetitions < MAX_DOUBLINGS / 2
+    }
+
+    pub(super) fn is_lasting(&self) -> bool {
+        self.repetitions == MAX_DOUBLINGS
+    }
+
     pub(super) fn is_rejection(&self) -> bool {
         self.problem.reason == Reason::HostRejected
     }

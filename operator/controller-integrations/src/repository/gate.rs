@@ -1,6 +1,6 @@
 //! Answers the gate's questions about merged pull requests. Any replica can ask, so this does not use the Repository's task.
 
-use std::{collections::BTreeMap, time::Duration};
+use std::{cmp::Reverse, collections::BTreeMap, time::Duration};
 
 use ashlar_api::{HostReview, InputKind, PullRequest, Reason, Repository, Workspace};
 use ashlar_controller_model::{
@@ -11,7 +11,7 @@ use ashlar_controller_reconciler::{
     cluster::{custom, objects},
     workspace::context::HostReader,
 };
-use ashlar_githost::{Host, HostError, HostErrorKind, Restoration, StatusState};
+use ashlar_githost::{Host, HostError, HostErrorKind, Request, Restoration, StatusState};
 use ashlar_sources::ApiClient;
 use async_trait::async_trait;
 use kube::{Client, ResourceExt};
@@ -40,11 +40,7 @@ pub struct GateReader {
 }
 
 impl<T: Copy> Answers<T> {
-    async fn get_or_ask(
-        &self,
-        question: String,
-        ask: impl Future<Output = Result<T, String>>,
-    ) -> Result<T, String> {
+    async fn get_or_ask<E>(&self, question: String, ask: impl Future<Output = Result<T, E>>) -> Result<T, E> {
         if let Some(answer) = self.0.lock().get(&question) {
             return Ok(*answer);
         }
@@ -170,7 +166,15 @@ impl HostReader for GateReader {
                     Some(name) => name.to_owned(),
                     None => host.default_branch().await?,
                 };
-                find_foreign_merge(&host, &context, &branch, synced.map(commit_of)).await
+                let search = Search {
+                    host: &host,
+                    context: &context,
+                    branch: &branch,
+                    synced: synced.map(commit_of),
+                    known: &self.foreign_merges,
+                    repository_uid: repository.uid().unwrap_or_default(),
+                };
+                search.run().await
             };
             self.ask(&repository, search).await
         };
@@ -178,29 +182,64 @@ impl HostReader for GateReader {
     }
 }
 
-/// Searches the merges after the commit `synced` for one whose head has a success for another target.
-async fn find_foreign_merge(
-    host: &Host,
-    context: &str,
-    branch: &str,
-    synced: Option<&str>,
-) -> Result<bool, HostError> {
-    let mut merged = host.merged_requests(branch).await?;
-    merged.sort_by_key(|request| std::cmp::Reverse(request.merged_at));
-    let (prefix, own) = (format!("{context}/"), target_context(context, branch));
-    for request in merged {
-        let merge = request.merge_commit.as_ref().unwrap_or(&request.head_commit);
-        if let Some(synced) = synced
-            && (synced == merge || host.contains(synced, merge).await?)
-        {
-            break;
+/// Searches the merges into a branch for one that another target's status may have allowed.
+struct Search<'a> {
+    host: &'a Host,
+    context: &'a str,
+    branch: &'a str,
+    /// The search ends at this commit, which the Workspace has applied.
+    synced: Option<&'a str>,
+    /// The results by pull request, so that a search that times out makes progress.
+    known: &'a Answers<bool>,
+    repository_uid: String,
+}
+
+impl Search<'_> {
+    async fn run(&self) -> Result<bool, HostError> {
+        let (mut merged, has_more) = self.host.merged_requests(self.branch).await?;
+        merged.sort_by_key(|request| Reverse(request.merged_at));
+        for request in merged {
+            let (uid, branch, number) = (&self.repository_uid, self.branch, request.number);
+            let merge = request.merge_commit.as_ref().unwrap_or(&request.head_commit);
+            if let Some(synced) = self.synced {
+                let contains = async { Ok(synced == merge || self.host.contains(synced, merge).await?) };
+                if self
+                    .known
+                    .get_or_ask::<HostError>(format!("{uid} {synced} {merge}"), contains)
+                    .await?
+                {
+                    return Ok(false);
+                }
+            }
+            let question = format!(
+                "{uid} {} {branch} {number} {}",
+                self.context,
+                self.synced.is_some()
+            );
+            if self.known.get_or_ask(question, self.is_foreign(&request)).await? {
+                return Ok(true);
+            }
         }
-        let target = host.status_target(request.number, &request.head_commit).await?;
-        let mut statuses = host.statuses(&target, &prefix).await?.into_iter();
-        // A merge that the Workspace has not fetched yet is not excluded, because a merge train's commit is not always known.
-        if statuses.any(|(name, state)| name != own && state == StatusState::Success) {
-            return Ok(true);
-        }
+        // The merges on further pages are unknown.
+        Ok(has_more && self.synced.is_some())
     }
-    Ok(false)
+
+    async fn is_foreign(&self, request: &Request) -> Result<bool, HostError> {
+        let target = self
+            .host
+            .status_target(request.number, &request.head_commit)
+            .await?;
+        let states = self.host.statuses(&target, self.context).await?;
+        let own = target_context(self.context, self.branch);
+        if states.get(&own) == Some(&StatusState::Success) {
+            return Ok(false);
+        }
+        let prefix = format!("{}/", self.context);
+        let is_for_other = |(name, state): (&String, &StatusState)| {
+            name.starts_with(&prefix) && *state == StatusState::Success
+        };
+        // A new pipeline on GitLab has none of the statuses, and allows the merge without them.
+        let is_ungated = target.pipeline.is_some() && states.is_empty() && self.synced.is_some();
+        Ok(is_ungated || states.iter().any(is_for_other))
+    }
 }

@@ -36,7 +36,7 @@ pub(super) async fn run(
         Ok(()) => {
             connection.record_poll();
             let failures = store.requests.values().flat_map(|tracked| &tracked.failure);
-            for failure in failures.filter(|failure| failure.retry_at > started_at) {
+            for failure in failures.filter(|failure| failure.is_recent() && failure.retry_at > started_at) {
                 connection.poll_by(failure.retry_at);
             }
         }

@@ -93,6 +93,7 @@ impl Previews {
         self.collect(task, store);
         if store.open().next().is_none() {
             self.cancel_outdated(store);
+            coverage::update(task, &repository.spec.url, targets, store).await;
             return Ok(None);
         }
         let host = connection.healthy_host();
@@ -260,7 +261,7 @@ fn evidence<'a>(
 ) -> Vec<Evidence<'a>> {
     let (status, request) = (&tracked.status, request_hash(repository, tracked));
     let following = targets.following(&status.target_branch);
-    let is_followed = matches!(following, Following::Only | Following::Several);
+    let is_followed = !targets.followers(&status.target_branch).is_empty();
     let is_rejected = tracked.failure.as_ref().is_some_and(HostFailure::is_rejection);
     let facts = [
         (connection.rival.is_some(), Evidence::Unknown(RIVAL)),

@@ -15,6 +15,8 @@ pub(super) struct Reach {
     pub(super) settings: String,
     /// Whether `settings` lacks the value of a variable, which may be a path.
     pub(super) has_unknown_values: bool,
+    /// Whether `spec.variableFiles` selects among the variable files, so that the others belong to other Workspaces.
+    pub(super) lists_variable_files: bool,
     /// Directories whose content is missing from both trees.
     pub(super) missing: Vec<String>,
 }
@@ -26,6 +28,7 @@ impl Reach {
         let mut pending = referenced(&self.settings, &[root.as_str()]);
         pending.push(root.clone());
         let mut visited = BTreeSet::new();
+        let (mut has_other_changed, mut may_read_others) = (false, false);
         while let Some(path) = pending.pop() {
             if !visited.insert(path.clone()) {
                 continue;
@@ -42,6 +45,9 @@ impl Reach {
                 for entry in fs::read_dir(before)?.chain(fs::read_dir(after)?) {
                     pending.extend(resolve(&path, &entry?.file_name().to_string_lossy()));
                 }
+            } else if self.is_other_variable_file(&path) {
+                has_other_changed |=
+                    (before.exists() || after.exists()) && same_content(&before, &after)?.is_none();
             } else if before.exists() || after.exists() {
                 let Some(content) = same_content(&before, &after)? else {
                     return Ok(false);
@@ -50,13 +56,23 @@ impl Reach {
                 if let (Ok(text), false) = (String::from_utf8(content), path.ends_with(".md")) {
                     let directory = path.rsplit_once('/').map_or("", |(directory, _)| directory);
                     pending.extend(referenced(&text, &[directory, root.as_str()]));
+                    may_read_others |= text.contains("tfvars") || text.contains("fileset");
                     if self.has_unknown_values && text.contains("file") && text.contains("var.") {
                         pending.push(String::new());
                     }
                 }
             }
         }
-        Ok(true)
+        Ok(!(has_other_changed && may_read_others))
+    }
+
+    /// Terraform loads `terraform.tfvars` and `*.auto.tfvars` automatically.
+    fn is_other_variable_file(&self, path: &str) -> bool {
+        let name = path.rsplit('/').next().unwrap_or(path);
+        let stem = name.trim_end_matches(".json").strip_suffix(".tfvars");
+        self.lists_variable_files
+            && stem.is_some_and(|stem| stem != "terraform" && !stem.ends_with(".auto"))
+            && !self.settings.contains(name)
     }
 }
 
@@ -91,7 +107,7 @@ fn referenced(text: &str, directories: &[&str]) -> Vec<String> {
         let has_known_start = ["path.module}", "path.root}", "path.cwd}"]
             .iter()
             .any(|start| before.ends_with(start));
-        if !has_known_start && (path.starts_with('/') || before.ends_with('}')) {
+        if !has_known_start && (path.starts_with('/') || before.ends_with(['}', '%'])) {
             return everything;
         }
         // An interpolation or a pattern can continue the last name.
@@ -141,6 +157,7 @@ mod tests {
             (r#"file("../../data/env-${var.name}.json")"#, &["data"]),
             (r#"fileset("..", "*")"#, &["stacks"]),
             (r#"file("${local.directory}/../x")"#, &[""]),
+            (r#"format("%s/../shared.json", path.module)"#, &[""]),
             ("dirname(path.cwd)", &[""]),
             (r#"merge(maps...) "./child" "../../../outside""#, &[]),
         ] {

@@ -1,7 +1,7 @@
 //! Decides which commit statuses a pull request gets. Pure.
 //!
 //! A status belongs to the commit, so a success would also count after a change of the target branch. The Repository's
-//! context therefore reports only targets that a Workspace follows, and each target can have a context of its own.
+//! context therefore reports only targets that a Workspace follows, and each target has a context of its own.
 
 use std::collections::BTreeMap;
 
@@ -71,7 +71,7 @@ impl Statuses {
         if following != Following::Others || blocks_pipeline {
             contexts.push(self.context.clone());
         }
-        if following != Following::Only && !blocks_pipeline {
+        if !blocks_pipeline {
             contexts.push(target_context(&self.context, &status.target_branch));
         }
         contexts
@@ -171,23 +171,22 @@ mod tests {
 
     #[test]
     fn a_success_for_an_unfollowed_target_has_only_its_own_context() {
-        use Following::{Nothing, Only, Others, Several};
+        use Following::{Others, Target};
         for (provider, requests, expected) in [
-            (Gitea, vec![(Succeeded, Only)], "c=Success"),
-            (Gitea, vec![(Succeeded, Nothing)], "c/t0=Success c=Success"),
+            (Gitea, vec![(Succeeded, Target)], "c/t0=Success c=Success"),
             (Gitea, vec![(Succeeded, Others)], "c=Pending? c/t0=Success"),
             (
                 Gitea,
-                vec![(Succeeded, Others), (Succeeded, Only)],
+                vec![(Succeeded, Others), (Succeeded, Target)],
                 "c/t0=Success",
             ),
             (
                 Gitea,
-                vec![(Succeeded, Several), (Failed, Several)],
+                vec![(Succeeded, Target), (Failed, Target)],
                 "c=Failure c/t0=Success",
             ),
             (GitLab, vec![(Succeeded, Others)], "c/t0=Success c=Success?"),
-            (GitLab, vec![(Failed, Several)], "c=Failure"),
+            (GitLab, vec![(Failed, Target)], "c=Failure"),
         ] {
             assert_eq!(describe(provider, &requests), expected, "{requests:?}");
         }

@@ -66,6 +66,8 @@ pub(super) struct Tracked {
     /// Whether it is within `maxOpen`.
     pub(super) has_place: bool,
     pub(super) omissions: Omissions,
+    /// Whether this process has computed `omissions`.
+    pub(super) has_omissions: bool,
     /// Where the commit statuses were last written or found.
     pub(super) status_target: Option<StatusTarget>,
     /// The head commit for which the host shows a success.
@@ -111,6 +113,7 @@ impl Tracked {
             reopened_at: None,
             has_place: false,
             omissions: Omissions::default(),
+            has_omissions: false,
             status_target: None,
         }
     }

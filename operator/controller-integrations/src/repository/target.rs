@@ -5,8 +5,9 @@ use std::{
     sync::Arc,
 };
 
-use ashlar_api::{Reason, Repository, Source, Workspace, WorkspaceKey};
+use ashlar_api::{InputKind, Reason, Repository, Source, Workspace, WorkspaceKey};
 use ashlar_controller_model::pull_request::commit_of;
+use ashlar_controller_reconciler::cluster::dependencies::{input_objects, output_objects};
 use ashlar_controller_reconciler::cluster::index::ObjectKey;
 use ashlar_githost::same_repository;
 use kube::ResourceExt;
@@ -38,6 +39,9 @@ pub(super) struct Target {
 /// Any Workspace of the namespace.
 pub(super) struct Seen {
     pub(super) dependencies: BTreeSet<WorkspaceKey>,
+    /// The Secrets and ConfigMaps that it reads, and those to which it writes its outputs.
+    pub(super) reads: BTreeSet<(InputKind, String)>,
+    pub(super) writes: BTreeSet<(InputKind, String)>,
     /// The namespaces in `spec.outputs.shareWith`.
     pub(super) shared_with: Vec<String>,
     origin: Origin,
@@ -51,14 +55,10 @@ pub(super) struct Seen {
 /// How a branch relates to those that the targets follow.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Following {
-    /// They follow only this branch.
-    Only,
-    /// They follow this branch and others.
-    Several,
+    /// One follows this branch, or none is known to follow any.
+    Target,
     /// They follow only other branches.
     Others,
-    /// They follow no branch.
-    Nothing,
 }
 
 pub(super) struct Targets {
@@ -142,6 +142,8 @@ impl Seen {
         let shared_with = Vec::from_iter(spec.outputs.iter().flat_map(|outputs| outputs.share_with.clone()));
         Some(Self {
             dependencies: dependencies(&workspace),
+            reads: input_objects(spec),
+            writes: output_objects(spec),
             shared_with,
             origin,
             access,
@@ -244,21 +246,14 @@ impl Targets {
         Vec::from_iter(self.by_name.values().filter(|target| target.follows(branch)))
     }
 
+    /// A Workspace whose branch is unknown does not make every target a followed one, unless no branch is known.
     pub(super) fn following(&self, branch: &str) -> Following {
-        let (mut is_followed, mut has_others) = (false, false);
-        for target in self.by_name.values() {
-            is_followed |= target.follows(branch);
-            has_others |= match &target.branch {
-                Branch::Named(name) => name != branch,
-                Branch::Default | Branch::Unknown(_) => true,
-                Branch::None(_) => false,
-            };
-        }
-        match (is_followed, has_others) {
-            (true, false) => Following::Only,
-            (true, true) => Following::Several,
-            (false, true) => Following::Others,
-            (false, false) => Following::Nothing,
+        let branches = || self.by_name.values().map(|target| &target.branch);
+        let is_own = |own: &Branch| matches!(own, Branch::Named(name) if name == branch);
+        let is_known = |own: &Branch| matches!(own, Branch::Named(_) | Branch::Default);
+        match !branches().any(is_own) && branches().any(is_known) {
+            true => Following::Others,
+            false => Following::Target,
         }
     }
 

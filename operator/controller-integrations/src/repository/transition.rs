@@ -116,13 +116,24 @@ impl Recorder<'_> {
         if has_moved {
             (base, tracked.failure, tracked.compared_with) = (None, None, None);
         }
-        let mut commits = BTreeSet::new();
-        for target in self.targets.followers(&request.target_branch) {
+        let (followers, mut commits) = (self.targets.followers(&request.target_branch), BTreeSet::new());
+        // No Workspace needs the comparison, and the target may be a deleted branch.
+        if followers.is_empty() && self.targets.are_resolved() {
+            (tracked.failure, tracked.compared_with) = (None, None);
+            return Ok(request.merge_base.clone());
+        }
+        for target in followers {
             commits.extend(target.unfetched.as_deref().or(target.commit()).map(str::to_owned));
         }
         let is_due = match &tracked.failure {
             Some(failure) => failure.is_due(),
-            None => base.is_none() || tracked.compared_with.as_ref() != Some(&commits),
+            None => {
+                base.is_none()
+                    || tracked
+                        .compared_with
+                        .as_ref()
+                        .is_none_or(|known| !commits.is_subset(known))
+            }
         };
         if is_due || request.merge_base.is_some() {
             match self.host.find_merge_base(request).await {
@@ -151,9 +162,12 @@ impl Recorder<'_> {
     }
 
     async fn prepare_merge(&self, tracked: &mut Tracked, request: &mut Request) -> Result<(), PollError> {
+        let is_lasting = tracked.failure.as_ref().is_some_and(HostFailure::is_lasting);
         match self.host.reopened_at(request.number).await {
             Ok(time) => self.withdraw_until(tracked, time).await?,
-            Err(error) if error.kind == HostErrorKind::Rejected => {
+            Err(error)
+                if error.kind == HostErrorKind::Rejected || (is_lasting && error.retry_after.is_none()) =>
+            {
                 tracing::warn!(%error, "withdrawing the approvals of a pull request that may have been closed before");
                 tracked.withdraw_approvals(self.task, Timestamp::MAX).await?;
                 withdraw_reviews(&mut tracked.status);

@@ -4,6 +4,8 @@
 
 pub(crate) mod dependents;
 
+pub use self::dependents::{input_objects, output_objects};
+
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 use ashlar_api::{Workspace, WorkspaceKey};

@@ -42,9 +42,8 @@ pub(crate) struct MergedRequests {
 /// Whether the pending plan follows the merge of a commit that has a successful status for another target branch.
 #[derive(Clone, Debug, Default)]
 pub(crate) enum ForeignMerge {
-    /// The plan has no deletion that a preview did not show, or the safeguard does not apply to it.
+    /// It does not, or the safeguard does not apply to the plan.
     #[default]
-    Irrelevant,
     Absent,
     Found,
     /// Why the host did not answer.

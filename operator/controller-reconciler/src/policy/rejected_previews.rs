@@ -23,7 +23,7 @@ pub(crate) struct Rejection {
     pub(crate) request: String,
     /// Every change counts as rejected if the preview is unknown.
     pub(crate) changes: ChangeSet,
-    /// The changes of the pull request's other previews, until the Workspace has acted on the merge.
+    /// The changes of the previews of the pull request's other commits, until the Workspace has acted on the merge.
     pub(crate) related: ChangeSet,
     /// Whether the Workspace has applied the merge.
     pub(crate) is_applied: bool,
@@ -80,8 +80,11 @@ fn rejection(
     if let Some(listed) = listed {
         change_set::extend(&mut changes, &change_set::bounded(listed, MAX_BYTES));
     }
-    let retained = changes_of(entry, |_| true);
-    let known = [changes, retained.clone()]
+    // A new preview of the same commit differs only by the changes of the target branch.
+    let mut plans = entry.iter().flat_map(|entry| entry.plans());
+    let rejected = plans.find(|plan| plan.digest == review.spec.digest);
+    let head = rejected.map(|plan| &plan.head_commit);
+    let known = [changes, changes_of(entry, |_| true)]
         .into_iter()
         .find(|set| !set.is_empty());
     let outcome = entry.and_then(|entry| Some(entry.outcome.as_ref()?.phase));
@@ -90,7 +93,7 @@ fn rejection(
         review: review.clone(),
         request: Hold::preview_request(pull_request, &review.name),
         changes: known.unwrap_or_else(|| change_set::all(&ACTIONS)),
-        related: if is_finished { ChangeSet::new() } else { retained },
+        related: changes_of(entry, |plan| !is_finished && Some(&plan.head_commit) != head),
         is_applied: outcome == Some(MergePhase::Applied),
     }
 }

@@ -260,8 +260,12 @@ async fn apply(
     handle.set_total(operations.sum::<usize>() + plan.invocations.len());
 
     let change = format!("{:?} {}", plan.options.mode, params.inputs_digest);
+    let mut baseline = notes.baseline;
+    if let Some(files) = baseline.as_mut().and_then(|baseline| baseline.files.as_mut()) {
+        kept_files::UNFINISHED.clone_into(files);
+    }
     let record = locked
-        .begin(session, &params.digest, Some(change), notes.baseline, None)
+        .begin(session, &params.digest, Some(change), baseline, None)
         .await
         .map_err(RunError::with_reason(Reason::ApplyFailed))?;
     let hooks = RunHooks::new(&notes.preserved);

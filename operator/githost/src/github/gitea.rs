@@ -81,9 +81,10 @@ pub(crate) async fn reopened_at(
     number: i64,
 ) -> Result<Option<Timestamp>> {
     let path = format!("/issues/{number}/timeline");
-    let whole: Option<Vec<Event>> = session.get(action, &path).await?.json()?;
-    let paged: Vec<Event> = session.list_until_empty(action, &path).await?;
-    Ok(last_reopening(whole.into_iter().flatten().chain(paged)))
+    // An event is null if Gitea cannot load an object that it refers to.
+    let whole: Option<Vec<Option<Event>>> = session.get(action, &path).await?.json()?;
+    let paged: Vec<Option<Event>> = session.list_until_empty(action, &path).await?;
+    Ok(last_reopening(whole.into_iter().flatten().chain(paged).flatten()))
 }
 
 async fn resolve(session: &Session, action: &Action, revision: &str) -> Result<Option<Commit>> {

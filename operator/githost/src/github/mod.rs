@@ -46,18 +46,16 @@ pub(crate) async fn closed_requests(
     session: &Session,
     action: &Action,
     branch: &str,
-) -> Result<Vec<Request>> {
+) -> Result<(Vec<Request>, bool)> {
     let query = match session.provider {
         GitProvider::Gitea => "sort=recentupdate&base_branch",
         _ => "sort=updated&direction=desc&base",
     };
     let path = format!("/pulls?state=closed&{query}={}", encode(branch));
-    let (pulls, _) = session.page::<wire::Pull>(action, &path, 1).await?;
-    pulls
-        .into_iter()
-        .filter(wire::Pull::has_head)
-        .map(|pull| pull.decode(session.provider, action))
-        .collect()
+    let (pulls, has_more) = session.page::<wire::Pull>(action, &path, 1).await?;
+    let pulls = pulls.into_iter().filter(wire::Pull::has_head);
+    let requests = pulls.map(|pull| pull.decode(session.provider, action));
+    Ok((requests.collect::<Result<_>>()?, has_more))
 }
 
 pub(crate) async fn reopened_at(

@@ -158,8 +158,9 @@ async fn life_cycle(host: &dyn GitHost, client: &Host) -> Result<()> {
     );
     assert_eq!(client.branch_commit("missing").await?, None);
     host.close(open(host, "abandoned")?.id)?;
-    assert!(client.merged_requests("cycle").await?.is_empty());
-    let listed = client.merged_requests(DEFAULT_BRANCH).await?;
+    assert!(client.merged_requests("cycle").await?.0.is_empty());
+    let (listed, has_more) = client.merged_requests(DEFAULT_BRANCH).await?;
+    assert!(!has_more);
     assert_eq!(listed.len(), 1, "{listed:?}");
     assert_eq!(
         (listed[0].number, &listed[0].head_commit, &listed[0].merge_commit),

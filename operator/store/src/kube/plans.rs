@@ -168,6 +168,10 @@ impl PlanStore {
             Err(error) if error.is_already_exists() => {
                 let mut current = with_retries("read", &object, || self.api.get(&name)).await?;
                 current.data = secret.data;
+                // A restore removes owner references.
+                if current.metadata.owner_references.is_none() {
+                    current.metadata.owner_references = secret.metadata.owner_references;
+                }
                 send("write", &object, self.api.replace(&name, &params, &current)).await?;
             }
             // After a definite rejection, such as by a quota, nothing refers to the chunks.

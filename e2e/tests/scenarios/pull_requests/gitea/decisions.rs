@@ -196,10 +196,16 @@ fn check_other_target(fixture: &Fixture) -> Result<()> {
     })?;
     fixture.apply_pending("prod")?;
 
-    // With several branches, a deletion that was previewed for its own target needs no approval.
-    let (path, _) = resource("prod", "a");
-    let (number, head) = propose(host, "ordinary", &[(&path, None)])?;
+    // The same steps need no approval if the deletion is also previewed for its final target.
+    let head = host.commit("ordinary", "main", &[(&resource("prod", "a").0, None)])?;
+    let number = host.open_pull_request(&NewPullRequest {
+        base: "staging",
+        ..NewPullRequest::new("ordinary")
+    })?;
+    fixture.wait_phase(number, &head, "staging", "Planned")?;
     fixture.wait_status(&head, StatusState::Success)?;
+    host.retarget(number, "main")?;
+    fixture.wait_phase(number, &head, "prod", "Planned")?;
     merge(host, number)?;
     ensure!(
         !has_object(&settle(fixture, "prod")?, "a"),

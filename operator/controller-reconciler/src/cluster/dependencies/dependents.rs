@@ -75,7 +75,7 @@ impl Node {
     }
 }
 
-fn input_objects(spec: &WorkspaceSpec) -> BTreeSet<(InputKind, String)> {
+pub fn input_objects(spec: &WorkspaceSpec) -> BTreeSet<(InputKind, String)> {
     let sources = (spec.variables.iter().map(|variable| &variable.value_from))
         .chain(spec.env.iter().map(|variable| &variable.value_from))
         .chain(spec.credential_files.iter().map(|file| &file.value_from));
@@ -89,7 +89,7 @@ fn input_objects(spec: &WorkspaceSpec) -> BTreeSet<(InputKind, String)> {
     objects
 }
 
-fn output_objects(spec: &WorkspaceSpec) -> BTreeSet<(InputKind, String)> {
+pub fn output_objects(spec: &WorkspaceSpec) -> BTreeSet<(InputKind, String)> {
     let mut objects = BTreeSet::new();
     if let Some(outputs) = &spec.outputs {
         let (secret, map) = (outputs.secret_ref.as_ref(), outputs.config_map_ref.as_ref());

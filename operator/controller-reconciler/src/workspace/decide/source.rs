@@ -24,9 +24,13 @@ pub(super) fn precedes(observed: &Observation, kind: PlanKind, next: &Decision, 
 
 /// Only a run finds out that a lock is free again. So that each attempt does not cost a fetch, the check waits for its confirmation.
 fn needs_recheck(observed: &Observation) -> bool {
-    let source = observed.source.as_ref();
+    let (source, findings) = (observed.source.as_ref(), &observed.findings);
+    // A revert ends the approvals and reviews of a preview.
+    let mut reviews = findings.reviews.iter();
+    let relies_on_preview = findings.host.reviews.is_some()
+        || reviews.any(|review| review.spec.pull_request.is_some() && review.unverified.is_none());
     source.is_some_and(|source| matches!(source.recheck, Recheck::Due | Recheck::Started))
-        && observed.deletes_objects()
+        && (observed.deletes_objects() || relies_on_preview)
         && observed.lock.is_none()
 }
 

@@ -6,8 +6,8 @@
 use std::collections::BTreeMap;
 
 use ashlar_api::{
-    ApprovalDecision, PlanKind, PlanStatus, PullRequestState, PullRequestStatus, Repository, RunReviews,
-    Safeguards, Workspace,
+    ApprovalDecision, PlanKind, PlanStatus, PreviewPhase, PullRequest, PullRequestState, PullRequestStatus,
+    Repository, RunReviews, Safeguards, Workspace,
 };
 use ashlar_controller_model::{
     change_set,
@@ -81,7 +81,10 @@ pub(crate) async fn read(
         let is_needed = |name: &String| counts_reviews || names.contains(name);
         check_history(host, &mut merged, &plan.digest, commit_of(revision), is_needed).await;
         let changes = change_set::of_status(plan);
-        if deleting_plan.is_some() && !merged.unpreviewed_deletions(&plan.digest, &changes).is_empty() {
+        // A replacement without a new commit, such as a rotation, cannot come from a merge.
+        let synced = (workspace.status.as_ref()).and_then(|status| status.synced_revision.as_deref());
+        let is_new = deleting_plan.is_some() && synced != Some(revision);
+        if is_new && !merged.unpreviewed_deletions(&plan.digest, &changes).is_empty() {
             merged.foreign_merge = match host.foreign_merge(workspace, revision).await {
                 Ok(false) => ForeignMerge::Absent,
                 Ok(true) => ForeignMerge::Found,
@@ -138,11 +141,22 @@ async fn has_other_targets(
     workspace: &Workspace,
 ) -> Result<bool, String> {
     let WorkspaceRef { namespace, name, .. } = WorkspaceRef::of(workspace);
-    let is_foreign = |_: &str, status: &PullRequestStatus| {
-        status.report.status_hash.is_some() && entry(status, &name).is_none()
+    let is_unseen = |_: &str, status: &PullRequestStatus| match entry(status, &name) {
+        None => status.report.status_hash.is_some(),
+        // It was merged before any preview, which can follow a change of the target.
+        Some(entry) => {
+            status.state == PullRequestState::Merged
+                && entry.plans().next().is_none()
+                && matches!(entry.phase, PreviewPhase::Pending | PreviewPhase::Waiting)
+                && entry
+                    .outcome
+                    .as_ref()
+                    .is_none_or(|outcome| !outcome.phase.is_final())
+        }
     };
-    let foreign = pull_requests::read(client, &namespace, &context.pull_request_keys(), is_foreign).await?;
+    let unseen = pull_requests::read(client, &namespace, &context.pull_request_keys(), is_unseen).await?;
     let own = followed(workspace);
+    let is_own = |object: &PullRequest| own.as_ref().is_some_and(|own| own.0 == object.spec.repository);
     let differs = |other: Workspace| {
         let other = followed(&other).zip(own.clone());
         other
@@ -150,7 +164,7 @@ async fn has_other_targets(
             .map(drop)
     };
     let others = custom::scan(client, &namespace, None, differs).await;
-    Ok(!foreign.is_empty() || !others.map_err(failed_to("list Workspaces"))?.is_empty())
+    Ok(unseen.iter().any(is_own) || !others.map_err(failed_to("list Workspaces"))?.is_empty())
 }
 
 /// The names of a Workspace's Repository and branch. The branch is `None` for the default one.

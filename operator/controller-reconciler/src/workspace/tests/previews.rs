@@ -64,6 +64,49 @@ async fn a_rejection_follows_the_state_and_holds_everything_if_its_changes_are_u
 }
 
 #[tokio::test]
+async fn neither_an_earlier_apply_nor_a_match_of_a_pattern_ends_the_hold() {
+    for (changes, is_approved) in [
+        (r#"{"delete": ["a.r[0]"]}"#, false),
+        (r#"{"delete": ["a.r[*"]}"#, true),
+    ] {
+        let fixture = Fixture::applied().await;
+        let reject = || {
+            let spec = json!({"decision": "Reject", "digest": "sha256:cc", "pullRequest": "infra-7"});
+            let metadata = json!({"annotations": {REJECTED_CHANGES: changes}, "creationTimestamp": LONG_AGO});
+            fixture.review("bob", json!({"metadata": metadata, "spec": spec}));
+        };
+        plan_again(&fixture, OTHER, Standing::Pending, "delete a.r[0]").await;
+        fixture.review("carol", json!({"spec": {"digest": OTHER}}));
+        if is_approved {
+            reject();
+        }
+        assert!(fixture.starts_apply().await);
+        if !is_approved {
+            assert!(fixture.lock().await);
+            reject();
+        }
+        fixture.finish_apply(1).await;
+        assert_eq!(json!(hold(&fixture).changes), changes.parse::<Value>().unwrap());
+    }
+}
+
+#[tokio::test]
+async fn each_rejecting_user_has_a_hold() {
+    let fixture = rejected_deletion().await;
+    let decide = |user: &str, decision: &str, time: &str| {
+        let spec = json!({"decision": decision, "digest": "sha256:cc", "pullRequest": "infra-7"});
+        fixture.review(
+            user,
+            json!({"metadata": {"creationTimestamp": time}, "spec": spec}),
+        );
+    };
+    decide("carol", "Reject", LONG_AGO);
+    decide("bob", "Approve", "2025-01-02T00:00:00Z");
+    fixture.reconcile().await;
+    assert_eq!(hold(&fixture).user.as_deref(), Some("carol"));
+}
+
+#[tokio::test]
 async fn a_dismissal_needs_the_rejecting_user_or_the_requirement() {
     for (users, is_dismissed) in [
         (&["carol"][..], false),

@@ -35,6 +35,8 @@ use super::{
 };
 
 const NOT_KEPT: &str = "Some files that an apply wrote were not kept";
+/// The value of `Baseline::files` until an apply has stored its files.
+pub(super) const UNFINISHED: &str = "unfinished";
 /// Divides the limit for the files of a plan. Kept files are also stored with the pending plan and the last applied ones.
 const LIMIT_DIVISOR: u64 = 4;
 
@@ -43,7 +45,7 @@ const LIMIT_DIVISOR: u64 = 4;
 pub(super) enum Completeness {
     #[default]
     Complete,
-    /// Some files could not be kept.
+    /// Some files could not be kept, or the last apply was killed.
     Partial,
     /// The stored files are not those that the last apply was to keep.
     Lost,
@@ -95,12 +97,11 @@ pub(super) async fn restore(
         RunError::failed(Reason::PlanFailed, message)
     })?;
     let expected = StateRecord::read(stored).baseline.files;
-    let completeness = if expected.is_some() && expected != fingerprint(session, &kept.files) {
-        Completeness::Lost
-    } else if kept.warnings.is_empty() {
-        Completeness::Complete
-    } else {
-        Completeness::Partial
+    let completeness = match expected.as_deref() {
+        Some(UNFINISHED) => Completeness::Partial,
+        Some(_) if expected != fingerprint(session, &kept.files) => Completeness::Lost,
+        _ if kept.warnings.is_empty() => Completeness::Complete,
+        _ => Completeness::Partial,
     };
     if completeness == Completeness::Lost && kept.warnings.is_empty() {
         kept.warnings

@@ -40,19 +40,35 @@ pub(super) async fn save(session: &RunSession, kept: &KeptFiles) -> Result<(), D
     replace(session, kept).await
 }
 
-/// Moves the files that an earlier release has kept to the state. After a failure, they remain readable for this Workspace.
+/// Copies the files that an earlier release has kept to the state. The original remains for a rollback, until they change.
 pub(in crate::run) async fn migrate(session: &RunSession) {
-    if session.workspace.relocation.is_some() || session.settings.file_keys.is_none() {
+    let Some((keys, slot)) = of_state(session).filter(|_| session.workspace.relocation.is_none()) else {
         return;
-    }
-    let moved = match load_own(session).await {
-        Ok(Some(kept)) => replace(session, &kept).await,
-        other => other.map(drop),
     };
-    if let Err(diags) = moved {
+    let store = |client| PlanStore::of_state(client, keys.clone(), &slot);
+    let copied = async {
+        let Some(kept) = load_own(session).await? else {
+            return Ok(());
+        };
+        let stored = read(
+            [session.cached_client(), session.client()].map(store),
+            STATE_ENTRY,
+        )
+        .await?;
+        if stored.as_ref() == Some(&kept) {
+            return Ok(());
+        }
+        write(
+            &store(session.client()).owned_by_state(&slot).await?,
+            STATE_ENTRY,
+            &kept,
+        )
+        .await
+    };
+    if let Err(diags) = copied.await {
         tracing::warn!(
             error = format_errors(&diags),
-            "failed to move the kept files to the state"
+            "failed to copy the kept files to the state"
         );
     }
 }

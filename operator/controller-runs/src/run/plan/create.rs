@@ -125,7 +125,7 @@ pub(super) async fn create(
     };
     let is_reported = !variant.is_hypothetical && variant.shared.is_none();
 
-    let refreshes_all = options.refresh && options.selection.is_whole();
+    let refreshes_all = options.refresh && options.selection.is_whole() && options.invoke.is_empty();
     let request = PlanRequest {
         files: prepared.files.into_iter().chain(variant.extra_files).collect(),
         modules: prepared.modules,

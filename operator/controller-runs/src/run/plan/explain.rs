@@ -3,7 +3,7 @@
 //! Without drift, this runs the engine once. With drift, a hypothetical plan separates its effects from those of the
 //! configuration. A drift correction that would revert ignored attributes is planned once more without them.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use ashlar_addr::ConfigResource;
 use ashlar_api::{ChangeCause, ChangeSet, DriftStatus, Reason};
@@ -31,7 +31,7 @@ use super::{
 };
 use crate::run::{
     hooks::Preserved,
-    kept_files::Completeness,
+    kept_files::{Completeness, UNFINISHED},
     output_guard::{OutputGuard, providers},
     session::{RunSession, require_inputs},
 };
@@ -81,14 +81,16 @@ pub(super) async fn explain(
     };
     let scope = DriftScope::new(plan, schemas, memory.reverted_by(plan, schemas));
     // A drift check (`defer_lock`) has the inputs of a completed plan, so the configuration has not changed.
-    let is_obvious = !scope.affects_plan() || (params.defer_lock && scope.only_restores_values());
-    let hypothetical = match is_obvious {
+    let is_correction = params.defer_lock && scope.only_restores_values();
+    // A second plan also shows which provider inputs differ in every run, which matters if an object is missing.
+    let second = match !scope.affects_plan() || (is_correction && plan.vanished().is_empty()) {
         true => None,
-        false => plan_with(&scope.known, true)
-            .await
-            .ok()
-            .map(|created| created.plan),
+        false => plan_with(&scope.known, true).await.ok(),
     };
+    let second_inputs = second.iter().flat_map(|second| &second.provider_inputs);
+    let renewed = second_inputs.filter(|(name, hash)| created.provider_inputs.get(*name) != Some(hash));
+    let renewed = BTreeSet::from_iter(renewed.map(|(name, _)| name.clone()));
+    let hypothetical = second.filter(|_| !is_correction).map(|second| second.plan);
     let evidence = hypothetical
         .as_ref()
         .map_or(Evidence::Dependencies, Evidence::Hypothetical);
@@ -102,6 +104,7 @@ pub(super) async fn explain(
     let inputs = Comparison {
         current: &created.provider_inputs,
         earlier: &earlier.providers,
+        renewed,
         limits: (!created.refreshes_all).then(|| limits(&session.settings.plan)),
     };
     let mut baseline = Baseline {
@@ -122,9 +125,13 @@ pub(super) async fn explain(
     } else {
         created.completeness
     };
+    // The hypothetical plan has the missing files, unless an earlier plan has recorded their loss.
+    let with_files = hypothetical
+        .as_ref()
+        .filter(|_| scope.known.iter().all(|known| !known.attributes.is_empty()));
     let losses = Losses {
         objects: lost_objects::find(plan, &inputs, &stored.uncertain),
-        deletions: lost_files::deletions(plan, &scope.reverted, files),
+        deletions: lost_files::deletions(plan, &scope.reverted, with_files, files),
     };
 
     let is_correction = causes.is_correction && plan.options.mode == Mode::Normal;
@@ -193,9 +200,11 @@ fn next_baseline(session: &RunSession, created: &Created, earlier: &Baseline) ->
     if plan.is_complete() && plan.options.mode != Mode::RefreshOnly {
         (baseline.former_directory, baseline.forgotten_drift) = (None, None);
         // The files that were lost have no effect.
+        let is_obsolete =
+            |files: &mut String| created.completeness == Completeness::Lost || files == UNFINISHED;
         baseline
             .files
-            .take_if(|_| created.completeness == Completeness::Lost && !plan.wants_approval());
+            .take_if(|files| is_obsolete(files) && !plan.wants_approval());
     }
     baseline
 }

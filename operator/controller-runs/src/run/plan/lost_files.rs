@@ -13,24 +13,45 @@ use crate::run::kept_files::Completeness;
 /// The resources and data sources of these providers read and write the working directory.
 const FILE_PROVIDERS: [&str; 2] = ["archive", "local"];
 
-/// The addresses of the deletions and replacements to hold. `drift` is what the plan reverts.
-pub(super) fn deletions(plan: &Plan, drift: &[Drifted], files: Completeness) -> BTreeSet<String> {
+/// The addresses of the deletions and replacements to hold. `drift` is what the plan reverts, and `with_files` is the plan
+/// that the Workspace would have if no file were missing.
+pub(super) fn deletions(
+    plan: &Plan,
+    drift: &[Drifted],
+    with_files: Option<&Plan>,
+    files: Completeness,
+) -> BTreeSet<String> {
     if plan.options.mode != Mode::Normal {
         return BTreeSet::new();
     }
+    let is_file = |resource: &ConfigResource| FILE_PROVIDERS.contains(&resource.resource.implied_provider());
     let missing = drift.iter().filter(|drifted| drifted.attributes.is_empty());
-    let mut causes = BTreeSet::from_iter(missing.map(|drifted| drifted.address.resource.config()));
+    let missing = BTreeSet::from_iter(
+        missing
+            .map(|drifted| drifted.address.resource.config())
+            .filter(is_file),
+    );
+    let mut reread = BTreeSet::new();
     if files == Completeness::Partial {
-        causes.extend(changed_data_sources(plan));
+        reread.extend(changed_data_sources(plan).into_iter().filter(is_file));
     }
-    causes.retain(|cause: &ConfigResource| FILE_PROVIDERS.contains(&cause.resource.implied_provider()));
-    // A function such as `fileexists` reads a file without a dependency.
+    let others = with_files.iter().flat_map(|other| &other.changes);
+    let intended = BTreeSet::from_iter(
+        others
+            .filter(|change| is_consequence(change))
+            .map(|change| &change.address),
+    );
     let may_result = |change: &&Change| {
-        files == Completeness::Lost
-            || change
+        let uses = |causes: &BTreeSet<ConfigResource>| {
+            change
                 .dependencies
                 .iter()
                 .any(|resource| causes.contains(resource))
+        };
+        // A function such as `fileexists` reads a file without a dependency.
+        files == Completeness::Lost
+            || uses(&reread)
+            || (uses(&missing) && !intended.contains(&change.address))
     };
     let deletions = plan.changes.iter().filter(|change| is_consequence(change));
     deletions
@@ -108,10 +129,12 @@ mod tests {
                 attributes: BTreeSet::new(),
             }];
             assert_eq!(
-                Vec::from_iter(deletions(&plan, &drift, files)).join(" "),
+                Vec::from_iter(deletions(&plan, &drift, None, files)).join(" "),
                 expected,
                 "{missing}"
             );
+            let unrelated = deletions(&plan, &drift, Some(&plan), files);
+            assert_eq!(unrelated.is_empty(), files != Completeness::Lost, "{missing}");
         }
     }
 }

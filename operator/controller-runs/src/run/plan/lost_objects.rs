@@ -134,6 +134,7 @@ mod tests {
         let inputs = Comparison {
             current: &current,
             earlier: &earlier,
+            renewed: BTreeSet::new(),
             limits: None,
         };
         Vec::from_iter(find(&plan, &inputs, uncertain)).join(" ")

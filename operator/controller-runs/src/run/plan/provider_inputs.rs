@@ -12,7 +12,6 @@ use std::{
 use ashlar_addr::ProviderConfig;
 use ashlar_controller_model::{
     bundle::Bundle,
-    hash::canonical,
     inputs::{CREDENTIALS_VERSION, RunInputs},
 };
 use ashlar_plan::{Plan, digest::keyed_hash, unmarked};
@@ -57,10 +56,7 @@ pub(super) fn hashes(
             .variables
             .values()
             .map(|value| keyed_hash(keys.hash_key(), &unmarked(value)));
-        json!([
-            keys.keyed_hash(&canonical(bundle.parts())),
-            Vec::from_iter(values)
-        ])
+        json!(Vec::from_iter(values))
     });
     let hash = |(config, arguments): (ProviderConfig, Value)| {
         let provider = config.provider.to_string();
@@ -125,7 +121,7 @@ fn without(mark: Mark, arguments: &Value) -> Value {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Difference {
     None,
-    /// Only sensitive arguments differ, although the files, the variables and the environment are the same.
+    /// Only sensitive or renewed arguments differ, although the variables and the environment are the same.
     Token,
     /// Anything else differs, or is not known to be the same.
     Inputs,
@@ -135,6 +131,8 @@ pub(super) enum Difference {
 pub(super) struct Comparison<'a> {
     pub(super) current: &'a BTreeMap<String, String>,
     pub(super) earlier: &'a BTreeMap<String, String>,
+    /// The configurations whose hash differed between two plans of this run, as with a token that is not sensitive.
+    pub(super) renewed: BTreeSet<String>,
     /// Set unless the plan reads every object.
     pub(super) limits: Option<String>,
 }
@@ -146,6 +144,7 @@ impl Comparison<'_> {
         };
         match earlier.split_once('@') {
             Some((_, limits)) if Some(limits) != self.limits.as_deref() => Difference::Inputs,
+            _ if self.renewed.contains(config) && earlier != UNVERIFIED => Difference::Token,
             _ => compare(earlier, current),
         }
     }
@@ -210,6 +209,7 @@ mod tests {
         let limited = Comparison {
             current: &current,
             earlier: &earlier,
+            renewed: BTreeSet::new(),
             limits: Some("a".to_owned()),
         };
         let stored = limited.verified(&BTreeSet::from_iter(finds_object.then_some(config)));
@@ -217,6 +217,7 @@ mod tests {
             let later = Comparison {
                 current: &current,
                 earlier: &stored,
+                renewed: BTreeSet::new(),
                 limits,
             };
             later.difference(&name)

@@ -132,13 +132,17 @@ impl<'a> Replica<'a> {
         };
         let own = ashlar_state::read(&bytes).map_err(|diags| self.store_problem(&diags))?;
         let location = self.external.location();
+        // The check below adds the new location to a ledger of an earlier release, if the state was copied there.
+        if let Some(former) =
+            Ledger::parse(store.replica_record().await).move_replica(&Version::of(location, &bytes))
+        {
+            self.former_location.get_or_init(|| former);
+        }
         for _ in 0..MAX_WRITE_ATTEMPTS {
             let (found, mut ledger) = self.check(store, &own).await?;
             self.require_plaintext()?;
             let version = Version::of(location, &bytes);
-            if let Some(former) = ledger.move_replica(&version) {
-                self.former_location.get_or_init(|| former);
-            }
+            ledger.move_replica(&version);
             ledger.add(version);
             self.save(store, &ledger).await?;
             // Equal content is written too, because an interrupted write can leave an outdated DynamoDB digest.

@@ -25,7 +25,7 @@ pub(super) fn merge_result(status: &mut WorkspaceStatus, run: &Run, now: Timesta
         }
         Ok(Outcome::StateEdited { digest, .. }) => applied(status, digest),
         Ok(_) => {}
-        Err(_) => shrink(status, Evidence::Applied, |changes| {
+        Err(_) => shrink(status, |changes, _| {
             change_set::remainder(changes, &result.completed, false)
         }),
     }
@@ -56,8 +56,9 @@ fn planned(status: &mut WorkspaceStatus, contents: &PlanContents, now: Timestamp
             recovery::end(status);
         }
         let planned = change_set::with_implied(&changes);
-        shrink(status, Evidence::NotPlanned, |earlier| {
-            change_set::essential(&change_set::intersection(earlier, &planned))
+        shrink(status, |earlier, is_preview| match is_preview {
+            true => earlier.clone(),
+            false => change_set::essential(&change_set::intersection(earlier, &planned)),
         });
     }
     losses::hold(status, contents, now);
@@ -92,27 +93,21 @@ fn applied(status: &mut WorkspaceStatus, digest: &str) {
             hold.changes = change_set::filter(&hold.changes, |_, address| address != tainted.address);
         }
     }
-    shrink(status, Evidence::Applied, |held| {
-        change_set::remainder(held, &changes, is_whole_plan)
+    shrink(status, |held, is_preview| {
+        // The patterns of a preview stand for changes that even a whole plan does not have.
+        change_set::remainder(held, &changes, is_whole_plan && !is_preview)
     });
 }
 
-/// Why changes no longer need their hold.
-#[derive(Clone, Copy, PartialEq)]
-enum Evidence {
-    Applied,
-    NotPlanned,
-}
-
-fn shrink(status: &mut WorkspaceStatus, evidence: Evidence, remaining: impl Fn(&ChangeSet) -> ChangeSet) {
-    let held = status
-        .holds
-        .iter_mut()
-        .filter(|hold| !recovery::is_recovery(hold) && !backend::is_backend_change(hold))
-        .filter(|hold| evidence == Evidence::Applied || !hold.is_of_preview())
-        .map(|hold| &mut hold.changes);
-    for changes in held.chain(status.unapplied_plans.iter_mut().map(|plan| &mut plan.changes)) {
-        *changes = remaining(changes);
+/// `remaining` also learns whether the changes are those of a rejected preview.
+fn shrink(status: &mut WorkspaceStatus, remaining: impl Fn(&ChangeSet, bool) -> ChangeSet) {
+    for hold in &mut status.holds {
+        if !recovery::is_recovery(hold) && !backend::is_backend_change(hold) {
+            hold.changes = remaining(&hold.changes, hold.is_of_preview());
+        }
+    }
+    for plan in &mut status.unapplied_plans {
+        plan.changes = remaining(&plan.changes, false);
     }
 }
 

@@ -56,7 +56,11 @@ pub(crate) fn update(
     let merged = decisions.map_or(&nothing, |decisions| &decisions.merged);
     let reviews = decisions.and_then(|decisions| decisions.reviews.as_deref().ok());
     let reviews = reviews.unwrap_or_default();
-    previews::begin(status, &merged.decisions);
+    let mut fresh = previews::new_holds(status, &merged.decisions);
+    // A new hold follows the moves of a plan. An apply that began before the rejection must not end it.
+    if !run.is_some_and(|run| matches!(run.info.kind, RunKind::Apply(_))) {
+        status.holds.append(&mut fresh);
+    }
     let mut rejections = previews::held_rejections(status);
     rejections.extend(
         merged
@@ -68,6 +72,7 @@ pub(crate) fn update(
     if let Some(run) = run {
         end::merge_result(status, run, now);
     }
+    status.holds.append(&mut fresh);
     begin::after_upgrade(status, workspace, now);
     previews::end(status, subject, &merged.decisions, reviews);
     let related = previews::related(status, &merged.decisions);

@@ -5,7 +5,9 @@
 
 use std::collections::BTreeSet;
 
-use ashlar_api::{ApprovalRequirement, ChangeSet, Hold, Reason, UnappliedPlan, WorkspaceStatus, escape_line};
+use ashlar_api::{
+    ApprovalRequirement, ChangeSet, Hold, Reason, Standing, UnappliedPlan, WorkspaceStatus, escape_line,
+};
 use ashlar_controller_model::change_set;
 use ashlar_policy::{Review, tally};
 use jiff::Timestamp;
@@ -33,17 +35,22 @@ fn is_held(status: &WorkspaceStatus, rejection: &Rejection) -> bool {
     })
 }
 
-pub(super) fn begin(status: &mut WorkspaceStatus, decisions: &PreviewDecisions) {
-    for rejection in &decisions.rejections {
-        if !rejection.is_applied && !is_held(status, rejection) {
-            let Review { spec, created, .. } = &rejection.review;
-            let (reason, user) = (Reason::ApprovalRejected, Some(&*spec.approver));
-            status.holds.push(Hold {
-                earlier_requests: vec![rejection.request.clone()],
-                ..begin::new(reason, user, &rejection.changes, *created)
-            });
+/// The holds of the rejections that have none yet.
+pub(super) fn new_holds(status: &WorkspaceStatus, decisions: &PreviewDecisions) -> Vec<Hold> {
+    let is_new = |rejection: &&Rejection| !rejection.is_applied && !is_held(status, rejection);
+    let hold = |rejection: &Rejection| {
+        let Review { spec, created, .. } = &rejection.review;
+        Hold {
+            earlier_requests: vec![rejection.request.clone()],
+            ..begin::new(
+                Reason::ApprovalRejected,
+                Some(&spec.approver),
+                &rejection.changes,
+                *created,
+            )
         }
-    }
+    };
+    decisions.rejections.iter().filter(is_new).map(hold).collect()
 }
 
 /// Removes the changes that the rejecting user has approved since, and the holds that were dismissed.
@@ -56,6 +63,7 @@ pub(super) fn end(
     let workspace = &subject.workspace;
     let authors = authorship::authors(workspace, status, &subject.admission.automation_users);
     let requirement: [ApprovalRequirement; 1] = [workspace.spec.approval.require.clone().unwrap_or_default()];
+    let mut dismissed = Vec::new();
     for hold in status.holds.iter_mut().filter(|hold| hold.is_of_preview()) {
         let is_by_rejecter = |review: &Review| {
             hold.user == Some(escape_line(&review.spec.approver)) && review.created > hold.since.0
@@ -76,6 +84,7 @@ pub(super) fn end(
         let mut remaining = hold.changes.clone();
         if is_met(&dismissals, &requirement) || is_met(&own, &[ApprovalRequirement::default()]) {
             remaining.clear();
+            dismissed.push((hold.reason.clone(), hold.user.clone(), hold.since.clone()));
         }
         for (approval, changes) in decisions
             .approvals
@@ -93,14 +102,19 @@ pub(super) fn end(
         }
         hold.changes = remaining;
     }
-    status.holds.retain(|hold| !hold.changes.is_empty());
+    // A dismissal also ends the hold on the related changes.
+    status.holds.retain(|hold| {
+        let origin = (hold.reason.clone(), hold.user.clone(), hold.since.clone());
+        !hold.changes.is_empty() && (hold.is_of_preview() || !dismissed.contains(&origin))
+    });
 }
 
-/// A pattern also stands for changes that its preview does not have, so it covers only the same pattern.
+/// A pattern does not show which changes its preview has.
 fn lists(changes: &ChangeSet, action: &str, address: &str) -> bool {
-    changes
-        .get(action)
-        .is_some_and(|addresses| addresses.contains(address))
+    !address.ends_with('*')
+        && changes
+            .get(action)
+            .is_some_and(|addresses| addresses.contains(address))
 }
 
 /// The changes of the pending plan that come from another preview of a rejected pull request, such as a later push.
@@ -135,6 +149,17 @@ pub(super) fn related(status: &WorkspaceStatus, decisions: &PreviewDecisions) ->
 
 /// Holds the deletions that no preview showed, if a pull request was merged with a success for another target branch.
 pub(super) fn hold_unpreviewed(status: &mut WorkspaceStatus, merged: &MergedRequests, now: Timestamp) {
+    // The Workspace can plan a merge before its PullRequest records it.
+    if let Some(plan) = status
+        .plan
+        .as_ref()
+        .filter(|plan| plan.standing == Standing::Pending)
+    {
+        let holds = status.holds.iter_mut();
+        for hold in holds.filter(|hold| hold.reason == Reason::DeletionNotPreviewed.as_str()) {
+            hold.changes = merged.unpreviewed_deletions(&plan.digest, &hold.changes);
+        }
+    }
     if let (ForeignMerge::Found, Some(plan), Some(changes)) =
         (&merged.foreign_merge, &status.plan, pending_changes(status))
     {

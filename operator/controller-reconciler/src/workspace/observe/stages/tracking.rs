@@ -1,6 +1,6 @@
 //! Updates the parts of the status that follow the source, drift, dependencies and authors, and finds the policies that apply.
 
-use ashlar_api::{UPGRADE_PROVIDERS, WorkspaceSpec, WorkspaceStatus};
+use ashlar_api::{PlanKind, Standing, UPGRADE_PROVIDERS, WorkspaceSpec, WorkspaceStatus};
 use ashlar_controller_model::request::HandledAnnotations;
 use ashlar_policy::Rules;
 use kube::ResourceExt;
@@ -109,9 +109,13 @@ pub(crate) fn update(
 
 /// The gate searches the merges after this revision for one that was not previewed.
 fn track_synced_revision(status: &mut WorkspaceStatus, spec: &WorkspaceSpec, inputs: Option<&str>) {
+    let is_synced = status.plan.as_ref().is_some_and(|plan| {
+        let is_whole = plan.kind == PlanKind::Apply && !plan.partial && plan.deferred.is_empty();
+        is_whole && plan.standing != Standing::Pending && Some(&*plan.basis.inputs) == inputs
+    });
     if spec.pull_requests.is_none() {
         status.synced_revision = None;
-    } else if inputs.is_some() && inputs == status.synced_inputs.as_deref() {
+    } else if is_synced {
         status.synced_revision = status.source.as_ref().and_then(|source| source.revision.clone());
     }
 }
