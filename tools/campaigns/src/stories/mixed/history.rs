@@ -79,6 +79,8 @@ impl Facts {
         results.extend(
             green.map(|(number, namespace)| format!("{number} is green{}", ["", " for far"][*namespace])),
         );
+        let midway = self.green_midway.difference(&self.green);
+        results.extend(midway.map(|(number, _)| format!("{number} was green midway")));
         results.join(", ")
     }
 }
