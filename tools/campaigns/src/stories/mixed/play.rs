@@ -7,6 +7,7 @@ mod host;
 mod inspect;
 
 use std::collections::BTreeMap;
+use std::time::Duration;
 
 use anyhow::Result;
 use ashlar_testkit::git_hosts::{DEFAULT_BRANCH, OWNER, REPOSITORY, StandIn};
@@ -34,7 +35,9 @@ pub(super) struct Play<'a> {
     pub(super) view: View,
     /// The results of the current step.
     pub(super) facts: Facts,
-    role: Role,
+    /// The total length of the quiet periods so far.
+    pub(super) idle: Duration,
+    pub(super) role: Role,
     options: Options,
     environment: &'a Environment<'a>,
     api: &'a Api,
@@ -89,6 +92,7 @@ impl<'a> Play<'a> {
         Ok(Self {
             view: View::default(),
             facts: Facts::default(),
+            idle: Duration::ZERO,
             role,
             options,
             environment,

@@ -15,7 +15,6 @@ use super::weights::Weights;
 use crate::stories::driver;
 use crate::stories::environment::Environment;
 use crate::stories::family::Family;
-use crate::stories::operator::{POLL, QUIET_POLLS};
 use crate::stories::outcome::Played;
 use crate::stories::verdict::Verdict;
 
@@ -55,7 +54,8 @@ impl<'a> Stage<'a> {
     /// Records the step, and lets the replay catch up. Waits for a while if the plays differ, because one may be slower.
     fn compare(&mut self) -> Result<()> {
         let plays = self.plays.as_mut().context("the story has no `create` event")?;
-        let (mut idle, mut approved) = (Duration::ZERO, BTreeSet::new());
+        let deadlines = plays.each_ref().map(|play| play.idle + PATIENCE);
+        let mut approved = BTreeSet::new();
         loop {
             let [original, replay] = &mut *plays;
             (self.now.original, self.now.replay) = (original.view.clone(), replay.view.clone());
@@ -74,11 +74,14 @@ impl<'a> Stage<'a> {
                 replay.settle()?;
                 continue;
             }
-            if !is_stuck(&self.now, self.has_violation) || idle > PATIENCE {
+            let has_waited = [original.idle > deadlines[0], replay.idle > deadlines[1]];
+            if !is_stuck(&self.now, self.has_violation) || has_waited == [true; 2] {
                 return Ok(());
             }
-            in_both(plays, Play::settle)?;
-            idle += POLL * QUIET_POLLS;
+            in_both(plays, |play| match has_waited[play.role as usize] {
+                true => Ok(()),
+                false => play.settle(),
+            })?;
         }
     }
 }

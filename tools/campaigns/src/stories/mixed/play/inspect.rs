@@ -18,7 +18,8 @@ const PATIENCE: Duration = Duration::from_secs(7);
 /// Only this many polls of a quiet period check the operator's threads.
 const THREAD_CHECKS: u32 = 2;
 /// A Workspace with one of these reasons does not fetch or plan.
-const WAITS: [&str; 5] = [
+const WAITS: [&str; 6] = [
+    "Destroyed",
     "Suspended",
     "DependencyNotReady",
     "DependencyCycle",
@@ -41,6 +42,7 @@ impl Play<'_> {
                 .find(|workspace| is_working(workspace));
             if working.is_none() && self.operator.is_quiet_since(&observation) {
                 idle += POLL * QUIET_POLLS;
+                self.idle += POLL * QUIET_POLLS;
                 if idle > PATIENCE || (self.has_fetched(&workspaces)? && self.has_reported(&requests)?) {
                     self.read_plans(&workspaces, &requests);
                     self.read_statuses()?;
