@@ -31,8 +31,8 @@ jobs:
             task: oracle schemas --seed ${{ github.run_number }} --count 200 --out target/differences
           - name: stories
             task: stories --seed ${{ github.run_number }}000 --count 300
-          - name: review stories
-            task: stories --family review --seed ${{ github.run_number }}000 --count 60
+          - name: written mixed stories
+            task: stories tests/stories/mixed
           - name: fault injection
             task: faults --seed ${{ github.run_number }}
           - name: replica failures

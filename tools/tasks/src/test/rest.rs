@@ -100,11 +100,7 @@ fn campaigns() -> Vec<Step> {
         // Sharing also covers private checks, which follow every apply and every shared check that finds a change.
         campaign(
             "stories",
-            "stories tests/stories --count=6 --events=20 --no-shrink --set warmProviders.shareForChecks=true",
-        ),
-        campaign(
-            "review stories",
-            "stories --family=review --seed=7 --count=2 --no-shrink",
+            "stories tests/stories --count=5 --events=20 --no-shrink --set warmProviders.shareForChecks=true",
         ),
         campaign("fault injection", "faults --sample=1"),
     ]

@@ -1,0 +1,6 @@
+# Another target branch does not turn a denial green.
+mixed
+create
+deny
+open remove app db
+retarget 1

@@ -1,0 +1,5 @@
+# A green report names a dependent in another namespace.
+mixed
+create --far
+open update net link
+merge 1

@@ -1,0 +1,4 @@
+# A rename replaces nothing that depends on a local_file.
+mixed
+create --file app
+rename app
