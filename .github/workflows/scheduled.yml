@@ -1,4 +1,4 @@
-# The tests that are too long for every commit: the ignored tests, the comparison on the aws provider, and the campaigns.
+# The tests that are too long for every commit: the release build, the ignored tests, the comparison on the aws provider, and the campaigns.
 name: Scheduled
 
 on:
@@ -19,6 +19,9 @@ jobs:
       matrix:
         # Each run has new seeds. The log shows them, and the same command repeats the run.
         include:
+          # All other builds have the features of the development tools too.
+          - name: release build
+            task: dist
           - name: ignored tests
             task: e2e long
           - name: ignored node tests

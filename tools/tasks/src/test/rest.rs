@@ -31,8 +31,6 @@ pub(super) fn stages() -> Vec<Stage> {
             cargo(&format!("build {WORKSPACE} {TARGETS}")),
         )
         .required(),
-        // All other builds have the features of the development tools too.
-        Step::command("release features", cargo("check --package ashlar-cli --locked")),
     ];
     compilation.extend(lint::rust());
     compilation.extend(
