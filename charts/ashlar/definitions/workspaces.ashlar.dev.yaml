@@ -3234,8 +3234,8 @@ spec:
                 type: string
               syncedRevision:
                 description: >-
-                  Latest revision of the source that had `syncedInputs`. Present only with
-                  `spec.pullRequests`.
+                  Latest revision of the source for which a complete plan was applied or empty.
+                  Present only with `spec.pullRequests`.
                 type: string
               unappliedPlans:
                 description: >-

@@ -7,7 +7,7 @@ use std::{
 
 use ashlar_api::{InputKind, Reason, Repository, Source, Workspace, WorkspaceKey};
 use ashlar_controller_model::pull_request::commit_of;
-use ashlar_controller_reconciler::cluster::dependencies::{input_objects, output_objects};
+use ashlar_controller_reconciler::cluster::dependencies::dependents::{input_objects, output_objects};
 use ashlar_controller_reconciler::cluster::index::ObjectKey;
 use ashlar_githost::same_repository;
 use kube::ResourceExt;

@@ -2,9 +2,7 @@
 //!
 //! A Workspace in another namespace is treated as missing unless it lists the reader's namespace in `shareWith`.
 
-pub(crate) mod dependents;
-
-pub use self::dependents::{input_objects, output_objects};
+pub mod dependents;
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 

@@ -44,7 +44,7 @@ async fn confirm_apply(context: &Context, run: &RunInfo, is_job: bool) -> Option
     let workspace =
         workspace.filter(|workspace| workspace.metadata.uid.as_ref() == Some(&run.workspace.uid))?;
     let now = Timestamp::now();
-    let memo = context.memos.update(&workspace, None, now);
+    let memo = context.memos.update(&workspace, None, now).for_run(&run.id);
     let uncached = if is_job {
         Uncached::All
     } else {

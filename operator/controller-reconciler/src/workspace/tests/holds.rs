@@ -152,7 +152,12 @@ async fn a_rejection_overrides_an_earlier_approval_of_another_plan() {
 
 /// Completes a pending plan with these contents.
 async fn finish_plan_from(fixture: &Fixture, digest: &str, contents: PlanContents) {
-    assert!(fixture.lock().await);
+    assert!(
+        fixture.lock().await,
+        "{:?}: {}",
+        fixture.run_kind(),
+        fixture.ready()
+    );
     let plan = PlanStatus {
         basis: fixture.basis(),
         ..plan(digest, Standing::Pending)

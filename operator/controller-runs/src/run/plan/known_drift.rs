@@ -299,7 +299,7 @@ pub(super) mod tests {
                 &plan,
                 &sensitive(update(BLOCK, after)).after,
                 "action",
-                &BTreeSet::new(),
+                &BTreeSet::from(["action".to_owned()]),
             )
         };
         let stored = hash(b"former", ALLOW);

@@ -260,9 +260,13 @@ mod tests {
     #[test]
     fn a_file_that_an_argument_names_is_an_input() {
         let bundle = Bundle::of_texts([("kubeconfig".to_owned(), "north".to_owned())].into());
-        for (argument, count) in [("./kubeconfig", 1), ("/work/app/kubeconfig", 1), ("eu-west-1", 0)] {
+        for (argument, count) in [
+            ("./kubeconfig", 1),
+            ("/source/app/kubeconfig", 1),
+            ("eu-west-1", 0),
+        ] {
             let arguments = Value::object_of([("config_path".into(), Value::string(argument))].into());
-            let found = named_files(&arguments, &bundle, Path::new("/work/app"));
+            let found = named_files(&arguments, &bundle, Path::new("/source/app"));
             assert_eq!(found, vec![&b"north"[..]; count], "{argument}");
         }
     }

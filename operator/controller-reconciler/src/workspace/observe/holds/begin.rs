@@ -60,6 +60,14 @@ pub(super) fn changes_of<'a>(status: &'a WorkspaceStatus, digest: &str) -> Optio
     Some(&plan.changes)
 }
 
+pub(crate) fn pending_changes(status: &WorkspaceStatus) -> Option<&ChangeSet> {
+    let plan = status
+        .plan
+        .as_ref()
+        .filter(|plan| plan.standing == Standing::Pending)?;
+    changes_of(status, &plan.digest)
+}
+
 pub(super) fn rejections(
     status: &mut WorkspaceStatus,
     previews: &[UnappliedPlan],

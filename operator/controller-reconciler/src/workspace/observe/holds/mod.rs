@@ -18,10 +18,11 @@ pub(crate) mod state_edits;
 
 use std::collections::BTreeSet;
 
-use ashlar_api::{ChangeSet, Hold, PlanKind, Reason, Safeguards, Standing, WorkspaceSpec, WorkspaceStatus};
+use ashlar_api::{ChangeSet, Hold, PlanKind, Reason, Safeguards, WorkspaceSpec, WorkspaceStatus};
 use ashlar_controller_model::{change_set, request::RunKind};
 use jiff::Timestamp;
 
+pub(crate) use self::begin::pending_changes;
 use super::stored::Stored;
 use crate::{
     policy::pull_requests::MergedRequests,
@@ -90,14 +91,6 @@ pub(crate) fn update(
     backend::end_if_obsolete(status, &workspace.spec);
     limit::conclude(status, &before);
     &rejections - &previews::held_rejections(status)
-}
-
-pub(crate) fn pending_changes(status: &WorkspaceStatus) -> Option<&ChangeSet> {
-    let plan = status
-        .plan
-        .as_ref()
-        .filter(|plan| plan.standing == Standing::Pending)?;
-    begin::changes_of(status, &plan.digest)
 }
 
 /// Each enforced hold that overlaps the pending plan, with the changes that they share.

@@ -12,7 +12,7 @@ use ashlar_controller_model::change_set;
 use ashlar_policy::{Review, tally};
 use jiff::Timestamp;
 
-use super::{begin, pending_changes};
+use super::begin::{self, pending_changes};
 use crate::{
     policy::{
         authorship,
