@@ -154,6 +154,11 @@ fn upgrade_v10_chart_values_keep_their_effect() -> Result<()> {
 }
 
 #[test]
+fn upgrade_v11_state_files_rejected_previews_and_ledgers_keep_their_effect() -> Result<()> {
+    run("v11/safeguards", operator::safeguards::check)
+}
+
+#[test]
 fn upgrade_33df18c0_operator_objects_and_manifests_keep_working() -> Result<()> {
     run("33df18c0", operator::check)
 }

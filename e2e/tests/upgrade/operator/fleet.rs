@@ -62,7 +62,7 @@ fn check_stopped(upgrade: &Upgrade, name: &str, expected: &str, part: &str) -> R
     Ok(())
 }
 
-fn record_of(secret: &Value) -> Result<Value> {
+pub(super) fn record_of(secret: &Value) -> Result<Value> {
     let annotation = &secret["metadata"]["annotations"]["ashlar.dev/record"];
     Ok(serde_json::from_str(text(annotation)?)?)
 }

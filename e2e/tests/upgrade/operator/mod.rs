@@ -9,6 +9,7 @@ mod plans;
 pub(crate) mod pull_request;
 pub(crate) mod replica;
 pub(crate) mod reviews;
+pub(crate) mod safeguards;
 mod states;
 
 use std::{

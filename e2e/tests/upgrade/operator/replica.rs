@@ -1,4 +1,4 @@
-//! Outdated replicas are overwritten, a recovery still holds changes, and kept files are not planned again.
+//! Outdated replicas are overwritten, a recovery still holds changes, and kept files are not planned again, even after a rename.
 
 use std::path::Path;
 
@@ -31,10 +31,25 @@ pub(crate) fn check(build: &Build, fixture: &Path) -> Result<()> {
     check_replicas(&upgrade, &server, fixture)?;
     check_held(&upgrade, "recovered", "StateRecovered")?;
     upgrade.check_no_changes("kept")?;
+    check_rename(&upgrade)?;
     // This apply keeps only the files that the recorded plan lists as restored.
     upgrade.check_stored_plan_applied("pending")?;
     let status = upgrade.replan("pending", "Ready")?;
     assert_eq!(status["plan"]["standing"], "Empty");
+    Ok(())
+}
+
+/// The recorded files are encrypted for the UID of `kept`, so its successor can read only a copy that belongs to the state.
+fn check_rename(upgrade: &Upgrade) -> Result<()> {
+    let (name, cluster) = ("renamed", upgrade.cluster);
+    let mut spec = upgrade.recorded("workspaces", "kept")?["spec"].take();
+    spec["state"] = json!({"secretSuffix": "kept"});
+    // An automatic apply would write a lost file again.
+    spec["approval"] = json!({"policy": "Manual"});
+    cluster.kubectl(&["delete", "workspace", "kept", "--timeout=3m"])?;
+    cluster.create("Workspace", &json!({"name": name}), &spec)?;
+    let status = cluster.wait_for_outcome(name)?["status"].take();
+    assert_eq!(status["plan"]["standing"], "Empty", "{status:#}");
     Ok(())
 }
 

@@ -56,6 +56,8 @@ enum Case {
     PullRequest,
     /// A Notifier with its record of Workspaces and an undelivered message.
     Notifier,
+    /// The files of a state, the hold of a rejected preview, consents, released states, and a ledger with a backend's version.
+    Safeguards,
 }
 
 fn main() -> Result<()> {
@@ -85,6 +87,7 @@ fn main() -> Result<()> {
             Case::Replica => operator::replica::record,
             Case::PullRequest => operator::pull_request::record,
             Case::Notifier => operator::notifier::record,
+            Case::Safeguards => operator::safeguards::record,
         };
         record(&build, draft.path()).with_context(|| format!("failed to record {}", name.get_name()))?;
         fs::rename(draft.path(), output)?;

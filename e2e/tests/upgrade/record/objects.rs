@@ -8,8 +8,8 @@ use serde_json::{Value, json};
 use crate::{
     ensure_portable,
     support::{
-        MIRROR_PLACEHOLDER, decode, installation::Installation, job::SECRET_TYPE, members, resource_name,
-        text, write, write_json,
+        MIRROR_PLACEHOLDER, decode, installation::Installation, items, job::SECRET_TYPE, members, poll,
+        resource_name, text, write, write_json,
     },
 };
 
@@ -21,6 +21,25 @@ pub(crate) fn list(cluster: &Installation, kinds: &str) -> Result<Vec<Value>> {
         "--field-selector=metadata.name!=default,metadata.name!=kube-root-ca.crt",
         "--show-managed-fields",
     ])
+}
+
+/// Like [`list`], but waits until the objects of deleted owners are garbage collected.
+pub(crate) fn list_with_owners(cluster: &Installation, kinds: &str) -> Result<Vec<Value>> {
+    poll("the objects of the deleted Workspaces are gone", || {
+        let objects = list(cluster, kinds)?;
+        Ok(has_all_owners(&objects).then_some(objects))
+    })
+}
+
+fn has_all_owners(objects: &[Value]) -> bool {
+    let mut owners = objects
+        .iter()
+        .flat_map(|object| items(&object["metadata"]["ownerReferences"]));
+    owners.all(|owner| {
+        objects
+            .iter()
+            .any(|object| object["metadata"]["uid"] == owner["uid"])
+    })
 }
 
 /// Saves the objects with their UIDs and field managers, and a summary of each state.

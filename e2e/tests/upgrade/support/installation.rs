@@ -208,19 +208,33 @@ impl<'a> Installation<'a> {
         })
     }
 
+    /// Waits until a Workspace is ready or its plan awaits approval.
+    pub(crate) fn wait_for_outcome(&self, name: &str) -> Result<Value> {
+        self.wait(name, "Ready or AwaitingApproval is True", |workspace| {
+            is_true(workspace, "Ready") || is_true(workspace, "AwaitingApproval")
+        })
+    }
+
     /// Summarizes the state in a Secret, as `ashlar state pull` returns it.
     pub(crate) fn state(&self, secret: &str) -> Result<Value> {
         let secret = self.get("secret", secret)?;
         let labels = &secret["metadata"]["labels"];
-        summarize_state(&process::output(
+        let workspace = text(&labels["tfstateWorkspace"])?;
+        let suffix = text(&labels["tfstateSecretSuffix"])?;
+        summarize_state(&self.state_command(&["pull", "--workspace", workspace, "--suffix", suffix])?)
+    }
+
+    /// Runs `ashlar state` in the namespace, and returns its standard output.
+    pub(crate) fn state_command(&self, arguments: &[&str]) -> Result<String> {
+        process::output(
             self.build
                 .command("ashlar")
-                .args(["state", "pull", "--namespace", NAMESPACE])
-                .args(["--workspace", text(&labels["tfstateWorkspace"])?])
-                .args(["--suffix", text(&labels["tfstateSecretSuffix"])?])
+                .arg("state")
+                .args(arguments)
+                .args(["--namespace", NAMESPACE])
                 .current_dir(self.path())
                 .env("KUBECONFIG", self.cluster.kubeconfig()),
-        )?)
+        )
     }
 }
 

@@ -46,7 +46,11 @@ impl User<'_> {
 
     /// Creates a PlanApproval or an Operation from a manifest.
     pub(crate) fn create(&self, kind: &str, name: &str, spec: &Value) -> Result<()> {
-        let manifest = manifest(kind, &json!({"name": name}), spec);
+        self.create_with_metadata(kind, &json!({"name": name}), spec)
+    }
+
+    pub(crate) fn create_with_metadata(&self, kind: &str, metadata: &Value, spec: &Value) -> Result<()> {
+        let manifest = manifest(kind, metadata, spec);
         self.cluster
             .submit(&[&["create"], self.flags().as_slice()].concat(), &manifest)
             .map(drop)

@@ -3,7 +3,7 @@
 use std::path::Path;
 
 use anyhow::Result;
-use serde_json::{Value, json};
+use serde_json::json;
 
 use super::{KINDS, create_secret, create_workspace, encrypted, release_again};
 use crate::{
@@ -14,7 +14,6 @@ use crate::{
         Build,
         installation::{Installation, is_true},
         interface::crd,
-        items, poll,
     },
 };
 
@@ -51,22 +50,7 @@ pub(crate) fn record(build: &Build, output: &Path) -> Result<()> {
     record_key_copy(&cluster)?;
     record_failure(&cluster)?;
     drop(operator);
-    let objects = poll("the objects of the deleted Workspaces are gone", || {
-        let objects = objects::list(&cluster, KINDS)?;
-        Ok(has_all_owners(&objects).then_some(objects))
-    })?;
-    objects::save(&cluster, &objects, output)
-}
-
-fn has_all_owners(objects: &[Value]) -> bool {
-    let mut owners = objects
-        .iter()
-        .flat_map(|object| items(&object["metadata"]["ownerReferences"]));
-    owners.all(|owner| {
-        objects
-            .iter()
-            .any(|object| object["metadata"]["uid"] == owner["uid"])
-    })
+    objects::save(&cluster, &objects::list_with_owners(&cluster, KINDS)?, output)
 }
 
 /// `app` depends on `old`, which is then renamed to `network`.

@@ -38,8 +38,7 @@ pub(crate) fn record(build: &Build, output: &Path) -> Result<()> {
     cluster.install_crd(&crd(build)?)?;
     cluster.install_chart(&[])?;
     let operator = cluster.start_operator()?;
-    let endpoint = format!("--from-literal=url={}", server.url());
-    cluster.kubectl(&["create", "configmap", "endpoint", &endpoint])?;
+    create_endpoint(&cluster, &server)?;
     create_secret(
         &cluster,
         "state-keys",
@@ -71,8 +70,21 @@ pub(crate) fn record(build: &Build, output: &Path) -> Result<()> {
     objects::save(&cluster, &objects::list(&cluster, KINDS)?, output)
 }
 
+/// Creates the ConfigMap from which Workspaces read the server's address.
+pub(super) fn create_endpoint(cluster: &Installation, server: &ObjectServer) -> Result<()> {
+    let endpoint = format!("--from-literal=url={}", server.url());
+    cluster
+        .kubectl(&["create", "configmap", "endpoint", &endpoint])
+        .map(drop)
+}
+
 /// Creates a Workspace with a replica, and returns the replica's content after the first apply.
-fn replicate(cluster: &Installation, server: &ObjectServer, name: &str, mut state: Value) -> Result<String> {
+pub(super) fn replicate(
+    cluster: &Installation,
+    server: &ObjectServer,
+    name: &str,
+    mut state: Value,
+) -> Result<String> {
     let config = json!({"bucket": "states", "key": name, "region": "eu-west-1", "max_retries": "0"});
     state["replica"] = json!({"type": "s3", "config": config, "allowPlaintext": true});
     let env = json!([
@@ -87,20 +99,30 @@ fn replicate(cluster: &Installation, server: &ObjectServer, name: &str, mut stat
     Ok(String::from_utf8(object.context("the replica does not exist")?)?)
 }
 
+/// The state in a replica after another writer has applied a different release.
+pub(super) fn foreign_state(replica: &str) -> Result<String> {
+    let mut state: Value = serde_json::from_str(&replica.replace("first", "other"))?;
+    state["serial"] = json!(50);
+    Ok(state.to_string())
+}
+
 /// Recovers another writer's state, whose plan is an update. With disabled safeguards, the hold's reason alone enforces it.
 fn record_recovery(cluster: &Installation, server: &ObjectServer) -> Result<()> {
     let name = "recovered";
     let object = replicate(cluster, server, name, json!({}))?;
-    let mut state: Value = serde_json::from_str(&object.replace("first", "other"))?;
-    state["serial"] = json!(50);
-    server.put("states/recovered", state.to_string().into_bytes());
+    server.put("states/recovered", foreign_state(&object)?.into_bytes());
     cluster.patch(name, &json!({"spec": {"approval": {"safeguards": "Disabled"}}}))?;
     let spec = json!({"workspace": name, "type": "Recover", "requester": AUTHOR});
     cluster.user(AUTHOR).create("Operation", "recover", &spec)?;
     wait_for_replica(cluster, name, "AwaitingApproval", "Current")
 }
 
-fn wait_for_replica(cluster: &Installation, name: &str, condition: &str, phase: &str) -> Result<()> {
+pub(super) fn wait_for_replica(
+    cluster: &Installation,
+    name: &str,
+    condition: &str,
+    phase: &str,
+) -> Result<()> {
     let expected = format!("{condition} is True and the replica is {phase}");
     cluster
         .wait(name, &expected, |workspace| {
