@@ -199,6 +199,8 @@ reasons! {
     StateInUse,
     /// Deletions are held because their pull request was merged with the successful status of another target branch.
     DeletionNotPreviewed,
+    /// Approvers ended the hold of a rejected preview.
+    RejectionDismissed,
 }
 
 impl Reason {

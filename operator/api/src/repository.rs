@@ -119,7 +119,7 @@ pub struct PullRequestSettings {
     #[serde(default = "default_max_open")]
     #[schemars(range(min = 1, max = 100))]
     pub max_open: i32,
-    /// Name of the commit status. Defaults to `ashlar/NAMESPACE`. Set it if namespaces with the same name in several
+    /// Name of the commit status. Defaults to `ashlar/NAMESPACE`. A second status appends `/TARGET`. Set it if namespaces with the same name in several
     /// clusters, or several Repositories of one namespace, use the repository.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schemars(length(min = 1, max = 100), regex(pattern = r"^[A-Za-z0-9][-A-Za-z0-9_./]*$"))]

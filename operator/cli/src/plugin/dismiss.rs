@@ -1,7 +1,7 @@
 //! `kubectl ashlar dismiss`: ends the holds of rejected previews, with a PlanApproval for each.
 
-use anyhow::{Context, bail, ensure};
-use ashlar_api::{ApprovalDecision, Hold, Workspace, escape_line};
+use anyhow::{Context, ensure};
+use ashlar_api::{ApprovalDecision, Hold, Standing, Workspace, escape_line};
 use ashlar_client::approval;
 use kube::{Client, ResourceExt};
 
@@ -56,6 +56,13 @@ pub(super) async fn run(client: Client, args: &Args, printer: &Printer) -> anyho
         printer.result(&describe(hold));
         objects.push(object);
     }
+    let plan = workspace.status.as_ref().and_then(|status| status.plan.as_ref());
+    if let Some(plan) = plan.filter(|plan| plan.standing == Standing::Pending) {
+        printer.note(&escape_line(&format!(
+            "Warning: A plan is pending ({}). Under an automatic approval policy, it may be applied immediately.",
+            plan.summary.text
+        )));
+    }
     if !args.yes {
         let answer = ask(
             "Do you want to leave these changes to the approval policy again?",
@@ -81,10 +88,14 @@ pub(super) async fn run(client: Client, args: &Args, printer: &Printer) -> anyho
             return Ok(());
         }
     }
-    bail!(
-        "The changes are still held. The operator counts your dismissal when the current run has ended. Unless you rejected \
-         them yourself, spec.approval.require can ask for further approvers."
-    )
+    printer.note(match workspace.spec.approval.require {
+        Some(_) => {
+            "Your dismissal is recorded. The changes stay held until the user who rejected them, or enough approvers for \
+             spec.approval.require, have dismissed them."
+        }
+        None => "Your dismissal is recorded. The operator counts it when it is running and no plan or apply is in progress.",
+    });
+    Ok(())
 }
 
 fn selected(workspace: &Workspace, number: Option<i64>) -> impl Iterator<Item = &Hold> {

@@ -4,8 +4,8 @@ use std::time::{Duration, Instant};
 
 use anyhow::Context;
 use ashlar_api::{
-    Hold, Obstacle, PlanDiff, PlanReview, PlanStatus, RuleResult, Standing, Workspace, escape_controls,
-    escape_line, escape_message,
+    Hold, Obstacle, PlanDiff, PlanReview, PlanStatus, Reason, RuleResult, Standing, Workspace,
+    escape_controls, escape_line, escape_message,
 };
 pub(super) use ashlar_client::plan::current;
 use ashlar_client::{
@@ -43,6 +43,10 @@ pub(super) async fn run(client: Client, args: &Args, printer: &Printer) -> anyho
     let name = args.selection.single()?;
     let start = Instant::now();
     let is_planned = |workspace: &Workspace| match cluster::current_ready(workspace) {
+        // An Operation succeeds just before the Workspace's status says so, and a new plan follows it.
+        Some(ready) if ready.reason == Reason::Applying.as_str() => {
+            !current(workspace).is_ok_and(|plan| plan.operation.is_some())
+        }
         Some(_) => !cluster::is_working(workspace),
         None => current(workspace).is_ok() && start.elapsed() >= EDIT_TIMEOUT,
     };

@@ -11,7 +11,7 @@ use ashlar_controller_reconciler::{
     cluster::{custom, objects},
     workspace::context::HostReader,
 };
-use ashlar_githost::{Host, HostError, HostErrorKind, Request, Restoration, StatusState};
+use ashlar_githost::{Host, HostError, HostErrorKind, Request, Restoration, StatusState, StatusTarget};
 use ashlar_sources::ApiClient;
 use async_trait::async_trait;
 use kube::{Client, ResourceExt};
@@ -225,12 +225,18 @@ impl Search<'_> {
     }
 
     async fn is_foreign(&self, request: &Request) -> Result<bool, HostError> {
+        let own = target_context(self.context, self.branch);
         let target = self
             .host
             .status_target(request.number, &request.head_commit)
             .await?;
-        let states = self.host.statuses(&target, self.context).await?;
-        let own = target_context(self.context, self.branch);
+        let mut states = self.host.statuses(&target, self.context).await?;
+        if states.is_empty() && target.pipeline.is_some() {
+            // A new pipeline on GitLab allows the merge without any status, so only an earlier one can have the proof.
+            let commit = StatusTarget::commit(&request.head_commit);
+            states = self.host.statuses(&commit, self.context).await?;
+            return Ok(self.synced.is_some() && states.get(&own) != Some(&StatusState::Success));
+        }
         if states.get(&own) == Some(&StatusState::Success) {
             return Ok(false);
         }
@@ -238,8 +244,6 @@ impl Search<'_> {
         let is_for_other = |(name, state): (&String, &StatusState)| {
             name.starts_with(&prefix) && *state == StatusState::Success
         };
-        // A new pipeline on GitLab has none of the statuses, and allows the merge without them.
-        let is_ungated = target.pipeline.is_some() && states.is_empty() && self.synced.is_some();
-        Ok(is_ungated || states.iter().any(is_for_other))
+        Ok(states.iter().any(is_for_other))
     }
 }

@@ -134,9 +134,13 @@ impl<'a> Reporter<'a> {
         let target = self.host.status_target(tracked.object.spec.number, &head).await?;
         let (all, mut time) = (self.commit_statuses(tracked), None);
         for wanted in &all {
-            if !wanted.is_replacement
-                || !wanted.is_shown(&self.host.statuses(&target, &self.statuses.context).await?)
-            {
+            let is_due = !wanted.is_replacement || {
+                let states = self.host.statuses(&target, &self.statuses.context).await?;
+                states
+                    .get(&wanted.status.context)
+                    .is_some_and(|earlier| wanted.replaces(*earlier))
+            };
+            if is_due {
                 time = Some(self.host.set_status_at(&target, &wanted.status).await?);
             }
         }

@@ -13,6 +13,8 @@ use kube::ResourceExt;
 use super::target::Following;
 
 const UNFOLLOWED: &str = "No Workspace with previews follows the target branch";
+const RETARGETED: &str =
+    "This commit did not pass for its earlier target branch. Run a new pipeline, or push a commit";
 
 #[derive(Clone, Debug, PartialEq)]
 pub(super) struct Wanted {
@@ -25,7 +27,14 @@ impl Wanted {
     /// `states` are those on the host, by context.
     pub(super) fn is_shown(&self, states: &BTreeMap<String, StatusState>) -> bool {
         let shown = states.get(&self.status.context);
-        shown.map_or(self.is_replacement, |state| *state == self.status.state)
+        shown.map_or(self.is_replacement, |state| {
+            *state == self.status.state || !self.replaces(*state)
+        })
+    }
+
+    /// In a pipeline, an earlier success remains, because any other status would block the merge into the new target.
+    pub(super) fn replaces(&self, earlier: StatusState) -> bool {
+        !(self.is_replacement && self.status.state == StatusState::Failure && earlier == StatusState::Success)
     }
 }
 
@@ -64,14 +73,14 @@ impl Statuses {
         statuses
     }
 
-    /// In a pipeline, a target's context gets only a success, because it would still block after a change of the target.
+    /// In a pipeline, a followed target's context gets only a success, because it would still block after a change of the target.
     fn contexts(&self, status: &PullRequestStatus, following: Following) -> Vec<String> {
         let blocks_pipeline = self.has_pipelines && status.result != PreviewResult::Succeeded;
         let mut contexts = Vec::new();
-        if following != Following::Others || blocks_pipeline {
+        if following != Following::Others {
             contexts.push(self.context.clone());
         }
-        if !blocks_pipeline {
+        if !blocks_pipeline || following == Following::Others {
             contexts.push(target_context(&self.context, &status.target_branch));
         }
         contexts
@@ -85,12 +94,12 @@ impl Statuses {
         };
         let mut wanted = Vec::new();
         if result(&self.context).is_none() {
-            let state = match self.has_pipelines {
-                true => StatusState::Success,
-                false => StatusState::Pending,
+            let (state, message) = match self.has_pipelines {
+                true => (StatusState::Failure, RETARGETED),
+                false => (StatusState::Pending, UNFOLLOWED),
             };
             wanted.push(Wanted {
-                status: CommitStatus::new(&self.context, state, UNFOLLOWED),
+                status: CommitStatus::new(&self.context, state, message),
                 is_replacement: true,
             });
         }
@@ -185,7 +194,7 @@ mod tests {
                 vec![(Succeeded, Target), (Failed, Target)],
                 "c=Failure c/t0=Success",
             ),
-            (GitLab, vec![(Succeeded, Others)], "c/t0=Success c=Success?"),
+            (GitLab, vec![(Succeeded, Others)], "c=Failure? c/t0=Success"),
             (GitLab, vec![(Failed, Target)], "c=Failure"),
         ] {
             assert_eq!(describe(provider, &requests), expected, "{requests:?}");

@@ -102,6 +102,13 @@ impl MergedRequests {
         }
     }
 
+    /// Keeps the approvals and reviews of every merged pull request from counting.
+    pub(crate) fn lapse_all(&mut self, cause: &str, reviews: &mut [Review]) {
+        let names = self.objects.iter().map(ResourceExt::name_any);
+        self.lapsed.extend(names.map(|name| (name, cause.to_owned())));
+        self.require_merge(reviews);
+    }
+
     /// The deletions among the `changes` of the plan with this digest that no preview of a merged commit showed.
     pub(crate) fn unpreviewed_deletions(&self, digest: &str, changes: &ChangeSet) -> ChangeSet {
         let requests = self.objects.iter().flat_map(|object| &object.status);

@@ -27,6 +27,8 @@ pub(crate) struct Rejection {
     pub(crate) related: ChangeSet,
     /// Whether the Workspace has applied the merge.
     pub(crate) is_applied: bool,
+    /// Whether the latest preview is of the commit that was rejected.
+    pub(crate) is_of_head: bool,
 }
 
 impl PreviewDecisions {
@@ -94,6 +96,7 @@ fn rejection(
         request: Hold::preview_request(pull_request, &review.name),
         changes: known.unwrap_or_else(|| change_set::all(&ACTIONS)),
         related: changes_of(entry, |plan| !is_finished && Some(&plan.head_commit) != head),
+        is_of_head: head.is_some() && head == entry.and_then(|entry| Some(&entry.plan.as_ref()?.head_commit)),
         is_applied: outcome == Some(MergePhase::Applied),
     }
 }

@@ -50,7 +50,7 @@ pub use self::{
     status::history::record::finished_plan,
 };
 use self::{
-    act::{ActionOutcome, act, confirm, key_copy, markers, outputs, retained},
+    act::{ActionOutcome, act, confirm, key_copy, markers, outputs, rejections, retained},
     context::Context,
     decide::{background, decide, preempts_drift_check, preempts_replica_check, recheck_after},
     decision::Decision,
@@ -66,7 +66,6 @@ use self::{
     },
     schedule::{Schedule, requeue_after},
 };
-use crate::cluster::approvals;
 
 /// How often the Pod of a Job is checked. A Job's own reports trigger a reconcile immediately.
 const JOB_POLL: Duration = Duration::from_secs(5);
@@ -179,10 +178,7 @@ async fn reconcile_decoded(context: &Context, mut workspace: Workspace) -> Resul
         context.memos.set_recheck(&uid, recheck);
     }
 
-    for name in &observed.ended_rejections {
-        let deleted = approvals::delete(&context.cached_client, &observed.reference, name).await;
-        deleted.map_err(ReconcileError::api("delete a rejection whose hold has ended"))?;
-    }
+    rejections::conclude(context, &observed).await?;
     retained::update(context, &observed).await;
     key_copy::update(context, &observed).await;
     operations::report(context, &observed, &decision).await?;

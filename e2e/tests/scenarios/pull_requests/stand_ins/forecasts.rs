@@ -120,7 +120,7 @@ fn a_rejected_change_is_named_as_held_in_an_unrelated_preview() -> Result<()> {
     let (number, head) = propose_resource(host, "unrelated")?;
     wait_preview(&fixture, number, &head)?;
     let note =
-        "These changes are **held**, and an approval of this plan releases them: `create terraform_data.db`.";
+        "These changes are **held**, and need approval under every policy: `create terraform_data.db`.";
     fixture.wait_comment(number, &[note])?;
 
     fixture.wait_request(number, "the preview has the hold as an obstacle", |status| {

@@ -56,10 +56,13 @@ pub(in crate::plugin) async fn run(
         announce(&approval::create(&client, object, false).await?, printer);
     }
     if decision == ApprovalDecision::Reject {
-        printer.note(
-            "A rejection does not prevent the merge. These changes now need approval in every plan, even if the pull request \
-             is closed. To end that, run `kubectl ashlar dismiss`.",
-        );
+        let mut note = "A rejection does not prevent the merge. These changes now need approval in every plan, even if the \
+                        pull request is closed. To withdraw it, run:"
+            .to_owned();
+        for Candidate { entry, .. } in &candidates {
+            note += &format!("\nkubectl ashlar dismiss {} {}", entry.name, previews.options());
+        }
+        printer.note(&escape_message(&note));
         return previews.check_rejected(&workspaces, &candidates);
     }
     // The approvals exist, so a failure to read the pull request again is not an error.

@@ -38,7 +38,10 @@ pub(in crate::plugin) async fn run(
         return Ok(());
     }
     if workspaces.is_empty() {
-        printer.note(&format!("Pull request {number} affects no Workspace."));
+        printer.note(&escape_message(&format!(
+            "Pull request {number} changes no previewed Workspace. Its result is: {}",
+            previews.status.message
+        )));
     }
     // One failure must not hide the other plans.
     let (mut members, mut failed) = (Vec::new(), Vec::new());

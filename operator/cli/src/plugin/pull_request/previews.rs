@@ -109,7 +109,7 @@ impl Previews {
 
     fn explain_missing(&self) -> String {
         let branch = format!(
-            "Only Workspaces that follow its target branch {:?} are previewed; see the status.warnings of Repository {:?}.",
+            "Only Workspaces that have spec.pullRequests and follow its target branch {:?} are previewed; see the status.warnings of Repository {:?}.",
             self.status.target_branch, self.object.spec.repository
         );
         match self.status.state {

@@ -13,7 +13,7 @@ const MAX_CHANGES: usize = 10;
 
 /// Names the changes that do not come from the pull request alone, and another way to approve the plan.
 pub(super) fn notes(forecast: &Forecast) -> impl Iterator<Item = String> {
-    let held = "These changes are **held**, and an approval of this plan releases them";
+    let held = "These changes are **held**, and need approval under every policy";
     let pending = "These changes are already pending on the target branch";
     let notes = [
         list(held, &forecast.held),

@@ -145,7 +145,7 @@ pub(super) fn notes(entries: &[&WorkspacePreview], forecasts: &BTreeMap<String, 
 pub(super) fn omissions(omissions: &Omissions) -> Section {
     let groups = [
         (
-            "Workspaces that use this repository, but are not previewed here",
+            "Workspaces that use this repository, but are not previewed here (that needs `spec.pullRequests` with this Repository, and a branch)",
             &omissions.unpreviewed,
         ),
         (

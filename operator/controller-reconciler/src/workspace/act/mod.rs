@@ -5,6 +5,7 @@ pub(super) mod elsewhere;
 pub(super) mod key_copy;
 pub(super) mod markers;
 pub(super) mod outputs;
+pub(super) mod rejections;
 pub(super) mod request;
 pub(super) mod retained;
 

@@ -116,7 +116,7 @@ pub(super) fn recheck_after(observed: &Observation, decision: &Decision) -> Opti
         .any(|source| source.recheck == Recheck::Failed);
     match decision {
         _ if observed.is_up_to_date() => Some(Recheck::NotNeeded),
-        _ if has_failed && decision.waits_for(Reason::SourceUnverified) => None,
+        _ if has_failed && decision.obstacle().is_some_and(Obstacle::awaits_approval) => None,
         Decision::Wait(_) | Decision::Idle(_) => Some(Recheck::Due),
         Decision::Fetch(_) => {
             matches!(decide(&without_recheck(observed)), Decision::Apply { .. }).then_some(Recheck::Started)

@@ -65,8 +65,7 @@ pub(super) struct Observed {
     pub(super) outputs: Option<BTreeMap<Arc<str>, OutputState>>,
     /// The outputs that a ConfigMap must not contain, although they are not sensitive.
     pub(super) withheld_outputs: BTreeSet<String>,
-    /// The PlanApprovals to delete: rejections of previews whose holds have ended.
-    pub(super) ended_rejections: BTreeSet<String>,
+    pub(super) ended_rejections: holds::EndedRejections,
     /// The annotations that a run would handle if it started now.
     pub(super) annotations: HandledAnnotations,
 }

@@ -195,7 +195,7 @@ async fn the_hold_of_another_writer_ends_only_on_evidence() {
     for (later, is_held) in [(None, true), (Some(true), true), (Some(false), false)] {
         let fixture = Fixture::applied().await;
         let approval = json!({"policy": "Auto", "safeguards": "Disabled"});
-        fixture.edit(json!({"approval": approval, "state": {"backend": {}}}));
+        fixture.edit(json!({"approval": approval, "state": {"backend": {"config": {"key": "app"}}}}));
         for (digest, is_backend_changed) in [(OTHER, Some(true)), ("sha256:cc", later)] {
             fixture.edit(json!({"variables": [{"name": "round", "value": digest}]}));
             fixture.reconcile().await;

@@ -121,5 +121,10 @@ async fn a_dismissal_needs_the_rejecting_user_or_the_requirement() {
         }
         fixture.reconcile().await;
         assert_eq!(fixture.status().holds.is_empty(), is_dismissed, "{users:?}");
+        let has_event = fixture
+            .api
+            .event_reasons()
+            .contains(&"RejectionDismissed".to_owned());
+        assert_eq!(has_event, is_dismissed, "{users:?}");
     }
 }

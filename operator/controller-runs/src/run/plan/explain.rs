@@ -27,7 +27,7 @@ use super::{
     known_drift::DriftMemory,
     lost_files, lost_objects, moves,
     protection::protected_resource,
-    provider_inputs::Comparison,
+    provider_inputs::{Comparison, is_renewed},
 };
 use crate::run::{
     hooks::Preserved,
@@ -88,7 +88,12 @@ pub(super) async fn explain(
         false => plan_with(&scope.known, true).await.ok(),
     };
     let second_inputs = second.iter().flat_map(|second| &second.provider_inputs);
-    let renewed = second_inputs.filter(|(name, hash)| created.provider_inputs.get(*name) != Some(hash));
+    let renewed = second_inputs.filter(|(name, hash)| {
+        created
+            .provider_inputs
+            .get(*name)
+            .is_none_or(|first| is_renewed(first, hash))
+    });
     let renewed = BTreeSet::from_iter(renewed.map(|(name, _)| name.clone()));
     let hypothetical = second.filter(|_| !is_correction).map(|second| second.plan);
     let evidence = hypothetical
@@ -125,10 +130,11 @@ pub(super) async fn explain(
     } else {
         created.completeness
     };
-    // The hypothetical plan has the missing files, unless an earlier plan has recorded their loss.
+    // In the hypothetical plan, the resources of missing files still exist, unless an earlier plan has recorded their loss.
     let with_files = hypothetical
         .as_ref()
-        .filter(|_| scope.known.iter().all(|known| !known.attributes.is_empty()));
+        .filter(|_| scope.known.iter().all(|known| !known.attributes.is_empty()))
+        .filter(|_| !lost_files::may_notice_absence(&created.bundle));
     let losses = Losses {
         objects: lost_objects::find(plan, &inputs, &stored.uncertain),
         deletions: lost_files::deletions(plan, &scope.reverted, with_files, files),

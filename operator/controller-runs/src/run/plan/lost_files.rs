@@ -5,6 +5,7 @@
 use std::collections::BTreeSet;
 
 use ashlar_addr::ConfigResource;
+use ashlar_controller_model::bundle::Bundle;
 use ashlar_plan::{Change, Drifted, Mode, Plan, Reason};
 
 use super::cause::changed_data_sources;
@@ -35,6 +36,13 @@ pub(super) fn deletions(
     if files == Completeness::Partial {
         reread.extend(changed_data_sources(plan).into_iter().filter(is_file));
     }
+    // That plan's directory lacks the files too, which a data source can notice.
+    let noticed = BTreeSet::from_iter(
+        with_files
+            .into_iter()
+            .flat_map(changed_data_sources)
+            .filter(is_file),
+    );
     let others = with_files.iter().flat_map(|other| &other.changes);
     let intended = BTreeSet::from_iter(
         others
@@ -51,13 +59,28 @@ pub(super) fn deletions(
         // A function such as `fileexists` reads a file without a dependency.
         files == Completeness::Lost
             || uses(&reread)
-            || (uses(&missing) && !intended.contains(&change.address))
+            || (uses(&missing) && (uses(&noticed) || !intended.contains(&change.address)))
     };
     let deletions = plan.changes.iter().filter(|change| is_consequence(change));
     deletions
         .filter(may_result)
         .map(|change| change.address.to_string())
         .collect()
+}
+
+/// Whether an expression can have another value, as opposed to an error, because a file is missing.
+pub(super) fn may_notice_absence(bundle: &Bundle) -> bool {
+    let mut texts = bundle
+        .files
+        .values()
+        .filter_map(|bytes| str::from_utf8(bytes).ok());
+    texts.any(|text| {
+        let catches = text.contains("try(") || text.contains("can(");
+        let reads = ["file(", "filebase64", "filemd5", "filesha"]
+            .iter()
+            .any(|name| text.contains(name));
+        text.contains("fileexists") || text.contains("fileset") || (catches && reads)
+    })
 }
 
 /// Whether the change destroys an object because of a value, as opposed to a request or a removed block.

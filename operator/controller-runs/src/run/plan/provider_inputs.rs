@@ -171,6 +171,11 @@ impl Comparison<'_> {
     }
 }
 
+/// Whether an argument that is not sensitive differs between the hashes of two plans of one run.
+pub(super) fn is_renewed(first: &str, second: &str) -> bool {
+    compare(first, second) == Difference::Inputs
+}
+
 /// Compares two hashes, without regard to their limits.
 fn compare(earlier: &str, current: &str) -> Difference {
     let [(earlier, earlier_stable), (current, stable)] = [earlier, current].map(parts);
@@ -254,6 +259,23 @@ mod tests {
             ("a", "b", Difference::Inputs),
         ] {
             assert_eq!(compare(earlier, current), expected, "{earlier} {current}");
+        }
+    }
+
+    #[test]
+    fn a_renewed_token_hides_other_changes_only_if_it_is_not_sensitive() {
+        for (first, second, expected) in [
+            ("b.new", "c.new", Difference::Inputs),
+            ("b", "c", Difference::Token),
+        ] {
+            let hashes = |hash: &str| BTreeMap::from([("p".to_owned(), hash.to_owned())]);
+            let comparison = Comparison {
+                current: &hashes(first),
+                earlier: &hashes("a.old"),
+                renewed: BTreeSet::from_iter(is_renewed(first, second).then(|| "p".to_owned())),
+                limits: None,
+            };
+            assert_eq!(comparison.difference("p"), expected, "{first}");
         }
     }
 

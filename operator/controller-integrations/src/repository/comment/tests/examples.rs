@@ -293,7 +293,7 @@ fn omissions_are_named_even_without_a_plan() {
 
         #### Not covered
 
-        - Workspaces that use this repository, but are not previewed here: `legacy`.
+        - Workspaces that use this repository, but are not previewed here (that needs `spec.pullRequests` with this Repository, and a branch): `legacy`.
     "#]]
     .assert_eq(&fixture.render());
 }

@@ -58,7 +58,7 @@ fn held_and_pending_changes_and_host_reviews_are_named() {
     fixture.forecasts.insert("app".to_owned(), forecast);
     let text = fixture.render();
     for expected in [
-        "- `app`: These changes are **held**, and an approval of this plan releases them: `update a.db`.\n",
+        "- `app`: These changes are **held**, and need approval under every policy: `update a.db`.\n",
         "- `app`: These changes are already pending on the target branch: `update a.web`.\n",
         "- `app`: Reviews on the Git host can also approve the plan. They are counted after the merge.\n",
     ] {

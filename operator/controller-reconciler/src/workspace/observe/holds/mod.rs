@@ -29,15 +29,22 @@ use crate::{
     workspace::read::{Decisions, Subject},
 };
 
+/// The rejections of previews whose holds have ended.
+#[derive(Default)]
+pub(crate) struct EndedRejections {
+    /// Their PlanApprovals, which are deleted before the status is published.
+    pub(crate) names: BTreeSet<String>,
+    /// The message of an event for each one that was dismissed.
+    pub(crate) dismissals: Vec<String>,
+}
+
 /// The result of a finished run must already be in `status`. Repeating an update with the same arguments changes nothing.
-///
-/// Returns the names of the PlanApprovals to delete before the status is published: rejections of previews whose holds have ended.
 pub(crate) fn update(
     status: &mut WorkspaceStatus,
     subject: &Subject<'_>,
     stored: &Stored,
     decisions: Option<&Decisions>,
-) -> BTreeSet<String> {
+) -> EndedRejections {
     let (workspace, run, now) = (&subject.workspace, subject.run.as_ref(), subject.now);
     let record = &stored.record;
     let stored_version = record.holds_version.unwrap_or_default();
@@ -75,7 +82,7 @@ pub(crate) fn update(
     }
     status.holds.append(&mut fresh);
     begin::after_upgrade(status, workspace, now);
-    previews::end(status, subject, &merged.decisions, reviews);
+    let dismissals = previews::end(status, subject, &merged.decisions, reviews);
     let related = previews::related(status, &merged.decisions);
     begin::rejections(status, &related, reviews, now);
     previews::hold_unpreviewed(status, merged, now);
@@ -90,7 +97,10 @@ pub(crate) fn update(
     end::cancellations(status, workspace);
     backend::end_if_obsolete(status, &workspace.spec);
     limit::conclude(status, &before);
-    &rejections - &previews::held_rejections(status)
+    EndedRejections {
+        names: &rejections - &previews::held_rejections(status),
+        dismissals,
+    }
 }
 
 /// Each enforced hold that overlaps the pending plan, with the changes that they share.

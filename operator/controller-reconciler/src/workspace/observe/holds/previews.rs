@@ -54,16 +54,18 @@ pub(super) fn new_holds(status: &WorkspaceStatus, decisions: &PreviewDecisions) 
 }
 
 /// Removes the changes that the rejecting user has approved since, and the holds that were dismissed.
+///
+/// Returns a message for each dismissal.
 pub(super) fn end(
     status: &mut WorkspaceStatus,
     subject: &Subject<'_>,
     decisions: &PreviewDecisions,
     reviews: &[Review],
-) {
+) -> Vec<String> {
     let workspace = &subject.workspace;
     let authors = authorship::authors(workspace, status, &subject.admission.automation_users);
     let requirement: [ApprovalRequirement; 1] = [workspace.spec.approval.require.clone().unwrap_or_default()];
-    let mut dismissed = Vec::new();
+    let (mut dismissed, mut messages) = (Vec::new(), Vec::new());
     for hold in status.holds.iter_mut().filter(|hold| hold.is_of_preview()) {
         let is_by_rejecter = |review: &Review| {
             hold.user == Some(escape_line(&review.spec.approver)) && review.created > hold.since.0
@@ -85,6 +87,15 @@ pub(super) fn end(
         if is_met(&dismissals, &requirement) || is_met(&own, &[ApprovalRequirement::default()]) {
             remaining.clear();
             dismissed.push((hold.reason.clone(), hold.user.clone(), hold.since.clone()));
+            messages.push(describe_dismissal(hold, &dismissals));
+        }
+        // This also ends the patterns, which no single plan can.
+        let is_fulfilled = |request: &String| {
+            let mut rejections = decisions.rejections.iter();
+            rejections.any(|other| other.request == *request && other.is_applied && other.is_of_head)
+        };
+        if hold.earlier_requests.iter().all(is_fulfilled) {
+            remaining.clear();
         }
         for (approval, changes) in decisions
             .approvals
@@ -107,6 +118,19 @@ pub(super) fn end(
         let origin = (hold.reason.clone(), hold.user.clone(), hold.since.clone());
         !hold.changes.is_empty() && (hold.is_of_preview() || !dismissed.contains(&origin))
     });
+    messages
+}
+
+fn describe_dismissal(hold: &Hold, dismissals: &[Review]) -> String {
+    let counted = dismissals.iter().filter(|review| review.unverified.is_none());
+    let users = BTreeSet::from_iter(counted.map(|review| &*review.spec.approver));
+    let requests = BTreeSet::from_iter(hold.rejected_previews().map(|(name, _)| name));
+    escape_line(&format!(
+        "The rejection by {:.100} on PullRequest {:.300} was dismissed by {:.300}.",
+        hold.user.as_deref().unwrap_or("several users"),
+        Vec::from_iter(requests).join(", "),
+        Vec::from_iter(users).join(", ")
+    ))
 }
 
 /// A pattern does not show which changes its preview has.

@@ -1,7 +1,5 @@
 //! Merges the stored state into the status, and resolves the inputs.
 
-use std::collections::BTreeSet;
-
 use ashlar_api::{DeletionPolicy, Workspace, WorkspaceStatus};
 use ashlar_controller_model::{inputs::InputError, request::HandledAnnotations};
 
@@ -15,6 +13,7 @@ use crate::{
         observe::{
             annotations::reconcile_request,
             backend, drift,
+            holds::EndedRejections,
             stored::{self, Stored},
             warnings::OutputNames,
         },
@@ -36,8 +35,7 @@ pub(crate) struct Resolved {
     pub(crate) has_unreadable_outputs: bool,
     pub(crate) dependency_outputs: OutputNames,
     pub(crate) decisions: Option<Decisions>,
-    /// The PlanApprovals that rejected previews, and whose holds have ended.
-    pub(crate) ended_rejections: BTreeSet<String>,
+    pub(crate) ended_rejections: EndedRejections,
     pub(crate) missing_repository: Option<String>,
     /// The reconcile requests, as they were before the state's record was restored.
     pub(crate) requests: HandledAnnotations,

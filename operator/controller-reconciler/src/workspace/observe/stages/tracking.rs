@@ -9,7 +9,7 @@ use super::contents::Resolved;
 use crate::{
     policy::{self, Findings, authorship},
     workspace::{
-        observation::{Correction, ObservedSource},
+        observation::{Correction, ObservedSource, Recheck},
         observe::{
             continuation, drift, freshness, holds,
             ordering::{self, SourceCheck},
@@ -80,7 +80,16 @@ pub(crate) fn update(
     let (rules, findings) = resolved
         .decisions
         .take()
-        .map_or_else(Default::default, |decisions| {
+        .map_or_else(Default::default, |mut decisions| {
+            if source
+                .as_ref()
+                .is_some_and(|source| source.recheck == Recheck::Failed)
+            {
+                let reviews = decisions.reviews.as_deref_mut().unwrap_or_default();
+                decisions
+                    .merged
+                    .lapse_all("the source could not be checked for a revert", reviews);
+            }
             let subject = policy::Subject {
                 admission: subject.admission,
                 workspace,
@@ -113,7 +122,9 @@ fn track_synced_revision(status: &mut WorkspaceStatus, spec: &WorkspaceSpec, inp
         let is_whole = plan.kind == PlanKind::Apply && !plan.partial && plan.deferred.is_empty();
         is_whole && plan.standing != Standing::Pending && Some(&*plan.basis.inputs) == inputs
     });
-    if spec.pull_requests.is_none() {
+    // A limited plan leaves changes of any earlier merge.
+    let is_limited = status.plan.as_ref().is_some_and(|plan| plan.partial);
+    if spec.pull_requests.is_none() || is_limited {
         status.synced_revision = None;
     } else if is_synced {
         status.synced_revision = status.source.as_ref().and_then(|source| source.revision.clone());

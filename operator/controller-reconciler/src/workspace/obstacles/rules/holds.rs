@@ -45,8 +45,14 @@ fn describe(observed: &Observation, hold: &Hold, changes: &ChangeSet) -> Obstacl
         .unwrap_or_default();
     let (message, advice) = match Reason::parse(&hold.reason) {
         Some(Reason::ApprovalRejected) if hold.is_of_preview() => (
-            format!("The plan has changes of a pull request that were rejected{user}: {list}."),
-            "",
+            format!(
+                "The plan has changes of PullRequest {:.100} that were rejected{user}: {list}.",
+                hold.rejected_previews().next().unwrap_or_default().0
+            ),
+            &*format!(
+                "`{}` ends this hold, and leaves the decision to the approval policy.",
+                observed.command("dismiss", &[])
+            ),
         ),
         Some(Reason::DeletionNotPreviewed) => (
             format!(
@@ -86,8 +92,8 @@ fn describe(observed: &Observation, hold: &Hold, changes: &ChangeSet) -> Obstacl
         ),
         Some(Reason::FilesLost) => (
             format!("A generated file was lost, moved or not kept, so the plan would {list}."),
-            "If status.plan.warnings reports a file that was not kept, every plan repeats this until you remove that file from \
-             the source or raise the limit.",
+            "status.plan.warnings has the cause. If a file was not kept, every plan repeats this until you remove it from the \
+             source or raise the limit.",
         ),
         Some(Reason::BackendChanged) => (
             format!(

@@ -1,6 +1,6 @@
 //! A rejection stands until the same user approves the plan.
 
-use ashlar_api::{Reason, Remover};
+use ashlar_api::{ApprovalDecision, Reason, Remover};
 use ashlar_controller_model::message::join_truncated;
 use ashlar_policy::tally;
 
@@ -17,10 +17,17 @@ pub(super) fn find(observed: &Observation) -> Vec<Obstacle> {
         None => user.username,
     }));
     let message = format!("The plan was rejected by {}.", join_truncated(&users, ", ", 800));
+    let mut remedy =
+        "Each user who rejected it must approve it, or an editor must change the configuration.".to_owned();
+    let mut rejections = findings
+        .reviews
+        .iter()
+        .filter(|review| review.spec.decision == ApprovalDecision::Reject);
+    if rejections.any(|review| review.spec.pull_request.is_some()) {
+        let command = observed.command("dismiss", &[]);
+        remedy += &format!(" Approvers can also withdraw the rejection of a preview, with `{command}`.");
+    }
     Vec::from_iter((!users.is_empty()).then(|| {
-        Obstacle::denial(Stops::Gate, Reason::ApprovalRejected, message).remedy(
-            Remover::Approver,
-            "Each user who rejected it must approve it, or an editor must change the configuration.",
-        )
+        Obstacle::denial(Stops::Gate, Reason::ApprovalRejected, message).remedy(Remover::Approver, remedy)
     }))
 }
