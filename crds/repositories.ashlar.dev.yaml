@@ -119,9 +119,9 @@ spec:
                     type: integer
                   statusContext:
                     description: >-
-                      Name of the commit status. Defaults to `ashlar/NAMESPACE`. Set it if namespaces
-                      with the same name in several clusters, or several Repositories of one
-                      namespace, use the repository.
+                      Name of the commit status. Defaults to `ashlar/NAMESPACE`. A second status
+                      appends `/TARGET`. Set it if namespaces with the same name in several clusters, or
+                      several Repositories of one namespace, use the repository.
                     maxLength: 100
                     minLength: 1
                     pattern: ^[A-Za-z0-9][-A-Za-z0-9_./]*$

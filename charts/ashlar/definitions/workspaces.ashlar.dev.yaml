@@ -225,9 +225,9 @@ spec:
                     description: >-
                       With `Enabled` (the default), a plan needs approval under every policy if it
                       undoes a state edit, repeats cancelled changes, recreates objects that may be in
-                      another account, or deletes objects because a generated file was lost. `Disabled`
-                      leaves such plans to `policy`. It does not affect rejections, recoveries, other
-                      writers or PlanPolicies.
+                      another account, destroys a state that is in use, or has deletions that follow a
+                      lost file or an unpreviewed merge. `Disabled` leaves such plans to `policy`. It
+                      does not affect rejections, recoveries, other writers or PlanPolicies.
                     enum:
                     - Enabled
                     - Disabled
