@@ -208,7 +208,8 @@ async fn the_hold_of_another_writer_ends_only_on_evidence() {
         }
         assert_eq!(fixture.starts_apply().await, !is_held, "{later:?}");
         fixture.edit(json!({"state": null}));
-        assert!(fixture.starts_apply().await);
+        fixture.reconcile().await;
+        assert_eq!(fixture.status().holds, []);
     }
 }
 
