@@ -40,9 +40,15 @@ fn check_pipelines(fixture: &Fixture<StandIn>) -> Result<()> {
 
     commit(host, "unfollowed", &[("other.md", "other")])?;
     host.retarget(number, "unfollowed")?;
-    eventually("the failure for the earlier target no longer blocks", || {
-        host.pipeline_succeeds(number)
-    })
+    fixture.wait_request(number, "the new target is reported", |status| {
+        status["targetBranch"] == "unfollowed" && status["report"]["statusHash"].is_string()
+    })?;
+    ensure!(
+        !host.pipeline_succeeds(number)?,
+        "a new target turned a failure green"
+    );
+    host.run_pipeline(number, PipelineKind::MergedResults)?;
+    eventually("the new pipeline succeeds", || host.pipeline_succeeds(number))
 }
 
 fn check_train(fixture: &Fixture<StandIn>) -> Result<()> {
