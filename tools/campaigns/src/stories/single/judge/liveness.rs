@@ -222,12 +222,10 @@ mod tests {
 
     #[test]
     fn a_missing_object_waits_only_after_new_inputs_or_with_all_others() {
-        breaks(11, WAITING, "outside-delete a; wait: plan");
-        keeps(11, "outside-delete a; rotate-secret: plan");
-        keeps(
-            11,
-            "outside-delete a; outside-delete b; outside-delete c; wait: plan",
-        );
+        let missing = "remove c; reconcile: plan, delete c; outside-delete a";
+        breaks(11, WAITING, &format!("{missing}; wait: plan"));
+        keeps(11, &format!("{missing}; rotate-secret: plan"));
+        keeps(11, &format!("{missing}; outside-delete b; wait: plan"));
     }
 
     #[test]
