@@ -180,7 +180,7 @@ fn a_generated_file_that_is_also_committed_replaces_nothing() -> Result<()> {
     namespace.wait_reason("w", "Applied")?;
     let held = reconcile(&namespace, "w", "again")?;
     assert_eq!(holds(&held), HELD);
-    assert!(message(&held, "Ready").contains("remove that file from the source"));
+    assert!(message(&held, "Ready").contains("remove it from the source"));
     assert!(
         held["status"]["plan"]["warnings"]
             .to_string()
