@@ -87,14 +87,7 @@ pub(super) async fn explain(
         true => None,
         false => plan_with(&scope.known, true).await.ok(),
     };
-    let second_inputs = second.iter().flat_map(|second| &second.provider_inputs);
-    let renewed = second_inputs.filter(|(name, hash)| {
-        created
-            .provider_inputs
-            .get(*name)
-            .is_none_or(|first| is_renewed(first, hash))
-    });
-    let renewed = BTreeSet::from_iter(renewed.map(|(name, _)| name.clone()));
+    let renewed = renewed_inputs(&created, second.as_ref());
     let hypothetical = second.filter(|_| !is_correction).map(|second| second.plan);
     let evidence = hypothetical
         .as_ref()
@@ -125,19 +118,9 @@ pub(super) async fn explain(
     // Every value that contains the path of the working directory changes with it.
     let has_moved = earlier.has_other_directory(&workspace.namespace, &workspace.name)
         && created.bundle.may_use_absolute_paths();
-    let files = if has_moved {
-        Completeness::Lost
-    } else {
-        created.completeness
-    };
-    // In the hypothetical plan, the resources of missing files still exist, unless an earlier plan has recorded their loss.
-    let with_files = hypothetical
-        .as_ref()
-        .filter(|_| scope.known.iter().all(|known| !known.attributes.is_empty()))
-        .filter(|_| !lost_files::may_notice_absence(&created.bundle));
     let losses = Losses {
         objects: lost_objects::find(plan, &inputs, &stored.uncertain),
-        deletions: lost_files::deletions(plan, &scope.reverted, with_files, files),
+        deletions: lost_deletions(&created, &scope, hypothetical.as_ref(), has_moved),
     };
 
     let is_correction = causes.is_correction && plan.options.mode == Mode::Normal;
@@ -165,21 +148,10 @@ pub(super) async fn explain(
     }
     // An apply updates the withheld outputs as it saves them.
     if !created.plan.wants_approval() {
-        let inputs = require_inputs(&params.inputs, Reason::PlanFailed)?;
-        let guard = OutputGuard {
-            exposure: created.exposure.as_ref(),
-            plan: &created.plan,
-            unmarked: &|| providers::of_run(&created.provider_arguments, inputs, &created.plan),
-            earlier: (&stored.state, &earlier),
-        };
-        baseline.set_withheld(guard.withheld(created.plan.state_to_save().as_ref().unwrap_or(&stored.state)));
+        withhold_outputs(&mut baseline, &created, params, (stored, &earlier))?;
     }
     if has_moved && !losses.deletions.is_empty() {
-        created.diags.push(Diag::warning(
-            "The working directory has moved",
-            "The state comes from a Workspace with another name, so path.cwd and abspath have new values. Until a plan without \
-             targets or exclusions is applied or empty, the resulting deletions need approval.",
-        ));
+        created.diags.push(moved_directory());
     }
     let reverts = created.plan.options.mode == Mode::Normal;
     Ok(Explained {
@@ -190,6 +162,62 @@ pub(super) async fn explain(
         losses,
         baseline,
     })
+}
+
+/// The provider configurations whose inputs differ between two plans of one run.
+fn renewed_inputs(created: &Created, second: Option<&Created>) -> BTreeSet<String> {
+    let second_inputs = second.iter().flat_map(|second| &second.provider_inputs);
+    let renewed = second_inputs.filter(|(name, hash)| {
+        created
+            .provider_inputs
+            .get(*name)
+            .is_none_or(|first| is_renewed(first, hash))
+    });
+    renewed.map(|(name, _)| name.clone()).collect()
+}
+
+/// The deletions that may result from a lost file, or from a working directory that has moved.
+fn lost_deletions(
+    created: &Created,
+    scope: &DriftScope<'_>,
+    hypothetical: Option<&Plan>,
+    has_moved: bool,
+) -> BTreeSet<String> {
+    let files = if has_moved {
+        Completeness::Lost
+    } else {
+        created.completeness
+    };
+    // In the hypothetical plan, the resources of missing files still exist, unless an earlier plan has recorded their loss.
+    let with_files = hypothetical
+        .filter(|_| scope.known.iter().all(|known| !known.attributes.is_empty()))
+        .filter(|_| !lost_files::may_notice_absence(&created.bundle));
+    lost_files::deletions(&created.plan, &scope.reverted, with_files, files)
+}
+
+fn moved_directory() -> Diag {
+    Diag::warning(
+        "The working directory has moved",
+        "The state comes from a Workspace with another name, so path.cwd and abspath have new values. Until a plan without \
+             targets or exclusions is applied or empty, the resulting deletions need approval.",
+    )
+}
+
+fn withhold_outputs(
+    baseline: &mut Baseline,
+    created: &Created,
+    params: &PlanParams,
+    (stored, earlier): (&Recovered, &Baseline),
+) -> Result<(), RunError> {
+    let inputs = require_inputs(&params.inputs, Reason::PlanFailed)?;
+    let guard = OutputGuard {
+        exposure: created.exposure.as_ref(),
+        plan: &created.plan,
+        unmarked: &|| providers::of_run(&created.provider_arguments, inputs, &created.plan),
+        earlier: (&stored.state, earlier),
+    };
+    baseline.set_withheld(guard.withheld(created.plan.state_to_save().as_ref().unwrap_or(&stored.state)));
+    Ok(())
 }
 
 /// The earlier baseline, with what the plan shows about the configuration, the source and the working directory.
