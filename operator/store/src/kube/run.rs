@@ -242,6 +242,13 @@ impl KubeStore {
         (OPERATIONS, Some(serde_json::json!(completed).to_string()))
     }
 
+    /// Whether an Operation has written this state.
+    pub async fn has_operations(&self) -> bool {
+        let completed: Option<Vec<CompletedOperation>> =
+            parse_annotation(self.state.lock().await.secret(), OPERATIONS);
+        completed.is_some_and(|completed| !completed.is_empty())
+    }
+
     /// The state file that was saved last, if there is one.
     pub async fn state_file(&self) -> Result<Option<Vec<u8>>, Diags> {
         self.state.lock().await.read().await.or_diags(READ_FAILED)

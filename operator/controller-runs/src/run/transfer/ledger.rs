@@ -77,25 +77,30 @@ impl Ledger {
 
     /// Whether any version of the backend at this location is known.
     pub(super) fn knows_backend(&self, version: &Version) -> bool {
-        self.backend.is_some() || self.has_location(version)
+        self.backend.is_some()
+            || self
+                .versions
+                .iter()
+                .any(|known| known.location == version.location)
     }
 
-    fn has_location(&self, version: &Version) -> bool {
-        self.versions
-            .iter()
-            .any(|known| known.location == version.location)
+    /// Returns the replica's previous location, if it differs from that of `current`. Call this before adding a version.
+    ///
+    /// The ledger of an earlier release has only the versions. The newest is the replica's, unless it is the only one and
+    /// may be the source of a cut-over, which is an Operation.
+    pub(super) fn former_replica(&mut self, current: &Version, has_operations: bool) -> Option<String> {
+        if self.replica.is_none() && (self.versions.len() > 1 || !has_operations) {
+            self.replica = self.versions.first().map(|newest| newest.location.clone());
+        }
+        self.replica
+            .clone()
+            .filter(|previous| *previous != current.location)
     }
 
-    /// Records the location of a version that is about to be written, and returns the previous location if it differs.
-    pub(super) fn move_replica(&mut self, version: &Version) -> Option<String> {
-        // The ledger of an earlier release has only the versions.
-        let newest = self
-            .versions
-            .first()
-            .filter(|newest| !self.has_location(version) && self.backend.as_ref() != Some(&newest.hash));
-        let newest = newest.map(|newest| newest.location.clone());
-        let previous = self.replica.replace(version.location.clone()).or(newest);
-        previous.filter(|previous| *previous != version.location)
+    /// Records a version that is about to be written to the replica.
+    pub(super) fn add_written(&mut self, version: Version) {
+        self.replica = Some(version.location.clone());
+        self.add(version);
     }
 }
 
@@ -160,14 +165,38 @@ mod tests {
         ledger.accept_backend(&copied);
         ledger.add(copied);
         for (version, former) in [(&first, None), (&first, None), (&second, Some("first"))] {
-            assert_eq!(ledger.move_replica(version).as_deref(), former);
-            ledger.add(version.clone());
+            assert_eq!(ledger.former_replica(version, true).as_deref(), former);
+            ledger.add_written(version.clone());
         }
-        let released = json!({"versions": [first]}).to_string();
-        assert_eq!(
-            Ledger::parse(Some(released)).move_replica(&second).as_deref(),
-            Some("first")
-        );
+    }
+
+    #[test]
+    fn the_ledger_of_an_earlier_release_shows_only_real_moves() {
+        let [copied, first, second] =
+            ["backend", "first", "second"].map(|place| Version::of(place, place.as_bytes()));
+        for (case, versions, has_operations, expected) in [
+            ("a cut-over", vec![&copied], true, None),
+            ("a replica", vec![&first], false, Some("first")),
+            (
+                "a replica after a cut-over",
+                vec![&first, &copied],
+                true,
+                Some("first"),
+            ),
+            ("the same replica", vec![&second, &copied], true, None),
+        ] {
+            let mut ledger = Ledger::parse(Some(json!({"versions": versions}).to_string()));
+            // A check records what it finds at the new location before the first write.
+            for _ in 0..2 {
+                assert_eq!(
+                    ledger.former_replica(&second, has_operations).as_deref(),
+                    expected,
+                    "{case}"
+                );
+                ledger.add(second.clone());
+                ledger = Ledger::parse(Some(ledger.encode()));
+            }
+        }
     }
 
     #[test]

@@ -89,9 +89,13 @@ impl<'a> Replica<'a> {
         store: &KubeStore,
         own: &State,
     ) -> Result<(Option<ExternalObject>, Ledger), ReplicaReport> {
-        let Contents { object, lock } = self.read().await?;
         let location = self.external.location();
         let mut ledger = Ledger::parse(store.replica_record().await);
+        let has_operations = store.has_operations().await;
+        if let Some(former) = ledger.former_replica(&Version::of(location, &[]), has_operations) {
+            self.former_location.get_or_init(|| former);
+        }
+        let Contents { object, lock } = self.read().await?;
         if let Some(object) = &object {
             let version = Version::of(location, &object.bytes);
             let is_new = !ledger.contains(&version);
@@ -132,18 +136,10 @@ impl<'a> Replica<'a> {
         };
         let own = ashlar_state::read(&bytes).map_err(|diags| self.store_problem(&diags))?;
         let location = self.external.location();
-        // The check below adds the new location to a ledger of an earlier release, if the state was copied there.
-        if let Some(former) =
-            Ledger::parse(store.replica_record().await).move_replica(&Version::of(location, &bytes))
-        {
-            self.former_location.get_or_init(|| former);
-        }
         for _ in 0..MAX_WRITE_ATTEMPTS {
             let (found, mut ledger) = self.check(store, &own).await?;
             self.require_plaintext()?;
-            let version = Version::of(location, &bytes);
-            ledger.move_replica(&version);
-            ledger.add(version);
+            ledger.add_written(Version::of(location, &bytes));
             self.save(store, &ledger).await?;
             // Equal content is written too, because an interrupted write can leave an outdated DynamoDB digest.
             let write = self.external.write(&bytes, found.as_ref());
