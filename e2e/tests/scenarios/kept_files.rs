@@ -109,6 +109,12 @@ fn a_failed_job_keeps_its_files_until_the_state_is_deleted() -> Result<()> {
         namespace.wait_reason("w", expected)?;
     }
     assert_converged(&reconcile(&namespace, "w", "again")?);
+    // A restore removes owner references.
+    let names = namespace.kubectl(&["get", "secrets", "--output=name"])?;
+    for name in names.lines().filter(|name| name.contains("ashlar-files-")) {
+        let patch = r#"--patch={"metadata": {"ownerReferences": null}}"#;
+        namespace.kubectl(&["patch", name, "--type=merge", patch])?;
+    }
     namespace.kubectl(&["delete", "workspaces.ashlar.dev", "w", "--wait=false"])?;
     namespace.wait_gone("w")?;
     let secrets = namespace.kubectl(&["get", "secrets", "--output=name"])?;

@@ -326,6 +326,7 @@ async fn apply(
             bundle: &bundle,
             initial: &files,
             restored: &notes.restored,
+            is_complete: plan.is_complete() && plan.options.mode == ashlar_plan::Mode::Normal,
         };
         kept_files::keep(session, &locked.store, directory, &inputs.redactor, outcome).await;
     }

@@ -81,7 +81,7 @@ pub(super) async fn finalize(
         // A user's lock protects the state, which stays. It delays the deletion only if holds would be lost.
         Err(RunError::LockHeld(lock)) if !lock.by_replica => {
             if delete_state || !has_unstored_holds(session).await.map_err(failed)? {
-                kept_files::migrate(session).await;
+                kept_files::release(session).await;
                 return Ok(Outcome::Finalized);
             }
             return Err(RunError::LockHeld(lock));
@@ -101,7 +101,7 @@ pub(super) async fn finalize(
             .add_former_owner(&session.workspace.namespace, &session.workspace.name);
         record.released =
             (!locked.stored.state.lineage.is_empty()).then(|| state_record::version(&locked.stored));
-        kept_files::migrate(session).await;
+        kept_files::release(session).await;
         locked.store.set_record(record.encode());
         let stored = locked.store.claim().await;
         locked.retain().await.and(stored).map_err(failed)?;

@@ -189,7 +189,7 @@ impl Chunks {
             if !referenced.contains(name.as_str()) {
                 obsolete.push(name);
             } else if self.owner.is_none() && secret.owner_references.is_some() {
-                disown(&self.api, &name).await?;
+                set_owner(&self.api, &name, None).await?;
             }
         }
         Ok(obsolete)
@@ -204,11 +204,17 @@ impl Chunks {
     }
 }
 
-/// Removes the owner references of a Secret, which is allowed even if it is immutable.
-pub(super) async fn disown(api: &Api<Secret>, name: &str) -> StoreResult<()> {
+/// Replaces the owner references of a Secret, which is allowed even if it is immutable.
+pub(super) async fn set_owner(
+    api: &Api<Secret>,
+    name: &str,
+    owner: Option<&OwnerReference>,
+) -> StoreResult<()> {
     let object = format!("Secret {name}");
     let mut secret = with_retries("read", &object, || api.get(name)).await?;
-    if secret.metadata.owner_references.take().is_some() {
+    let owners = owner.map(|owner| vec![owner.clone()]);
+    if secret.metadata.owner_references != owners {
+        secret.metadata.owner_references = owners;
         send("write", &object, api.replace(name, &write_params(), &secret)).await?;
     }
     Ok(())

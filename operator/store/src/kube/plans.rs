@@ -11,7 +11,7 @@ use k8s_openapi::{api::core::v1::Secret, apimachinery::pkg::apis::meta::v1::Owne
 use serde::{Deserialize, Serialize};
 
 use super::{
-    chunks::{Chunks, Manifest, disown},
+    chunks::{Chunks, Manifest, set_owner},
     envelope::{self, Binding, Envelope},
     guarded::into_entry,
     key::{OperatorKey, WorkspaceKeys},
@@ -109,23 +109,46 @@ impl PlanStore {
 
     /// Removes the owner references of a stored plan.
     pub async fn disown(&self, digest: &str) -> Result<(), Diags> {
-        self.try_disown(&self.name(digest)).await.or_diags(STORE_FAILED)
-    }
-
-    async fn try_disown(&self, name: &str) -> StoreResult<()> {
-        let secret = get_optional(&self.api, name).await?;
+        let name = self.name(digest);
+        let secret = get_optional(&self.api, &name).await.or_diags(STORE_FAILED)?;
         let Some(secret) = secret.filter(|secret| secret.metadata.owner_references.is_some()) else {
             return Ok(());
         };
+        self.change_owner(&name, secret, None)
+            .await
+            .or_diags(STORE_FAILED)
+    }
+
+    /// Makes the state's Secret the owner of an entry that has none, as after a restore.
+    pub async fn restore_owner(self, slot: &Slot, digest: &str) -> Result<(), Diags> {
+        let name = self.name(digest);
+        let secret = get_optional(&self.api, &name).await.or_diags(STORE_FAILED)?;
+        let Some(secret) = secret.filter(|secret| secret.metadata.owner_references.is_none()) else {
+            return Ok(());
+        };
+        let store = self.owned_by_state(slot).await?;
+        store
+            .change_owner(&name, secret, store.owner.as_ref())
+            .await
+            .or_diags(STORE_FAILED)
+    }
+
+    /// The manifest, which is `secret`, changes last, so that an interrupted change is repeated.
+    async fn change_owner(
+        &self,
+        name: &str,
+        secret: Secret,
+        owner: Option<&OwnerReference>,
+    ) -> StoreResult<()> {
         let stored = secret
             .data
             .and_then(|data| serde_json::from_slice::<StoredPlan>(&data.get(KEY)?.0).ok());
         let chunks = stored.iter().flat_map(|stored| stored.manifest.names());
         // A manifest that a user has edited must not affect other Secrets.
         for chunk in chunks.filter(|chunk| chunk.starts_with(name)) {
-            disown(&self.api, chunk).await?;
+            set_owner(&self.api, chunk, owner).await?;
         }
-        disown(&self.api, name).await
+        set_owner(&self.api, name, owner).await
     }
 
     /// Deletes one plan.

@@ -4,8 +4,8 @@ use std::collections::BTreeSet;
 
 use ashlar_controller_model::{bundle::Bundle, path::parents};
 
-use super::paths::SourcePaths;
-use crate::run::workdir::{Changes, Snapshot, Workdir, list_below, read_files};
+use super::{paths::SourcePaths, storage::KeptFiles};
+use crate::run::workdir::{Snapshot, Workdir, is_written, list_below, read_files};
 
 const MAX_FILES: usize = 10_000;
 /// Bounds the search of named directories, which also finds subdirectories and the files of the source.
@@ -19,34 +19,52 @@ pub(in crate::run) struct AppliedDirectory<'a> {
     pub(in crate::run) initial: &'a Snapshot,
     /// The entries of `initial` that earlier applies wrote. The files of a plan are not kept, because each plan writes them again.
     pub(in crate::run) restored: &'a BTreeSet<String>,
+    /// Whether the plan covered every resource, and so wrote each missing file again.
+    pub(in crate::run) is_complete: bool,
 }
 
 impl AppliedDirectory<'_> {
-    /// Returns up to `limit` bytes of the `named` files and directories, and warnings about the rest of them. Blocks.
+    /// Returns up to `limit` bytes of the `named` files and directories, and describes the rest of them. Blocks.
     ///
     /// Other files and Git clones are discarded, because commands such as `git clone` fail if they find their earlier output.
-    pub(super) fn capture(&self, named: &BTreeSet<String>, limit: u64) -> (Changes, Vec<String>) {
+    pub(super) fn capture(&self, named: &BTreeSet<String>, limit: u64) -> KeptFiles {
         let (top, source) = (self.workdir.path(), SourcePaths::of(self.bundle));
         let directories = named.iter().filter(|path| source.is_kept_whole(path));
         let mut contents = list_below(top, directories, MAX_LISTED);
         let is_listed = contents.len() < MAX_LISTED;
         let clones = contents.iter().filter_map(|path| path.strip_suffix("/.git"));
         let clones = BTreeSet::from_iter(clones.map(str::to_owned));
-        contents.retain(|path| !parents(path).any(|parent| clones.contains(parent)));
-        contents.retain(|path| {
-            !named.contains(path) && (self.restored.contains(path) || !self.initial.contains(path))
-        });
-        let (mut allowed, taken): (Vec<_>, Vec<_>) = named.iter().chain(&contents).partition(|path| {
-            !source.is_lock_file(path) && (source.is_free(path) || self.restored.contains(*path))
-        });
+        contents.retain(|path| !named.contains(path) && !parents(path).any(|parent| clones.contains(parent)));
+        let (generated, existing): (Vec<&String>, Vec<&String>) = contents
+            .iter()
+            .partition(|path| self.restored.contains(*path) || !self.initial.contains(path));
+        let (mut allowed, mut taken): (Vec<&String>, Vec<&String>) =
+            named.iter().chain(generated).partition(|path| {
+                !source.is_lock_file(path) && (source.is_free(path) || self.restored.contains(*path))
+            });
         allowed.retain(|path| self.restored.contains(*path) || !self.initial.contains(path));
         // A large directory must not displace a named file, and a new file must not displace an earlier one.
         allowed.sort_by_key(|path| (!named.contains(*path), !self.restored.contains(*path)));
-        let (files, is_complete) = read_files(top, allowed.into_iter(), limit, MAX_FILES);
-        let (taken, _) = read_files(top, taken.into_iter(), limit, MAX_FILES);
-        let rejected = taken.new_contents(self.initial).next().map(rejection);
-        let exceeded = (!is_complete || !is_listed).then(|| excess(limit));
-        (files, rejected.into_iter().chain(exceeded).collect())
+        let (files, all_fit) = read_files(top, allowed.iter().copied(), limit, MAX_FILES);
+        taken.retain(|path| is_written(top, path, self.initial));
+        let rejected = taken.first().map(|path| rejection(path));
+        let exceeded = (!all_fit || !is_listed).then(|| excess(limit));
+
+        let empty = Snapshot::default();
+        allowed.retain(|path| !all_fit && !files.contains(path) && is_written(top, path, &empty));
+        // These cause no warning, because tools such as `npm install` routinely rewrite a committed file.
+        let rewritten = existing
+            .into_iter()
+            .filter(|path| is_written(top, path, self.initial));
+        let dropped = allowed.into_iter().chain(taken).chain(rewritten);
+        let unkept = dropped
+            .flat_map(|path| source.names(path))
+            .filter(|name| named.contains(*name));
+        KeptFiles {
+            files,
+            warnings: rejected.into_iter().chain(exceeded).collect(),
+            unkept: unkept.map(str::to_owned).collect(),
+        }
     }
 }
 
@@ -70,7 +88,7 @@ mod tests {
     use std::{fs, path::Path};
 
     use super::*;
-    use crate::run::workdir::Workdirs;
+    use crate::run::workdir::{Changes, Workdirs};
 
     fn bundle(paths: &[&str]) -> Bundle {
         Bundle::of_texts(
@@ -83,8 +101,8 @@ mod tests {
 
     /// Writes files of these sizes, with a limit of 100 bytes. Size 0 deletes a file. Resources refer to the root module and to
     /// `build`, and to all files but `scratch` and those in `build`.
-    fn apply(kept: Changes, writes: &[(&str, usize)]) -> (Changes, Vec<String>) {
-        let (base, bundle) = (tempfile::tempdir().unwrap(), bundle(&["main.tf"]));
+    fn capture(source: &[&str], kept: Changes, writes: &[(&str, usize)]) -> KeptFiles {
+        let (base, bundle) = (tempfile::tempdir().unwrap(), bundle(source));
         let kept = Snapshot::of(&bundle).additions(kept);
         let restored = kept.untouched_by(&Changes::default());
         let initial = Snapshot::of(&bundle).with(kept);
@@ -103,6 +121,7 @@ mod tests {
             bundle: &bundle,
             initial: &initial,
             restored: &restored,
+            is_complete: true,
         };
         let written = writes.iter().map(|(path, _)| (*path).to_owned());
         let named = written
@@ -110,6 +129,11 @@ mod tests {
             .chain(["main.tf", ".", "build"].map(str::to_owned));
         let named = named.filter(|path| path != "scratch" && !path.starts_with("build/"));
         directory.capture(&named.collect(), 100)
+    }
+
+    fn apply(kept: Changes, writes: &[(&str, usize)]) -> (Changes, Vec<String>) {
+        let kept = capture(&["main.tf"], kept, writes);
+        (kept.files, kept.warnings)
     }
 
     fn names(files: &Changes) -> String {
@@ -151,6 +175,24 @@ mod tests {
             let (files, warnings) = apply(first, &[large, ("named", 1)]);
             assert_eq!(names(&files), "earlier named");
             assert!(warnings[0].contains("work.planFilesMiB"));
+        }
+    }
+
+    #[test]
+    fn the_names_of_files_that_were_not_kept_are_recorded() {
+        for (write, expected, warnings) in [
+            (("a", 1), "", 0),
+            (("scratch", 200), "", 0),
+            (("a", 200), "a", 1),
+            (("build/a", 200), "build", 1),
+            (("committed", 1), "committed", 1),
+            (("committed", 200), "committed", 1),
+            (("build/committed", 1), "build", 0),
+        ] {
+            let source = ["main.tf", "committed", "build/committed"];
+            let kept = capture(&source, Changes::default(), &[write, ("small", 1)]);
+            assert_eq!(Vec::from_iter(kept.unkept).join(" "), expected, "{write:?}");
+            assert_eq!(kept.warnings.len(), warnings, "{write:?}");
         }
     }
 

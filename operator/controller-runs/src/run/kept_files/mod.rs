@@ -14,7 +14,6 @@ use ashlar_api::Reason;
 use ashlar_controller_model::{
     bundle::Bundle,
     message::{Redactor, format_errors},
-    path::parents,
     result::RunError,
     state_record::StateRecord,
 };
@@ -24,7 +23,8 @@ use ashlar_state::State;
 use ashlar_store::{Recovered, kube::KubeStore};
 
 pub(super) use self::capture::AppliedDirectory;
-pub(super) use self::storage::migrate;
+pub(super) use self::paths::users_of;
+pub(super) use self::storage::release;
 use self::{
     paths::{SourcePaths, named_in},
     storage::KeptFiles,
@@ -56,6 +56,8 @@ pub(super) struct Restored {
     pub(super) files: Changes,
     pub(super) warnings: Vec<Diag>,
     pub(super) completeness: Completeness,
+    /// The paths by which resources name files that an apply wrote and `files` lacks.
+    pub(super) unkept: BTreeSet<String>,
 }
 
 fn warnings(kept: &KeptFiles) -> Vec<Diag> {
@@ -87,7 +89,7 @@ pub(super) async fn restore(
         return Ok(Restored::default());
     }
     if session.preview.is_none() {
-        migrate(session).await;
+        storage::migrate(session).await;
     }
     let mut kept = storage::load(session).await.map_err(|diags| {
         let message = format!(
@@ -111,16 +113,22 @@ pub(super) async fn restore(
     // A resource that was removed from the configuration no longer selects its path, but still has to delete its file.
     kept.files.retain(|path| {
         let list = || named_in(state, &bundle.root, None);
-        let mut names = parents(path)
-            .filter(|parent| paths.is_kept_whole(parent))
-            .chain([path]);
+        let mut names = paths.names(path);
         !paths.is_lock_file(path)
             && (paths.is_free(path) || names.any(|name| named.get_or_insert_with(list).contains(name)))
     });
+    // A commit can add a file after an apply has kept it.
+    let shadowed = kept
+        .files
+        .new_contents(source)
+        .filter(|path| source.contains(path));
+    kept.unkept
+        .extend(shadowed.flat_map(|path| paths.names(path)).map(str::to_owned));
     Ok(Restored {
         warnings: warnings(&kept),
         files: source.additions(kept.files),
         completeness,
+        unkept: kept.unkept,
     })
 }
 
@@ -141,10 +149,17 @@ pub(super) async fn keep(
     if has_resources(state) {
         let limit = session.env.shared.plan_files_limit / LIMIT_DIVISOR;
         let named = named_in(state, &directory.bundle.root, Some(directory.workdir.path()));
-        let (files, warnings) = tokio::task::block_in_place(|| directory.capture(&named, limit));
+        kept = tokio::task::block_in_place(|| directory.capture(&named, limit));
         let redactor = redactor.with_engine(outcome.redact.clone());
-        let warnings = warnings.iter().map(|text| redactor.redact(text)).collect();
-        kept = KeptFiles { files, warnings };
+        kept.warnings = kept.warnings.iter().map(|text| redactor.redact(text)).collect();
+        if !directory.is_complete
+            && let Ok(mut earlier) = storage::load(session).await
+        {
+            earlier
+                .unkept
+                .retain(|name| named.contains(name) && !kept.files.contains(name));
+            kept.unkept.append(&mut earlier.unkept);
+        }
     }
     outcome.diags.extend(warnings(&kept));
     // Each is attempted even if the other fails, so that the next plan notices either failure.

@@ -3,6 +3,8 @@
 //! They are stored under the state's name and keys, so that they follow it to the next Workspace. An entry in the Workspace's
 //! own plan store takes precedence: an earlier release wrote it, or the state has left a terminating namespace.
 
+use std::collections::BTreeSet;
+
 use ashlar_controller_model::{
     kept_files::{STATE_ENTRY, entry_name, state_slot},
     message::format_errors,
@@ -19,6 +21,9 @@ pub(super) struct KeptFiles {
     pub(super) files: Changes,
     /// Why the last apply could not keep all of its files.
     pub(super) warnings: Vec<String>,
+    /// The paths by which resources name the files that were not kept, or their directories.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub(super) unkept: BTreeSet<String>,
 }
 
 pub(super) async fn load(session: &RunSession) -> Result<KeptFiles, Diags> {
@@ -41,7 +46,7 @@ pub(super) async fn save(session: &RunSession, kept: &KeptFiles) -> Result<(), D
 }
 
 /// Copies the files that an earlier release has kept to the state. The original remains for a rollback, until they change.
-pub(in crate::run) async fn migrate(session: &RunSession) {
+pub(super) async fn migrate(session: &RunSession) {
     let Some((keys, slot)) = of_state(session).filter(|_| session.workspace.relocation.is_none()) else {
         return;
     };
@@ -73,6 +78,21 @@ pub(in crate::run) async fn migrate(session: &RunSession) {
     }
 }
 
+/// Makes the files follow a state that its Workspace leaves behind, and end with it.
+pub(in crate::run) async fn release(session: &RunSession) {
+    migrate(session).await;
+    let Some((keys, slot)) = of_state(session).filter(|_| session.workspace.relocation.is_none()) else {
+        return;
+    };
+    let store = PlanStore::of_state(session.client(), keys.clone(), &slot);
+    if let Err(diags) = store.restore_owner(&slot, STATE_ENTRY).await {
+        tracing::warn!(
+            error = format_errors(&diags),
+            "failed to set the owner of the kept files"
+        );
+    }
+}
+
 fn of_state(session: &RunSession) -> Option<(&WorkspaceKeys, Slot)> {
     Some((
         session.settings.file_keys.as_ref()?,
@@ -100,8 +120,8 @@ async fn read([cached, uncached]: [PlanStore; 2], name: &str) -> Result<Option<K
     };
     let decoded = bytes.and_then(|bytes| rmp_serde::from_slice(&bytes).ok());
     Ok(Some(decoded.unwrap_or_else(|| KeptFiles {
-        files: Changes::default(),
         warnings: vec!["Their stored copy is damaged. The next apply replaces it.".to_owned()],
+        ..KeptFiles::default()
     })))
 }
 

@@ -6,7 +6,7 @@ use std::{
     sync::Arc,
 };
 
-use ashlar_addr::ProviderConfig;
+use ashlar_addr::{ProviderConfig, ResourceInstance};
 use ashlar_api::{ChangeCause, PlanKind, Reason};
 use ashlar_config::{Files, Tree};
 use ashlar_controller_model::{
@@ -63,6 +63,8 @@ pub(super) struct Created {
     /// The entries of `written` that come from earlier applies.
     pub(super) restored: BTreeSet<String>,
     pub(super) completeness: Completeness,
+    /// The stored instances that name a file which was not kept.
+    pub(super) unkept_file_users: BTreeSet<ResourceInstance>,
     pub(super) preserved: Preserved,
     /// A hash of the inputs of each provider configuration.
     pub(super) provider_inputs: BTreeMap<String, String>,
@@ -180,11 +182,14 @@ pub(super) async fn create(
     let of_providers = providers::storable(&arguments, &schemas);
     let unmarked = [inputs.withheld.clone(), remote_states.withheld(), of_providers].concat();
     let tree = prepared.tree.as_ref().filter(|_| is_reported);
+    let (keys, account) = (&session.env.keys, session.settings.service_account.as_deref());
+    let hashes = provider_inputs::hashes(keys, account, inputs, &plan, &bundle, path, arguments.clone());
     Ok(Created {
         is_from_last_applied: prepared.is_from_last_applied,
         exposure: tree.map(|tree| Exposure::of_plan(&plan, tree, &schemas, unmarked)),
-        provider_inputs: provider_inputs::hashes(session, inputs, &plan, &bundle, path, arguments.clone()),
+        provider_inputs: hashes,
         provider_arguments: arguments,
+        unkept_file_users: kept_files::users_of(&kept.unkept, &stored.state, &bundle.root, path),
         plan,
         encoded,
         bundle,

@@ -27,7 +27,7 @@ use super::{
     known_drift::DriftMemory,
     lost_files, lost_objects, moves,
     protection::protected_resource,
-    provider_inputs::{Comparison, is_renewed},
+    provider_inputs::{self, Comparison},
 };
 use crate::run::{
     hooks::Preserved,
@@ -87,7 +87,9 @@ pub(super) async fn explain(
         true => None,
         false => plan_with(&scope.known, true).await.ok(),
     };
-    let renewed = renewed_inputs(&created, second.as_ref());
+    let renewed = second.as_ref().map_or_else(BTreeSet::new, |second| {
+        provider_inputs::renewed(&created.provider_inputs, &second.provider_inputs)
+    });
     let hypothetical = second.filter(|_| !is_correction).map(|second| second.plan);
     let evidence = hypothetical
         .as_ref()
@@ -164,18 +166,6 @@ pub(super) async fn explain(
     })
 }
 
-/// The provider configurations whose inputs differ between two plans of one run.
-fn renewed_inputs(created: &Created, second: Option<&Created>) -> BTreeSet<String> {
-    let second_inputs = second.iter().flat_map(|second| &second.provider_inputs);
-    let renewed = second_inputs.filter(|(name, hash)| {
-        created
-            .provider_inputs
-            .get(*name)
-            .is_none_or(|first| is_renewed(first, hash))
-    });
-    renewed.map(|(name, _)| name.clone()).collect()
-}
-
 /// The deletions that may result from a lost file, or from a working directory that has moved.
 fn lost_deletions(
     created: &Created,
@@ -183,23 +173,25 @@ fn lost_deletions(
     hypothetical: Option<&Plan>,
     has_moved: bool,
 ) -> BTreeSet<String> {
-    let files = if has_moved {
-        Completeness::Lost
-    } else {
-        created.completeness
+    let files = lost_files::Files {
+        completeness: if has_moved {
+            Completeness::Lost
+        } else {
+            created.completeness
+        },
+        bundle: &created.bundle,
+        users: &created.unkept_file_users,
     };
     // In the hypothetical plan, the resources of missing files still exist, unless an earlier plan has recorded their loss.
-    let with_files = hypothetical
-        .filter(|_| scope.known.iter().all(|known| !known.attributes.is_empty()))
-        .filter(|_| !lost_files::may_notice_absence(&created.bundle));
-    lost_files::deletions(&created.plan, &scope.reverted, with_files, files)
+    let with_files = hypothetical.filter(|_| scope.known.iter().all(|known| !known.attributes.is_empty()));
+    lost_files::deletions(&created.plan, &scope.reverted, with_files, &files)
 }
 
 fn moved_directory() -> Diag {
     Diag::warning(
         "The working directory has moved",
         "The state comes from a Workspace with another name, so path.cwd and abspath have new values. Until a plan without \
-             targets or exclusions is applied or empty, the resulting deletions need approval.",
+         targets or exclusions is applied or empty, the resulting deletions need approval.",
     )
 }
 

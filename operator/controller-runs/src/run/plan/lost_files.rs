@@ -4,9 +4,9 @@
 
 use std::collections::BTreeSet;
 
-use ashlar_addr::ConfigResource;
+use ashlar_addr::{ConfigResource, ResourceInstance};
 use ashlar_controller_model::bundle::Bundle;
-use ashlar_plan::{Change, Drifted, Mode, Plan, Reason};
+use ashlar_plan::{Action, Change, Drifted, Mode, Plan, Reason};
 
 use super::cause::changed_data_sources;
 use crate::run::kept_files::Completeness;
@@ -14,35 +14,56 @@ use crate::run::kept_files::Completeness;
 /// The resources and data sources of these providers read and write the working directory.
 const FILE_PROVIDERS: [&str; 2] = ["archive", "local"];
 
+/// What a plan knows about the files in its working directory.
+pub(super) struct Files<'a> {
+    pub(super) completeness: Completeness,
+    pub(super) bundle: &'a Bundle,
+    /// The stored instances, of any provider, that name a file which was not kept.
+    pub(super) users: &'a BTreeSet<ResourceInstance>,
+}
+
 /// The addresses of the deletions and replacements to hold. `drift` is what the plan reverts, and `with_files` is the plan
 /// that the Workspace would have if no file were missing.
 pub(super) fn deletions(
     plan: &Plan,
     drift: &[Drifted],
     with_files: Option<&Plan>,
-    files: Completeness,
+    files: &Files<'_>,
 ) -> BTreeSet<String> {
     if plan.options.mode != Mode::Normal {
         return BTreeSet::new();
     }
-    let is_file = |resource: &ConfigResource| FILE_PROVIDERS.contains(&resource.resource.implied_provider());
-    let missing = drift.iter().filter(|drifted| drifted.attributes.is_empty());
-    let missing = BTreeSet::from_iter(
-        missing
-            .map(|drifted| drifted.address.resource.config())
-            .filter(is_file),
-    );
-    let mut reread = BTreeSet::new();
-    if files == Completeness::Partial {
-        reread.extend(changed_data_sources(plan).into_iter().filter(is_file));
-    }
-    // That plan's directory lacks the files too, which a data source can notice.
-    let noticed = BTreeSet::from_iter(
-        with_files
-            .into_iter()
-            .flat_map(changed_data_sources)
-            .filter(is_file),
-    );
+    let moved =
+        plan.drift.iter().chain(&plan.changes).filter(
+            |change| matches!(&change.previous_address, Some(address) if files.users.contains(address)),
+        );
+    let users = BTreeSet::from_iter(moved.map(|change| &change.address).chain(files.users));
+    // Another provider may report a missing file as changed attributes.
+    let affected = drift.iter().filter(|drifted| {
+        users.contains(&drifted.address)
+            || (drifted.attributes.is_empty() && has_file_provider(&drifted.address.resource.config()))
+    });
+    let affected = BTreeSet::from_iter(affected.map(|drifted| &drifted.address));
+    let missing = BTreeSet::from_iter(affected.iter().map(|address| address.resource.config()));
+
+    let mut readers = BTreeSet::from_iter(users.iter().map(|address| address.resource.config()));
+    let waiting = plan
+        .changes
+        .iter()
+        .filter(|change| change.action == Action::Read && uses(change, &missing));
+    readers.extend(waiting.map(|change| change.address.resource.config()));
+    let changed_readers = |plan: &Plan| {
+        let mut changed = changed_data_sources(plan);
+        changed.retain(|resource| has_file_provider(resource) || readers.contains(resource));
+        changed
+    };
+    let reread = match files.completeness {
+        Completeness::Partial => changed_readers(plan),
+        Completeness::Complete | Completeness::Lost => BTreeSet::new(),
+    };
+    // That plan's directory lacks the files too, which a function or a data source can notice.
+    let with_files = with_files.filter(|_| !missing.is_empty() && !may_notice_absence(files.bundle));
+    let noticed = with_files.map(changed_readers).unwrap_or_default();
     let others = with_files.iter().flat_map(|other| &other.changes);
     let intended = BTreeSet::from_iter(
         others
@@ -50,16 +71,11 @@ pub(super) fn deletions(
             .map(|change| &change.address),
     );
     let may_result = |change: &&Change| {
-        let uses = |causes: &BTreeSet<ConfigResource>| {
-            change
-                .dependencies
-                .iter()
-                .any(|resource| causes.contains(resource))
-        };
+        let follows_file = affected.contains(&change.address) || uses(change, &missing);
         // A function such as `fileexists` reads a file without a dependency.
-        files == Completeness::Lost
-            || uses(&reread)
-            || (uses(&missing) && (uses(&noticed) || !intended.contains(&change.address)))
+        files.completeness == Completeness::Lost
+            || uses(change, &reread)
+            || (follows_file && (uses(change, &noticed) || !intended.contains(&change.address)))
     };
     let deletions = plan.changes.iter().filter(|change| is_consequence(change));
     deletions
@@ -68,19 +84,42 @@ pub(super) fn deletions(
         .collect()
 }
 
+fn has_file_provider(resource: &ConfigResource) -> bool {
+    FILE_PROVIDERS.contains(&resource.resource.implied_provider())
+}
+
+fn uses(change: &Change, resources: &BTreeSet<ConfigResource>) -> bool {
+    change
+        .dependencies
+        .iter()
+        .any(|resource| resources.contains(resource))
+}
+
 /// Whether an expression can have another value, as opposed to an error, because a file is missing.
-pub(super) fn may_notice_absence(bundle: &Bundle) -> bool {
-    let mut texts = bundle
-        .files
-        .values()
-        .filter_map(|bytes| str::from_utf8(bytes).ok());
+///
+/// A template can have any name, so this searches all files but documentation.
+fn may_notice_absence(bundle: &Bundle) -> bool {
+    let files = bundle.files.iter().filter(|(path, _)| !path.ends_with(".md"));
+    let mut texts = files.filter_map(|(_, bytes)| str::from_utf8(bytes).ok());
     texts.any(|text| {
-        let catches = text.contains("try(") || text.contains("can(");
-        let reads = ["file(", "filebase64", "filemd5", "filesha"]
-            .iter()
-            .any(|name| text.contains(name));
-        text.contains("fileexists") || text.contains("fileset") || (catches && reads)
+        let (mut catches, mut reads) = (false, false);
+        for name in called_functions(text) {
+            match name {
+                "fileexists" | "fileset" => return true,
+                "try" | "can" => catches = true,
+                "file" | "filemd5" | "templatefile" => reads = true,
+                _ => reads |= name.starts_with("filebase64") || name.starts_with("filesha"),
+            }
+        }
+        catches && reads
     })
+}
+
+/// The word before each opening parenthesis. That of a script's method includes its receiver.
+fn called_functions(text: &str) -> impl Iterator<Item = &str> {
+    let is_separator = |character: char| !character.is_alphanumeric() && !matches!(character, '_' | '.');
+    text.match_indices('(')
+        .filter_map(move |(end, _)| text[..end].trim_end().rsplit(is_separator).next())
 }
 
 /// Whether the change destroys an object because of a value, as opposed to a request or a removed block.
@@ -98,66 +137,4 @@ fn is_consequence(change: &Change) -> bool {
 }
 
 #[cfg(test)]
-mod tests {
-    use ashlar_addr::ResourceInstance;
-    use ashlar_plan::{Action, Options};
-    use ashlar_state::State;
-
-    use super::*;
-    use crate::run::plan::{drift::tests::plan_without_changes, known_drift::tests::update};
-
-    #[test]
-    fn only_the_deletions_that_a_file_can_cause_are_held() {
-        let instance = |address: &str| address.parse::<ResourceInstance>().unwrap();
-        let change = |address: &str, action, reason, dependency: &str| Change {
-            address: instance(address),
-            action,
-            reason,
-            dependencies: [instance(dependency).resource.config()].into(),
-            ..update(r#"{"action": []}"#, r#"{"action": []}"#)
-        };
-        let (replace, forced) = (Action::DeleteThenCreate, Some(Reason::ReplaceBecauseCannotUpdate));
-        let mut plan = plan_without_changes(Options::default(), State::default());
-        plan.changes = vec![
-            change("a.replaced", replace, forced, "local_file.f"),
-            change(
-                "a.counted[1]",
-                Action::Delete,
-                Some(Reason::DeleteBecauseCountIndex),
-                "local_file.f",
-            ),
-            change("a.updated", Action::Update, None, "local_file.f"),
-            change(
-                "a.tainted",
-                replace,
-                Some(Reason::ReplaceBecauseTainted),
-                "local_file.f",
-            ),
-            change(
-                "a.removed",
-                Action::Delete,
-                Some(Reason::DeleteBecauseNoResourceConfig),
-                "local_file.f",
-            ),
-            change("a.rotated", replace, forced, "time_rotating.t"),
-        ];
-        for (missing, files, expected) in [
-            ("local_file.f", Completeness::Complete, "a.counted[1] a.replaced"),
-            ("local_file.other", Completeness::Partial, ""),
-            ("time_rotating.t", Completeness::Complete, ""),
-            ("a.other", Completeness::Lost, "a.counted[1] a.replaced a.rotated"),
-        ] {
-            let drift = [Drifted {
-                address: instance(missing),
-                attributes: BTreeSet::new(),
-            }];
-            assert_eq!(
-                Vec::from_iter(deletions(&plan, &drift, None, files)).join(" "),
-                expected,
-                "{missing}"
-            );
-            let unrelated = deletions(&plan, &drift, Some(&plan), files);
-            assert_eq!(unrelated.is_empty(), files != Completeness::Lost, "{missing}");
-        }
-    }
-}
+mod tests;

@@ -15,10 +15,11 @@ use ashlar_controller_model::{
     inputs::{CREDENTIALS_VERSION, RunInputs},
 };
 use ashlar_plan::{Plan, digest::keyed_hash, unmarked};
+use ashlar_store::kube::WorkspaceKeys;
 use ashlar_value::{Mark, Value, ops::OpError};
 use serde_json::json;
 
-use crate::run::{session::RunSession, variables::listed_ephemeral};
+use crate::run::variables::listed_ephemeral;
 
 /// Replaces the hash after a limited plan has used new inputs without finding an object. It may have created objects in the
 /// wrong account, so finding some of them later proves nothing.
@@ -26,14 +27,14 @@ const UNVERIFIED: &str = "unverified";
 
 /// A hash of everything that can select the account of each provider configuration.
 pub(super) fn hashes(
-    session: &RunSession,
+    keys: &WorkspaceKeys,
+    service_account: Option<&str>,
     inputs: &RunInputs,
     plan: &Plan,
     bundle: &Bundle,
     workdir: &Path,
     arguments: BTreeMap<ProviderConfig, Value>,
 ) -> BTreeMap<String, String> {
-    let keys = &session.env.keys;
     let env = inputs
         .env
         .iter()
@@ -41,7 +42,7 @@ pub(super) fn hashes(
     let env = BTreeMap::from_iter(env.map(|var| (&var.name, &var.value)));
     // The operator's own files follow from the ServiceAccount.
     let files = Vec::from_iter(inputs.files.iter().filter(|file| !file.name.starts_with('.')));
-    let shared = json!([env, files, session.settings.service_account, inputs.sidecars]);
+    let shared = json!([env, files, service_account, inputs.sidecars]);
     // A variables file can set any variable.
     let ephemeral = inputs
         .variables
@@ -171,9 +172,17 @@ impl Comparison<'_> {
     }
 }
 
-/// Whether an argument that is not sensitive differs between the hashes of two plans of one run.
-pub(super) fn is_renewed(first: &str, second: &str) -> bool {
-    compare(first, second) == Difference::Inputs
+/// The configurations in which an argument that is not sensitive differs between two plans of one run.
+pub(super) fn renewed(
+    first: &BTreeMap<String, String>,
+    second: &BTreeMap<String, String>,
+) -> BTreeSet<String> {
+    let renewed = second.iter().filter(|(name, hash)| {
+        first
+            .get(*name)
+            .is_none_or(|first| compare(first, hash) == Difference::Inputs)
+    });
+    renewed.map(|(name, _)| name.clone()).collect()
 }
 
 /// Compares two hashes, without regard to their limits.
@@ -196,18 +205,27 @@ fn parts(stored: &str) -> (&str, &str) {
 #[cfg(test)]
 mod tests {
     use ashlar_addr::{InstanceKey, Module, Provider};
+    use ashlar_plan::Options;
+    use ashlar_state::State;
+    use ashlar_store::kube::OperatorKey;
+    use ashlar_value::Marks;
 
     use super::*;
+    use crate::run::plan::drift::tests::plan_without_changes;
 
-    /// Stores the hashes of a plan with the limits `a`. Returns how later plans with the same inputs compare: one with those
-    /// limits, and a complete one.
-    fn after_limited_plan(earlier: Option<&str>, current: &str, finds_object: bool) -> [Difference; 2] {
-        let config = ProviderConfig {
+    fn kiln() -> ProviderConfig {
+        ProviderConfig {
             module: Module::root(),
             provider: Provider::implied("kiln"),
             alias: None,
             key: InstanceKey::None,
-        };
+        }
+    }
+
+    /// Stores the hashes of a plan with the limits `a`. Returns how later plans with the same inputs compare: one with those
+    /// limits, and a complete one.
+    fn after_limited_plan(earlier: Option<&str>, current: &str, finds_object: bool) -> [Difference; 2] {
+        let config = kiln();
         let name = config.to_string();
         let [earlier, current] = [earlier, Some(current)]
             .map(|hash| BTreeMap::from_iter(hash.map(|hash| (name.clone(), hash.to_owned()))));
@@ -264,18 +282,45 @@ mod tests {
 
     #[test]
     fn a_renewed_token_hides_other_changes_only_if_it_is_not_sensitive() {
-        for (first, second, expected) in [
-            ("b.new", "c.new", Difference::Inputs),
-            ("b", "c", Difference::Token),
+        let keys = OperatorKey::new([7; 32]).workspace("uid");
+        let plan = plan_without_changes(Options::default(), State::default());
+        // The source differs whenever the token does, as after an unrelated commit.
+        let hashes_of = |region: &str, token: &str, is_sensitive: bool| {
+            let bundle = Bundle::of_texts([("main.tf".to_owned(), format!("# {token}"))].into());
+            let token = match is_sensitive {
+                true => Value::string(token).with_marks(Marks::SENSITIVE),
+                false => Value::string(token),
+            };
+            let arguments = Value::object([("region", Value::string(region)), ("token", token)]);
+            let (inputs, arguments) = (RunInputs::default(), BTreeMap::from([(kiln(), arguments)]));
+            hashes(
+                &keys,
+                None,
+                &inputs,
+                &plan,
+                &bundle,
+                Path::new("/source"),
+                arguments,
+            )
+        };
+        // The stored hashes are those of the region `north` and the token `a`.
+        for (is_sensitive, region, [first, second], expected) in [
+            (true, "north", ["a", "a"], Difference::None),
+            (true, "north", ["b", "c"], Difference::Token),
+            (true, "south", ["b", "c"], Difference::Inputs),
+            (false, "north", ["b", "b"], Difference::Inputs),
+            (false, "north", ["b", "c"], Difference::Token),
+            (false, "south", ["b", "c"], Difference::Token),
         ] {
-            let hashes = |hash: &str| BTreeMap::from([("p".to_owned(), hash.to_owned())]);
+            let current = hashes_of(region, first, is_sensitive);
             let comparison = Comparison {
-                current: &hashes(first),
-                earlier: &hashes("a.old"),
-                renewed: BTreeSet::from_iter(is_renewed(first, second).then(|| "p".to_owned())),
+                current: &current,
+                earlier: &hashes_of("north", "a", is_sensitive),
+                renewed: renewed(&current, &hashes_of(region, second, is_sensitive)),
                 limits: None,
             };
-            assert_eq!(comparison.difference("p"), expected, "{first}");
+            let found = comparison.difference(&kiln().to_string());
+            assert_eq!(found, expected, "{is_sensitive} {region} {first} {second}");
         }
     }
 

@@ -186,6 +186,13 @@ pub(crate) fn read_files<'a>(
     (kept, all_fit && !has_more)
 }
 
+/// Whether `path` is a file or link with a content that it does not have in `initial`.
+pub(crate) fn is_written(top: &Path, path: &str, initial: &Snapshot) -> bool {
+    let size = initial.0.get(path).map_or(0, Entry::size);
+    let (file, fits) = read_files(top, [path.to_owned()].iter(), size, 1);
+    !fits || file.new_contents(initial).count() > 0
+}
+
 /// Reads one entry, and at most `longest` bytes of a file. Sockets and pipes have no content to store and give `None`.
 fn read(directory: &File, name: &str, longest: u64) -> io::Result<Option<Entry>> {
     let stat = statat(directory, name, AtFlags::SYMLINK_NOFOLLOW)?;

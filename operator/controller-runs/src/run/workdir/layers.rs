@@ -34,6 +34,10 @@ impl Snapshot {
 }
 
 impl Changes {
+    pub(crate) fn contains(&self, path: &str) -> bool {
+        self.0.contains_key(path)
+    }
+
     pub fn retain(&mut self, mut is_wanted: impl FnMut(&str) -> bool) {
         self.0.retain(|path, _| is_wanted(path));
     }

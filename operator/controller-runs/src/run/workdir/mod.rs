@@ -27,7 +27,7 @@ use sha2::{Digest, Sha256};
 
 pub use self::disk::remove;
 pub(crate) use self::{
-    disk::{ScanError, list_below, read_files},
+    disk::{ScanError, is_written, list_below, read_files},
     snapshot::{Changes, Snapshot},
 };
 
