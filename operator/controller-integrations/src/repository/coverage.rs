@@ -4,7 +4,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use ashlar_api::{PullRequest, PullRequestSpec, PullRequestState, Workspace, WorkspaceKey};
+use ashlar_api::{
+    PreviewPhase, PullRequest, PullRequestSpec, PullRequestState, Workspace, WorkspaceKey, WorkspacePreview,
+};
 use ashlar_controller_model::{
     pull_request::{entry, verified},
     sharing::shares_with,
@@ -13,7 +15,7 @@ use ashlar_controller_reconciler::cluster::custom;
 use ashlar_githost::same_repository;
 
 use super::{
-    entry::{changes_outputs, retains_outputs},
+    caveat::Caveat,
     omissions::{Graph, Omissions, dependents},
     origin::{Branch, Origin},
     store::{Store, Tracked},
@@ -187,4 +189,17 @@ async fn is_shown_unchanged(task: &Task, tracked: &Tracked, key: &WorkspaceKey, 
             && (&status.head_commit, &status.target_branch) == (&own.head_commit, &own.target_branch)
             && entry(status, &key.name).is_some_and(retains_outputs)
     })
+}
+
+/// Whether the preview shows that the merge may change outputs.
+fn changes_outputs(entry: &WorkspacePreview) -> bool {
+    Caveat::Deferred.applies_to(entry) || entry.plan.as_ref().is_some_and(|plan| plan.outputs > 0)
+}
+
+/// Whether the preview shows that the merge changes no output.
+fn retains_outputs(entry: &WorkspacePreview) -> bool {
+    use PreviewPhase::{Denied, NoChanges, Planned, Unaffected};
+    matches!(entry.phase, Unaffected | NoChanges | Planned | Denied)
+        && !changes_outputs(entry)
+        && !Caveat::Conflict.applies_to(entry)
 }

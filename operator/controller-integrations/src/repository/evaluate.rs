@@ -32,7 +32,7 @@ use serde_json::json;
 use tokio::sync::watch;
 
 use super::{
-    entry::{Evaluation, Origin, Planned},
+    evaluation::{Evaluation, Origin, Planned},
     origin::Branch,
     places::AT_LIMIT,
     reach::Reach,
@@ -156,12 +156,6 @@ pub(super) async fn run(subject: Subject, mut cancel: watch::Receiver<()>) -> Ev
         }
         Some(Err(RunError::LockHeld(_))) => Evaluation::Locked,
         _ => Evaluation::Interrupted,
-    }
-}
-
-impl From<Problem> for Evaluation {
-    fn from(problem: Problem) -> Self {
-        Self::Failed(problem, None)
     }
 }
 

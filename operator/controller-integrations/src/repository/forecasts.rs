@@ -23,7 +23,7 @@ use kube::ResourceExt;
 use tokio::time::Instant;
 
 use super::{
-    entry::{is_complete, recorded_drift},
+    basis::{is_complete, recorded_drift},
     store::{Store, Tracked},
     target::Targets,
 };

@@ -4,6 +4,7 @@
 //! |---|---|
 //! | `poll`, `transition` | One PullRequest for each open pull request, and its state after a merge or close |
 //! | `previews` | For each Workspace, a task (`evaluate`) that compares its files and plans them |
+//! | `entry`, `basis` | Each task's `evaluation` in the status, and whether it is still current |
 //! | `coverage`, `verdict` | The Workspaces that are not covered, and the result |
 //! | `forecasts` | The obstacles that each preview would meet after a merge |
 //! | `outcome` | What the Workspaces did after a merge |
@@ -11,14 +12,18 @@
 //!
 //! `store` reads and writes the PullRequests. `webhook` serves any replica's port, and only wakes this task.
 
+mod basis;
+mod caveat;
 mod comment;
 mod connection;
 mod coverage;
 mod entry;
 mod evaluate;
+mod evaluation;
 mod failure;
 mod forecasts;
 mod gate;
+mod merged;
 mod omissions;
 mod origin;
 mod outcome;

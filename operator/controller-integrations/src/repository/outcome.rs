@@ -15,9 +15,10 @@ use ashlar_githost::{Host, HostError};
 use kube::ResourceExt;
 
 use super::{
+    caveat::Caveat,
     connection::Connection,
-    entry::{Caveat, is_followed},
     failure::HostFailure,
+    merged::is_followed,
     origin::Branch,
     store::{Store, Tracked},
     target::{Targets, is_input_problem},

@@ -3,7 +3,7 @@
 use ashlar_api::{PreviewPhase, WorkspacePreview};
 
 use super::{
-    entry::is_followed,
+    merged::is_followed,
     store::{Store, Tracked},
 };
 

@@ -9,8 +9,8 @@ use tokio::time::Instant;
 
 use super::{
     connection::Connection,
-    entry::is_followed,
     failure::HostFailure,
+    merged::is_followed,
     places::needs_place,
     store::{Store, Tracked},
     target::Targets,

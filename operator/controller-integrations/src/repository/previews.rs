@@ -22,10 +22,11 @@ use tokio::{sync::watch, task::JoinSet, time::Instant};
 use tracing::Instrument;
 
 use super::{
+    basis::{WorkspaceBasis, hash, is_current},
     connection::Connection,
-    coverage,
-    entry::{self, Evaluation, WorkspaceBasis},
+    coverage, entry,
     evaluate::{self, Subject},
+    evaluation::Evaluation,
     failure::HostFailure,
     places::{self, AT_LIMIT, is_at_limit},
     store::{Store, Tracked},
@@ -237,7 +238,7 @@ fn is_ignored_draft(repository: &Repository, tracked: &Tracked) -> bool {
 /// The start of every entry's basis.
 fn request_hash(repository: &Repository, tracked: &Tracked) -> String {
     let status = &tracked.status;
-    entry::hash(&json!([
+    hash(&json!([
         status.head_commit,
         status.merge_base,
         status.target_branch,
@@ -290,7 +291,7 @@ fn evidence<'a>(
     {
         let entry = entries.get(target.workspace.name_any().as_str()).copied();
         let current =
-            entry.filter(|entry| entry::is_current(entry, &basis.with(&request, entry.allowed_by.is_some())));
+            entry.filter(|entry| is_current(entry, &basis.with(&request, entry.allowed_by.is_some())));
         evidence.push(current.map_or(Evidence::Unknown(OUTDATED), Evidence::Current));
     }
     evidence
@@ -321,7 +322,7 @@ async fn list_entries(
             entry.allowed_by = permission(task, tracked, target).await;
         }
         let basis = basis.with(&request, entry.allowed_by.is_some());
-        if !entry::is_current(&entry, &basis) {
+        if !is_current(&entry, &basis) {
             if approvals.is_none() && entry.plans().count() > 1 {
                 approvals = Some(tracked.approvals(task).await?);
             }

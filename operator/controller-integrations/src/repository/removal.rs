@@ -2,7 +2,7 @@
 
 use ashlar_api::{DeletionPolicy, Workspace};
 
-use super::entry::Evaluation;
+use super::evaluation::Evaluation;
 
 /// Nothing can be planned, so the pull request is blocked unless the state is known to be empty.
 pub(super) fn evaluate(workspace: &Workspace) -> Evaluation {

@@ -14,8 +14,8 @@ use jiff::{SignedDuration, Timestamp};
 use serde_json::json;
 
 use super::{
+    basis::hash,
     comment::{Report, render},
-    entry::hash,
     statuses::{Statuses, Wanted},
     store::{Store, Tracked},
     target::Targets,

@@ -30,7 +30,7 @@ use kube::{
 use serde::de::DeserializeOwned;
 use tokio::time::Instant;
 
-use super::{entry::is_followed, failure::HostFailure, omissions::Omissions};
+use super::{failure::HostFailure, merged::is_followed, omissions::Omissions};
 use crate::task::Task;
 
 /// How long a pull request remains after everything about it has been reported, or has failed to be.

@@ -11,8 +11,8 @@ use ashlar_githost::{Host, HostError, HostErrorKind, Request};
 use jiff::Timestamp;
 
 use super::{
-    entry::{align_after_merge, restore_after_merge},
     failure::HostFailure,
+    merged::{align_after_merge, restore_after_merge},
     store::Tracked,
     target::Targets,
 };

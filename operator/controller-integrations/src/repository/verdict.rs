@@ -4,7 +4,7 @@
 
 use ashlar_api::{PreviewPhase, PreviewResult, WorkspacePreview};
 
-use super::{comment::summarize, entry::Caveat, omissions::Omissions};
+use super::{caveat::Caveat, comment::summarize, omissions::Omissions};
 
 /// One fact about a pull request. It has no default, so that nothing missing can count as a proof.
 pub(super) enum Evidence<'a> {

@@ -3,7 +3,7 @@
 use ashlar_api::{PreviewPhase, WorkspacePreview};
 
 use super::markdown::{count, plain_name};
-use crate::repository::{entry::Caveat, omissions::Omissions};
+use crate::repository::{caveat::Caveat, omissions::Omissions};
 
 /// GitHub's limit for the description of a commit status.
 const MAX_MESSAGE_CHARS: usize = 140;
