@@ -8,6 +8,8 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use sha2::{Digest, Sha256};
 
+use crate::reason::Reason;
+
 /// Begins the entry of a rejected preview in `Hold::earlier_requests`.
 const PREVIEW: &str = "preview:";
 
@@ -51,6 +53,15 @@ impl Hold {
     /// Whether a preview was rejected. Such a hold lasts even if a plan lacks its changes.
     pub fn is_of_preview(&self) -> bool {
         self.rejected_previews().next().is_some()
+    }
+
+    /// Whether the held changes need approval with this setting of `spec.approval.safeguards`.
+    pub fn is_enforced(&self, safeguards: Safeguards) -> bool {
+        safeguards == Safeguards::Enabled
+            || matches!(
+                Reason::parse(&self.reason),
+                Some(Reason::ApprovalRejected | Reason::StateRecovered | Reason::BackendChanged)
+            )
     }
 
     /// The digest that a PlanApproval names to dismiss the hold of a rejected preview. A further rejection changes it.

@@ -1,6 +1,6 @@
 //! `kubectl ashlar explain`, and the text of obstacles that `plan` and `approve` share with it.
 //!
-//! The operator supplies every remedy and command. This module adds none.
+//! The operator supplies the remedies and commands of all obstacles. This module adds none.
 
 use ashlar_api::{
     Obstacle, ObstacleEffect, Reason, Remover, RunOutcome, RunType, Workspace, escape_line, escape_message,
@@ -9,7 +9,7 @@ use ashlar_api::{
 use ashlar_client::{obstacles, workspace::key};
 use kube::{Client, ResourceExt};
 
-use super::{cluster, names, plan::EDIT_TIMEOUT, runs};
+use super::{cluster, holds, names, plan::EDIT_TIMEOUT, runs};
 use crate::ui::Printer;
 
 #[derive(clap::Args)]
@@ -23,7 +23,11 @@ pub(super) async fn run(client: Client, args: &Args, printer: &Printer) -> anyho
     let is_processed = |workspace: &Workspace| cluster::current_ready(workspace).is_some();
     let workspace = cluster::wait_until(&client, &args.name, EDIT_TIMEOUT, printer, is_processed).await?;
     let failure = failed_apply(&client, &workspace).await.unwrap_or_default();
-    printer.result(&format!("{failure}{}", describe(&workspace)));
+    printer.result(&format!(
+        "{failure}{}{}",
+        describe(&workspace),
+        holds::describe(&workspace)
+    ));
     Ok(())
 }
 

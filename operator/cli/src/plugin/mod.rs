@@ -18,6 +18,7 @@ mod explain;
 mod generated;
 mod get;
 mod graph;
+mod holds;
 mod logs;
 mod migrate;
 mod names;
