@@ -7,9 +7,12 @@ use std::{
 
 use ashlar_api::{HostReview, PullRequest, Workspace};
 use ashlar_controller_model::{
-    kept_files, ownership::Ownership, policies::Policies, workspace_ref::WorkspaceRef,
+    kept_files, ownership::Ownership, policies::Policies, source::FetchRequest, workspace_ref::WorkspaceRef,
 };
-use ashlar_controller_runs::executor::Executor;
+use ashlar_controller_runs::{
+    executor::Executor,
+    run::{env::SharedResources, fetch::download::latest_revision},
+};
 use ashlar_controller_telemetry::metrics::Metrics;
 use ashlar_githost::Restoration;
 use ashlar_store::kube::{OperatorKey, PlanStore, WorkspaceKeys};
@@ -44,8 +47,29 @@ pub trait HostReader: Send + Sync {
     ) -> Result<Restoration, String>;
 
     /// Whether a pull request was merged since the Workspace was up to date, whose head has a successful status for another
-    /// target branch.
-    async fn foreign_merge(&self, workspace: &Workspace, revision: &str) -> Result<bool, String>;
+    /// target branch. Those with a number in `previewed` do not count. `None` means that the next call continues the search.
+    async fn foreign_merge(
+        &self,
+        workspace: &Workspace,
+        revision: &str,
+        previewed: &[i64],
+    ) -> Result<Option<bool>, String>;
+}
+
+/// Resolves a branch or tag without a run, because a Workspace with a queued apply cannot start a fetch.
+#[async_trait]
+pub trait RevisionReader: Send + Sync {
+    /// Returns `None` if the server does not report a revision.
+    async fn latest(&self, request: &FetchRequest) -> Option<String>;
+}
+
+#[async_trait]
+impl RevisionReader for SharedResources {
+    async fn latest(&self, request: &FetchRequest) -> Option<String> {
+        let credentials = request.source_credentials().ok()?;
+        let latest = latest_revision(&self.fetcher, &request.location, &credentials).await;
+        latest.ok().flatten()
+    }
 }
 
 #[derive(Default)]
@@ -65,6 +89,7 @@ pub struct Options {
     /// Whether plans are held if the operator may not list PlanPolicies or PlanApprovals.
     pub require_policy_access: bool,
     pub host_reader: Option<Arc<dyn HostReader>>,
+    pub revision_reader: Option<Arc<dyn RevisionReader>>,
     pub metrics: Arc<Metrics>,
     /// Receives events in the format of Flux's notification-controller.
     pub notifications: Option<tokio::sync::mpsc::Sender<serde_json::Value>>,

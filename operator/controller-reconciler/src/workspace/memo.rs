@@ -58,14 +58,6 @@ impl Memo {
         }
     }
 
-    /// Trusts the check of the source by the process that requested a run, if that was an earlier one.
-    pub(super) fn for_run(mut self, run: &RunId) -> Self {
-        if run.requested_at < self.first_seen {
-            self.recheck = Recheck::NotNeeded;
-        }
-        self
-    }
-
     /// When to poll the source. The first polls after a restart are spread over the interval, and later ones over a tenth of it.
     pub(super) fn next_poll(&self, interval: Duration, jitter: f64) -> Timestamp {
         let (start, fraction) = match self.last_fetch {

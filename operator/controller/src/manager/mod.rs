@@ -148,6 +148,7 @@ pub async fn run(args: OperatorArgs) -> anyhow::Result<()> {
         .context("failed to set up the client for Git hosts and notifications")?;
     let options = Options {
         notifications: events.as_ref().map(|events| events.queue.clone()),
+        revision_reader: Some(previews.resources.clone()),
         ..options(&args, &client, &http, &presence, sidecars, metrics).await?
     };
     let context = Context::new(client, cached_client, key.clone(), dispatcher, options);
@@ -198,7 +199,7 @@ fn dispatcher(local: Arc<InProcessExecutor>, jobs: Option<Arc<JobExecutor>>) -> 
     }
 }
 
-/// The reconciler's options, without notifications.
+/// The reconciler's options, without notifications and the revision reader.
 async fn options(
     args: &OperatorArgs,
     client: &Client,
@@ -239,6 +240,7 @@ async fn options(
         },
         require_policy_access: args.approvals.require_policy_access,
         host_reader: Some(Arc::new(GateReader::new(client.clone(), http.clone()))),
+        revision_reader: None,
         metrics,
         notifications: None,
     })

@@ -3,20 +3,26 @@
 //! A run can wait a long time for its turn. Meanwhile the approval can be revoked, an input can change, or another replica can
 //! do the same work. An unconfirmed run releases the lock and changes nothing.
 
+use std::time::Duration;
+
 use ashlar_api::Workspace;
 use ashlar_controller_model::request::{Precondition, RunInfo};
 use ashlar_controller_runs::executor::ExecutorError;
 use jiff::Timestamp;
 use kube::Api;
+use tokio::time::timeout;
 
 use super::request::{run_request, unchanged};
 use crate::workspace::{
     context::Context,
-    decide::decide_under_lock,
-    observe::observe,
+    decide::{decide_under_lock, without_recheck},
+    observe::{Observed, observe},
     read::{Contents, Uncached, pull_requests, read_snapshot},
     status::history,
 };
+
+/// The apply holds the state lock meanwhile. A slower server is left to a fetch.
+const SOURCE_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// `cached` is the Workspace as the reconciler has read it.
 pub(crate) async fn answer(
@@ -44,7 +50,7 @@ async fn confirm_apply(context: &Context, run: &RunInfo, is_job: bool) -> Option
     let workspace =
         workspace.filter(|workspace| workspace.metadata.uid.as_ref() == Some(&run.workspace.uid))?;
     let now = Timestamp::now();
-    let memo = context.memos.update(&workspace, None, now).for_run(&run.id);
+    let memo = context.memos.update(&workspace, None, now);
     let uncached = if is_job {
         Uncached::All
     } else {
@@ -59,9 +65,31 @@ async fn confirm_apply(context: &Context, run: &RunInfo, is_job: bool) -> Option
     if reviews.is_some() && reviews != observed.observation.findings.host.reviews.as_ref() {
         context.memos.distrust_reviews(&run.workspace.uid, now);
     }
-    run_request(&observed, &decide_under_lock(&observed.observation))
-        .filter(|current| current.info.precondition == run.precondition)?;
+    let decision = decide_under_lock(&without_recheck(&observed.observation));
+    run_request(&observed, &decision).filter(|current| current.info.precondition == run.precondition)?;
+    // The check of the source is due if the apply has outlasted a restart, or has waited for the lock.
+    let needs_recheck = decide_under_lock(&observed.observation) != decision;
+    if needs_recheck && !has_latest_revision(context, &observed).await? {
+        return None;
+    }
     // Record the approvers before anything changes.
     history::begin_apply(context, &observed.workspace, run).await;
     Some(())
+}
+
+/// Whether the branch or tag still has the fetched revision. Returns `None` if that is unknown.
+///
+/// If the apply is cancelled, a fetch follows and reports the new revision or the error.
+async fn has_latest_revision(context: &Context, observed: &Observed) -> Option<bool> {
+    let reader = context.options.revision_reader.as_ref()?;
+    let request = &observed
+        .resolution
+        .as_ref()?
+        .source
+        .as_ref()?
+        .as_ref()
+        .ok()?
+        .request;
+    let latest = timeout(SOURCE_TIMEOUT, reader.latest(request)).await.ok()?;
+    Some(latest? == request.fetched.as_ref()?.revision)
 }

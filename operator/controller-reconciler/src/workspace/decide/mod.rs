@@ -98,7 +98,7 @@ pub(super) fn decide_under_lock(observed: &Observation) -> Decision {
     decide(&observed)
 }
 
-fn without_recheck(observed: &Observation) -> Observation {
+pub(super) fn without_recheck(observed: &Observation) -> Observation {
     let mut observed = observed.clone();
     if let Some(source) = &mut observed.source {
         source.recheck = Recheck::NotNeeded;
@@ -114,9 +114,14 @@ pub(super) fn recheck_after(observed: &Observation, decision: &Decision) -> Opti
         .source
         .iter()
         .any(|source| source.recheck == Recheck::Failed);
+    // A failed check can itself stop the plan at the gate. Making it due again would repeat the fetch without its backoff.
+    let is_at_gate = *decision == Decision::Idle(Idle::Drifted)
+        || decision
+            .obstacle()
+            .is_some_and(|obstacle| obstacle.stops == Stops::Gate);
     match decision {
         _ if observed.is_up_to_date() => Some(Recheck::NotNeeded),
-        _ if has_failed && decision.obstacle().is_some_and(Obstacle::awaits_approval) => None,
+        _ if has_failed && is_at_gate => None,
         Decision::Wait(_) | Decision::Idle(_) => Some(Recheck::Due),
         Decision::Fetch(_) => {
             matches!(decide(&without_recheck(observed)), Decision::Apply { .. }).then_some(Recheck::Started)

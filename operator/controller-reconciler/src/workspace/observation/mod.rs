@@ -186,6 +186,13 @@ pub(crate) struct ObservedSource {
     pub(crate) error: Option<InputError>,
 }
 
+impl ObservedSource {
+    /// Whether the fetched revision can be applied although it may have been reverted: a check has failed, or Flux is behind.
+    pub(crate) fn may_be_reverted(&self) -> bool {
+        self.is_unverified && !self.needs_check && self.freshness != Freshness::Outdated
+    }
+}
+
 /// The check of the branch or tag that precedes a deletion if the Workspace has waited, because the commit may have been reverted.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) enum Recheck {

@@ -33,6 +33,11 @@ impl FakeExecutor {
         self.0.lock().unwrap().clone()
     }
 
+    /// Continues the run of an earlier process, as a Job does.
+    pub(crate) fn adopt(&self, run: FakeRun) {
+        *self.0.lock().unwrap() = Some(run);
+    }
+
     pub(crate) fn acquire_lock(&self) {
         self.update(|run| {
             run.state = RunState::AwaitingConfirmation {

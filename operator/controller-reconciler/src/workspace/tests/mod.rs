@@ -19,9 +19,10 @@ mod warnings;
 
 use std::{cell::RefCell, sync::Arc};
 
-use ashlar_api::{Basis, PlanKind, PlanStatus, PlanSummary, Reason, Standing, WorkspaceStatus};
+use ashlar_api::{Basis, PlanKind, PlanStatus, PlanSummary, PullRequest, Reason, Standing, WorkspaceStatus};
 use ashlar_controller_model::{
     change_set::parse,
+    pull_request,
     request::{Cause, RunAction, RunKind},
     result::{HeldLock, Outcome, PlanContents, RunError},
     rules_mac,
@@ -227,6 +228,35 @@ impl Fixture {
             json!({"metadata": metadata, "spec": {"workspace": "app", "digest": DIGEST, "approver": user}}),
         );
         self.api.patch(&key, &patch);
+    }
+
+    /// Stores the merged PullRequest `infra-7`. Each preview is a digest, a commit and its changes, and the latest is first.
+    fn put_merged_request(&self, previews: &[[&str; 3]], outcome: &str) {
+        let plans = Vec::from_iter(previews.iter().map(|[digest, commit, changes]| {
+            json!({
+                "digest": digest, "summary": "", "destroys": 0, "outputs": 0, "headCommit": commit, "baseCommit": "base",
+                "configDigest": "files", "basis": Basis::default(), "changes": parse(changes),
+            })
+        }));
+        let (latest, earlier) = plans.split_first().unwrap();
+        let entry = json!({
+            "name": "app", "phase": "Planned", "basis": "", "plan": latest, "earlierPlans": earlier,
+            "outcome": {"phase": outcome, "message": ""},
+        });
+        let object = json!({
+            "metadata": {"name": "infra-7", "namespace": "team", "creationTimestamp": "2024-01-01T00:00:00Z"},
+            "spec": {"repository": "infra", "number": 7},
+            "status": {
+                "state": "Merged", "result": "Succeeded", "message": "", "title": "", "url": "", "repositoryURL": "",
+                "author": {"id": 1, "name": "alice"}, "targetBranch": "main", "headCommit": latest["headCommit"],
+                "workspaces": [entry],
+            },
+        });
+        let mut object: PullRequest = serde_json::from_value(object).unwrap();
+        let keys = self.context.pull_request_keys();
+        let mac = pull_request::mac(&object, object.status.as_ref().unwrap(), &keys);
+        object.status.as_mut().unwrap().mac = Some(mac);
+        self.api.put("pullrequests/infra-7", json!(object));
     }
 
     /// The `Ready` condition and its message after a reconcile, which must not start a run.

@@ -1,8 +1,10 @@
 //! A deletion that has waited is applied only after the branch is checked again.
 
-use ashlar_controller_model::{result::FetchFailure, source_mac::FetchedRevision};
+use ashlar_controller_model::{result::FetchFailure, source::FetchRequest, source_mac::FetchedRevision};
+use async_trait::async_trait;
 
 use super::*;
+use crate::workspace::context::RevisionReader;
 
 const FETCH: Option<RunKind> = Some(RunKind::Fetch(PlanKind::Apply));
 const PLAN: Option<RunKind> = Some(RunKind::Plan(PlanKind::Apply, Cause::InputsChanged));
@@ -114,10 +116,76 @@ async fn a_failed_check_after_a_wait_holds_the_deletion_until_a_retry_succeeds()
     finish_fetch(&fixture, None).await;
     assert_contains(fixture.held().await, "False/AwaitingApproval");
     assert_eq!(fixture.status().obstacles[0].reason, "SourceUnverified");
+    retry_fetch(&fixture).await;
+    assert!(fixture.starts_apply().await);
+}
 
+/// Ends the backoff of a failed fetch. The branch is unchanged.
+async fn retry_fetch(fixture: &Fixture) {
     let due = json!({"status": {"source": {"failure": {"retryAt": "2020-01-01T00:00:00Z"}}}});
     fixture.api.patch(WORKSPACE, &due);
     fixture.reconcile().await;
-    finish_fetch(&fixture, Some("removal")).await;
-    assert!(fixture.starts_apply().await);
+    finish_fetch(fixture, Some("removal")).await;
+}
+
+#[tokio::test]
+async fn the_approval_of_a_preview_does_not_count_while_any_check_has_failed() {
+    for (has_waited, changes) in [(true, "update a.b"), (false, "update a.b"), (false, "delete a.b")] {
+        let fixture = planning("Manual").await;
+        fixture.put_merged_request(&[[OTHER, "head", changes]], "InProgress");
+        fixture.review(
+            "bob",
+            json!({"spec": {"digest": OTHER, "pullRequest": "infra-7"}}),
+        );
+        if has_waited {
+            fixture.set_policy(json!({"freeze": true}));
+        } else {
+            // The webhook of the revert arrives during the plan.
+            fixture.annotate(ashlar_api::CHECK_SOURCE);
+        }
+        fixture.finish_plan_with(OTHER, Standing::Pending, changes).await;
+        if has_waited {
+            unfreeze(&fixture).await;
+        }
+        finish_fetch(&fixture, None).await;
+        assert_contains(
+            fixture.held().await,
+            "the source could not be checked for a revert",
+        );
+        retry_fetch(&fixture).await;
+        assert!(fixture.starts_apply().await, "{has_waited} {changes}");
+    }
+}
+
+/// The revision of the branch, or `None` if its server is unreachable.
+struct Branch(Option<&'static str>);
+
+#[async_trait]
+impl RevisionReader for Branch {
+    async fn latest(&self, _: &FetchRequest) -> Option<String> {
+        self.0.map(str::to_owned)
+    }
+}
+
+#[tokio::test]
+async fn a_deletion_that_was_queued_before_a_restart_continues_only_if_the_branch_is_unchanged() {
+    for revision in [Some("removal"), Some("revert"), None] {
+        let earlier = planning("Auto").await;
+        finish_deleting_plan(&earlier).await;
+        let job = earlier.run();
+        let mut fixture = Fixture::start_operator(earlier.api);
+        fixture.context.options.revision_reader = Some(Arc::new(Branch(revision)));
+        fixture.executor.adopt(job);
+        let is_confirmed = fixture.lock().await;
+        assert_eq!(is_confirmed, revision == Some("removal"), "{revision:?}");
+        if !is_confirmed {
+            // The fetch decides, so a reader that always fails cancels only one apply.
+            fixture.finish(Err(RunError::Abandoned)).await;
+            finish_fetch(&fixture, revision.or(Some("removal"))).await;
+            match revision {
+                Some(_) => assert_eq!(fixture.run_kind(), PLAN),
+                None => assert!(fixture.starts_apply().await && fixture.lock().await),
+            }
+        }
+    }
 }

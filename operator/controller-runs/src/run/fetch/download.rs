@@ -31,7 +31,7 @@ pub(super) struct Download {
 }
 
 /// Asks a Git or OCI server for the latest revision, without downloading it.
-pub(super) async fn latest_revision(
+pub async fn latest_revision(
     fetcher: &Fetcher,
     location: &SourceLocation,
     credentials: &Credentials,

@@ -4,7 +4,7 @@
 //! cache, or downloads that same revision again.
 
 pub mod collect;
-mod download;
+pub mod download;
 pub mod error;
 pub(super) mod files;
 mod load;

@@ -183,6 +183,21 @@ fn a_wait_counts_before_the_plan_exists_but_not_after_the_revision_is_applied() 
     }
 }
 
+#[test]
+fn a_failed_check_keeps_its_backoff_while_the_plan_is_at_the_gate() {
+    for correction in [Correction::Allowed, Correction::Withheld] {
+        let mut observed = pending();
+        observed.correction = correction;
+        source(Freshness::PollAt(at(2000)))(&mut observed);
+        observed.source.as_mut().unwrap().recheck = Recheck::Failed;
+        assert_eq!(
+            recheck_after(&observed, &decide(&observed)),
+            None,
+            "{correction:?}"
+        );
+    }
+}
+
 fn edited(observed: &mut Observation) {
     observed.source.as_mut().unwrap().needs_check = true;
 }

@@ -9,7 +9,7 @@ use super::contents::Resolved;
 use crate::{
     policy::{self, Findings, authorship},
     workspace::{
-        observation::{Correction, ObservedSource, Recheck},
+        observation::{Correction, ObservedSource},
         observe::{
             continuation, drift, freshness, holds,
             ordering::{self, SourceCheck},
@@ -81,10 +81,7 @@ pub(crate) fn update(
         .decisions
         .take()
         .map_or_else(Default::default, |mut decisions| {
-            if source
-                .as_ref()
-                .is_some_and(|source| source.recheck == Recheck::Failed)
-            {
+            if source.as_ref().is_some_and(ObservedSource::may_be_reverted) {
                 let reviews = decisions.reviews.as_deref_mut().unwrap_or_default();
                 decisions
                     .merged
