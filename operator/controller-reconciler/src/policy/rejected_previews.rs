@@ -27,8 +27,8 @@ pub(crate) struct Rejection {
     pub(crate) related: ChangeSet,
     /// Whether the Workspace has applied the merge.
     pub(crate) is_applied: bool,
-    /// Whether the latest preview is of the commit that was rejected.
-    pub(crate) is_of_head: bool,
+    /// The digests of the previews of the commit that was rejected.
+    pub(crate) digests: Vec<String>,
 }
 
 impl PreviewDecisions {
@@ -86,6 +86,8 @@ fn rejection(
     let mut plans = entry.iter().flat_map(|entry| entry.plans());
     let rejected = plans.find(|plan| plan.digest == review.spec.digest);
     let head = rejected.map(|plan| &plan.head_commit);
+    let plans = entry.iter().flat_map(|entry| entry.plans());
+    let of_head = plans.filter(|plan| Some(&plan.head_commit) == head);
     let known = [changes, changes_of(entry, |_| true)]
         .into_iter()
         .find(|set| !set.is_empty());
@@ -96,7 +98,7 @@ fn rejection(
         request: Hold::preview_request(pull_request, &review.name),
         changes: known.unwrap_or_else(|| change_set::all(&ACTIONS)),
         related: changes_of(entry, |plan| !is_finished && Some(&plan.head_commit) != head),
-        is_of_head: head.is_some() && head == entry.and_then(|entry| Some(&entry.plan.as_ref()?.head_commit)),
+        digests: of_head.map(|plan| plan.digest.clone()).collect(),
         is_applied: outcome == Some(MergePhase::Applied),
     }
 }

@@ -128,3 +128,61 @@ async fn a_dismissal_needs_the_rejecting_user_or_the_requirement() {
         assert_eq!(has_event, is_dismissed, "{users:?}");
     }
 }
+
+#[tokio::test]
+async fn a_dismissal_ends_the_hold_of_a_later_commit_but_not_that_of_a_rejected_plan() {
+    const MERGED: &str = "delete a.db, create a.c";
+    for rejecter in [None, Some("bob"), Some("carol")] {
+        let fixture = rejected_deletion().await;
+        let previews = [
+            ["sha256:dd", "later", MERGED],
+            ["sha256:cc", "first", "delete a.db"],
+        ];
+        fixture.put_merged_request(&previews, "InProgress");
+        plan_again(&fixture, OTHER, Standing::Pending, MERGED).await;
+        assert_eq!(fixture.status().holds[1].changes, parse("create a.c"));
+        if let Some(user) = rejecter {
+            let key = format!("planapprovals/review-{}", fixture.api.writes());
+            fixture.review(user, json!({"spec": {"decision": "Reject", "digest": OTHER}}));
+            fixture.reconcile().await;
+            fixture.api.remove(&key);
+        }
+        let digest = fixture.status().holds[0].digest();
+        fixture.review("dave", json!({"spec": {"digest": digest}}));
+        assert_eq!(fixture.starts_apply().await, rejecter.is_none(), "{rejecter:?}");
+        if rejecter.is_some() {
+            let hold = hold(&fixture);
+            assert_eq!((hold.user.as_deref(), &hold.changes), (rejecter, &parse(MERGED)));
+        }
+    }
+}
+
+#[tokio::test]
+async fn an_apply_after_the_merge_ends_a_pattern_only_if_it_was_previewed_for_the_rejected_commit() {
+    const PATTERN: &str = "delete a.r[*";
+    for (previewed, commit, is_ended) in [
+        (OTHER, "first", true),
+        (OTHER, "later", false),
+        ("sha256:dd", "first", false),
+    ] {
+        let fixture = rejected(
+            json!({REJECTED_CHANGES: json!(parse(PATTERN)).to_string()}),
+            "app",
+        )
+        .await;
+        plan_again(&fixture, OTHER, Standing::Pending, "delete a.r[0]").await;
+        fixture.review("carol", json!({"spec": {"digest": OTHER}}));
+        assert!(fixture.starts_apply().await);
+        fixture.finish_apply(1).await;
+        fixture.put_merged_request(
+            &[[previewed, commit, PATTERN], ["sha256:cc", "first", PATTERN]],
+            "Applied",
+        );
+        fixture.reconcile().await;
+        assert_eq!(
+            fixture.status().holds.is_empty(),
+            is_ended,
+            "{previewed} {commit}"
+        );
+    }
+}

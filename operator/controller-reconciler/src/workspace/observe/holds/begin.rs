@@ -68,20 +68,12 @@ pub(crate) fn pending_changes(status: &WorkspaceStatus) -> Option<&ChangeSet> {
     changes_of(status, &plan.digest)
 }
 
-pub(super) fn rejections(
-    status: &mut WorkspaceStatus,
-    previews: &[UnappliedPlan],
-    reviews: &[Review],
-    now: Timestamp,
-) {
+pub(super) fn rejections(status: &mut WorkspaceStatus, reviews: &[Review], now: Timestamp) {
     let mut holds = Vec::new();
-    let plans = status.unapplied_plans.iter().map(|plan| (plan, false));
-    for (plan, is_preview) in plans.chain(previews.iter().map(|plan| (plan, true))) {
+    for plan in &status.unapplied_plans {
         // The rejection of a preview has a hold of its own, also if the Workspace's plan has the same digest.
         let is_counted = |review: &Review| {
-            is_preview
-                || review.spec.pull_request.is_none()
-                || review.spec.decision == ApprovalDecision::Approve
+            review.spec.pull_request.is_none() || review.spec.decision == ApprovalDecision::Approve
         };
         let own = reviews
             .iter()

@@ -1,6 +1,6 @@
 //! Keeps the holds within the size of a status and of the state's record. No change stops being held because of a limit.
 
-use ashlar_api::{Hold, WorkspaceStatus};
+use ashlar_api::{Hold, Reason, WorkspaceStatus};
 use ashlar_controller_model::change_set;
 
 /// The size limit of `status.holds`.
@@ -46,7 +46,37 @@ fn merge_oldest_pair(holds: &mut Vec<Hold>) {
     change_set::extend(&mut merged.changes, &older.changes);
     if older.is_of_preview() {
         merged.earlier_requests.extend(older.earlier_requests);
+    } else if older.reason == Reason::ApprovalRejected.as_str() {
+        // The dismissal of one preview must not end the changes of another rejection.
+        merged
+            .earlier_requests
+            .retain(|request| older.earlier_requests.contains(request));
     }
     merged.user.take_if(|user| older.user.as_ref() != Some(user));
     merged.since.0 = merged.since.0.max(older.since.0);
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+
+    #[test]
+    fn a_merged_rejection_no_longer_belongs_to_one_preview() {
+        let hold = |address: &str, requests: &[&str]| {
+            let hold = json!({
+                "reason": "ApprovalRejected", "since": "2026-01-01T00:00:00Z", "changes": {"delete": [address]},
+                "earlierRequests": requests,
+            });
+            serde_json::from_value::<Hold>(hold).unwrap()
+        };
+        let mut holds = vec![
+            hold("a.b", &[]),
+            hold("a.c", &["related:preview:infra-7/rejection"]),
+        ];
+        merge_oldest_pair(&mut holds);
+        assert_eq!(holds[0].changes, change_set::parse("delete a.b, delete a.c"));
+        assert!(holds[0].earlier_requests.is_empty());
+    }
 }

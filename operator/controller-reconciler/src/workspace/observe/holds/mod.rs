@@ -18,7 +18,7 @@ pub(crate) mod state_edits;
 
 use std::collections::BTreeSet;
 
-use ashlar_api::{ChangeSet, Hold, PlanKind, Reason, Safeguards, WorkspaceSpec, WorkspaceStatus};
+use ashlar_api::{ChangeSet, Hold, PlanKind, Reason, WorkspaceSpec, WorkspaceStatus};
 use ashlar_controller_model::{change_set, request::RunKind};
 use jiff::Timestamp;
 
@@ -83,8 +83,8 @@ pub(crate) fn update(
     status.holds.append(&mut fresh);
     begin::after_upgrade(status, workspace, now);
     let dismissals = previews::end(status, subject, &merged.decisions, reviews);
-    let related = previews::related(status, &merged.decisions);
-    begin::rejections(status, &related, reviews, now);
+    previews::hold_related(status, &merged.decisions);
+    begin::rejections(status, reviews, now);
     previews::hold_unpreviewed(status, merged, now);
     if stored.is_edited {
         state_edits::hold_external(status, now);
@@ -111,20 +111,15 @@ pub(crate) fn of_pending_plan<'a>(
     let Some(planned) = pending_changes(status).map(change_set::with_implied) else {
         return Vec::new();
     };
-    let has_safeguards = spec.approval.safeguards.unwrap_or_default() == Safeguards::Enabled;
+    let safeguards = spec.approval.safeguards.unwrap_or_default();
     let is_operation = status
         .plan
         .as_ref()
         .is_some_and(|plan| plan.kind == PlanKind::Operation);
-    let enforced = status
-        .holds
-        .iter()
-        .filter(|hold| match Reason::parse(&hold.reason) {
-            Some(Reason::ApprovalRejected | Reason::StateRecovered) => true,
-            // An Operation changes no object, and can be the remedy.
-            Some(Reason::BackendChanged) => !is_operation,
-            _ => has_safeguards,
-        });
+    // An Operation changes no object, and can be the remedy for another writer.
+    let is_exempt = |hold: &Hold| is_operation && hold.reason == Reason::BackendChanged.as_str();
+    let holds = status.holds.iter();
+    let enforced = holds.filter(|hold| hold.is_enforced(safeguards) && !is_exempt(hold));
     enforced
         .map(|hold| (hold, change_set::intersection(&hold.changes, &planned)))
         .filter(|(_, shared)| !shared.is_empty())

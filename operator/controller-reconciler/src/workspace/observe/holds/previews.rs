@@ -5,9 +5,7 @@
 
 use std::collections::BTreeSet;
 
-use ashlar_api::{
-    ApprovalRequirement, ChangeSet, Hold, Reason, Standing, UnappliedPlan, WorkspaceStatus, escape_line,
-};
+use ashlar_api::{ApprovalRequirement, ChangeSet, Hold, Reason, Standing, WorkspaceStatus, escape_line};
 use ashlar_controller_model::change_set;
 use ashlar_policy::{Review, tally};
 use jiff::Timestamp;
@@ -35,22 +33,26 @@ fn is_held(status: &WorkspaceStatus, rejection: &Rejection) -> bool {
     })
 }
 
+fn new_hold(rejection: &Rejection, request: String, changes: &ChangeSet) -> Hold {
+    let Review { spec, created, .. } = &rejection.review;
+    Hold {
+        earlier_requests: vec![request],
+        ..begin::new(Reason::ApprovalRejected, Some(&spec.approver), changes, *created)
+    }
+}
+
+/// Distinguishes the hold on the changes of a pull request's other commits from that of a rejected plan.
+fn related_request(request: &str) -> String {
+    format!("related:{request}")
+}
+
 /// The holds of the rejections that have none yet.
 pub(super) fn new_holds(status: &WorkspaceStatus, decisions: &PreviewDecisions) -> Vec<Hold> {
-    let is_new = |rejection: &&Rejection| !rejection.is_applied && !is_held(status, rejection);
-    let hold = |rejection: &Rejection| {
-        let Review { spec, created, .. } = &rejection.review;
-        Hold {
-            earlier_requests: vec![rejection.request.clone()],
-            ..begin::new(
-                Reason::ApprovalRejected,
-                Some(&spec.approver),
-                &rejection.changes,
-                *created,
-            )
-        }
-    };
-    decisions.rejections.iter().filter(is_new).map(hold).collect()
+    let rejections = decisions.rejections.iter();
+    rejections
+        .filter(|rejection| !rejection.is_applied && !is_held(status, rejection))
+        .map(|rejection| new_hold(rejection, rejection.request.clone(), &rejection.changes))
+        .collect()
 }
 
 /// Removes the changes that the rejecting user has approved since, and the holds that were dismissed.
@@ -86,13 +88,20 @@ pub(super) fn end(
         let mut remaining = hold.changes.clone();
         if is_met(&dismissals, &requirement) || is_met(&own, &[ApprovalRequirement::default()]) {
             remaining.clear();
-            dismissed.push((hold.reason.clone(), hold.user.clone(), hold.since.clone()));
+            dismissed.extend(
+                hold.earlier_requests
+                    .iter()
+                    .map(|request| related_request(request)),
+            );
             messages.push(describe_dismissal(hold, &dismissals));
         }
-        // This also ends the patterns, which no single plan can.
+        // A plan that was previewed for the rejected commit has every change that the patterns stand for.
+        let is_started = |digest: &String| status.spent_plans.contains(digest);
         let is_fulfilled = |request: &String| {
             let mut rejections = decisions.rejections.iter();
-            rejections.any(|other| other.request == *request && other.is_applied && other.is_of_head)
+            rejections.any(|other| {
+                other.request == *request && other.is_applied && other.digests.iter().any(is_started)
+            })
         };
         if hold.earlier_requests.iter().all(is_fulfilled) {
             remaining.clear();
@@ -115,8 +124,8 @@ pub(super) fn end(
     }
     // A dismissal also ends the hold on the related changes.
     status.holds.retain(|hold| {
-        let origin = (hold.reason.clone(), hold.user.clone(), hold.since.clone());
-        !hold.changes.is_empty() && (hold.is_of_preview() || !dismissed.contains(&origin))
+        let mut requests = hold.earlier_requests.iter();
+        !hold.changes.is_empty() && !requests.any(|request| dismissed.contains(request))
     });
     messages
 }
@@ -141,16 +150,15 @@ fn lists(changes: &ChangeSet, action: &str, address: &str) -> bool {
             .is_some_and(|addresses| addresses.contains(address))
 }
 
-/// The changes of the pending plan that come from another preview of a rejected pull request, such as a later push.
-pub(super) fn related(status: &WorkspaceStatus, decisions: &PreviewDecisions) -> Vec<UnappliedPlan> {
+/// Holds the changes of the pending plan that come from another preview of a rejected pull request, such as a later push.
+pub(super) fn hold_related(status: &mut WorkspaceStatus, decisions: &PreviewDecisions) {
     let planned = pending_changes(status)
         .map(change_set::with_implied)
         .unwrap_or_default();
-    let standing = decisions
-        .rejections
-        .iter()
-        .filter(|rejection| is_held(status, rejection));
-    let plans = standing.map(|rejection| {
+    for rejection in &decisions.rejections {
+        if !is_held(status, rejection) {
+            continue;
+        }
         let Review { spec, created, .. } = &rejection.review;
         let is_rejected = change_set::includes(&rejection.changes);
         let is_approved = |action: &str, address: &str| {
@@ -161,14 +169,14 @@ pub(super) fn related(status: &WorkspaceStatus, decisions: &PreviewDecisions) ->
             })
         };
         let shared = change_set::intersection(&rejection.related, &planned);
-        UnappliedPlan {
-            digest: spec.digest.clone(),
-            changes: change_set::filter(&shared, |action, address| {
-                !is_rejected(action, address) && !is_approved(action, address)
-            }),
-        }
-    });
-    plans.filter(|plan| !plan.changes.is_empty()).collect()
+        let changes = change_set::filter(&shared, |action, address| {
+            !is_rejected(action, address) && !is_approved(action, address)
+        });
+        begin::add(
+            status,
+            new_hold(rejection, related_request(&rejection.request), &changes),
+        );
+    }
 }
 
 /// Holds the deletions that no preview showed, if a pull request was merged with a success for another target branch.
