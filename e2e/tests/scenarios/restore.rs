@@ -156,6 +156,19 @@ fn a_workspace_without_its_state_is_not_ready_in_any_mode_that_applies() -> Resu
             Some("StateElsewhere"),
             "{mode}"
         );
+        // A dependent does not apply the default for an output that the missing state may have.
+        if mode == "Observe" {
+            let module = format!("variable \"id\" {{ default = \"none\" }}\n{}", pots("web"));
+            let reference = json!({"name": NAME, "output": "id", "optional": true});
+            let variables = json!([{"name": "id", "valueFrom": {"outputRef": reference}}]);
+            fleet.write(
+                "web",
+                &module,
+                json!({"variables": variables, "deletionPolicy": "Retain"}),
+            )?;
+            namespace.wait_reason("web", "DependencyNotReady")?;
+            fleet.remove("web")?;
+        }
     }
     fleet.remove(NAME)?;
     wait_event(

@@ -101,6 +101,29 @@ async fn deletion_cancels_an_apply_and_waits_for_it() {
     assert_eq!(fixture.ready(), "Unknown/Stopping");
 }
 
+#[tokio::test]
+async fn a_read_error_during_a_deletion_loses_no_rejection() {
+    for resource in ["operations", "planapprovals"] {
+        let fixture = Fixture::applied().await;
+        fixture.edit(json!({"variables": [{"name": "size", "value": 2}]}));
+        fixture.reconcile().await;
+        fixture
+            .finish_plan_with(OTHER, Standing::Pending, "delete a.b")
+            .await;
+        fixture.review("bob", json!({"spec": {"decision": "Reject", "digest": OTHER}}));
+        fixture.delete();
+        fixture.api.deny(resource);
+        if resource == "planapprovals" {
+            assert_contains(fixture.held().await, "/Unreadable");
+            fixture.api.allow_all();
+        }
+        fixture.reconcile().await;
+        assert!(!deletes_state(&fixture), "{resource}");
+        let request = fixture.run().request;
+        assert_eq!(request.history.record.holds[0].changes, parse("delete a.b"));
+    }
+}
+
 /// Stores the Workspace `new`, which names the state of `app`.
 fn put_successor(fixture: &Fixture, deleted_at: Option<&str>) {
     let metadata = json!({"name": "new", "namespace": "team", "uid": "new", "deletionTimestamp": deleted_at});
