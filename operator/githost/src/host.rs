@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use ashlar_api::{GitProvider, HostReview, PullRequestState};
+use ashlar_api::{GitProvider, HostReview};
 use ashlar_sources::ApiClient;
 use jiff::Timestamp;
 use serde::Deserialize;
@@ -96,19 +96,18 @@ impl Host {
         }
     }
 
-    /// The most recently updated pull requests that were merged into `branch`, from one page of the listing, and whether
-    /// another page follows.
+    /// One page of the pull requests into `branch` that are no longer open, and whether another page may follow. Pages
+    /// start at 1, with the most recently updated pull request. GitLab lists only merged ones.
     ///
     /// For a fast-forward merge train, GitLab reports a merge commit that the branch may not contain.
-    pub async fn merged_requests(&self, branch: &str) -> Result<(Vec<Request>, bool)> {
+    pub async fn closed_requests(&self, branch: &str, page: usize) -> Result<(Vec<Request>, bool)> {
         let session = &self.session;
-        let action = session.action(Access::Requests, "list the merged pull requests of");
+        let action = session.action(Access::Requests, "list the closed pull requests of");
         let (mut requests, has_more) = match session.provider {
-            GitProvider::GitLab => gitlab::merged_requests(session, &action, branch).await?,
-            _ => github::closed_requests(session, &action, branch).await?,
+            GitProvider::GitLab => gitlab::merged_requests(session, &action, branch, page).await?,
+            _ => github::closed_requests(session, &action, branch, page).await?,
         };
-        requests
-            .retain(|request| request.state == PullRequestState::Merged && request.target_branch == branch);
+        requests.retain(|request| request.target_branch == branch);
         Ok((requests, has_more))
     }
 
@@ -336,7 +335,7 @@ mod tests {
         assert_send(host.set_status("", &CommitStatus::new("", StatusState::Pending, "")));
         assert_send(host.status("", ""));
         assert_send(host.status_target(1, ""));
-        assert_send(host.merged_requests(""));
+        assert_send(host.closed_requests("", 1));
         assert_send(host.reopened_at(1));
         assert_send(host.branch_commit(""));
         assert_send(host.restoration(1, "", ""));

@@ -1,6 +1,6 @@
 //! Answers the gate's questions about merged pull requests. Any replica can ask, so this does not use the Repository's task.
 
-use std::{cmp::Reverse, collections::BTreeMap, time::Duration};
+use std::{collections::BTreeMap, time::Duration};
 
 use ashlar_api::{HostReview, InputKind, PullRequest, Reason, Repository, Workspace};
 use ashlar_controller_model::{
@@ -18,7 +18,10 @@ use kube::{Client, ResourceExt};
 use parking_lot::Mutex;
 use tokio::time::{Instant, timeout};
 
-use super::connection::connect;
+use super::{
+    connection::connect,
+    merge_search::{Listing, Search},
+};
 
 /// A reconcile waits meanwhile, and the confirmation of an apply holds the state lock.
 const TIMEOUT: Duration = Duration::from_secs(10);
@@ -35,21 +38,31 @@ pub struct GateReader {
     http: ApiClient,
     restorations: Answers<Restoration>,
     foreign_merges: Answers<bool>,
+    /// The unfinished search of each Workspace, by UID, and its question.
+    searches: Mutex<BTreeMap<String, (String, Search)>>,
     /// The last failure of each Repository, by UID, and when to ask again.
     outages: Mutex<BTreeMap<String, (String, Instant)>>,
 }
 
 impl<T: Copy> Answers<T> {
-    async fn get_or_ask<E>(&self, question: String, ask: impl Future<Output = Result<T, E>>) -> Result<T, E> {
-        if let Some(answer) = self.0.lock().get(&question) {
-            return Ok(*answer);
-        }
-        let answer = ask.await?;
+    fn get(&self, question: &str) -> Option<T> {
+        self.0.lock().get(question).copied()
+    }
+
+    fn insert(&self, question: String, answer: T) {
         let mut answers = self.0.lock();
         if answers.len() >= MAX_ANSWERS {
             answers.clear();
         }
         answers.insert(question, answer);
+    }
+
+    async fn get_or_ask<E>(&self, question: String, ask: impl Future<Output = Result<T, E>>) -> Result<T, E> {
+        if let Some(answer) = self.get(&question) {
+            return Ok(answer);
+        }
+        let answer = ask.await?;
+        self.insert(question, answer);
         Ok(answer)
     }
 }
@@ -61,6 +74,7 @@ impl GateReader {
             http,
             restorations: Answers(Mutex::default()),
             foreign_merges: Answers(Mutex::default()),
+            searches: Mutex::default(),
             outages: Mutex::default(),
         }
     }
@@ -146,104 +160,160 @@ impl HostReader for GateReader {
         self.restorations.get_or_ask(question, ask).await
     }
 
-    async fn foreign_merge(&self, workspace: &Workspace, revision: &str) -> Result<bool, String> {
+    async fn foreign_merge(
+        &self,
+        workspace: &Workspace,
+        revision: &str,
+        previewed: &[i64],
+    ) -> Result<Option<bool>, String> {
         let (Some(settings), Some(namespace)) = (&workspace.spec.pull_requests, workspace.namespace()) else {
-            return Ok(false);
+            return Ok(Some(false));
         };
         let synced = (workspace.status.as_ref()).and_then(|status| status.synced_revision.as_deref());
-        let (uid, generation) = (workspace.uid(), workspace.metadata.generation);
-        let question = format!("{uid:?} {generation:?} {synced:?} {revision}");
-        let ask = async {
-            let repository = self.repository(&namespace, &settings.repository_ref.name).await?;
-            // Without a token, no statuses are posted.
-            let Some(repository) = repository.filter(|found| found.spec.secret_ref.is_some()) else {
-                return Ok(false);
-            };
-            let host = self.host(&repository).await?;
-            let context = status_context(&repository.spec, &namespace);
-            let search = async {
-                let branch = match named_branch(workspace, revision) {
-                    Some(name) => name.to_owned(),
-                    None => host.default_branch().await?,
-                };
-                let search = Search {
-                    host: &host,
-                    context: &context,
-                    branch: &branch,
-                    synced: synced.map(commit_of),
-                    known: &self.foreign_merges,
-                    repository_uid: repository.uid().unwrap_or_default(),
-                };
-                search.run().await
-            };
-            self.ask(&repository, search).await
+        let (uid, generation) = (workspace.uid().unwrap_or_default(), workspace.metadata.generation);
+        let question = format!("{uid} {generation:?} {synced:?} {revision}");
+        if let Some(answer) = self.foreign_merges.get(&question) {
+            return Ok(Some(answer));
+        }
+        let repository = self.repository(&namespace, &settings.repository_ref.name).await?;
+        // Without a token, no statuses are posted.
+        let Some(repository) = repository.filter(|found| found.spec.secret_ref.is_some()) else {
+            return Ok(Some(false));
         };
-        self.foreign_merges.get_or_ask(question, ask).await
+        let host = self.host(&repository).await?;
+        let context = status_context(&repository.spec, &namespace);
+        let paused = self.searches.lock().remove(&uid);
+        let mut search = match paused {
+            Some((earlier, search)) if earlier == question => search,
+            _ => Search::new(synced.is_some()),
+        };
+        // A long search pauses before the timeout, which would count as an outage.
+        let pause_at = Instant::now() + TIMEOUT / 2;
+        let run = async {
+            let branch = match named_branch(workspace, revision) {
+                Some(name) => name.to_owned(),
+                None => host.default_branch().await?,
+            };
+            let listing = HostListing {
+                host: &host,
+                context: &context,
+                branch: &branch,
+                synced: synced.map(commit_of),
+                previewed,
+                known: &self.foreign_merges,
+                repository_uid: repository.uid().unwrap_or_default(),
+            };
+            search.run(&listing, pause_at).await
+        };
+        let result = self.ask(&repository, run).await;
+        if let Ok(Some(answer)) = &result {
+            self.foreign_merges.insert(question, *answer);
+        } else {
+            self.searches.lock().insert(uid, (question, search));
+        }
+        result
     }
 }
 
-/// Searches the merges into a branch for one that another target's status may have allowed.
-struct Search<'a> {
+struct HostListing<'a> {
     host: &'a Host,
     context: &'a str,
     branch: &'a str,
-    /// The search ends at this commit, which the Workspace has applied.
+    /// The commit that the Workspace has applied.
     synced: Option<&'a str>,
-    /// The results by pull request, so that a search that times out makes progress.
+    /// The numbers of the pull requests whose merged commit was previewed for the Workspace.
+    previewed: &'a [i64],
+    /// The results by pull request, which later searches reuse.
     known: &'a Answers<bool>,
     repository_uid: String,
 }
 
-impl Search<'_> {
-    async fn run(&self) -> Result<bool, HostError> {
-        let (mut merged, has_more) = self.host.merged_requests(self.branch).await?;
-        merged.sort_by_key(|request| Reverse(request.merged_at));
-        for request in merged {
-            let (uid, branch, number) = (&self.repository_uid, self.branch, request.number);
-            let merge = request.merge_commit.as_ref().unwrap_or(&request.head_commit);
-            if let Some(synced) = self.synced {
-                let contains = async { Ok(synced == merge || self.host.contains(synced, merge).await?) };
-                if self
-                    .known
-                    .get_or_ask::<HostError>(format!("{uid} {synced} {merge}"), contains)
-                    .await?
-                {
-                    return Ok(false);
-                }
-            }
-            let question = format!(
-                "{uid} {} {branch} {number} {}",
-                self.context,
-                self.synced.is_some()
-            );
-            if self.known.get_or_ask(question, self.is_foreign(&request)).await? {
-                return Ok(true);
-            }
-        }
-        // The merges on further pages are unknown.
-        Ok(has_more && self.synced.is_some())
+#[async_trait]
+impl Listing for HostListing<'_> {
+    async fn page(&self, number: usize) -> Result<(Vec<Request>, bool), HostError> {
+        self.host.closed_requests(self.branch, number).await
+    }
+
+    async fn is_applied(&self, request: &Request) -> Result<bool, HostError> {
+        let merge = request.merge_commit.as_deref().unwrap_or(&request.head_commit);
+        let Some(synced) = self.synced.filter(|synced| *synced != merge) else {
+            return Ok(self.synced.is_some());
+        };
+        let question = format!("{} {synced} {merge}", self.repository_uid);
+        self.known
+            .get_or_ask(question, self.host.contains(synced, merge))
+            .await
     }
 
     async fn is_foreign(&self, request: &Request) -> Result<bool, HostError> {
-        let own = target_context(self.context, self.branch);
+        if self.previewed.contains(&request.number) {
+            return Ok(false);
+        }
+        let (uid, context, branch) = (&self.repository_uid, self.context, self.branch);
+        let question = format!(
+            "{uid} {context} {branch} {} {}",
+            request.number,
+            self.synced.is_some()
+        );
+        self.known
+            .get_or_ask(question, self.check_statuses(request))
+            .await
+    }
+}
+
+impl HostListing<'_> {
+    async fn check_statuses(&self, request: &Request) -> Result<bool, HostError> {
         let target = self
             .host
             .status_target(request.number, &request.head_commit)
             .await?;
         let mut states = self.host.statuses(&target, self.context).await?;
-        if states.is_empty() && target.pipeline.is_some() {
-            // A new pipeline on GitLab allows the merge without any status, so only an earlier one can have the proof.
+        // A new pipeline on GitLab allows the merge without any status, so only an earlier one can have the proof.
+        let is_ungated = states.is_empty() && target.pipeline.is_some();
+        if is_ungated {
             let commit = StatusTarget::commit(&request.head_commit);
             states = self.host.statuses(&commit, self.context).await?;
-            return Ok(self.synced.is_some() && states.get(&own) != Some(&StatusState::Success));
         }
-        if states.get(&own) == Some(&StatusState::Success) {
-            return Ok(false);
+        // Without an applied commit, the search includes merges from before the first status.
+        let needs_proof = is_ungated && self.synced.is_some();
+        Ok(is_foreign(&states, self.context, self.branch, needs_proof))
+    }
+}
+
+/// Whether a commit with these `states` lacks a success for `branch`, and has one for another target or `needs_proof`.
+fn is_foreign(
+    states: &BTreeMap<String, StatusState>,
+    context: &str,
+    branch: &str,
+    needs_proof: bool,
+) -> bool {
+    let prefix = format!("{context}/");
+    let mut all = states.iter();
+    states.get(&target_context(context, branch)) != Some(&StatusState::Success)
+        && (needs_proof
+            || all.any(|(name, state)| name.starts_with(&prefix) && *state == StatusState::Success))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_a_success_for_the_own_target_excuses_a_merge() {
+        for (successes, needs_proof, expected) in [
+            ("", false, false),
+            ("", true, true),
+            ("c c/staging", false, true),
+            ("c/main c/staging", false, false),
+            ("c/main", true, false),
+        ] {
+            let names = successes.split_whitespace();
+            let states = BTreeMap::from_iter(names.map(|name| (name.to_owned(), StatusState::Success)));
+            assert_eq!(
+                is_foreign(&states, "c", "main", needs_proof),
+                expected,
+                "{successes}"
+            );
         }
-        let prefix = format!("{}/", self.context);
-        let is_for_other = |(name, state): (&String, &StatusState)| {
-            name.starts_with(&prefix) && *state == StatusState::Success
-        };
-        Ok(states.iter().any(is_for_other))
     }
 }

@@ -23,6 +23,7 @@ mod evaluation;
 mod failure;
 mod forecasts;
 mod gate;
+mod merge_search;
 mod merged;
 mod omissions;
 mod origin;

@@ -274,10 +274,10 @@ impl<'a> Reporter<'a> {
         Ok(())
     }
 
-    /// Notices a new pipeline on GitLab, which lacks the status that blocks the merge. No listing shows one.
+    /// Notices a new pipeline on GitLab, which lacks the status that blocks the merge or proves its preview. No listing shows one.
     pub(super) async fn verify_pipeline(&self, tracked: &mut Tracked) -> Result<(), HostError> {
         let status = &tracked.status;
-        if status.result == PreviewResult::Succeeded || status.report.status_hash.is_none() {
+        if status.report.status_hash.is_none() {
             return Ok(());
         }
         let target = self

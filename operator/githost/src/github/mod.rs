@@ -46,13 +46,14 @@ pub(crate) async fn closed_requests(
     session: &Session,
     action: &Action,
     branch: &str,
+    page: usize,
 ) -> Result<(Vec<Request>, bool)> {
     let query = match session.provider {
         GitProvider::Gitea => "sort=recentupdate&base_branch",
         _ => "sort=updated&direction=desc&base",
     };
     let path = format!("/pulls?state=closed&{query}={}", encode(branch));
-    let (pulls, has_more) = session.page::<wire::Pull>(action, &path, 1).await?;
+    let (pulls, has_more) = session.page::<wire::Pull>(action, &path, page).await?;
     let pulls = pulls.into_iter().filter(wire::Pull::has_head);
     let requests = pulls.map(|pull| pull.decode(session.provider, action));
     Ok((requests.collect::<Result<_>>()?, has_more))

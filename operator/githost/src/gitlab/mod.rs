@@ -40,12 +40,13 @@ pub(crate) async fn merged_requests(
     session: &Session,
     action: &Action,
     branch: &str,
+    page: usize,
 ) -> Result<(Vec<Request>, bool)> {
     let path = format!(
         "/merge_requests?state=merged&order_by=updated_at&target_branch={}",
         encode(branch)
     );
-    let (requests, has_more) = session.page::<wire::MergeRequest>(action, &path, 1).await?;
+    let (requests, has_more) = session.page::<wire::MergeRequest>(action, &path, page).await?;
     let requests = requests.into_iter().filter(wire::MergeRequest::has_head);
     let requests = requests.map(|request| request.decode(action));
     Ok((requests.collect::<Result<_>>()?, has_more))

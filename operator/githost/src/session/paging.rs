@@ -30,7 +30,7 @@ impl Session {
         self.list_with(action, path, |page: Vec<T>| page).await
     }
 
-    /// Reads one page of a listing whose pages are arrays. Also returns whether the first page has a successor.
+    /// Reads one page of a listing whose pages are arrays. Also returns whether another page may follow.
     pub(crate) async fn page<T: DeserializeOwned>(
         &self,
         action: &Action,

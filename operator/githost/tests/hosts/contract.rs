@@ -158,15 +158,18 @@ async fn life_cycle(host: &dyn GitHost, client: &Host) -> Result<()> {
     );
     assert_eq!(client.branch_commit("missing").await?, None);
     host.close(open(host, "abandoned")?.id)?;
-    assert!(client.merged_requests("cycle").await?.0.is_empty());
-    let (listed, has_more) = client.merged_requests(DEFAULT_BRANCH).await?;
+    assert!(client.closed_requests("cycle", 1).await?.0.is_empty());
+    let (later, has_more) = client.closed_requests(DEFAULT_BRANCH, 2).await?;
+    assert!(later.is_empty() && !has_more, "{later:?}");
+    let (mut listed, has_more) = client.closed_requests(DEFAULT_BRANCH, 1).await?;
     assert!(!has_more);
+    listed.retain(|request| request.state == PullRequestState::Merged);
     assert_eq!(listed.len(), 1, "{listed:?}");
     assert_eq!(
         (listed[0].number, &listed[0].head_commit, &listed[0].merge_commit),
         (pull.number, &head, &merged.merge_commit)
     );
-    assert!(listed[0].merged_at >= reopened_at);
+    assert!(listed[0].merged_at >= reopened_at && listed[0].updated_at >= reopened_at);
     assert_eq!(
         (merged.head_commit, merged.merge_commit),
         (head, Some(merge_commit))

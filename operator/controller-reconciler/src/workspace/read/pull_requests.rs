@@ -6,8 +6,8 @@
 use std::collections::BTreeMap;
 
 use ashlar_api::{
-    ApprovalDecision, PlanKind, PlanStatus, PreviewPhase, PullRequest, PullRequestState, PullRequestStatus,
-    Repository, RunReviews, Safeguards, Workspace,
+    ApprovalDecision, PlanKind, PlanStatus, PreviewPhase, PreviewResult, PullRequest, PullRequestState,
+    PullRequestStatus, Repository, RunReviews, Safeguards, Workspace,
 };
 use ashlar_controller_model::{
     change_set,
@@ -85,9 +85,11 @@ pub(crate) async fn read(
         let synced = (workspace.status.as_ref()).and_then(|status| status.synced_revision.as_deref());
         let is_new = deleting_plan.is_some() && synced != Some(revision);
         if is_new && !merged.unpreviewed_deletions(&plan.digest, &changes).is_empty() {
-            merged.foreign_merge = match host.foreign_merge(workspace, revision).await {
-                Ok(false) => ForeignMerge::Absent,
-                Ok(true) => ForeignMerge::Found,
+            let previewed = previewed_requests(&merged.objects, workspace);
+            merged.foreign_merge = match host.foreign_merge(workspace, revision, &previewed).await {
+                Ok(Some(false)) => ForeignMerge::Absent,
+                Ok(Some(true)) => ForeignMerge::Found,
+                Ok(None) => ForeignMerge::Unknown("The search for such a merge has not finished.".to_owned()),
                 Err(error) if has_other_targets(context, client, workspace).await? => {
                     ForeignMerge::Unknown(error)
                 }
@@ -97,6 +99,23 @@ pub(crate) async fn read(
     }
     merged.require_merge(reviews);
     Ok(merged)
+}
+
+/// The numbers of the `merged` pull requests that succeeded with the Workspace's preview of their last commit and target.
+fn previewed_requests(merged: &[PullRequest], workspace: &Workspace) -> Vec<i64> {
+    use PreviewPhase::{NoChanges, Planned, Unaffected};
+    let (name, settings) = (workspace.name_any(), workspace.spec.pull_requests.as_ref());
+    // The result is not updated at the merge, but an entry becomes pending if the commit or the target was new.
+    let is_previewed = |status: &PullRequestStatus| {
+        status.result == PreviewResult::Succeeded
+            && entry(status, &name)
+                .is_some_and(|entry| matches!(entry.phase, Unaffected | NoChanges | Planned))
+    };
+    let previewed = merged.iter().filter(|object| {
+        settings.is_some_and(|settings| settings.repository_ref.name == object.spec.repository)
+            && object.status.as_ref().is_some_and(is_previewed)
+    });
+    previewed.map(|object| object.spec.number).collect()
 }
 
 /// A digest recurs if a merge is reverted and its change is repeated, and the Workspace may have fetched neither step.
@@ -203,5 +222,43 @@ pub(crate) async fn read_again(context: &Context, merged: &mut MergedRequests, c
         if let Some(status) = &mut object.status {
             status.reviews = reviews.unwrap_or_default();
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use ashlar_api::{PreviewSettings, PullRequestSpec, WorkspacePreview, WorkspaceSpec};
+
+    use super::*;
+
+    #[test]
+    fn only_a_successful_preview_by_the_own_repository_excuses_a_merge() {
+        let mut settings = PreviewSettings::default();
+        settings.repository_ref.name = "infra".to_owned();
+        let spec = WorkspaceSpec {
+            pull_requests: Some(settings),
+            ..WorkspaceSpec::default()
+        };
+        let merged = [
+            (1, "infra", PreviewResult::Succeeded, PreviewPhase::Planned),
+            (2, "infra", PreviewResult::Succeeded, PreviewPhase::Pending),
+            (3, "infra", PreviewResult::Pending, PreviewPhase::Planned),
+            (4, "other", PreviewResult::Succeeded, PreviewPhase::Planned),
+        ]
+        .map(|(number, repository, result, phase)| {
+            let repository = repository.to_owned();
+            let mut object = PullRequest::new("request", PullRequestSpec { repository, number });
+            object.status = Some(PullRequestStatus {
+                result,
+                workspaces: vec![WorkspacePreview {
+                    name: "app".to_owned(),
+                    phase,
+                    ..WorkspacePreview::default()
+                }],
+                ..PullRequestStatus::default()
+            });
+            object
+        });
+        assert_eq!(previewed_requests(&merged, &Workspace::new("app", spec)), [1]);
     }
 }

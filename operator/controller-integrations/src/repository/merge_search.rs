@@ -1,0 +1,235 @@
+//! Searches the merges that a Workspace has not applied for one that another target's status may have allowed.
+//!
+//! Hosts order pull requests by their last update, which is never before the merge, and which any comment moves. The search
+//! therefore ends only at an update that precedes a merge that the Workspace has applied.
+
+use ashlar_api::PullRequestState;
+use ashlar_githost::{HostError, Request};
+use async_trait::async_trait;
+use jiff::Timestamp;
+use tokio::time::Instant;
+
+/// A longer listing is assumed to contain such a merge.
+const MAX_PAGES: usize = 100;
+
+/// The closed pull requests into one branch.
+#[async_trait]
+pub(super) trait Listing: Sync {
+    /// Also returns whether another page may follow. Page 1 has the latest updates.
+    async fn page(&self, number: usize) -> Result<(Vec<Request>, bool), HostError>;
+
+    /// Whether the Workspace has applied this merge.
+    async fn is_applied(&self, request: &Request) -> Result<bool, HostError>;
+
+    /// Whether another target's status may have allowed this merge.
+    async fn is_foreign(&self, request: &Request) -> Result<bool, HostError>;
+}
+
+/// The progress of a search. It can continue after a pause, an error or a cancelled request.
+#[derive(Default)]
+pub(super) struct Search {
+    /// Without a revision that the Workspace has applied, no merge can end the search, so it reads only the first page.
+    has_applied_revision: bool,
+    pages_read: usize,
+    /// The remaining merges of the current page. The latest is last.
+    unchecked: Vec<Request>,
+    /// The time of the latest merge that is known to be applied.
+    applied_until: Option<Timestamp>,
+    /// The latest update when the search began.
+    newest_update: Option<Timestamp>,
+    /// The earliest update on the current page.
+    oldest_update: Option<Timestamp>,
+    has_more: bool,
+    is_first_page_reread: bool,
+}
+
+fn precedes(first: Option<Timestamp>, second: Option<Timestamp>) -> bool {
+    first.zip(second).is_some_and(|(first, second)| first < second)
+}
+
+impl Search {
+    pub(super) fn new(has_applied_revision: bool) -> Self {
+        Self {
+            has_applied_revision,
+            ..Self::default()
+        }
+    }
+
+    /// Returns whether such a merge exists, or `None` if the search is not finished at `pause_at`.
+    pub(super) async fn run(
+        &mut self,
+        listing: &dyn Listing,
+        pause_at: Instant,
+    ) -> Result<Option<bool>, HostError> {
+        loop {
+            let answer = self.step(listing).await?;
+            if answer.is_some() || Instant::now() >= pause_at {
+                return Ok(answer);
+            }
+        }
+    }
+
+    /// Checks one merge, or reads one page.
+    async fn step(&mut self, listing: &dyn Listing) -> Result<Option<bool>, HostError> {
+        if let Some(request) = self.unchecked.last() {
+            // Times are in seconds, so they do not order two merges with the same time.
+            if !precedes(request.merged_at, self.applied_until) {
+                if listing.is_applied(request).await? {
+                    self.applied_until = self.applied_until.max(request.merged_at);
+                } else if listing.is_foreign(request).await? {
+                    return Ok(Some(true));
+                }
+            }
+            self.unchecked.pop();
+            return Ok(None);
+        }
+        let continues =
+            self.has_applied_revision && self.has_more && !precedes(self.oldest_update, self.applied_until);
+        if self.is_first_page_reread || (self.pages_read == 1 && !continues) {
+            return Ok(Some(false));
+        }
+        if self.pages_read > 0 && !continues {
+            // An update moves a pull request to the first page, possibly from one that had not been read yet.
+            self.read(listing, 1).await?;
+            self.is_first_page_reread = true;
+            if self.has_more && precedes(self.newest_update, self.oldest_update) {
+                *self = Self::new(self.has_applied_revision);
+            }
+        } else if self.pages_read < MAX_PAGES {
+            let newest = self.read(listing, self.pages_read + 1).await?;
+            self.newest_update = self.newest_update.or(newest);
+            self.pages_read += 1;
+        } else {
+            return Ok(Some(true));
+        }
+        Ok(None)
+    }
+
+    /// Returns the latest update on the page.
+    async fn read(&mut self, listing: &dyn Listing, number: usize) -> Result<Option<Timestamp>, HostError> {
+        let (mut requests, has_more) = listing.page(number).await?;
+        let updates = Vec::from_iter(requests.iter().filter_map(|request| request.updated_at));
+        requests.retain(|request| request.state == PullRequestState::Merged);
+        requests.sort_by_key(|request| request.merged_at);
+        (self.unchecked, self.has_more) = (requests, has_more);
+        self.oldest_update = updates.iter().copied().min();
+        Ok(updates.into_iter().max())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::cmp::Reverse;
+
+    use parking_lot::Mutex;
+
+    use super::*;
+
+    const PAGE_SIZE: usize = 2;
+
+    /// A pull request's kind, the time of its merge, and the time of its last update.
+    type Row = (&'static str, i64, i64);
+
+    struct Rows {
+        rows: Mutex<Vec<Row>>,
+        /// The numbers of the pages that were read.
+        pages: Mutex<Vec<usize>>,
+    }
+
+    #[async_trait]
+    impl Listing for Rows {
+        async fn page(&self, number: usize) -> Result<(Vec<Request>, bool), HostError> {
+            self.pages.lock().push(number);
+            let mut rows = self.rows.lock().clone();
+            rows.sort_by_key(|(_, _, updated)| Reverse(*updated));
+            let page = rows.iter().skip((number - 1) * PAGE_SIZE).take(PAGE_SIZE);
+            Ok((
+                page.copied().map(request).collect(),
+                number * PAGE_SIZE < rows.len(),
+            ))
+        }
+
+        async fn is_applied(&self, request: &Request) -> Result<bool, HostError> {
+            Ok(request.title == "applied")
+        }
+
+        async fn is_foreign(&self, request: &Request) -> Result<bool, HostError> {
+            Ok(request.title != "previewed")
+        }
+    }
+
+    fn request((kind, merged, updated): Row) -> Request {
+        let mut request = Request::default();
+        (request.title, request.updated_at) = (kind.to_owned(), Timestamp::from_second(updated).ok());
+        (request.state, request.merged_at) = match kind {
+            "closed" => (PullRequestState::Closed, None),
+            _ => (PullRequestState::Merged, Timestamp::from_second(merged).ok()),
+        };
+        request
+    }
+
+    /// Pauses after every step. `later` replaces the `rows` once the first page is read. Also returns the pages that were read.
+    async fn check(rows: &[Row], later: &[Row], has_applied_revision: bool) -> (bool, Vec<usize>) {
+        let listing = Rows {
+            rows: Mutex::new(rows.to_vec()),
+            pages: Mutex::default(),
+        };
+        let mut search = Search::new(has_applied_revision);
+        loop {
+            let answer = search.run(&listing, Instant::now()).await.unwrap();
+            if let Some(answer) = answer {
+                return (answer, listing.pages.into_inner());
+            }
+            *listing.rows.lock() = later.to_vec();
+        }
+    }
+
+    #[tokio::test]
+    async fn the_search_ends_only_at_an_update_before_an_applied_merge() {
+        let old = [
+            ("applied", 3, 3),
+            ("applied", 2, 2),
+            ("applied", 1, 1),
+            ("applied", 0, 0),
+        ];
+        let (commented, closed) = (("applied", 4, 90), ("closed", 0, 80));
+        for (recent, expected) in [
+            (vec![], (false, vec![1])),
+            (vec![("foreign", 10, 10)], (true, vec![1])),
+            (vec![commented, closed, ("foreign", 10, 10)], (true, vec![1, 2])),
+            (
+                vec![commented, closed, ("previewed", 10, 10)],
+                (false, vec![1, 2, 1]),
+            ),
+            (vec![("foreign", 10, 10), ("applied", 10, 10)], (true, vec![1])),
+            (
+                vec![("applied", 10, 11), ("closed", 0, 10), ("foreign", 10, 10)],
+                (true, vec![1, 2]),
+            ),
+        ] {
+            let rows = [recent.as_slice(), old.as_slice()].concat();
+            assert_eq!(check(&rows, &rows, true).await, expected, "{recent:?}");
+        }
+    }
+
+    #[tokio::test]
+    async fn an_update_between_two_pages_hides_no_merge() {
+        let rows = |foreign: i64| {
+            [
+                ("closed", 0, 21),
+                ("closed", 0, 20),
+                ("foreign", 10, foreign),
+                ("applied", 2, 2),
+                ("applied", 1, 1),
+            ]
+        };
+        assert_eq!(check(&rows(10), &rows(30), true).await, (true, vec![1, 2, 3, 1]));
+    }
+
+    #[tokio::test]
+    async fn the_number_of_pages_is_limited() {
+        let rows = [("previewed", 1, 1); MAX_PAGES * PAGE_SIZE + 1];
+        assert!(check(&rows, &rows, true).await.0);
+        assert_eq!(check(&rows, &rows, false).await, (false, vec![1]));
+    }
+}
