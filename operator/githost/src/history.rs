@@ -13,7 +13,10 @@ use crate::{
     session::Session,
 };
 
+/// How many files are checked, and how many directories before them.
 const MAX_PATHS: usize = 25;
+/// Stays below the sizes at which hosts truncate the files of a pull request: by default 1,000 on GitLab, and 3,000 on GitHub.
+const MAX_FILE_PAGES: usize = 5;
 /// A change and its reversal need this many commits.
 const MIN_COMMITS: usize = 2;
 
@@ -29,15 +32,32 @@ pub(crate) async fn restoration(
         Some(_) => {}
     }
     let paths = match session.provider {
-        GitProvider::GitLab => gitlab::changed_paths(session, action, number).await?,
-        _ => github::changed_paths(session, action, number).await?,
+        GitProvider::GitLab => gitlab::changed_paths(session, action, number, MAX_FILE_PAGES).await?,
+        _ => github::changed_paths(session, action, number, MAX_FILE_PAGES).await?,
     };
     // Gitea reports an empty previous name for a file that was not renamed.
-    let paths = BTreeSet::from_iter(paths.into_iter().flatten().filter(|path| !path.is_empty()));
+    let mut paths = BTreeSet::from_iter(paths.into_iter().flatten().filter(|path| !path.is_empty()));
     // A URL would resolve such a segment.
     let is_unsafe = |path: &String| path.split('/').any(|name| matches!(name, "." | ".."));
-    if paths.is_empty() || paths.len() > MAX_PATHS || paths.iter().any(is_unsafe) {
+    if paths.is_empty() || paths.iter().any(is_unsafe) {
         return Ok(Restoration::Unknown);
+    }
+    // A directory that no later commit changed rules out all of its files.
+    let (mut depth, mut budget) = (0, MAX_PATHS);
+    while paths.len() > MAX_PATHS {
+        let directories = directories(&paths, depth);
+        if directories.is_empty() || directories.len() > budget {
+            return Ok(Restoration::Unknown);
+        }
+        (depth, budget) = (depth + 1, budget - directories.len());
+        for directory in &directories {
+            let before = latest_commit(session, action, merge, Some(directory)).await?;
+            if before.is_some() && before == latest_commit(session, action, revision, Some(directory)).await?
+            {
+                let prefix = format!("{directory}/");
+                paths.retain(|path| !path.starts_with(&prefix));
+            }
+        }
     }
     for path in &paths {
         let before = latest_commit(session, action, merge, Some(path)).await?;
@@ -52,7 +72,16 @@ pub(crate) async fn restoration(
     Ok(Restoration::No)
 }
 
-/// The newest commit of `revision`, or the newest one that changed `file`.
+/// The directories at one depth that contain any of the `paths`. The top-level ones have depth 0.
+fn directories(paths: &BTreeSet<String>, depth: usize) -> BTreeSet<String> {
+    let parents = paths.iter().filter_map(|path| {
+        let (end, _) = path.match_indices('/').nth(depth)?;
+        Some(path[..end].to_owned())
+    });
+    parents.collect()
+}
+
+/// The newest commit of `revision`, or the newest one that changed `file`, which can also be a directory.
 pub(crate) async fn latest_commit(
     session: &Session,
     action: &Action,

@@ -159,7 +159,8 @@ impl Host {
     /// Whether the commits after `merge`, up to `revision`, changed a file of a pull request and then restored its
     /// content, as a revert followed by the same change does. Both arguments are commit IDs.
     ///
-    /// It checks up to 25 paths, with two to four requests each, and none if at most one commit follows the merge.
+    /// It checks up to 25 files, with two to four requests each, and none if at most one commit follows the merge. For a
+    /// larger pull request, it first checks up to 25 directories, and skips the files in those that no later commit changed.
     pub async fn restoration(&self, number: i64, merge: &str, revision: &str) -> Result<Restoration> {
         let description = format!("read the history after pull request {number} of");
         let action = self.session.action(Access::Contents, &description);

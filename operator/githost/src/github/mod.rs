@@ -113,18 +113,23 @@ pub(crate) async fn latest_commit(
     latest.map(|commit| action.commit(&commit.sha)).transpose()
 }
 
-/// The old and new paths of a request's files, or `None` if they exceed one page.
+/// The old and new paths of a request's files, or `None` if they exceed `max_pages`.
 pub(crate) async fn changed_paths(
     session: &Session,
     action: &Action,
     number: i64,
+    max_pages: usize,
 ) -> Result<Option<Vec<String>>> {
-    let path = format!("/pulls/{number}/files");
-    let (files, has_more) = session.page::<wire::ChangedFile>(action, &path, 1).await?;
+    let path = session.with_page_size(&format!("/pulls/{number}/files"));
+    // Gitea returns null instead of an empty array.
+    let items_of = |page: Option<Vec<wire::ChangedFile>>| page.unwrap_or_default();
+    let Some(files) = session.list_up_to(action, &path, items_of, max_pages).await? else {
+        return Ok(None);
+    };
     let paths = files
         .into_iter()
         .flat_map(|file| [Some(file.filename), file.previous_filename]);
-    Ok((!has_more).then(|| paths.flatten().collect()))
+    Ok(Some(paths.flatten().collect()))
 }
 
 pub(crate) async fn blob(

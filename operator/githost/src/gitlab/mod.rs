@@ -94,16 +94,20 @@ pub(crate) async fn commits(
         .collect()
 }
 
-/// The old and new paths of a request's files, or `None` if they exceed one page.
+/// The old and new paths of a request's files, or `None` if they exceed `max_pages`.
 pub(crate) async fn changed_paths(
     session: &Session,
     action: &Action,
     number: i64,
+    max_pages: usize,
 ) -> Result<Option<Vec<String>>> {
-    let path = format!("/merge_requests/{number}/diffs");
-    let (diffs, has_more) = session.page::<wire::Diff>(action, &path, 1).await?;
+    let path = session.with_page_size(&format!("/merge_requests/{number}/diffs"));
+    let items_of = |page: Vec<wire::Diff>| page;
+    let Some(diffs) = session.list_up_to(action, &path, items_of, max_pages).await? else {
+        return Ok(None);
+    };
     let paths = diffs.into_iter().flat_map(|diff| [diff.old_path, diff.new_path]);
-    Ok((!has_more).then(|| paths.collect()))
+    Ok(Some(paths.collect()))
 }
 
 pub(crate) async fn blob(

@@ -69,9 +69,21 @@ impl Session {
         path: &str,
         items_of: fn(P) -> Vec<T>,
     ) -> Result<Vec<T>> {
+        let all = self.list_up_to(action, path, items_of, MAX_PAGES).await?;
+        all.ok_or_else(|| too_long(action))
+    }
+
+    /// Like [`list_with`](Self::list_with), but returns `None` if the listing exceeds `max_pages`.
+    pub(crate) async fn list_up_to<P: DeserializeOwned, T>(
+        &self,
+        action: &Action,
+        path: &str,
+        items_of: fn(P) -> Vec<T>,
+        max_pages: usize,
+    ) -> Result<Option<Vec<T>>> {
         let base = self.url(path);
         let mut all = Vec::new();
-        for number in 1..=MAX_PAGES {
+        for number in 1..=max_pages {
             // Without a page number, Gitea ignores the page size of some listings.
             let url = if number == 1 && self.provider != GitProvider::Gitea {
                 base.clone()
@@ -87,10 +99,10 @@ impl Session {
                 if count >= PAGE_SIZE {
                     self.forget(&url);
                 }
-                return Ok(all);
+                return Ok(Some(all));
             }
         }
-        Err(too_long(action))
+        Ok(None)
     }
 }
 

@@ -289,15 +289,25 @@ async fn restorations(host: &dyn GitHost, client: &Host) -> Result<()> {
         );
     }
 
-    let paths = Vec::from_iter((0..26).map(|index| format!("many/{index}.tf")));
+    // The last file is not on the first page of the pull request's files.
+    const LAST: &str = "many/small/last.tf";
+    let mut paths = Vec::from_iter((0..110).map(|index| format!("many/large/{index}.tf")));
+    paths.push(LAST.to_owned());
     let files = Vec::from_iter(paths.iter().map(|path| (path.as_str(), Some("text"))));
     host.commit("many", DEFAULT_BRANCH, &files)?;
     let id = host.open_pull_request(&NewPullRequest::new("many"))?;
     assert!(host.merge(id, MergeMethod::Squash)?);
     let (number, merge) = (i64::try_from(id)?, host.head(DEFAULT_BRANCH)?);
-    for (text, expected) in [("first", Restoration::No), ("second", Restoration::Unknown)] {
-        let revision = commit("unrelated.tf", Some(text))?;
-        assert_eq!(client.restoration(number, &merge, &revision).await?, expected);
+    for (path, text, expected) in [
+        ("unrelated.tf", "first", Restoration::No),
+        ("unrelated.tf", "second", Restoration::No),
+        (LAST, "changed", Restoration::No),
+        (LAST, "text", Restoration::Yes),
+        ("many/large/0.tf", "changed", Restoration::Unknown),
+    ] {
+        let revision = commit(path, Some(text))?;
+        let found = client.restoration(number, &merge, &revision).await?;
+        assert_eq!(found, expected, "{path} {text}");
     }
     Ok(())
 }
