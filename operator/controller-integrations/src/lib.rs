@@ -11,7 +11,6 @@
 )]
 
 mod condition;
-mod decode;
 pub mod notifier;
 pub mod repository;
 pub mod supervisor;

@@ -6,11 +6,11 @@ use std::{
 };
 
 use ashlar_api::Workspace;
-use ashlar_controller_reconciler::cluster::{custom, index::ObjectKey};
+use ashlar_controller_reconciler::cluster::{custom, index::ObjectKey, outline};
 use kube::{ResourceExt, api::ListParams};
 use tokio::time::Instant;
 
-use crate::{decode, task::Task};
+use crate::task::Task;
 
 /// A watch that has to list again reports no deletions, so the view is rebuilt after this time.
 const REBUILD_INTERVAL: Duration = Duration::from_secs(600);
@@ -79,7 +79,7 @@ impl<T> WorkspaceView<T> {
             let client = &task.context().cached_client;
             let text = custom::get_text::<Workspace>(client, &task.namespace, &name).await?;
             let mut selected = None;
-            if let Some((workspace, is_complete)) = text.as_deref().and_then(decode::workspace) {
+            if let Some(Ok((workspace, is_complete))) = text.as_deref().map(outline::salvage) {
                 let access = Access::new(self.is_in_shard(task, &workspace).await?, is_complete);
                 selected = (self.select)(workspace, access);
             }
@@ -118,7 +118,11 @@ impl<T> WorkspaceView<T> {
         };
         let field = format!("metadata.name={}", workspace.name_any());
         let params = ListParams::default().labels(selector).fields(&field);
-        let labels = |text: &str| decode::workspace(text).map(|(found, _)| found.labels().clone());
+        let labels = |text: &str| {
+            outline::salvage(text)
+                .ok()
+                .map(|(found, _)| found.labels().clone())
+        };
         let client = &task.context().client;
         let found = custom::scan_text::<Workspace, _>(client, &task.namespace, params, labels).await?;
         let is_selected = !found.is_empty();
@@ -138,7 +142,7 @@ async fn list<T>(
         ..ListParams::default()
     };
     let named = |text: &str| {
-        let (workspace, is_complete) = decode::workspace(text)?;
+        let (workspace, is_complete) = outline::salvage(text).ok()?;
         let access = Access::new(is_in_shard, is_complete);
         Some((workspace.name_any(), select(workspace, access)))
     };

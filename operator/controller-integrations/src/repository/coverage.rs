@@ -11,7 +11,7 @@ use ashlar_controller_model::{
     pull_request::{entry, verified},
     sharing::shares_with,
 };
-use ashlar_controller_reconciler::cluster::custom;
+use ashlar_controller_reconciler::cluster::{custom, outline};
 use ashlar_githost::same_repository;
 
 use super::{
@@ -21,7 +21,7 @@ use super::{
     store::{Store, Tracked},
     target::{Targets, dependencies},
 };
-use crate::{decode, task::Task};
+use crate::task::Task;
 
 /// Further dependencies in other namespaces are not read, and count as changed.
 const MAX_UPSTREAMS: usize = 500;
@@ -162,7 +162,7 @@ enum Shared {
 
 async fn read_shared(task: &Task, key: &WorkspaceKey, reader: &str) -> Shared {
     let text = custom::get_text::<Workspace>(&task.context().cached_client, &key.namespace, &key.name).await;
-    match text.map(|text| decode::workspace(&text?)) {
+    match text.map(|text| outline::salvage(&text?).ok()) {
         Ok(Some((found, _))) if key.namespace == reader || shares_with(&found, reader) => {
             Shared::Yes(Box::new(found))
         }

@@ -16,7 +16,7 @@ pub mod namespaces;
 pub mod objects;
 pub mod operations;
 pub(crate) mod optional_kind;
-pub(crate) mod outline;
+pub mod outline;
 pub mod policies;
 pub mod protection;
 pub mod pull_requests;

@@ -1,22 +1,46 @@
-//! Lists Workspaces, including those that the API server accepted but the operator cannot decode.
+//! Reads Workspaces, including those that the API server accepted but the operator cannot decode, as after a rollback.
 //!
 //! Such a Workspace still names a state, and its resources still use those of its dependencies.
 
-use ashlar_api::{
-    DeletionPolicy, Dependency, InputKind, KeyRef, Mode, Outputs, RunPhase, RunStatus, StateSettings,
-    ValueSource, Variable, Workspace, WorkspaceSpec, WorkspaceStatus,
-};
+use std::collections::BTreeMap;
+
+use ashlar_api::{Mode, RunPhase, RunStatus, Workspace, WorkspaceSpec, WorkspaceStatus};
 use kube::{
     Client, Resource,
     api::{ListParams, ObjectMeta},
     core::Request,
 };
-use serde::Deserialize;
-use serde_json::value::RawValue;
+use serde::{Deserialize, Serialize, de::DeserializeOwned};
+use serde_json::{
+    json,
+    value::{RawValue, to_raw_value},
+};
 
 use super::identity::validated_metadata;
 
-/// The Workspaces of a namespace. Each one that cannot be decoded is replaced by its [`Outline`].
+/// The keys that remain of a field, or of each of its items, if it cannot be decoded. They relate the Workspace to other objects.
+const REFERENCES: [(&str, &[&str]); 7] = [
+    ("credentialFiles", &["name", "valueFrom"]),
+    ("env", &["name", "valueFrom"]),
+    ("outputs", &["secretRef", "configMapRef", "shareWith"]),
+    ("pullRequests", &["repositoryRef"]),
+    ("state", &["secretSuffix"]),
+    ("variables", &["name", "valueFrom"]),
+    ("variablesFrom", &["kind", "name"]),
+];
+
+/// The values remain text, because their depth is not limited.
+type Fields = BTreeMap<String, Box<RawValue>>;
+
+#[derive(Deserialize)]
+struct Parts {
+    #[serde(deserialize_with = "validated_metadata")]
+    metadata: ObjectMeta,
+    spec: Option<Fields>,
+    status: Option<Fields>,
+}
+
+/// The Workspaces of a namespace. Each one that cannot be decoded is replaced by the result of [`decode`].
 pub(crate) async fn list(client: &Client, namespace: &str) -> kube::Result<Vec<Workspace>> {
     #[derive(Deserialize)]
     struct List {
@@ -30,125 +54,89 @@ pub(crate) async fn list(client: &Client, namespace: &str) -> kube::Result<Vec<W
     workspaces.map_err(kube::Error::SerdeError)
 }
 
+/// An undecodable Workspace is in `PlanOnly` mode, because the operator applies nothing for it. It reports a run with an unknown
+/// outcome, because it may have resources.
 pub(super) fn decode(text: &str) -> serde_json::Result<Workspace> {
-    serde_json::from_str::<Workspace>(text)
-        .or_else(|_| serde_json::from_str::<Outline>(text).map(Outline::into_workspace))
-}
-
-/// The fields that relate a Workspace to others. None has an enum or a value of unlimited depth.
-#[derive(Deserialize)]
-struct Outline {
-    #[serde(deserialize_with = "validated_metadata")]
-    metadata: ObjectMeta,
-    #[serde(default)]
-    spec: Spec,
-    status: Option<Status>,
-}
-
-#[derive(Default, Deserialize)]
-#[serde(default, rename_all = "camelCase")]
-struct Spec {
-    deletion_policy: String,
-    terraform_workspace: Option<String>,
-    state: Option<State>,
-    depends_on: Vec<Dependency>,
-    variables: Vec<Input>,
-    env: Vec<Input>,
-    credential_files: Vec<Input>,
-    variables_from: Vec<Object>,
-    outputs: Option<Outputs>,
-}
-
-#[derive(Deserialize)]
-#[serde(rename_all = "camelCase")]
-struct State {
-    secret_suffix: Option<String>,
-}
-
-#[derive(Deserialize)]
-#[serde(rename_all = "camelCase")]
-struct Input {
-    value_from: Option<ValueSource>,
-}
-
-#[derive(Deserialize)]
-struct Object {
-    kind: String,
-    name: String,
-}
-
-#[derive(Deserialize)]
-struct Status {
-    #[serde(default)]
-    dependencies: Vec<String>,
-}
-
-impl Outline {
-    /// The result is in `PlanOnly` mode, because the operator applies nothing for it. It reports a run with an unknown outcome,
-    /// because it may have resources. All of its references become variables.
-    fn into_workspace(self) -> Workspace {
-        let spec = self.spec;
-        let inputs = [spec.variables, spec.env, spec.credential_files];
-        let inputs = inputs.into_iter().flatten().filter_map(|input| input.value_from);
-        let references = inputs.chain(spec.variables_from.into_iter().map(Object::into_source));
-        let variables = references.map(|source| Variable {
-            value_from: Some(source),
-            ..Variable::default()
+    let (mut workspace, is_complete) = salvage(text)?;
+    if !is_complete {
+        workspace.spec.mode = Mode::PlanOnly;
+        workspace.status.get_or_insert_with(WorkspaceStatus::default).run = Some(RunStatus {
+            phase: RunPhase::Ended,
+            name: None,
+            started_at: None,
+            progress: None,
+            uncertain: Vec::new(),
         });
-        let status = WorkspaceStatus {
-            dependencies: self.status.map(|status| status.dependencies).unwrap_or_default(),
-            run: Some(RunStatus {
-                phase: RunPhase::Ended,
-                name: None,
-                started_at: None,
-                progress: None,
-                uncertain: Vec::new(),
-            }),
-            ..WorkspaceStatus::default()
-        };
-        let spec = WorkspaceSpec {
-            mode: Mode::PlanOnly,
-            deletion_policy: match spec.deletion_policy.as_str() {
-                "Destroy" => DeletionPolicy::Destroy,
-                _ => DeletionPolicy::Retain,
-            },
-            terraform_workspace: spec.terraform_workspace.unwrap_or_else(|| "default".to_owned()),
-            state: spec.state.map(|state| StateSettings {
-                secret_suffix: state.secret_suffix,
-                ..StateSettings::default()
-            }),
-            depends_on: spec.depends_on,
-            variables: variables.collect(),
-            outputs: spec.outputs,
-            ..WorkspaceSpec::default()
-        };
-        Workspace {
-            metadata: self.metadata,
-            spec,
-            status: Some(status),
-        }
     }
+    Ok(workspace)
 }
 
-impl Object {
-    fn into_source(self) -> ValueSource {
-        let is_secret = self.kind == InputKind::Secret.as_str();
-        let key = KeyRef {
-            name: self.name,
-            ..KeyRef::default()
+/// Decodes as much of a Workspace as possible, and returns whether it is complete. Undecodable fields have their defaults.
+pub fn salvage(text: &str) -> serde_json::Result<(Workspace, bool)> {
+    if let Ok(workspace) = serde_json::from_str(text) {
+        return Ok((workspace, true));
+    }
+    let Parts {
+        metadata,
+        spec,
+        status,
+    } = serde_json::from_str(text)?;
+    let spec: WorkspaceSpec = salvage_fields(&json!({"source": {}}), spec.unwrap_or_default())?;
+    let status = status.map(|fields| salvage_fields::<WorkspaceStatus>(&WorkspaceStatus::default(), fields));
+    let workspace = Workspace {
+        metadata,
+        spec,
+        status: status.transpose()?,
+    };
+    Ok((workspace, false))
+}
+
+/// Adds the decodable `fields` to `minimal`, which has those that `T` requires.
+fn salvage_fields<T: DeserializeOwned>(minimal: &impl Serialize, fields: Fields) -> serde_json::Result<T> {
+    let required: Fields = convert(minimal)?;
+    let mut accepted = required.clone();
+    for (name, field) in fields {
+        let is_valid = |value: &RawValue| {
+            let mut single = required.clone();
+            single.insert(name.clone(), value.to_owned());
+            convert::<T>(&single).is_ok()
         };
-        ValueSource {
-            secret_key_ref: is_secret.then(|| key.clone()),
-            config_map_key_ref: (!is_secret).then_some(key),
-            output_ref: None,
+        let value = match is_valid(&field) {
+            true => Some(field),
+            false => references(&name, &field, &is_valid),
+        };
+        if let Some(value) = value {
+            accepted.insert(name, value);
         }
     }
+    convert(&accepted)
+}
+
+/// Reduces a field to its [`REFERENCES`]. Items of a list that remain invalid are dropped.
+fn references(name: &str, field: &RawValue, is_valid: &dyn Fn(&RawValue) -> bool) -> Option<Box<RawValue>> {
+    let (_, keys) = REFERENCES.into_iter().find(|(own, _)| *own == name)?;
+    let reduce = |mut object: Fields| {
+        object.retain(|key, _| keys.contains(&key.as_str()));
+        object
+    };
+    let reduced = match serde_json::from_str::<Vec<Fields>>(field.get()) {
+        Ok(items) => {
+            let mut items = Vec::from_iter(items.into_iter().map(reduce));
+            items.retain(|item| to_raw_value(std::slice::from_ref(item)).is_ok_and(|list| is_valid(&list)));
+            to_raw_value(&items)
+        }
+        Err(_) => to_raw_value(&reduce(serde_json::from_str(field.get()).ok()?)),
+    };
+    let reduced = reduced.ok()?;
+    is_valid(&reduced).then_some(reduced)
+}
+
+fn convert<T: DeserializeOwned>(value: &impl Serialize) -> serde_json::Result<T> {
+    serde_json::from_str(&serde_json::to_string(value)?)
 }
 
 #[cfg(test)]
 mod tests {
-    use serde_json::json;
-
     use super::*;
 
     #[test]
@@ -172,5 +160,33 @@ mod tests {
             assert_eq!(spec.state.unwrap().secret_suffix.as_deref(), Some("old"));
             assert_eq!(workspace.status.unwrap().dependencies, ["team/db"]);
         }
+    }
+
+    #[test]
+    fn an_unknown_value_loses_no_other_field_or_reference() {
+        let ready = json!({
+            "type": "Ready", "status": "False", "reason": "InvalidConfiguration", "message": "",
+            "lastTransitionTime": "2026-01-01T00:00:00Z",
+        });
+        let object = json!({
+            "metadata": {"name": "app", "namespace": "team"},
+            "spec": {
+                "mode": "Later", "source": {"git": {"url": "https://h.test/r"}},
+                "pullRequests": {"repositoryRef": {"name": "infra"}, "executionMode": "Later"},
+                "state": {"secretSuffix": "old", "backend": "Later"},
+                "variablesFrom": [{"kind": "Later", "name": "a"}, {"kind": "Secret", "name": "b", "format": "Later"}],
+            },
+            "status": {"conditions": [ready], "run": {"phase": "Later"}},
+        });
+        let (Workspace { spec, status, .. }, is_complete) = salvage(&object.to_string()).unwrap();
+        assert!(!is_complete && spec.source.git.is_some());
+        assert_eq!(spec.terraform_workspace, "default");
+        assert_eq!(
+            Vec::from_iter(spec.variables_from.iter().map(|from| &*from.name)),
+            ["b"]
+        );
+        assert_eq!(spec.state.unwrap().secret_suffix.as_deref(), Some("old"));
+        assert_eq!(spec.pull_requests.unwrap().repository_ref.name, "infra");
+        assert_eq!(status.unwrap().conditions[0].reason, "InvalidConfiguration");
     }
 }
