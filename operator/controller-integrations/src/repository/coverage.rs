@@ -93,9 +93,14 @@ fn find(
         .filter_map(|key| targets.all().get(&key.name));
     let shared = producers.flat_map(|seen| &seen.shared_with);
     let namespaces = BTreeSet::from_iter(shared.filter(|other| other.as_str() != namespace).cloned());
-    let names = reached.into_iter().map(|key| key.name);
+    let deleted = targets.terminating.iter();
+    let deleted = deleted.filter(|(_, branch)| branch.may_be(&status.target_branch, default_branch));
+    let terminating = Vec::from_iter(deleted.map(|(name, _)| name.clone()));
+    let mut names = Vec::from_iter(reached.into_iter().map(|key| key.name));
+    names.retain(|name| !unpreviewed.contains(name) && !terminating.contains(name));
     Omissions {
-        dependents: names.filter(|name| !unpreviewed.contains(name)).collect(),
+        dependents: names,
+        terminating,
         unpreviewed: unpreviewed.into_iter().collect(),
         namespaces: namespaces.into_iter().collect(),
     }
@@ -202,4 +207,32 @@ fn retains_outputs(entry: &WorkspacePreview) -> bool {
     matches!(entry.phase, Unaffected | NoChanges | Planned | Denied)
         && !changes_outputs(entry)
         && !Caveat::Conflict.applies_to(entry)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::repository::{examples, verdict::judge};
+
+    #[test]
+    fn the_status_names_a_terminating_workspace_of_the_target_branch() {
+        let mut targets = Targets::new(&examples::repository());
+        for (name, branch) in [("old", "main"), ("other", "staging")] {
+            targets
+                .terminating
+                .insert(name.to_owned(), Branch::Named(branch.to_owned()));
+        }
+        let omissions = find(
+            "team",
+            &targets,
+            &Graph::new(),
+            &examples::tracked(),
+            BTreeSet::new(),
+        );
+        assert_eq!(
+            judge(&[], &omissions).1,
+            "No previewed Workspace changes; not covered (old)"
+        );
+        assert!(!omissions.justify_comment());
+    }
 }

@@ -9,7 +9,6 @@ use ashlar_controller_model::{
     message::api_error,
     preview::PreviewInfo,
     request::RunRequest,
-    result::{Outcome, RunError},
     run_state::Run,
     source::{FetchRequest, LoadedFiles, SourceLocation},
 };
@@ -32,7 +31,7 @@ use serde_json::json;
 use tokio::sync::watch;
 
 use super::{
-    evaluation::{Evaluation, Origin, Planned},
+    evaluation::{Evaluation, Origin},
     origin::Branch,
     places::AT_LIMIT,
     reach::Reach,
@@ -136,27 +135,8 @@ pub(super) async fn run(subject: Subject, mut cancel: watch::Receiver<()>) -> Ev
     let name = subject.record(&run).await;
     let settings = subject.target.workspace.spec.pull_requests.as_ref();
     let has_own_identity = settings.is_some_and(|settings| settings.has_own_identity());
-    match run.result().map(|result| result.outcome.clone()) {
-        Some(Ok(Outcome::Planned {
-            contents: Some(contents),
-            ..
-        })) if has_own_identity && !contents.lost_objects.is_empty() => {
-            let message = "The preview's credentials did not find objects that are in the state, so its plan can differ from \
-                           the one after the merge. Give the identity in spec.pullRequests read access to them.";
-            Evaluation::Failed(Problem::new(Reason::ObjectsMissing, message), name)
-        }
-        Some(Ok(Outcome::Planned { plan, contents, .. })) => Evaluation::Planned(Box::new(Planned {
-            plan: *plan,
-            changes: contents.unwrap_or_default().changes,
-            origin,
-            run: name,
-        })),
-        Some(Err(RunError::Failed { reason, message })) => {
-            Evaluation::Failed(Problem { reason, message }, name)
-        }
-        Some(Err(RunError::LockHeld(_))) => Evaluation::Locked,
-        _ => Evaluation::Interrupted,
-    }
+    let outcome = run.result().map(|result| result.outcome.clone());
+    Evaluation::of_run(outcome, has_own_identity, origin, name)
 }
 
 fn source_failed(error: impl ToString) -> Evaluation {
@@ -174,9 +154,12 @@ impl Subject {
         };
         let hides_submodules = self.wants_submodules(&proposal.fetch) && !self.is_allowed;
         let (files, comparison) = match self.compare(proposal, &trees).await {
-            Change::Same(Some(path)) => return Err(Evaluation::Conflict(path)),
-            Change::Same(None) if !hides_submodules || trees.missing_submodules.is_empty() => {
-                return Err(Evaluation::Unaffected);
+            Change::Same(conflict) => {
+                return Err(Evaluation::of_same_files(
+                    conflict,
+                    hides_submodules,
+                    &trees.missing_submodules,
+                ));
             }
             Change::Unloadable(error) => {
                 let failure = match self.is_allowed {
@@ -192,7 +175,7 @@ impl Subject {
             }
             Change::RootRemoved if self.is_allowed => return Err(removal::evaluate(workspace)),
             Change::Files(files, comparison) if self.is_allowed => (*files, comparison),
-            Change::Same(None) | Change::RootRemoved | Change::Files(..) => {
+            Change::RootRemoved | Change::Files(..) => {
                 return Err(Evaluation::NotAllowed);
             }
         };

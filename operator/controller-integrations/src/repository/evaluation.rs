@@ -1,6 +1,7 @@
 //! The result of previewing one pull request for one Workspace. Pure.
 
-use ashlar_api::{ChangeSet, PlanStatus};
+use ashlar_api::{ChangeSet, PlanStatus, Reason};
+use ashlar_controller_model::result::{Outcome, RunError};
 use ashlar_controller_reconciler::policy::Problem;
 
 /// How a preview ended.
@@ -43,8 +44,55 @@ pub(super) struct Origin {
     pub(super) notes: Vec<String>,
 }
 
+impl Evaluation {
+    /// The result if the merge leaves the downloaded files unchanged. `hides_submodules` is set if the `missing` submodules
+    /// were omitted only because no user has allowed a fork's commit.
+    pub(super) fn of_same_files(
+        conflict: Option<String>,
+        hides_submodules: bool,
+        missing: &[String],
+    ) -> Self {
+        match conflict {
+            Some(path) => Self::Conflict(path),
+            None if hides_submodules && !missing.is_empty() => Self::NotAllowed,
+            None => Self::Unaffected,
+        }
+    }
+
+    /// `outcome` is `None` if the run did not finish, and `run` is the name of its Run object.
+    pub(super) fn of_run(
+        outcome: Option<Result<Outcome, RunError>>,
+        has_own_identity: bool,
+        origin: Origin,
+        run: Option<String>,
+    ) -> Self {
+        match outcome {
+            Some(Ok(Outcome::Planned {
+                contents: Some(contents),
+                ..
+            })) if has_own_identity && !contents.lost_objects.is_empty() => {
+                let message = "The preview's credentials did not find objects that are in the state, so its plan can differ from \
+                               the one after the merge. Give the identity in spec.pullRequests read access to them.";
+                Self::Failed(Problem::new(Reason::ObjectsMissing, message), run)
+            }
+            Some(Ok(Outcome::Planned { plan, contents, .. })) => Self::Planned(Box::new(Planned {
+                plan: *plan,
+                changes: contents.unwrap_or_default().changes,
+                origin,
+                run,
+            })),
+            Some(Err(RunError::Failed { reason, message })) => Self::Failed(Problem { reason, message }, run),
+            Some(Err(RunError::LockHeld(_))) => Self::Locked,
+            _ => Self::Interrupted,
+        }
+    }
+}
+
 impl From<Problem> for Evaluation {
     fn from(problem: Problem) -> Self {
         Self::Failed(problem, None)
     }
 }
+
+#[cfg(test)]
+mod tests;

@@ -20,6 +20,8 @@ mod coverage;
 mod entry;
 mod evaluate;
 mod evaluation;
+#[cfg(test)]
+mod examples;
 mod failure;
 mod forecasts;
 mod gate;

@@ -12,6 +12,8 @@ pub(super) type Graph = BTreeMap<WorkspaceKey, BTreeSet<WorkspaceKey>>;
 pub(super) struct Omissions {
     /// The Workspaces that use the repository, but that this Repository does not preview.
     pub(super) unpreviewed: Vec<String>,
+    /// The Workspaces that follow the target branch, but are being deleted.
+    pub(super) terminating: Vec<String>,
     /// The direct and indirect dependents of Workspaces whose outputs may change.
     pub(super) dependents: Vec<String>,
     /// The other namespaces with which such outputs are shared.
@@ -21,6 +23,11 @@ pub(super) struct Omissions {
 impl Omissions {
     pub(super) fn is_empty(&self) -> bool {
         *self == Self::default()
+    }
+
+    /// A deletion is usually brief, and must not leave a comment on every open pull request. The commit status names it.
+    pub(super) fn justify_comment(&self) -> bool {
+        !(self.unpreviewed.is_empty() && self.dependents.is_empty() && self.namespaces.is_empty())
     }
 }
 

@@ -357,3 +357,44 @@ async fn permission(task: &Task, tracked: &Tracked, target: &Target) -> Option<S
     let operation = operations.ok()?.into_iter().find(allows)?;
     Some(operation.spec.requester)
 }
+
+#[cfg(test)]
+mod tests {
+    use ashlar_api::{PreviewResult, Workspace, WorkspaceSpec};
+
+    use super::*;
+    use crate::repository::{examples, origin::Branch};
+
+    #[test]
+    fn a_missing_or_outdated_entry_leaves_the_result_pending() {
+        let (repository, mut tracked) = (examples::repository(), examples::tracked());
+        let (connection, mut targets) = (Connection::new(&repository), Targets::new(&repository));
+        let target = Target {
+            workspace: Workspace::new("app", WorkspaceSpec::default()).into(),
+            branch: Branch::Named("main".to_owned()),
+            flux: None,
+            unavailable: None,
+            is_stalled: false,
+            unfetched: None,
+        };
+        targets.by_name.insert("app".to_owned(), target.clone());
+        let bases = [(&target, WorkspaceBasis::of(&target, ""))];
+        let result = |tracked: &Tracked| {
+            let evidence = evidence(&repository, &connection, &targets, &bases, tracked);
+            judge(&evidence, &tracked.omissions).0
+        };
+        assert_eq!(result(&tracked), PreviewResult::Pending);
+
+        let basis = bases[0].1.with(&request_hash(&repository, &tracked), false);
+        tracked.status.workspaces.push(WorkspacePreview {
+            name: "app".to_owned(),
+            phase: PreviewPhase::Unaffected,
+            basis,
+            ..WorkspacePreview::default()
+        });
+        assert_eq!(result(&tracked), PreviewResult::Succeeded);
+
+        tracked.status.head_commit = "pushed".to_owned();
+        assert_eq!(result(&tracked), PreviewResult::Pending);
+    }
+}

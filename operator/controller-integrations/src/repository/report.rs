@@ -155,7 +155,7 @@ impl<'a> Reporter<'a> {
         let number = tracked.object.spec.number;
         let status = &tracked.status;
         let has_news = (status.state != PullRequestState::Closed && status.workspaces.iter().any(is_news))
-            || (tracked.is_open() && !tracked.omissions.is_empty());
+            || (tracked.is_open() && tracked.omissions.justify_comment());
         let may_exist = status.report.comment_id.is_some() || status.report.comment_claimed_at.is_some();
         if mode == CommentMode::None || !(has_news || may_exist) {
             return Ok(None);

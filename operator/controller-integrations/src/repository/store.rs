@@ -95,6 +95,11 @@ impl Tracked {
     fn new(task: &Task, mut object: PullRequest) -> Self {
         object.status = verified(&object, &task.context().pull_request_keys()).cloned();
         object.metadata.managed_fields = None;
+        Self::of_verified(object)
+    }
+
+    /// The status of `object` must be one that the operator wrote.
+    pub(super) fn of_verified(object: PullRequest) -> Self {
         let status = object.status.clone().unwrap_or_default();
         let shows_success = status.result == PreviewResult::Succeeded && status.report.status_hash.is_some();
         Self {

@@ -46,7 +46,9 @@ pub(super) struct Seen {
     pub(super) shared_with: Vec<String>,
     origin: Origin,
     access: Access,
-    /// Set if the Workspace refers to this Repository.
+    /// A Workspace that is being deleted plans no further commit, so it is not previewed.
+    is_terminating: bool,
+    /// Set if the Workspace refers to this Repository, unless it is being deleted.
     workspace: Option<Arc<Workspace>>,
     /// The Repository that it names instead, although its source has this one's URL.
     other_repository: Option<String>,
@@ -67,6 +69,8 @@ pub(super) struct Targets {
     pub(super) by_name: BTreeMap<String, Target>,
     /// The other Workspaces whose source is or may be this repository.
     pub(super) unpreviewed: BTreeMap<String, Branch>,
+    /// Like `unpreviewed`, for the Workspaces that are being deleted.
+    pub(super) terminating: BTreeMap<String, Branch>,
     pub(super) default_branch: Option<String>,
     /// Whether a Workspace follows the default branch, whatever its name is.
     pub(super) uses_default_branch: bool,
@@ -118,11 +122,8 @@ fn is_stalled(workspace: &Workspace) -> bool {
 }
 
 impl Seen {
-    /// A Workspace that is being deleted fetches no further commit.
-    fn of(mut workspace: Workspace, access: Access, repository: &str, url: &str) -> Option<Self> {
-        if workspace.metadata.deletion_timestamp.is_some() {
-            return None;
-        }
+    fn of(mut workspace: Workspace, access: Access, repository: &str, url: &str) -> Self {
+        let is_terminating = workspace.metadata.deletion_timestamp.is_some();
         workspace.metadata.managed_fields = None;
         let spec = &workspace.spec;
         let named = spec
@@ -140,7 +141,7 @@ impl Seen {
             Origin::of(&spec.source)
         };
         let shared_with = Vec::from_iter(spec.outputs.iter().flat_map(|outputs| outputs.share_with.clone()));
-        Some(Self {
+        Self {
             dependencies: dependencies(&workspace),
             reads: input_objects(spec),
             writes: output_objects(spec),
@@ -148,8 +149,9 @@ impl Seen {
             origin,
             access,
             other_repository: named.filter(|_| has_url && !is_target),
-            workspace: is_target.then(|| Arc::new(workspace)),
-        })
+            is_terminating,
+            workspace: (is_target && !is_terminating).then(|| Arc::new(workspace)),
+        }
     }
 
     fn unavailable(&self) -> Option<&'static str> {
@@ -164,12 +166,14 @@ impl Seen {
 impl Targets {
     pub(super) fn new(repository: &Repository) -> Self {
         let (name, url) = (repository.name_any(), repository.spec.url.clone());
-        let select = move |workspace: Workspace, access: Access| Seen::of(workspace, access, &name, &url);
+        let select =
+            move |workspace: Workspace, access: Access| Some(Seen::of(workspace, access, &name, &url));
         Self {
             view: WorkspaceView::new(select).with_other_shards(),
             url: repository.spec.url.clone(),
             by_name: BTreeMap::new(),
             unpreviewed: BTreeMap::new(),
+            terminating: BTreeMap::new(),
             default_branch: None,
             uses_default_branch: false,
         }
@@ -179,10 +183,15 @@ impl Targets {
     pub(super) async fn refresh(&mut self, task: &Task, changed: &BTreeSet<ObjectKey>) -> kube::Result<bool> {
         self.view.refresh(task, changed).await?;
         let (mut targets, mut unpreviewed, mut has_moved) = (BTreeMap::new(), BTreeMap::new(), false);
+        let mut terminating = BTreeMap::new();
         for (name, seen) in &self.view.by_name {
             let Some(workspace) = seen.workspace.clone() else {
                 let branch = seen.origin.branch_of(task, &task.namespace, &self.url).await;
-                unpreviewed.extend(branch.map(|branch| (name.clone(), branch)));
+                let named = branch.map(|branch| (name.clone(), branch));
+                match seen.is_terminating {
+                    true => terminating.extend(named),
+                    false => unpreviewed.extend(named),
+                }
                 continue;
             };
             let location = seen.origin.locate(task, &task.namespace).await;
@@ -198,7 +207,7 @@ impl Targets {
             has_moved |= earlier.is_some_and(|earlier| earlier.commit() != target.commit());
             targets.insert(name.clone(), target);
         }
-        (self.by_name, self.unpreviewed) = (targets, unpreviewed);
+        (self.by_name, self.unpreviewed, self.terminating) = (targets, unpreviewed, terminating);
         let branches = self.by_name.values().map(|target| &target.branch);
         let mut branches = branches.chain(self.unpreviewed.values());
         self.uses_default_branch = branches.any(|branch| *branch == Branch::Default);
@@ -271,18 +280,20 @@ impl Targets {
 #[cfg(test)]
 mod tests {
     use ashlar_api::{PreviewSettings, WorkspaceSpec};
+    use ashlar_controller_model::time::status_time;
+    use jiff::Timestamp;
 
     use super::*;
 
     #[test]
-    fn a_workspace_that_cannot_be_planned_remains_a_target() {
+    fn a_workspace_remains_a_target_unless_it_is_being_deleted() {
         let mut settings = PreviewSettings::default();
         settings.repository_ref.name = "infra".to_owned();
         let spec = WorkspaceSpec {
             pull_requests: Some(settings),
             ..WorkspaceSpec::default()
         };
-        let seen = |access| Seen::of(Workspace::new("app", spec.clone()), access, "infra", "url").unwrap();
+        let seen = |access| Seen::of(Workspace::new("app", spec.clone()), access, "infra", "url");
         for (access, cause) in [
             (Access::Full, None),
             (Access::OtherShard, Some(OTHER_SHARD)),
@@ -299,5 +310,10 @@ mod tests {
                 ..
             }
         ));
+
+        let mut deleted = Workspace::new("app", spec.clone());
+        deleted.metadata.deletion_timestamp = Some(status_time(Timestamp::UNIX_EPOCH));
+        let deleted = Seen::of(deleted, Access::Full, "infra", "url");
+        assert!(deleted.is_terminating && deleted.workspace.is_none());
     }
 }

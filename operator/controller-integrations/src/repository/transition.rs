@@ -44,24 +44,49 @@ pub(super) struct Recorder<'a> {
     pub(super) targets: &'a Targets,
 }
 
+/// How the host's report differs from the stored status.
+struct Change {
+    is_retargeted: bool,
+    /// Whether the head or the target is new.
+    has_moved: bool,
+    is_merged: bool,
+    /// An approval can also be created while the pull request is closed.
+    withdraws_approvals: bool,
+    /// Another pull request with the same head may have replaced the commit status meanwhile.
+    outdates_status: bool,
+}
+
+impl Change {
+    fn between(status: &PullRequestStatus, request: &Request) -> Self {
+        let (before, after) = (status.state, request.state);
+        let is_retargeted = status.target_branch != request.target_branch;
+        Self {
+            is_retargeted,
+            has_moved: is_retargeted || status.head_commit != request.head_commit,
+            is_merged: after == PullRequestState::Merged && before != after,
+            withdraws_approvals: (before == PullRequestState::Closed) != (after == PullRequestState::Closed),
+            outdates_status: is_retargeted || before != after,
+        }
+    }
+}
+
 impl Recorder<'_> {
     pub(super) async fn update(&self, tracked: &mut Tracked, mut request: Request) -> Result<(), PollError> {
-        let before = tracked.status.state;
-        let is_retargeted = tracked.status.target_branch != request.target_branch;
-        let has_moved = is_retargeted || tracked.status.head_commit != request.head_commit;
-        // The approvals are gone before the status says so. One can also be created while the pull request is closed.
-        if (request.state == PullRequestState::Closed) != (before == PullRequestState::Closed) {
+        let change = Change::between(&tracked.status, &request);
+        // The approvals are gone before the status says so.
+        if change.withdraws_approvals {
             tracked.withdraw_approvals(self.task, Timestamp::MAX).await?;
             withdraw_reviews(&mut tracked.status);
         }
-        let is_merged_now = request.state == PullRequestState::Merged && before != request.state;
         let mut merge_base = tracked.status.merge_base.clone();
         if request.state == PullRequestState::Open {
             self.check_open_events(tracked, &request).await?;
-            merge_base = self.compare(tracked, &request, has_moved).await?;
+            merge_base = self.compare(tracked, &request, change.has_moved).await?;
         } else {
             // The gate acts on the merge, so it is not recorded until the approvals that must not count are gone.
-            if is_merged_now && let Err(error) = self.prepare_merge(tracked, &mut request).await {
+            if change.is_merged
+                && let Err(error) = self.prepare_merge(tracked, &mut request).await
+            {
                 tracked.is_state_current = false;
                 return match error {
                     PollError::Host(error) => Ok(HostFailure::record(&mut tracked.failure, error)?),
@@ -71,14 +96,15 @@ impl Recorder<'_> {
             (tracked.failure, tracked.compared_with) = (None, None);
         }
         tracked.is_state_current = true;
+        // A merged pull request would otherwise keep the omissions of its earlier target.
+        tracked.has_omissions &= !change.is_retargeted;
         let status = &mut tracked.status;
         if status.head_commit != request.head_commit {
             for entry in &mut status.workspaces {
                 entry.allowed_by = None;
             }
         }
-        // Another pull request with the same head may have replaced the commit status meanwhile.
-        if is_retargeted || before != request.state {
+        if change.outdates_status {
             status.report.status_hash = None;
         }
         status.closed_at = (request.state != PullRequestState::Open).then(|| status_time(Timestamp::now()));
@@ -89,13 +115,13 @@ impl Recorder<'_> {
         (status.author, status.target_branch) = (request.author, request.target_branch);
         (status.head_commit, status.merge_base) = (request.head_commit, merge_base);
         status.merge_commit = request.merge_commit;
-        if is_merged_now {
-            restore_after_merge(status, has_moved);
+        if change.is_merged {
+            restore_after_merge(status, change.has_moved);
             let (mut followers, mut others) = (Vec::new(), Vec::new());
             for (name, target) in &self.targets.by_name {
                 if target.follows(&status.target_branch) {
                     followers.push(name.clone());
-                } else if is_retargeted {
+                } else if change.is_retargeted {
                     others.push(name.clone());
                 }
             }
@@ -229,6 +255,39 @@ async fn request_fetch(task: &Task, targets: &Targets, tracked: &Tracked) {
             if let Err(error) = annotate(task.context(), &key, CHECK_SOURCE, Some(commit)).await {
                 tracing::warn!(%error, "failed to request a fetch after a merge");
             }
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use PullRequestState::{Closed, Merged, Open};
+
+    use super::*;
+
+    #[test]
+    fn the_end_of_a_closure_withdraws_approvals_and_posts_the_status_again() {
+        for (before, after, target, withdraws_approvals, outdates_status) in [
+            (Open, Open, "main", false, false),
+            (Open, Open, "staging", false, true),
+            (Open, Merged, "main", false, true),
+            (Open, Closed, "main", true, true),
+            (Closed, Open, "main", true, true),
+            (Closed, Merged, "main", true, true),
+        ] {
+            let status = PullRequestStatus {
+                state: before,
+                target_branch: "main".to_owned(),
+                ..PullRequestStatus::default()
+            };
+            let mut request = Request::default();
+            (request.state, request.target_branch) = (after, target.to_owned());
+            let change = Change::between(&status, &request);
+            assert_eq!(
+                (change.withdraws_approvals, change.outdates_status),
+                (withdraws_approvals, outdates_status),
+                "{before:?} {after:?} {target}"
+            );
         }
     }
 }

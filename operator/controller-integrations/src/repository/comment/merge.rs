@@ -1,6 +1,6 @@
 //! The part of a comment that reports what the Workspaces did after the merge.
 
-use ashlar_api::{MergePhase, WorkspacePreview};
+use ashlar_api::{MergePhase, PreviewPhase, WorkspacePreview};
 
 use super::{
     budget::Section,
@@ -14,7 +14,7 @@ pub(super) fn title(entries: &[&WorkspacePreview], merge_commit: Option<&str>) -
         Some(MergePhase::Failed) => "failed after the merge",
         Some(MergePhase::Blocked) => "merged, but the apply is blocked",
         Some(MergePhase::AwaitingApproval) => "merged, and the apply needs approval",
-        Some(MergePhase::InProgress) => "merged, and the apply is in progress",
+        Some(MergePhase::InProgress) => "merged, and the outcome is pending",
         Some(MergePhase::NotApplied) if phases.contains(&MergePhase::Applied) => "merged and partly applied",
         Some(MergePhase::NotApplied) => "merged, but not applied",
         Some(MergePhase::Applied) => "merged and applied",
@@ -45,11 +45,11 @@ pub(super) fn outcomes(entries: &[&WorkspacePreview]) -> Section {
     Section::new("| Workspace | Outcome | Details |\n|---|---|---|\n", rows)
 }
 
-/// A Workspace with a plan has no outcome until it has fetched the merge.
+/// A Workspace has no outcome until it has fetched the merge. Only a preview without changes rules out a plan.
 fn phase(entry: &WorkspacePreview) -> Option<MergePhase> {
     match &entry.outcome {
         Some(outcome) => Some(outcome.phase),
-        None => entry.plan.is_some().then_some(MergePhase::InProgress),
+        None => (entry.phase != PreviewPhase::NoChanges).then_some(MergePhase::InProgress),
     }
 }
 

@@ -61,6 +61,7 @@ pub(super) fn rules(entries: &[&WorkspacePreview]) -> Section {
 pub(super) fn workspaces(entries: &[&WorkspacePreview], is_open: bool) -> Section {
     let rows = entries.iter().map(|entry| {
         let phase = match entry.phase {
+            PreviewPhase::Pending | PreviewPhase::Waiting if !is_open => "Not previewed",
             PreviewPhase::Pending => "Pending",
             PreviewPhase::Waiting => "Waiting",
             PreviewPhase::Unaffected => "Unaffected",
@@ -148,6 +149,7 @@ pub(super) fn omissions(omissions: &Omissions) -> Section {
             "Workspaces that use this repository, but are not previewed here (that needs `spec.pullRequests` with this Repository, and a branch)",
             &omissions.unpreviewed,
         ),
+        ("Workspaces that are being deleted", &omissions.terminating),
         (
             "Workspaces that are possibly affected, because they depend on outputs that may change",
             &omissions.dependents,

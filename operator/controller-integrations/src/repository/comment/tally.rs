@@ -50,7 +50,11 @@ pub(in crate::repository) fn summarize(
     let mut long = String::from_iter(caveats.map(|(_, text)| text));
     let mut short = long.clone();
     if !omissions.is_empty() {
-        let workspaces = omissions.unpreviewed.iter().chain(&omissions.dependents);
+        let workspaces = omissions
+            .unpreviewed
+            .iter()
+            .chain(&omissions.terminating)
+            .chain(&omissions.dependents);
         let mut names = Vec::from_iter(workspaces.map(|name| plain_name(name)));
         names.extend(
             omissions

@@ -259,6 +259,26 @@ fn outcomes_precede_the_reviewed_summary() {
 }
 
 #[test]
+fn a_merge_without_a_preview_awaits_its_outcome() {
+    for (phase, label) in [
+        (PreviewPhase::Pending, "Not previewed"),
+        (PreviewPhase::Waiting, "Not previewed"),
+        (PreviewPhase::Failed, "**Failed**"),
+    ] {
+        let mut fixture = Fixture::new([entry("app", phase)]);
+        fixture.status.state = PullRequestState::Merged;
+        let text = fixture.render();
+        for expected in [
+            "### Ashlar: merged, and the outcome is pending\n",
+            "| `app` | Waiting | The Workspace has not fetched the merge yet. |",
+            format!("| `app` | {label} |").as_str(),
+        ] {
+            assert!(text.contains(expected), "{text}");
+        }
+    }
+}
+
+#[test]
 fn a_closed_pull_request_reports_the_withdrawal() {
     let mut fixture = Fixture::new([denied()]);
     fixture.status.state = PullRequestState::Closed;
@@ -286,6 +306,7 @@ fn no_affected_workspace_takes_one_line() {
 fn omissions_are_named_even_without_a_plan() {
     let mut fixture = Fixture::new([entry("app", PreviewPhase::Unaffected)]);
     fixture.omissions.unpreviewed = vec!["legacy".to_owned()];
+    fixture.omissions.terminating = vec!["old".to_owned()];
     expect![[r#"
         <!-- ashlar:team/infra -->
 
@@ -294,6 +315,7 @@ fn omissions_are_named_even_without_a_plan() {
         #### Not covered
 
         - Workspaces that use this repository, but are not previewed here (that needs `spec.pullRequests` with this Repository, and a branch): `legacy`.
+        - Workspaces that are being deleted: `old`.
     "#]]
     .assert_eq(&fixture.render());
 }

@@ -1,0 +1,73 @@
+//! The results that prove less than they seem to, as an entry records them.
+
+use ashlar_api::{PlanStatus, PreviewPhase, Standing, WorkspacePreview};
+use ashlar_controller_model::result::{Outcome, PlanContents};
+use jiff::Timestamp;
+
+use super::Evaluation;
+use crate::repository::{caveat::Caveat, entry::record, examples};
+
+fn recorded(evaluation: Evaluation) -> WorkspacePreview {
+    let mut entry = WorkspacePreview::default();
+    record(&mut entry, evaluation, "allow", Timestamp::UNIX_EPOCH);
+    entry
+}
+
+fn planned(plan: PlanStatus, contents: PlanContents, has_own_identity: bool) -> WorkspacePreview {
+    let outcome = Outcome::Planned {
+        plan: Box::new(plan),
+        outputs: None,
+        providers: Vec::new(),
+        remainder_of: None,
+        contents: Some(contents),
+    };
+    recorded(Evaluation::of_run(
+        Some(Ok(outcome)),
+        has_own_identity,
+        examples::origin(),
+        None,
+    ))
+}
+
+#[test]
+fn equal_files_prove_nothing_while_the_submodules_of_a_fork_are_hidden() {
+    for (hides_submodules, count, expected) in [
+        (true, 1, PreviewPhase::Waiting),
+        (true, 0, PreviewPhase::Unaffected),
+        (false, 1, PreviewPhase::Unaffected),
+    ] {
+        let missing = vec!["modules".to_owned(); count];
+        let entry = recorded(Evaluation::of_same_files(None, hides_submodules, &missing));
+        assert_eq!(entry.phase, expected, "{hides_submodules} {count}");
+    }
+}
+
+#[test]
+fn a_preview_fails_if_its_own_identity_misses_objects() {
+    for (has_own_identity, expected) in [(true, PreviewPhase::Failed), (false, PreviewPhase::Planned)] {
+        let mut contents = PlanContents::default();
+        contents
+            .lost_objects
+            .insert("create".to_owned(), ["a.db".to_owned()].into());
+        let entry = planned(examples::pending_plan(), contents, has_own_identity);
+        assert_eq!(entry.phase, expected);
+    }
+}
+
+#[test]
+fn deferred_changes_make_a_preview_incomplete_even_without_other_changes() {
+    for (standing, deferred) in [
+        (Standing::Pending, 1),
+        (Standing::Empty, 1),
+        (Standing::Pending, 0),
+    ] {
+        let mut plan = examples::pending_plan();
+        (plan.standing, plan.summary.deferred) = (standing, deferred);
+        let entry = planned(plan, PlanContents::default(), false);
+        let has_note = entry.notes.iter().any(|note| note.contains("incomplete"));
+        assert_eq!(
+            (Caveat::Deferred.applies_to(&entry), has_note),
+            (deferred > 0, deferred > 0)
+        );
+    }
+}
