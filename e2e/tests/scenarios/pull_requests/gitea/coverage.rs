@@ -1,14 +1,18 @@
 //! A report covers suspended, broken and removed Workspaces, and names those that it does not cover.
 
 use anyhow::{Result, ensure};
-use ashlar_e2e::{Bench, Namespace};
+use ashlar_e2e::{Bench, Namespace, eventually};
 use ashlar_testkit::git_hosts::{GitHost, Gitea, StatusState};
 use serde_json::json;
 
-use super::{Fixture, create_automatic, propose, push, resource, wait_current};
-use crate::pull_requests::{fixture::all_steps, stand_ins::create_git_secret};
+use super::{Fixture, create_automatic, patch_repository, propose, push, resource, wait_current};
+use crate::pull_requests::{
+    fixture::{REPOSITORY, all_steps, entry},
+    stand_ins::create_git_secret,
+};
 
 const OUTPUT: &str = "stacks/net/output.tf";
+const SHARD: &str = "sharding.fluxcd.io/key";
 
 #[test]
 fn a_report_covers_every_workspace_or_names_it() -> Result<()> {
@@ -16,9 +20,11 @@ fn a_report_covers_every_workspace_or_names_it() -> Result<()> {
     let other = Namespace::without_release(&bench, "gitea-upstream")?;
     let host = Gitea::start(&ashlar_e2e::tool("ASHLAR_GITEA")?)?;
     let watched = format!("watchNamespaces[1]={}", other.name);
-    let fixture = Fixture::start(&bench, "gitea-coverage", host, &[&watched])?;
+    let selector = format!("watchLabelSelector=!{SHARD}");
+    let fixture = Fixture::start(&bench, "gitea-coverage", host, &[&watched, &selector])?;
     fixture.create_repository(json!({}))?;
-    let mut files = Vec::from(["app", "old", "qa", "plain", "far", "web"].map(|name| resource(name, "a")));
+    let mut files =
+        Vec::from(["app", "old", "qa", "plain", "far", "web", "sharded"].map(|name| resource(name, "a")));
     files.extend([resource("app", "db"), resource("old", "db")]);
     files.push((OUTPUT.to_owned(), output("one")));
     push(&fixture.host, "main", &files)?;
@@ -26,7 +32,10 @@ fn a_report_covers_every_workspace_or_names_it() -> Result<()> {
     create_automatic(&fixture, "old", json!({"deletionPolicy": "Destroy"}))?;
     wait_current(&fixture, &["app", "old"])?;
     all_steps([
-        ("suspended Workspace", check_suspended(&fixture)),
+        (
+            "suspended Workspace with a pending action",
+            check_suspended(&fixture),
+        ),
         ("removed directory", check_removed(&fixture)),
         ("Workspace without previews", check_unpreviewed(&fixture)),
         (
@@ -34,6 +43,7 @@ fn a_report_covers_every_workspace_or_names_it() -> Result<()> {
             check_dependents(&fixture, &other),
         ),
         ("broken Workspace", check_broken(&fixture)),
+        ("Workspace in another shard", check_other_shard(&fixture)),
     ])
 }
 
@@ -41,10 +51,11 @@ fn output(value: &str) -> String {
     format!("output \"id\" {{ value = \"{value}\" }}\n")
 }
 
+/// The Workspace's own next plan would only invoke the action, and show none of the changes.
 fn check_suspended(fixture: &Fixture) -> Result<()> {
-    fixture
-        .namespace
-        .patch("app", &json!({"spec": {"suspend": true}}))?;
+    let spec = json!({"suspend": true, "plan": {"invoke": ["action.kiln_fire.pending"]}});
+    fixture.namespace.patch("app", &json!({"spec": spec}))?;
+    fixture.namespace.wait_reason("app", "Suspended")?;
     let (number, head) = propose(&fixture.host, "suspended", &[("stacks/app/db.tf", None)])?;
     let status = fixture.wait_status(&head, StatusState::Success)?;
     ensure!(status.description.contains("1 resource to destroy"), "{status:?}");
@@ -88,13 +99,23 @@ fn check_unpreviewed(fixture: &Fixture) -> Result<()> {
     fixture.host.close(number)
 }
 
-/// `web` depends on `far`, which depends on `net` in the other namespace.
+/// `web` depends on `far`, which depends on `net` in the other namespace. That namespace previews the same pull requests.
 fn check_dependents(fixture: &Fixture, other: &Namespace) -> Result<()> {
     let host = &fixture.host;
     create_git_secret(other, "git", host)?;
+    let token = json!({"apiVersion": "v1", "kind": "Secret", "metadata": {"name": "token"}, "stringData": {"token": host.token()}});
+    let repository = json!({
+        "apiVersion": "ashlar.dev/v1alpha1", "kind": "Repository", "metadata": {"name": REPOSITORY},
+        "spec": {
+            "provider": "Gitea", "url": host.url(), "secretRef": {"name": "token"},
+            "pullRequests": {"interval": "1s", "comment": "None"},
+        },
+    });
+    other.apply_all([token, repository])?;
     let net = json!({
         "source": {"git": {"url": host.url(), "secretRef": {"name": "git"}}, "path": "stacks/net"},
         "approval": {"policy": "Auto"}, "outputs": {"shareWith": [fixture.namespace.name]},
+        "pullRequests": {"repositoryRef": {"name": REPOSITORY}},
     });
     other.api().create_workspace(&other.name, "net", &net)?;
     create_automatic(
@@ -105,6 +126,23 @@ fn check_dependents(fixture: &Fixture, other: &Namespace) -> Result<()> {
     create_automatic(fixture, "web", json!({"dependsOn": [{"name": "far"}]}))?;
     wait_current(fixture, &["far", "web"])?;
     let (number, head) = propose(host, "upstream", &[(OUTPUT, Some(output("two").as_str()))])?;
+    let path = format!("/apis/ashlar.dev/v1alpha1/namespaces/{}/pullrequests", other.name);
+    eventually("the upstream's preview changes its output", || {
+        let list = other.api().get(&path)?;
+        let mut requests = list["items"].as_array().into_iter().flatten();
+        Ok(requests.any(|request| {
+            request["spec"]["number"] == number && entry(&request["status"], "net")["plan"]["outputs"] == 1
+        }))
+    })?;
+
+    // This result also shows that the Repository has read the upstream's previews of both pull requests.
+    let (unrelated, _) = propose(host, "downstream", &[("README.md", Some("# Unrelated\n"))])?;
+    fixture.wait_request(unrelated, "no dependent is named", |status| {
+        status["message"] == "No previewed Workspace changes; not covered (plain)"
+    })?;
+    host.close(unrelated)?;
+
+    fixture.wait_result(number, &head, "Succeeded")?;
     let status = fixture.wait_status(&head, StatusState::Success)?;
     ensure!(status.description.ends_with("far, web)"), "{status:?}");
     fixture.wait_comment(number, &["possibly affected", "`far`, `web`"])?;
@@ -123,4 +161,33 @@ fn check_broken(fixture: &Fixture) -> Result<()> {
         fixture.wait_phase(number, &head, "qa", expected)?;
     }
     Ok(())
+}
+
+fn check_other_shard(fixture: &Fixture) -> Result<()> {
+    let host = &fixture.host;
+    let workspace = json!({
+        "apiVersion": "ashlar.dev/v1alpha1", "kind": "Workspace", "metadata": {"name": "sharded", "labels": {SHARD: "other"}},
+        "spec": {
+            "source": {"git": {"url": host.url()}, "path": "stacks/sharded"},
+            "pullRequests": {"repositoryRef": {"name": REPOSITORY}},
+        },
+    });
+    fixture
+        .namespace
+        .api()
+        .post(&fixture.path("workspaces"), &workspace)?;
+    // No watch reports the Workspace, but a new generation lists the namespace again.
+    patch_repository(fixture, json!({"pullRequests": {"maxOpen": 30}}), "True")?;
+    let (number, head) = propose(host, "sharded", &[("stacks/sharded/a.tf", Some(""))])?;
+    let preview = fixture.wait_phase(number, &head, "sharded", "Waiting")?;
+    ensure!(
+        preview["message"].to_string().contains("another shard"),
+        "{preview:#}"
+    );
+    fixture.wait_status(&head, StatusState::Pending)?;
+
+    let (number, head) = propose(host, "unsharded", &[("README.md", Some("# Other\n"))])?;
+    fixture
+        .wait_phase(number, &head, "sharded", "Unaffected")
+        .map(drop)
 }
