@@ -34,6 +34,7 @@ pub(super) struct MergeRequest {
 /// The fields of a single merge request that determine which pipeline gates it.
 #[derive(Deserialize)]
 pub(super) struct Gate {
+    sha: Option<String>,
     source_branch: String,
     source_project_id: Option<i64>,
     target_project_id: i64,
@@ -52,11 +53,14 @@ struct Pipeline {
 impl Gate {
     pub(super) fn target(self, head: &str) -> StatusTarget {
         let project = self.target_project_id;
+        // A merged results pipeline does not name its head, and may be that of a later push.
+        let is_current = self.sha.as_deref() == Some(head);
         // After a push, the head pipeline remains that of the previous commit for a while. A fork's is not accessible.
         let pipeline = self.head_pipeline.filter(|pipeline| {
             let kind = pipeline.reference.strip_prefix("refs/merge-requests/");
             let is_of_merge = kind.is_some_and(|kind| kind.ends_with("/merge") || kind.ends_with("/train"));
-            (pipeline.sha == head || is_of_merge) && pipeline.project_id.is_none_or(|id| id == project)
+            (pipeline.sha == head || (is_of_merge && is_current))
+                && pipeline.project_id.is_none_or(|id| id == project)
         });
         match pipeline {
             Some(pipeline) => StatusTarget {

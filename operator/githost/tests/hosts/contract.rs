@@ -54,6 +54,12 @@ async fn a_status_gates_the_current_pipeline_on_gitlab() -> Result<()> {
             );
             assert!(!host.merge(pull.id, MergeMethod::Squash)?);
         }
+
+        // The result for one head must not reach the pipeline of the next.
+        host.commit("change", DEFAULT_BRANCH, &[("later.tf", Some(""))])?;
+        host.run_pipeline(pull.id, PipelineKind::MergedResults)?;
+        let target = client.status_target(pull.number, &pull.head).await?;
+        assert_eq!((target.commit, target.pipeline), (pull.head, None));
         Ok(())
     })
     .await
