@@ -19,12 +19,15 @@ use parking_lot::Mutex;
 use tokio::time::{Instant, timeout};
 
 use super::{
+    background::Background,
     connection::connect,
     merge_search::{Listing, Search},
 };
 
 /// A reconcile waits meanwhile, and the confirmation of an apply holds the state lock.
 const TIMEOUT: Duration = Duration::from_secs(10);
+/// A long search returns before the timeout, which would count as an outage.
+const PAUSE_AFTER: Duration = Duration::from_secs(5);
 const NO_ANSWER: &str = "The Git host did not answer in time.";
 /// How long a host that has failed is left alone, so that it cannot occupy every worker.
 const BACKOFF: Duration = Duration::from_secs(20);
@@ -37,6 +40,8 @@ pub struct GateReader {
     client: Client,
     http: ApiClient,
     restorations: Answers<Restoration>,
+    /// A large pull request needs more requests than fit into the timeout.
+    unfinished_restorations: Background<Result<Restoration, HostError>>,
     foreign_merges: Answers<bool>,
     /// The unfinished search of each Workspace, by UID, and its question.
     searches: Mutex<BTreeMap<String, (String, Search)>>,
@@ -73,6 +78,7 @@ impl GateReader {
             client,
             http,
             restorations: Answers(Mutex::default()),
+            unfinished_restorations: Background::new(),
             foreign_merges: Answers(Mutex::default()),
             searches: Mutex::default(),
             outages: Mutex::default(),
@@ -154,10 +160,13 @@ impl HostReader for GateReader {
         let ask = async {
             let repository = self.owner(request).await?;
             let host = self.host(&repository).await?;
-            self.ask(&repository, host.restoration(request.spec.number, merge, commit))
-                .await
+            let (number, merge, commit) = (request.spec.number, merge.to_owned(), commit.to_owned());
+            let work = async move { host.restoration(number, &merge, &commit).await };
+            let poll = self.unfinished_restorations.poll(&question, PAUSE_AFTER, work);
+            let answer = self.ask(&repository, async { poll.await.transpose() }).await?;
+            answer.ok_or_else(|| NO_ANSWER.to_owned())
         };
-        self.restorations.get_or_ask(question, ask).await
+        self.restorations.get_or_ask(question.clone(), ask).await
     }
 
     async fn foreign_merge(
@@ -187,8 +196,7 @@ impl HostReader for GateReader {
             Some((earlier, search)) if earlier == question => search,
             _ => Search::new(synced.is_some()),
         };
-        // A long search pauses before the timeout, which would count as an outage.
-        let pause_at = Instant::now() + TIMEOUT / 2;
+        let pause_at = Instant::now() + PAUSE_AFTER;
         let run = async {
             let branch = match named_branch(workspace, revision) {
                 Some(name) => name.to_owned(),

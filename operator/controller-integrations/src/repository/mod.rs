@@ -12,6 +12,7 @@
 //!
 //! `store` reads and writes the PullRequests. `webhook` serves any replica's port, and only wakes this task.
 
+mod background;
 mod basis;
 mod caveat;
 mod comment;
