@@ -1,15 +1,23 @@
-//! The files of a state, the hold of a rejected preview, consents, released states and the ledger keep their effect.
+//! The files of a state, the holds of rejected previews, consents, released states and the ledger keep their effect.
 
 use std::path::Path;
 
-use anyhow::Result;
+use anyhow::{Context, Result};
 use ashlar_testkit::object_server::ObjectServer;
 use serde_json::{Value, json};
 
 use super::{fleet::record_of, states::restore_from_backup};
 use crate::{
     restore::restore,
-    support::{Build, installation::Installation, interface::crd, members, read},
+    support::{
+        Build,
+        installation::{Installation, is_true},
+        interface::crd,
+        members,
+        pull_request::WORKSPACE,
+        read, text,
+        user::REVIEWER,
+    },
     upgrade::Upgrade,
 };
 
@@ -23,7 +31,7 @@ const BACKEND: &str = "states/backend";
 pub(crate) fn check(build: &Build, fixture: &Path) -> Result<()> {
     let cluster = Installation::without_chart(build)?;
     cluster.install_crd(&crd(build)?)?;
-    cluster.install_chart(&[])?;
+    cluster.install_chart(&["allowLocalExec=true".to_owned()])?;
     let upgrade = Upgrade::open(&cluster, fixture, restore(&cluster, fixture)?)?;
     let server = ObjectServer::start()?;
     server.put(BACKEND, read(&fixture.join("backend.json"))?.into_bytes());
@@ -32,8 +40,10 @@ pub(crate) fn check(build: &Build, fixture: &Path) -> Result<()> {
     let _operator = cluster.start_operator()?;
 
     check_files(&upgrade)?;
+    check_unkept_files(&upgrade)?;
     check_hashes_and_consents(&upgrade)?;
     check_rejected_preview(&upgrade)?;
+    check_related_changes(&upgrade)?;
     check_released_states(&upgrade)?;
     check_ledger(&upgrade, &server)
 }
@@ -77,6 +87,26 @@ fn check_files(upgrade: &Upgrade) -> Result<()> {
     Ok(())
 }
 
+/// The entry has nothing but the name of a directory. An apply writes it again unless it reads the same name.
+fn check_unkept_files(upgrade: &Upgrade) -> Result<()> {
+    let (name, cluster) = ("unkept", upgrade.cluster);
+    let recorded = upgrade
+        .recorded_list("secrets")
+        .find(|secret| {
+            secret["metadata"]["ownerReferences"][0]["name"] == "tfstate-default-unkept"
+                && secret["data"]["manifest"].is_string()
+        })
+        .context("the fixture has no entry for the files that were not kept")?;
+    let earlier = upgrade.recorded_status(name)?["lastAppliedPlan"].take();
+    cluster.set_variable(name, "release", "second")?;
+    cluster.wait(name, "the second release is applied", |workspace| {
+        is_true(workspace, "Ready") && workspace["status"]["lastAppliedPlan"] != earlier
+    })?;
+    let current = cluster.get("secret", text(&recorded["metadata"]["name"])?)?;
+    assert_eq!(current["data"], recorded["data"]);
+    Ok(())
+}
+
 /// A plan without a refresh replaces a hash that it does not recognize with `unverified`.
 fn check_hashes_and_consents(upgrade: &Upgrade) -> Result<()> {
     let (recorded, current) = records_after_plan(upgrade, "limited")?;
@@ -105,6 +135,25 @@ fn check_rejected_preview(upgrade: &Upgrade) -> Result<()> {
         holds
     );
     upgrade.check_state_unchanged(name)
+}
+
+/// The PullRequest is gone, so only the stored request connects the hold of the second commit with the rejection.
+fn check_related_changes(upgrade: &Upgrade) -> Result<()> {
+    let cluster = upgrade.cluster;
+    let holds = upgrade.recorded_status(WORKSPACE)?["holds"].take();
+    assert_eq!(
+        holds[1]["earlierRequests"],
+        json!(["related:preview:infra-1/first-commit"])
+    );
+    assert_eq!(upgrade.replan(WORKSPACE, "AwaitingApproval")?["holds"], holds);
+    cluster
+        .user(REVIEWER)
+        .plugin(&format!("dismiss {WORKSPACE} --yes"))?;
+    cluster
+        .wait(WORKSPACE, "the dismissal has ended both holds", |workspace| {
+            workspace["status"]["holds"].is_null()
+        })
+        .map(drop)
 }
 
 /// Both plans create the same object. Only the recorded version of each state shows which plan undoes an edit.

@@ -56,7 +56,7 @@ enum Case {
     PullRequest,
     /// A Notifier with its record of Workspaces and an undelivered message.
     Notifier,
-    /// The files of a state, the hold of a rejected preview, consents, released states, and a ledger with a backend's version.
+    /// The files of a state, the holds of rejected previews, consents, released states, and a ledger with a backend's version.
     Safeguards,
 }
 

@@ -59,7 +59,7 @@ pub(crate) fn record(build: &Build, output: &Path) -> Result<()> {
 }
 
 /// Creates the Repository, a Workspace with previews, and their Secrets.
-fn connect(cluster: &Installation, host: &impl GitHost) -> Result<()> {
+pub(super) fn connect(cluster: &Installation, host: &impl GitHost) -> Result<()> {
     create_secret(cluster, "host-token", &format!("token={}", host.token()))?;
     let username = format!("--from-literal=username={BOT}");
     let password = format!("--from-literal=password={}", host.token());

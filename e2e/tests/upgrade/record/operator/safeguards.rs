@@ -1,13 +1,18 @@
-//! Records the files of a state, the hold of a rejected preview, consents, released states, and a ledger with a backend's version.
+//! Records the files of a state, the holds of rejected previews, consents, released states, and a ledger with a backend's version.
 
 use std::path::Path;
 
-use anyhow::Result;
-use ashlar_testkit::object_server::ObjectServer;
+use anyhow::{Result, ensure};
+use ashlar_testkit::{
+    git_hosts::{DEFAULT_BRANCH, GitHost, MergeMethod},
+    object_server::ObjectServer,
+};
 use serde_json::json;
 
 use super::{
-    KINDS, create_workspace, manual, release_again,
+    KINDS, create_workspace, manual,
+    pull_request::connect,
+    release_again,
     replica::{create_endpoint, foreign_state, replicate, wait_for_replica},
     second_release,
 };
@@ -19,6 +24,7 @@ use crate::{
         Build,
         installation::{Installation, is_true},
         interface::crd,
+        pull_request::{PULL_REQUEST, WORKSPACE, propose_release, start_host},
         user::REVIEWER,
         write,
     },
@@ -31,6 +37,20 @@ resource "local_file" "inventory" {
   content  = "first"
 }
 resource "terraform_data" "server" { triggers_replace = local_file.inventory.id }
+"#;
+
+/// The apply rewrites a file of the source. No file is kept, so only the name `src` is stored.
+const UNKEPT: &str = r#"
+variable "release" { default = "first" }
+resource "terraform_data" "install" {
+  triggers_replace = var.release
+  provisioner "local-exec" { command = "echo installed > src/lock" }
+}
+data "archive_file" "function" {
+  type        = "zip"
+  source_dir  = "src"
+  output_path = "function.zip"
+}
 "#;
 
 /// The sensitive argument adds the stable part to the hash of the provider's inputs.
@@ -54,9 +74,15 @@ pub(crate) fn record(build: &Build, output: &Path) -> Result<()> {
     let server = ObjectServer::start()?;
     let cluster = Installation::without_chart(build)?;
     cluster.install_crd(&crd(build)?)?;
-    cluster.install_chart(&[])?;
+    cluster.install_chart(&["allowLocalExec=true".to_owned()])?;
     let operator = cluster.start_operator()?;
     create_workspace(&cluster, "files", json!({"source": inline(FILES)}))?;
+    let files = json!({"main.tf": UNKEPT, "src/lock": "committed"});
+    create_workspace(
+        &cluster,
+        "unkept",
+        json!({"source": {"inline": {"files": files}}}),
+    )?;
     let limited = json!({
         "source": inline(SENSITIVE_PROVIDER),
         "plan": {"refresh": false},
@@ -65,8 +91,9 @@ pub(crate) fn record(build: &Build, output: &Path) -> Result<()> {
     create_workspace(&cluster, "limited", limited)?;
     record_released_states(&cluster)?;
     record_rejected_preview(&cluster)?;
+    record_related_changes(&cluster)?;
     write(&output.join("backend.json"), record_ledger(&cluster, &server)?)?;
-    for name in ["files", "limited", "rejected", "ledger"] {
+    for name in ["files", "unkept", "limited", "rejected", "ledger"] {
         cluster.wait(name, "the Workspace is idle", |workspace| {
             is_true(workspace, "Ready") && workspace["status"]["run"].is_null()
         })?;
@@ -110,6 +137,66 @@ fn record_rejected_preview(cluster: &Installation) -> Result<()> {
     })?;
     let withdrawn = json!({"approval": {"policy": "Auto"}, "variables": null});
     cluster.patch(name, &json!({"spec": withdrawn}))
+}
+
+/// Merges a pull request whose first commit was rejected, and whose second one adds a resource.
+///
+/// The Workspace then gets an inline source with both changes, so that the test needs no Git host.
+fn record_related_changes(cluster: &Installation) -> Result<()> {
+    let host = start_host()?;
+    connect(cluster, &host)?;
+    cluster.approve(WORKSPACE)?;
+    cluster.wait_for(WORKSPACE, "Ready")?;
+    let preview_digest = |commit: &str| -> Result<_> {
+        let mut request = cluster.wait_object(
+            "PullRequest",
+            PULL_REQUEST,
+            "the commit has a preview",
+            |request| request["status"]["workspaces"][0]["plan"]["headCommit"] == commit,
+        )?;
+        Ok(request["status"]["workspaces"][0]["plan"]["digest"].take())
+    };
+    let (number, first) = propose_release(&host)?;
+    let spec = json!({
+        "workspace": WORKSPACE,
+        "pullRequest": PULL_REQUEST,
+        "digest": preview_digest(&first)?,
+        "decision": "Reject",
+        "approver": REVIEWER,
+    });
+    cluster
+        .user(REVIEWER)
+        .create("PlanApproval", "first-commit", &spec)?;
+    cluster.wait(WORKSPACE, "the rejection has a hold", |workspace| {
+        workspace["status"]["holds"].is_array()
+    })?;
+
+    let added = named(&["added"]);
+    let second = host.commit(
+        "change",
+        DEFAULT_BRANCH,
+        &[("app/added.tf", Some(added.as_str()))],
+    )?;
+    preview_digest(&second)?;
+    ensure!(
+        host.merge(number, MergeMethod::Squash)?,
+        "the host rejected the merge"
+    );
+    cluster.annotate(WORKSPACE, "ashlar.dev/requestedAt", "merged")?;
+    let state = format!("tfstate-default-{WORKSPACE}");
+    cluster.wait_object("Secret", &state, "the second commit has a hold", |secret| {
+        let record = secret["metadata"]["annotations"]["ashlar.dev/record"].as_str();
+        record.is_some_and(|record| record.contains("related:"))
+    })?;
+
+    let files = json!({"main.tf": named(&["base", "updated", "added"])});
+    let source = json!({"git": null, "path": null, "inline": {"files": files}});
+    cluster.patch(
+        WORKSPACE,
+        &json!({"spec": {"source": source, "pullRequests": null}}),
+    )?;
+    cluster.wait_for(WORKSPACE, "AwaitingApproval")?;
+    cluster.kubectl(&["delete", "repository", "infra"]).map(drop)
 }
 
 /// Moves the replica, and accepts another writer's state in the backend by approving a plan. Returns that state.
