@@ -32,7 +32,7 @@ pub(crate) async fn answer(
     is_job: bool,
 ) -> Result<(), ExecutorError> {
     let is_confirmed = match &run.precondition {
-        Some(Precondition::Approved { .. }) => confirm_apply(context, run, is_job).await.is_some(),
+        Some(Precondition::Approved { .. }) => Box::pin(confirm_apply(context, run, is_job)).await.is_some(),
         expected => expected.as_ref() == Some(&unchanged(&cached)),
     };
     if is_confirmed {
