@@ -2,7 +2,10 @@
 
 use std::collections::BTreeMap;
 
-use ashlar_api::{ApprovalDecision, ChangeSet, Hold, MergePhase, PreviewPlan, PullRequest, WorkspacePreview};
+use ashlar_api::{
+    ApprovalDecision, ChangeSet, Hold, MergePhase, PreviewPlan, PullRequest, PullRequestState,
+    WorkspacePreview,
+};
 use ashlar_controller_model::{
     change_set::{self, ACTIONS, MAX_BYTES},
     pull_request::entry,
@@ -23,12 +26,28 @@ pub(crate) struct Rejection {
     pub(crate) request: String,
     /// Every change counts as rejected if the preview is unknown.
     pub(crate) changes: ChangeSet,
-    /// The changes of the previews of the pull request's other commits, until the Workspace has acted on the merge.
-    pub(crate) related: ChangeSet,
+    /// The changes of each preview of the pull request's other commits, until the Workspace has acted on the merge.
+    related: Vec<ChangeSet>,
+    is_merged: bool,
     /// Whether the Workspace has applied the merge.
     pub(crate) is_applied: bool,
     /// The digests of the previews of the commit that was rejected.
     pub(crate) digests: Vec<String>,
+}
+
+impl Rejection {
+    /// The `planned` changes that may come from the pull request's other commits.
+    ///
+    /// A Workspace can plan a merge before the PullRequest records it. Its plan then has every change of a preview.
+    pub(crate) fn related(&self, planned: &ChangeSet) -> ChangeSet {
+        let mut shared = ChangeSet::new();
+        for changes in &self.related {
+            if self.is_merged || change_set::remainder(changes, planned, true).is_empty() {
+                change_set::extend(&mut shared, &change_set::intersection(changes, planned));
+            }
+        }
+        shared
+    }
 }
 
 impl PreviewDecisions {
@@ -51,9 +70,11 @@ impl PreviewDecisions {
             let own = changes_of(entry, |plan| plan.digest == review.spec.digest);
             if review.spec.decision == ApprovalDecision::Reject {
                 let listed = listed.get(&review.name);
+                let state = object.and_then(|object| Some(object.status.as_ref()?.state));
+                let is_merged = state == Some(PullRequestState::Merged);
                 decisions
                     .rejections
-                    .push(rejection(review, name, entry, own, listed));
+                    .push(rejection(review, name, is_merged, entry, own, listed));
             } else if review.unverified.is_none() {
                 decisions.approvals.push((review.clone(), own));
             }
@@ -75,6 +96,7 @@ fn changes_of(entry: Option<&WorkspacePreview>, is_selected: impl Fn(&PreviewPla
 fn rejection(
     review: &Review,
     pull_request: &str,
+    is_merged: bool,
     entry: Option<&WorkspacePreview>,
     mut changes: ChangeSet,
     listed: Option<&ChangeSet>,
@@ -87,18 +109,20 @@ fn rejection(
     let rejected = plans.find(|plan| plan.digest == review.spec.digest);
     let head = rejected.map(|plan| &plan.head_commit);
     let plans = entry.iter().flat_map(|entry| entry.plans());
-    let of_head = plans.filter(|plan| Some(&plan.head_commit) == head);
+    let (of_head, others): (Vec<_>, Vec<_>) = plans.partition(|plan| Some(&plan.head_commit) == head);
     let known = [changes, changes_of(entry, |_| true)]
         .into_iter()
         .find(|set| !set.is_empty());
     let outcome = entry.and_then(|entry| Some(entry.outcome.as_ref()?.phase));
     let is_finished = matches!(outcome, Some(MergePhase::Applied | MergePhase::UpToDate));
+    let related = others.iter().filter(|_| !is_finished);
     Rejection {
         review: review.clone(),
         request: Hold::preview_request(pull_request, &review.name),
         changes: known.unwrap_or_else(|| change_set::all(&ACTIONS)),
-        related: changes_of(entry, |plan| !is_finished && Some(&plan.head_commit) != head),
-        digests: of_head.map(|plan| plan.digest.clone()).collect(),
+        related: related.map(|plan| change_set::essential(&plan.changes)).collect(),
+        is_merged,
+        digests: of_head.iter().map(|plan| plan.digest.clone()).collect(),
         is_applied: outcome == Some(MergePhase::Applied),
     }
 }

@@ -230,8 +230,12 @@ impl Fixture {
         self.api.patch(&key, &patch);
     }
 
-    /// Stores the merged PullRequest `infra-7`. Each preview is a digest, a commit and its changes, and the latest is first.
     fn put_merged_request(&self, previews: &[[&str; 3]], outcome: &str) {
+        self.put_request("Merged", previews, Some(outcome));
+    }
+
+    /// Stores the PullRequest `infra-7`. Each preview is a digest, a commit and its changes, and the latest is first.
+    fn put_request(&self, state: &str, previews: &[[&str; 3]], outcome: Option<&str>) {
         let plans = Vec::from_iter(previews.iter().map(|[digest, commit, changes]| {
             json!({
                 "digest": digest, "summary": "", "destroys": 0, "outputs": 0, "headCommit": commit, "baseCommit": "base",
@@ -241,13 +245,13 @@ impl Fixture {
         let (latest, earlier) = plans.split_first().unwrap();
         let entry = json!({
             "name": "app", "phase": "Planned", "basis": "", "plan": latest, "earlierPlans": earlier,
-            "outcome": {"phase": outcome, "message": ""},
+            "outcome": outcome.map(|phase| json!({"phase": phase, "message": ""})),
         });
         let object = json!({
             "metadata": {"name": "infra-7", "namespace": "team", "creationTimestamp": "2024-01-01T00:00:00Z"},
             "spec": {"repository": "infra", "number": 7},
             "status": {
-                "state": "Merged", "result": "Succeeded", "message": "", "title": "", "url": "", "repositoryURL": "",
+                "state": state, "result": "Succeeded", "message": "", "title": "", "url": "", "repositoryURL": "",
                 "author": {"id": 1, "name": "alice"}, "targetBranch": "main", "headCommit": latest["headCommit"],
                 "workspaces": [entry],
             },

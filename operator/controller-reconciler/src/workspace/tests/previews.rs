@@ -130,6 +130,25 @@ async fn a_dismissal_needs_the_rejecting_user_or_the_requirement() {
 }
 
 #[tokio::test]
+async fn the_changes_of_another_commit_are_held_only_if_its_pull_request_may_be_merged() {
+    let previews = [
+        ["sha256:dd", "later", "create a.b, update a.c"],
+        ["sha256:cc", "first", "delete a.db"],
+    ];
+    for (state, planned, is_held) in [
+        ("Open", "update a.c", false),
+        ("Closed", "update a.c", false),
+        ("Merged", "update a.c", true),
+        ("Open", "create a.b, update a.c, update a.d", true),
+    ] {
+        let fixture = rejected_deletion().await;
+        fixture.put_request(state, &previews, None);
+        plan_again(&fixture, OTHER, Standing::Pending, planned).await;
+        assert_eq!(fixture.starts_apply().await, !is_held, "{state}: {planned}");
+    }
+}
+
+#[tokio::test]
 async fn a_dismissal_ends_the_hold_of_a_later_commit_but_not_that_of_a_rejected_plan() {
     const MERGED: &str = "delete a.db, create a.c";
     for rejecter in [None, Some("bob"), Some("carol")] {

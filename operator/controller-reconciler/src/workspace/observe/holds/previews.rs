@@ -168,8 +168,7 @@ pub(super) fn hold_related(status: &mut WorkspaceStatus, decisions: &PreviewDeci
                     && lists(changes, action, address)
             })
         };
-        let shared = change_set::intersection(&rejection.related, &planned);
-        let changes = change_set::filter(&shared, |action, address| {
+        let changes = change_set::filter(&rejection.related(&planned), |action, address| {
             !is_rejected(action, address) && !is_approved(action, address)
         });
         begin::add(
