@@ -1,14 +1,19 @@
-//! Flux's source-controller as a process, for the sources of one namespace. It has the administrator's permissions.
+//! Flux's controllers as processes, for the sources and Kustomizations of one namespace. They have the administrator's
+//! permissions.
 
 use std::{
     fs::File,
     net::TcpListener,
-    path::PathBuf,
+    path::Path,
     process::{Child, Command, Stdio},
 };
 
 use anyhow::{Context, Result};
-use ashlar_testkit::process::{self, tail};
+use ashlar_testkit::{
+    process::{self, tail},
+    release,
+    tools::{self, Group},
+};
 use tempfile::TempDir;
 
 use crate::{Namespace, tool};
@@ -21,10 +26,9 @@ pub const KINDS: [&str; 4] = [
     "externalartifacts",
 ];
 
-/// A running source-controller, which is killed when this is dropped.
+/// Running controllers, which are killed when this is dropped.
 pub struct Flux {
-    child: Child,
-    directory: TempDir,
+    _controllers: Vec<Controller>,
 }
 
 impl Flux {
@@ -40,59 +44,113 @@ impl Flux {
         namespace.bench.kubectl(&line).map(drop)
     }
 
-    /// Installs the CRDs and starts the controller.
+    /// Installs the CRDs of the sources, and starts source-controller.
     pub fn start(namespace: &Namespace) -> Result<Self> {
-        let bench = &namespace.bench;
-        let definitions = tool("ASHLAR_FLUX_DEFINITIONS")?.display().to_string();
-        bench.kubectl(&["apply", "--server-side", "-f", &definitions])?;
-        ashlar_testkit::release::wait_for_crds(&bench.kubeconfig)?;
-        let directory = tempfile::Builder::new().prefix("f").tempdir_in("/tmp")?;
-        let ports: Vec<TcpListener> = (0..3)
-            .map(|_| TcpListener::bind(("127.0.0.1", 0)))
-            .collect::<std::io::Result<_>>()?;
-        let addresses = ports
-            .iter()
-            .map(|port| port.local_addr().map(|address| address.to_string()))
-            .collect::<std::io::Result<Vec<String>>>()?;
-        drop(ports);
+        Ok(Self {
+            _controllers: vec![source_controller(namespace)?],
+        })
+    }
+
+    /// Like [`Self::start`], and also starts kustomize-controller. Only ignored tests may use it, because it is slow to build.
+    pub fn with_kustomize_controller(namespace: &Namespace) -> Result<Self> {
+        Ok(Self {
+            _controllers: vec![source_controller(namespace)?, kustomize_controller(namespace)?],
+        })
+    }
+}
+
+fn source_controller(namespace: &Namespace) -> Result<Controller> {
+    install_crds(namespace, &tool("ASHLAR_FLUX_DEFINITIONS")?)?;
+    let directory = temporary_directory()?;
+    let ports: Vec<TcpListener> = (0..3)
+        .map(|_| TcpListener::bind(("127.0.0.1", 0)))
+        .collect::<std::io::Result<_>>()?;
+    let addresses = ports
+        .iter()
+        .map(|port| port.local_addr().map(|address| address.to_string()))
+        .collect::<std::io::Result<Vec<String>>>()?;
+    drop(ports);
+    let mut command = Command::new(tool("ASHLAR_FLUX_SOURCE_CONTROLLER")?);
+    command
+        .arg("--storage-path")
+        .arg(directory.path())
+        .arg(format!("--storage-addr={}", addresses[0]))
+        .arg(format!("--storage-adv-addr={}", addresses[0]))
+        .arg(format!("--metrics-addr={}", addresses[1]))
+        .arg(format!("--health-addr={}", addresses[2]));
+    Controller::start("source-controller", command, namespace, directory)
+}
+
+fn kustomize_controller(namespace: &Namespace) -> Result<Controller> {
+    let tools = tools::build(&[Group::Kustomize])?;
+    install_crds(namespace, tools.path("ASHLAR_KUSTOMIZE_DEFINITIONS")?)?;
+    let mut command = Command::new(tools.path("ASHLAR_KUSTOMIZE_CONTROLLER")?);
+    command.args([
+        // The address 0 disables a server.
+        "--metrics-addr=0",
+        "--health-addr=0",
+        // A Kustomization occupies a worker while it waits for a deletion or a health check.
+        "--concurrent=16",
+        "--requeue-dependency=5s",
+        // Otherwise an approval commit waits until the health check of the previous commit has timed out.
+        "--feature-gates=CancelHealthCheckOnNewRevision=true",
+    ]);
+    Controller::start("kustomize-controller", command, namespace, temporary_directory()?)
+}
+
+fn install_crds(namespace: &Namespace, definitions: &Path) -> Result<()> {
+    let (bench, definitions) = (&namespace.bench, definitions.display().to_string());
+    bench.kubectl(&["apply", "--server-side", "-f", &definitions])?;
+    release::wait_for_crds(&bench.kubeconfig)
+}
+
+fn temporary_directory() -> Result<TempDir> {
+    Ok(tempfile::Builder::new().prefix("f").tempdir_in("/tmp")?)
+}
+
+struct Controller {
+    name: &'static str,
+    child: Child,
+    directory: TempDir,
+}
+
+impl Controller {
+    fn start(
+        name: &'static str,
+        mut command: Command,
+        namespace: &Namespace,
+        directory: TempDir,
+    ) -> Result<Self> {
         let log = File::create(directory.path().join("log"))?;
-        let child = Command::new(tool("ASHLAR_FLUX_SOURCE_CONTROLLER")?)
+        let child = command
             .env_clear()
-            .env("KUBECONFIG", &bench.kubeconfig)
+            .env("KUBECONFIG", &namespace.bench.kubeconfig)
             .env("RUNTIME_NAMESPACE", &namespace.name)
             .env("HOME", directory.path())
             .env("TMPDIR", directory.path())
-            .args(["--watch-all-namespaces=false", "--storage-path"])
-            .arg(directory.path())
-            .arg(format!("--storage-addr={}", addresses[0]))
-            .arg(format!("--storage-adv-addr={}", addresses[0]))
-            .arg(format!("--metrics-addr={}", addresses[1]))
-            .arg(format!("--health-addr={}", addresses[2]))
-            .arg("--events-addr=")
+            .args(["--watch-all-namespaces=false", "--events-addr="])
             .stdin(Stdio::null())
             .stdout(log.try_clone()?)
             .stderr(log)
             .spawn()
-            .context("cannot start source-controller")?;
-        Ok(Self { child, directory })
-    }
-
-    fn log(&self) -> PathBuf {
-        self.directory.path().join("log")
+            .with_context(|| format!("cannot start {name}"))?;
+        Ok(Self {
+            name,
+            child,
+            directory,
+        })
     }
 }
 
-impl Drop for Flux {
+impl Drop for Controller {
     #[expect(clippy::print_stderr, reason = "a failed test shows the controller's log")]
     fn drop(&mut self) {
         // The process may have exited already.
         let _ = self.child.kill();
         let _ = self.child.wait();
         if std::thread::panicking() {
-            eprintln!(
-                "source-controller's log ends:\n{}",
-                tail(&self.log(), 4000).unwrap_or_default()
-            );
+            let log = tail(&self.directory.path().join("log"), 4000).unwrap_or_default();
+            eprintln!("{}'s log ends:\n{log}", self.name);
         }
     }
 }

@@ -1,50 +1,12 @@
 //! `examples/gitops`, driven by Flux's source-controller and kustomize-controller.
 
-use std::{
-    fs::{self, File},
-    process::{Child, Command},
-};
+use std::fs;
 
 use anyhow::{Context, Result};
 use ashlar_e2e::{Bench, Flux, Hosts, Namespace, Operator, condition, eventually, message};
-use ashlar_testkit::{
-    layout,
-    tools::{self, Group},
-};
+use ashlar_testkit::layout;
 
 const NAMES: [&str; 3] = ["network", "cluster", "app"];
-
-struct KustomizeController(Child);
-
-impl KustomizeController {
-    fn start(namespace: &Namespace) -> Result<Self> {
-        let tools = tools::build(&[Group::Kustomize])?;
-        let definitions = tools.path("ASHLAR_KUSTOMIZE_DEFINITIONS")?.display().to_string();
-        namespace.kubectl(&["apply", "--server-side", "--filename", &definitions])?;
-        ashlar_testkit::release::wait_for_crds(&namespace.bench.kubeconfig)?;
-        let log = File::create(namespace.world.path().join("kustomize-controller.log"))?;
-        let mut command = Command::new(tools.path("ASHLAR_KUSTOMIZE_CONTROLLER")?);
-        command
-            .env_clear()
-            .env("KUBECONFIG", &namespace.bench.kubeconfig)
-            .env("RUNTIME_NAMESPACE", &namespace.name);
-        command.args([
-            "--watch-all-namespaces=false",
-            "--metrics-addr=0",
-            "--health-addr=0",
-        ]);
-        // Otherwise an approval commit waits until the health check of the previous commit has timed out.
-        command.arg("--feature-gates=CancelHealthCheckOnNewRevision=true");
-        Ok(Self(command.stdout(log.try_clone()?).stderr(log).spawn()?))
-    }
-}
-
-impl Drop for KustomizeController {
-    fn drop(&mut self) {
-        let _ = self.0.kill();
-        let _ = self.0.wait();
-    }
-}
 
 fn example(path: &str) -> Result<String> {
     Ok(fs::read_to_string(
@@ -59,8 +21,7 @@ fn long_flux_drives_three_dependent_workspaces() -> Result<()> {
     let bench = Bench::open()?;
     let (namespace, hosts) = (Namespace::new(&bench, "gitops")?, Hosts::start()?);
     let _controllers = (
-        Flux::start(&namespace)?,
-        KustomizeController::start(&namespace)?,
+        Flux::with_kustomize_controller(&namespace)?,
         Operator::start(&namespace, &[])?,
     );
     let inventory = namespace.world.path().join("inventory");
