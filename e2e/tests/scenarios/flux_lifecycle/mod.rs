@@ -1,0 +1,116 @@
+//! Prunes, renames, moves and suspensions under Flux's source-controller and kustomize-controller.
+//!
+//! The tests with Helm also use [`cases`], [`installation`] and [`tenant`].
+
+pub(crate) mod cases;
+pub(crate) mod installation;
+mod moves;
+mod repository;
+pub(crate) mod tenant;
+
+use anyhow::{Result, anyhow};
+use ashlar_e2e::{Flux, Hosts};
+use serde_json::json;
+
+use self::{
+    cases::Owner,
+    installation::Installation,
+    repository::{Kustomization, Repository},
+    tenant::{APP, Outputs},
+};
+
+type Case = fn(&Repository) -> Result<()>;
+
+const CASES: &[(&str, Case)] = &[
+    ("prune", |repository| {
+        let main = repository.add("main", json!({}))?;
+        cases::removal(&main, || main.deploy(&[]))
+    }),
+    ("manual-prune", |repository| {
+        let main = repository.add("main", json!({}))?;
+        cases::manual_removal(&main, || main.deploy(&[]))
+    }),
+    ("pruned-account", |repository| {
+        let main = repository.add("main", json!({}))?;
+        cases::removal_with_account(&main, || main.deploy(&[]))
+    }),
+    ("deleted-kustomization", |repository| {
+        let main = repository.add("main", json!({}))?;
+        cases::removal(&main, || main.delete())
+    }),
+    // This Kustomization remains until the Workspace is gone, and its inventory still lists the Workspace.
+    ("terminating-kustomization", |repository| {
+        let main = repository.add("main", json!({"deletionPolicy": "WaitForTermination"}))?;
+        cases::removal(&main, || main.delete())
+    }),
+    // With `wait`, the commit counts as applied only when the new Workspace is ready.
+    ("rename", |repository| {
+        cases::rename(&repository.add("main", json!({"wait": true}))?)
+    }),
+    ("force", force),
+    ("revert-handed-over", |repository| {
+        let (main, outputs) = revert_prune(repository)?;
+        cases::hand_over(&main, &outputs)
+    }),
+    ("revert-approved", |repository| {
+        let (tenant, (main, _)) = (repository.tenant, revert_prune(repository)?);
+        tenant
+            .namespace
+            .approve(APP, &tenant.wait_still_desired(main.name())?)?;
+        tenant.wait_destroyed()
+    }),
+    ("revert-pruned-again", |repository| {
+        let (tenant, (main, _)) = (repository.tenant, revert_prune(repository)?);
+        tenant.wait_still_desired(main.name())?;
+        main.deploy(&[])?;
+        tenant.wait_destroyed()
+    }),
+    ("move-new-first", moves::new_first),
+    ("move-old-depends-on-new", moves::old_depends_on_new),
+    ("move-old-first", moves::old_first),
+    ("move-then-prune", moves::old_first_then_pruned),
+    ("move-new-depends-on-old", moves::new_depends_on_old),
+    ("late-without-move", moves::late_without_move),
+    ("suspension", |repository| {
+        cases::suspension(&repository.add("main", json!({}))?)
+    }),
+    ("suspension-with-false", |repository| {
+        cases::overridden_suspension(&repository.add("main", json!({}))?)
+    }),
+];
+
+#[test]
+#[ignore = "builds kustomize-controller; run `cargo xtask e2e long`"]
+fn long_flux_applies_and_destroys_only_as_intended() -> Result<()> {
+    let _exclusive = Flux::lock()?;
+    let (installation, hosts) = (Installation::start("flux-system", CASES)?, Hosts::start()?);
+    let namespace = &installation.namespace;
+    let _flux = Flux::with_kustomize_controller(namespace)?;
+    let failures = installation.run(|tenant, case| {
+        let repository = Repository::new(tenant, namespace, &hosts);
+        case(&repository).map_err(|error| anyhow!("{error:#}\n{}", repository.describe().unwrap_or_default()))
+    });
+    // Without their controller, the finalizers of the sources would block a later removal of the CRDs.
+    let cleanup = namespace.kubectl(&["delete", "gitrepositories", "--all", "--timeout=120s"]);
+    assert!(failures.is_empty(), "{}", failures.join("\n"));
+    cleanup.map(drop)
+}
+
+/// Flux treats any invalid field as immutable. With `force`, it deletes the Workspace and waits until it is gone.
+fn force(repository: &Repository) -> Result<()> {
+    let main = repository.add("main", json!({"force": true}))?;
+    let outputs = cases::create(&main)?;
+    main.stage(&[&repository
+        .tenant
+        .manifest(APP, "red", json!({"interval": "ten minutes"}))?])?;
+    repository.commit()?;
+    cases::hand_over(&main, &outputs)
+}
+
+/// The restored manifest is identical, so Flux does not write to the terminating Workspace. Only its inventory changes.
+fn revert_prune<'a>(repository: &'a Repository<'a>) -> Result<(Kustomization<'a>, Outputs)> {
+    let main = repository.add("main", json!({}))?;
+    let outputs = cases::create(&main)?;
+    cases::revert(&main, || main.deploy(&[&repository.tenant.app()?]))?;
+    Ok((main, outputs))
+}
