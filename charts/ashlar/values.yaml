@@ -514,6 +514,13 @@ approvals:
 # only if you cannot create cluster-scoped objects. PlanPolicies and approvals by PlanApproval then have no effect.
 clusterResources: true
 
+# Access to the objects of GitOps tools.
+gitops:
+  # Let the operator read Argo CD Applications and Flux Kustomizations in all namespaces, to distinguish the removal of
+  # a Workspace from a rename or a move. It needs `clusterResources` and `rbac.create`, and works without those tools.
+  # Applications can contain secrets in Helm values. See docs/deletion.md.
+  read: true
+
 # When a namespace is deleted, keep its Secrets until its Workspaces are finalized, and move its states to the release's
 # namespace. It needs `clusterResources` and `rbac.create`. Otherwise, deleting a namespace deletes its states. See
 # docs/deletion.md.

@@ -27,6 +27,15 @@ rules:
     resources: [validatingadmissionpolicies, validatingadmissionpolicybindings]
     resourceNames: [{{ $name }}-identity, {{ $name }}-identity-operations]
     verbs: [get]
+  {{- if dig "gitops" "read" true $values }}
+  # Their status shows whether the deletion of a Workspace is part of a rename or a move.
+  - apiGroups: [argoproj.io]
+    resources: [applications]
+    verbs: [get, list]
+  - apiGroups: [kustomize.toolkit.fluxcd.io]
+    resources: [kustomizations]
+    verbs: [get, list]
+  {{- end }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding

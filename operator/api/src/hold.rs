@@ -86,8 +86,9 @@ pub struct UnappliedPlan {
 }
 
 /// With `Enabled` (the default), a plan needs approval under every policy if it undoes a state edit, repeats
-/// cancelled changes, recreates objects that may be in another account, destroys a state that is in use, or has deletions that
-/// follow a lost file or an unpreviewed merge. `Disabled` leaves such plans to `policy`. It does not affect rejections, recoveries, other writers or PlanPolicies.
+/// cancelled changes, recreates objects that may be in another account, destroys a state that is in use or that a GitOps tool still
+/// desires, or has deletions that follow a lost file or an unpreviewed merge.
+/// `Disabled` leaves such plans to `policy`. It does not affect rejections, recoveries, other writers or PlanPolicies.
 #[derive(Clone, Copy, Debug, Default, Deserialize, Serialize, PartialEq, Eq, JsonSchema)]
 pub enum Safeguards {
     /// State edits, cancellations, missing objects and lost files hold changes.

@@ -155,6 +155,8 @@ pub const CHECK_SOURCE: &str = "ashlar.dev/check-source";
 pub const STATE_LOST: &str = "ashlar.dev/state-lost";
 /// Adopts a stored state that has another lineage or an older serial. The value is the token in the `StateConflict` message.
 pub const ACCEPT_STATE: &str = "ashlar.dev/accept-state";
+/// Comma-separated names of the warnings that `status.warnings` omits. Only a warning that states its name can be dismissed.
+pub const DISMISSED_WARNINGS: &str = "ashlar.dev/dismissed-warnings";
 /// PlanApproval annotation: the changes of a rejected preview as JSON, in case the preview is gone when the operator reads it.
 pub const REJECTED_CHANGES: &str = "ashlar.dev/rejected-changes";
 /// PlanApproval annotation: the state Secret to which the rejection of a preview applies, under any Workspace name.

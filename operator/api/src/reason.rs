@@ -201,6 +201,8 @@ reasons! {
     DeletionNotPreviewed,
     /// Approvers ended the hold of a rejected preview.
     RejectionDismissed,
+    /// The destroy needs approval because Argo CD, Flux or Helm may still desire the deleted Workspace or a successor.
+    StillDesired,
 }
 
 impl Reason {

@@ -9,6 +9,7 @@ pub mod custom;
 pub mod dependencies;
 pub mod events;
 pub mod flux;
+pub(crate) mod gitops;
 pub mod identity;
 pub mod index;
 pub mod membership;

@@ -23,9 +23,10 @@ use tokio::sync::Semaphore;
 use super::memo::Memos;
 use crate::{
     cluster::{
-        approvals::Approvals, changes::ChangeFeed, events::Events, flux::FluxSources, index::ReferenceIndex,
-        operations::Operations, policies::PolicyReader, protection::NamespaceProtection,
-        service_accounts::ServiceAccounts, validation_queue::ValidationQueue,
+        approvals::Approvals, changes::ChangeFeed, events::Events, flux::FluxSources, gitops::GitOps,
+        index::ReferenceIndex, operations::Operations, policies::PolicyReader,
+        protection::NamespaceProtection, service_accounts::ServiceAccounts,
+        validation_queue::ValidationQueue,
     },
     resolve::Capabilities,
 };
@@ -112,6 +113,7 @@ pub struct Context {
     pub changes: ChangeFeed,
     pub validation: ValidationQueue,
     pub flux: FluxSources,
+    pub(super) gitops: GitOps,
     pub ownership: Ownership,
     /// Set when the process starts to shut down.
     pub draining: AtomicBool,
@@ -141,6 +143,7 @@ impl Context {
             changes: ChangeFeed::default(),
             validation: ValidationQueue::default(),
             flux: FluxSources::default(),
+            gitops: GitOps::default(),
             ownership: Ownership::default(),
             draining: AtomicBool::new(false),
         }

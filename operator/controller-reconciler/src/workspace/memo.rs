@@ -13,6 +13,7 @@ use kube::ResourceExt;
 use parking_lot::Mutex;
 
 use super::observation::{LockWait, Recheck};
+use crate::cluster::gitops::tracker::{Tracker, trackers};
 
 const LOCK_RETRY: Duration = Duration::from_secs(5);
 const FIRST_RETRY: Duration = Duration::from_secs(2);
@@ -33,6 +34,8 @@ pub(super) struct Memo {
     pub(super) store_holds_at: Option<Timestamp>,
     /// Until when reviews on the Git host do not count, because the host did not confirm them.
     pub(super) unconfirmed_reviews: Option<Timestamp>,
+    /// The trackers that the Workspace last had before its deletion.
+    pub(super) trackers: Vec<Tracker>,
     /// Since when every reconcile has failed to read an input or to write the outputs.
     blocked_since: Option<Timestamp>,
     /// The apply whose Run object was last updated, and the number of log lines in it.
@@ -53,6 +56,7 @@ impl Memo {
             lock: None,
             store_holds_at: None,
             unconfirmed_reviews: None,
+            trackers: Vec::new(),
             blocked_since: None,
             logged: None,
         }
@@ -79,6 +83,9 @@ impl Memos {
         let memo = memos
             .entry(workspace.uid().unwrap_or_default())
             .or_insert_with(|| Memo::new(workspace, now));
+        if workspace.metadata.deletion_timestamp.is_none() {
+            memo.trackers = trackers(&workspace.metadata);
+        }
         if let Some(run) = run
             && let Some(result) = run.result()
         {

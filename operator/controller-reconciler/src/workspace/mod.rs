@@ -3,7 +3,7 @@
 //! | Step | I/O | Result |
 //! |---|---|---|
 //! | `operations::intake` | writes | new Operations are accepted or failed, and those that need no plan are carried out |
-//! | `read` | reads | the stored state, the referenced objects, policies and approvals |
+//! | `read` | reads | the stored state, the referenced objects, policies, approvals and what GitOps tools intend |
 //! | `observe` | none | an `Observation`, and a draft status that includes the result of a finished run |
 //! | `obstacles` | none | everything that is in the way |
 //! | `decide` | none | one `Decision` |
@@ -60,7 +60,9 @@ use self::{
     observe::{Observed, observe},
     obstacles::obstacle::Poll,
     read::{
-        Uncached, read_snapshot,
+        Uncached,
+        gitops::read_sync_wait,
+        read_snapshot,
         undecodable::{self, Read, Undecodable},
         watched_objects,
     },
@@ -174,6 +176,10 @@ async fn reconcile_decoded(context: &Context, mut workspace: Workspace) -> Resul
     observed.observation.outputs_error = outputs::publish(context, &observed).await.err();
     let decision = decide(&observed.observation);
     tracing::debug!(?decision, "decided");
+    if let Some(obstacle) = decision.obstacle() {
+        let read = read_sync_wait(context, &observed.workspace, &observed.observation, obstacle);
+        observed.observation.sync_wait = Box::pin(read).await;
+    }
     if let Some(recheck) = recheck_after(&observed.observation, &decision) {
         context.memos.set_recheck(&uid, recheck);
     }

@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use ashlar_api::Workspace;
 use ashlar_controller_model::time::spec_duration;
-use jiff::Timestamp;
+use jiff::{SignedDuration, Timestamp};
 use kube::ResourceExt;
 use sha2::{Digest, Sha256};
 
@@ -13,10 +13,12 @@ use super::{
     observation::{Freshness, Observation},
     obstacles::{assess, obstacle::Poll},
 };
+use crate::cluster::gitops::intent::Intent;
 
 pub(super) const MAX_BACKOFF: Duration = Duration::from_secs(3600);
 const MIN_REQUEUE: Duration = Duration::from_millis(500);
 const FINALIZER_REQUEUE: Duration = Duration::from_secs(5);
+const GITOPS_POLL: SignedDuration = SignedDuration::from_secs(15);
 
 /// The durations in a Workspace's spec.
 #[derive(Clone, Copy, Debug)]
@@ -119,13 +121,28 @@ pub(super) fn requeue_after(observed: &Observation, decision: &Decision, schedul
         .into_iter()
         .chain(observed.findings.recheck_at)
         .chain(assess(observed).approvals.tally.next_expiry)
+        .chain(next_gitops_check(observed))
         .chain(background);
     deadlines.map(until).fold(delay, Duration::min)
+}
+
+/// No watch reports a change to an Application, a Kustomization or a Helm release.
+fn next_gitops_check(observed: &Observation) -> Option<Timestamp> {
+    match observed.intent {
+        Intent::NoEvidence | Intent::Removed if !observed.sync_wait.is_active => observed
+            .successor_deadline
+            .filter(|deadline| *deadline > observed.now),
+        _ => observed.now.checked_add(GITOPS_POLL).ok(),
+    }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::{
+        cluster::gitops::intent::Evidence,
+        workspace::decide::{decide, tests::pending},
+    };
     use ashlar_controller_model::time::status_time_after;
 
     const SCHEDULE: Schedule = Schedule {
@@ -135,6 +152,20 @@ mod tests {
         jitter: 0.3,
         phase: Some(1300),
     };
+
+    #[test]
+    fn gitops_tools_are_asked_at_the_deadline_and_then_while_they_delay_the_workspace() {
+        let mut observed = pending();
+        let delay = |observed: &Observation| requeue_after(observed, &decide(observed), SCHEDULE).as_secs();
+        observed.successor_deadline = Some(observed.now + SignedDuration::from_secs(20));
+        assert_eq!(delay(&observed), 20);
+        (observed.successor_deadline, observed.intent) = (Some(observed.now), Intent::Removed);
+        assert_eq!(delay(&observed), 600);
+        observed.sync_wait.is_active = true;
+        assert_eq!(delay(&observed), 15);
+        (observed.sync_wait.is_active, observed.intent) = (false, Intent::Desired(Evidence::Earlier));
+        assert_eq!(delay(&observed), 15);
+    }
 
     #[test]
     fn aligned_checks_are_due_together_but_not_right_after_a_run() {

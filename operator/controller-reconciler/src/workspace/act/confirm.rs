@@ -51,11 +51,7 @@ async fn confirm_apply(context: &Context, run: &RunInfo, is_job: bool) -> Option
         workspace.filter(|workspace| workspace.metadata.uid.as_ref() == Some(&run.workspace.uid))?;
     let now = Timestamp::now();
     let memo = context.memos.update(&workspace, None, now);
-    let uncached = if is_job {
-        Uncached::All
-    } else {
-        Uncached::AllButState
-    };
+    let uncached = Uncached::Confirmation { is_job };
     let mut snapshot = read_snapshot(context, uncached, workspace, None, &memo, now).await;
     let reviews = run.approval().and_then(|approval| approval.reviews.as_ref());
     if let (Some(reviews), Contents::Read { decisions, .. }) = (reviews, &mut snapshot.contents) {

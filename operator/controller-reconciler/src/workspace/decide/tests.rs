@@ -100,6 +100,8 @@ pub(crate) fn pending() -> Observation {
         has_unreadable_outputs: false,
         successor: None,
         successor_deadline: None,
+        intent: Default::default(),
+        sync_wait: Default::default(),
         outputs_error: None,
         replica: ObservedReplica::default(),
     }

@@ -13,7 +13,10 @@ use ashlar_store::StateOwner;
 use jiff::Timestamp;
 
 use crate::{
-    cluster::dependencies::Blocker,
+    cluster::{
+        dependencies::Blocker,
+        gitops::{intent::Intent, sync_wait::SyncWait},
+    },
     policy::{Findings, Problem},
 };
 
@@ -96,6 +99,10 @@ pub(crate) struct Observation {
     pub(crate) successor: Option<StateOwner>,
     /// Until when the destroy waits for a successor to be created.
     pub(crate) successor_deadline: Option<Timestamp>,
+    /// What the tools that track this deleted Workspace intend. It is read after that deadline, and only with safeguards.
+    pub(crate) intent: Intent,
+    /// It concerns the obstacle of the decision, so it is read afterwards and affects only the status and the schedule.
+    pub(crate) sync_wait: SyncWait,
     /// Why the outputs Secret or ConfigMap is not up to date.
     pub(crate) outputs_error: Option<String>,
     pub(crate) replica: ObservedReplica,

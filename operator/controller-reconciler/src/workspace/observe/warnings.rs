@@ -4,7 +4,9 @@
 
 use std::{collections::BTreeMap, sync::Arc};
 
-use ashlar_api::{ModulePin, PlanKind, Standing, WorkspaceKey, WorkspaceSpec, WorkspaceStatus};
+use ashlar_api::{
+    DISMISSED_WARNINGS, ModulePin, PlanKind, Standing, WorkspaceKey, WorkspaceSpec, WorkspaceStatus,
+};
 use ashlar_controller_model::{
     change_set::{self, OUTPUT},
     quantity::tiny_sizes,
@@ -12,6 +14,8 @@ use ashlar_controller_model::{
 };
 use ashlar_policy::{Rules, window_mistakes};
 use ashlar_state::OutputState;
+
+use crate::workspace::read::gitops::APPLICATION_UNREADABLE;
 
 /// How many of a dependency's outputs a warning lists.
 const MAX_LISTED_OUTPUTS: usize = 10;
@@ -22,6 +26,8 @@ pub(crate) struct Facts<'a> {
     pub(crate) namespace: &'a str,
     /// Whether an editor of the Workspace cannot remove the need for an approval.
     pub(crate) is_gate_enforced: bool,
+    /// Whether a sync could destroy the resources unasked, because the Application is unreadable. `None` if that is unknown.
+    pub(crate) is_exposed: Option<bool>,
     /// The outputs in the state.
     pub(crate) outputs: &'a BTreeMap<Arc<str>, OutputState>,
     pub(crate) missing_dependencies: &'a [WorkspaceKey],
@@ -81,13 +87,23 @@ pub(crate) fn find(spec: &WorkspaceSpec, status: &WorkspaceStatus, facts: &Facts
     }));
     let candidates = outputs(spec, status, facts)
         .into_iter()
-        .chain(module_credentials(spec, facts));
+        .chain(module_credentials(spec, facts))
+        .chain([unreadable_application(facts)]);
     for (text, applies) in candidates {
         if applies.unwrap_or_else(|| status.warnings.contains(&entry(&text))) {
             warnings.push(text);
         }
     }
     bounded(warnings)
+}
+
+fn unreadable_application(facts: &Facts<'_>) -> Candidate {
+    let text = format!(
+        "The operator cannot read the Argo CD Application of this Workspace, so a rename, a move or a forced sync can destroy its \
+         resources without approval. Set spec.deletionProtection to true, or let the operator list Applications (chart value \
+         gitops.read). To dismiss this warning, set the annotation {DISMISSED_WARNINGS} to {APPLICATION_UNREADABLE}."
+    );
+    (text, facts.is_exposed)
 }
 
 /// A missing Workspace in an `outputRef` is an input error, which `Ready` reports.
@@ -216,6 +232,7 @@ mod tests {
             let facts = Facts {
                 namespace: "team",
                 is_gate_enforced: false,
+                is_exposed: Some(false),
                 outputs: &BTreeMap::new(),
                 missing_dependencies: &[],
                 dependency_outputs: outputs,

@@ -84,8 +84,14 @@ impl Assessment {
             Stops::Locking { .. } => false,
             _ => true,
         });
-        let listed = first.into_iter().chain(others).take(MAX_OBSTACLES);
-        Vec::from_iter(listed.cloned().map(Obstacle::into_status))
+        let advised = first.cloned().map(|mut first| {
+            if let Some(advice) = &observed.sync_wait.advice {
+                first.remedy = format!("{} {advice}", first.remedy);
+            }
+            first
+        });
+        let listed = advised.into_iter().chain(others.cloned()).take(MAX_OBSTACLES);
+        Vec::from_iter(listed.map(Obstacle::into_status))
     }
 }
 

@@ -19,7 +19,11 @@ use serde_json::json;
 
 use super::*;
 use crate::{
-    cluster::dependencies::Blocker,
+    cluster::{
+        dependencies::Blocker,
+        gitops::intent::{Evidence, Intent},
+        index::ObjectKey,
+    },
     policy::{MatchedRule, Problem},
     workspace::{
         decide::{decide, tests::pending},
@@ -146,6 +150,8 @@ const CASES: &[(&str, Reason, Effect, Edit, Edit)] = &[
     ("state_in_use", Reason::StateInUse, Effect::NeedsApproval, |o| { destroy(o); o.state_sharers.push("new".to_owned()) }, |o| o.state_sharers.clear()),
     ("state_in_use", Reason::StateInUse, Effect::NeedsApproval, |o| { destroy(o); (o.deleting, o.mode) = (false, Mode::Destroy); o.state_sharers.push("new".to_owned()) }, approve),
     ("state_in_use", Reason::StateInUse, Effect::NeedsApproval, |o| { destroy(o); o.unshared_dependents.push("other".to_owned()) }, |o| o.approval.safeguards = Some(ashlar_api::Safeguards::Disabled)),
+    ("still_desired", Reason::StillDesired, Effect::NeedsApproval, |o| { destroy(o); o.intent = Intent::Desired(Evidence::ClaimedAgain) }, |o| o.intent = Intent::Removed),
+    ("still_desired", Reason::Unreadable, Effect::Delay, |o| { destroy(o); o.intent = Intent::Failed("It failed.".to_owned()) }, |o| o.intent = Intent::NoEvidence),
     ("drift", Reason::DriftDetected, Effect::NeedsApproval, |o| o.correction = Correction::NeedsApproval, approve),
     ("drift", Reason::DriftDetected, Effect::NeedsApproval, |o| o.correction = Correction::Withheld, approve),
     ("approval_rules", Reason::PolicyRequiresApproval, Effect::NeedsApproval, |o| rule(o, RuleEffect::RequireApproval, false), approve),
@@ -163,6 +169,7 @@ const CASES: &[(&str, Reason, Effect, Edit, Edit)] = &[
     ("replica", Reason::ReplicaLocked, Effect::Delay, |o| o.replica.other_writer = Some(problem(Reason::ReplicaLocked)), |o| o.replica.other_writer = None),
     ("replica", Reason::ReplicaConflict, Effect::Delay, |o| o.replica.other_writer = Some(problem(Reason::ReplicaConflict)), |o| o.replica.other_writer = None),
     ("successor", Reason::Progressing, Effect::Delay, |o| { destroy(o); o.successor_deadline = Some(later()) }, |o| o.now = later()),
+    ("successor", Reason::Progressing, Effect::Delay, |o| { destroy(o); o.intent = Intent::Behind { owner: ObjectKey::new("Application", "argocd", "new"), until: later() } }, |o| o.intent = Intent::Removed),
     ("release", Reason::Unreadable, Effect::Delay, |o| { (o.deleting, o.finalization) = (true, Some(Err("It failed.".to_owned()))) }, |o| o.finalization = None),
     ("release", Reason::Unreadable, Effect::Delay, |o| { (o.deleting, o.unread_rejections) = (true, Some("It failed.".to_owned())) }, |o| o.unread_rejections = None),
     ("outputs", Reason::OutputsFailed, Effect::Delay, |o| { o.plan.as_mut().unwrap().standing = Standing::Applied; o.outputs_error = Some("It failed.".to_owned()) }, |o| o.outputs_error = None),

@@ -1,5 +1,6 @@
 //! Reads everything that a decision depends on. Nothing is written.
 
+pub(super) mod gitops;
 pub(super) mod inputs;
 pub(super) mod neighbors;
 pub(crate) mod pull_requests;
@@ -110,9 +111,12 @@ pub(super) fn has_finalizer(workspace: &Workspace) -> bool {
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Uncached {
     Nothing,
-    /// The inputs, policies and approvals. A run of this process has just read the state under its lock.
-    AllButState,
     All,
+    /// Like `All`, and also the shared lists of Applications and Kustomizations. The state is read from the cache unless the run
+    /// is a Job, because a run of this process has just read it under its lock.
+    Confirmation {
+        is_job: bool,
+    },
 }
 
 pub(super) async fn read_snapshot<'a>(
@@ -129,7 +133,10 @@ pub(super) async fn read_snapshot<'a>(
         false => &context.client,
     };
     let client = select(uncached == Uncached::Nothing);
-    let state_client = select(uncached != Uncached::All);
+    let state_client = select(matches!(
+        uncached,
+        Uncached::Nothing | Uncached::Confirmation { is_job: false }
+    ));
     let is_running = run.as_ref().is_some_and(|run| run.result().is_none());
     let is_finalized = workspace.metadata.deletion_timestamp.is_some() && !has_finalizer(&workspace);
     let contents = match reference.slot() {
@@ -166,7 +173,13 @@ pub(super) async fn read_snapshot<'a>(
                 Err(error) => (Err(error), MergedRequests::default()),
             };
             let stored = state.as_ref().ok().map(|state| &state.stored);
-            let neighbors = neighbors::read(context, &workspace, dependencies, stored).await;
+            let mut neighbors = neighbors::read(context, &workspace, dependencies, stored).await;
+            // A terminating namespace can have no successor.
+            if let (Ok(found), None) = (&mut neighbors, &reference.relocation) {
+                let is_confirmation = matches!(uncached, Uncached::Confirmation { .. });
+                let read = gitops::complete(context, &workspace, found, memo, now, is_confirmation);
+                Box::pin(read).await;
+            }
             Contents::Read {
                 state,
                 objects: objects.map(|(mut objects, configs)| {

@@ -5,26 +5,17 @@ use std::collections::BTreeSet;
 use ashlar_api::{Mode, Safeguards, Workspace, WorkspaceKey};
 use ashlar_controller_model::state_record::StateRecord;
 use ashlar_store::{Recovered, StateOwner};
-use jiff::{SignedDuration, Timestamp};
 use kube::ResourceExt;
 
 use crate::{
     cluster::{
         api_errors::failed_to,
         dependencies::{self, Blocker, Dependencies, Peer, dependents},
+        gitops::intent::Intent,
         outline,
     },
     workspace::context::Context,
 };
-
-/// How long a Workspace that Argo CD has pruned waits for the same sync to create its successor.
-const SUCCESSOR_DELAY: SignedDuration = SignedDuration::from_secs(30);
-/// Argo CD tracks an object with one of these annotations or labels.
-const TRACKING_KEYS: [&str; 3] = [
-    "argocd.argoproj.io/tracking-id",
-    "argocd.argoproj.io/instance",
-    "app.kubernetes.io/instance",
-];
 
 #[derive(Default)]
 pub(crate) struct Neighbors {
@@ -40,6 +31,12 @@ pub(crate) struct Neighbors {
     pub(crate) state_sharers: Vec<String>,
     /// The Workspace that takes over the state if this one is being deleted.
     pub(crate) successor: Option<StateOwner>,
+    /// The Workspaces of the namespace, if this one is to be destroyed.
+    pub(crate) local: Vec<Workspace>,
+    /// `read::gitops` sets this field and the next.
+    pub(crate) intent: Intent,
+    /// Whether a sync could destroy the resources unasked, because the Application is unreadable. `None` if that is unknown.
+    pub(crate) is_exposed: Option<bool>,
 }
 
 pub(crate) async fn read(
@@ -86,6 +83,7 @@ pub(crate) async fn read(
             neighbors.unshared_dependents =
                 dependents::find_unshared(&context.client, workspace, &local, &record).await?;
         }
+        neighbors.local = local;
     }
     Ok(neighbors)
 }
@@ -111,13 +109,4 @@ fn successor(workspace: &Workspace, sharers: &[&Workspace]) -> Option<StateOwner
         name: other.name_any(),
         uid: other.uid().unwrap_or_default(),
     })
-}
-
-/// Argo CD prunes before it applies, so a renamed Workspace is deleted before its successor exists.
-pub(crate) fn successor_deadline(workspace: &Workspace) -> Option<Timestamp> {
-    let deleted = workspace.metadata.deletion_timestamp.as_ref()?.0;
-    let is_tracked = TRACKING_KEYS
-        .iter()
-        .any(|key| workspace.annotations().contains_key(*key) || workspace.labels().contains_key(*key));
-    deleted.checked_add(SUCCESSOR_DELAY).ok().filter(|_| is_tracked)
 }

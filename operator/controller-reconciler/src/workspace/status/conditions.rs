@@ -7,6 +7,8 @@ use ashlar_controller_model::{message::truncate, time::status_time};
 use jiff::Timestamp;
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::Condition;
 
+use crate::cluster::gitops::intent::STILL_DESIRED;
+
 pub(crate) const READY: &str = "Ready";
 pub(super) const RECONCILING: &str = "Reconciling";
 pub(crate) const STALLED: &str = "Stalled";
@@ -16,7 +18,7 @@ pub(super) const AWAITING_APPROVAL: &str = "AwaitingApproval";
 pub(super) const APPLIED: &str = "Applied";
 pub(super) const DRIFTED: &str = "Drifted";
 pub(super) const REPLICATED: &str = "Replicated";
-const ORDER: [&str; 9] = [
+const ORDER: [&str; 10] = [
     READY,
     RECONCILING,
     STALLED,
@@ -26,6 +28,7 @@ const ORDER: [&str; 9] = [
     APPLIED,
     DRIFTED,
     REPLICATED,
+    STILL_DESIRED,
 ];
 
 #[derive(Clone, Copy)]

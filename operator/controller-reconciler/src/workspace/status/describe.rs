@@ -2,7 +2,7 @@
 
 use ashlar_api::{DeletionPolicy, Mode, PlanKind, Reason, Standing, WorkspaceStatus};
 use ashlar_controller_model::{
-    message::truncate_to,
+    message::{MAX_MESSAGE_BYTES, truncate_to},
     request::{Cause, RunKind},
     result::is_permanent,
 };
@@ -17,6 +17,7 @@ use super::{
     messages::{self, UP_TO_DATE, changes, with_limits},
 };
 use crate::{
+    cluster::gitops::intent::{Intent, STILL_DESIRED},
     policy::Problem,
     workspace::{
         decision::{Decision, Idle},
@@ -33,6 +34,8 @@ use crate::{
 
 const RETAIN_ADVICE: &str =
     "To delete the Workspace without destroying its resources, set spec.deletionPolicy to Retain.";
+/// How much of an obstacle's message remains if it is shortened for the advice that follows it.
+const MIN_CAUSE_BYTES: usize = 150;
 
 pub(super) fn describe(
     status: &mut WorkspaceStatus,
@@ -49,7 +52,7 @@ pub(super) fn describe(
         {
             describe_approval(&mut conditions, status, observed, &assessment);
         }
-        Decision::Wait(obstacle) => describe_wait(&mut conditions, obstacle, observed),
+        Decision::Wait(obstacle) => describe_wait(&mut conditions, obstacle, observed, &assessment),
         _ if is_routine(observed, decision) && conditions.is_generation_reported() => {}
         _ => describe_work(&mut conditions, decision, status),
     }
@@ -61,6 +64,7 @@ pub(super) fn describe(
     describe_apply(&mut conditions, decision, status);
     describe_drift(&mut conditions, observed, status);
     describe_replica(&mut conditions, status);
+    describe_intent(&mut conditions, observed);
     status.conditions = conditions.finish();
     if let Some(approval) = approval::after(status, observed, &assessment, decision) {
         status.approval = Some(approval);
@@ -222,7 +226,12 @@ fn describe_approval(
     conditions.set(AWAITING_APPROVAL, True, reason, &message);
 }
 
-fn describe_wait(conditions: &mut Conditions<'_>, obstacle: &Obstacle, observed: &Observation) {
+fn describe_wait(
+    conditions: &mut Conditions<'_>,
+    obstacle: &Obstacle,
+    observed: &Observation,
+    assessment: &Assessment,
+) {
     let (reason, mut message) = (obstacle.reason, obstacle.text());
     match &obstacle.commands[..] {
         [command] if !obstacle.is_complete => message += &format!(" Run `{command}`."),
@@ -236,9 +245,18 @@ fn describe_wait(conditions: &mut Conditions<'_>, obstacle: &Obstacle, observed:
         && !observed.state.awaits_move
         && !observed.deletion_protection
         && obstacle.stops != Stops::Gate;
-    if blocks_destroy && matches!(obstacle.report, Report::Stalled | Report::Retrying) {
-        message = format!("{}\n{RETAIN_ADVICE}", truncate_to(&message, 850));
+    let mut advice = String::new();
+    if let Some(way_out) = &observed.sync_wait.advice {
+        advice += &format!(" {way_out}");
     }
+    let mut obstacles = assessment.obstacles.iter();
+    if let Some(evidence) = obstacles.find(|other| other.reason == Reason::StillDesired) {
+        advice = format!(" {}{advice}", evidence.text());
+    } else if blocks_destroy && matches!(obstacle.report, Report::Stalled | Report::Retrying) {
+        advice += &format!("\n{RETAIN_ADVICE}");
+    }
+    let room = MAX_MESSAGE_BYTES.saturating_sub(advice.len());
+    let message = truncate_to(&message, room.max(MIN_CAUSE_BYTES)) + &advice;
     match obstacle.report {
         Report::Stalled => conditions.stalled(reason, &message),
         Report::Retrying => conditions.retrying(reason, &message),
@@ -328,6 +346,17 @@ fn describe_replica(conditions: &mut Conditions<'_>, status: &WorkspaceStatus) {
     };
     let replicated = if reason == Reason::Replicated { True } else { False };
     conditions.set(REPLICATED, replicated, reason, &message);
+}
+
+/// The condition outlasts its evidence until an owner shows the removal. `Evidence::Earlier` relies on that.
+fn describe_intent(conditions: &mut Conditions<'_>, observed: &Observation) {
+    match &observed.intent {
+        Intent::Desired(evidence) => {
+            conditions.set(STILL_DESIRED, True, Reason::StillDesired, &evidence.message());
+        }
+        Intent::Behind { .. } | Intent::Removed => conditions.remove(&[STILL_DESIRED]),
+        Intent::NoEvidence | Intent::Failed(_) => {}
+    }
 }
 
 fn standing(status: &WorkspaceStatus) -> Option<Standing> {

@@ -56,7 +56,8 @@ pub(super) fn awaiting_approval(
         status,
         observed,
     );
-    let details = format!("{lead} {}", approvals.explanation.join(" "));
+    let sentences = approvals.explanation.iter().chain(&observed.sync_wait.advice);
+    let details = format!("{lead} {}", Vec::from_iter(sentences.cloned()).join(" "));
     let room = MAX_MESSAGE_BYTES.saturating_sub(approvals.instruction.len() + 1);
     format!("{} {}", truncate_to(&details, room), approvals.instruction)
 }

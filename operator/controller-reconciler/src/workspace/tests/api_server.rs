@@ -1,7 +1,7 @@
 //! An in-memory API server for the namespace `team`. Objects, including cluster-scoped ones, are addressed as `RESOURCE/NAME`.
 
 use std::{
-    collections::{BTreeMap, BTreeSet},
+    collections::BTreeMap,
     io::Write,
     sync::{Arc, Mutex},
 };
@@ -24,7 +24,7 @@ pub(super) struct ApiServer(Arc<Mutex<Store>>);
 #[derive(Default)]
 struct Store {
     objects: BTreeMap<String, Value>,
-    denied: BTreeSet<String>,
+    failures: BTreeMap<String, StatusCode>,
     event_reasons: Vec<String>,
     version: usize,
     drops_rule_results: bool,
@@ -63,8 +63,8 @@ impl ApiServer {
     }
 
     fn handle(&self, method: &Method, path: &str, body: Value) -> Result<Value, StatusCode> {
-        if self.0.lock().unwrap().denied.contains(path) {
-            return Err(StatusCode::FORBIDDEN);
+        if let Some(code) = self.0.lock().unwrap().failures.get(path) {
+            return Err(*code);
         }
         if path == "events" {
             let reason = body["reason"].as_str().unwrap().to_owned();
@@ -168,9 +168,13 @@ impl ApiServer {
         self.0.lock().unwrap().objects.remove(key).unwrap();
     }
 
-    /// Makes every request for this path fail.
+    /// Forbids every request for this path.
     pub(super) fn deny(&self, path: &str) {
-        self.0.lock().unwrap().denied.insert(path.to_owned());
+        self.fail(path, StatusCode::FORBIDDEN);
+    }
+
+    pub(super) fn fail(&self, path: &str, code: StatusCode) {
+        self.0.lock().unwrap().failures.insert(path.to_owned(), code);
     }
 
     /// Prunes `status.plan.rules`, as an older CRD does.
@@ -179,7 +183,7 @@ impl ApiServer {
     }
 
     pub(super) fn allow_all(&self) {
-        self.0.lock().unwrap().denied.clear();
+        self.0.lock().unwrap().failures.clear();
     }
 
     pub(super) fn writes(&self) -> usize {

@@ -5,6 +5,7 @@ mod approval;
 mod cancellation;
 mod deletion;
 mod executor;
+mod gitops;
 mod history;
 mod holds;
 mod operations;

@@ -23,7 +23,7 @@ use crate::{
         observation::{Failure, Observation, ObservedOperation, ObservedPlan, ObservedReplica},
         observe::{drift, holds, ordering, replica},
         operations::queue::Queue,
-        read::{Subject, has_finalizer, neighbors::successor_deadline},
+        read::{Subject, gitops::successor_deadline, has_finalizer},
     },
 };
 
@@ -70,6 +70,8 @@ pub(crate) fn collect(
         // Every other Workspace of a terminating namespace is about to be deleted.
         successor: neighbors.successor.clone().filter(|_| !is_namespace_terminating),
         successor_deadline: successor_deadline(workspace).filter(|_| !is_namespace_terminating),
+        intent: neighbors.intent.clone(),
+        sync_wait: Default::default(),
         state_sharers: match is_namespace_terminating {
             true => Vec::new(),
             false => neighbors.state_sharers.clone(),

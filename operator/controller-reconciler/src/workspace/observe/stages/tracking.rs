@@ -138,6 +138,10 @@ fn update_warnings(subject: &Subject<'_>, status: &mut WorkspaceStatus, resolved
         let modules = fetched.map(|source| &source.modules[..]).unwrap_or_default();
         let facts = warnings::Facts {
             is_gate_enforced: subject.admission.restricts_spec || rules.require_approval_always(),
+            is_exposed: resolved
+                .neighbors
+                .is_exposed
+                .map(|is_exposed| is_exposed && !rules.require_approval_always()),
             namespace: &subject.reference.namespace,
             outputs,
             missing_dependencies: &resolved.neighbors.missing_dependencies,

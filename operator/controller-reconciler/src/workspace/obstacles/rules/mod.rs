@@ -22,6 +22,7 @@ mod rejection;
 mod release;
 mod replica;
 mod state_in_use;
+mod still_desired;
 mod successor;
 mod suspension;
 mod switch_to_flux;
@@ -56,6 +57,7 @@ pub(super) const TABLE: &[Rule] = &[
     ("unconfirmed_merge", unconfirmed_merge::find),
     ("switch_to_flux", switch_to_flux::find),
     ("state_in_use", state_in_use::find),
+    ("still_desired", still_desired::find),
     ("drift", drift::find),
     ("approval_rules", approval_rules::find),
     ("manual", manual::find),

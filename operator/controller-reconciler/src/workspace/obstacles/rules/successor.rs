@@ -1,19 +1,32 @@
-//! Argo CD prunes a renamed Workspace before it creates the successor.
+//! A sync can delete a Workspace before it, or the sync of another owner, creates the successor.
 
 use ashlar_api::{Reason, Remover};
 
-use crate::workspace::{
-    observation::Observation,
-    obstacles::obstacle::{Event, Obstacle, Poll, Report, Stops},
+use crate::{
+    cluster::gitops::intent::Intent,
+    workspace::{
+        observation::Observation,
+        obstacles::obstacle::{Event, Obstacle, Poll, Report, Stops},
+    },
 };
 
 pub(super) fn find(observed: &Observation) -> Vec<Obstacle> {
-    let deadline = observed
-        .successor_deadline
-        .filter(|deadline| *deadline > observed.now && observed.is_converging());
-    let message =
-        "The destroy starts shortly, unless the same sync creates a Workspace that takes over the state.";
-    Vec::from_iter(deadline.map(|deadline| {
+    let (deadline, message) = match (&observed.intent, observed.successor_deadline) {
+        (Intent::Behind { owner, until }, _) => (
+            *until,
+            format!(
+                "The destroy waits, for at most five minutes, until {owner} has seen the revision that removed this \
+                 Workspace. That revision may have moved it there."
+            ),
+        ),
+        (_, Some(deadline)) => (
+            deadline,
+            "The destroy starts shortly, unless the same sync creates a Workspace that takes over the state."
+                .to_owned(),
+        ),
+        (_, None) => return Vec::new(),
+    };
+    Vec::from_iter((deadline > observed.now && observed.is_converging()).then(|| {
         Obstacle {
             is_complete: true,
             until: Some(deadline),

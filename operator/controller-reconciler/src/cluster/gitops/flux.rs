@@ -1,0 +1,128 @@
+//! Finds what the Flux Kustomizations show about a deleted Workspace.
+
+use std::collections::BTreeSet;
+
+use kube::Client;
+use serde_json::Value;
+
+use super::{
+    intent::{Deletion, Evidence, Finding, Owner},
+    json::{self, items, string, text},
+    lists::Lists,
+};
+use crate::cluster::{dependencies::key_of, index::ObjectKey};
+
+/// An ID in the inventory is `NAMESPACE_NAME_GROUP_KIND`.
+const WORKSPACE_SUFFIX: &str = "_ashlar.dev_Workspace";
+
+pub(super) struct Kustomization {
+    key: ObjectKey,
+    /// What it is to the Workspaces that name it.
+    role: Owner,
+    /// Whether it applies to the cluster of a kubeconfig.
+    is_remote: bool,
+    is_suspended: bool,
+    is_reconciling: bool,
+    source: Option<ObjectKey>,
+    applied_revision: Option<String>,
+    /// The last revision that it has begun to apply.
+    attempted_revision: Option<String>,
+    /// The target namespace, and those in the inventory.
+    namespaces: BTreeSet<String>,
+    /// The Workspaces in the inventory, as `NAMESPACE_NAME`.
+    workspaces: Vec<String>,
+}
+
+impl Kustomization {
+    pub(super) fn decode(object: &Value) -> Self {
+        let (metadata, spec, status) = (&object["metadata"], &object["spec"], &object["status"]);
+        let key = json::key("Kustomization", metadata, "");
+        let entries = items(&status["inventory"]["entries"]).iter();
+        let ids = Vec::from_iter(entries.filter_map(|entry| text(&entry["id"])));
+        let namespaces = ids.iter().copied().filter_map(|id| id.split('_').next());
+        let namespaces = namespaces.chain(text(&spec["targetNamespace"]));
+        let workspaces = ids.iter().filter_map(|id| id.strip_suffix(WORKSPACE_SUFFIX));
+        let mut conditions = items(&status["conditions"]).iter();
+        let ready = conditions.find(|condition| condition["type"] == "Ready");
+        let is_suspended = spec["suspend"] == true;
+        let role = if metadata["deletionTimestamp"].is_string() {
+            let prunes = match text(&spec["deletionPolicy"]) {
+                None | Some("MirrorPrune") => spec["prune"] == true,
+                Some(policy) => policy != "Orphan",
+            };
+            Owner::Terminating {
+                deletes_objects: prunes && !is_suspended,
+            }
+        } else if status["inventory"].is_object() {
+            // Every reconcile makes the condition unknown, so it became true at the end of the last one.
+            let succeeded = ready.filter(|ready| ready["status"] == "True");
+            Owner::Active(succeeded.and_then(|ready| json::time(&ready["lastTransitionTime"])))
+        } else {
+            Owner::Unreadable
+        };
+        let source = &spec["sourceRef"];
+        let applied_revision = string(&status["lastAppliedRevision"]);
+        Self {
+            role,
+            is_remote: spec["kubeConfig"].is_object(),
+            is_suspended,
+            is_reconciling: ready.is_some_and(|ready| ready["status"] == "Unknown"),
+            source: text(&source["kind"]).map(|kind| json::key(kind, source, &key.namespace)),
+            attempted_revision: string(&status["lastAttemptedRevision"]).or(applied_revision.clone()),
+            applied_revision,
+            namespaces: namespaces.map(str::to_owned).collect(),
+            workspaces: workspaces.map(str::to_owned).collect(),
+            key,
+        }
+    }
+
+    fn is_active(&self) -> bool {
+        matches!(self.role, Owner::Active(_))
+    }
+
+    /// With `dependsOn`, a Kustomization applies a revision only after the one that pruned the Workspace is ready.
+    fn is_behind(&self, own: &Self, namespace: &str) -> bool {
+        let differs = |revision: &Option<String>| {
+            revision.is_some() && own.attempted_revision.is_some() && *revision != own.attempted_revision
+        };
+        !self.is_suspended
+            && self.source.is_some()
+            && self.source == own.source
+            && self.namespaces.contains(namespace)
+            && differs(&self.applied_revision)
+            && (self.is_reconciling || differs(&self.attempted_revision))
+    }
+}
+
+pub(super) async fn read(
+    lists: &Lists<Kustomization>,
+    client: &Client,
+    tracker: &ObjectKey,
+    deletion: &Deletion<'_>,
+) -> Result<Finding, String> {
+    let workspace = key_of(deletion.workspace);
+    let id = format!("{}_{}", workspace.namespace, workspace.name);
+    let evidence = |found: &Kustomization| {
+        (found.is_active() && found.workspaces.contains(&id)).then(|| Evidence::Listed(found.key.clone()))
+    };
+    let named = lists.named(client, &tracker.name, deletion.now).await?;
+    let own = named.iter().find(|found| found.key == *tracker);
+    let mut finding = Finding {
+        owner: own.map_or(Owner::Unreadable, |own| own.role),
+        evidence: own.and_then(evidence),
+        behind: None,
+    };
+    if finding.evidence.is_some() {
+        return Ok(finding);
+    }
+    let all = lists.all(client, deletion.listed_since).await?;
+    let mut others = all
+        .iter()
+        .filter(|other| other.key != *tracker && other.is_active() && !other.is_remote);
+    finding.evidence = others.clone().find_map(evidence);
+    if let Some(own) = own.filter(|own| own.is_active()) {
+        let behind = others.find(|other| other.is_behind(own, &workspace.namespace));
+        finding.behind = behind.map(|other| other.key.clone());
+    }
+    Ok(finding)
+}

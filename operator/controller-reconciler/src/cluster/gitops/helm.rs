@@ -1,0 +1,155 @@
+//! Finds what the newest revision of a Helm release shows about a deleted Workspace.
+//!
+//! A release contains its values and Secrets, so neither it nor an error of its decoders is reported.
+
+use std::{collections::BTreeMap, io::Read};
+
+use ashlar_api::{InputKind, Workspace, WorkspaceKey};
+use ashlar_controller_model::message::api_error;
+use base64::{Engine, engine::general_purpose::STANDARD};
+use flate2::read::GzDecoder;
+use jiff::Timestamp;
+use k8s_openapi::api::core::v1::Secret;
+use kube::{Api, Client, ResourceExt, api::ListParams};
+use serde::Deserialize;
+
+use super::{
+    intent::{Evidence, Finding, Owner},
+    lists::is_unreadable,
+};
+use crate::cluster::{dependencies::key_of, index::ObjectKey, objects};
+
+/// The size limit of a decompressed release. A larger one is unreadable.
+const MAX_RELEASE_BYTES: u64 = 32 << 20;
+
+#[derive(Deserialize)]
+struct Release {
+    #[serde(default)]
+    manifest: String,
+}
+
+#[derive(Default, Deserialize)]
+#[serde(default, rename_all = "camelCase")]
+struct Document {
+    api_version: String,
+    kind: String,
+    metadata: Metadata,
+    /// The objects of a `List`.
+    items: Vec<Document>,
+}
+
+#[derive(Default, Deserialize)]
+#[serde(default)]
+struct Metadata {
+    name: String,
+    namespace: Option<String>,
+}
+
+pub(super) async fn read(
+    client: &Client,
+    release: &ObjectKey,
+    workspace: &Workspace,
+) -> Result<Finding, String> {
+    match read_newest(client, release, &key_of(workspace)).await {
+        Ok(finding) => Ok(finding.unwrap_or_default()),
+        Err(error) if is_unreadable(&error) => Ok(Finding::default()),
+        Err(error) => Err(format!("Failed to read {release}: {}.", api_error(&error))),
+    }
+}
+
+/// Returns `None` if the release is not stored in a Secret of its namespace, or cannot be decoded.
+async fn read_newest(
+    client: &Client,
+    release: &ObjectKey,
+    workspace: &WorkspaceKey,
+) -> kube::Result<Option<Finding>> {
+    let params = ListParams::default().labels(&format!("owner=helm,name={:.63}", release.name));
+    let api = Api::<Secret>::namespaced(client.clone(), &release.namespace);
+    let secrets = api.list_metadata(&params).await?.items;
+    let Some(newest) = secrets.iter().max_by_key(|secret| version(secret.labels())) else {
+        return Ok(None);
+    };
+    let status = newest.labels().get("status").map(String::as_str);
+    if matches!(status, Some("uninstalling" | "uninstalled")) {
+        return Ok(Some(Finding {
+            owner: Owner::Terminating {
+                deletes_objects: true,
+            },
+            ..Finding::default()
+        }));
+    }
+    let data = objects::read(client, InputKind::Secret, &release.namespace, &newest.name_any()).await?;
+    let manifest = data.and_then(|data| decode_manifest(data.get("release")?));
+    Ok(manifest.map(|manifest| Finding {
+        // Helm stores a revision before it applies it, so no write is later than the newest one.
+        owner: Owner::Active(Some(Timestamp::MAX)),
+        evidence: has_workspace(&manifest, &release.namespace, workspace)
+            .then(|| Evidence::Listed(release.clone())),
+        behind: None,
+    }))
+}
+
+fn version(labels: &BTreeMap<String, String>) -> Option<u64> {
+    labels.get("version")?.parse().ok()
+}
+
+fn decode_manifest(encoded: &[u8]) -> Option<String> {
+    let (compressed, mut json) = (STANDARD.decode(encoded).ok()?, Vec::new());
+    let mut reader = GzDecoder::new(&compressed[..]).take(MAX_RELEASE_BYTES);
+    reader.read_to_end(&mut json).ok()?;
+    let release: Release = serde_json::from_slice(&json).ok()?;
+    Some(release.manifest)
+}
+
+/// Parses only the documents that mention the Workspace. One that cannot be parsed may be that Workspace.
+fn has_workspace(manifest: &str, default_namespace: &str, workspace: &WorkspaceKey) -> bool {
+    let is_workspace = |object: &Document| {
+        let namespace = object.metadata.namespace.as_deref();
+        let namespace = namespace.filter(|name| !name.is_empty());
+        object.api_version.starts_with("ashlar.dev/")
+            && object.kind == "Workspace"
+            && object.metadata.name == workspace.name
+            && namespace.unwrap_or(default_namespace) == workspace.namespace
+    };
+    let words = ["ashlar.dev/", "Workspace", &*workspace.name];
+    let mut texts = manifest
+        .split("\n---")
+        .filter(|text| words.iter().all(|word| text.contains(*word)));
+    texts.any(|text| match serde_saphyr::from_multiple::<Document>(text) {
+        Ok(documents) => documents
+            .iter()
+            .any(|document| is_workspace(document) || document.items.iter().any(is_workspace)),
+        Err(_) => true,
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_manifest_has_a_workspace_only_under_its_name_and_namespace() {
+        let object = |metadata: &str| {
+            format!("{{apiVersion: ashlar.dev/v1alpha1, kind: Workspace, metadata: {metadata}}}")
+        };
+        let own = object("{name: app}");
+        for (document, expected) in [
+            (own.clone(), true),
+            (object("{name: app, namespace: team}"), true),
+            (object("{name: app, namespace: other}"), false),
+            (object("{name: app2}"), false),
+            (format!("# {own}"), false),
+            (
+                format!("kind: ConfigMap\ndata:\n  a: |\n    ---\n    {own}"),
+                false,
+            ),
+            (format!("kind: List\nitems: [{own}]"), true),
+            (object("{name: app"), true),
+        ] {
+            let manifest =
+                format!("---\n# Source: a.yaml\nkind: Secret\n---\n# Source: b.yaml\n{document}\n");
+            let key = WorkspaceKey::new("app", None, "team");
+            assert_eq!(has_workspace(&manifest, "team", &key), expected, "{document}");
+        }
+    }
+}

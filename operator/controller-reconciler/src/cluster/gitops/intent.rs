@@ -1,0 +1,196 @@
+//! Decides whether the deletion of a Workspace is a removal, or part of a rename, a move or a re-creation. Pure.
+
+use ashlar_api::Workspace;
+use jiff::{SignedDuration, Timestamp};
+use kube::ResourceExt;
+
+use super::tracker::{Tracker, claimed_at, has_same_application};
+use crate::cluster::{dependencies::dependents::secret_of, index::ObjectKey};
+
+/// The type of the condition that records evidence.
+pub(crate) const STILL_DESIRED: &str = "StillDesired";
+
+/// Argo CD polls every three minutes by default. An owner that is still behind after this time is not working.
+const MAX_BEHIND: SignedDuration = SignedDuration::from_secs(300);
+
+/// A deleted Workspace, and what the operator knows about it without asking a tool.
+pub(crate) struct Deletion<'a> {
+    pub(crate) workspace: &'a Workspace,
+    /// The Workspaces of its namespace. Use the list that was searched for a successor, or one could appear unnoticed.
+    pub(crate) local: &'a [Workspace],
+    /// Its trackers before the deletion. Empty if this process did not see them.
+    pub(crate) earlier_trackers: &'a [Tracker],
+    pub(crate) now: Timestamp,
+    /// A list of all Applications or Kustomizations from before this time is not used.
+    pub(crate) listed_since: Timestamp,
+}
+
+#[derive(Clone, Debug, Default, PartialEq)]
+pub(crate) enum Intent {
+    /// The Workspace is not tracked, its owner is unreadable, or nothing was read.
+    #[default]
+    NoEvidence,
+    Desired(Evidence),
+    /// A request failed, so evidence may exist.
+    Failed(String),
+    /// The Workspace was pruned, but `owner` has not seen that revision, which may have moved the manifest there.
+    Behind {
+        owner: ObjectKey,
+        until: Timestamp,
+    },
+    /// Its owner no longer desires it.
+    Removed,
+}
+
+/// Why the resources of a deleted Workspace may still be wanted.
+#[derive(Clone, Debug, PartialEq)]
+pub(crate) enum Evidence {
+    /// This owner desires the Workspace.
+    Listed(ObjectKey),
+    /// This Application desires a Workspace with this name, which does not exist. Its status does not show that one's state.
+    MissingWorkspace(ObjectKey, String),
+    /// The Workspace's Application could not compare its manifests, and then marks every object for pruning.
+    NotCompared(ObjectKey),
+    ClaimedAgain,
+    /// This Workspace of the same Application waits for the state of another one.
+    Sibling(String),
+    /// There was evidence, and no owner has shown a removal since. Deleting a stuck Application must not start the destroy.
+    Earlier,
+}
+
+/// What one tool shows.
+#[derive(Debug, Default, PartialEq)]
+pub(super) struct Finding {
+    pub(super) owner: Owner,
+    pub(super) evidence: Option<Evidence>,
+    /// Another owner that has not seen the revision of the prune.
+    pub(super) behind: Option<ObjectKey>,
+}
+
+/// The Application, Kustomization or release that the Workspace's tracker names.
+#[derive(Clone, Copy, Debug, Default, PartialEq)]
+pub(super) enum Owner {
+    /// The tool does not track the Workspace.
+    Untracked,
+    #[default]
+    Unreadable,
+    /// It is not being deleted, and was last compared with its manifests at this time.
+    Active(Option<Timestamp>),
+    Terminating {
+        deletes_objects: bool,
+    },
+}
+
+impl Intent {
+    pub(crate) fn evidence(&self) -> Option<&Evidence> {
+        match self {
+            Self::Desired(evidence) => Some(evidence),
+            Self::NoEvidence | Self::Failed(_) | Self::Behind { .. } | Self::Removed => None,
+        }
+    }
+}
+
+impl Evidence {
+    pub(crate) fn message(&self) -> String {
+        match self {
+            Self::Listed(owner) => format!(
+                "{owner} still desires this Workspace, so the deletion may be a move or a forced sync."
+            ),
+            Self::MissingWorkspace(owner, name) => format!(
+                "{owner} has not yet created Workspace {:?}, which may take over this state.",
+                format!("{name:.253}")
+            ),
+            Self::NotCompared(owner) => {
+                format!("{owner} cannot compare its manifests, so it may still desire this Workspace.")
+            }
+            Self::ClaimedAgain => {
+                "A sync applied this Workspace after its deletion, so the deletion may be a move or may have been reverted."
+                    .to_owned()
+            }
+            Self::Sibling(name) => format!(
+                "Workspace {name:?} of the same Application awaits a handover, so this one may have been renamed too."
+            ),
+            Self::Earlier => {
+                "This Workspace or a successor was still desired after the deletion, and nothing shows that this has changed."
+                    .to_owned()
+            }
+        }
+    }
+}
+
+pub(super) fn decide(findings: &[Result<Finding, String>], deletion: &Deletion<'_>) -> Intent {
+    let read = || findings.iter().flatten();
+    if let Some(evidence) = read().find_map(|finding| finding.evidence.clone()) {
+        return Intent::Desired(evidence);
+    }
+    if let Some(error) = findings.iter().find_map(|finding| finding.as_ref().err()) {
+        return Intent::Failed(error.clone());
+    }
+    // From here on, an active owner is one that no longer desires the Workspace.
+    let owners = read().map(|finding| finding.owner);
+    let owners = Vec::from_iter(owners.filter(|owner| *owner != Owner::Untracked));
+    if let Some(evidence) = find_in_workspaces(&owners, deletion) {
+        return Intent::Desired(evidence);
+    }
+    let deleted = deletion.workspace.metadata.deletion_timestamp.as_ref();
+    let until = deleted.and_then(|deleted| deleted.0.checked_add(MAX_BEHIND).ok());
+    if let Some(until) = until.filter(|until| *until > deletion.now)
+        && let Some(owner) = read().find_map(|finding| finding.behind.clone())
+    {
+        return Intent::Behind { owner, until };
+    }
+    let is_removed = owners.iter().any(|owner| match owner {
+        Owner::Active(_) => true,
+        Owner::Terminating { deletes_objects } => *deletes_objects,
+        Owner::Untracked | Owner::Unreadable => false,
+    });
+    if is_removed {
+        Intent::Removed
+    } else if was_desired(deletion.workspace) {
+        Intent::Desired(Evidence::Earlier)
+    } else {
+        Intent::NoEvidence
+    }
+}
+
+/// The evidence that needs no access to an owner.
+fn find_in_workspaces(owners: &[Owner], deletion: &Deletion<'_>) -> Option<Evidence> {
+    let is_terminating = |owner: &Owner| matches!(owner, Owner::Terminating { .. });
+    if let Some(claimed) = claimed_at(&deletion.workspace.metadata, deletion.earlier_trackers) {
+        // Any of the owners may have made the claim.
+        let has_withdrawn = |owner: &Owner| {
+            is_terminating(owner) || matches!(owner, Owner::Active(Some(compared)) if *compared > claimed)
+        };
+        if owners.is_empty() || !owners.iter().all(has_withdrawn) {
+            return Some(Evidence::ClaimedAgain);
+        }
+    }
+    if owners.iter().any(is_terminating) {
+        return None;
+    }
+    find_sibling(deletion).map(|sibling| Evidence::Sibling(sibling.name_any()))
+}
+
+/// Flux and Helm apply before they prune, so only a sibling in an Application suggests a successor that is yet to come.
+fn find_sibling<'a>(deletion: &Deletion<'a>) -> Option<&'a Workspace> {
+    let own = &deletion.workspace.metadata;
+    let others = deletion.local.iter();
+    let others = others.filter(|other| other.metadata.name != own.name);
+    others.clone().find(|sibling| {
+        let lacks_state = sibling.status.iter().all(|status| status.state.is_none());
+        let is_waiting = lacks_state
+            && sibling.metadata.deletion_timestamp.is_none()
+            && has_same_application(own, &sibling.metadata);
+        is_waiting
+            && secret_of(sibling).is_some_and(|secret| {
+                others.clone().any(|owner| {
+                    owner.metadata.name != sibling.metadata.name && secret_of(owner).as_ref() == Some(&secret)
+                })
+            })
+    })
+}
+
+fn was_desired(workspace: &Workspace) -> bool {
+    let mut conditions = workspace.status.iter().flat_map(|status| &status.conditions);
+    conditions.any(|condition| condition.type_ == STILL_DESIRED && condition.status == "True")
+}

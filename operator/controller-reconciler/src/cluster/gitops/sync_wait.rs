@@ -1,0 +1,110 @@
+//! Names the way out if a Workspace and an Argo CD sync wait for each other. Pure.
+//!
+//! Flux and Helm apply all manifests before they wait for any, so they cause no such wait.
+
+use std::collections::BTreeSet;
+
+use ashlar_api::{escape_line, shell_word};
+
+use super::{application::Application, tracker::Instance};
+use crate::cluster::index::ObjectKey;
+
+/// What a Workspace waits for.
+pub(crate) enum Awaited {
+    Approval,
+    /// The dependents that are not being deleted.
+    Dependents(Vec<ObjectKey>),
+    /// Referenced objects and dependencies.
+    Inputs(BTreeSet<ObjectKey>),
+}
+
+#[derive(Clone, Debug, Default, PartialEq)]
+pub(crate) struct SyncWait {
+    /// Whether the Application is syncing or deleting its objects, so that the advice can change.
+    pub(crate) is_active: bool,
+    /// Whole sentences.
+    pub(crate) advice: Option<String>,
+}
+
+/// `own` is the Application of `workspace`.
+pub(super) fn find(own: &Application, workspace: &ObjectKey, awaited: &Awaited) -> SyncWait {
+    let is_awaited = own.workspace(workspace).is_some_and(|entry| entry.is_awaited);
+    let advice = match awaited {
+        _ if is_awaited => advise_during_sync(own, awaited),
+        Awaited::Dependents(dependents) if own.cascades => {
+            let listed = dependents.iter().find(|key| own.workspace(key).is_some());
+            listed.map(|dependent| delete_first(own, dependent))
+        }
+        Awaited::Approval | Awaited::Dependents(_) | Awaited::Inputs(_) => None,
+    };
+    SyncWait {
+        is_active: own.is_syncing || own.cascades,
+        advice: advice.as_deref().map(escape_line),
+    }
+}
+
+/// The advice if the Application is unreadable.
+pub(super) fn assume(instance: &Instance, awaited: &Awaited) -> SyncWait {
+    let has_dependents = matches!(awaited, Awaited::Dependents(dependents) if !dependents.is_empty());
+    SyncWait {
+        is_active: false,
+        advice: has_dependents.then(|| {
+            format!(
+                "If the sync of Application \"{instance}\" waits for this deletion, it updates or deletes no dependent in a \
+                 later wave. Delete such a dependent yourself, or run {}",
+                sync_without_prune(&instance.to_string())
+            )
+        }),
+    }
+}
+
+fn advise_during_sync(own: &Application, awaited: &Awaited) -> Option<String> {
+    let (owner, name) = (&own.key, format!("{}/{}", own.key.namespace, own.key.name));
+    match awaited {
+        Awaited::Approval => Some(format!(
+            "The sync of {owner} waits for this Workspace, and applies no later commit. Approve with the plugin or the Argo CD \
+             action, or run `argocd app terminate-op {name}` before you commit an approval."
+        )),
+        Awaited::Dependents(dependents) => dependents.iter().find_map(|dependent| {
+            let entry = own.workspace(dependent)?;
+            if entry.requires_pruning {
+                return Some(delete_first(own, dependent));
+            }
+            entry.is_unapplied.then(|| {
+                format!(
+                    "The sync of {owner} waits for this Workspace, and has not updated {dependent}. Run {}",
+                    sync_without_prune(&name)
+                )
+            })
+        }),
+        Awaited::Inputs(inputs) => {
+            let mut entries = own.entries.iter();
+            let entry = entries.find(|entry| entry.is_unapplied && inputs.contains(&entry.key))?;
+            let (group, input) = (&entry.group, &entry.key);
+            let resource = match &*input.namespace {
+                "" => format!("{group}:{}:{}", input.kind, input.name),
+                namespace => format!("{group}:{}:{namespace}/{}", input.kind, input.name),
+            };
+            Some(format!(
+                "The sync of {owner} waits for this Workspace, and applies {input} only later. Run `argocd app terminate-op \
+                 {name}` and `argocd app sync {name} --resource {}`, and sync again. Give that object a lower sync wave.",
+                shell_word(&resource)
+            ))
+        }
+    }
+}
+
+fn delete_first(own: &Application, dependent: &ObjectKey) -> String {
+    format!(
+        "{} deletes {dependent} only after this one. Run `kubectl delete workspaces.ashlar.dev {} -n {}`.",
+        own.key, dependent.name, dependent.namespace
+    )
+}
+
+/// A sync without pruning does not wait for a deletion.
+fn sync_without_prune(name: &str) -> String {
+    format!(
+        "`argocd app terminate-op {name}`, then `argocd app sync {name}` without --prune. When the dependents are ready, sync \
+         with --prune."
+    )
+}

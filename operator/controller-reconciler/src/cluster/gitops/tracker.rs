@@ -1,0 +1,265 @@
+//! Finds the tools that manage an object, and their writes, in its metadata. Pure.
+
+use std::fmt;
+
+use jiff::Timestamp;
+use k8s_openapi::apimachinery::pkg::apis::meta::v1::ManagedFieldsEntry;
+use kube::api::ObjectMeta;
+
+use crate::cluster::index::ObjectKey;
+
+const TRACKING_ID: &str = "argocd.argoproj.io/tracking-id";
+const INSTALLATION_ID: &str = "argocd.argoproj.io/installation-id";
+const ARGO_INSTANCE: &str = "argocd.argoproj.io/instance";
+const COMMON_INSTANCE: &str = "app.kubernetes.io/instance";
+const FLUX_NAME: &str = "kustomize.toolkit.fluxcd.io/name";
+const FLUX_NAMESPACE: &str = "kustomize.toolkit.fluxcd.io/namespace";
+const HELM_NAME: &str = "meta.helm.sh/release-name";
+const HELM_NAMESPACE: &str = "meta.helm.sh/release-namespace";
+const TRACKING_KEYS: [&str; 7] = [
+    TRACKING_ID,
+    ARGO_INSTANCE,
+    COMMON_INSTANCE,
+    FLUX_NAME,
+    FLUX_NAMESPACE,
+    HELM_NAME,
+    HELM_NAMESPACE,
+];
+const LAST_APPLIED: &str = "kubectl.kubernetes.io/last-applied-configuration";
+
+/// Argo CD applies under the first name, and creates or replaces under the second.
+const ARGO_MANAGERS: [&str; 2] = ["argocd-controller", "argocd-application-controller"];
+const OTHER_MANAGERS: [&str; 3] = ["kustomize-controller", "helm", "helm-controller"];
+
+/// The owner of a Workspace's manifest. A Workspace that has moved to another tool can have several.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) enum Tracker {
+    Application(Instance),
+    Kustomization(ObjectKey),
+    Release(ObjectKey),
+}
+
+/// An Argo CD Application, as the objects that it tracks name it.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) struct Instance {
+    /// `None` means the namespace of Argo CD itself.
+    pub(crate) namespace: Option<String>,
+    pub(crate) name: String,
+    installation: Option<String>,
+    /// False if the name may be something else, such as the Helm release in `app.kubernetes.io/instance`.
+    pub(crate) is_certain: bool,
+}
+
+/// The name as the `argocd` command accepts it.
+impl fmt::Display for Instance {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match &self.namespace {
+            Some(namespace) => write!(f, "{namespace}/{}", self.name),
+            None => f.write_str(&self.name),
+        }
+    }
+}
+
+pub(crate) fn trackers(metadata: &ObjectMeta) -> Vec<Tracker> {
+    let owner = |kind, namespace, name| {
+        let valid = |key| value(metadata, key).filter(|text| is_name(text));
+        Some(ObjectKey::new(kind, valid(namespace)?, valid(name)?))
+    };
+    let all = [
+        application(metadata).map(Tracker::Application),
+        owner("Kustomization", FLUX_NAMESPACE, FLUX_NAME).map(Tracker::Kustomization),
+        owner("Helm release", HELM_NAMESPACE, HELM_NAME).map(Tracker::Release),
+    ];
+    all.into_iter().flatten().collect()
+}
+
+/// Argo CD can also track by a label with a custom key, and only its field manager shows that.
+pub(crate) fn is_tracked(metadata: &ObjectMeta) -> bool {
+    let mut entries = metadata.managed_fields.iter().flatten();
+    !trackers(metadata).is_empty() || entries.any(|entry| ARGO_MANAGERS.contains(&manager(entry)))
+}
+
+pub(crate) fn application(metadata: &ObjectMeta) -> Option<Instance> {
+    let (instance, is_certain) = match (value(metadata, TRACKING_ID), value(metadata, ARGO_INSTANCE)) {
+        (Some(id), _) => match id.split_once(':') {
+            Some((instance, object)) => {
+                let (namespace, name) = (metadata.namespace.as_ref()?, metadata.name.as_ref()?);
+                // Argo CD does not prune an object whose ID was copied from another one.
+                let is_own = object == format!("ashlar.dev/Workspace:{namespace}/{name}");
+                (is_own.then_some(instance)?, true)
+            }
+            None => (id, false),
+        },
+        (None, Some(instance)) => (instance, true),
+        (None, None) => (value(metadata, COMMON_INSTANCE)?, false),
+    };
+    let (namespace, name) = match instance.split_once('_') {
+        Some((namespace, name)) => (Some(namespace), name),
+        None => (None, instance),
+    };
+    (is_name(name) && namespace.is_none_or(is_name)).then(|| Instance {
+        namespace: namespace.map(str::to_owned),
+        name: name.to_owned(),
+        installation: value(metadata, INSTALLATION_ID).map(str::to_owned),
+        is_certain,
+    })
+}
+
+pub(crate) fn has_same_application(one: &ObjectMeta, other: &ObjectMeta) -> bool {
+    let identity = |metadata: &ObjectMeta| {
+        application(metadata).map(|instance| (instance.namespace, instance.name, instance.installation))
+    };
+    identity(one).is_some_and(|own| identity(other) == Some(own))
+}
+
+/// Whether a sync made the writes of this entry of `metadata.managedFields`. An Argo CD action is no sync.
+pub(crate) fn is_sync_manager(metadata: &ObjectMeta, entry: &ManagedFieldsEntry) -> bool {
+    match manager(entry) {
+        // Argo CD 3.2 uses this name when it migrates an object to server-side apply.
+        "kubectl-client-side-apply" => {
+            value(metadata, LAST_APPLIED).is_some_and(|manifest| manifest.contains(TRACKING_ID))
+        }
+        name => ARGO_MANAGERS.contains(&name) || OTHER_MANAGERS.contains(&name),
+    }
+}
+
+/// When a sync last applied the object after its deletion. `earlier` has its trackers from before the deletion, if they are known.
+///
+/// An apply that changes nothing leaves no trace.
+pub(super) fn claimed_at(metadata: &ObjectMeta, earlier: &[Tracker]) -> Option<Timestamp> {
+    let deleted = metadata.deletion_timestamp.as_ref()?.0;
+    let entries = metadata.managed_fields.iter().flatten();
+    let syncs = entries.filter(|entry| is_sync_manager(metadata, entry) || owns_tracking_key(entry));
+    match syncs.filter_map(|entry| Some(entry.time.as_ref()?.0)).max() {
+        Some(written) if written != deleted => (written > deleted).then_some(written),
+        // These times have whole seconds, so only a new tracker shows that the write came second.
+        _ => {
+            let has_moved = trackers(metadata)
+                .iter()
+                .any(|tracker| !earlier.contains(tracker));
+            (has_moved && !earlier.is_empty()).then_some(deleted)
+        }
+    }
+}
+
+fn owns_tracking_key(entry: &ManagedFieldsEntry) -> bool {
+    let maps = entry.fields_v1.iter().flat_map(|fields| {
+        let metadata = &fields.0["f:metadata"];
+        [&metadata["f:annotations"], &metadata["f:labels"]]
+    });
+    let mut keys = maps.filter_map(|map| map.as_object()).flat_map(|map| map.keys());
+    keys.any(|key| TRACKING_KEYS.contains(&key.trim_start_matches("f:")))
+}
+
+fn manager(entry: &ManagedFieldsEntry) -> &str {
+    entry.manager.as_deref().unwrap_or_default()
+}
+
+fn value<'a>(metadata: &'a ObjectMeta, key: &str) -> Option<&'a str> {
+    let mut maps = metadata.annotations.iter().chain(&metadata.labels);
+    maps.find_map(|map| map.get(key)).map(String::as_str)
+}
+
+/// A tenant writes these names, and they become part of requests, messages and commands.
+fn is_name(text: &str) -> bool {
+    let is_allowed = |byte: u8| byte.is_ascii_alphanumeric() || b"-._".contains(&byte);
+    text.len() <= 253
+        && text.starts_with(|first: char| first.is_ascii_alphanumeric())
+        && text.bytes().all(is_allowed)
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::{Value, json};
+
+    use super::*;
+
+    fn metadata(mut fields: Value) -> ObjectMeta {
+        (fields["namespace"], fields["name"]) = (json!("team"), json!("app"));
+        serde_json::from_value(fields).unwrap()
+    }
+
+    fn id(instance: &str) -> String {
+        format!("{instance}:ashlar.dev/Workspace:team/app")
+    }
+
+    #[test]
+    fn trackers_are_read_from_valid_annotations_and_labels() {
+        let describe = |tracker: Tracker| match tracker {
+            Tracker::Application(instance) => format!("{instance} {}", instance.is_certain),
+            Tracker::Kustomization(key) | Tracker::Release(key) => key.to_string(),
+        };
+        let copied = "infra:ashlar.dev/Workspace:team/other";
+        for (annotations, labels, expected) in [
+            (json!({TRACKING_ID: id("infra")}), json!({}), "infra true"),
+            (json!({TRACKING_ID: id("ci_infra")}), json!({}), "ci/infra true"),
+            (json!({TRACKING_ID: "infra"}), json!({}), "infra false"),
+            (json!({TRACKING_ID: copied}), json!({COMMON_INSTANCE: "a"}), ""),
+            (json!({TRACKING_ID: id("a,b=c")}), json!({}), ""),
+            (json!({}), json!({ARGO_INSTANCE: "infra"}), "infra true"),
+            (json!({}), json!({FLUX_NAME: "infra"}), ""),
+            (
+                json!({}),
+                json!({FLUX_NAME: "infra", FLUX_NAMESPACE: "flux"}),
+                r#"Kustomization "flux/infra""#,
+            ),
+            (
+                json!({HELM_NAME: "web", HELM_NAMESPACE: "team"}),
+                json!({COMMON_INSTANCE: "web"}),
+                r#"web false, Helm release "team/web""#,
+            ),
+            (json!({HELM_NAME: "web", HELM_NAMESPACE: ".."}), json!({}), ""),
+        ] {
+            let fields = json!({"annotations": annotations, "labels": labels});
+            let found = trackers(&metadata(fields.clone())).into_iter().map(describe);
+            assert_eq!(Vec::from_iter(found).join(", "), expected, "{fields}");
+        }
+    }
+
+    #[test]
+    fn argo_cd_is_recognized_by_its_field_manager_but_an_action_is_not() {
+        for (manager, expected) in [("argocd-controller", true), ("argocd-server", false)] {
+            let object = metadata(json!({"managedFields": [{"manager": manager}]}));
+            assert_eq!(is_tracked(&object), expected);
+        }
+    }
+
+    #[test]
+    fn applications_of_different_installations_differ() {
+        let of = |installation: &str| {
+            metadata(json!({"annotations": {TRACKING_ID: id("infra"), INSTALLATION_ID: installation}}))
+        };
+        assert!(has_same_application(&of("a"), &of("a")));
+        assert!(!has_same_application(&of("a"), &of("b")));
+        assert!(!has_same_application(&metadata(json!({})), &metadata(json!({}))));
+    }
+
+    #[test]
+    fn only_a_sync_after_the_deletion_is_a_claim() {
+        let time = |second: i64| Timestamp::from_second(second).unwrap();
+        let of = |instance: &str| trackers(&metadata(json!({"annotations": {TRACKING_ID: id(instance)}})));
+        for (manager, key, second, earlier, expected) in [
+            ("argocd-controller", "other", 11, of("new"), Some(11)),
+            ("kubectl-annotate", TRACKING_ID, 11, of("new"), Some(11)),
+            ("kubectl-annotate", "other", 11, of("new"), None),
+            ("argocd-server", "other", 11, of("new"), None),
+            ("argocd-controller", TRACKING_ID, 10, of("new"), None),
+            ("argocd-controller", TRACKING_ID, 10, of("old"), Some(10)),
+            ("argocd-controller", TRACKING_ID, 10, Vec::new(), None),
+            ("argocd-controller", TRACKING_ID, 9, of("old"), None),
+        ] {
+            let field = format!("f:{key}");
+            let fields = json!({"f:metadata": {"f:annotations": {field: {}}}});
+            let object = metadata(json!({
+                "annotations": {TRACKING_ID: id("new")}, "deletionTimestamp": time(10),
+                "managedFields": [{"manager": manager, "time": time(second), "fieldsV1": fields}],
+            }));
+            let claimed = claimed_at(&object, &earlier);
+            assert_eq!(
+                claimed,
+                expected.map(time),
+                "{manager} {key} {second} {earlier:?}"
+            );
+        }
+    }
+}

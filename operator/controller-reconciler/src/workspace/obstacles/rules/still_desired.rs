@@ -1,0 +1,57 @@
+//! A sync also deletes a Workspace to rename, move or recreate it. With evidence of that, the destroy needs approval.
+
+use ashlar_api::{PlanKind, Reason, Remover};
+
+use crate::{
+    cluster::gitops::intent::{Evidence, Intent},
+    workspace::{
+        observation::{Observation, task::Task},
+        obstacles::obstacle::{Obstacle, Stops},
+    },
+};
+
+pub(super) fn find(observed: &Observation) -> Vec<Obstacle> {
+    if observed.task() != Task::Converge(PlanKind::Destroy) {
+        return Vec::new();
+    }
+    let evidence = match &observed.intent {
+        Intent::Desired(evidence) => evidence,
+        Intent::Failed(error) => {
+            let message =
+                format!("The destroy waits until it is known whether a sync desires this Workspace. {error}");
+            return vec![Obstacle::transient(Stops::Apply, Reason::Unreadable, &message)];
+        }
+        Intent::NoEvidence | Intent::Behind { .. } | Intent::Removed => return Vec::new(),
+    };
+    let handover = observed.command("handover", &[]);
+    let (message, advice) = (evidence.message(), advise(evidence, &handover));
+    let has_plan = observed
+        .pending_plan()
+        .is_some_and(|plan| plan.kind == PlanKind::Destroy);
+    let obstacle = match has_plan {
+        true => Obstacle::needs_approval(Reason::StillDesired, message, &advice),
+        // Dependents can prevent the plan, and a handover does not wait for them.
+        false => {
+            Obstacle::delay(Stops::Nothing, Reason::StillDesired, message).remedy(Remover::Editor, advice)
+        }
+    };
+    vec![Obstacle {
+        commands: vec![handover],
+        ..obstacle
+    }]
+}
+
+fn advise(evidence: &Evidence, handover: &str) -> String {
+    // If a sync with waves has applied an object that then disappears, Argo CD 3.2 waits for it forever.
+    let resync = " If an Argo CD sync then does not continue, terminate it and sync again.";
+    let (next, alternative) = match evidence {
+        Evidence::Listed(owner) if owner.kind == "Application" => (resync, "remove the manifest or "),
+        Evidence::Listed(_) => ("", "remove the manifest or "),
+        Evidence::ClaimedAgain => (resync, ""),
+        Evidence::NotCompared(_) => ("", "fix the Application's error or "),
+        Evidence::MissingWorkspace(..) | Evidence::Sibling(_) | Evidence::Earlier => ("", ""),
+    };
+    format!(
+        "To keep the resources, run `{handover}`.{next} To destroy them, {alternative}approve the destroy plan."
+    )
+}

@@ -1,0 +1,137 @@
+//! Decides when to ask the tools that track a Workspace, and what to ask them.
+
+use ashlar_api::{
+    ApprovalPolicy, DISMISSED_WARNINGS, DeletionPolicy, ProviderConfigKind, Reason, Safeguards, Workspace,
+};
+use jiff::{SignedDuration, Timestamp};
+use kube::{Api, Resource, ResourceExt};
+
+use super::neighbors::Neighbors;
+use crate::{
+    cluster::{
+        dependencies::watch_key,
+        gitops::{
+            intent::Deletion,
+            sync_wait::{Awaited, SyncWait},
+            tracker,
+        },
+        identity::Identity,
+        index::ObjectKey,
+    },
+    resolve::objects::referenced_keys,
+    workspace::{context::Context, memo::Memo, observation::Observation, obstacles::obstacle::Obstacle},
+};
+
+/// How long the destroy of a tracked Workspace waits for a successor, or for evidence of one.
+const SUCCESSOR_DELAY: SignedDuration = SignedDuration::from_secs(30);
+
+/// The name under which the warning about an unreadable Application is dismissed.
+pub(crate) const APPLICATION_UNREADABLE: &str = "ApplicationUnreadable";
+
+/// Argo CD prunes before it applies, and every tool reports a prune in its own status only afterwards.
+pub(crate) fn successor_deadline(workspace: &Workspace) -> Option<Timestamp> {
+    let deleted = workspace.metadata.deletion_timestamp.as_ref()?.0;
+    let deadline = deleted.checked_add(SUCCESSOR_DELAY).ok();
+    deadline.filter(|_| tracker::is_tracked(&workspace.metadata))
+}
+
+/// Adds the intent of a deletion that would destroy resources. Before the deletion, checks that the intent will be readable.
+pub(super) async fn complete(
+    context: &Context,
+    workspace: &Workspace,
+    neighbors: &mut Neighbors,
+    memo: &Memo,
+    now: Timestamp,
+    is_confirmation: bool,
+) {
+    let (spec, client) = (&workspace.spec, &context.client);
+    let is_safeguarded = spec.deletion_policy == DeletionPolicy::Destroy
+        && spec.mode.changes_infrastructure()
+        && spec.approval.safeguards != Some(Safeguards::Disabled);
+    if workspace.metadata.deletion_timestamp.is_none() {
+        let is_exposed = is_safeguarded
+            && spec.approval.policy != ApprovalPolicy::Manual
+            && !spec.deletion_protection
+            && !is_dismissed(workspace, APPLICATION_UNREADABLE);
+        let instance = tracker::application(&workspace.metadata);
+        neighbors.is_exposed = match instance.filter(|instance| instance.is_certain && is_exposed) {
+            Some(instance) => {
+                let is_readable = context.gitops.can_read(client, &instance).await;
+                is_readable.map(|is_readable| !is_readable)
+            }
+            None => Some(false),
+        };
+        return;
+    }
+    // Until the deadline, an owner's status may not show an ordinary prune yet.
+    let deadline = successor_deadline(workspace).unwrap_or(now);
+    if is_safeguarded && neighbors.successor.is_none() && deadline <= now {
+        let deletion = Deletion {
+            workspace,
+            local: &neighbors.local,
+            earlier_trackers: &memo.trackers,
+            now,
+            listed_since: if is_confirmation { now } else { deadline },
+        };
+        neighbors.intent = context.gitops.intent(client, &deletion).await;
+    }
+}
+
+fn is_dismissed(workspace: &Workspace, warning: &str) -> bool {
+    let names = workspace.annotations().get(DISMISSED_WARNINGS);
+    names.is_some_and(|names| names.split(',').any(|name| name.trim() == warning))
+}
+
+/// Finds out whether `obstacle` lasts because the sync that would remove it waits for this Workspace.
+pub(crate) async fn read_sync_wait(
+    context: &Context,
+    workspace: &Workspace,
+    observed: &Observation,
+    obstacle: &Obstacle,
+) -> SyncWait {
+    let Some(instance) = tracker::application(&workspace.metadata) else {
+        return SyncWait::default();
+    };
+    let awaited = match obstacle.reason {
+        Reason::DependentsExist => Awaited::Dependents(live_dependents(context, observed).await),
+        Reason::DependencyNotReady | Reason::InputMissing | Reason::SourceNotReady => {
+            let inputs = inputs(workspace, &observed.key.namespace).into_iter();
+            Awaited::Inputs(
+                inputs
+                    .filter(|key| obstacle.message.contains(&key.name))
+                    .collect(),
+            )
+        }
+        // With evidence, the message already has the way out.
+        _ if obstacle.awaits_approval() && observed.intent.evidence().is_none() => Awaited::Approval,
+        _ => return SyncWait::default(),
+    };
+    let (gitops, client) = (&context.gitops, &context.client);
+    gitops.sync_wait(client, workspace, &instance, &awaited).await
+}
+
+/// The dependents that are not known to be deleted.
+async fn live_dependents(context: &Context, observed: &Observation) -> Vec<ObjectKey> {
+    let mut live = Vec::new();
+    for key in &observed.dependents {
+        let api = Api::<Identity<Workspace>>::namespaced(context.cached_client.clone(), &key.namespace);
+        let found = api.get(&key.name).await;
+        if !found.is_ok_and(|dependent| dependent.meta().deletion_timestamp.is_some()) {
+            live.push(watch_key(key));
+        }
+    }
+    live
+}
+
+/// The objects and Workspaces that the spec references.
+fn inputs(workspace: &Workspace, namespace: &str) -> Vec<ObjectKey> {
+    let spec = &workspace.spec;
+    let mut keys = Vec::from_iter(referenced_keys(namespace, spec));
+    keys.extend(spec.dependencies(namespace).iter().map(watch_key));
+    for config in spec.providers.iter().flat_map(|providers| &providers.config_refs) {
+        let is_local = config.kind == ProviderConfigKind::ProviderConfig;
+        let namespace = if is_local { namespace } else { "" };
+        keys.push(ObjectKey::new(config.kind.as_str(), namespace, &config.name));
+    }
+    keys
+}

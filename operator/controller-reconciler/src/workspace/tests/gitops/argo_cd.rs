@@ -1,0 +1,246 @@
+//! The evidence in Applications and in the Workspace's metadata.
+
+use axum::http::StatusCode;
+
+use super::*;
+
+/// The Application `infra` has removed the Workspace.
+async fn removed() -> Fixture {
+    let fixture = tracked(tracked_by("infra", "app")).await;
+    put_application(&fixture, "infra", &[extraneous("app")], &json!({}));
+    fixture
+}
+
+fn cascade() -> Value {
+    let finalizers = ["resources-finalizer.argocd.argoproj.io"];
+    json!({"metadata": {"deletionTimestamp": TERMINATING, "finalizers": finalizers}})
+}
+
+fn put_workspace(fixture: &Fixture, name: &str, suffix: &str) {
+    let spec = json!({"source": {}, "state": {"secretSuffix": suffix}});
+    let object = json!({"metadata": tracked_by("infra", name), "spec": spec});
+    fixture.api.put(&format!("workspaces/{name}"), object);
+}
+
+#[tokio::test]
+async fn the_own_application_distinguishes_a_removal_from_a_rename() {
+    let with = |mut entry: Value, field: &str, value: Value| {
+        entry[field] = value;
+        vec![extraneous("app"), entry]
+    };
+    let unknown = json!({"status": {"sync": {"status": "Unknown"}}});
+    let external = json!({"spec": {"destination": {"server": "https://127.0.0.1:6443"}}});
+    let missing = "has not yet created Workspace \"app2\"";
+    for (entries, patch, expected) in [
+        (vec![extraneous("app")], json!({}), DESTROYS),
+        (vec![desired("app")], cascade(), DESTROYS),
+        (vec![desired("app")], json!({}), "\"argocd/infra\" still desires"),
+        (vec![desired("app")], external, "\"argocd/infra\" still desires"),
+        (vec![extraneous("app")], unknown, "cannot compare"),
+        (vec![extraneous("app"), desired("app2")], json!({}), missing),
+        (with(desired("app2"), "status", Value::Null), json!({}), missing),
+        (with(desired("app2"), "hook", json!(true)), json!({}), DESTROYS),
+        (
+            with(desired("app2"), "namespace", json!("other")),
+            json!({}),
+            DESTROYS,
+        ),
+        (
+            with(desired("app2"), "group", json!("app.terraform.io")),
+            json!({}),
+            DESTROYS,
+        ),
+    ] {
+        let fixture = removed().await;
+        put_application(&fixture, "infra", &entries, &patch);
+        assert_contains(prune(&fixture).await, expected);
+        assert_eq!(is_still_desired(&fixture), expected != DESTROYS, "{entries:?}");
+    }
+}
+
+#[tokio::test]
+async fn another_application_counts_only_for_this_cluster_and_tenant() {
+    let tenant = json!({"spec": {"project": "other", "destination": {"namespace": "other"}}});
+    let spoke = json!({"spec": {"destination": {"server": "https://spoke.test"}}});
+    let sparse = json!({"spec": null, "status": {"controllerNamespace": null, "sync": null}});
+    for (name, patch, expected) in [
+        ("app", &tenant, "\"argocd/new\" still desires"),
+        ("app", &sparse, "\"argocd/new\" still desires"),
+        ("app", &spoke, DESTROYS),
+        ("app", &cascade(), DESTROYS),
+        ("app2", &json!({}), "\"argocd/new\" has not yet created"),
+        ("app2", &tenant, DESTROYS),
+    ] {
+        let fixture = removed().await;
+        put_application(&fixture, "new", &[desired(name)], patch);
+        assert_contains(prune(&fixture).await, expected);
+    }
+}
+
+#[tokio::test]
+async fn a_missing_workspace_ends_the_wait_when_it_appears() {
+    for (suffix, expected) in [
+        ("app", RunKind::Finalize),
+        ("other", RunKind::Apply(PlanKind::Destroy)),
+    ] {
+        let fixture = removed().await;
+        put_application(
+            &fixture,
+            "infra",
+            &[extraneous("app"), desired("app2")],
+            &json!({}),
+        );
+        assert_contains(prune(&fixture).await, "False/AwaitingApproval");
+        let obstacle = fixture.status().obstacles.remove(0);
+        assert_eq!(obstacle.reason, "StillDesired");
+        assert_eq!(obstacle.commands[0], "kubectl ashlar handover app -n team");
+        put_workspace(&fixture, "app2", suffix);
+        fixture.reconcile().await;
+        assert_eq!(fixture.run_kind(), Some(expected));
+    }
+}
+
+#[tokio::test]
+async fn manual_names_the_evidence_and_an_approval_of_the_destroy_overrides_it() {
+    let fixture = removed().await;
+    put_application(&fixture, "infra", &[desired("app")], &json!({}));
+    fixture.edit(json!({"approval": {"policy": "Manual"}}));
+    assert_contains(prune(&fixture).await, "kubectl ashlar handover app -n team");
+    fixture.approve(DESTROY).await;
+    assert_eq!(fixture.run_kind(), Some(RunKind::Apply(PlanKind::Destroy)));
+    assert!(fixture.lock().await);
+}
+
+#[tokio::test]
+async fn evidence_is_ignored_before_the_deadline_and_without_safeguards() {
+    // A deletion in the future is recent however slow the test is.
+    for (seconds, safeguards, expected) in [(-3600, "Enabled", "/Progressing"), (60, "Disabled", DESTROYS)] {
+        let fixture = removed().await;
+        put_application(&fixture, "infra", &[desired("app")], &json!({}));
+        fixture.edit(json!({"approval": {"safeguards": safeguards}}));
+        assert_contains(prune_since(&fixture, seconds).await, expected);
+        assert!(!is_still_desired(&fixture));
+    }
+}
+
+#[tokio::test]
+async fn the_confirmation_does_not_use_a_shared_list() {
+    let fixture = removed().await;
+    for index in 0..600 {
+        let metadata = json!({"name": format!("other-{index}"), "namespace": "argocd"});
+        let key = format!("applications/other-{index}");
+        fixture.api.put(&key, json!({"metadata": metadata}));
+    }
+    assert_eq!(prune(&fixture).await, DESTROYS);
+    put_application(&fixture, "new", &[desired("app")], &json!({}));
+    assert!(!fixture.lock().await);
+    fixture.finish(Err(RunError::Abandoned)).await;
+    assert_contains(fixture.held().await, "\"argocd/new\" still desires");
+}
+
+#[tokio::test]
+async fn a_failed_request_delays_the_destroy_but_a_missing_kind_or_permission_does_not() {
+    for code in [StatusCode::FORBIDDEN, StatusCode::NOT_FOUND] {
+        let fixture = removed().await;
+        fixture.api.fail("applications", code);
+        assert_eq!(prune(&fixture).await, DESTROYS);
+    }
+    let fixture = removed().await;
+    fixture
+        .api
+        .fail("applications", StatusCode::INTERNAL_SERVER_ERROR);
+    assert_contains(prune(&fixture).await, "False/Unreadable");
+    fixture.api.allow_all();
+    assert_eq!(outcome(&fixture).await, DESTROYS);
+}
+
+#[tokio::test]
+async fn a_claim_counts_until_its_application_withdraws_it() {
+    for patch in [json!({"status": {"reconciledAt": seconds_ago(-3600)}}), cascade()] {
+        let fixture = removed().await;
+        patch_metadata(&fixture, written_by("argocd-controller"));
+        assert_contains(prune(&fixture).await, "after its deletion");
+        fixture.api.patch(APPLICATION, &patch);
+        assert_eq!(outcome(&fixture).await, DESTROYS);
+    }
+}
+
+#[tokio::test]
+async fn a_new_tracker_is_a_claim_even_if_applications_are_unreadable() {
+    let fixture = removed().await;
+    fixture.api.deny("applications");
+    patch_metadata(&fixture, tracked_by("new", "app"));
+    assert_contains(prune(&fixture).await, "after its deletion");
+}
+
+#[tokio::test]
+async fn a_waiting_sibling_counts_and_only_a_readable_application_ends_its_evidence() {
+    let fixture = removed().await;
+    put_workspace(&fixture, "net", "net");
+    put_workspace(&fixture, "net2", "net");
+    fixture.api.patch(
+        "workspaces/net",
+        &json!({"metadata": {"deletionTimestamp": TERMINATING}}),
+    );
+    assert_contains(prune(&fixture).await, "\"net2\" of the same Application");
+
+    fixture.api.deny("applications");
+    fixture.api.remove("workspaces/net");
+    let fixture = Fixture::start_operator(fixture.api);
+    assert_contains(outcome(&fixture).await, "nothing shows that this has changed");
+    fixture.api.allow_all();
+    assert_eq!(outcome(&fixture).await, DESTROYS);
+}
+
+#[tokio::test]
+async fn a_destroy_waits_a_while_for_an_application_that_has_not_seen_the_revision() {
+    let behind = json!({"status": {"sync": {"revision": "a"}, "reconciledAt": seconds_ago(1000)}});
+    for (seconds, patch, expected) in [
+        (60, json!({}), "Unknown/Progressing"),
+        (400, json!({}), DESTROYS),
+        (60, json!({"status": {"sync": {"revision": "b"}}}), DESTROYS),
+        (60, json!({"status": {"reconciledAt": null}}), DESTROYS),
+        (
+            60,
+            json!({"spec": {"source": {"targetRevision": "v1"}}}),
+            DESTROYS,
+        ),
+        (
+            60,
+            json!({"spec": {"destination": {"namespace": "other"}}}),
+            DESTROYS,
+        ),
+    ] {
+        let fixture = removed().await;
+        put_application(&fixture, "new", &[], &behind);
+        fixture.api.patch("applications/new", &patch);
+        assert_contains(prune_since(&fixture, seconds).await, expected);
+    }
+}
+
+#[tokio::test]
+async fn an_exposed_workspace_has_a_warning_while_its_application_is_unreadable() {
+    let dismissal = json!({"ashlar.dev/dismissed-warnings": "Other, ApplicationUnreadable"});
+    for patch in [
+        None,
+        Some(json!({"spec": {"deletionProtection": true}})),
+        Some(json!({"spec": {"deletionPolicy": "Retain"}})),
+        Some(json!({"spec": {"approval": {"policy": "Manual"}}})),
+        Some(json!({"metadata": {"annotations": dismissal}})),
+    ] {
+        let fixture = tracked(tracked_by("infra", "app")).await;
+        let warning = fixture.status().warnings.concat();
+        assert!(
+            warning.contains("spec.deletionProtection") && warning.ends_with("to ApplicationUnreadable."),
+            "{warning}"
+        );
+        match &patch {
+            Some(patch) => fixture.api.patch(WORKSPACE, patch),
+            None => put_application(&fixture, "infra", &[desired("app")], &json!({})),
+        }
+        fixture.reconcile().await;
+        assert!(fixture.status().warnings.is_empty(), "{patch:?}");
+    }
+    let fixture = tracked(json!({"labels": {"app.kubernetes.io/instance": "web"}})).await;
+    assert!(fixture.status().warnings.is_empty());
+}

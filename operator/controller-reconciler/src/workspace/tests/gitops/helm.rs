@@ -1,0 +1,42 @@
+//! The evidence in Helm releases.
+
+use std::io::Write;
+
+use base64::{Engine, engine::general_purpose::STANDARD};
+use flate2::write::GzEncoder;
+
+use super::*;
+
+fn put_revision(fixture: &Fixture, version: u32, status: &str, workspace: &str) {
+    let manifest = format!(
+        "---\n# Source: web/templates/workspace.yaml\napiVersion: ashlar.dev/v1alpha1\nkind: Workspace\nmetadata:\n  name: {workspace}\n"
+    );
+    let mut gzip = GzEncoder::new(Vec::new(), Default::default());
+    gzip.write_all(json!({"manifest": manifest}).to_string().as_bytes())
+        .unwrap();
+    let release = STANDARD.encode(STANDARD.encode(gzip.finish().unwrap()));
+    let name = format!("sh.helm.release.v1.web.v{version}");
+    let labels = json!({"owner": "helm", "name": "web", "version": version.to_string(), "status": status});
+    let secret = json!({"metadata": {"name": name, "labels": labels}, "data": {"release": release}});
+    fixture.api.put(&format!("secrets/{name}"), secret);
+}
+
+#[tokio::test]
+async fn only_the_newest_revision_of_an_installed_release_is_evidence() {
+    for (status, workspace, expected) in [
+        ("deployed", "other", DESTROYS),
+        ("uninstalling", "app", DESTROYS),
+        (
+            "pending-rollback",
+            "app",
+            "Helm release \"team/web\" still desires",
+        ),
+    ] {
+        let annotations =
+            json!({"meta.helm.sh/release-name": "web", "meta.helm.sh/release-namespace": "team"});
+        let fixture = tracked(json!({"annotations": annotations})).await;
+        put_revision(&fixture, 9, "superseded", "app");
+        put_revision(&fixture, 10, status, workspace);
+        assert_contains(prune(&fixture).await, expected);
+    }
+}

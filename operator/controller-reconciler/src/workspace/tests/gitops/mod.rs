@@ -1,0 +1,99 @@
+//! Workspaces that Argo CD, Flux or Helm tracks.
+
+mod argo_cd;
+mod flux;
+mod helm;
+mod waits;
+
+use jiff::SignedDuration;
+
+use super::*;
+
+const DESTROY: &str = "sha256:dd";
+const DESTROYS: &str = "The destroy is queued.";
+const APPLICATION: &str = "applications/infra";
+const TERMINATING: &str = "2026-01-01T00:00:00Z";
+
+fn seconds_ago(seconds: i64) -> Value {
+    json!(status_time(Timestamp::now() - SignedDuration::from_secs(seconds)))
+}
+
+fn patch_metadata(fixture: &Fixture, metadata: Value) {
+    fixture.api.patch(WORKSPACE, &json!({"metadata": metadata}));
+}
+
+/// The metadata of a Workspace that this Application tracks.
+fn tracked_by(application: &str, workspace: &str) -> Value {
+    let id = format!("{application}:ashlar.dev/Workspace:team/{workspace}");
+    json!({"name": workspace, "namespace": "team", "annotations": {"argocd.argoproj.io/tracking-id": id}})
+}
+
+/// The metadata after a write by this field manager, which follows the deletion by [`prune`].
+fn written_by(manager: &str) -> Value {
+    json!({"managedFields": [{"manager": manager, "time": seconds_ago(20)}]})
+}
+
+/// The entry of an Application for a Workspace that it desires.
+fn desired(name: &str) -> Value {
+    json!({"group": "ashlar.dev", "kind": "Workspace", "namespace": "team", "name": name, "status": "OutOfSync"})
+}
+
+fn extraneous(name: &str) -> Value {
+    let mut entry = desired(name);
+    entry["requiresPruning"] = json!(true);
+    entry
+}
+
+/// Stores an Application with these entries, and with these changes to the object.
+fn put_application(fixture: &Fixture, name: &str, entries: &[Value], patch: &Value) {
+    let key = format!("applications/{name}");
+    let object = json!({
+        "metadata": {"name": name, "namespace": "argocd"},
+        "spec": {
+            "project": "default", "source": {"repoURL": "https://git.test/all.git", "targetRevision": "main"},
+            "destination": {"server": "https://kubernetes.default.svc", "namespace": "team"},
+        },
+        "status": {
+            "controllerNamespace": "argocd", "reconciledAt": seconds_ago(100), "resources": entries,
+            "sync": {"status": "OutOfSync", "revision": "b"},
+        },
+    });
+    fixture.api.put(&key, object);
+    fixture.api.patch(&key, patch);
+}
+
+/// An applied Workspace with this metadata, whose destroy would ordinarily need no approval.
+async fn tracked(metadata: Value) -> Fixture {
+    let fixture = Fixture::applied().await;
+    patch_metadata(&fixture, metadata);
+    fixture.edit(json!({"deletionPolicy": "Destroy", "approval": {"policy": "Auto"}}));
+    fixture.reconcile().await;
+    fixture
+}
+
+/// Plans the destroy of a Workspace that was deleted a minute ago.
+async fn prune(fixture: &Fixture) -> String {
+    prune_since(fixture, 60).await
+}
+
+async fn prune_since(fixture: &Fixture, seconds: i64) -> String {
+    patch_metadata(fixture, json!({"deletionTimestamp": seconds_ago(seconds)}));
+    fixture.reconcile().await;
+    fixture.finish_plan(DESTROY, Standing::Pending).await;
+    outcome(fixture).await
+}
+
+/// [`DESTROYS`], or the `Ready` condition.
+async fn outcome(fixture: &Fixture) -> String {
+    match fixture.starts_apply().await {
+        true => DESTROYS.to_owned(),
+        false => fixture.held().await,
+    }
+}
+
+fn is_still_desired(fixture: &Fixture) -> bool {
+    let conditions = fixture.status().conditions;
+    conditions
+        .iter()
+        .any(|condition| condition.type_ == "StillDesired")
+}
