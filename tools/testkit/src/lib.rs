@@ -4,6 +4,7 @@
 //! - [`cluster`] runs a Kubernetes control plane on loopback.
 //! - [`release`] installs the chart there and runs the operator with the chart's ServiceAccount.
 //! - [`testbed`] combines them into a cluster-wide installation with several replicas.
+//! - [`argo_cd`] runs Argo CD there, in a test that [`network`] has moved into its own network namespace.
 //! - [`job_runner`] runs the Pods of Jobs as local processes.
 //! - [`object_server`] is an S3 endpoint for states and their replicas, and [`receiver`] accepts notifications.
 //! - [`git_hosts`] runs Gitea and stand-ins for GitHub and GitLab.
@@ -15,6 +16,7 @@
 //! as a dev-dependency.
 #![expect(clippy::print_stderr, reason = "long steps report their progress")]
 
+pub mod argo_cd;
 pub mod browser;
 pub mod cargo;
 pub mod cluster;
@@ -23,6 +25,7 @@ pub mod http;
 pub mod job_runner;
 pub mod layout;
 pub mod local_console;
+pub mod network;
 pub mod object_server;
 pub mod process;
 pub mod receiver;

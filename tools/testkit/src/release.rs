@@ -47,6 +47,30 @@ pub fn wait_for_crds(kubeconfig: &Path) -> Result<()> {
     }
 }
 
+/// Writes the file `kubeconfig` for a ServiceAccount to `directory`. As in a Pod, its token is in a separate file.
+pub(crate) fn write_kubeconfig(
+    administrator: &Path,
+    namespace: &str,
+    account: &str,
+    directory: &Path,
+) -> Result<()> {
+    let request = ["--namespace", namespace, "create", "token", account];
+    let token = process::output(kubectl(administrator)?.args(request).arg("--duration=24h"))?;
+    fs::write(directory.join("token"), token.trim())?;
+    let administrator: Value = serde_json::from_slice(&fs::read(administrator)?)
+        .context("the kubeconfig is not the JSON file that `cargo xtask` wrote")?;
+    let config = json!({
+        "apiVersion": "v1",
+        "kind": "Config",
+        "clusters": [{"name": "c", "cluster": administrator["clusters"][0]["cluster"]}],
+        "users": [{"name": "u", "user": {"tokenFile": directory.join("token")}}],
+        "contexts": [{"name": "x", "context": {"cluster": "c", "user": "u", "namespace": namespace}}],
+        "current-context": "x",
+    });
+    let file = directory.join("kubeconfig");
+    fs::write(&file, config.to_string()).with_context(|| format!("cannot write {}", file.display()))
+}
+
 fn kubectl(kubeconfig: &Path) -> Result<Command> {
     let mut kubectl = Command::new(tools::kubectl()?);
     kubectl.env("GOGC", "off").env("KUBECONFIG", kubeconfig);
@@ -87,7 +111,7 @@ impl Release {
 
     /// The operator as the Deployment starts it, but with its files in `directory`, which also gets the token.
     pub fn operator(&self, ashlar: &Path, directory: &Path) -> Result<Command> {
-        self.write_kubeconfig(NAME, directory)?;
+        write_kubeconfig(&self.kubeconfig, &self.namespace, NAME, directory)?;
         let deployment = self.kubectl(&["get", "deployment", NAME, "-o", "json"])?;
         let deployment: Value = serde_json::from_str(&deployment)?;
         let container = &deployment["spec"]["template"]["spec"]["containers"][0];
@@ -130,7 +154,8 @@ impl Release {
             "-o=jsonpath={.items[0].spec.template.spec}",
         ])?;
         let mut pod: Value = serde_json::from_str(&pod)?;
-        self.write_kubeconfig(pod["serviceAccountName"].as_str().unwrap_or_default(), directory)?;
+        let account = pod["serviceAccountName"].as_str().unwrap_or_default();
+        write_kubeconfig(&self.kubeconfig, &self.namespace, account, directory)?;
         let mut arguments: Vec<String> = serde_json::from_value(pod["containers"][0]["args"].take())?;
         arguments.retain(|argument| !argument.starts_with("--secret-dir="));
         let mut command = Command::new(ashlar);
@@ -143,24 +168,6 @@ impl Release {
             .arg("--secret-dir")
             .arg(directory);
         Ok(command)
-    }
-
-    /// Writes a kubeconfig for one of the chart's ServiceAccounts. As in a Pod, its token is in a separate file.
-    fn write_kubeconfig(&self, account: &str, directory: &Path) -> Result<()> {
-        let token = self.kubectl(&["create", "token", account, "--duration=24h"])?;
-        fs::write(directory.join("token"), token.trim())?;
-        let administrator: Value = serde_json::from_slice(&fs::read(&self.kubeconfig)?)
-            .context("the kubeconfig is not the JSON file that `cargo xtask` wrote")?;
-        let config = json!({
-            "apiVersion": "v1",
-            "kind": "Config",
-            "clusters": [{"name": "c", "cluster": administrator["clusters"][0]["cluster"]}],
-            "users": [{"name": "u", "user": {"tokenFile": directory.join("token")}}],
-            "contexts": [{"name": "x", "context": {"cluster": "c", "user": "u", "namespace": self.namespace}}],
-            "current-context": "x",
-        });
-        let file = directory.join("kubeconfig");
-        fs::write(&file, config.to_string()).with_context(|| format!("cannot write {}", file.display()))
     }
 
     fn kubectl(&self, arguments: &[&str]) -> Result<String> {

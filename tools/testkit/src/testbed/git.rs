@@ -47,23 +47,32 @@ impl GitServer {
 
     /// Creates an empty repository with the default branch `main`.
     pub fn create_repository(&self, name: &str) -> Result<Repository> {
-        let path = self.directory.join(format!("git/{name}.git"));
-        process::output(
-            git()?
-                .args(["init", "--bare", "--template=", "-b", "main"])
-                .arg(&path),
-        )?;
-        Ok(Repository { path, commits: 0 })
+        Repository::create(self.directory.join(format!("git/{name}.git")))
     }
 }
 
-/// A bare repository on a [`GitServer`].
+/// A bare repository on a [`GitServer`] or another server.
 pub struct Repository {
     path: PathBuf,
     commits: usize,
 }
 
 impl Repository {
+    pub(crate) fn create(path: PathBuf) -> Result<Self> {
+        process::output(
+            git()?
+                .args(["init", "--bare", "--template=", "-b", "main"])
+                .arg(&path),
+        )?;
+        Ok(Self { path, commits: 0 })
+    }
+
+    /// The ID of the last commit.
+    pub fn head(&self) -> Result<String> {
+        let id = process::output(git()?.args(["rev-parse", "main"]).env("GIT_DIR", &self.path))?;
+        Ok(id.trim().to_owned())
+    }
+
     /// Adds a commit with exactly these paths and contents to the branch `main`.
     pub fn commit(&mut self, files: &[(&str, String)]) -> Result<()> {
         let mut stream =
@@ -86,7 +95,7 @@ impl Repository {
         Ok(())
     }
 
-    /// During an outage, requests for this repository fail with status 503.
+    /// During an outage, requests to a [`GitServer`] for this repository fail with status 503.
     pub fn set_outage(&self, is_down: bool) -> Result<()> {
         let message = if is_down { "unavailable" } else { "" };
         Ok(fs::write(self.path.join("outage"), message)?)

@@ -77,6 +77,11 @@ pub(super) const GO: Packages = Packages::new("go", &["go==1.26.3"]);
 pub(super) const NEXTEST: Packages = Packages::new("cargo-nextest", &["cargo-nextest==0.9.132"]);
 pub(super) const GITEA: Packages = Packages::new("gitea", &["gitea==1.25.5"]);
 pub(super) const PROMETHEUS: Packages = Packages::new("prometheus", &["prometheus==2.34.0"]);
+/// Argo CD's cache, the shared library that it needs, and the program that renders Kustomize overlays for Argo CD.
+pub(super) const ARGO_CD_SUPPORT: Packages = Packages::new(
+    "argocd-support",
+    &["redis-server==7.2.11", "openssl==3.6.5", "kustomize==5.7.1"],
+);
 pub(super) const CARGO_DENY: Packages = Packages::new("cargo-deny", &["cargo-deny==0.19.0"]);
 pub(super) const LINTERS: Packages = Packages::new(
     "linters",

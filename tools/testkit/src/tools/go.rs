@@ -36,12 +36,12 @@ pub(super) struct Module {
     pub(super) copies: &'static [Copied],
 }
 
-/// A directory of a pinned module, copied into the entry.
+/// A file or directory of a pinned module, copied into the entry.
 pub(super) struct Copied {
     /// The module.
     pub(super) module: &'static str,
-    /// The directory in the module.
-    pub(super) directory: &'static str,
+    /// The path in the module. A directory must contain only files.
+    pub(super) path: &'static str,
     /// The name of the copy.
     pub(super) name: &'static str,
 }
@@ -90,7 +90,7 @@ pub(super) const FLUX: Module = Module {
     programs: &[plain("source-controller", "github.com/fluxcd/source-controller")],
     copies: &[Copied {
         module: "github.com/fluxcd/source-controller",
-        directory: "config/crd/bases",
+        path: "config/crd/bases",
         name: "definitions",
     }],
 };
@@ -107,9 +107,30 @@ pub(super) const KUSTOMIZE: Module = Module {
     )],
     copies: &[Copied {
         module: "github.com/fluxcd/kustomize-controller",
-        directory: "config/crd/bases",
+        path: "config/crd/bases",
         name: "definitions",
     }],
+};
+
+/// Argo CD. One program serves as every component, and as the CLI. go.mod repeats the `replace` directives of its module.
+pub(super) const ARGO_CD: Module = Module {
+    name: "argocd",
+    directory: "tools/argocd",
+    sources: Sources::Pins,
+    flags: UNOPTIMIZED,
+    programs: &[plain("argocd", "github.com/argoproj/argo-cd/v3/cmd")],
+    copies: &[
+        Copied {
+            module: "github.com/argoproj/argo-cd/v3",
+            path: "manifests/install.yaml",
+            name: "install.yaml",
+        },
+        Copied {
+            module: "github.com/argoproj/argo-cd/v3",
+            path: "hack/git-verify-wrapper.sh",
+            name: "git-verify-wrapper.sh",
+        },
+    ],
 };
 
 /// Evaluates objects as Flux and Argo CD do. Its Kubernetes libraries have the versions of [`FLUX`], so that Go compiles
@@ -271,13 +292,8 @@ pub(super) fn build(module: &Module) -> Result<PathBuf> {
             recipe += &format!("\n{} {}", program.package, file.display());
         }
     }
-    for Copied {
-        module,
-        directory,
-        name,
-    } in module.copies
-    {
-        recipe += &format!("\n{module} {directory} {name}");
+    for Copied { module, path, name } in module.copies {
+        recipe += &format!("\n{module} {path} {name}");
     }
     let mut key = Key::new(&recipe);
     match module.sources {
@@ -306,13 +322,21 @@ fn copy(copied: &Copied, directory: &Path, draft: &Path) -> Result<()> {
         .current_dir(directory)
         .args(["list", "-m", "-f", "{{.Dir}}", copied.module]);
     let unpacked = process::output(&mut command)?;
+    let source = Path::new(unpacked.trim()).join(copied.path);
     let target = draft.join(copied.name);
-    fs::create_dir(&target)?;
-    for file in cache::sorted(&Path::new(unpacked.trim()).join(copied.directory))? {
-        let name = file.file_name().unwrap_or_default();
-        fs::copy(&file, target.join(name)).with_context(|| format!("cannot copy {}", file.display()))?;
+    if !source.is_dir() {
+        return copy_file(&source, &target);
     }
-    Ok(())
+    fs::create_dir(&target)?;
+    cache::sorted(&source)?
+        .iter()
+        .try_for_each(|file| copy_file(file, &target.join(file.file_name().unwrap_or_default())))
+}
+
+fn copy_file(file: &Path, target: &Path) -> Result<()> {
+    fs::copy(file, target)
+        .map(drop)
+        .with_context(|| format!("cannot copy {}", file.display()))
 }
 
 fn compile(module: &Module, program: &Program, directory: &Path, draft: &Path) -> Result<()> {

@@ -41,6 +41,8 @@ pub enum Group {
     Flux,
     /// Flux's kustomize-controller, with its CRD.
     Kustomize,
+    /// Argo CD, with its manifests, Redis and Kustomize.
+    ArgoCd,
     /// A program that evaluates objects with kstatus and with the Lua scripts for Argo CD.
     Gitops,
     /// Source servers: Git over HTTP and SSH, an OCI registry, and a module registry.
@@ -143,6 +145,7 @@ impl Group {
                 files.insert("ASHLAR_KUSTOMIZE_CONTROLLER", entry.join("kustomize-controller"));
                 files.insert("ASHLAR_KUSTOMIZE_DEFINITIONS", entry.join("definitions"));
             }
+            Group::ArgoCd => argo_cd(files)?,
             Group::Gitops => {
                 files.insert("ASHLAR_GITOPS", go::build(&go::GITOPS)?.join("gitops"));
             }
@@ -193,17 +196,7 @@ impl Group {
             Group::Recorder => {
                 files.insert("ASHLAR_RECORDER", go::build(&go::RECORDER)?.join("recorder"));
             }
-            Group::Linters => {
-                files.insert("ASHLAR_ACTIONLINT", conda::LINTERS.program("actionlint")?);
-                files.insert("ASHLAR_RUFF", conda::LINTERS.program("ruff")?);
-                files.insert("ASHLAR_SHELLCHECK", conda::LINTERS.program("shellcheck")?);
-                files.insert("ASHLAR_SELENE", conda::LINTERS.program("selene")?);
-                // mypy reads the annotations of the libraries that the scripts import.
-                files.insert(
-                    "ASHLAR_MYPY",
-                    python::install("mypy", &[python::MYPY, python::RATTLER])?,
-                );
-            }
+            Group::Linters => linters(files)?,
             Group::Fuzz => {
                 files.insert("ASHLAR_CARGO_FUZZ", fuzz::build()?.join("bin/cargo-fuzz"));
             }
@@ -218,6 +211,31 @@ impl Group {
         }
         Ok(())
     }
+}
+
+fn argo_cd(files: &mut BTreeMap<&'static str, PathBuf>) -> Result<()> {
+    let entry = go::build(&go::ARGO_CD)?;
+    files.extend([
+        ("ASHLAR_ARGOCD", entry.join("argocd")),
+        ("ASHLAR_ARGOCD_MANIFESTS", entry.join("install.yaml")),
+        ("ASHLAR_ARGOCD_GIT_WRAPPER", entry.join("git-verify-wrapper.sh")),
+        ("ASHLAR_KUSTOMIZE", conda::ARGO_CD_SUPPORT.program("kustomize")?),
+        ("ASHLAR_REDIS", conda::ARGO_CD_SUPPORT.program("redis-server")?),
+    ]);
+    Ok(())
+}
+
+fn linters(files: &mut BTreeMap<&'static str, PathBuf>) -> Result<()> {
+    files.insert("ASHLAR_ACTIONLINT", conda::LINTERS.program("actionlint")?);
+    files.insert("ASHLAR_RUFF", conda::LINTERS.program("ruff")?);
+    files.insert("ASHLAR_SHELLCHECK", conda::LINTERS.program("shellcheck")?);
+    files.insert("ASHLAR_SELENE", conda::LINTERS.program("selene")?);
+    // mypy reads the annotations of the libraries that the scripts import.
+    files.insert(
+        "ASHLAR_MYPY",
+        python::install("mypy", &[python::MYPY, python::RATTLER])?,
+    );
+    Ok(())
 }
 
 /// Mirrors of the providers that need no server.
