@@ -22,7 +22,8 @@ jobs:
           # All other builds have the features of the development tools too.
           - name: release build
             task: dist
-          - name: ignored tests
+          # This also builds Argo CD and kustomize-controller. The tests with Argo CD create network namespaces.
+          - name: ignored tests with Argo CD and Flux
             task: e2e long
           - name: ignored node tests
             task: e2e node long

@@ -1,11 +1,12 @@
 //! End-to-end scenarios, from a user's point of view. They share one test binary so that they run concurrently.
 //!
-//! Each scenario installs the chart in its own namespace. Its operator runs as the chart's ServiceAccount.
+//! Each scenario installs the chart in its own namespace, or in its own cluster. Its operator runs as the chart's ServiceAccount.
 
 mod admission;
 mod adoption;
 mod allowed_providers;
 mod approval;
+mod argo_cd;
 mod authors;
 mod backend_server;
 mod bad_input;
@@ -28,9 +29,11 @@ mod events;
 mod explain;
 mod failure;
 mod fleet;
+mod flux_lifecycle;
 mod freshness;
 mod generators;
 mod gitops;
+mod helm_lifecycle;
 mod holds;
 mod identity;
 mod installation;

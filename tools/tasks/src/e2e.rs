@@ -3,10 +3,12 @@
 use std::path::PathBuf;
 
 use anyhow::{Result, ensure};
+use ashlar_testkit::argo_cd;
 use ashlar_testkit::tools::Group;
 
+use crate::node;
+use crate::step::{self, Step};
 use crate::suite::{Environment, Suite, any};
-use crate::{node, step};
 
 /// Run the end-to-end tests, or those that match a name.
 #[derive(clap::Args)]
@@ -15,6 +17,7 @@ pub(crate) struct Args {
     /// `long` selects the ignored tests.
     name: Option<String>,
     /// After `node` or `long`: run only the tests whose name contains this. `node long` selects the ignored node tests.
+    /// After `long`, a filter that starts with `argo_cd` selects among the tests with Argo CD, and any other omits them.
     filter: Option<String>,
     /// Use the control plane in this directory, starting it if necessary, and leave it running.
     #[arg(long)]
@@ -51,6 +54,9 @@ const IN_PROCESS_ONLY: &[&str] = &[
     "upgrade_",
 ];
 
+/// The module of the scenarios with Argo CD.
+const ARGO_CD: &str = "argo_cd";
+
 /// The tools of all scenarios. Inside a test, their installation would show no progress.
 pub(crate) const TOOLS: [&[Group]; 2] = [&Group::DEFAULT, &[Group::KubernetesProvider, Group::Web]];
 
@@ -69,12 +75,36 @@ pub(crate) fn suite(targets: &str, filter: String) -> Suite {
 }
 
 pub(crate) fn run(args: &Args) -> Result<()> {
-    step::run_all(vec![vec![vec![select(args)?.step("end to end")]]])
+    let is_long = args.name.as_deref() == Some("long");
+    let filter = args.filter.as_deref();
+    let steps = match filter {
+        Some(filter) if is_long && filter.starts_with(ARGO_CD) => vec![argo_cd_step(args)],
+        None if is_long => vec![select(args)?.step("end to end"), argo_cd_step(args)],
+        _ => vec![select(args)?.step("end to end")],
+    };
+    step::run_all(vec![vec![steps]])
+}
+
+/// These tests start their own control planes, so `--dir`, `--jobs` and `--plain` do not apply to them.
+fn argo_cd_step(args: &Args) -> Step {
+    let suite = Suite {
+        targets: "--test scenarios".to_owned(),
+        filter: format!("test(/^{ARGO_CD}::/) & {}", containing(args.filter.as_deref())),
+        runs_ignored: true,
+        tools: [argo_cd::TOOLS.as_slice(), &[Group::Providers]].concat(),
+        environment: Environment::Private,
+        ashlar: args.ashlar.clone(),
+        ..Suite::default()
+    };
+    suite.step("Argo CD")
+}
+
+fn containing(text: Option<&str>) -> String {
+    text.map_or("all()".to_owned(), |text| format!("test(~{text})"))
 }
 
 fn select(args: &Args) -> Result<Suite> {
     let (name, filter) = (args.name.as_deref(), args.filter.as_deref());
-    let containing = |text: Option<&str>| text.map_or("all()".to_owned(), |text| format!("test(~{text})"));
     let mut suite = match name {
         Some("node") => {
             ensure!(
@@ -89,7 +119,8 @@ fn select(args: &Args) -> Result<Suite> {
             });
         }
         Some("long") => {
-            let mut suite = suite("--test scenarios --test cli", containing(filter));
+            let filter = format!("{} & !test(/^{ARGO_CD}::/)", containing(filter));
+            let mut suite = suite("--test scenarios --test cli", filter);
             suite
                 .tools
                 .extend([Group::Kustomize, Group::Azurite, Group::FakeGcs]);

@@ -36,6 +36,8 @@ pub(crate) enum Environment {
         /// The directory of a control plane that is to remain running.
         directory: Option<PathBuf>,
     },
+    /// No shared cluster. Each test starts its own and uses all cores, so they run one at a time.
+    Private,
     /// A node that runs Pods.
     Node,
 }
@@ -142,14 +144,14 @@ impl Suite {
             Environment::Local => cores + 2,
             // They share one API server.
             Environment::Kubernetes | Environment::Scenarios { .. } => (cores * 4).min(16),
-            Environment::Node => 1,
+            Environment::Private | Environment::Node => 1,
         }
     }
 
     fn start_cluster(&self, scratch: &Scratch, ashlar: &Path) -> Result<Option<Cluster>> {
         let tools = || tools::build(&[Group::Kube]);
         match &self.environment {
-            Environment::Local | Environment::Node => Ok(None),
+            Environment::Local | Environment::Private | Environment::Node => Ok(None),
             Environment::Kubernetes => Cluster::up(&scratch.cluster(), &tools()?).map(Some),
             Environment::Scenarios { is_strict, directory } => {
                 let up = if *is_strict {
