@@ -93,7 +93,13 @@ pub(crate) fn run(args: &Args) -> Result<()> {
     selections.retain(|selection| !selection.stories.is_empty());
     ensure!(!selections.is_empty(), "found no story files");
     let ashlar = ashlar_or_build(args.ashlar.as_deref(), Profile::Dev)?;
-    let tools = tools::build(&[Group::Kube, Group::Helm, Group::Providers, Group::Hosts])?;
+    let tools = tools::build(&[
+        Group::Kube,
+        Group::Helm,
+        Group::Providers,
+        Group::Hosts,
+        Group::Gitops,
+    ])?;
     let (mut passed, mut failed, mut errors) = (0, 0, Vec::new());
     for selection in &selections {
         let (family, total) = (selection.family, selection.stories.len());

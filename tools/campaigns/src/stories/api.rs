@@ -32,6 +32,11 @@ pub(super) fn list(api: &Api, collection: &str) -> Result<Vec<Value>> {
     Ok(serde_json::from_value(api.get(collection)?["items"].take())?)
 }
 
+/// Whether the API server rejected a request with this status code.
+pub(super) fn has_status(error: &anyhow::Error, code: u16) -> bool {
+    error.to_string().contains(&format!(" failed ({code}): "))
+}
+
 /// Decodes a state file in a Secret.
 pub(super) fn decode_state(data: &Value) -> Result<Value> {
     let compressed = base64::engine::general_purpose::STANDARD.decode(text(data))?;

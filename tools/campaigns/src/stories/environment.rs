@@ -18,6 +18,7 @@ const ROLES: [&str; 3] = ["ashlar-editor", "ashlar-approver", "ashlar-state-admi
 
 pub(super) struct Environment<'a> {
     pub(super) testbed: &'a Testbed,
+    pub(super) tools: &'a Tools,
     pub(super) launcher: Launcher<'a>,
     pub(super) git: GitServer,
     /// Contains only the administrator until [`Self::connect_team`] is called.
@@ -50,6 +51,7 @@ pub(super) fn run(
     }
     let mut environment = Environment {
         testbed: &testbed,
+        tools,
         launcher: Launcher::new(&testbed)?,
         git: GitServer::start(&testbed, tools)?,
         users: BTreeMap::from([(User::Admin, testbed.api.clone())]),

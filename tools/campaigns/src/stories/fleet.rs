@@ -3,7 +3,12 @@
 //! A *stack* is a root module with at most one object, under whichever Workspace name manages it. `setup` holds the
 //! user's declarations, and `situation` adds the Workspaces' statuses. `effect` decides whether an `event` applies and how
 //! it changes the setup. `stage` performs the event, `repair` ends the story, and the `judge` checks its `history`.
+//!
+//! In some stories, `argo` delivers the Workspaces. `delivery` then describes its syncs, and `advice` the commands that end their waits.
 
+mod advice;
+mod argo;
+mod delivery;
 mod effect;
 mod event;
 mod history;
@@ -25,7 +30,7 @@ pub(super) const DEFINITION: Definition = Definition {
     events: 25,
     chart_values: &["jobs.mode=optional", "identity.serviceAccounts=optional"],
     needs_controller_manager: true,
-    prepare: |_| Ok(()),
+    prepare: |environment| argo::install(environment),
     kinds: line::kinds::<Event>,
     validate: line::validate::<Event>,
     promises: || verdict::promises(&judge::RULES),

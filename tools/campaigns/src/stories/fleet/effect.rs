@@ -3,6 +3,8 @@
 //! An event does not apply if it would lose something in a way that the documentation describes, such as a restore from
 //! a backup that lacks an object, or an edit of the variables by which a retained state is recognized.
 
+mod argo;
+
 use std::collections::BTreeSet;
 
 use super::event::{Event, Input, Options};
@@ -21,6 +23,7 @@ impl Situation {
     /// The next setup, or `None` if the event does not apply.
     pub(super) fn after(&self, event: &Event) -> Option<Setup> {
         use Event::{Approve, Backup, Commit, Reconcile, Retry, Start, Stop};
+        require(self.permits(event))?;
         let mut next = self.setup.clone();
         self.change(&mut next, event)?;
         require(next.declared().count() <= MAX_STACKS)?;
@@ -47,6 +50,7 @@ impl Situation {
         let is_declared = |name: &String| now.declared().any(|(other, _)| other == name);
         match event {
             Event::Begin => return None,
+            Event::Argo(event) => self.change_argo(next, event)?,
             Event::Add { stack, uses, options } => self.add(next, stack, uses, *options)?,
             Event::Use { stack, uses } => {
                 require(self.can_edit(stack) && self.can_use(uses) && now.stacks[stack].uses != *uses)?;
@@ -72,13 +76,15 @@ impl Situation {
                 require(
                     self.workspaces_of(stack)
                         .iter()
-                        .any(|workspace| workspace.pending.is_some()),
+                        .any(|workspace| self.is_approvable(workspace)),
                 )?;
             }
 
-            Event::Rename { stack, .. } => {
-                require(self.can_remove(stack) && now.is_managed(stack))?;
-                next.stacks.get_mut(stack)?.rename();
+            Event::Rename { stacks, .. } => {
+                for name in BTreeSet::from_iter(stacks) {
+                    require(self.can_remove(name) && now.is_managed(name))?;
+                    next.stacks.get_mut(name)?.rename();
+                }
             }
             Event::Delete { stacks } => {
                 for name in stacks {

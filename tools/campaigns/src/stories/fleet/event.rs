@@ -1,6 +1,6 @@
 //! The events of a fleet story. Each is written like a command. Pure.
 
-use clap::{Args, Parser, ValueEnum};
+use clap::{Args, Parser, Subcommand, ValueEnum};
 
 use crate::stories::line;
 
@@ -45,14 +45,15 @@ pub(super) enum Event {
         stack: String,
     },
 
-    /// Create a Workspace with another name for the same state, update its dependents, and delete the old one.
+    /// Create Workspaces with other names for the same states, update their dependents, and delete the old ones.
     Rename {
-        stack: String,
-        /// Delete the old Workspace a few seconds earlier, as Argo CD does.
+        #[arg(required = true)]
+        stacks: Vec<String>,
+        /// Under Argo CD, remove the old manifests in a second commit.
         #[arg(long)]
-        prune_first: bool,
+        two_commits: bool,
     },
-    /// Remove the modules from Git, and delete their Workspaces in this order.
+    /// Remove the modules from Git, and delete their Workspaces in this order. Under Argo CD, remove only the manifests.
     Delete {
         #[arg(required = true)]
         stacks: Vec<String>,
@@ -116,6 +117,79 @@ pub(super) enum Event {
     /// Shut the operator down with SIGTERM.
     Stop,
     Start,
+
+    #[command(flatten)]
+    Argo(ArgoEvent),
+}
+
+/// The events of a story in which Argo CD delivers the Workspaces.
+#[derive(Clone, Debug, PartialEq, Subcommand)]
+pub(super) enum ArgoEvent {
+    /// Create two Applications with automated sync, pruning and self-heal. It precedes the first stack.
+    ArgoCd {
+        #[command(flatten)]
+        policy: SyncPolicy,
+    },
+    /// Move a manifest to the other Application, which polls the commit a few seconds after the old one.
+    Move {
+        stack: String,
+        /// The new Application polls first.
+        #[arg(long)]
+        new_first: bool,
+        /// The new Application polls more than 30 seconds later.
+        #[arg(long, conflicts_with = "new_first")]
+        late: bool,
+    },
+    /// Remove a manifest, and revert that commit a few seconds after its sync has started.
+    RevertPrune { stack: String },
+    /// Run `argocd app sync --prune`.
+    Sync {
+        application: App,
+        #[arg(long)]
+        replace: bool,
+        /// Delete each Workspace, and create it again.
+        #[arg(long, requires = "replace")]
+        force: bool,
+    },
+    /// Terminate a sync that waits for a Workspace that no longer exists.
+    Terminate { application: App },
+    /// Delete an Application with its Workspaces. The next commit creates it again, without them.
+    DeleteApplication { application: App },
+    /// Run the commands in the message of a Workspace, such as `kubectl ashlar handover`.
+    Follow { stack: String },
+    /// Run `kubectl ashlar suspend`.
+    Suspend { stack: String },
+    /// Run `kubectl ashlar resume`.
+    Resume { stack: String },
+}
+
+/// The sync options of both Applications.
+#[derive(Args, Clone, Copy, Debug, Default, PartialEq)]
+pub(super) struct SyncPolicy {
+    /// Set `PruneLast=true`.
+    #[arg(long)]
+    pub(super) prune_last: bool,
+    /// Set `Replace=true`.
+    #[arg(long)]
+    pub(super) replace: bool,
+}
+
+/// One of a story's two Applications.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, ValueEnum)]
+pub(super) enum App {
+    First,
+    Second,
+}
+
+impl App {
+    pub(super) const ALL: [Self; 2] = [Self::First, Self::Second];
+    /// The namespace of Argo CD, which has the Applications of all stories.
+    pub(super) const NAMESPACE: &str = "argocd";
+
+    /// The name of the Application that deploys to the namespace `destination`.
+    pub(super) fn name(self, destination: &str) -> String {
+        format!("{destination}-{self:?}").to_lowercase()
+    }
 }
 
 #[derive(Args, Clone, Copy, Debug, Default, PartialEq)]
@@ -141,6 +215,29 @@ pub(super) struct Options {
     /// Store the module in the second repository.
     #[arg(long)]
     pub(super) other_repository: bool,
+    /// The sync wave.
+    #[arg(long, default_value_t = 0)]
+    pub(super) wave: u8,
+    /// Add the manifest to the second Application.
+    #[arg(long)]
+    pub(super) second_application: bool,
+    /// Set `suspend: false` in the manifest, so that self-heal reverts a suspension's edit.
+    #[arg(long)]
+    pub(super) suspend_false: bool,
+}
+
+impl Options {
+    pub(super) fn needs_argo(self) -> bool {
+        self.wave != 0 || self.second_application || self.suspend_false
+    }
+
+    pub(super) fn application(self) -> App {
+        if self.second_application {
+            App::Second
+        } else {
+            App::First
+        }
+    }
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, ValueEnum)]

@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use serde_json::Value;
 
+use super::delivery::ApplicationStatus;
 use super::event::{Event, Line};
 use super::situation::Situation;
 use crate::stories::audience::Publication;
@@ -28,7 +29,11 @@ pub(super) struct Step {
     /// The situation at the end of the step.
     pub(super) now: Situation,
     pub(super) published: Vec<Publication>,
+    pub(super) outputs: Outputs,
 }
+
+/// The UIDs of the output Secrets and ConfigMaps, by keys such as `net-outputs.secrets`.
+pub(super) type Outputs = BTreeMap<String, String>;
 
 /// A successful change in the provider's log.
 #[derive(Clone)]
@@ -65,7 +70,9 @@ impl History {
     /// Whether the story cannot continue. A rejected deletion of the namespace is the only expected error.
     pub(super) fn is_stuck(&self) -> bool {
         let last = self.steps.last();
-        last.is_some_and(|step| step.error.is_some() && step.line.event != Event::DeleteNamespace)
+        last.is_some_and(|step| {
+            (step.error.is_some() && step.line.event != Event::DeleteNamespace) || step.now.is_hung()
+        })
     }
 }
 
@@ -78,6 +85,12 @@ impl Step {
         }));
         let waiting = self.now.workspaces.iter().filter(|workspace| !workspace.is_ready);
         results.extend(waiting.map(|workspace| format!("{} is {}", workspace.name, workspace.reason)));
+        let unsynced = self
+            .now
+            .applications
+            .iter()
+            .filter(|application| !application.is_synced());
+        results.extend(unsynced.map(ApplicationStatus::describe));
         Played {
             text: self.line.text.clone(),
             results,

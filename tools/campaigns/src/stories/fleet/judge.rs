@@ -7,8 +7,11 @@ mod convergence;
 mod deletion;
 mod inventory;
 mod order;
+mod outputs;
 #[cfg(test)]
 mod script;
+mod suspension;
+mod sync;
 mod usage;
 
 use super::history::{Call, History, Objects};
@@ -19,8 +22,10 @@ use crate::stories::verdict::{self, Rule, Verdict};
 
 type Check = fn(&History, &mut Verdict);
 
-pub(super) const RULES: [Rule<Check>; 8] = [
+pub(super) const RULES: [Rule<Check>; 12] = [
     (1, "Every change is intended", usage::check_intent),
+    (2, "The gate has no gaps", suspension::check),
+    (11, "Ordinary work needs no approval", sync::check_prunes),
     (12, "The Workspace converges", convergence::check),
     (16, "Secrets stay secret", check_secrets),
     (17, "Nothing in use is destroyed", usage::check),
@@ -28,6 +33,8 @@ pub(super) const RULES: [Rule<Check>; 8] = [
     (19, "No object is orphaned or duplicated", inventory::check),
     (20, "A state stays readable", inventory::check_readability),
     (21, "Every deletion ends", deletion::check),
+    (30, "A waiting sync names the way out", sync::check),
+    (31, "Outputs last as long as the resources", outputs::check),
 ];
 
 /// Returns a verdict for each of [`RULES`].
@@ -64,7 +71,21 @@ fn moments(history: &History) -> Vec<Moment<'_>> {
 
 /// Reports each Workspace that has this kind of unexplained wait at the checkpoint.
 fn check_waits(history: &History, kind: Overdue, summary: &'static str, verdict: &mut Verdict) {
-    let Some(index) = history.checkpoint else { return };
+    if let Some(index) = history.checkpoint {
+        check_step(history, index, kind, summary, verdict);
+    }
+}
+
+/// Like [`check_waits`], for a status that the repairs would hide. The statuses of a stopped operator do not count.
+fn check_each_step(history: &History, kind: Overdue, summary: &'static str, verdict: &mut Verdict) {
+    for (index, step) in history.steps.iter().enumerate() {
+        if !step.now.setup.is_operator_down {
+            check_step(history, index, kind, summary, verdict);
+        }
+    }
+}
+
+fn check_step(history: &History, index: usize, kind: Overdue, summary: &'static str, verdict: &mut Verdict) {
     let now = &history.steps[index].now;
     for workspace in &now.workspaces {
         if now.overdue(workspace) == Some(kind) {

@@ -6,8 +6,9 @@ use std::path::PathBuf;
 use ashlar_testkit::testbed::kiln::REQUIRED_PROVIDERS;
 use serde_json::{Value, json};
 
-use super::event::Input;
+use super::event::{App, Input};
 use super::setup::{Life, Namespace, Setup, Stack};
+use crate::stories::api;
 use crate::stories::canary::{self, MARKER};
 
 const CORE: &str = "/api/v1";
@@ -16,6 +17,9 @@ const CREDENTIALS: &str = "credentials";
 /// The name of the ServiceAccount, its Role and its RoleBinding.
 const ACCOUNT: &str = "deployer";
 const VARIABLES: [&str; 2] = ["first", "second"];
+pub(super) const SYNC_WAVE: &str = "argocd.argoproj.io/sync-wave";
+/// The label of the output Secrets and ConfigMaps.
+pub(super) const OUTPUTS_LABEL: &str = "example.test/outputs";
 
 /// The locations that differ between stories.
 pub(super) struct Site {
@@ -28,10 +32,14 @@ pub(super) struct Site {
 /// Objects by the path of their collection and their name.
 pub(super) type Inputs = BTreeMap<(String, String), Value>;
 
-/// The paths and contents of the files in the first or second repository.
+/// The manifests of the declared Workspaces, each with its Application, by name.
+pub(super) type Tree = BTreeMap<String, (App, Value)>;
+
+/// The paths and contents of the files in the first or second repository. Under Argo CD, a module outlasts its manifest.
 pub(super) fn files(setup: &Setup, repository: usize) -> Vec<(String, String)> {
     let stacks = setup.stacks.iter().filter(|(_, stack)| {
-        stack.life != Life::Deleted && usize::from(stack.options.other_repository) == repository
+        (stack.life != Life::Deleted || setup.argo.is_some())
+            && usize::from(stack.options.other_repository) == repository
     });
     stacks
         .map(|(name, stack)| (format!("{name}/main.tf"), module(name, stack)))
@@ -115,6 +123,19 @@ pub(super) fn specs(setup: &Setup, site: &Site) -> BTreeMap<String, Value> {
         .collect()
 }
 
+pub(super) fn tree(setup: &Setup, site: &Site) -> Tree {
+    let mut tree = Tree::new();
+    for (name, stack) in setup.declared() {
+        let mut manifest = api::object("Workspace", &stack.workspace, &spec(setup, name, site));
+        manifest["metadata"]["namespace"] = json!(site.namespace);
+        if stack.options.wave != 0 {
+            manifest["metadata"]["annotations"][SYNC_WAVE] = json!(stack.options.wave.to_string());
+        }
+        tree.insert(stack.workspace.clone(), (stack.options.application(), manifest));
+    }
+    tree
+}
+
 /// No field is ever removed, so the spec is also a merge patch. No timer expires during a story.
 fn spec(setup: &Setup, name: &str, site: &Site) -> Value {
     let stack = &setup.stacks[name];
@@ -157,6 +178,15 @@ fn spec(setup: &Setup, name: &str, site: &Site) -> Value {
     }
     if options.account {
         spec["serviceAccountName"] = json!(ACCOUNT);
+    }
+    if options.suspend_false {
+        spec["suspend"] = json!(false);
+    }
+    // The account may not write.
+    if setup.argo.is_some() && !options.account {
+        let target = json!({"name": format!("{name}-outputs")});
+        spec["outputs"] =
+            json!({"secretRef": target, "configMapRef": target, "labels": {OUTPUTS_LABEL: "true"}});
     }
     spec
 }

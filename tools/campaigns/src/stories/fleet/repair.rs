@@ -1,10 +1,11 @@
-//! Ends a story with a user who approves, adopts and repairs everything.
+//! Ends a story with a user who approves, adopts, resumes, syncs and repairs everything.
 //!
 //! The checkpoint comes before pruned inputs are restored and before every Workspace is asked to plan. Otherwise, those
 //! repairs would hide a deletion or a commit that cannot proceed by itself.
 
 use anyhow::Result;
 
+use super::delivery::Activity;
 use super::event::Line;
 use super::situation::Situation;
 use super::stage::Stage;
@@ -48,19 +49,34 @@ fn play_and_decide(stage: &mut Stage<'_>, text: &str) -> Result<()> {
         let Some(line) = next_decision(&stage.now)? else {
             break;
         };
-        let before = stage.now.workspaces.clone();
-        if !stage.play(&line)? || stage.now.workspaces == before {
+        let before = stage.now.clone();
+        if !stage.play(&line)? || is_unchanged(&before, &stage.now) {
             break;
         }
     }
     Ok(())
 }
 
+/// Advice that has no effect is tried again, until the user gives it up.
+fn is_unchanged(before: &Situation, now: &Situation) -> bool {
+    now.workspaces == before.workspaces
+        && now.applications == before.applications
+        && now.followed == before.followed
+}
+
 fn next_decision(now: &Situation) -> Result<Option<Line>> {
     let setup = &now.setup;
     let mut texts = Vec::new();
-    for verb in ["adopt", "approve"] {
+    for verb in ["adopt", "approve", "resume", "follow"] {
         texts.extend(setup.stacks.keys().map(|name| format!("{verb} {name}")));
+    }
+    for application in &now.applications {
+        let name = format!("{:?}", application.id).to_lowercase();
+        match application.activity {
+            Activity::Abandoned => texts.push(format!("terminate {name}")),
+            Activity::Failed => texts.push(format!("sync {name}")),
+            Activity::Idle | Activity::Syncing | Activity::Deleting => {}
+        }
     }
     // A Workspace in `Destroy` mode must not need the outputs of a dependency that is gone.
     for (name, stack) in setup.declared() {

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::event::{Input, Options, Rotation};
+use super::event::{Input, Options, Rotation, SyncPolicy};
 
 #[derive(Clone, Default)]
 pub(super) struct Setup {
@@ -17,6 +17,8 @@ pub(super) struct Setup {
     pub(super) has_backup: bool,
     /// The Workspaces were restored, but not their states.
     pub(super) awaits_secrets: bool,
+    /// Present if Argo CD delivers the Workspaces. The cluster can then lag behind the declarations.
+    pub(super) argo: Option<SyncPolicy>,
 }
 
 /// A story deletes its namespace at most once.
@@ -45,6 +47,8 @@ pub(super) struct Stack {
     pub(super) life: Life,
     pub(super) is_in_destroy_mode: bool,
     pub(super) key: Option<Key>,
+    /// The user has suspended it with the plugin.
+    pub(super) is_suspended: bool,
 
     /// The current Workspace has been ready, so it owns the state and the operator has seen its inputs.
     pub(super) has_been_ready: bool,
@@ -90,6 +94,10 @@ impl Setup {
     pub(super) fn is_managed(&self, name: &str) -> bool {
         let stack = self.stacks.get(name);
         stack.is_some_and(|stack| stack.life == Life::Declared && !stack.is_in_destroy_mode)
+    }
+
+    pub(super) fn is_suspended(&self, name: &str) -> bool {
+        self.stacks.get(name).is_some_and(|stack| stack.is_suspended)
     }
 
     pub(super) fn lacks_state(&self, name: &str) -> bool {

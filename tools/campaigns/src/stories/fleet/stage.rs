@@ -2,6 +2,7 @@
 //!
 //! The operator's own namespace is a second one, so that the first can be deleted.
 
+mod argo;
 mod backup;
 mod inspect;
 mod request;
@@ -15,7 +16,8 @@ use ashlar_testkit::testbed::kiln::World;
 use ashlar_testkit::testbed::{Api, Repository};
 use serde_json::{Value, json};
 
-use super::event::{Event, Line};
+use super::argo::Argo;
+use super::event::{ArgoEvent, Event, Line};
 use super::history::{Call, History, Objects, Step};
 use super::manifest::{self, Inputs, Site};
 use super::setup::{Namespace, Setup, stack_of};
@@ -54,6 +56,7 @@ pub(super) struct Stage<'a> {
     /// The digests that the user has approved.
     approved: BTreeSet<String>,
     backup: Backup,
+    argo: Option<Argo>,
 }
 
 impl<'a> Stage<'a> {
@@ -88,6 +91,7 @@ impl<'a> Stage<'a> {
             objects: Objects::new(),
             approved: BTreeSet::new(),
             backup: Backup::default(),
+            argo: None,
             name,
         };
         environment
@@ -99,7 +103,7 @@ impl<'a> Stage<'a> {
         Ok(stage)
     }
 
-    /// Applies the difference between two setups, as a GitOps tool does.
+    /// Applies the difference between two setups. Under Argo CD, the Workspaces are only committed.
     fn change_setup(&mut self, next: Setup, event: &Event) -> Result<()> {
         let old = std::mem::replace(&mut self.now.setup, next.clone());
         if next.namespace == Namespace::Deleted {
@@ -119,7 +123,10 @@ impl<'a> Stage<'a> {
             &manifest::inputs(&old, &self.site),
             &manifest::inputs(&next, &self.site),
         )?;
-        self.change_workspaces(&old, &next, event)
+        match next.argo {
+            Some(_) => self.commit_manifests(&old, &next, event),
+            None => self.change_workspaces(&old, &next, event),
+        }
     }
 
     fn change_inputs(&self, old: &Inputs, new: &Inputs) -> Result<()> {
@@ -151,12 +158,6 @@ impl<'a> Stage<'a> {
             }
         }
         let mut deleted = Vec::from_iter(old.keys().filter(|name| !new.contains_key(*name)));
-        if let Event::Rename {
-            prune_first: true, ..
-        } = event
-        {
-            deleted.clear();
-        }
         if let Event::Delete { stacks } = event {
             deleted.sort_by_key(|name| stacks.iter().position(|stack| stack == stack_of(name)));
         }
@@ -165,16 +166,27 @@ impl<'a> Stage<'a> {
             .try_for_each(|name| self.api.delete(&self.workspace(name)))
     }
 
+    /// Whether the operator must receive a write for the event. Argo CD and the plugin wait for their own writes.
+    fn reaches_operator(&self, event: &Event) -> bool {
+        match event {
+            Event::Commit { .. } | Event::Backup => false,
+            Event::Reconcile { .. } | Event::Retry | Event::Approve { .. } | Event::Start => true,
+            _ => self.argo.is_none(),
+        }
+    }
+
     fn record(&mut self, line: Line, error: Option<String>) -> Result<()> {
         self.settle()?;
         let calls = std::mem::take(&mut self.calls);
         let published = self.operator.take_published(self.api, !calls.is_empty())?;
+        let outputs = self.outputs()?;
         self.history.steps.push(Step {
             line,
             error,
             calls,
             now: self.now.clone(),
             published,
+            outputs,
         });
         Ok(())
     }
@@ -226,11 +238,19 @@ impl driver::Stage for Stage<'_> {
         let Some(next) = next.filter(|_| !self.history.is_stuck()) else {
             return Ok(false);
         };
+        if self.now.is_delivered()
+            || matches!(
+                line.event,
+                Event::Approve { .. } | Event::Argo(ArgoEvent::Resume { .. })
+            )
+        {
+            self.now.followed.clear();
+        }
         let transfers = self.operator.traffic.transfers();
         let error = self.request(&line.event)?;
         if error.is_none() {
             self.change_setup(next, &line.event)?;
-            if !matches!(line.event, Event::Commit { .. } | Event::Backup) {
+            if self.reaches_operator(&line.event) {
                 self.operator.wait_for_transfer(transfers);
             }
         }
@@ -257,9 +277,4 @@ impl driver::Stage for Stage<'_> {
 
 fn secrets(namespace: &str) -> String {
     format!("{CORE}/namespaces/{namespace}/secrets")
-}
-
-/// Whether the API server rejected a request with this status code.
-fn has_status(error: &anyhow::Error, code: u16) -> bool {
-    error.to_string().contains(&format!(" failed ({code}): "))
 }

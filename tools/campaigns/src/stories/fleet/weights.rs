@@ -1,8 +1,10 @@
 //! The templates and weights of the random events of a fleet story. Pure.
 //!
-//! A story first builds a graph. It then concentrates on a few topics, so that their events interact.
+//! A story first builds a graph. It then concentrates on a few topics, so that their events interact. In half of
+//! the stories, Argo CD delivers the Workspaces.
 
-use super::event::{Event, Line};
+use super::delivery::Activity;
+use super::event::{ArgoEvent, Event, Line};
 use super::setup::{Life, Namespace, Stack};
 use super::situation::Situation;
 use crate::stories::generator::{self, Random, Row, when};
@@ -26,6 +28,13 @@ pub(super) enum Topic {
 const NAMES: [&str; 12] = [
     "app", "auth", "cache", "db", "dns", "gateway", "logs", "mail", "net", "queue", "vault", "web",
 ];
+
+#[rustfmt::skip]
+const OPENINGS: [Option<&str>; 8] = [
+    Some("argo-cd"), Some("argo-cd"), Some("argo-cd --prune-last"), Some("argo-cd --replace"), None, None, None, None,
+];
+/// Each wave of a prune takes more than 30 seconds.
+const MAX_WAVE: u8 = 3;
 
 #[derive(Default)]
 pub(super) struct Weights;
@@ -59,7 +68,7 @@ impl generator::Weights for Weights {
         let is_deleting = now.workspaces.iter().any(|workspace| workspace.is_deleting);
         let has_account = setup.stacks.values().any(|stack| stack.options.account);
         let has_graph = now.objects.len() > 1;
-        vec![
+        let mut rows = vec![
             (Work, 3 + when(count < 2, 300) + when(count == 2, 50), "add NEW USES OPTIONS"),
             (Work, 5, "commit SOME"),
             (Order, 8, "commit ALL"),
@@ -76,7 +85,7 @@ impl generator::Weights for Weights {
             (Work, 3 + when(is_pruned, 30) + when(is_rotated, 10), "delete SOME"),
             (Order, 3, "delete USED"),
             (Work, 1, "retain STACK"),
-            (Rename, 10 + when(is_rotated, 10), "rename STACK --prune-first||"),
+            (Rename, 10 + when(is_rotated, 10), "rename STACK"),
             (Rename, 4, "delete RETAINED"),
             (Rename, 14, "recreate STACK --new-name|--new-name|"),
             (Work, 40, "adopt STACK"),
@@ -97,7 +106,9 @@ impl generator::Weights for Weights {
 
             (Work, 3, "stop"),
             (Work, 25 + when(setup.namespace == Namespace::Deleted, 50), "start"),
-        ]
+        ];
+        rows.extend(argo_rows(now, last));
+        rows
     }
 
     fn fill(&mut self, random: &mut Random<Topic>, word: &str, now: &Situation) -> Option<String> {
@@ -139,9 +150,58 @@ impl generator::Weights for Weights {
         }
     }
 
-    fn accept(&mut self, _: &mut Random<Topic>, line: Line, now: &Situation) -> Option<Line> {
-        now.after(&line.event).map(|_| line)
+    fn accept(&mut self, random: &mut Random<Topic>, line: Line, now: &Situation) -> Option<Line> {
+        now.after(&line.event)?;
+        match &line.event {
+            Event::Add { uses, .. } if now.setup.argo.is_some() => {
+                Line::parse(&format!("{} {}", line.text, argo_flags(random, uses, now))).ok()
+            }
+            _ => Some(line),
+        }
     }
+
+    fn opening(random: &mut Random<Topic>) -> Option<&'static str> {
+        random.choose(&OPENINGS).flatten()
+    }
+}
+
+/// The additional events of a story with Argo CD, which are always in focus.
+#[rustfmt::skip]
+fn argo_rows(now: &Situation, last: &Event) -> Vec<Row<Topic>> {
+    let is_suspending = matches!(last, Event::Argo(ArgoEvent::Suspend { .. }));
+    let rows = [
+        // Only an opening.
+        (0, "argo-cd"),
+        (4, "rename SOME ||--two-commits"),
+        (3, "rename ALL |||--two-commits"),
+        (6, "move STACK |||--new-first|--late"),
+        (2, "revert-prune STACK"),
+        (3, "replace USED NEW"),
+        (2, "sync first|second --replace --force"),
+        (1 + when(is_suspending, 25), "sync first|second --replace"),
+        (1, "delete-application first|second"),
+        (3, "suspend STACK"),
+        (when(!is_suspending, 3) + when(!now.is_delivered(), 15), "resume STACK"),
+        (40, "follow STACK"),
+        (40, "terminate first|second"),
+        (when(now.has_activity(Activity::Failed), 40), "sync first|second"),
+    ];
+    let has_argo = now.setup.argo.is_some();
+    Vec::from_iter(rows.map(|(weight, template)| (Topic::Work, when(has_argo, weight), template)))
+}
+
+/// The options of a new stack under Argo CD. It is usually in a later wave than its dependencies, and rarely in an earlier one.
+fn argo_flags(random: &mut Random<Topic>, uses: &[String], now: &Situation) -> String {
+    let waves = match uses.iter().map(|used| now.setup.stacks[used].options.wave).max() {
+        None => [0, 0, 0, 0, 1, 1],
+        Some(wave) => [wave + 1, wave + 1, wave + 1, wave, wave, wave.saturating_sub(1)],
+    };
+    let wave = random.choose(&waves).unwrap_or_default().min(MAX_WAVE);
+    let application = random.alternative("--second-application||||");
+    format!(
+        "--wave {wave} {application} {}",
+        random.alternative("--suspend-false|||")
+    )
 }
 
 /// The options of a new stack.

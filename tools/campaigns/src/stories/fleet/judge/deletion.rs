@@ -1,7 +1,7 @@
 //! Promise 21: a deletion ends and destroys the right objects, or the deletion of a namespace is rejected before it starts.
 
 use super::{Verdict, check_waits};
-use crate::stories::fleet::event::Event;
+use crate::stories::fleet::event::{ArgoEvent, Event};
 use crate::stories::fleet::history::History;
 use crate::stories::fleet::situation::{Overdue, Situation};
 
@@ -19,7 +19,11 @@ pub(super) fn check(history: &History, verdict: &mut Verdict) {
                 verdict.require(false, index, "a namespace remains", error)
             }
             (
-                Event::Delete { .. } | Event::Replace { .. } | Event::Rename { .. } | Event::DeleteNamespace,
+                Event::Delete { .. }
+                | Event::Replace { .. }
+                | Event::Rename { .. }
+                | Event::DeleteNamespace
+                | Event::Argo(ArgoEvent::DeleteApplication { .. }),
                 _,
             ) => {
                 verdict.is_exercised = true;
@@ -83,6 +87,13 @@ mod tests {
         let moved = format!("{deleted}; use app: net is DependentsExist");
         keeps(21, &format!("{moved}, app is AwaitingApproval, checkpoint"));
         breaks(21, STUCK, &format!("{moved}, update app, checkpoint"));
+    }
+
+    #[test]
+    fn a_moved_workspace_must_not_only_ask_for_its_destroy() {
+        let moved =
+            "argo-cd; add net --manual: create net; move net: net terminates, net is AwaitingApproval";
+        breaks(21, STUCK, &format!("{moved}, checkpoint"));
     }
 
     #[test]

@@ -2,13 +2,15 @@
 //!
 //! Steps are separated by `;`. A step is `EVENT: RESULTS`, where the results are an optional list. Unless a result gives a
 //! reason, a declared Workspace is ready or reports that it lacks its state, and any other Workspace is gone.
+//! Under Argo CD, both Applications are idle and each object has its outputs, unless a result says otherwise.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::judge;
 use crate::stories::audience::Publication;
-use crate::stories::fleet::event::{Event, Line};
-use crate::stories::fleet::history::{Call, Ending, History, Object, Objects, Step, stacks_of};
+use crate::stories::fleet::delivery::{Activity, ApplicationStatus};
+use crate::stories::fleet::event::{App, ArgoEvent, Event, Line};
+use crate::stories::fleet::history::{Call, Ending, History, Object, Objects, Outputs, Step, stacks_of};
 use crate::stories::fleet::situation::{Situation, Workspace};
 use crate::stories::verdict::{Verdict, assert};
 
@@ -42,6 +44,7 @@ fn step(line: Line) -> Step {
         calls: Vec::new(),
         now: Situation::default(),
         published: Vec::new(),
+        outputs: Outputs::new(),
     }
 }
 
@@ -52,6 +55,11 @@ struct Script {
     objects: Objects,
     /// The reasons that the results of the current step give, by Workspace.
     reasons: BTreeMap<String, String>,
+    messages: BTreeMap<String, String>,
+    /// The declared Workspaces that are being deleted in the current step.
+    terminating: BTreeSet<String>,
+    /// The stacks whose output objects are gone.
+    without_outputs: BTreeSet<String>,
 }
 
 impl Script {
@@ -61,6 +69,19 @@ impl Script {
         if !results.contains("error ") {
             self.now.setup = next;
         }
+        if let Event::Argo(ArgoEvent::Follow { stack }) = &line.event {
+            self.now.instructions = self.now.workspaces_of(stack)[0].message.clone();
+            let advice = self.now.advice_for(stack);
+            self.now.followed.extend(advice);
+        }
+        if self.now.setup.argo.is_some() {
+            self.now.applications = Vec::from(App::ALL.map(|id| ApplicationStatus {
+                id,
+                activity: Activity::Idle,
+                out_of_sync: BTreeSet::new(),
+                message: String::new(),
+            }));
+        }
         let mut step = step(line);
         for result in results.split(',').filter(|result| !result.trim().is_empty()) {
             self.result(&Vec::from_iter(result.split_whitespace()), &mut step);
@@ -68,6 +89,12 @@ impl Script {
         let workspaces = self.workspaces();
         self.now.observe(workspaces, stacks_of(&self.objects));
         step.now = self.now.clone();
+        if self.now.setup.argo.is_some() {
+            let stacks = self.now.objects.difference(&self.without_outputs);
+            step.outputs = stacks
+                .map(|name| (format!("{name}-outputs"), String::new()))
+                .collect();
+        }
         self.history.steps.push(step);
     }
 
@@ -90,6 +117,16 @@ impl Script {
                 place: "log",
                 text: text.to_owned(),
             }),
+            [id @ ("first" | "second"), "is", activity] => {
+                let activities = [Activity::Syncing, Activity::Abandoned, Activity::Failed];
+                let found = activities
+                    .into_iter()
+                    .find(|other| format!("{other:?}") == activity);
+                self.now.applications[usize::from(id == "second")].activity = found.unwrap();
+            }
+            [name, "says", ref text @ ..] => drop(self.messages.insert(name.to_owned(), text.join(" "))),
+            [name, "terminates"] => self.terminating.extend([name.to_owned()]),
+            [name, "loses", "outputs"] => self.without_outputs.extend([name.to_owned()]),
             [name, "is", reason] => drop(self.reasons.insert(name.to_owned(), reason.to_owned())),
             ["checkpoint"] => self.history.checkpoint = Some(self.history.steps.len()),
             ["end"] => {
@@ -130,9 +167,16 @@ impl Script {
                 .entry(stack.workspace.clone())
                 .or_insert_with(|| reason.to_owned());
         }
+        reasons.retain(|_, reason| reason.as_str() != "missing");
+        let (messages, terminating) = (
+            std::mem::take(&mut self.messages),
+            std::mem::take(&mut self.terminating),
+        );
         let workspace = |(name, reason): (String, String)| Workspace {
             is_ready: reason == "Applied",
-            is_deleting: setup.declared().all(|(_, stack)| stack.workspace != name),
+            is_deleting: terminating.contains(&name)
+                || (reason != "Applied" && setup.declared().all(|(_, stack)| stack.workspace != name)),
+            message: messages.get(&name).cloned().unwrap_or_default(),
             has_finalizer: true,
             pending: (reason == "AwaitingApproval").then(String::new),
             name,

@@ -1,14 +1,14 @@
 //! Promises 1 and 17: an object is destroyed only on request, and only once no managed object uses it.
 
 use super::{Verdict, moments};
-use crate::stories::fleet::event::Event;
+use crate::stories::fleet::event::{ArgoEvent, Event};
 use crate::stories::fleet::history::{Call, History, Objects};
 use crate::stories::fleet::setup::{Life, Setup, Stack, reachable};
 
 pub(super) fn check_intent(history: &History, verdict: &mut Verdict) {
     let mut events = history.steps.iter().map(|step| &step.line.event);
     verdict.is_exercised |=
-        events.any(|event| matches!(event, Event::Rename { .. } | Event::DeleteNamespace));
+        events.any(|event| *event == Event::DeleteNamespace || relocation(event).is_some());
     for moment in moments(history) {
         if let Call::Delete(id) = moment.call
             && let Some(object) = moment.objects.get(id)
@@ -16,13 +16,24 @@ pub(super) fn check_intent(history: &History, verdict: &mut Verdict) {
             let mut setups = moment.setups.iter();
             let is_requested =
                 setups.any(|setup| setup.stacks.get(&object.stack).is_some_and(Stack::is_doomed));
-            verdict.require(
-                is_requested,
-                moment.step,
-                "an object was destroyed without a request",
-                id,
-            );
+            // Argo CD delivers one change at a time, so the last relocation is the cause.
+            let steps = history.steps[..=moment.step].iter().rev();
+            let mut steps = steps.filter(|step| step.now.setup.argo.is_some());
+            let cause = steps.find_map(|step| relocation(&step.line.event));
+            let summary = cause.unwrap_or("an object was destroyed without a request");
+            verdict.require(is_requested, moment.step, summary, id);
         }
+    }
+}
+
+/// If the event deletes a Workspace whose stack stays in Git, returns the summary for a destroy that results from it.
+fn relocation(event: &Event) -> Option<&'static str> {
+    match event {
+        Event::Rename { .. } => Some("a rename destroyed an object"),
+        Event::Argo(ArgoEvent::Move { .. }) => Some("a move between Applications destroyed an object"),
+        Event::Argo(ArgoEvent::RevertPrune { .. }) => Some("a reverted prune destroyed an object"),
+        Event::Argo(ArgoEvent::Sync { force: true, .. }) => Some("a forced sync destroyed an object"),
+        _ => None,
     }
 }
 
@@ -92,6 +103,27 @@ mod tests {
             summary,
             "add net --retain: create net; delete-namespace: delete net",
         );
+    }
+
+    #[test]
+    fn only_a_removal_from_git_lets_argo_cd_destroy() {
+        let added = "argo-cd; add net: create net";
+        keeps(
+            1,
+            &format!("{added}; move net; delete-application second: delete net"),
+        );
+        for (event, summary) in [
+            ("rename net", "a rename destroyed an object"),
+            ("move net", "a move between Applications destroyed an object"),
+            ("revert-prune net", "a reverted prune destroyed an object"),
+            (
+                "sync first --replace --force",
+                "a forced sync destroyed an object",
+            ),
+        ] {
+            keeps(1, &format!("{added}; {event}"));
+            breaks(1, summary, &format!("{added}; {event}: delete net, create net2"));
+        }
     }
 
     #[test]

@@ -3,8 +3,8 @@
 use anyhow::Result;
 use serde_json::{Value, json};
 
-use super::{Stage, has_status, secrets};
-use crate::stories::api::{list, text};
+use super::{Stage, secrets};
+use crate::stories::api::{has_status, list, text};
 use crate::stories::fleet::manifest::{self, Inputs};
 use crate::stories::fleet::setup::Namespace;
 

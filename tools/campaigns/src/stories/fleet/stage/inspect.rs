@@ -1,4 +1,4 @@
-//! Reads the Workspaces, the provider's log and objects, and the states.
+//! Reads the Workspaces, the provider's log and objects, the output objects and the states.
 
 use std::collections::BTreeSet;
 
@@ -6,8 +6,9 @@ use anyhow::{Context, Result};
 use serde_json::Value;
 
 use super::{Stage, secrets};
-use crate::stories::api::{condition, has_open_request, is_working, list, text};
-use crate::stories::fleet::history::{Call, Ending, Object, stacks_of};
+use crate::stories::api::{CORE, condition, has_open_request, is_working, items, list, text};
+use crate::stories::fleet::history::{Call, Ending, Object, Outputs, stacks_of};
+use crate::stories::fleet::manifest::OUTPUTS_LABEL;
 use crate::stories::fleet::situation::Workspace;
 
 impl Stage<'_> {
@@ -31,6 +32,28 @@ impl Stage<'_> {
             stacks_of(&self.objects),
         );
         Ok(())
+    }
+
+    /// Only the Workspaces under Argo CD have output objects.
+    pub(super) fn outputs(&self) -> Result<Outputs> {
+        let mut outputs = Outputs::new();
+        if self.argo.is_none() {
+            return Ok(outputs);
+        }
+        for resource in ["secrets", "configmaps"] {
+            let path = format!(
+                "{CORE}/namespaces/{}/{resource}?labelSelector={OUTPUTS_LABEL}",
+                self.name
+            );
+            for output in list(self.api, &path)? {
+                let (name, uid) = (
+                    text(&output["metadata"]["name"]),
+                    text(&output["metadata"]["uid"]),
+                );
+                outputs.insert(format!("{name}.{resource}"), uid.to_owned());
+            }
+        }
+        Ok(outputs)
     }
 
     /// Records the final objects, and reads the state of each stack with `ashlar state pull`.
@@ -88,13 +111,15 @@ fn workspace(object: &Value) -> Workspace {
         .filter(|_| reason == "AwaitingApproval");
     Workspace {
         name: text(&metadata["name"]).to_owned(),
+        uid: text(&metadata["uid"]).to_owned(),
         resource_version: text(&metadata["resourceVersion"]).to_owned(),
         reason: reason.to_owned(),
         message: text(&ready["message"]).to_owned(),
         is_ready: ready["status"] == "True" && ready["observedGeneration"] == metadata["generation"],
         is_deleting: metadata["deletionTimestamp"].is_string(),
         has_finalizer: metadata["finalizers"][0].is_string(),
-        is_working: is_working(object),
+        is_working: is_working(object)
+            || items(&metadata["finalizers"]).any(|name| name == "foregroundDeletion"),
         has_open_request: has_open_request(object),
         pending: digest.map(str::to_owned),
     }

@@ -7,8 +7,8 @@ use anyhow::{Context, Result};
 use ashlar_testkit::process;
 use serde_json::json;
 
-use super::{Stage, has_status};
-use crate::stories::api::object;
+use super::Stage;
+use crate::stories::api::{has_status, object};
 use crate::stories::fleet::event::Event;
 use crate::stories::fleet::setup::{Life, Namespace};
 use crate::stories::fleet::situation::Workspace;
@@ -18,12 +18,10 @@ use crate::stories::team::User;
 const NAMESPACE_TIMEOUT: Duration = Duration::from_secs(180);
 /// The namespace controller retries at growing intervals of up to a minute, but also five seconds after each update.
 const NAMESPACE_UPDATE_INTERVAL: Duration = Duration::from_secs(6);
-/// Long enough for a destroy to start if nothing delays it.
-const PRUNE_LEAD: Duration = Duration::from_secs(4);
 const NAMESPACE_POLL: Duration = Duration::from_secs(1);
 
 /// `Some` holds an error of the request, which the judge must see. `Err` is a failure of the testbed.
-type Reply = Result<Option<String>>;
+pub(super) type Reply = Result<Option<String>>;
 
 impl Stage<'_> {
     /// Runs before the setup changes.
@@ -41,16 +39,7 @@ impl Stage<'_> {
                     self.patch_workspace(&stack.workspace, &json!({"spec": {"deletionPolicy": "Retain"}}))?;
                 }
             }
-            Event::Rename {
-                stack,
-                prune_first: true,
-            } => {
-                let name = &self.now.setup.stacks[stack].workspace;
-                let tracking = json!({"argocd.argoproj.io/tracking-id": name});
-                self.patch_workspace(name, &json!({"metadata": {"annotations": tracking}}))?;
-                self.api.delete(&self.workspace(name))?;
-                sleep(PRUNE_LEAD);
-            }
+            Event::Argo(event) => return self.request_argo(event),
             Event::Adopt { stack } => return self.adopt(stack),
             Event::Backup => self.back_up()?,
             Event::Restore { workspaces_first } => {
@@ -93,7 +82,8 @@ impl Stage<'_> {
     }
 
     fn approve(&mut self, stack: &str) -> Result<()> {
-        let mut workspaces = self.now.workspaces_of(stack).into_iter();
+        let workspaces = self.now.workspaces_of(stack).into_iter();
+        let mut workspaces = workspaces.filter(|workspace| self.now.is_approvable(workspace));
         let pending =
             workspaces.find_map(|workspace| Some((workspace.name.clone(), workspace.pending.clone()?)));
         let (name, digest) = pending.context("no plan is pending")?;
