@@ -55,6 +55,14 @@ data:
       return health("Healthy", is("Drifted", "True") and conditions.Drifted or ready)
     end
 
+    -- The Workspace cannot be ready until its own Application prunes another one, and that prune can wait for its health.
+    -- An older operator leaves the condition in place, so the reason must also match.
+    local awaits_prune = is("AwaitingPrune", "True")
+      and conditions.AwaitingPrune.observedGeneration == obj.metadata.generation
+    if awaits_prune and (ready.reason == "AwaitingHandover" or ready.reason == "DependencyNotReady") then
+      return health("Healthy", ready)
+    end
+
     -- Earlier failures do not count while a run is in progress, or while the Workspace waits for an input or a dependency.
     local is_backing_off = status.lastFailure ~= nil and status.lastFailure.reason == ready.reason
     if is_backing_off and (status.failures or 0) >= FAILURE_THRESHOLD then

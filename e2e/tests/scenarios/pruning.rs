@@ -121,7 +121,9 @@ fn a_destroy_outlasts_its_service_account_but_cannot_borrow_another() -> Result<
     fleet.remove("deleted")?;
     fleet.edit("borrowing", json!({"serviceAccountName": "other"}))?;
     fleet.kubectl("delete workspace borrowing --wait=false")?;
-    namespace.wait_reason("borrowing", "PlanFailed")?;
+    let failed = namespace.wait_reason("borrowing", "PlanFailed")?;
+    let command = format!("`kubectl create serviceaccount other -n {} && ", namespace.name);
+    assert!(message(&failed, "Ready").contains(&command), "{failed:#}");
     assert_eq!(fleet.calls("delete", "key")?, "unbound deleted");
     Ok(())
 }

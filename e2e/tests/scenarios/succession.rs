@@ -60,6 +60,7 @@ fn a_cautious_rename_keeps_the_resources_and_the_outputs_secret() -> Result<()> 
     fleet.create("old", &text, spec("Manage"))?;
     let uid = outputs()?[0].take();
     fleet.write("new", &text, spec("PlanOnly"))?;
+    namespace.wait_reason("new", "AwaitingHandover")?;
     fleet.kubectl("delete workspace old --wait=false")?;
     let waiting = namespace.wait_reason("old", "AwaitingApproval")?;
     assert_eq!(
@@ -77,6 +78,49 @@ fn a_cautious_rename_keeps_the_resources_and_the_outputs_secret() -> Result<()> 
     assert_eq!(outputs()?, json!([uid, "third"]));
     assert_eq!(fleet.objects()?, "pot-a-1");
     Ok(())
+}
+
+#[test]
+fn outputs_outlast_a_foreground_deletion_and_a_handover_but_not_the_resources() -> Result<()> {
+    let fleet = Fleet::start("handover", &[])?;
+    let (namespace, text) = (&fleet.namespace, module("a", false));
+    let outputs = json!({"secretRef": {"name": "out"}, "configMapRef": {"name": "out"}});
+    let spec = json!({"state": {"secretSuffix": "old"}, "outputs": outputs});
+    let uids = || fleet.kubectl("get secret/out configmap/out --output=jsonpath={.items[*].metadata.uid}");
+    fleet.create("old", &text, spec.clone())?;
+    let original = uids()?;
+
+    fleet.edit("old", json!({"approval": {"policy": "Manual"}}))?;
+    fleet.kubectl("delete workspace old --cascade=foreground --wait=false")?;
+    namespace.pending("old", "")?;
+    eventually(
+        "the garbage collector has removed the Workspace from the owners",
+        || {
+            let owners = "--output=jsonpath={.items[*].metadata.ownerReferences[*].kind}";
+            Ok(fleet
+                .kubectl(&format!("get secret/out configmap/out {owners}"))?
+                .trim()
+                == "Lease Lease")
+        },
+    )?;
+    let mut plugin = namespace.bench.cli();
+    plugin
+        .arg0("kubectl-ashlar")
+        .args(["handover", "old", "-n", &namespace.name]);
+    ashlar_testkit::process::output(&mut plugin)?;
+    assert!(
+        state(&fleet)?["metadata"]["annotations"]
+            .to_string()
+            .contains("handedOver")
+    );
+
+    fleet.write("new", &text, spec)?;
+    namespace.wait_reason("new", "NoChanges")?;
+    assert_eq!((uids()?, &*fleet.objects()?), (original, "pot-a-1"));
+    fleet.remove("new")?;
+    eventually("the outputs are deleted", || {
+        Ok(namespace.get("secret", "out")?.is_none() && namespace.get("configmap", "out")?.is_none())
+    })
 }
 
 #[test]

@@ -120,8 +120,8 @@ pub use status::{
 pub use validation::{PlanPolicyStatus, ValidationStatus};
 pub use variable::{EnvVariable, Format, InputKind, KeyRef, ValueSource, Variable, VariablesFrom};
 pub use workspace::{
-    DeletionPolicy, Dialect, Mode, Outputs, PlanSettings, ProviderSettings, StateSettings, Workspace,
-    WorkspaceSpec,
+    DeletionPolicy, Dialect, HANDOVER, Mode, Outputs, PlanSettings, ProviderSettings, StateSettings,
+    Workspace, WorkspaceSpec,
 };
 
 /// Delays deletion until runs have ended and, with `deletionPolicy: Destroy`, the resources are destroyed.

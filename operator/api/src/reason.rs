@@ -97,7 +97,7 @@ reasons! {
     StateAdopted,
     /// The plan deletes or replaces objects, and needs approval because it is the first from a Flux source.
     SourceChanged,
-    /// A deleted Workspace left its state to another one that names it.
+    /// A deleted Workspace left its state to the next Workspace that names it.
     StateHandedOver,
     /// An approver rejected the plan.
     ApprovalRejected,
@@ -151,7 +151,7 @@ reasons! {
     LockHeld,
     /// The state could not be locked, or could not be read after locking.
     LockFailed,
-    /// The state, an input, a policy or an approval cannot be read, or the state belongs to another Workspace.
+    /// The state, an input, a policy or an approval cannot be read.
     Unreadable,
     /// The stored state has another lineage or an older serial than expected.
     StateConflict,
@@ -203,6 +203,8 @@ reasons! {
     RejectionDismissed,
     /// The destroy needs approval because Argo CD, Flux or Helm may still desire the deleted Workspace or a successor.
     StillDesired,
+    /// The state belongs to another Workspace, and this one can take it over when that one is deleted.
+    AwaitingHandover,
 }
 
 impl Reason {

@@ -209,6 +209,26 @@ pub struct WorkspaceSpec {
     pub history: Option<HistoryLimits>,
 }
 
+/// Ends the deletion of the Workspace with this UID without a destroy, and keeps its state and outputs for the next Workspace.
+pub const HANDOVER: &str = "ashlar.dev/handover";
+
+impl Workspace {
+    /// Whether the Workspace is deleted and has the annotation [`HANDOVER`]. A copy of the annotation does not count.
+    pub fn is_handed_over(&self) -> bool {
+        let metadata = &self.metadata;
+        let value = metadata.annotations.as_ref().and_then(|all| all.get(HANDOVER));
+        metadata.deletion_timestamp.is_some() && value.is_some() && value == metadata.uid.as_ref()
+    }
+
+    /// `spec.deletionPolicy`, or `Retain` after a handover. A sync would revert an edit of that field.
+    pub fn effective_deletion_policy(&self) -> DeletionPolicy {
+        match self.is_handed_over() {
+            true => DeletionPolicy::Retain,
+            false => self.spec.deletion_policy,
+        }
+    }
+}
+
 impl WorkspaceSpec {
     /// The value of `state.backend`.
     pub fn backend(&self) -> Option<&BackendSettings> {
@@ -328,8 +348,8 @@ pub enum DeletionPolicy {
 #[serde(rename_all = "camelCase")]
 pub struct Outputs {
     /// Secret that the operator creates, with one key per output, including sensitive outputs. Strings are stored
-    /// unchanged and other types as JSON. The Secret is deleted with the Workspace. An existing Secret that the
-    /// Workspace does not own is never overwritten.
+    /// unchanged and other types as JSON. The Secret is deleted when the deletion of the Workspace ends, unless
+    /// the state is handed over. An existing Secret that the Workspace does not own is never overwritten.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub secret_ref: Option<SecretRef>,
     /// ConfigMap that the operator creates in the same way, with only the outputs that are not sensitive.

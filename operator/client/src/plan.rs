@@ -87,9 +87,14 @@ pub fn other_results<'a>(results: &'a [RuleResult], obstacles: &[Obstacle]) -> V
 }
 
 /// The Workspace's holds, if `obstacles` may omit them: an older operator or CRD lists no obstacles, and an `Unreadable`
-/// one can hide others.
+/// or `AwaitingHandover` one can hide others.
 pub fn unlisted_holds<'a>(workspace: &'a Workspace, obstacles: &[Obstacle]) -> &'a [Hold] {
-    let is_unreadable = |obstacle: &Obstacle| obstacle.reason == Reason::Unreadable.as_str();
+    let is_unreadable = |obstacle: &Obstacle| {
+        matches!(
+            Reason::parse(&obstacle.reason),
+            Some(Reason::Unreadable | Reason::AwaitingHandover)
+        )
+    };
     match &workspace.status {
         Some(status) if obstacles.is_empty() || obstacles.iter().any(is_unreadable) => &status.holds,
         _ => &[],

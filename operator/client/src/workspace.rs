@@ -1,7 +1,7 @@
 //! Reads, describes and patches a Workspace.
 
 use anyhow::Context;
-use ashlar_api::{REQUESTED_AT, Reason, WORKSPACE_LABEL, Workspace, WorkspaceKey, WorkspaceStatus};
+use ashlar_api::{HANDOVER, REQUESTED_AT, Reason, WORKSPACE_LABEL, Workspace, WorkspaceKey, WorkspaceStatus};
 use jiff::Timestamp;
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::Condition;
 use kube::{
@@ -12,8 +12,10 @@ use serde_json::{Value as Json, json};
 
 use crate::error::{api_error, needs_role};
 
-/// The field manager of every write.
+/// The field manager of every write but a handover.
 pub const FIELD_MANAGER: &str = "kubectl-ashlar";
+/// Flux removes the fields of managers whose names start with `kubectl`.
+const HANDOVER_MANAGER: &str = "ashlar-handover";
 
 /// Whether `name` can name an object, and is therefore safe in the path of a request.
 pub fn is_valid_name(name: &str) -> bool {
@@ -95,9 +97,26 @@ pub async fn set_suspended(client: &Client, name: &str, suspend: bool) -> anyhow
     patch(client, name, edit).await
 }
 
+/// Ends the deletion of a Workspace without a destroy. Fails with a conflict if it has changed since it was read.
+pub async fn hand_over(client: &Client, workspace: &Workspace) -> anyhow::Result<Workspace> {
+    let annotations = json!({HANDOVER: workspace.uid()});
+    let metadata = json!({"resourceVersion": workspace.resource_version(), "annotations": annotations});
+    patch_as(
+        client,
+        HANDOVER_MANAGER,
+        &workspace.name_any(),
+        json!({"metadata": metadata}),
+    )
+    .await
+}
+
 async fn patch(client: &Client, name: &str, patch: Json) -> anyhow::Result<Workspace> {
+    patch_as(client, FIELD_MANAGER, name, patch).await
+}
+
+async fn patch_as(client: &Client, manager: &str, name: &str, patch: Json) -> anyhow::Result<Workspace> {
     let params = PatchParams {
-        field_manager: Some(FIELD_MANAGER.to_owned()),
+        field_manager: Some(manager.to_owned()),
         ..PatchParams::default()
     };
     let namespace = client.default_namespace();

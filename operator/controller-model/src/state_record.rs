@@ -60,6 +60,9 @@ pub struct StateRecord {
     /// The [`version`] of the state when its last Workspace was deleted. The next apply or plan without changes removes it.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub released: Option<String>,
+    /// Whether a user handed the state over, so that its resources still use its dependencies. It ends with `released`.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub handed_over: bool,
     /// Runs maintain this, so it is empty in a request.
     #[serde(skip_serializing_if = "Baseline::is_empty")]
     pub baseline: Baseline,
@@ -83,6 +86,7 @@ impl StateRecord {
             shared_with: Vec::new(),
             requesters: Vec::new(),
             released: None,
+            handed_over: false,
             baseline: Baseline::default(),
         }
     }

@@ -124,7 +124,10 @@ fn with_conditions(conditions: &str) -> Value {
         .split(' ')
         .map(|text| {
             let parts: Vec<&str> = text.split(['=', '/']).collect();
-            json!({"type": parts[0], "status": parts[1], "reason": parts[2], "message": format!("from {}", parts[0])})
+            json!({
+                "type": parts[0], "status": parts[1], "reason": parts[2], "message": format!("from {}", parts[0]),
+                "observedGeneration": 1,
+            })
         })
         .collect();
     json!({
@@ -184,4 +187,22 @@ fn other_reasons_have_the_documented_health() -> Result<()> {
         "Degraded",
         "UncertainChanges",
     )
+}
+
+#[test]
+fn a_workspace_is_healthy_while_it_awaits_a_prune_by_its_own_application() -> Result<()> {
+    for (reason, generation, argo) in [
+        ("AwaitingHandover", 1, "Healthy"),
+        ("DependencyNotReady", 1, "Healthy"),
+        ("AwaitingHandover", 0, "Progressing"),
+        ("Unreadable", 1, "Progressing"),
+    ] {
+        let mut workspace = with_conditions(&format!(
+            "AwaitingPrune=True/AwaitingHandover Ready=False/{reason}"
+        ));
+        workspace["status"]["conditions"][0]["observedGeneration"] = json!(generation);
+        assert_health(&workspace, "InProgress", argo, reason)?;
+    }
+    let copy = with_conditions("Ready=False/AwaitingHandover");
+    assert_health(&copy, "InProgress", "Progressing", "AwaitingHandover")
 }

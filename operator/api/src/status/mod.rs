@@ -34,7 +34,8 @@ pub struct WorkspaceStatus {
     /// Current conditions. `Ready` summarizes the Workspace. `Reconciling` (working or retrying), `Stalled` (needs a
     /// fix from you) and `AwaitingApproval` are present only while true. `SourceReady`, `Planned` and `Applied` report
     /// the result of each stage, `Drifted` that of the last drift check, and `Replicated` that of writing the replica.
-    /// `StillDesired` is present while a GitOps tool may still desire a deleted Workspace.
+    /// `StillDesired` is present while a GitOps tool may still desire a deleted Workspace, and `AwaitingPrune` while
+    /// the Workspace cannot be ready until its own Argo CD Application prunes the owner of a state.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(length(max = 16))]
     #[x_kube(merge_strategy = ListMerge::Map(vec!["type".into()]))]

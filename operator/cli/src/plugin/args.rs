@@ -80,6 +80,11 @@ pub(super) enum Command {
     Suspend(edit::Args),
     /// Resume a suspended Workspace.
     Resume(edit::Args),
+    /// End the deletion of a Workspace without a destroy, and keep its state and outputs for the next Workspace.
+    ///
+    /// Use it if a sync has deleted the Workspace to rename, move or recreate it. The command waits until the Workspace is
+    /// gone, so that the sync can continue.
+    Handover(super::handover::Args),
     #[command(flatten)]
     Operation(operation::Command),
     /// Print a Workspace for each tofu-controller Terraform object, and list the fields that cannot be mapped.

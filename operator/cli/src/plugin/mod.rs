@@ -18,6 +18,7 @@ mod explain;
 mod generated;
 mod get;
 mod graph;
+mod handover;
 mod holds;
 mod logs;
 mod migrate;
@@ -125,6 +126,7 @@ async fn run(Cli { connection, command }: Cli, printer: &Printer) -> anyhow::Res
         Command::Runs(args) => runs::run(client.await?, &args, printer).await?,
         Command::Logs(args) => logs::run(client.await?, &args, printer).await?,
         Command::Output(args) => output_values::run(client.await?, &args, printer).await?,
+        Command::Handover(args) => handover::run(client.await?, &args, printer).await?,
         Command::Reconcile(args) => edit::reconcile(client.await?, &args, printer).await?,
         Command::Suspend(args) => edit::suspend(client.await?, &args, true, printer).await?,
         Command::Resume(args) => edit::suspend(client.await?, &args, false, printer).await?,

@@ -13,6 +13,8 @@ use crate::ui::Printer;
 const RBAC: &str = "rbac.authorization.k8s.io";
 /// Lets the named Workspace adopt an existing object for its outputs.
 const OUTPUTS_OF: &str = "ashlar.dev/outputs-of";
+/// Argo CD deletes the lowest wave last, so the objects outlast the Workspaces whose destroys need them.
+const SYNC_WAVE: (&str, &str) = ("argocd.argoproj.io/sync-wave", "-100");
 const FLUX_SOURCES: [&str; 4] = [
     "buckets",
     "externalartifacts",
@@ -175,6 +177,9 @@ fn objects(args: &Args) -> Vec<Json> {
             objects.push(binding(&role, "ClusterRole", &role, subjects));
         }
     }
+    for object in &mut objects {
+        object["metadata"]["annotations"][SYNC_WAVE.0] = json!(SYNC_WAVE.1);
+    }
     objects
 }
 
@@ -230,13 +235,24 @@ mod tests {
             "apiGroups": [""], "resources": ["secrets"], "verbs": ["get", "update"], "resourceNames": ["out"],
         });
         assert_eq!(rules(&args)[2..], [rule]);
-        let metadata = json!({"name": "out", "namespace": "team", "annotations": {OUTPUTS_OF: "app"}});
+        let annotations = json!({OUTPUTS_OF: "app", "argocd.argoproj.io/sync-wave": "-100"});
+        let metadata = json!({"name": "out", "namespace": "team", "annotations": annotations});
         assert!(
             objects(&args).contains(&json!({"apiVersion": "v1", "kind": "Secret", "metadata": metadata}))
         );
         for value in ["out", "app:", ":out"] {
             assert!(parse("--output-secret", value).is_err(), "{value}");
         }
+    }
+
+    #[test]
+    fn argo_cd_deletes_every_object_after_the_workspaces() {
+        let mut args = parse("--approver", "group:sre").unwrap();
+        args.create_namespace = true;
+        let waves = objects(&args)
+            .into_iter()
+            .map(|object| object["metadata"]["annotations"][SYNC_WAVE.0].clone());
+        assert_eq!(Vec::from_iter(waves), ["-100"; 5]);
     }
 
     #[test]

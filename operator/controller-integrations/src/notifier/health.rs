@@ -10,7 +10,7 @@ const RETRY_GRACE: Duration = Duration::from_secs(90);
 const LOCK_GRACE: Duration = Duration::from_secs(15 * 60);
 
 /// The reasons that count as failures, and how long each must last. A position is a bit in stored records, so only append.
-const FAILURES: [(Reason, Duration); 23] = [
+const FAILURES: [(Reason, Duration); 24] = [
     (Reason::InvalidConfiguration, Duration::ZERO),
     (Reason::PlanFailed, Duration::ZERO),
     (Reason::ApplyFailed, Duration::ZERO),
@@ -34,6 +34,7 @@ const FAILURES: [(Reason, Duration); 23] = [
     (Reason::LockHeld, LOCK_GRACE),
     (Reason::BackendLocked, LOCK_GRACE),
     (Reason::ReplicaLocked, LOCK_GRACE),
+    (Reason::AwaitingHandover, RETRY_GRACE),
 ];
 
 #[derive(Clone, Copy, Debug, PartialEq)]

@@ -101,10 +101,19 @@ pub(super) fn dependencies(workspace: &Workspace) -> BTreeSet<WorkspaceKey> {
 
 /// Whether the Workspace cannot compute its inputs, so that its status has those of an earlier revision.
 pub(super) fn is_input_problem(reason: &str) -> bool {
-    use Reason::{InputMissing, InvalidConfiguration, SourceFailed, SourceNotReady, Unreadable};
+    use Reason::{
+        AwaitingHandover, InputMissing, InvalidConfiguration, SourceFailed, SourceNotReady, Unreadable,
+    };
     matches!(
         Reason::parse(reason),
-        Some(InputMissing | InvalidConfiguration | SourceFailed | SourceNotReady | Unreadable)
+        Some(
+            AwaitingHandover
+                | InputMissing
+                | InvalidConfiguration
+                | SourceFailed
+                | SourceNotReady
+                | Unreadable
+        )
     )
 }
 

@@ -6,11 +6,12 @@ pub mod dependents;
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
-use ashlar_api::{Workspace, WorkspaceKey};
+use ashlar_api::{Mode, Reason, Workspace, WorkspaceKey};
 use ashlar_controller_model::{
     message::{api_error, join_truncated},
     origin::repository,
     sharing::shares_with,
+    workspace_ref::WorkspaceRef,
 };
 use kube::{Api, Client, ResourceExt};
 use serde_json::json;
@@ -38,6 +39,8 @@ pub(crate) struct Dependencies {
     /// The direct and indirect dependencies, in the format of `status.dependencies`.
     pub(crate) used: BTreeSet<String>,
     pub(crate) peers: Vec<Peer>,
+    /// The direct and indirect dependencies that take over a state when its owner is deleted.
+    pub(crate) successors: BTreeMap<WorkspaceKey, WorkspaceRef>,
 }
 
 /// A direct or indirect dependency with the same source.
@@ -108,9 +111,12 @@ pub(crate) async fn read(client: &Client, workspace: &Workspace) -> Result<Depen
         }
     }
     dependencies.blocker = (!waits.is_empty()).then(|| Blocker::NotReady(join_truncated(&waits, " ", 800)));
-    let (mut reached, mut peers) = (BTreeSet::new(), BTreeMap::new());
+    let (mut reached, mut peers, mut successors) = (BTreeSet::new(), BTreeMap::new(), BTreeMap::new());
     let visit = |key: &WorkspaceKey, other: &Workspace| {
         reached.insert(key.to_string());
+        if awaits_handover(other) {
+            successors.insert(key.clone(), WorkspaceRef::of(other));
+        }
         if has_same_source(workspace, other) {
             let peer = Peer {
                 key: key.clone(),
@@ -143,7 +149,17 @@ pub(crate) async fn read(client: &Client, workspace: &Workspace) -> Result<Depen
     }
     dependencies.used.remove(&own.to_string());
     dependencies.peers = peers.into_values().collect();
+    dependencies.successors = successors;
     Ok(dependencies)
+}
+
+fn awaits_handover(workspace: &Workspace) -> bool {
+    let mut conditions = workspace.status.iter().flat_map(|status| &status.conditions);
+    workspace.spec.mode == Mode::Manage
+        && workspace.metadata.deletion_timestamp.is_none()
+        && conditions.any(|condition| {
+            condition.type_ == "Ready" && condition.reason == Reason::AwaitingHandover.as_str()
+        })
 }
 
 /// Describes a Workspace that is not ready. The text omits the condition's reason, so that it rarely changes.
@@ -153,7 +169,7 @@ fn not_ready_reason(workspace: &Workspace) -> Option<String> {
     let is_ready = ready.is_some_and(|ready| {
         ready.status == "True" && ready.observed_generation == workspace.metadata.generation
     });
-    let is_destroyed = ready.is_some_and(|ready| ready.reason == ashlar_api::Reason::Destroyed.as_str());
+    let is_destroyed = ready.is_some_and(|ready| ready.reason == Reason::Destroyed.as_str());
     if workspace.metadata.deletion_timestamp.is_some() {
         return Some("is being deleted".to_owned());
     }

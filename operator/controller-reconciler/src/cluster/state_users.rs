@@ -110,7 +110,7 @@ impl User {
         Self {
             secret: state_slot(&workspace).ok().map(|slot| slot.secret()),
             is_deleted: workspace.metadata.deletion_timestamp.is_some(),
-            destroys: workspace.spec.deletion_policy == DeletionPolicy::Destroy,
+            destroys: workspace.effective_deletion_policy() == DeletionPolicy::Destroy,
             name: workspace.metadata.name.unwrap_or_default(),
             uid: workspace.metadata.uid.unwrap_or_default(),
         }

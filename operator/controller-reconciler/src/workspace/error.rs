@@ -16,6 +16,8 @@ pub enum ReconcileError {
     Search(String),
     #[error("failed to delete the stored plans: {0}")]
     Cleanup(String),
+    #[error("failed to release the outputs: {0}")]
+    Outputs(String),
     #[error("failed to access the state lock: {0}")]
     Lock(String),
     #[error("internal error: the inputs for the decided run were not resolved")]

@@ -311,9 +311,9 @@ pub(super) fn cancelled_in_queue() -> RunError {
 pub(super) fn require_inputs(inputs: &Inputs, on_error: Reason) -> Result<&RunInputs, RunError> {
     inputs.get().map_err(|error| {
         let message = match error {
-            InputError::Missing(_) => format!(
-                "The provider environment is incomplete: {error} Restore it to destroy the resources."
-            ),
+            InputError::Missing(_) => {
+                format!("To destroy the resources, restore this missing input: {error}")
+            }
             _ => format!("The resources cannot be destroyed: {error}"),
         };
         RunError::failed(on_error, message)

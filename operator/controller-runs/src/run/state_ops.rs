@@ -77,10 +77,11 @@ pub(super) async fn finalize(
     if !state_exists && !lock_exists(session.client(), &slot).await.map_err(failed)? {
         return Ok(Outcome::Finalized);
     }
+    let is_handed_over = session.history.record.handed_over;
     let locked = match LockedState::acquire_for(session, "OperationTypeDelete", successor).await {
-        // A user's lock protects the state, which stays. It delays the deletion only if holds would be lost.
+        // A user's lock protects the state, which stays. It delays the deletion only if holds or a handover would be lost.
         Err(RunError::LockHeld(lock)) if !lock.by_replica => {
-            if delete_state || !has_unstored_holds(session).await.map_err(failed)? {
+            if delete_state || !(is_handed_over || has_unstored_holds(session).await.map_err(failed)?) {
                 kept_files::release(session).await;
                 return Ok(Outcome::Finalized);
             }
@@ -101,6 +102,7 @@ pub(super) async fn finalize(
             .add_former_owner(&session.workspace.namespace, &session.workspace.name);
         record.released =
             (!locked.stored.state.lineage.is_empty()).then(|| state_record::version(&locked.stored));
+        record.handed_over = is_handed_over;
         kept_files::release(session).await;
         locked.store.set_record(record.encode());
         let stored = locked.store.claim().await;

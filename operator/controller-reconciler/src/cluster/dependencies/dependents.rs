@@ -28,6 +28,15 @@ struct Node {
     writes: BTreeSet<(InputKind, String)>,
     may_have_resources: bool,
     is_destroyed: bool,
+    /// Whether this is a state that was handed over and has no Workspace yet. The key then has the name of its Secret.
+    is_handed_over: bool,
+}
+
+/// The users of a Workspace's resources.
+pub(crate) struct Dependents {
+    pub(crate) workspaces: Vec<WorkspaceKey>,
+    /// The states that await their next Workspace. The destroy does not wait for these, because that Workspace may never come.
+    pub(crate) handed_over: Vec<String>,
 }
 
 /// The nodes of each namespace that has been read.
@@ -60,8 +69,26 @@ impl Node {
                             .is_some_and(|state| state.resource_count > 0)
                 }),
             is_destroyed: is_destroyed(workspace),
+            is_handed_over: false,
             key,
         }
+    }
+
+    /// Returns `None` unless the state was handed over.
+    fn of_state(namespace: &str, secret: &str, state: &StateEntry) -> Option<Self> {
+        let record = StateRecord::parse(state.record.as_deref());
+        record.handed_over.then(|| Self {
+            key: WorkspaceKey::new(secret, None, namespace),
+            namespaces: BTreeSet::new(),
+            names: BTreeSet::new(),
+            declared: BTreeSet::new(),
+            applied: record.dependencies.into_iter().collect(),
+            reads: BTreeSet::new(),
+            writes: BTreeSet::new(),
+            may_have_resources: true,
+            is_destroyed: false,
+            is_handed_over: true,
+        })
     }
 
     fn has_applied(&self, other: &Self) -> bool {
@@ -112,7 +139,7 @@ pub(crate) fn has_state_elsewhere(workspace: &Workspace) -> bool {
 
 pub(crate) fn is_destroyed(workspace: &Workspace) -> bool {
     match workspace.metadata.deletion_timestamp {
-        Some(_) => workspace.spec.deletion_policy == DeletionPolicy::Destroy,
+        Some(_) => workspace.effective_deletion_policy() == DeletionPolicy::Destroy,
         None => workspace.spec.mode == Mode::Destroy,
     }
 }
@@ -123,12 +150,13 @@ pub(crate) async fn find(
     rescue_namespace: Option<&str>,
     workspace: &Workspace,
     local: &[Workspace],
-) -> Result<Vec<WorkspaceKey>, String> {
+) -> Result<Dependents, String> {
     let moved = match rescue_namespace {
         Some(namespace) => list_states(client, namespace).await?,
         None => Vec::new(),
     };
-    let (key, local) = (key_of(workspace), nodes(client, local, &moved).await?);
+    let key = key_of(workspace);
+    let local = nodes(client, &key.namespace, local, &moved).await?;
     let own = local
         .iter()
         .find(|node| node.key == key)
@@ -189,18 +217,20 @@ pub(crate) fn secret_of(workspace: &Workspace) -> Option<String> {
 async fn read_nodes(client: &Client, namespace: &str, moved: &[StateEntry]) -> Result<Vec<Node>, String> {
     let workspaces = match outline::list(client, namespace).await {
         // The operator does not watch that namespace.
-        Err(kube::Error::Api(status)) if status.code == 403 => Vec::new(),
+        Err(kube::Error::Api(status)) if status.code == 403 => return Ok(Vec::new()),
         list => list.map_err(failed_to("list the Workspaces of a dependent namespace"))?,
     };
-    nodes(client, &workspaces, moved).await
+    nodes(client, namespace, &workspaces, moved).await
 }
 
 /// Builds the nodes of one namespace. After a restore or a handover, only the state Secret lists the dependencies.
-async fn nodes(client: &Client, workspaces: &[Workspace], moved: &[StateEntry]) -> Result<Vec<Node>, String> {
-    let Some(namespace) = workspaces.first().and_then(ResourceExt::namespace) else {
-        return Ok(Vec::new());
-    };
-    let states = list_states(client, &namespace).await?;
+async fn nodes(
+    client: &Client,
+    namespace: &str,
+    workspaces: &[Workspace],
+    moved: &[StateEntry],
+) -> Result<Vec<Node>, String> {
+    let states = list_states(client, namespace).await?;
     let mut states = BTreeMap::from_iter(states.iter().map(|state| (state.slot.secret(), state)));
     let uids = BTreeMap::from_iter(
         workspaces
@@ -209,7 +239,7 @@ async fn nodes(client: &Client, workspaces: &[Workspace], moved: &[StateEntry]) 
     );
     states.extend(moved.iter().filter_map(|state| {
         let ((origin, secret), owner) = (state.moved_from.as_ref()?, state.owner.as_ref()?);
-        (*origin == namespace && uids.get(&owner.name) == Some(&owner.uid)).then(|| (secret.clone(), state))
+        (origin == namespace && uids.get(&owner.name) == Some(&owner.uid)).then(|| (secret.clone(), state))
     }));
     let secrets = BTreeMap::from_iter(
         workspaces
@@ -248,20 +278,26 @@ async fn nodes(client: &Client, workspaces: &[Workspace], moved: &[StateEntry]) 
             .extend(former.map(|name| format!("{namespace}/{name}")));
         node
     });
-    Ok(nodes.collect())
+    let named = BTreeSet::from_iter(secrets.values());
+    let unnamed = states.iter().filter(|(secret, _)| !named.contains(secret));
+    let handed_over = unnamed.filter_map(|(secret, state)| Node::of_state(namespace, secret, state));
+    Ok(nodes.chain(handed_over).collect())
 }
 
-/// Returns the Workspaces that the destroy of `own` waits for.
-///
-/// The error is a namespace that the caller must add to `namespaces` before it calls again.
-fn find_dependents(own: &Node, namespaces: &Namespaces) -> Result<Vec<WorkspaceKey>, String> {
-    let mut found = BTreeSet::new();
+/// Finds the dependents of `own`. The error is a namespace that the caller must add to `namespaces` before it calls again.
+fn find_dependents(own: &Node, namespaces: &Namespaces) -> Result<Dependents, String> {
+    let (mut workspaces, mut handed_over) = (BTreeSet::new(), BTreeSet::new());
     for (node, shown) in users(own, namespaces)? {
-        if !(own.is_destroyed && node.is_destroyed && is_deadlock(own, node, namespaces)?) {
-            found.insert(shown.clone());
+        if node.is_handed_over {
+            handed_over.insert(shown.to_string());
+        } else if !(own.is_destroyed && node.is_destroyed && is_deadlock(own, node, namespaces)?) {
+            workspaces.insert(shown.clone());
         }
     }
-    Ok(found.into_iter().collect())
+    Ok(Dependents {
+        workspaces: workspaces.into_iter().collect(),
+        handed_over: handed_over.into_iter().collect(),
+    })
 }
 
 /// Whether the destroy of `dependent` waits for that of `own` in turn, directly or through other destroys.

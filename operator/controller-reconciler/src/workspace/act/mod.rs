@@ -56,6 +56,8 @@ pub(super) async fn act(
             ActionOutcome::SkipStatus
         }
         Decision::RemoveFinalizer => {
+            let released = Box::pin(outputs::anchor::release(context, observed)).await;
+            released.map_err(ReconcileError::Outputs)?;
             retained::discard(context, &observed.reference).await?;
             key_copy::discard(context, observed).await;
             if let Some(protection) = &context.options.namespace_protection {

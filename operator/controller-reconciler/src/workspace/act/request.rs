@@ -163,6 +163,7 @@ fn history(observed: &Observed, decision: &Decision) -> History {
         history.record.last_handled_provider_upgrade = Some(upgrade.clone());
     }
     history.record.origin = Some(origin::of(spec));
+    history.record.handed_over = observation.is_handed_over && matches!(decision, Decision::Finalize { .. });
     history.record.shared_with.clone_from(&observed.consents);
     history.is_from_flux = spec.source.source_ref.is_some();
     history.is_read_only = observation.is_read_only();

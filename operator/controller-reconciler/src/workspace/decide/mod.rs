@@ -181,7 +181,7 @@ pub(super) fn preempts_replica_check(observed: &Observation) -> bool {
 fn supervise(observed: &Observation, run: RunKind) -> Decision {
     let serves_deletion = match run {
         RunKind::Fetch(kind) | RunKind::Plan(kind, _) | RunKind::Apply(kind) => {
-            matches!(kind, PlanKind::Destroy | PlanKind::Operation)
+            (kind == PlanKind::Operation || (kind == PlanKind::Destroy && !observed.is_handed_over))
                 && observed.mode.changes_infrastructure()
                 && !observed.deletion_protection
         }

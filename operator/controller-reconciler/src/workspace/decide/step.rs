@@ -27,9 +27,14 @@ pub(super) fn next(observed: &Observation) -> Decision {
 /// The last steps of a deletion. A state that is unreadable, not owned or only planned against is left untouched.
 fn release(observed: &Observation) -> Decision {
     let is_read_only = observed.mode == Mode::PlanOnly && !observed.state.lineage.is_empty();
-    // Both imply that the state itself is readable and owned, whatever else is not.
-    let has_unstored_holds = observed.store_holds_at.is_some() || observed.unread_rejections.is_some();
-    if !observed.is_reliable() && has_unstored_holds && observed.state.entry_count > 0 {
+    // Each implies that the state itself is readable and owned, whatever else is not.
+    let has_unstored_record = observed.store_holds_at.is_some()
+        || observed.unread_rejections.is_some()
+        || (observed.is_handed_over
+            && observed.state.is_own()
+            && observed.conflict.is_none()
+            && !is_read_only);
+    if !observed.is_reliable() && has_unstored_record && observed.state.entry_count > 0 {
         return Decision::Finalize { delete_state: false };
     }
     if !observed.is_reliable() || observed.state.foreign || is_read_only {

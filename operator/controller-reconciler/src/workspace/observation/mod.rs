@@ -27,7 +27,10 @@ pub(crate) struct Observation {
     pub(crate) generation: i64,
     pub(crate) deleting: bool,
     pub(crate) has_finalizer: bool,
+    /// It is `Retain` after a handover.
     pub(crate) deletion_policy: DeletionPolicy,
+    /// Whether a user has ended the deletion with `kubectl ashlar handover`.
+    pub(crate) is_handed_over: bool,
     pub(crate) is_namespace_terminating: bool,
     pub(crate) deletion_protection: bool,
     pub(crate) suspended: bool,
@@ -40,7 +43,7 @@ pub(crate) struct Observation {
     pub(crate) is_run_outdated: bool,
     /// The result of a finalize run that has just finished.
     pub(crate) finalization: Option<Result<(), String>>,
-    /// Whether this replica is shutting down, or has handed the Workspace over to another.
+    /// Whether this replica is shutting down, or has lost the Workspace to another.
     pub(crate) draining: bool,
     /// The input digest. `None` if the inputs were not read: during a run, or if `unreadable` is set.
     pub(crate) inputs: Option<Result<String, InputError>>,
@@ -50,6 +53,10 @@ pub(crate) struct Observation {
     pub(crate) state: ObservedState,
     /// Why the state or the inputs could not be read.
     pub(crate) unreadable: Option<String>,
+    /// The name of another existing Workspace that owns the state. `unreadable` is then set too.
+    pub(crate) state_owner: Option<String>,
+    /// A sentence, if the Workspace cannot be ready until its own Application prunes the owner of a state.
+    pub(crate) awaited_prune: Option<String>,
     /// Set if the stored state is neither the state in the status nor a later version of it.
     pub(crate) conflict: Option<Conflict>,
     pub(crate) plan: Option<ObservedPlan>,
@@ -87,6 +94,8 @@ pub(crate) struct Observation {
     pub(crate) blocker: Option<Blocker>,
     /// The Workspaces that must be destroyed first. They are read only if this one is to be destroyed.
     pub(crate) dependents: Vec<WorkspaceKey>,
+    /// The states without a Workspace that were handed over and may use this one's resources.
+    pub(crate) handed_over_dependents: Vec<String>,
     /// The namespaces that have dependents, but may no longer delay the destroy.
     pub(crate) unshared_dependents: Vec<String>,
     /// The other Workspaces that name the state. They are read only if this one is to be destroyed.
@@ -245,6 +254,11 @@ pub(crate) struct ObservedState {
 }
 
 impl ObservedState {
+    /// Whether a state exists and belongs to this Workspace.
+    pub(crate) fn is_own(&self) -> bool {
+        !self.lineage.is_empty() && !self.foreign
+    }
+
     /// The reconciler's view of [`ashlar_controller_model::state::is_absent`].
     pub(crate) fn is_absent(&self) -> bool {
         self.entry_count == 0 && (self.lineage.is_empty() || self.begun_plan.is_none())

@@ -20,7 +20,7 @@ use std::{
     sync::Arc,
 };
 
-use ashlar_api::{Standing, Workspace, WorkspaceStatus};
+use ashlar_api::{PlanKind, Standing, Workspace, WorkspaceStatus};
 use ashlar_controller_model::{
     request::HandledAnnotations, result::RunResult, run_state::Run, workspace_ref::WorkspaceRef,
 };
@@ -33,7 +33,7 @@ use self::{
     stages::{contents, facts, finished_run, requests, tracking},
 };
 use super::{
-    observation::Observation,
+    observation::{Observation, task::Task},
     operations::queue::Queue,
     read::{Snapshot, state_keys::StateKeys},
 };
@@ -118,8 +118,11 @@ fn publishes_outputs(observed: &Observation) -> bool {
         .plan
         .as_ref()
         .is_some_and(|plan| plan.standing != Standing::Pending);
-    let is_own = !observed.state.lineage.is_empty() && !observed.state.foreign;
-    observed.is_reliable() && !observed.deleting && !observed.suspended && (is_own || is_in_sync)
+    let is_wanted = match observed.deleting {
+        true => observed.task() == Task::Converge(PlanKind::Destroy) && !observed.is_namespace_terminating,
+        false => observed.state.is_own() || is_in_sync,
+    };
+    observed.is_reliable() && !observed.suspended && is_wanted
 }
 
 #[cfg(test)]

@@ -46,6 +46,8 @@ pub(crate) struct Stored {
     pub(crate) withheld_outputs: BTreeSet<String>,
     /// Why the state cannot be used.
     pub(crate) error: Option<String>,
+    /// The name of another existing Workspace that owns the state.
+    pub(crate) other_owner: Option<String>,
     pub(crate) conflict: Option<Conflict>,
     /// The `ashlar.dev/settled` annotation, if a run must handle it.
     pub(crate) settled: Option<String>,
@@ -75,15 +77,20 @@ pub(crate) fn merge(
         }
     };
     let (spec, stored) = (&workspace.spec, read.stored);
+    let owner = read
+        .other_owner
+        .as_ref()
+        .and_then(|owner| owner.metadata.as_ref());
     let mut found = Stored {
         state: ObservedState {
             awaits_move: read.awaits_move,
             // A Workspace that has handed the state over must not wait until its successor has deleted it.
             is_owner_deleted: status.state.is_none()
-                && read.other_owner.as_ref().is_some_and(|owner| owner.is_deleted),
+                && owner.is_some_and(|owner| owner.deletion_timestamp.is_some()),
             ..observe_state(&stored, workspace, status)
         },
         keys: read.keys,
+        other_owner: owner.and_then(|owner| owner.name.clone()),
         error: read.other_owner.map(|owner| owner.message),
         ..Stored::default()
     };

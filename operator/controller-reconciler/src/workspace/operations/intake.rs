@@ -121,7 +121,8 @@ async fn unlock(
     let failed = |diags| ReconcileError::Lock(format_errors(&diags));
     // The requester is authorized only for this Workspace, whose spec can name another Workspace's state.
     if let Some(owner) = owner_of(&context.client, &slot).await.map_err(failed)?
-        && let Some(error) = crate::workspace::read::other_owner(context, workspace, &slot, &owner).await
+        && let Some(error) =
+            crate::workspace::read::owner::other_owner(context, workspace, &slot, &owner).await
     {
         return Ok((Failed, error.message));
     }

@@ -11,7 +11,7 @@ use crate::{
     cluster::{
         dependencies::watch_key,
         gitops::{
-            intent::Deletion,
+            intent::{Deletion, Evidence, Intent},
             sync_wait::{Awaited, SyncWait},
             tracker,
         },
@@ -45,7 +45,7 @@ pub(super) async fn complete(
     is_confirmation: bool,
 ) {
     let (spec, client) = (&workspace.spec, &context.client);
-    let is_safeguarded = spec.deletion_policy == DeletionPolicy::Destroy
+    let is_safeguarded = workspace.effective_deletion_policy() == DeletionPolicy::Destroy
         && spec.mode.changes_infrastructure()
         && spec.approval.safeguards != Some(Safeguards::Disabled);
     if workspace.metadata.deletion_timestamp.is_none() {
@@ -75,6 +75,32 @@ pub(super) async fn complete(
         };
         neighbors.intent = context.gitops.intent(client, &deletion).await;
     }
+}
+
+/// Whether an Argo CD sync may be about to create the successor of a Workspace that is deleted without a destroy.
+///
+/// Such a deletion does not wait, so an owner that still lists the Workspace may merely not have reported the prune yet.
+pub(crate) async fn expects_successor(
+    context: &Context,
+    workspace: &Workspace,
+    local: &[Workspace],
+    now: Timestamp,
+) -> bool {
+    if tracker::application(&workspace.metadata).is_none() {
+        return false;
+    }
+    let deleted = workspace.metadata.deletion_timestamp.as_ref();
+    let deletion = Deletion {
+        workspace,
+        local,
+        earlier_trackers: &[],
+        now,
+        listed_since: deleted.map_or(now, |time| time.0),
+    };
+    matches!(
+        context.gitops.intent(&context.client, &deletion).await,
+        Intent::Desired(Evidence::MissingWorkspace(..) | Evidence::Sibling(_)) | Intent::Failed(_)
+    )
 }
 
 fn is_dismissed(workspace: &Workspace, warning: &str) -> bool {

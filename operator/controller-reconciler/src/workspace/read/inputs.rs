@@ -1,6 +1,6 @@
 //! Reads the objects that a Workspace references. A deleted Workspace uses stored copies of missing objects.
 
-use ashlar_api::Workspace;
+use ashlar_api::{ALLOW_WORKSPACES, Workspace, shell_word};
 use ashlar_controller_model::{
     inputs::InputError,
     workspace_ref::{RETAINED_INPUTS, WorkspaceRef},
@@ -47,8 +47,9 @@ pub(crate) async fn read_objects(
     // account could obtain them.
     let account = spec.service_account_name.as_ref();
     let retained_by = retained.as_ref().and_then(|copy| copy.account.as_ref());
-    let mut objects = match account.filter(|_| retained_by == account) {
-        Some(account) => without_access(client, namespace, account, read).await?,
+    let has_copy = retained_by == account;
+    let mut objects = match account.filter(|_| metadata.deletion_timestamp.is_some()) {
+        Some(account) => without_access(client, namespace, account, has_copy, read).await?,
         None => read?,
     };
     if let Some(dependencies) = dependencies.filter(|_| spec.output_refs().next().is_some())
@@ -80,11 +81,12 @@ pub(crate) async fn read_objects(
     Ok((objects, configs))
 }
 
-/// Treats the objects as missing if the account or its permissions are gone. An account's opt-out remains an error.
+/// With a retained copy, treats the objects as missing if the account or its permissions are gone. An account's opt-out remains an error.
 async fn without_access(
     client: &Client,
     namespace: &str,
     account: &str,
+    has_copy: bool,
     read: Result<ReferencedObjects, ReadError>,
 ) -> Result<ReferencedObjects, ReadError> {
     let gone = |error: InputError| ReferencedObjects {
@@ -93,18 +95,39 @@ async fn without_access(
         ..ReferencedObjects::empty(namespace)
     };
     let objects = match read {
-        Err(error) if error.is_forbidden() => return Ok(gone(InputError::Missing(error.to_string()))),
+        Err(error) if has_copy && error.is_forbidden() => {
+            return Ok(gone(InputError::Missing(error.to_string())));
+        }
         read => read?,
     };
     let Some(error @ InputError::Missing(_)) = objects.identity_error.clone() else {
         return Ok(objects);
     };
     let api = Api::<ServiceAccount>::namespaced(client.clone(), namespace);
-    Ok(match api.get_metadata_opt(account).await {
-        Ok(None) => ReferencedObjects {
-            missing_account: Some(error.clone()),
+    if !matches!(api.get_metadata_opt(account).await, Ok(None)) {
+        return Ok(objects);
+    }
+    let missing = Some(InputError::Missing(format!(
+        "{error} {}",
+        account_advice(namespace, account)
+    )));
+    Ok(match has_copy {
+        true => ReferencedObjects {
+            missing_account: missing,
             ..gone(error)
         },
-        _ => objects,
+        false => ReferencedObjects {
+            identity_error: missing,
+            ..objects
+        },
     })
+}
+
+/// It does not name `onboard`, whose output would overwrite a Role that still exists.
+fn account_advice(namespace: &str, account: &str) -> String {
+    let object = format!("serviceaccount {} -n {namespace}", shell_word(account));
+    format!(
+        "Run `kubectl create {object} && kubectl annotate {object} {ALLOW_WORKSPACES}=true`, and delete the account after the \
+         destroy. A provider that uses the Kubernetes API also needs the account's RoleBindings."
+    )
 }

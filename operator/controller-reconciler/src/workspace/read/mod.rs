@@ -3,6 +3,7 @@
 pub(super) mod gitops;
 pub(super) mod inputs;
 pub(super) mod neighbors;
+pub(super) mod owner;
 pub(crate) mod pull_requests;
 pub(super) mod state_keys;
 pub(super) mod undecodable;
@@ -12,7 +13,7 @@ use std::{collections::BTreeSet, sync::atomic::Ordering};
 use ashlar_api::{FINALIZER, Hold, Mode, Operation, PlanKind, PlanStatus, Standing, Workspace};
 use ashlar_controller_model::{
     job,
-    message::{api_error, format_errors},
+    message::format_errors,
     policies::Policies,
     result::Outcome,
     run_state::Run,
@@ -20,18 +21,23 @@ use ashlar_controller_model::{
 };
 use ashlar_policy::Review;
 use ashlar_store::{
-    Recovered, StateOwner,
+    Recovered,
     kube::{Slot, WorkspaceKeys, peek},
 };
 use jiff::Timestamp;
-use kube::{Api, Client, Resource, ResourceExt};
+use kube::{Client, ResourceExt};
 
-use self::{inputs::read_objects, neighbors::Neighbors, state_keys::StateKeys};
+use self::{
+    inputs::read_objects,
+    neighbors::Neighbors,
+    owner::{OtherOwner, other_owner},
+    state_keys::StateKeys,
+};
 use super::{context::Context, memo::Memo, schedule::Schedule, status::conditions::STALLED};
 use crate::{
     cluster::{
-        api_errors::failed_to, approvals, dependencies, identity::Identity, index::ObjectKey,
-        namespaces::terminating_uid, operations, policies,
+        api_errors::failed_to, approvals, dependencies, index::ObjectKey, namespaces::terminating_uid,
+        operations, policies,
     },
     policy::pull_requests::MergedRequests,
     resolve::{
@@ -93,11 +99,6 @@ pub(crate) struct StoredState {
     pub(super) other_owner: Option<OtherOwner>,
     /// Whether the state is still in a terminating namespace.
     pub(super) awaits_move: bool,
-}
-
-pub(super) struct OtherOwner {
-    pub(super) message: String,
-    pub(super) is_deleted: bool,
 }
 
 pub(super) fn has_finalizer(workspace: &Workspace) -> bool {
@@ -173,7 +174,8 @@ pub(super) async fn read_snapshot<'a>(
                 Err(error) => (Err(error), MergedRequests::default()),
             };
             let stored = state.as_ref().ok().map(|state| &state.stored);
-            let mut neighbors = neighbors::read(context, &workspace, dependencies, stored).await;
+            let owner = state.as_ref().ok().and_then(|state| state.other_owner.as_ref());
+            let mut neighbors = neighbors::read(context, &workspace, dependencies, stored, owner).await;
             // A terminating namespace can have no successor.
             if let (Ok(found), None) = (&mut neighbors, &reference.relocation) {
                 let is_confirmation = matches!(uncached, Uncached::Confirmation { .. });
@@ -207,7 +209,7 @@ pub(super) async fn read_snapshot<'a>(
         .list(select(uncached == Uncached::Nothing || !is_operation), &reference)
         .await;
     // A replica that has lost a Workspace completes its run and reports the result, but starts nothing more.
-    let is_handed_over =
+    let is_lost =
         !is_running && run.is_some() && !context.ownership.owns(&reference.namespace, &reference.name);
     let is_running_as_job = is_running && run.as_ref().is_some_and(|run| run.is_job);
     let mut schedule = Schedule::of(&workspace);
@@ -220,7 +222,7 @@ pub(super) async fn read_snapshot<'a>(
         workspace,
         run,
         memo: memo.clone(),
-        draining: is_handed_over || (context.draining.load(Ordering::SeqCst) && !is_running_as_job),
+        draining: is_lost || (context.draining.load(Ordering::SeqCst) && !is_running_as_job),
         keys: context.key.workspace(&reference.uid),
         capabilities: &context.options.capabilities,
         admission: &context.options.admission,
@@ -342,37 +344,6 @@ pub(super) async fn read_state(
         other_owner,
         awaits_move: false,
     }))
-}
-
-/// Finds another Workspace that owns the state. Two Workspaces with one state would destroy each other's resources.
-pub(super) async fn other_owner(
-    context: &Context,
-    workspace: &WorkspaceRef,
-    slot: &Slot,
-    owner: &StateOwner,
-) -> Option<OtherOwner> {
-    let owner = Some(&owner.name).filter(|name| **name != workspace.name)?;
-    let api: Api<Identity<Workspace>> = Api::namespaced(context.client.clone(), &workspace.namespace);
-    let key = ObjectKey::new("Workspace", &workspace.namespace, owner);
-    context.index.add(&workspace.namespace, &workspace.name, key);
-    Some(match api.get_opt(owner).await.transpose()? {
-        Ok(found) => OtherOwner {
-            message: format!(
-                "The state in Secret {:?} belongs to Workspace {owner:?}. To hand it over, delete that Workspace while this one is in \
-                 Manage mode, which destroys nothing. To use another state, delete this Workspace and create it again with another \
-                 spec.state.secretSuffix.",
-                slot.secret()
-            ),
-            is_deleted: found.meta().deletion_timestamp.is_some(),
-        },
-        Err(error) => OtherOwner {
-            message: format!(
-                "Failed to read Workspace {owner:?}, which owns the state: {}.",
-                api_error(&error)
-            ),
-            is_deleted: false,
-        },
-    })
 }
 
 /// The objects whose changes trigger a reconcile.

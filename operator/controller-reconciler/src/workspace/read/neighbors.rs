@@ -7,6 +7,7 @@ use ashlar_controller_model::state_record::StateRecord;
 use ashlar_store::{Recovered, StateOwner};
 use kube::ResourceExt;
 
+use super::owner::{OtherOwner, awaited_prune};
 use crate::{
     cluster::{
         api_errors::failed_to,
@@ -24,7 +25,11 @@ pub(crate) struct Neighbors {
     /// What `status.dependencies` would be after an apply of the current spec. `None` if nothing was read.
     pub(crate) used: Option<BTreeSet<String>>,
     pub(crate) peers: Vec<Peer>,
+    /// A sentence, if the Workspace cannot be ready until its own Application prunes the owner of a state.
+    pub(crate) awaited_prune: Option<String>,
     pub(crate) dependents: Vec<WorkspaceKey>,
+    /// The states without a Workspace that were handed over and may use this one's resources.
+    pub(crate) handed_over_dependents: Vec<String>,
     /// The namespaces that have dependents, but are no longer in `spec.outputs.shareWith`.
     pub(crate) unshared_dependents: Vec<String>,
     /// The names of the other Workspaces that name the state. Like the dependents, they are read only for a destroy.
@@ -44,6 +49,7 @@ pub(crate) async fn read(
     workspace: &Workspace,
     dependencies: Result<Dependencies, String>,
     stored: Option<&Recovered>,
+    owner: Option<&OtherOwner>,
 ) -> Result<Neighbors, String> {
     let own = dependencies::key_of(workspace);
     let watch = |object| context.index.add(&own.namespace, &own.name, object);
@@ -55,7 +61,9 @@ pub(crate) async fn read(
     for key in cycle.iter().chain(found.peers.iter().map(|peer| &peer.key)) {
         watch(dependencies::watch_key(key));
     }
+    let awaited_prune = Box::pin(awaited_prune(context, workspace, owner, &found)).await;
     let mut neighbors = Neighbors {
+        awaited_prune,
         blocker: found.blocker,
         missing_dependencies: found.missing,
         used: Some(found.used),
@@ -76,7 +84,8 @@ pub(crate) async fn read(
         let rescue_namespace = options
             .protects_namespaces
             .then_some(&*options.operator_namespace);
-        neighbors.dependents = dependents::find(&context.client, rescue_namespace, workspace, &local).await?;
+        let users = dependents::find(&context.client, rescue_namespace, workspace, &local).await?;
+        (neighbors.dependents, neighbors.handed_over_dependents) = (users.workspaces, users.handed_over);
         if workspace.spec.approval.safeguards == Some(Safeguards::Disabled) {
             neighbors.dependents.retain(|key| !cycle.contains(key));
         } else if let Some(record) = stored.map(StateRecord::read) {

@@ -1,6 +1,8 @@
 //! Reads a Workspace, and reports one that the API server accepted but the operator cannot decode.
 
-use ashlar_api::{FINALIZER, Reason, Workspace, WorkspaceStatus};
+use std::collections::BTreeMap;
+
+use ashlar_api::{FINALIZER, HANDOVER, Reason, Workspace, WorkspaceStatus};
 use ashlar_controller_model::field_manager::{patch_params, post_params};
 use jiff::Timestamp;
 use kube::{
@@ -42,6 +44,8 @@ struct Metadata {
     deletion_timestamp: Option<String>,
     #[serde(default)]
     finalizers: Vec<String>,
+    #[serde(default)]
+    annotations: BTreeMap<String, String>,
 }
 
 #[derive(Default, Deserialize)]
@@ -101,7 +105,8 @@ impl Undecodable {
     fn is_deleted_with_retention(&self) -> bool {
         let retains =
             self.spec.deletion_policy == "Retain" || matches!(&*self.spec.mode, "PlanOnly" | "Observe");
-        retains && self.is_deleted()
+        let is_handed_over = self.metadata.annotations.get(HANDOVER) == Some(&self.metadata.uid);
+        (retains || is_handed_over) && self.is_deleted()
     }
 
     /// Sets the Stalled condition, or completes a deletion that retains the resources.

@@ -18,7 +18,8 @@ pub(super) const AWAITING_APPROVAL: &str = "AwaitingApproval";
 pub(super) const APPLIED: &str = "Applied";
 pub(super) const DRIFTED: &str = "Drifted";
 pub(super) const REPLICATED: &str = "Replicated";
-const ORDER: [&str; 10] = [
+pub(super) const AWAITING_PRUNE: &str = "AwaitingPrune";
+const ORDER: [&str; 11] = [
     READY,
     RECONCILING,
     STALLED,
@@ -29,6 +30,7 @@ const ORDER: [&str; 10] = [
     DRIFTED,
     REPLICATED,
     STILL_DESIRED,
+    AWAITING_PRUNE,
 ];
 
 #[derive(Clone, Copy)]

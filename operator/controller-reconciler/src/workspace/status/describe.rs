@@ -10,7 +10,7 @@ use ashlar_controller_model::{
 use super::{
     approval,
     conditions::{
-        APPLIED, AWAITING_APPROVAL, Conditions, DRIFTED, PLANNED, REPLICATED, SOURCE_READY,
+        APPLIED, AWAITING_APPROVAL, AWAITING_PRUNE, Conditions, DRIFTED, PLANNED, REPLICATED, SOURCE_READY,
         Status::{False, True, Unknown},
     },
     drift,
@@ -56,9 +56,13 @@ pub(super) fn describe(
         _ if is_routine(observed, decision) && conditions.is_generation_reported() => {}
         _ => describe_work(&mut conditions, decision, status),
     }
-    // The source is not read during a run.
-    if !matches!(decision, Decision::Watch(_) | Decision::Cancel(_)) && observed.unreadable.is_none() {
+    // The source and the other Workspaces are not read during a run.
+    let is_read = !matches!(decision, Decision::Watch(_) | Decision::Cancel(_));
+    if is_read && observed.unreadable.is_none() {
         describe_source(&mut conditions, observed, status);
+    }
+    if is_read && !is_routine(observed, decision) {
+        describe_prune(&mut conditions, decision, observed);
     }
     describe_plan(&mut conditions, status, observed);
     describe_apply(&mut conditions, decision, status);
@@ -356,6 +360,16 @@ fn describe_intent(conditions: &mut Conditions<'_>, observed: &Observation) {
         }
         Intent::Behind { .. } | Intent::Removed => conditions.remove(&[STILL_DESIRED]),
         Intent::NoEvidence | Intent::Failed(_) => {}
+    }
+}
+
+/// The health check of Argo CD counts a Workspace with this condition as healthy, so that the sync reaches the prune.
+fn describe_prune(conditions: &mut Conditions<'_>, decision: &Decision, observed: &Observation) {
+    let waits =
+        decision.waits_for(Reason::AwaitingHandover) || decision.waits_for(Reason::DependencyNotReady);
+    match observed.awaited_prune.as_ref().filter(|_| waits) {
+        Some(message) => conditions.set(AWAITING_PRUNE, True, Reason::AwaitingHandover, message),
+        None => conditions.remove(&[AWAITING_PRUNE]),
     }
 }
 

@@ -94,7 +94,9 @@ impl ApiServer {
         if !version.is_null() && *version != object["metadata"]["resourceVersion"] {
             return Err(StatusCode::CONFLICT);
         }
-        if method == Method::PUT {
+        if method == Method::PUT && key == path {
+            object = body;
+        } else if method == Method::PUT {
             object["status"] = body["status"].clone();
             if self.0.lock().unwrap().drops_rule_results
                 && let Some(Value::Object(plan)) = object.pointer_mut("/status/plan")

@@ -5,7 +5,7 @@ use serde_json::json;
 use super::*;
 
 /// `text` is `NAMESPACE/NAME` and words: `spec:KEY`, `applied:KEY`, `was:KEY`, `share:NAMESPACE`, `reads:SECRET`,
-/// `writes:SECRET`, `empty` and `destroyed`.
+/// `writes:SECRET`, `empty`, `destroyed` and `handed-over`.
 fn node(text: &str) -> Node {
     let words = Vec::from_iter(text.split(' '));
     let values = |prefix: &str| {
@@ -31,6 +31,7 @@ fn node(text: &str) -> Node {
         writes: secrets("writes:"),
         may_have_resources: !words.contains(&"empty"),
         is_destroyed: words.contains(&"destroyed"),
+        is_handed_over: words.contains(&"handed-over"),
     }
 }
 
@@ -69,13 +70,23 @@ fn a_workspace_waits_for_the_resources_that_may_use_it() {
         let nodes = Vec::from_iter(texts.split(", ").map(node));
         let of = |name: &str| Vec::from_iter(nodes.iter().filter(|node| node.key.namespace == name).cloned());
         let namespaces = BTreeMap::from(["a", "b", "c"].map(|name| (name.to_owned(), of(name))));
-        let found = find_dependents(&nodes[0], &namespaces).unwrap();
+        let found = find_dependents(&nodes[0], &namespaces).unwrap().workspaces;
         assert_eq!(
             Vec::from_iter(found.iter().map(ToString::to_string)).join(" "),
             expected,
             "{texts}"
         );
     }
+}
+
+#[test]
+fn a_handed_over_state_is_reported_but_not_waited_for() {
+    let own = node("a/net share:b");
+    let states = ["b/used applied:a/net handed-over", "b/unrelated handed-over"].map(node);
+    let namespaces = BTreeMap::from([("a".to_owned(), Vec::new()), ("b".to_owned(), states.to_vec())]);
+    let found = find_dependents(&own, &namespaces).unwrap();
+    assert!(found.workspaces.is_empty());
+    assert_eq!(found.handed_over, ["b/used"]);
 }
 
 #[test]
@@ -97,7 +108,7 @@ fn one_of_any_three_workspaces_that_are_destroyed_together_does_not_wait() {
         });
         let nodes = Vec::from_iter(texts.iter().map(|text| node(text)));
         let namespaces = BTreeMap::from([("a".to_owned(), nodes.clone())]);
-        let is_free = |own: &Node| find_dependents(own, &namespaces).unwrap().is_empty();
+        let is_free = |own: &Node| find_dependents(own, &namespaces).unwrap().workspaces.is_empty();
         assert!(nodes.iter().any(is_free), "{texts:?}");
     }
 }

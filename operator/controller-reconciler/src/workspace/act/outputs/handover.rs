@@ -1,6 +1,6 @@
 //! Passes the outputs Secret and ConfigMap of a deleted Workspace to the one that names its state.
 //!
-//! Otherwise the garbage collector deletes them before the new Workspace can write them, and their readers lose their inputs.
+//! An object without the anchor would otherwise be deleted before the new Workspace can write it.
 
 use std::fmt::Debug;
 

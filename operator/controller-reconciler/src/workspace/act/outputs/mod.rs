@@ -1,5 +1,6 @@
 //! Keeps the outputs Secret and ConfigMap equal to the outputs in the state, independently of any run.
 
+pub(crate) mod anchor;
 mod data;
 pub(crate) mod handover;
 
@@ -14,19 +15,59 @@ use k8s_openapi::{
 use kube::{Api, Client, Resource, ResourceExt};
 use serde::{Serialize, de::DeserializeOwned};
 
-use self::handover::OUTPUTS_OF;
+use self::{anchor::Anchor, handover::OUTPUTS_OF};
 use crate::workspace::{context::Context, observe::Observed};
 
 /// Lists the labels that came from the spec, so that they can be removed.
 const OWN_LABELS: &str = "ashlar.dev/output-labels";
 
+const ONBOARD_ADVICE: &str = " If the Secret comes from kubectl ashlar onboard, apply that manifest again. A sync that waits for \
+                              this Workspace must be terminated first.";
+
+/// For whom, and how, the output objects are written.
+struct Publication<'a> {
+    workspace: &'a WorkspaceRef,
+    spec: &'a Outputs,
+    /// Set if the Workspace owns the state.
+    anchor: Option<&'a Anchor>,
+    /// A deleted Workspace only restores missing objects, and does not become their owner.
+    is_deleted: bool,
+}
+
 /// The error is a message for the status.
 pub(crate) async fn publish(context: &Context, observed: &Observed) -> Result<(), String> {
-    let (Some(spec), Some(outputs)) = (&observed.workspace.spec.outputs, &observed.outputs) else {
+    let (workspace, observation) = (&observed.reference, &observed.observation);
+    let Some(spec) = &observed.workspace.spec.outputs else {
+        return Ok(());
+    };
+    let anchor = Anchor::new(&context.cached_client, workspace);
+    let publication = Publication {
+        workspace,
+        spec,
+        anchor: anchor.as_ref().filter(|_| observation.state.is_own()),
+        is_deleted: observation.deleting,
+    };
+    let written = Box::pin(write_objects(context, observed, &publication)).await;
+    if let (Some(anchor), Some(target)) = (publication.anchor, &spec.secret_ref) {
+        Box::pin(anchor.attach::<Secret>(&target.name, &workspace.uid)).await;
+    }
+    if let (Some(anchor), Some(target)) = (publication.anchor, &spec.config_map_ref) {
+        Box::pin(anchor.attach::<ConfigMap>(&target.name, &workspace.uid)).await;
+    }
+    // The ServiceAccount and its permissions are often deleted together with the Workspace.
+    if publication.is_deleted { Ok(()) } else { written }
+}
+
+async fn write_objects(
+    context: &Context,
+    observed: &Observed,
+    publication: &Publication<'_>,
+) -> Result<(), String> {
+    let (workspace, spec) = (publication.workspace, publication.spec);
+    let Some(outputs) = &observed.outputs else {
         return Ok(());
     };
     data::check(spec, outputs)?;
-    let workspace = &observed.reference;
     let account = observed.workspace.spec.service_account_name.as_deref();
     let write_all = async |client: &Client| {
         let client = context
@@ -43,7 +84,7 @@ pub(crate) async fn publish(context: &Context, observed: &Observed) -> Result<()
             let entries =
                 BTreeMap::from_iter(entries.map(|(key, text)| (key, ByteString(text.into_bytes()))));
             let fill = |secret: &mut Secret| secret.data = (!entries.is_empty()).then_some(entries);
-            result = write(&client, workspace, spec, &target.name, fill).await;
+            result = write(&client, publication, &target.name, fill).await;
         }
         if let Some(target) = &spec.config_map_ref {
             let mut public = outputs.clone();
@@ -52,7 +93,7 @@ pub(crate) async fn publish(context: &Context, observed: &Observed) -> Result<()
             let fill = |map: &mut ConfigMap| {
                 (map.data, map.binary_data) = ((!entries.is_empty()).then_some(entries), None)
             };
-            result = result.and(write(&client, workspace, spec, &target.name, fill).await);
+            result = result.and(write(&client, publication, &target.name, fill).await);
         }
         result
     };
@@ -66,8 +107,7 @@ pub(crate) async fn publish(context: &Context, observed: &Observed) -> Result<()
 /// Never overwrites an object that the Workspace does not own.
 async fn write<K>(
     client: &Client,
-    workspace: &WorkspaceRef,
-    spec: &Outputs,
+    publication: &Publication<'_>,
     name: &str,
     fill: impl FnOnce(&mut K),
 ) -> Result<(), String>
@@ -80,6 +120,7 @@ where
         + Serialize
         + DeserializeOwned,
 {
+    let (workspace, anchor) = (publication.workspace, publication.anchor);
     let api: Api<K> = Api::namespaced(client.clone(), &workspace.namespace);
     let error = |problem: &str| {
         format!(
@@ -90,12 +131,15 @@ where
     };
     let failed = |cause| error(&format!("could not be written: {}", api_error(&cause)));
     let found = api.get_opt(name).await.map_err(failed)?;
+    if found.is_some() && publication.is_deleted {
+        return Ok(());
+    }
     let mut object = found.clone().unwrap_or_default();
-    let is_owned = object
-        .owner_references()
-        .iter()
-        .any(|owner| owner.uid == workspace.uid);
-    if found.is_some() && !is_owned && object.annotations().get(OUTPUTS_OF) != Some(&workspace.name) {
+    let mut anchors = object.owner_references().to_vec();
+    let is_owned = anchors.iter().any(|owner| owner.uid == workspace.uid);
+    anchors.retain(|owner| anchor.is_some_and(|anchor| anchor.matches(owner)));
+    let may_adopt = !anchors.is_empty() || object.annotations().get(OUTPUTS_OF) == Some(&workspace.name);
+    if found.is_some() && !is_owned && !may_adopt {
         return Err(error(
             "already exists and does not belong to this Workspace. Delete it, or choose another name in spec.outputs",
         ));
@@ -104,17 +148,31 @@ where
     object
         .annotations_mut()
         .insert(OUTPUTS_OF.to_owned(), workspace.name.clone());
-    set_labels(&mut object, &spec.labels);
+    set_labels(&mut object, &publication.spec.labels);
     fill(&mut object);
     let params = post_params();
+    if found.is_none() {
+        let mut owners = Vec::from_iter((!publication.is_deleted).then(|| workspace.owner_reference()));
+        if let Some(anchor) = anchor {
+            owners.extend(anchor.ensure().await);
+        }
+        if owners.is_empty() {
+            return Ok(());
+        }
+        object.meta_mut().owner_references = Some(owners);
+        return api.create(&params, &object).await.map(drop).map_err(|cause| {
+            let is_forbidden = matches!(&cause, kube::Error::Api(status) if status.code == 403);
+            match is_forbidden && K::kind(&()) == "Secret" {
+                true => failed(cause) + ONBOARD_ADVICE,
+                false => failed(cause),
+            }
+        });
+    }
     if !is_owned {
         let mut owned = object.clone();
-        owned.meta_mut().owner_references = Some(vec![workspace.owner_reference()]);
-        if found.is_none() {
-            return api.create(&params, &owned).await.map(drop).map_err(failed);
-        }
+        owned.meta_mut().owner_references = Some([vec![workspace.owner_reference()], anchors].concat());
         match api.replace(name, &params, &owned).await {
-            // With OwnerReferencesPermissionEnforcement, changing the owner needs the verb delete. The annotation is enough.
+            // With OwnerReferencesPermissionEnforcement, changing the owner needs the verb delete. The annotation or the anchor is enough.
             Err(kube::Error::Api(status)) if status.code == 403 => {}
             adopted => return adopted.map(drop).map_err(failed),
         }
@@ -174,9 +232,13 @@ mod tests {
         let mut workspace = WorkspaceRef::of(&ashlar_api::Workspace::new("app", Default::default()));
         (workspace.namespace, workspace.uid) = ("team".to_owned(), "uid".to_owned());
         let fill = |map: &mut ConfigMap| map.data = Some([("key".to_owned(), "new".to_owned())].into());
-        write(&client, &workspace, &Outputs::default(), "out", fill)
-            .await
-            .unwrap();
+        let publication = Publication {
+            workspace: &workspace,
+            spec: &Outputs::default(),
+            anchor: None,
+            is_deleted: false,
+        };
+        write(&client, &publication, "out", fill).await.unwrap();
         stored.lock().unwrap().take()
     }
 

@@ -126,6 +126,7 @@ fn resolve_inputs(
 }
 
 fn is_deleted_without_destroy(workspace: &Workspace, state: &ObservedState) -> bool {
-    let needs_destroy = workspace.spec.deletion_policy == DeletionPolicy::Destroy && state.entry_count > 0;
+    let needs_destroy =
+        workspace.effective_deletion_policy() == DeletionPolicy::Destroy && state.entry_count > 0;
     workspace.metadata.deletion_timestamp.is_some() && !needs_destroy
 }

@@ -51,7 +51,8 @@ pub(crate) fn collect(
         generation: metadata.generation.unwrap_or_default(),
         deleting: metadata.deletion_timestamp.is_some(),
         has_finalizer: has_finalizer(workspace),
-        deletion_policy: spec.deletion_policy,
+        deletion_policy: workspace.effective_deletion_policy(),
+        is_handed_over: workspace.is_handed_over(),
         is_namespace_terminating,
         deletion_protection: spec.deletion_protection,
         suspended: spec.suspend,
@@ -65,6 +66,7 @@ pub(crate) fn collect(
             && (spec.plan.refresh || spec.mode == Mode::Observe),
         blocker: neighbors.blocker.clone(),
         dependents: neighbors.dependents.clone(),
+        handed_over_dependents: neighbors.handed_over_dependents.clone(),
         unshared_dependents: neighbors.unshared_dependents.clone(),
         has_unplanned_dependencies: tracked.has_unplanned_dependencies,
         // Every other Workspace of a terminating namespace is about to be deleted.
@@ -102,6 +104,8 @@ pub(crate) fn collect(
         source: tracked.source.take(),
         state: stored.state.clone(),
         unreadable: resolved.unreadable.clone(),
+        state_owner: stored.other_owner.clone(),
+        awaited_prune: neighbors.awaited_prune.clone(),
         conflict: stored.conflict.clone(),
         plan: status
             .plan

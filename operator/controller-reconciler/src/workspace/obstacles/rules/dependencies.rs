@@ -27,7 +27,10 @@ pub(super) fn find(observed: &Observation) -> Vec<Obstacle> {
         // A dependency in another shard triggers no event.
         (Task::Converge(_), Some(Blocker::NotReady(message))) => (
             Reason::DependencyNotReady,
-            message.clone(),
+            match &observed.awaited_prune {
+                Some(prune) => format!("{message} {prune}"),
+                None => message.clone(),
+            },
             Remover::Dependency,
             "Remove the obstacles of each such Workspace. If one does not exist, create it or correct the reference.",
             Poll::Retry,

@@ -34,6 +34,11 @@ pub(super) fn find(observed: &Observation) -> Vec<Obstacle> {
             handover,
         ),
         (
+            &observed.handed_over_dependents,
+            "The plan destroys resources that these handed-over states may use",
+            "To wait for those dependents, create their Workspaces.",
+        ),
+        (
             &observed.unshared_dependents,
             "The plan destroys resources that may be in use in these namespaces, which spec.outputs.shareWith no longer lists",
             "To wait for the dependents there, list the namespaces again.",

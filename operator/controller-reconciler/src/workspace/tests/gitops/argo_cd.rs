@@ -16,12 +16,6 @@ fn cascade() -> Value {
     json!({"metadata": {"deletionTimestamp": TERMINATING, "finalizers": finalizers}})
 }
 
-fn put_workspace(fixture: &Fixture, name: &str, suffix: &str) {
-    let spec = json!({"source": {}, "state": {"secretSuffix": suffix}});
-    let object = json!({"metadata": tracked_by("infra", name), "spec": spec});
-    fixture.api.put(&format!("workspaces/{name}"), object);
-}
-
 #[tokio::test]
 async fn the_own_application_distinguishes_a_removal_from_a_rename() {
     let with = |mut entry: Value, field: &str, value: Value| {

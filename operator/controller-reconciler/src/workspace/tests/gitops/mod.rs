@@ -2,7 +2,9 @@
 
 mod argo_cd;
 mod flux;
+mod handover;
 mod helm;
+mod outputs;
 mod waits;
 
 use jiff::SignedDuration;
@@ -20,6 +22,10 @@ fn seconds_ago(seconds: i64) -> Value {
 
 fn patch_metadata(fixture: &Fixture, metadata: Value) {
     fixture.api.patch(WORKSPACE, &json!({"metadata": metadata}));
+}
+
+fn hand_over(fixture: &Fixture, uid: &str) {
+    patch_metadata(fixture, json!({"annotations": {"ashlar.dev/handover": uid}}));
 }
 
 /// The metadata of a Workspace that this Application tracks.
@@ -60,6 +66,12 @@ fn put_application(fixture: &Fixture, name: &str, entries: &[Value], patch: &Val
     });
     fixture.api.put(&key, object);
     fixture.api.patch(&key, patch);
+}
+
+fn put_workspace(fixture: &Fixture, name: &str, suffix: &str) {
+    let spec = json!({"source": {}, "state": {"secretSuffix": suffix}});
+    let object = json!({"metadata": tracked_by("infra", name), "spec": spec});
+    fixture.api.put(&format!("workspaces/{name}"), object);
 }
 
 /// An applied Workspace with this metadata, whose destroy would ordinarily need no approval.

@@ -1,0 +1,197 @@
+//! The *anchor* of a state: a Lease that is the second owner of its output objects.
+//!
+//! A foreground deletion removes a Workspace's dependents before its resources are destroyed. The garbage collector keeps an
+//! object that has another owner. The anchor belongs to the state Secret, so a handover needs no change of owners, which
+//! `OwnerReferencesPermissionEnforcement` could reject.
+
+use std::fmt::Debug;
+
+use ashlar_api::{Run, WORKSPACE_LABEL};
+use ashlar_controller_model::{
+    field_manager::post_params,
+    message::{api_error, format_errors},
+    workspace_ref::WorkspaceRef,
+};
+use ashlar_store::kube::{Slot, owner_of};
+use k8s_openapi::{
+    NamespaceResourceScope,
+    api::{coordination::v1::Lease, core::v1::Secret},
+    apimachinery::pkg::apis::meta::v1::OwnerReference,
+};
+use kube::{
+    Api, Client, Resource, ResourceExt,
+    api::{DeleteParams, ListParams},
+};
+use serde::{Serialize, de::DeserializeOwned};
+use sha2::{Digest, Sha256};
+
+use crate::{
+    cluster::{
+        api_errors::{failed_to, ignore_not_found},
+        outline,
+    },
+    workspace::{
+        context::Context,
+        observe::Observed,
+        read::{gitops::expects_successor, neighbors::state_sharers},
+    },
+};
+
+pub(super) struct Anchor {
+    /// The operator's own client.
+    client: Client,
+    slot: Slot,
+    name: String,
+}
+
+impl Anchor {
+    /// Returns `None` if the state has an invalid name or has left the namespace.
+    pub(super) fn new(client: &Client, workspace: &WorkspaceRef) -> Option<Self> {
+        let slot = workspace.slot().ok().filter(|_| workspace.relocation.is_none())?;
+        let hash = hex::encode(&Sha256::digest(slot.secret())[..10]);
+        Some(Self {
+            client: client.clone(),
+            name: format!("ashlar-outputs-{hash}"),
+            slot,
+        })
+    }
+
+    /// The UID is not compared, because the garbage collector removes a reference to an earlier Lease.
+    pub(super) fn matches(&self, owner: &OwnerReference) -> bool {
+        owner.kind == "Lease" && owner.name == self.name
+    }
+
+    /// Creates the Lease if necessary, and returns a reference to it. A failure is only logged, so that outputs are still written.
+    pub(super) async fn ensure(&self) -> Option<OwnerReference> {
+        match self.get_or_create().await {
+            Ok(lease) => Some(reference_to(&lease)),
+            Err(error) => {
+                tracing::warn!(
+                    error = api_error(&error),
+                    "failed to create the Lease that owns the outputs"
+                );
+                None
+            }
+        }
+    }
+
+    /// Adds the anchor to an object that the Workspace with this UID owns.
+    ///
+    /// The operator writes this itself: it only extends the object's life, and a ServiceAccount may be unable to change owners.
+    pub(super) async fn attach<K>(&self, name: &str, workspace_uid: &str)
+    where
+        K: Resource<DynamicType = (), Scope = NamespaceResourceScope>
+            + Clone
+            + Debug
+            + Serialize
+            + DeserializeOwned,
+    {
+        let api: Api<K> = Api::namespaced(self.client.clone(), self.slot.namespace());
+        let Ok(Some(mut object)) = api.get_opt(name).await else {
+            return;
+        };
+        let is_owned = object
+            .owner_references()
+            .iter()
+            .any(|owner| owner.uid == workspace_uid);
+        let is_anchored = object.owner_references().iter().any(|owner| self.matches(owner));
+        if is_owned
+            && !is_anchored
+            && let Some(reference) = self.ensure().await
+        {
+            object.owner_references_mut().push(reference);
+            // With `OwnerReferencesPermissionEnforcement`, this always fails for a ConfigMap.
+            if let Err(error) = api.replace(name, &post_params(), &object).await {
+                tracing::debug!(
+                    error = api_error(&error),
+                    "failed to add an owner to an output object"
+                );
+            }
+        }
+    }
+
+    fn leases(&self) -> Api<Lease> {
+        Api::namespaced(self.client.clone(), self.slot.namespace())
+    }
+
+    async fn get_or_create(&self) -> kube::Result<Lease> {
+        if let Some(lease) = self.leases().get_opt(&self.name).await? {
+            return Ok(lease);
+        }
+        let secrets: Api<Secret> = Api::namespaced(self.client.clone(), self.slot.namespace());
+        let state = secrets.get(&self.slot.secret()).await?;
+        let mut lease = Lease::default();
+        lease.metadata.name = Some(self.name.clone());
+        lease.metadata.labels =
+            Some([("app.kubernetes.io/managed-by".to_owned(), "ashlar".to_owned())].into());
+        lease.metadata.owner_references = Some(vec![reference_to(&state)]);
+        self.leases().create(&post_params(), &lease).await
+    }
+}
+
+fn reference_to<K: Resource<DynamicType = ()>>(object: &K) -> OwnerReference {
+    OwnerReference {
+        api_version: K::api_version(&()).into_owned(),
+        kind: K::kind(&()).into_owned(),
+        name: object.name_any(),
+        uid: object.uid().unwrap_or_default(),
+        ..OwnerReference::default()
+    }
+}
+
+/// Deletes the anchor of a deleted Workspace, and with it the outputs, unless they are to outlast the Workspace.
+pub(crate) async fn release(context: &Context, observed: &Observed) -> Result<(), String> {
+    let anchor = Anchor::new(&context.client, &observed.reference);
+    let Some(anchor) = anchor.filter(|_| !observed.observation.is_handed_over) else {
+        return Ok(());
+    };
+    let leases = anchor.leases();
+    let found = leases.get_opt(&anchor.name).await;
+    if found.map_err(failed_to("read their Lease"))?.is_none()
+        || has_next_user(context, observed, &anchor.slot).await?
+        || is_orphaning(context, observed).await?
+    {
+        return Ok(());
+    }
+    let deleted = leases.delete(&anchor.name, &DeleteParams::default()).await;
+    ignore_not_found(deleted).map_err(failed_to("delete their Lease"))
+}
+
+/// Whether another Workspace owns or names the state, or a sync may be about to create one.
+async fn has_next_user(context: &Context, observed: &Observed, slot: &Slot) -> Result<bool, String> {
+    let (workspace, own) = (&observed.workspace, &observed.reference);
+    let owner = owner_of(&context.client, slot).await;
+    let owner = owner.map_err(|diags| format_errors(&diags))?;
+    if owner.is_some_and(|owner| owner.uid != own.uid) {
+        return Ok(true);
+    }
+    if observed.observation.is_state_empty() {
+        return Ok(false);
+    }
+    let local = outline::list(&context.client, &own.namespace).await;
+    let local = local.map_err(failed_to("list the Workspaces"))?;
+    let is_named = !state_sharers(workspace, &local).is_empty();
+    Ok(is_named || expects_successor(context, workspace, &local, observed.observation.now).await)
+}
+
+/// Whether the deletion has `--cascade=orphan`. The output objects cannot show that, because a foreground deletion also removes
+/// their reference to the Workspace. It deletes the Runs, however.
+async fn is_orphaning(context: &Context, observed: &Observed) -> Result<bool, String> {
+    if observed
+        .workspace
+        .finalizers()
+        .iter()
+        .any(|name| name == "orphan")
+    {
+        return Ok(true);
+    }
+    let own = &observed.reference;
+    let runs: Api<Run> = Api::namespaced(context.client.clone(), &own.namespace);
+    let params = ListParams::default().labels(&format!("{WORKSPACE_LABEL}={}", own.uid));
+    match runs.list_metadata(&params).await {
+        Ok(runs) => Ok(runs.items.iter().any(|run| run.owner_references().is_empty())),
+        // The installation has no Runs.
+        Err(kube::Error::Api(status)) if matches!(status.code, 403 | 404) => Ok(false),
+        Err(error) => Err(failed_to("list the Runs")(error)),
+    }
+}

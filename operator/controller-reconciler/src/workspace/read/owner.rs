@@ -1,0 +1,98 @@
+//! Reads the Workspace that owns a state, for those that wait until it is deleted.
+
+use ashlar_api::{Mode, Workspace, WorkspaceKey};
+use ashlar_controller_model::{message::api_error, workspace_ref::WorkspaceRef};
+use ashlar_store::{
+    StateOwner,
+    kube::{Slot, owner_of},
+};
+use kube::{Api, api::ObjectMeta};
+
+use crate::{
+    cluster::{
+        dependencies::{Dependencies, key_of, watch_key},
+        gitops::tracker::{application, has_same_application},
+        index::ObjectKey,
+    },
+    workspace::context::Context,
+};
+
+pub(crate) struct OtherOwner {
+    pub(crate) message: String,
+    /// `None` if the owner could not be read.
+    pub(crate) metadata: Option<ObjectMeta>,
+}
+
+/// Finds another Workspace that owns the state. Two Workspaces with one state would destroy each other's resources.
+pub(crate) async fn other_owner(
+    context: &Context,
+    workspace: &WorkspaceRef,
+    slot: &Slot,
+    owner: &StateOwner,
+) -> Option<OtherOwner> {
+    let owner = Some(&owner.name).filter(|name| **name != workspace.name)?;
+    let key = ObjectKey::new("Workspace", &workspace.namespace, owner);
+    context
+        .index
+        .add(&workspace.namespace, &workspace.name, key.clone());
+    Some(match read_metadata(context, &key).await.transpose()? {
+        Ok(metadata) => OtherOwner {
+            message: format!(
+                "The state in Secret {:?} belongs to Workspace {owner:?}.",
+                slot.secret()
+            ),
+            metadata: Some(metadata),
+        },
+        Err(error) => OtherOwner {
+            message: format!(
+                "Failed to read Workspace {owner:?}, which owns the state: {}.",
+                api_error(&error)
+            ),
+            metadata: None,
+        },
+    })
+}
+
+/// Describes the wait if the Workspace or a dependency takes over a state that this Workspace's own Application must release.
+///
+/// One such dependency is enough. Otherwise, two Applications that each have one owner would wait for each other.
+pub(super) async fn awaited_prune(
+    context: &Context,
+    workspace: &Workspace,
+    owner: Option<&OtherOwner>,
+    dependencies: &Dependencies,
+) -> Option<String> {
+    let (own, metadata) = (key_of(workspace), &workspace.metadata);
+    let instance = application(metadata).filter(|_| metadata.deletion_timestamp.is_none())?;
+    let describe = |successor: &WorkspaceKey| {
+        format!("Workspace {successor} waits until Application \"{instance}\" prunes the owner of its state.")
+    };
+    let owner = owner.and_then(|owner| owner.metadata.as_ref());
+    if workspace.spec.mode == Mode::Manage && owner.is_some_and(|owner| has_same_application(metadata, owner))
+    {
+        return Some(describe(&own));
+    }
+    let watch = |object| context.index.add(&own.namespace, &own.name, object);
+    for (key, successor) in &dependencies.successors {
+        watch(watch_key(key));
+        // After a failed read, the Workspace is an ordinary dependent until its next retry.
+        if let Ok(slot) = successor.slot()
+            && let Ok(Some(owner)) = owner_of(&context.client, &slot).await
+            && owner.name != key.name
+        {
+            let owner = ObjectKey::new("Workspace", &key.namespace, &owner.name);
+            watch(owner.clone());
+            if let Ok(Some(owner)) = read_metadata(context, &owner).await
+                && has_same_application(metadata, &owner)
+            {
+                return Some(describe(key));
+            }
+        }
+    }
+    None
+}
+
+async fn read_metadata(context: &Context, key: &ObjectKey) -> kube::Result<Option<ObjectMeta>> {
+    let api: Api<Workspace> = Api::namespaced(context.client.clone(), &key.namespace);
+    Ok(api.get_metadata_opt(&key.name).await?.map(|found| found.metadata))
+}
