@@ -37,6 +37,8 @@ jobs:
             task: stories --seed ${{ github.run_number }}000 --count 300
           - name: written mixed stories
             task: stories tests/stories/mixed
+          - name: written Argo CD stories
+            task: stories tests/stories/argo-cd
           - name: fault injection
             task: faults --seed ${{ github.run_number }}
           - name: replica failures

@@ -225,9 +225,10 @@ spec:
                     description: >-
                       With `Enabled` (the default), a plan needs approval under every policy if it
                       undoes a state edit, repeats cancelled changes, recreates objects that may be in
-                      another account, destroys a state that is in use, or has deletions that follow a
-                      lost file or an unpreviewed merge. `Disabled` leaves such plans to `policy`. It
-                      does not affect rejections, recoveries, other writers or PlanPolicies.
+                      another account, destroys a state that is in use or that a GitOps tool still
+                      desires, or has deletions that follow a lost file or an unpreviewed merge. `Disabled`
+                      leaves such plans to `policy`. It does not affect rejections, recoveries, other
+                      writers or PlanPolicies.
                     enum:
                     - Enabled
                     - Disabled
@@ -907,8 +908,8 @@ spec:
                     description: >-
                       Secret that the operator creates, with one key per output, including sensitive
                       outputs. Strings are stored unchanged and other types as JSON. The Secret is
-                      deleted with the Workspace. An existing Secret that the Workspace does not own is
-                      never overwritten.
+                      deleted when the deletion of the Workspace ends, unless the state is handed over. An
+                      existing Secret that the Workspace does not own is never overwritten.
                     properties:
                       name:
                         description: Name of the Secret, in the same namespace.
@@ -2135,7 +2136,9 @@ spec:
                   retrying), `Stalled` (needs a fix from you) and `AwaitingApproval` are present
                   only while true. `SourceReady`, `Planned` and `Applied` report the result of each
                   stage, `Drifted` that of the last drift check, and `Replicated` that of writing
-                  the replica.
+                  the replica. `StillDesired` is present while a GitOps tool may still desire a
+                  deleted Workspace, and `AwaitingPrune` while the Workspace cannot be ready until its
+                  own Argo CD Application prunes the owner of a state.
                 items:
                   description: >-
                     Condition contains details for one aspect of the current state of this API

@@ -14,6 +14,7 @@ crds: {install: true, keep: false}
 watchNamespaces: [team-a, team-b]
 watchLabelSelector: example.test/shard=one
 keySecret: shared-key
+gitops: {read: true}
 evaluation: {maxInstances: 501, maxPlannedMiB: 52, maxMemoryMiB: 503, maxValueDepth: 54, maxSeconds: 55}
 proxy:
   http: http://proxy.example.test:3128
