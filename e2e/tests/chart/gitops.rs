@@ -39,9 +39,10 @@ fn chart_renders_identically_every_time() -> Result<()> {
     Ok(())
 }
 
-/// A Lua file of `examples/argocd` as a YAML block scalar.
-fn script(name: &str, indent: usize) -> Result<String> {
-    let source = fs::read_to_string(layout::root().join(format!("examples/argocd/{name}.lua")))?;
+/// Lua files of `examples/argocd` as one YAML block scalar.
+fn script(names: &[&str], indent: usize) -> Result<String> {
+    let read = |name: &&str| fs::read_to_string(layout::root().join(format!("examples/argocd/{name}.lua")));
+    let source = names.iter().map(read).collect::<Result<Vec<_>, _>>()?.join("\n");
     let mut block = "|\n".to_owned();
     for line in source.lines() {
         block += format!("{:indent$}{line}", "").trim_end();
@@ -63,13 +64,13 @@ data:
 "
     .to_owned();
     patch += "  resource.customizations.health.ashlar.dev_Workspace: ";
-    patch += &script("health", 4)?;
+    patch += &script(&["health"], 4)?;
     patch += "  resource.customizations.actions.ashlar.dev_Workspace: |\n    discovery.lua: ";
-    patch += &script("actions/discovery", 6)?;
+    patch += &script(&["actions/discovery"], 6)?;
     patch += "    definitions:\n";
     for action in ACTIONS {
         patch += &format!("      - name: {action}\n        action.lua: ");
-        patch += &script(&format!("actions/{action}"), 10)?;
+        patch += &script(&["actions/guard", &format!("actions/{action}")], 10)?;
     }
     expect_file![layout::root().join("examples/argocd/argocd-cm.yaml")].assert_eq(&patch);
     Ok(())

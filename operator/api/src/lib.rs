@@ -151,6 +151,8 @@ pub const HAS_STATE: &str = "ashlar.dev/has-state";
 /// A new value makes a Workspace check its branch or tag. The operator sets it after a push or a merge, and if a dependent has
 /// another revision.
 pub const CHECK_SOURCE: &str = "ashlar.dev/check-source";
+/// Who suspended the Workspace, when and why, as unverified text. While it is present, a sync cannot end the suspension.
+pub const SUSPENSION: &str = "ashlar.dev/suspension";
 /// Confirms that the state with this lineage is lost, so that the Workspace starts with an empty state.
 pub const STATE_LOST: &str = "ashlar.dev/state-lost";
 /// Adopts a stored state that has another lineage or an older serial. The value is the token in the `StateConflict` message.

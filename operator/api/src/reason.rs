@@ -75,7 +75,7 @@ reasons! {
     DependentsExist,
     /// The outputs Secret or ConfigMap could not be written.
     OutputsFailed,
-    /// `spec.suspend` is set, so no run starts.
+    /// The Workspace is suspended, so no run starts.
     Suspended,
     /// The plan is waiting for approval.
     AwaitingApproval,
@@ -205,6 +205,14 @@ reasons! {
     StillDesired,
     /// The state belongs to another Workspace, and this one can take it over when that one is deleted.
     AwaitingHandover,
+    /// A user ended a suspension that the plugin, the console or an Argo CD action had recorded.
+    Resumed,
+    /// A sync removed a suspension, and the operator restored it.
+    SuspensionRestored,
+    /// The Workspace is suspended because the previous Workspace of its state was.
+    SuspensionInherited,
+    /// An Argo CD action could change the value of a variable.
+    LossyVariables,
 }
 
 impl Reason {

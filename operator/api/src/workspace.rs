@@ -183,7 +183,8 @@ pub struct WorkspaceSpec {
     #[x_kube(validation = rules::duration("10s"))]
     pub timeout: String,
     /// If true, the operator starts no fetch, plan or apply, including the destroy for `deletionPolicy: Destroy`. A run
-    /// in progress continues, and Operations are still carried out. Defaults to false.
+    /// in progress continues, and Operations are still carried out. A sync cannot end a suspension that the plugin, the
+    /// console or an Argo CD action has set. Defaults to false.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub suspend: bool,
     /// Effect of deleting the Workspace. `Retain` (the default) leaves the resources and the state Secret in place.
@@ -226,6 +227,18 @@ impl Workspace {
             true => DeletionPolicy::Retain,
             false => self.spec.deletion_policy,
         }
+    }
+
+    /// Who suspended the Workspace and why, from the `Suspended` condition. A sync cannot end such a suspension.
+    pub fn recorded_suspension(&self) -> Option<&str> {
+        let mut conditions = self.status.as_ref()?.conditions.iter();
+        let found = conditions.find(|condition| condition.type_ == "Suspended" && condition.status == "True");
+        found.map(|condition| &*condition.message)
+    }
+
+    /// Whether `spec.suspend` is true, or a suspension continues although a sync has changed that field.
+    pub fn is_suspended(&self) -> bool {
+        self.spec.suspend || self.recorded_suspension().is_some()
     }
 }
 

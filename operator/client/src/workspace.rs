@@ -1,7 +1,9 @@
 //! Reads, describes and patches a Workspace.
 
 use anyhow::Context;
-use ashlar_api::{HANDOVER, REQUESTED_AT, Reason, WORKSPACE_LABEL, Workspace, WorkspaceKey, WorkspaceStatus};
+use ashlar_api::{
+    HANDOVER, REQUESTED_AT, Reason, SUSPENSION, WORKSPACE_LABEL, Workspace, WorkspaceKey, WorkspaceStatus,
+};
 use jiff::Timestamp;
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::Condition;
 use kube::{
@@ -10,12 +12,16 @@ use kube::{
 };
 use serde_json::{Value as Json, json};
 
-use crate::error::{api_error, needs_role};
+use crate::{
+    error::{api_error, needs_role},
+    user::current_user,
+};
 
-/// The field manager of every write but a handover.
+/// The field manager of every write but a handover or a suspension.
 pub const FIELD_MANAGER: &str = "kubectl-ashlar";
 /// Flux removes the fields of managers whose names start with `kubectl`.
 const HANDOVER_MANAGER: &str = "ashlar-handover";
+const SUSPENSION_MANAGER: &str = "ashlar-suspend";
 
 /// Whether `name` can name an object, and is therefore safe in the path of a request.
 pub fn is_valid_name(name: &str) -> bool {
@@ -91,9 +97,30 @@ pub async fn reconcile(client: &Client, name: &str) -> anyhow::Result<Workspace>
     patch(client, name, edit).await
 }
 
-/// Suspends or resumes the Workspace.
+/// Suspends the Workspace without a reason, or resumes it.
 pub async fn set_suspended(client: &Client, name: &str, suspend: bool) -> anyhow::Result<Workspace> {
-    let edit = json!({"spec": {"suspend": suspend.then_some(true)}});
+    match suspend {
+        true => self::suspend(client, name, "").await,
+        false => resume(client, name).await,
+    }
+}
+
+/// Suspends the Workspace, and records who asked and why. `reason` may be empty.
+pub async fn suspend(client: &Client, name: &str, reason: &str) -> anyhow::Result<Workspace> {
+    // A suspension can be urgent, so it does not depend on this request.
+    let user = current_user(client).await.ok().and_then(|user| user.username);
+    let user = user.as_deref().unwrap_or("an unknown user");
+    let record = match reason.trim() {
+        "" => format!("by {user} at {:.0}", Timestamp::now()),
+        reason => format!("by {user} at {:.0}: {reason}", Timestamp::now()),
+    };
+    let edit = json!({"metadata": {"annotations": {SUSPENSION: record}}, "spec": {"suspend": true}});
+    patch_as(client, SUSPENSION_MANAGER, name, edit).await
+}
+
+/// Resumes the Workspace.
+pub async fn resume(client: &Client, name: &str) -> anyhow::Result<Workspace> {
+    let edit = json!({"metadata": {"annotations": {SUSPENSION: null}}, "spec": {"suspend": null}});
     patch(client, name, edit).await
 }
 

@@ -63,6 +63,9 @@ pub struct StateRecord {
     /// Whether a user handed the state over, so that its resources still use its dependencies. It ends with `released`.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub handed_over: bool,
+    /// Who had suspended that Workspace and why, if a GitOps tool tracked it. It ends with `released`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub suspension: Option<String>,
     /// Runs maintain this, so it is empty in a request.
     #[serde(skip_serializing_if = "Baseline::is_empty")]
     pub baseline: Baseline,
@@ -87,6 +90,7 @@ impl StateRecord {
             requesters: Vec::new(),
             released: None,
             handed_over: false,
+            suspension: None,
             baseline: Baseline::default(),
         }
     }

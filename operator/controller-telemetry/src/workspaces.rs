@@ -159,7 +159,7 @@ impl WorkspaceGauges {
     pub fn observe(&self, workspace: &Workspace, now: Timestamp) {
         let (namespace, name) = (workspace.namespace().unwrap_or_default(), workspace.name_any());
         let status = workspace.status.as_ref();
-        self.set(&namespace, &name, workspace.spec.suspend, status, now);
+        self.set(&namespace, &name, workspace.is_suspended(), status, now);
     }
 
     pub fn set(

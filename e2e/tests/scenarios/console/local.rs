@@ -210,8 +210,16 @@ fn check_markup(browser: &Browser, selector: &str) -> Result<()> {
 
 fn use_buttons(browser: &Browser, namespace: &Namespace) -> Result<()> {
     browser.click("#suspend")?;
+    browser.type_text("#suspension input[name=reason]", "maintenance")?;
+    browser.click("#suspension button")?;
     browser.wait_for("#heading", "Suspended")?;
-    assert_eq!(namespace.workspace(APP)?["spec"]["suspend"], true);
+    let suspended = namespace.workspace(APP)?;
+    assert_eq!(suspended["spec"]["suspend"], true);
+    let record = suspended["metadata"]["annotations"]["ashlar.dev/suspension"].as_str();
+    assert!(
+        record.is_some_and(|record| record.ends_with("Z: maintenance")),
+        "{record:?}"
+    );
     browser.click("#resume")?;
     browser.wait_for("#heading", "Ready")
 }

@@ -1,7 +1,7 @@
 //! Sends the API requests with which Argo CD syncs a Workspace, runs actions on it and prunes it.
 
 use anyhow::{Context, Result};
-use ashlar_e2e::{Bench, Namespace, Operator};
+use ashlar_e2e::{Bench, Namespace, Operator, message};
 use serde_json::{Value, json};
 
 use super::{
@@ -17,7 +17,10 @@ use crate::{
 /// Occurs in every tracking label and annotation, and nowhere else.
 const APPLICATION: &str = "tracked-application";
 const SYNC_MANAGER: &str = "argocd-controller";
+const REPLACE_MANAGER: &str = "argocd-application-controller";
 const ACTION_MANAGER: &str = "argocd-server";
+const RECORD: &str = "ashlar.dev/suspension";
+const OWN_ANNOTATIONS: [&str; 4] = ["has-state", "check-source", "last-sync", "suspension"];
 const CREATED_KINDS: &str = "secrets,configmaps,leases,events,jobs,plans.ashlar.dev,runs.ashlar.dev";
 
 /// The empty collections in `unused` are indistinguishable in Lua, and an action must not change them.
@@ -33,6 +36,20 @@ output "id" { value = kiln_pot.a.id }
 
 /// Applies a manifest with tracking metadata, like a sync with `ServerSideApply=true`, and returns the live object.
 fn sync(namespace: &Namespace, manifest: &Value) -> Result<Value> {
+    let command = format!("apply --server-side --force-conflicts --field-manager {SYNC_MANAGER}");
+    send(namespace, &command, manifest)
+}
+
+/// Like a sync with `Replace=true`.
+fn replace(namespace: &Namespace, manifest: &Value) -> Result<Value> {
+    send(
+        namespace,
+        &format!("replace --field-manager {REPLACE_MANAGER}"),
+        manifest,
+    )
+}
+
+fn send(namespace: &Namespace, command: &str, manifest: &Value) -> Result<Value> {
     let mut manifest = manifest.clone();
     let group = if manifest["kind"] == "Workspace" {
         "ashlar.dev"
@@ -44,10 +61,7 @@ fn sync(namespace: &Namespace, manifest: &Value) -> Result<Value> {
     manifest["metadata"]["annotations"] = json!({"argocd.argoproj.io/tracking-id": tracking_id});
     manifest["metadata"]["labels"] =
         json!({"app.kubernetes.io/instance": APPLICATION, "kustomize.toolkit.fluxcd.io/name": APPLICATION});
-    let arguments = format!(
-        "--namespace {} apply --server-side --force-conflicts --field-manager {SYNC_MANAGER} -o json -f -",
-        namespace.name
-    );
+    let arguments = format!("--namespace {} {command} -o json -f -", namespace.name);
     let arguments: Vec<&str> = arguments.split(' ').collect();
     Ok(serde_json::from_str(
         &namespace.bench.kubectl_with(&arguments, &manifest.to_string())?,
@@ -93,19 +107,84 @@ fn tracked_objects(namespace: &Namespace) -> Result<Vec<String>> {
 }
 
 fn is_own_metadata(name: &str, fields: &Value) -> bool {
-    name == "f:finalizers" || (name == "f:annotations" && *fields == json!({"f:ashlar.dev/has-state": {}}))
+    let mut keys = fields.as_object().into_iter().flat_map(|fields| fields.keys());
+    let is_own = |key: &String| OWN_ANNOTATIONS.contains(&key.trim_start_matches("f:ashlar.dev/"));
+    name == "f:finalizers" || (name == "f:annotations" && keys.all(is_own))
 }
 
 fn assert_operator_owns_only_its_own_fields(workspace: &Value) -> Result<()> {
     let entries = workspace["metadata"]["managedFields"].as_array();
     for entry in entries.context("the Workspace has no managed fields")? {
-        if entry["manager"] == SYNC_MANAGER || entry["manager"] == ACTION_MANAGER {
+        if matches!(
+            entry["manager"].as_str(),
+            Some(SYNC_MANAGER | REPLACE_MANAGER | ACTION_MANAGER)
+        ) {
             continue;
         }
         for (name, fields) in entry["fieldsV1"].as_object().context("the entry has no fields")? {
             let mut members = fields.as_object().into_iter().flatten();
             let is_own = name == "f:metadata" && members.all(|(name, fields)| is_own_metadata(name, fields));
-            assert!(name == "f:status" || is_own, "{entry:#}");
+            let is_restored = name == "f:spec" && *fields == json!({"f:suspend": {}});
+            assert!(name == "f:status" || is_own || is_restored, "{entry:#}");
+        }
+    }
+    Ok(())
+}
+
+/// A suspension outlasts self-heal, a commit that removes `suspend: false`, and a replacement.
+fn check_suspension(namespace: &Namespace, watch: &Watch, manifest: &Value) -> Result<()> {
+    let observed = |written: Value, field: bool| {
+        watch.until(
+            &format!("the write is observed, and spec.suspend is {field}"),
+            |workspace| {
+                let generation = &workspace["metadata"]["generation"];
+                workspace["status"]["observedGeneration"] == *generation
+                    && generation.as_i64() >= written["metadata"]["generation"].as_i64()
+                    && workspace["spec"]["suspend"] == field
+            },
+        )
+    };
+    let assert_suspended = |workspace: Value| {
+        assert!(
+            message(&workspace, "Ready").contains(": maintenance."),
+            "{workspace:#}"
+        );
+        assert_eq!(enabled_actions(&workspace)?, json!({"resume": []}));
+        anyhow::Ok(())
+    };
+    let mut with_false = manifest.clone();
+    with_false["spec"]["suspend"] = json!(false);
+    observed(sync(namespace, &with_false)?, false)?;
+    run_action(namespace, "suspend", Some("reason=maintenance"))?;
+    assert_suspended(observed(sync(namespace, &with_false)?, false)?)?;
+    assert_suspended(observed(sync(namespace, manifest)?, true)?)?;
+    assert_suspended(observed(replace(namespace, manifest)?, true)?)?;
+    run_action(namespace, "resume", None)?;
+    watch.reason("Applied").map(drop)
+}
+
+#[test]
+fn an_action_fails_unless_the_variables_are_known_to_remain_intact() -> Result<()> {
+    let condition = json!({"type": "ActionsUnsafe", "status": "True", "message": "It would change tags."});
+    for (value, observed, conditions, error) in [
+        (json!("scalar"), 1, json!([]), None),
+        (json!([{"a": {}}]), 2, json!([]), None),
+        (json!([{"a": {}}]), 1, json!([]), Some("has not checked")),
+        (json!([null]), 2, json!([condition]), Some("would change tags")),
+    ] {
+        let variables = json!({"variables": [{"name": "tags", "value": value}]});
+        for spec in [json!({"pullRequests": variables}), variables] {
+            let workspace = json!({
+                "apiVersion": "ashlar.dev/v1alpha1", "kind": "Workspace", "metadata": {"name": NAME, "generation": 2}, "spec": spec,
+                "status": {"observedGeneration": observed, "conditions": conditions, "plan": {"digest": "d"}},
+            });
+            for action in ["approve", "reconcile", "suspend", "resume"] {
+                let patch = action_patch(&workspace, action, Some("digest=d"));
+                match error {
+                    Some(error) => assert_fails(patch, error),
+                    None => assert!(!patch?.to_string().contains("variables"), "{action}"),
+                }
+            }
         }
     }
     Ok(())
@@ -128,14 +207,14 @@ fn argo_cd_syncs_operates_and_prunes_a_workspace() -> Result<()> {
     let watch = Watch::start(namespace, &created)?;
     assert_eq!(
         enabled_actions(&created)?,
-        json!({"reconcile": [], "suspend": []})
+        json!({"reconcile": [], "suspend": ["reason"]})
     );
 
     let pending = watch.reason("AwaitingApproval")?;
     let first = plan_digest(&pending)?;
     assert_eq!(
         enabled_actions(&pending)?,
-        json!({"approve": ["digest"], "reconcile": [], "suspend": []})
+        json!({"approve": ["digest"], "reconcile": [], "suspend": ["reason"]})
     );
     assert_fails(run_action(namespace, "approve", None), "Set the parameter digest");
     assert_eq!(
@@ -147,18 +226,20 @@ fn argo_cd_syncs_operates_and_prunes_a_workspace() -> Result<()> {
     assert!(namespace.get("secret", "outputs")?.is_some());
     assert_eq!(tracked_objects(namespace)?, [format!("ConfigMap {NAME}")]);
 
+    let patch = run_action(namespace, "suspend", None)?;
+    let record = &patch["metadata"]["annotations"][RECORD];
     assert_eq!(
-        run_action(namespace, "suspend", None)?,
-        json!({"spec": {"suspend": true}})
+        patch,
+        json!({"metadata": {"annotations": {RECORD: record}}, "spec": {"suspend": true}})
     );
     let suspended = watch.reason("Suspended")?;
-    assert_health(&suspended, "Current", "Suspended", "spec.suspend")?;
+    assert_health(&suspended, "Current", "Suspended", "by an Argo CD action")?;
     assert_eq!(enabled_actions(&suspended)?, json!({"resume": []}));
     // Git sets neither `approvedPlan` nor `suspend`, so a sync leaves both in place.
     assert_eq!(sync(namespace, &manifest)?["spec"], suspended["spec"]);
     assert_eq!(
         run_action(namespace, "resume", None)?,
-        json!({"spec": {"suspend": null}})
+        json!({"metadata": {"annotations": {RECORD: null}}, "spec": {"suspend": null}})
     );
     assert_eq!(watch.reason("Applied")?["spec"], applied["spec"]);
 
@@ -187,11 +268,7 @@ fn argo_cd_syncs_operates_and_prunes_a_workspace() -> Result<()> {
     watch.reason("Applied")?;
     assert_eq!(namespace.world.pot("pot-a-1")?["attributes"]["glaze"], "red");
 
-    // Once Git sets a field, self-heal reverts an action's change to it.
-    manifest["spec"]["suspend"] = json!(false);
-    sync(namespace, &manifest)?;
-    run_action(namespace, "suspend", None)?;
-    assert_eq!(sync(namespace, &manifest)?["spec"]["suspend"], false);
+    check_suspension(namespace, &watch, &manifest)?;
 
     for kind in ["configmap", "workspace"] {
         namespace.kubectl(&["delete", kind, NAME, "--cascade=foreground", "--wait=false"])?;

@@ -35,7 +35,9 @@ pub struct WorkspaceStatus {
     /// fix from you) and `AwaitingApproval` are present only while true. `SourceReady`, `Planned` and `Applied` report
     /// the result of each stage, `Drifted` that of the last drift check, and `Replicated` that of writing the replica.
     /// `StillDesired` is present while a GitOps tool may still desire a deleted Workspace, and `AwaitingPrune` while
-    /// the Workspace cannot be ready until its own Argo CD Application prunes the owner of a state.
+    /// the Workspace cannot be ready until its own Argo CD Application prunes the owner of a state. `Suspended` is true
+    /// during a suspension that a sync cannot end, and says who requested it and why. `ActionsUnsafe` is present while
+    /// an Argo CD action could change a variable.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(length(max = 16))]
     #[x_kube(merge_strategy = ListMerge::Map(vec!["type".into()]))]

@@ -77,7 +77,10 @@ pub(super) enum Command {
     /// Ask the operator to fetch the source and plan now.
     Reconcile(edit::Args),
     /// Stop starting runs for a Workspace. A run in progress continues.
-    Suspend(edit::Args),
+    ///
+    /// The Workspace records your username and the reason, and stays suspended if a sync of Argo CD, Flux or Helm changes
+    /// spec.suspend. Under those tools, the command waits up to ten seconds for the operator to record the suspension.
+    Suspend(edit::SuspendArgs),
     /// Resume a suspended Workspace.
     Resume(edit::Args),
     /// End the deletion of a Workspace without a destroy, and keep its state and outputs for the next Workspace.

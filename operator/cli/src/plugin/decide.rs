@@ -84,7 +84,7 @@ pub(super) async fn run(
     announce(&created, printer);
     let outcome = match plan {
         None => REPLACED.to_owned(),
-        Some(plan) if workspace.spec.suspend && plan.operation.is_none() => {
+        Some(plan) if workspace.is_suspended() && plan.operation.is_none() => {
             "The Workspace is suspended, so the decision takes effect after you resume it.".to_owned()
         }
         Some(plan) => await_effect(&client, &created, plan).await?,

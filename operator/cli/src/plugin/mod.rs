@@ -128,8 +128,8 @@ async fn run(Cli { connection, command }: Cli, printer: &Printer) -> anyhow::Res
         Command::Output(args) => output_values::run(client.await?, &args, printer).await?,
         Command::Handover(args) => handover::run(client.await?, &args, printer).await?,
         Command::Reconcile(args) => edit::reconcile(client.await?, &args, printer).await?,
-        Command::Suspend(args) => edit::suspend(client.await?, &args, true, printer).await?,
-        Command::Resume(args) => edit::suspend(client.await?, &args, false, printer).await?,
+        Command::Suspend(args) => edit::suspend(client.await?, &args, printer).await?,
+        Command::Resume(args) => edit::resume(client.await?, &args, printer).await?,
     }
     Ok(ExitCode::SUCCESS)
 }

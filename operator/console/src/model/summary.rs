@@ -98,7 +98,7 @@ impl Health {
             }
             _ if obstacles::failed_apply(workspace).is_some() => Self::Failed,
             _ if has("AwaitingApproval", "True") => Self::Approval,
-            _ if workspace.spec.suspend => Self::Suspended,
+            _ if workspace.is_suspended() => Self::Suspended,
             // A retry replaces the failure in `Ready`.
             _ if status.last_failure.is_some() && !has("Ready", "True") => Self::Failed,
             _ if matches!(approval, Some(ApprovalState::Denied | ApprovalState::Rejected)) => Self::Blocked,

@@ -59,6 +59,8 @@ enum Action {
 pub(super) struct Submission {
     action: Action,
     run: Option<String>,
+    #[serde(default)]
+    reason: String,
 }
 
 pub(super) async fn perform(
@@ -74,8 +76,8 @@ pub(super) async fn perform(
     };
     match form.action {
         Action::Reconcile => drop(workspace::reconcile(&client, name).await?),
-        Action::Suspend => drop(workspace::set_suspended(&client, name, true).await?),
-        Action::Resume => drop(workspace::set_suspended(&client, name, false).await?),
+        Action::Suspend => drop(workspace::suspend(&client, name, &form.reason).await?),
+        Action::Resume => drop(workspace::resume(&client, name).await?),
         Action::Cancel => {
             let workspace = workspace::read(&client, name).await?;
             if form.run.is_none() || cancellable_run(&workspace) != form.run {

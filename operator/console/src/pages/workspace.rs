@@ -3,8 +3,8 @@
 use std::{cmp::Reverse, collections::BTreeMap};
 
 use ashlar_api::{
-    Obstacle, PreviewPhase, PullRequest, PullRequestStatus, Run, RunOutcome, RunType, WORKSPACE_LABEL,
-    Workspace, WorkspacePreview, WorkspaceStatus,
+    Obstacle, PreviewPhase, PullRequest, PullRequestStatus, Run, RunOutcome, RunType, SUSPENSION,
+    WORKSPACE_LABEL, Workspace, WorkspacePreview, WorkspaceStatus,
 };
 use ashlar_client::{obstacles, workspace};
 use askama::Template;
@@ -92,6 +92,13 @@ impl Header {
 
     fn obstacles(&self) -> &[Obstacle] {
         obstacles::current(&self.workspace)
+    }
+
+    fn is_suspension_unrecorded(&self) -> bool {
+        let workspace = &self.workspace;
+        workspace.spec.suspend
+            && workspace.annotations().contains_key(SUSPENSION)
+            && workspace.recorded_suspension().is_none()
     }
 
     /// The error of the last apply, if it failed.

@@ -237,7 +237,7 @@ fn of_workspace(
         }
         _ if is_failing => outcome(Failed, &format!("The Workspace reports {reason}.")),
         // Each new message edits the comment, so the steps of a run share one.
-        _ if ready.is_none_or(|ready| ready.status != "False") && !workspace.spec.suspend => {
+        _ if ready.is_none_or(|ready| ready.status != "False") && !workspace.is_suspended() => {
             outcome(InProgress, "Planning or applying.")
         }
         _ => outcome(InProgress, &format!("The Workspace is waiting ({reason}).")),

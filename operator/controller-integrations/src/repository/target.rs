@@ -118,7 +118,7 @@ pub(super) fn is_input_problem(reason: &str) -> bool {
 }
 
 fn is_stalled(workspace: &Workspace) -> bool {
-    workspace.spec.suspend
+    workspace.is_suspended()
         || workspace.status.as_ref().is_some_and(|status| {
             let mut conditions = status.conditions.iter();
             status

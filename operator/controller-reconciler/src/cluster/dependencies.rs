@@ -125,7 +125,7 @@ pub(crate) async fn read(client: &Client, workspace: &Workspace) -> Result<Depen
                     .status
                     .as_ref()
                     .and_then(|status| status.source.as_ref()?.revision.clone()),
-                is_suspended: other.spec.suspend,
+                is_suspended: other.is_suspended(),
                 not_ready_reason: not_ready_reason(other)
                     .or_else(|| (!is_planned(other)).then(|| "has not planned its revision yet".to_owned())),
             };

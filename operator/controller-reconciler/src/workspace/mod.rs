@@ -2,6 +2,7 @@
 //!
 //! | Step | I/O | Result |
 //! |---|---|---|
+//! | `suspension` | writes | a suspension is recorded, restored after a sync, or ended |
 //! | `operations::intake` | writes | new Operations are accepted or failed, and those that need no plan are carried out |
 //! | `read` | reads | the stored state, the referenced objects, policies, approvals and what GitOps tools intend |
 //! | `observe` | none | an `Observation`, and a draft status that includes the result of a finished run |
@@ -28,6 +29,7 @@ pub mod proposal;
 pub(crate) mod read;
 mod schedule;
 mod status;
+mod suspension;
 
 use std::{
     sync::atomic::Ordering,
@@ -135,6 +137,7 @@ async fn reconcile_decoded(context: &Context, mut workspace: Workspace) -> Resul
     if let Some(recorded) = run.take_if(|run| run.is_job && last_job == Some(&run.info.job_name())) {
         context.executor.remove(&recorded.info).await?;
     }
+    Box::pin(suspension::update(context, &mut workspace)).await?;
     let is_cancelled = operations::intake::run(context, &mut workspace, run.as_ref()).await?;
     // Cancel a pending Job after an edit of the spec, which may fix whatever prevents its Pod from starting.
     if let Some(outdated) = &run
@@ -173,6 +176,14 @@ async fn reconcile_decoded(context: &Context, mut workspace: Workspace) -> Resul
         }
     }
     let mut observed = read_and_observe(context, workspace, run, &memo, now).await;
+    if let Some(inherited) = observed
+        .observation
+        .suspension
+        .take_if(|found| found.is_inherited)
+    {
+        Box::pin(suspension::retain(context, &mut observed.workspace, &inherited)).await?;
+        return Ok(Action::requeue(Duration::ZERO));
+    }
     observed.observation.outputs_error = outputs::publish(context, &observed).await.err();
     let decision = decide(&observed.observation);
     tracing::debug!(?decision, "decided");

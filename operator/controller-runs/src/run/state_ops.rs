@@ -77,11 +77,13 @@ pub(super) async fn finalize(
     if !state_exists && !lock_exists(session.client(), &slot).await.map_err(failed)? {
         return Ok(Outcome::Finalized);
     }
-    let is_handed_over = session.history.record.handed_over;
+    let wanted = &session.history.record;
+    let needs_record = wanted.handed_over || wanted.suspension.is_some();
     let locked = match LockedState::acquire_for(session, "OperationTypeDelete", successor).await {
-        // A user's lock protects the state, which stays. It delays the deletion only if holds or a handover would be lost.
+        // A user's lock protects the state, which stays. It delays the deletion only if holds, a handover or a
+        // suspension would be lost.
         Err(RunError::LockHeld(lock)) if !lock.by_replica => {
-            if delete_state || !(is_handed_over || has_unstored_holds(session).await.map_err(failed)?) {
+            if delete_state || !(needs_record || has_unstored_holds(session).await.map_err(failed)?) {
                 kept_files::release(session).await;
                 return Ok(Outcome::Finalized);
             }
@@ -92,17 +94,16 @@ pub(super) async fn finalize(
     if !delete_state {
         // The next Workspace that uses the state inherits its holds and dependencies.
         let mut record = locked.record_with_holds(session);
-        record
-            .dependencies
-            .clone_from(&session.history.record.dependencies);
+        record.dependencies.clone_from(&wanted.dependencies);
         // The record of an earlier release has no origin.
-        record.origin = record.origin.or_else(|| session.history.record.origin.clone());
+        record.origin = record.origin.or_else(|| wanted.origin.clone());
         record
             .baseline
             .add_former_owner(&session.workspace.namespace, &session.workspace.name);
         record.released =
             (!locked.stored.state.lineage.is_empty()).then(|| state_record::version(&locked.stored));
-        record.handed_over = is_handed_over;
+        record.handed_over = wanted.handed_over;
+        record.suspension.clone_from(&wanted.suspension);
         kept_files::release(session).await;
         locked.store.set_record(record.encode());
         let stored = locked.store.claim().await;

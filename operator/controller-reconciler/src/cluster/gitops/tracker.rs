@@ -25,7 +25,7 @@ const TRACKING_KEYS: [&str; 7] = [
     HELM_NAME,
     HELM_NAMESPACE,
 ];
-const LAST_APPLIED: &str = "kubectl.kubernetes.io/last-applied-configuration";
+pub(crate) const LAST_APPLIED: &str = "kubectl.kubernetes.io/last-applied-configuration";
 
 /// Argo CD applies under the first name, and creates or replaces under the second.
 const ARGO_MANAGERS: [&str; 2] = ["argocd-controller", "argocd-application-controller"];

@@ -163,7 +163,10 @@ fn history(observed: &Observed, decision: &Decision) -> History {
         history.record.last_handled_provider_upgrade = Some(upgrade.clone());
     }
     history.record.origin = Some(origin::of(spec));
-    history.record.handed_over = observation.is_handed_over && matches!(decision, Decision::Finalize { .. });
+    if matches!(decision, Decision::Finalize { .. }) {
+        history.record.handed_over = observation.is_handed_over;
+        history.record.suspension = observation.inheritable_suspension().map(str::to_owned);
+    }
     history.record.shared_with.clone_from(&observed.consents);
     history.is_from_flux = spec.source.source_ref.is_some();
     history.is_read_only = observation.is_read_only();

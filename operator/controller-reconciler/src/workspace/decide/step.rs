@@ -30,7 +30,7 @@ fn release(observed: &Observation) -> Decision {
     // Each implies that the state itself is readable and owned, whatever else is not.
     let has_unstored_record = observed.store_holds_at.is_some()
         || observed.unread_rejections.is_some()
-        || (observed.is_handed_over
+        || (observed.must_record_release()
             && observed.state.is_own()
             && observed.conflict.is_none()
             && !is_read_only);

@@ -31,6 +31,7 @@ pub(crate) fn pending() -> Observation {
         is_namespace_terminating: false,
         deletion_protection: false,
         suspended: false,
+        suspension: None,
         mode: Mode::Manage,
         approval: Approval::default(),
         findings: Default::default(),

@@ -18,6 +18,7 @@ use crate::{
         gitops::{intent::Intent, sync_wait::SyncWait},
     },
     policy::{Findings, Problem},
+    workspace::suspension::verdict::Suspension,
 };
 
 #[derive(Clone, Debug, PartialEq)]
@@ -34,6 +35,8 @@ pub(crate) struct Observation {
     pub(crate) is_namespace_terminating: bool,
     pub(crate) deletion_protection: bool,
     pub(crate) suspended: bool,
+    /// Set if the suspension has a record, so that a sync cannot end it.
+    pub(crate) suspension: Option<Suspension>,
     pub(crate) mode: Mode,
     pub(crate) approval: Approval,
     pub(crate) findings: Findings,
@@ -148,6 +151,17 @@ impl Observation {
     /// Whether nothing but an approved plan may write the state, because another tool may be managing it.
     pub(crate) fn is_read_only(&self) -> bool {
         self.mode == Mode::PlanOnly || (self.mode == Mode::Observe && self.state.foreign)
+    }
+
+    /// The record of a suspension that the next Workspace of the state must inherit.
+    pub(crate) fn inheritable_suspension(&self) -> Option<&str> {
+        let suspension = self.suspension.as_ref()?;
+        suspension.is_tracked.then_some(&*suspension.record)
+    }
+
+    /// Whether the deletion must store a handover or a suspension with the state.
+    pub(crate) fn must_record_release(&self) -> bool {
+        self.is_handed_over || self.inheritable_suspension().is_some()
     }
 
     /// The latest plan, if it has changes and is not applied. It may be out of date.

@@ -9,6 +9,7 @@ pub(super) mod continuation;
 pub(super) mod drift;
 pub(super) mod freshness;
 pub(super) mod holds;
+pub(super) mod lossy_variables;
 pub(super) mod ordering;
 pub(super) mod replica;
 mod stages;

@@ -15,7 +15,7 @@ use ashlar_controller_model::{
 use ashlar_policy::{Rules, window_mistakes};
 use ashlar_state::OutputState;
 
-use crate::workspace::read::gitops::APPLICATION_UNREADABLE;
+use crate::workspace::{observe::lossy_variables, read::gitops::APPLICATION_UNREADABLE};
 
 /// How many of a dependency's outputs a warning lists.
 const MAX_LISTED_OUTPUTS: usize = 10;
@@ -28,6 +28,8 @@ pub(crate) struct Facts<'a> {
     pub(crate) is_gate_enforced: bool,
     /// Whether a sync could destroy the resources unasked, because the Application is unreadable. `None` if that is unknown.
     pub(crate) is_exposed: Option<bool>,
+    /// Whether an Argo CD Application tracks the Workspace.
+    pub(crate) has_application: bool,
     /// The outputs in the state.
     pub(crate) outputs: &'a BTreeMap<Arc<str>, OutputState>,
     pub(crate) missing_dependencies: &'a [WorkspaceKey],
@@ -73,6 +75,10 @@ pub(crate) fn find(spec: &WorkspaceSpec, status: &WorkspaceStatus, facts: &Facts
             variable.name
         )
     }));
+    // The actions of earlier releases ignore the condition `ActionsUnsafe`.
+    if facts.has_application {
+        warnings.extend(lossy_variables::describe(spec));
+    }
     warnings.extend(dependencies(spec, facts));
     warnings.extend(optional_outputs(spec, status, facts));
     warnings.extend(facts.missing_repository.map(|name| {
@@ -233,6 +239,7 @@ mod tests {
                 namespace: "team",
                 is_gate_enforced: false,
                 is_exposed: Some(false),
+                has_application: false,
                 outputs: &BTreeMap::new(),
                 missing_dependencies: &[],
                 dependency_outputs: outputs,

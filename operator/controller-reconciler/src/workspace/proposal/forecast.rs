@@ -116,6 +116,8 @@ impl ForecastFacts<'_> {
             self.insert_plan(&mut status, plan, &entry.rules, preview.drift, &subject.keys);
         }
         let mut observed = Observation::of_preview(&subject, status, self.decisions(request, &entry.name));
+        // The readers of a pull request may have no access to the cluster, so they are not shown the record of a suspension.
+        observed.suspension = None;
         let upstream = self.upstream.as_ref().ok();
         observed.blocker = upstream.and_then(|upstream| upstream.blocker(preview.previews));
         observed.is_new_to_flux = *self.is_new_to_flux == Ok(true);

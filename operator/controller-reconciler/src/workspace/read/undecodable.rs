@@ -140,6 +140,9 @@ impl Undecodable {
         let message = format!("The operator cannot decode this Workspace: {}.", self.cause());
         let mut conditions = Conditions::new(&before, *generation, Timestamp::now());
         conditions.stalled(Reason::InvalidConfiguration, &message);
+        conditions.actions_unsafe(Some(
+            "An Argo CD action could change variables that the operator cannot check. Use kubectl instead.",
+        ));
         let conditions = conditions.finish();
         if conditions == before {
             return Ok(());

@@ -19,7 +19,9 @@ pub(super) const APPLIED: &str = "Applied";
 pub(super) const DRIFTED: &str = "Drifted";
 pub(super) const REPLICATED: &str = "Replicated";
 pub(super) const AWAITING_PRUNE: &str = "AwaitingPrune";
-const ORDER: [&str; 11] = [
+pub(crate) const SUSPENDED: &str = "Suspended";
+const ACTIONS_UNSAFE: &str = "ActionsUnsafe";
+const ORDER: [&str; 13] = [
     READY,
     RECONCILING,
     STALLED,
@@ -31,6 +33,8 @@ const ORDER: [&str; 11] = [
     REPLICATED,
     STILL_DESIRED,
     AWAITING_PRUNE,
+    SUSPENDED,
+    ACTIONS_UNSAFE,
 ];
 
 #[derive(Clone, Copy)]
@@ -130,5 +134,24 @@ impl<'a> Conditions<'a> {
     pub(crate) fn stalled(&mut self, reason: Reason, message: &str) {
         self.ready(Status::False, reason, message);
         self.set(STALLED, Status::True, reason, message);
+    }
+
+    /// Copies the record of a suspension. The condition remains afterwards, so that the state's record is inherited only once.
+    pub(crate) fn suspended(&mut self, record: Option<&str>) {
+        match record {
+            Some(record) => self.set(SUSPENDED, Status::True, Reason::Suspended, record),
+            None => {
+                let message = "The recorded suspension has ended, so only spec.suspend applies.";
+                self.set(SUSPENDED, Status::False, Reason::Resumed, message);
+            }
+        }
+    }
+
+    /// Call this whenever `status.observedGeneration` is set, because the Argo CD actions then rely on the condition's absence.
+    pub(crate) fn actions_unsafe(&mut self, message: Option<&str>) {
+        match message {
+            Some(message) => self.set(ACTIONS_UNSAFE, Status::True, Reason::LossyVariables, message),
+            None => self.remove(&[ACTIONS_UNSAFE]),
+        }
     }
 }

@@ -158,11 +158,14 @@ fn describe_idle(
         }
         Idle::Suspended { up_to_date } => {
             let ready = if up_to_date { True } else { Unknown };
-            return conditions.ready(
-                ready,
-                Reason::Suspended,
-                "Reconciliation is suspended. Set spec.suspend to false to resume.",
-            );
+            let message = match &observed.suspension {
+                Some(suspension) => {
+                    let advice = suspension.advice(&observed.command("resume", &[]));
+                    format!("{} {advice}", suspension.message())
+                }
+                None => "Reconciliation is suspended. Set spec.suspend to false to resume.".to_owned(),
+            };
+            return conditions.ready(ready, Reason::Suspended, &message);
         }
         Idle::InSync if standing(status) == Some(Standing::Applied) => (
             True,

@@ -34,7 +34,7 @@ use super::{
     context::Context,
     decision::{Decision, Idle},
     error::ReconcileError,
-    observe::{Observed, replica::move_notice},
+    observe::{Observed, lossy_variables, replica::move_notice},
 };
 
 /// How soon a Workspace is reconciled again while another replica runs it.
@@ -197,14 +197,16 @@ fn complete(observed: &Observed, decision: &Decision, replica: &str) -> Workspac
     if !matches!(decision.subject(), Some(RunKind::Fetch(_))) {
         status.lock = awaited_lock(observed, decision).map(|lock| lock.status.clone());
     }
-    if let Some(run) = &observed.run {
+    let run = observed.run.as_ref();
+    if let Some(run) = run {
         report_progress(&mut status, run, matches!(decision, Decision::Cancel(_)), replica);
-        if let Some((reason, message)) = delay_of(run, decision) {
-            let mut conditions = Conditions::new(&status.conditions, generation, observed.observation.now);
-            conditions.progressing(reason, message);
-            status.conditions = conditions.finish();
-        }
     }
+    let mut conditions = Conditions::new(&status.conditions, generation, observed.observation.now);
+    if let Some((reason, message)) = run.and_then(|run| delay_of(run, decision)) {
+        conditions.progressing(reason, message);
+    }
+    conditions.actions_unsafe(lossy_variables::describe(&observed.workspace.spec).as_deref());
+    status.conditions = conditions.finish();
     status
 }
 

@@ -199,9 +199,14 @@ impl ApiServer {
 
 fn merge(target: &mut Value, patch: &Value) {
     match patch.as_object() {
-        Some(members) => members
-            .iter()
-            .for_each(|(key, value)| merge(&mut target[key], value)),
+        Some(members) => {
+            for (key, value) in members {
+                merge(&mut target[key], value);
+                if value.is_null() {
+                    target.as_object_mut().unwrap().remove(key);
+                }
+            }
+        }
         None => *target = patch.clone(),
     }
 }

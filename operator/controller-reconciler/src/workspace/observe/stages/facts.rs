@@ -24,6 +24,7 @@ use crate::{
         observe::{drift, holds, ordering, replica},
         operations::queue::Queue,
         read::{Subject, gitops::successor_deadline, has_finalizer},
+        suspension::verdict::{self, Verdict},
     },
 };
 
@@ -45,6 +46,7 @@ pub(crate) fn collect(
         && ordering::consents(spec, &stored.record) != stored.record.shared_with;
     let is_namespace_terminating = subject.reference.relocation.is_some();
     let settled = annotations.settled.iter().flat_map(|list| split_addresses(list));
+    let verdict = verdict::assess(workspace, stored.record.suspension.as_deref());
     let mut observation = Observation {
         key: dependencies::key_of(workspace),
         now: subject.now,
@@ -55,7 +57,12 @@ pub(crate) fn collect(
         is_handed_over: workspace.is_handed_over(),
         is_namespace_terminating,
         deletion_protection: spec.deletion_protection,
-        suspended: spec.suspend,
+        // The confirmation of an apply can read a change that `suspension::update` has not handled yet.
+        suspended: spec.suspend || verdict != Verdict::Inactive,
+        suspension: match verdict {
+            Verdict::Suspended(suspension) => Some(suspension),
+            Verdict::Inactive | Verdict::Resumed => None,
+        },
         mode: spec.mode,
         approval: spec.approval.clone(),
         findings: take(&mut tracked.findings),

@@ -7,6 +7,7 @@ use kube::ResourceExt;
 
 use super::contents::Resolved;
 use crate::{
+    cluster::gitops::tracker,
     policy::{self, Findings, authorship},
     workspace::{
         observation::{Correction, ObservedSource},
@@ -142,6 +143,8 @@ fn update_warnings(subject: &Subject<'_>, status: &mut WorkspaceStatus, resolved
                 .neighbors
                 .is_exposed
                 .map(|is_exposed| is_exposed && !rules.require_approval_always()),
+            has_application: tracker::application(&subject.workspace.metadata)
+                .is_some_and(|instance| instance.is_certain),
             namespace: &subject.reference.namespace,
             outputs,
             missing_dependencies: &resolved.neighbors.missing_dependencies,

@@ -10,9 +10,12 @@ use crate::workspace::{
 pub(super) fn find(observed: &Observation) -> Vec<Obstacle> {
     let active = observed.lock.iter().filter(|wait| wait.until > observed.now);
     Vec::from_iter(active.map(|wait| {
-        // Another replica may still be creating resources. A user's lock delays a deletion only if holds or a handover would be lost.
+        // Another replica may still be creating resources. A user's lock delays a deletion only if holds, a handover or a
+        // suspension would be lost.
         let stops = Stops::Locking {
-            and_release: wait.lock.by_replica || observed.store_holds_at.is_some() || observed.is_handed_over,
+            and_release: wait.lock.by_replica
+                || observed.store_holds_at.is_some()
+                || observed.must_record_release(),
         };
         Obstacle {
             is_complete: true,

@@ -14,11 +14,18 @@ pub(super) fn find(observed: &Observation) -> Vec<Obstacle> {
         true => Stops::Work,
         false => Stops::Everything,
     };
-    Vec::from_iter(waits.then(|| {
-        Obstacle {
-            commands: vec![observed.command("resume", &[])],
-            ..Obstacle::delay(stops, Reason::Suspended, "The Workspace is suspended.")
-                .remedy(Remover::Editor, "Set spec.suspend to false to resume.")
-        }
+    let (message, remedy) = match &observed.suspension {
+        Some(suspension) => (
+            suspension.message(),
+            "Resume the Workspace. A sync does not end this suspension.",
+        ),
+        None => (
+            "The Workspace is suspended.".to_owned(),
+            "Set spec.suspend to false to resume.",
+        ),
+    };
+    Vec::from_iter(waits.then(|| Obstacle {
+        commands: vec![observed.command("resume", &[])],
+        ..Obstacle::delay(stops, Reason::Suspended, message).remedy(Remover::Editor, remedy)
     }))
 }

@@ -5,6 +5,7 @@ mod flux;
 mod handover;
 mod helm;
 mod outputs;
+mod suspension;
 mod waits;
 
 use jiff::SignedDuration;

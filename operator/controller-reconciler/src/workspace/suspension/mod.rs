@@ -1,0 +1,103 @@
+//! Keeps a suspension that a user has requested until a user ends it. This is the only code that writes a Workspace's spec.
+//!
+//! Every write is conditional on the resource version. Their order ensures that an interruption leaves the Workspace suspended.
+
+pub(super) mod verdict;
+
+use ashlar_api::{CHECK_SOURCE, Reason, SUSPENSION, Workspace};
+use ashlar_controller_model::{field_manager::patch_params, workspace_ref::WorkspaceRef};
+use jiff::Timestamp;
+use kube::{Api, ResourceExt, api::Patch};
+use serde_json::{Value, json};
+
+use self::verdict::{LAST_SYNC, Suspension, Verdict};
+use super::{
+    context::Context,
+    error::ReconcileError,
+    status::{self, conditions::Conditions},
+};
+use crate::cluster::events::Notice;
+
+/// Records, restores or ends a suspension, and updates `workspace`. It does not wait for `status::publish`, which a run can postpone.
+pub(super) async fn update(context: &Context, workspace: &mut Workspace) -> Result<(), ReconcileError> {
+    match verdict::assess(workspace, None) {
+        Verdict::Inactive => Ok(()),
+        Verdict::Suspended(suspension) => retain(context, workspace, &suspension).await,
+        Verdict::Resumed => {
+            set_condition(context, workspace, None).await?;
+            // Resuming fetches the source, even if removing the record is the only edit and the generation is the same.
+            let annotations = json!({SUSPENSION: null, LAST_SYNC: null, CHECK_SOURCE: Timestamp::now()});
+            patch(
+                context,
+                workspace,
+                json!({"metadata": {"annotations": annotations}}),
+            )
+            .await
+        }
+    }
+}
+
+/// Writes those parts of a suspension that the Workspace lacks.
+pub(super) async fn retain(
+    context: &Context,
+    workspace: &mut Workspace,
+    suspension: &Suspension,
+) -> Result<(), ReconcileError> {
+    let (record, marker) = (&suspension.record, verdict::marker(&workspace.metadata));
+    let lacks_record = !workspace.annotations().contains_key(SUSPENSION);
+    // Overwriting a `false` would compete with self-heal. A field that the manifest omits is no drift.
+    let lacks_field = !workspace.spec.suspend && !suspension.is_overridden;
+    if lacks_record || lacks_field || workspace.annotations().get(LAST_SYNC) != Some(&marker) {
+        let mut edit = json!({"metadata": {"annotations": {LAST_SYNC: marker}}});
+        if lacks_record {
+            edit["metadata"]["annotations"][SUSPENSION] = json!(record);
+        }
+        if lacks_field {
+            edit["spec"] = json!({"suspend": true});
+        }
+        patch(context, workspace, edit).await?;
+    }
+    if lacks_record || lacks_field {
+        let (reason, cause) = match suspension.is_inherited {
+            true => (
+                Reason::SuspensionInherited,
+                "The suspension was inherited from the previous Workspace of the state.",
+            ),
+            false => (
+                Reason::SuspensionRestored,
+                "A sync removed the suspension, and the operator restored it.",
+            ),
+        };
+        let advice = suspension.advice(&WorkspaceRef::of(workspace).command("resume", &[]));
+        let notice = Notice::warning(reason, format!("{} {cause} {advice}", suspension.message()));
+        context.events.publish(workspace, notice).await;
+    }
+    set_condition(context, workspace, Some(record.as_str())).await
+}
+
+async fn set_condition(
+    context: &Context,
+    workspace: &mut Workspace,
+    record: Option<&str>,
+) -> Result<(), ReconcileError> {
+    let mut status = workspace.status.clone().unwrap_or_default();
+    let generation = workspace.metadata.generation.unwrap_or_default();
+    let mut conditions = Conditions::new(&status.conditions, generation, Timestamp::now());
+    conditions.suspended(record);
+    let conditions = conditions.finish();
+    if conditions != status.conditions {
+        status.conditions = conditions;
+        *workspace = status::write(context, workspace, &status).await?;
+    }
+    Ok(())
+}
+
+async fn patch(context: &Context, workspace: &mut Workspace, mut edit: Value) -> Result<(), ReconcileError> {
+    edit["metadata"]["resourceVersion"] = json!(workspace.resource_version());
+    let namespace = workspace.namespace().unwrap_or_default();
+    *workspace = Api::<Workspace>::namespaced(context.client.clone(), &namespace)
+        .patch(&workspace.name_any(), &patch_params(), &Patch::Merge(edit))
+        .await
+        .map_err(ReconcileError::api("update the suspension"))?;
+    Ok(())
+}

@@ -1,0 +1,181 @@
+//! Determines whether a user or a sync has changed a suspension. Pure.
+//!
+//! | Part | Writer | Content |
+//! |---|---|---|
+//! | The *record*, `ashlar.dev/suspension` | The plugin, the console or the Argo CD action | Who, when and why |
+//! | The *marker*, `ashlar.dev/last-sync` | The operator | The traces of the syncs that it has seen |
+//! | The condition `Suspended` | The operator | A copy of the record, which outlasts a replacement |
+//!
+//! A removal has no field manager. It is attributed to a sync if there is a trace that the marker lacks. A user who resumes
+//! leaves the marker in place, whereas a replacement removes it.
+
+use ashlar_api::{SUSPENSION, Workspace, escape_line};
+use ashlar_controller_model::message::truncate_to;
+use k8s_openapi::apimachinery::pkg::apis::meta::v1::ManagedFieldsEntry;
+use kube::{ResourceExt, api::ObjectMeta};
+use sha2::{Digest, Sha256};
+
+use crate::{
+    cluster::gitops::tracker::{LAST_APPLIED, is_sync_manager, is_tracked, trackers},
+    workspace::status::conditions::SUSPENDED,
+};
+
+pub(super) const LAST_SYNC: &str = "ashlar.dev/last-sync";
+const FIELD: &str = "/f:spec/f:suspend";
+/// In the marker: only syncs own `spec.suspend`, and they can remove it without a new trace.
+const SYNCED_FIELD: &str = "synced-field";
+/// Leaves room for the command in a message.
+const MAX_RECORD_BYTES: usize = 400;
+
+#[derive(Debug, PartialEq)]
+pub(crate) enum Verdict {
+    /// There is no record, so only `spec.suspend` counts.
+    Inactive,
+    Suspended(Suspension),
+    /// A user has ended the suspension, but parts of it remain.
+    Resumed,
+}
+
+#[derive(Clone, Debug, PartialEq)]
+pub(crate) struct Suspension {
+    /// Such as `by alice at 2027-01-05T10:00:00Z: database migration`. It is escaped and bounded.
+    pub(crate) record: String,
+    /// Whether `spec.suspend` is explicitly false.
+    pub(crate) is_overridden: bool,
+    /// Whether only the state has the record so far.
+    pub(crate) is_inherited: bool,
+    /// Whether a sync can rename or recreate the Workspace, so that its deletion must store the record with the state.
+    pub(crate) is_tracked: bool,
+}
+
+impl Suspension {
+    pub(crate) fn message(&self) -> String {
+        let message = format!(
+            "The Workspace was suspended {}.",
+            self.record.trim_end_matches('.')
+        );
+        match self.is_overridden {
+            true => message + " A sync set spec.suspend to false, which does not resume it.",
+            false => message,
+        }
+    }
+
+    pub(crate) fn advice(&self, command: &str) -> String {
+        match self.is_overridden {
+            true => format!("To resume, run `{command}`, or remove the annotation {SUSPENSION}."),
+            false => format!("To resume, run `{command}`."),
+        }
+    }
+}
+
+/// `inherited` is the record that the previous Workspace of the state has left.
+pub(crate) fn assess(workspace: &Workspace, inherited: Option<&str>) -> Verdict {
+    let (metadata, copy) = (&workspace.metadata, workspace.recorded_suspension());
+    // An annotation that was exported to Git would otherwise return after every resume.
+    let is_exported = |key: &str| are_syncs(metadata, &owners(metadata, &annotation_pointer(key)));
+    let value = |key: &str| workspace.annotations().get(key).map(String::as_str);
+    let record = value(SUSPENSION).filter(|_| copy.is_some() || !is_exported(SUSPENSION));
+    let marker = value(LAST_SYNC).filter(|_| !is_exported(LAST_SYNC));
+    // The spec decodes an absent field as false, but only a field that is present has an owner.
+    let field = owners(metadata, FIELD);
+    let suspended = |record: &str, is_inherited| {
+        Verdict::Suspended(Suspension {
+            // Messages put commands in backticks.
+            record: truncate_to(&escape_line(record).replace('`', "'"), MAX_RECORD_BYTES),
+            is_overridden: !workspace.spec.suspend && !field.is_empty(),
+            is_inherited,
+            is_tracked: is_tracked(metadata),
+        })
+    };
+    let mut conditions = workspace.status.iter().flat_map(|status| &status.conditions);
+    let may_inherit = !conditions.any(|condition| condition.type_ == SUSPENDED) && is_tracked(metadata);
+    match (record, marker, copy) {
+        (Some(record), ..) if workspace.spec.suspend || are_syncs(metadata, &field) => {
+            suspended(record, false)
+        }
+        (Some(record), ..) if field.is_empty() && may_have_synced(metadata, marker) => {
+            suspended(record, false)
+        }
+        (None, None, Some(copy)) if is_still_tracked(metadata) => suspended(copy, false),
+        (None, None, None) => match inherited.filter(|_| may_inherit) {
+            Some(record) => suspended(record, true),
+            None => Verdict::Inactive,
+        },
+        _ => Verdict::Resumed,
+    }
+}
+
+/// The value that the marker must have.
+///
+/// The times of `managedFields` have whole seconds, so they can miss a sync. The hash of the last applied manifest shows
+/// every client-side apply. Any other sync removes only a field that syncs own alone, so the marker records that ownership.
+pub(super) fn marker(metadata: &ObjectMeta) -> String {
+    let (field, manifest) = (owners(metadata, FIELD), annotation_pointer(LAST_APPLIED));
+    let is_untraced = are_syncs(metadata, &field) && !field.iter().all(|entry| owns(entry, &manifest));
+    let mut words = traces(metadata);
+    words.extend(is_untraced.then(|| SYNCED_FIELD.to_owned()));
+    words.join(" ")
+}
+
+/// The time of each sync manager's last write, and a hash of the manifest that a sync has applied on the client side.
+fn traces(metadata: &ObjectMeta) -> Vec<String> {
+    let times = syncs(metadata).filter_map(|entry| Some(entry.time.as_ref()?.0.to_string()));
+    let is_synced = are_syncs(metadata, &owners(metadata, &annotation_pointer(LAST_APPLIED)));
+    let manifest = metadata
+        .annotations
+        .as_ref()
+        .and_then(|all| all.get(LAST_APPLIED));
+    let hash = manifest
+        .filter(|_| is_synced)
+        .map(|text| format!("{:.16}", hex::encode(Sha256::digest(text))));
+    times.chain(hash).collect()
+}
+
+/// Whether a sync may have removed `spec.suspend`.
+fn may_have_synced(metadata: &ObjectMeta, marker: Option<&str>) -> bool {
+    let Some(marker) = marker else {
+        let time = |entry: &ManagedFieldsEntry| entry.time.as_ref().map(|time| time.0);
+        let requested = owners(metadata, &annotation_pointer(SUSPENSION))
+            .into_iter()
+            .filter_map(time)
+            .min();
+        return syncs(metadata).any(|entry| time(entry) >= requested);
+    };
+    let seen = Vec::from_iter(marker.split(' '));
+    seen.contains(&SYNCED_FIELD)
+        || traces(metadata)
+            .iter()
+            .any(|trace| !seen.contains(&trace.as_str()))
+}
+
+/// A user's replacement removes the tracker, whose label can have a custom key. A sync manager retains the unchanged fields.
+fn is_still_tracked(metadata: &ObjectMeta) -> bool {
+    !trackers(metadata).is_empty() || syncs(metadata).any(|entry| owns(entry, "/f:metadata/f:labels"))
+}
+
+fn syncs(metadata: &ObjectMeta) -> impl Iterator<Item = &ManagedFieldsEntry> {
+    let entries = metadata.managed_fields.iter().flatten();
+    entries.filter(move |entry| is_sync_manager(metadata, entry))
+}
+
+fn are_syncs(metadata: &ObjectMeta, entries: &[&ManagedFieldsEntry]) -> bool {
+    !entries.is_empty() && entries.iter().all(|entry| is_sync_manager(metadata, entry))
+}
+
+fn owners<'a>(metadata: &'a ObjectMeta, pointer: &str) -> Vec<&'a ManagedFieldsEntry> {
+    let entries = metadata.managed_fields.iter().flatten();
+    entries.filter(|entry| owns(entry, pointer)).collect()
+}
+
+/// `pointer` is a JSON pointer into `fieldsV1`.
+fn owns(entry: &ManagedFieldsEntry, pointer: &str) -> bool {
+    let fields = entry.fields_v1.as_ref();
+    fields.is_some_and(|fields| fields.0.pointer(pointer).is_some())
+}
+
+fn annotation_pointer(key: &str) -> String {
+    format!("/f:metadata/f:annotations/f:{}", key.replace('/', "~1"))
+}
+
+#[cfg(test)]
+mod tests;
