@@ -120,8 +120,18 @@ pub async fn suspend(client: &Client, name: &str, reason: &str) -> anyhow::Resul
 
 /// Resumes the Workspace.
 pub async fn resume(client: &Client, name: &str) -> anyhow::Result<Workspace> {
-    let edit = json!({"metadata": {"annotations": {SUSPENSION: null}}, "spec": {"suspend": null}});
-    patch(client, name, edit).await
+    patch(client, name, resume_patch()).await
+}
+
+/// Resumes the Workspace. Fails with a conflict if it has changed since it was read.
+pub async fn resume_if_unchanged(client: &Client, workspace: &Workspace) -> anyhow::Result<Workspace> {
+    let mut edit = resume_patch();
+    edit["metadata"]["resourceVersion"] = json!(workspace.resource_version());
+    patch(client, &workspace.name_any(), edit).await
+}
+
+fn resume_patch() -> Json {
+    json!({"metadata": {"annotations": {SUSPENSION: null}}, "spec": {"suspend": null}})
 }
 
 /// Ends the deletion of a Workspace without a destroy. Fails with a conflict if it has changed since it was read.

@@ -2,15 +2,12 @@
 
 use std::time::{Duration, Instant};
 
-use anyhow::Context;
 use ashlar_api::{SUSPENSION, Workspace};
 use ashlar_client::workspace;
+use k8s_openapi::apimachinery::pkg::apis::meta::v1::ManagedFieldsEntry;
 use kube::{Api, Client, ResourceExt};
 
-use super::{
-    cluster::{POLL_INTERVAL, api_error},
-    names,
-};
+use super::{cluster::POLL_INTERVAL, names};
 use crate::ui::Printer;
 
 /// How long to wait until the operator has recorded that Workspaces are suspended or resumed.
@@ -60,6 +57,17 @@ enum Request<'a> {
     Resume,
 }
 
+/// What a read shows about a request.
+#[derive(Debug, PartialEq)]
+enum Progress {
+    Recorded,
+    Pending,
+    /// A sync has undone the request before the operator has seen it.
+    Undone,
+    /// Another suspension has followed the resume.
+    Superseded,
+}
+
 async fn request_all(
     client: &Client,
     names: &[String],
@@ -72,63 +80,165 @@ async fn request_all(
     };
     let mut synced = Vec::new();
     for name in names {
-        if is_synced(&send(client, name, request).await?) {
-            synced.push(name);
-        }
+        let (before, sent) = match request {
+            Request::Suspend { reason } => (None, workspace::suspend(client, name, reason).await?),
+            // The user may lack the permission to read.
+            Request::Resume => (
+                workspace::read(client, name).await.ok(),
+                workspace::resume(client, name).await?,
+            ),
+        };
         printer.result(&format!("workspace.ashlar.dev/{name} {result}\n"));
+        if before.as_ref().is_some_and(is_suspended_by_manifest) {
+            printer.note(&format!(
+                "Warning: the manifest of {name} sets spec.suspend, so the next sync suspends it again. Remove the field from \
+                 the manifest."
+            ));
+        }
+        if sent.managed_fields().iter().any(is_sync) {
+            synced.push((name, sent));
+        }
     }
     let deadline = Instant::now() + RECORD_TIMEOUT;
-    for name in synced {
-        if !wait_until_recorded(client, name, request, deadline).await? {
-            printer.note(&format!(
+    for (name, sent) in synced {
+        match wait_until_recorded(client, &sent, request, deadline).await {
+            Progress::Recorded => {}
+            Progress::Superseded => printer.note(&format!("Warning: {name} has been suspended again since you resumed it.")),
+            Progress::Pending | Progress::Undone => printer.note(&format!(
                 "Warning: the operator has not recorded that {name} is {result}, so {warning}. Check that the operator is \
                  running and up to date."
-            ));
+            )),
         }
     }
     Ok(())
 }
 
-async fn send(client: &Client, name: &str, request: Request<'_>) -> anyhow::Result<Workspace> {
-    match request {
-        Request::Suspend { reason } => workspace::suspend(client, name, reason).await,
-        Request::Resume => workspace::resume(client, name).await,
+/// Whether this is the entry of Argo CD, Flux or Helm. An Argo CD action is no sync.
+fn is_sync(entry: &ManagedFieldsEntry) -> bool {
+    let manager = entry.manager.as_deref().unwrap_or_default();
+    manager != "argocd-server" && matches!(manager.split('-').next(), Some("argocd" | "kustomize" | "helm"))
+}
+
+fn is_suspended_by_manifest(workspace: &Workspace) -> bool {
+    let syncs = workspace.managed_fields().iter().filter(|entry| is_sync(entry));
+    let mut fields = syncs.filter_map(|entry| entry.fields_v1.as_ref());
+    workspace.spec.suspend && fields.any(|fields| fields.0.pointer("/f:spec/f:suspend").is_some())
+}
+
+/// Repeats the request while a sync undoes it, until the deadline. `sent` is the response to the request.
+async fn wait_until_recorded(
+    client: &Client,
+    sent: &Workspace,
+    request: Request<'_>,
+    deadline: Instant,
+) -> Progress {
+    let (api, name) = (
+        Api::<Workspace>::default_namespaced(client.clone()),
+        sent.name_any(),
+    );
+    loop {
+        let current = match api.get_opt(&name).await {
+            Ok(Some(current)) => current,
+            // Resuming a deleted Workspace can end its deletion.
+            Ok(None) => return Progress::Recorded,
+            // The request has succeeded, and the user may have only the permission to patch.
+            Err(_) => return Progress::Pending,
+        };
+        let progress = progress(request, sent, &current);
+        if matches!(progress, Progress::Recorded | Progress::Superseded) || Instant::now() >= deadline {
+            return progress;
+        }
+        if progress == Progress::Undone {
+            // The next read shows whether this has succeeded.
+            let _ = match request {
+                Request::Suspend { reason } => workspace::suspend(client, &name, reason).await,
+                Request::Resume => workspace::resume_if_unchanged(client, &current).await,
+            };
+        }
+        tokio::time::sleep(POLL_INTERVAL).await;
     }
 }
 
-/// Whether Argo CD, Flux or Helm has written the Workspace.
-fn is_synced(workspace: &Workspace) -> bool {
-    let entries = workspace.managed_fields().iter();
-    let mut managers = entries.filter_map(|entry| entry.manager.as_deref());
-    managers.any(|manager| matches!(manager.split('-').next(), Some("argocd" | "kustomize" | "helm")))
+fn progress(request: Request<'_>, sent: &Workspace, current: &Workspace) -> Progress {
+    let record = current.annotations().get(SUSPENSION).map(String::as_str);
+    match (request, record, current.recorded_suspension()) {
+        (Request::Suspend { .. }, _, Some(_)) | (Request::Resume, None, None) => Progress::Recorded,
+        (Request::Suspend { .. }, Some(_), None) | (Request::Resume, None, Some(_)) => Progress::Pending,
+        (Request::Suspend { .. }, None, None) => Progress::Undone,
+        // The operator restores the record from the condition, which the response to the request still had.
+        (Request::Resume, Some(_), _) if record == sent.recorded_suspension() => Progress::Undone,
+        (Request::Resume, Some(_), _) => Progress::Superseded,
+    }
 }
 
-/// Repeats the request if a sync undoes it before the operator has seen it. Returns false at the deadline.
-async fn wait_until_recorded(
-    client: &Client,
-    name: &str,
-    request: Request<'_>,
-    deadline: Instant,
-) -> anyhow::Result<bool> {
-    let (api, suspends) = (
-        Api::<Workspace>::default_namespaced(client.clone()),
-        request != Request::Resume,
-    );
-    loop {
-        let current = api.get_opt(name).await.map_err(api_error);
-        // Resuming a deleted Workspace can end its deletion.
-        let Some(current) = current.context("Failed to read the Workspace")? else {
-            return Ok(true);
-        };
-        if current.recorded_suspension().is_some() == suspends {
-            return Ok(true);
+#[cfg(test)]
+mod tests {
+    use std::{convert::Infallible, future::ready};
+
+    use serde_json::{Value, json};
+
+    use super::*;
+
+    fn decode(metadata: &Value, suspend: bool, conditions: &[Value]) -> Workspace {
+        let spec = json!({"source": {}, "suspend": suspend});
+        let object = json!({"metadata": metadata, "spec": spec, "status": {"conditions": conditions}});
+        serde_json::from_str(&object.to_string()).unwrap()
+    }
+
+    /// A Workspace with this record, and with this copy of it in the condition.
+    fn with_record(record: Option<&str>, copy: Option<&str>) -> Workspace {
+        let annotations = record.map_or(json!({}), |record| json!({SUSPENSION: record}));
+        let condition = copy.map(|copy| {
+            json!({
+                "type": "Suspended", "status": "True", "reason": "Suspended", "message": copy,
+                "lastTransitionTime": "2027-01-05T10:00:00Z",
+            })
+        });
+        let metadata = json!({"name": "app", "annotations": annotations});
+        decode(&metadata, record.is_some(), condition.as_slice())
+    }
+
+    #[test]
+    fn a_request_is_repeated_only_if_a_sync_has_undone_it() {
+        let (alice, bob, suspend) = (Some("by alice"), Some("by bob"), Request::Suspend { reason: "" });
+        for (request, record, copy, expected) in [
+            (Request::Resume, None, alice, Progress::Pending),
+            (Request::Resume, None, None, Progress::Recorded),
+            (Request::Resume, alice, alice, Progress::Undone),
+            (Request::Resume, bob, alice, Progress::Superseded),
+            (Request::Resume, bob, bob, Progress::Superseded),
+            (suspend, alice, None, Progress::Pending),
+            (suspend, alice, alice, Progress::Recorded),
+            (suspend, None, None, Progress::Undone),
+        ] {
+            let found = progress(request, &with_record(None, alice), &with_record(record, copy));
+            assert_eq!(found, expected, "{record:?} {copy:?}");
         }
-        if Instant::now() >= deadline {
-            return Ok(false);
+    }
+
+    #[tokio::test]
+    async fn a_forbidden_read_leaves_the_request_pending() {
+        let forbid = tower::service_fn(|_: http::Request<kube::client::Body>| {
+            let status = json!({"status": "Failure", "code": 403, "reason": "Forbidden"});
+            let response = http::Response::builder().status(403).body(status.to_string());
+            ready(Ok::<_, Infallible>(response.unwrap()))
+        });
+        let (client, sent) = (Client::new(forbid, "team"), with_record(None, None));
+        let found = wait_until_recorded(&client, &sent, Request::Resume, Instant::now()).await;
+        assert_eq!(found, Progress::Pending);
+    }
+
+    #[test]
+    fn only_a_true_field_of_a_sync_comes_from_the_manifest() {
+        for (manager, suspend, expected) in [
+            ("kustomize-controller", true, true),
+            ("argocd-controller", false, false),
+            ("argocd-server", true, false),
+            ("ashlar-suspend", true, false),
+        ] {
+            let entry = json!({"manager": manager, "fieldsV1": {"f:spec": {"f:suspend": {}}}});
+            let workspace = decode(&json!({"managedFields": [entry]}), suspend, &[]);
+            assert_eq!(is_suspended_by_manifest(&workspace), expected, "{manager}");
         }
-        if current.annotations().contains_key(SUSPENSION) != suspends {
-            send(client, name, request).await?;
-        }
-        tokio::time::sleep(POLL_INTERVAL).await;
     }
 }

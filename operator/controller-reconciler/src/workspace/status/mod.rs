@@ -135,6 +135,7 @@ pub(super) async fn write(
 }
 
 /// Two replicas that reported on one Workspace would keep overwriting each other, so only the lock holder reports a run.
+/// A queued run is reported once if Argo CD actions wait for the status.
 fn should_report(observed: &Observed, decision: &Decision) -> bool {
     match decision {
         Decision::Wait(_) => !awaited_lock(observed, decision).is_some_and(|lock| lock.by_replica),
@@ -142,12 +143,28 @@ fn should_report(observed: &Observed, decision: &Decision) -> bool {
         // A fetch takes no lock, and every replica gets the same result.
         Decision::Watch(kind) | Decision::Cancel(kind) => {
             matches!(kind, RunKind::Fetch(_))
+                || blocks_actions(observed)
                 || has_lock(observed)
                 || observed.run.as_ref().is_some_and(|run| run.is_job)
         }
         Decision::Idle(Idle::Draining) => observed.result().is_some(),
         _ => true,
     }
+}
+
+/// Whether the Argo CD actions fail until the status describes the current generation. See `examples/argocd/actions/guard.lua`.
+pub(super) fn blocks_actions(observed: &Observed) -> bool {
+    let (workspace, spec) = (&observed.workspace, &observed.workspace.spec);
+    let of_previews = spec.pull_requests.iter().flat_map(|previews| &previews.variables);
+    let variables = spec.variables.iter().chain(of_previews);
+    let mut values = variables.filter_map(|variable| variable.value.as_ref());
+    let mut managers = workspace
+        .managed_fields()
+        .iter()
+        .filter_map(|entry| entry.manager.as_deref());
+    workspace.status.as_ref().map(|status| status.observed_generation) != workspace.metadata.generation
+        && managers.any(|manager| manager.starts_with("argocd"))
+        && values.any(|value| value.is_array() || value.is_object())
 }
 
 fn awaited_lock<'a>(observed: &'a Observed, decision: &Decision) -> Option<&'a HeldLock> {

@@ -4,19 +4,24 @@
 
 pub(super) mod verdict;
 
+use std::time::Duration;
+
 use ashlar_api::{CHECK_SOURCE, Reason, SUSPENSION, Workspace};
 use ashlar_controller_model::{field_manager::patch_params, workspace_ref::WorkspaceRef};
 use jiff::Timestamp;
 use kube::{Api, ResourceExt, api::Patch};
 use serde_json::{Value, json};
 
-use self::verdict::{LAST_SYNC, Suspension, Verdict};
+use self::verdict::{Suspension, Verdict};
 use super::{
     context::Context,
     error::ReconcileError,
     status::{self, conditions::Conditions},
 };
 use crate::cluster::events::Notice;
+
+/// The resolution of the times in `managedFields`.
+const TIME_RESOLUTION: Duration = Duration::from_secs(1);
 
 /// Records, restores or ends a suspension, and updates `workspace`. It does not wait for `status::publish`, which a run can postpone.
 pub(super) async fn update(context: &Context, workspace: &mut Workspace) -> Result<(), ReconcileError> {
@@ -25,8 +30,9 @@ pub(super) async fn update(context: &Context, workspace: &mut Workspace) -> Resu
         Verdict::Suspended(suspension) => retain(context, workspace, &suspension).await,
         Verdict::Resumed => {
             set_condition(context, workspace, None).await?;
+            let marker = verdict::marker_key(&workspace.metadata);
             // Resuming fetches the source, even if removing the record is the only edit and the generation is the same.
-            let annotations = json!({SUSPENSION: null, LAST_SYNC: null, CHECK_SOURCE: Timestamp::now()});
+            let annotations = json!({SUSPENSION: null, marker: null, CHECK_SOURCE: Timestamp::now()});
             patch(
                 context,
                 workspace,
@@ -44,11 +50,16 @@ pub(super) async fn retain(
     suspension: &Suspension,
 ) -> Result<(), ReconcileError> {
     let (record, marker) = (&suspension.record, verdict::marker(&workspace.metadata));
+    let (key, provisional) = (
+        verdict::marker_key(&workspace.metadata),
+        verdict::provisional(&marker),
+    );
+    let lacks_marker = workspace.annotations().get(&key) != Some(&marker);
     let lacks_record = !workspace.annotations().contains_key(SUSPENSION);
     // Overwriting a `false` would compete with self-heal. A field that the manifest omits is no drift.
     let lacks_field = !workspace.spec.suspend && !suspension.is_overridden;
-    if lacks_record || lacks_field || workspace.annotations().get(LAST_SYNC) != Some(&marker) {
-        let mut edit = json!({"metadata": {"annotations": {LAST_SYNC: marker}}});
+    if lacks_record || lacks_field || lacks_marker {
+        let mut edit = json!({"metadata": {"annotations": {key.as_str(): provisional}}});
         if lacks_record {
             edit["metadata"]["annotations"][SUSPENSION] = json!(record);
         }
@@ -72,7 +83,18 @@ pub(super) async fn retain(
         let notice = Notice::warning(reason, format!("{} {cause} {advice}", suspension.message()));
         context.events.publish(workspace, notice).await;
     }
-    set_condition(context, workspace, Some(record.as_str())).await
+    set_condition(context, workspace, Some(record.as_str())).await?;
+    if workspace.annotations().get(&key) != Some(&marker) {
+        // The resource version shows that no sync has written during this wait, so the next one has a later time. Clocks need not agree.
+        tokio::time::sleep(TIME_RESOLUTION).await;
+        patch(
+            context,
+            workspace,
+            json!({"metadata": {"annotations": {key: marker}}}),
+        )
+        .await?;
+    }
+    Ok(())
 }
 
 async fn set_condition(

@@ -11,19 +11,22 @@
 
 use ashlar_api::{SUSPENSION, Workspace, escape_line};
 use ashlar_controller_model::message::truncate_to;
+use jiff::Timestamp;
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::ManagedFieldsEntry;
 use kube::{ResourceExt, api::ObjectMeta};
 use sha2::{Digest, Sha256};
 
 use crate::{
-    cluster::gitops::tracker::{LAST_APPLIED, is_sync_manager, is_tracked, trackers},
+    cluster::gitops::tracker::{LAST_APPLIED, Tracker, is_sync_manager, trackers},
     workspace::status::conditions::SUSPENDED,
 };
 
-pub(super) const LAST_SYNC: &str = "ashlar.dev/last-sync";
+const LAST_SYNC: &str = "ashlar.dev/last-sync";
 const FIELD: &str = "/f:spec/f:suspend";
 /// In the marker: only syncs own `spec.suspend`, and they can remove it without a new trace.
 const SYNCED_FIELD: &str = "synced-field";
+/// In the marker: only syncs own `spec.suspend`, and their next server-side apply will have a later time.
+const APPLIED_FIELD: &str = "applied-field";
 /// Leaves room for the command in a message.
 const MAX_RECORD_BYTES: usize = 400;
 
@@ -71,11 +74,11 @@ impl Suspension {
 /// `inherited` is the record that the previous Workspace of the state has left.
 pub(crate) fn assess(workspace: &Workspace, inherited: Option<&str>) -> Verdict {
     let (metadata, copy) = (&workspace.metadata, workspace.recorded_suspension());
-    // An annotation that was exported to Git would otherwise return after every resume.
-    let is_exported = |key: &str| are_syncs(metadata, &owners(metadata, &annotation_pointer(key)));
     let value = |key: &str| workspace.annotations().get(key).map(String::as_str);
-    let record = value(SUSPENSION).filter(|_| copy.is_some() || !is_exported(SUSPENSION));
-    let marker = value(LAST_SYNC).filter(|_| !is_exported(LAST_SYNC));
+    // A record that was exported to Git would otherwise return after every resume.
+    let record = value(SUSPENSION).filter(|_| copy.is_some() || !is_synced(metadata, SUSPENSION));
+    let marker = value(&marker_key(metadata));
+    let is_tracked = has_certain_tracker(metadata) || argo_syncs(metadata).next().is_some();
     // The spec decodes an absent field as false, but only a field that is present has an owner.
     let field = owners(metadata, FIELD);
     let suspended = |record: &str, is_inherited| {
@@ -84,11 +87,12 @@ pub(crate) fn assess(workspace: &Workspace, inherited: Option<&str>) -> Verdict 
             record: truncate_to(&escape_line(record).replace('`', "'"), MAX_RECORD_BYTES),
             is_overridden: !workspace.spec.suspend && !field.is_empty(),
             is_inherited,
-            is_tracked: is_tracked(metadata),
+            is_tracked,
         })
     };
     let mut conditions = workspace.status.iter().flat_map(|status| &status.conditions);
-    let may_inherit = !conditions.any(|condition| condition.type_ == SUSPENDED) && is_tracked(metadata);
+    let condition = conditions.find(|condition| condition.type_ == SUSPENDED);
+    let since = condition.map(|condition| condition.last_transition_time.0);
     match (record, marker, copy) {
         (Some(record), ..) if workspace.spec.suspend || are_syncs(metadata, &field) => {
             suspended(record, false)
@@ -96,8 +100,10 @@ pub(crate) fn assess(workspace: &Workspace, inherited: Option<&str>) -> Verdict 
         (Some(record), ..) if field.is_empty() && may_have_synced(metadata, marker) => {
             suspended(record, false)
         }
-        (None, None, Some(copy)) if is_still_tracked(metadata) => suspended(copy, false),
-        (None, None, None) => match inherited.filter(|_| may_inherit) {
+        (None, None, Some(copy)) if is_still_tracked(metadata) && !is_replaced_by_user(metadata, since) => {
+            suspended(copy, false)
+        }
+        (None, None, None) => match inherited.filter(|_| condition.is_none() && is_tracked) {
             Some(record) => suspended(record, true),
             None => Verdict::Inactive,
         },
@@ -105,28 +111,52 @@ pub(crate) fn assess(workspace: &Workspace, inherited: Option<&str>) -> Verdict 
     }
 }
 
+/// The name of the marker. It avoids the markers that were exported to Git, because self-heal reverts every change to them.
+pub(super) fn marker_key(metadata: &ObjectMeta) -> String {
+    let keys = metadata.annotations.iter().flat_map(|all| all.keys());
+    let markers = Vec::from_iter(keys.filter(|key| key.starts_with(LAST_SYNC)).cloned());
+    let own = markers.iter().find(|key| !is_synced(metadata, key));
+    match (own, markers.last()) {
+        (Some(own), _) => own.clone(),
+        (None, Some(last)) => format!("{last}-2"),
+        (None, None) => LAST_SYNC.to_owned(),
+    }
+}
+
 /// The value that the marker must have.
 ///
-/// The times of `managedFields` have whole seconds, so they can miss a sync. The hash of the last applied manifest shows
-/// every client-side apply. Any other sync removes only a field that syncs own alone, so the marker records that ownership.
+/// A replacement removes the marker, and a client-side apply changes the hash of the manifest. Any other sync removes only a
+/// field that syncs own alone. A server-side apply then changes its time, but Helm's client-side upgrade leaves no trace.
 pub(super) fn marker(metadata: &ObjectMeta) -> String {
-    let (field, manifest) = (owners(metadata, FIELD), annotation_pointer(LAST_APPLIED));
-    let is_untraced = are_syncs(metadata, &field) && !field.iter().all(|entry| owns(entry, &manifest));
-    let mut words = traces(metadata);
-    words.extend(is_untraced.then(|| SYNCED_FIELD.to_owned()));
+    let (field, mut words) = (owners(metadata, FIELD), traces(metadata));
+    let is_apply = |entry: &ManagedFieldsEntry| entry.operation.as_deref() == Some("Apply");
+    if are_syncs(metadata, &field) {
+        if field
+            .iter()
+            .any(|entry| manager(entry).starts_with("helm") && !is_apply(entry))
+        {
+            words.push(SYNCED_FIELD.to_owned());
+        } else if field.iter().any(|entry| is_apply(entry)) {
+            words.push(APPLIED_FIELD.to_owned());
+        }
+    }
     words.join(" ")
+}
+
+/// The value to write first. Times have whole seconds, so a server-side apply leaves no trace within the second of the last one.
+pub(super) fn provisional(marker: &str) -> String {
+    marker.replace(APPLIED_FIELD, SYNCED_FIELD)
 }
 
 /// The time of each sync manager's last write, and a hash of the manifest that a sync has applied on the client side.
 fn traces(metadata: &ObjectMeta) -> Vec<String> {
-    let times = syncs(metadata).filter_map(|entry| Some(entry.time.as_ref()?.0.to_string()));
-    let is_synced = are_syncs(metadata, &owners(metadata, &annotation_pointer(LAST_APPLIED)));
+    let times = syncs(metadata).filter_map(|entry| Some(time(entry)?.to_string()));
     let manifest = metadata
         .annotations
         .as_ref()
         .and_then(|all| all.get(LAST_APPLIED));
     let hash = manifest
-        .filter(|_| is_synced)
+        .filter(|_| is_synced(metadata, LAST_APPLIED))
         .map(|text| format!("{:.16}", hex::encode(Sha256::digest(text))));
     times.chain(hash).collect()
 }
@@ -134,7 +164,6 @@ fn traces(metadata: &ObjectMeta) -> Vec<String> {
 /// Whether a sync may have removed `spec.suspend`.
 fn may_have_synced(metadata: &ObjectMeta, marker: Option<&str>) -> bool {
     let Some(marker) = marker else {
-        let time = |entry: &ManagedFieldsEntry| entry.time.as_ref().map(|time| time.0);
         let requested = owners(metadata, &annotation_pointer(SUSPENSION))
             .into_iter()
             .filter_map(time)
@@ -148,9 +177,34 @@ fn may_have_synced(metadata: &ObjectMeta, marker: Option<&str>) -> bool {
             .any(|trace| !seen.contains(&trace.as_str()))
 }
 
-/// A user's replacement removes the tracker, whose label can have a custom key. A sync manager retains the unchanged fields.
+/// Manifests without any GitOps tool also have the label `app.kubernetes.io/instance`.
+fn has_certain_tracker(metadata: &ObjectMeta) -> bool {
+    let is_uncertain =
+        |tracker: &Tracker| matches!(tracker, Tracker::Application(instance) if !instance.is_certain);
+    !trackers(metadata).iter().all(is_uncertain)
+}
+
+/// A user's replacement removes the tracker. Argo CD's can be a label with any key, which its manager retains if it is unchanged.
 fn is_still_tracked(metadata: &ObjectMeta) -> bool {
-    !trackers(metadata).is_empty() || syncs(metadata).any(|entry| owns(entry, "/f:metadata/f:labels"))
+    has_certain_tracker(metadata)
+        || argo_syncs(metadata)
+            .any(|entry| owns(entry, "/f:metadata/f:labels") || !trackers(metadata).is_empty())
+}
+
+/// Whether `kubectl replace` has set a field since this time, and after every sync.
+fn is_replaced_by_user(metadata: &ObjectMeta, since: Option<Timestamp>) -> bool {
+    let synced = syncs(metadata).filter_map(time).max();
+    let mut entries = metadata.managed_fields.iter().flatten();
+    entries.any(|entry| manager(entry) == "kubectl-replace" && time(entry) >= since && time(entry) > synced)
+}
+
+/// Whether only syncs own this annotation.
+fn is_synced(metadata: &ObjectMeta, key: &str) -> bool {
+    are_syncs(metadata, &owners(metadata, &annotation_pointer(key)))
+}
+
+fn argo_syncs(metadata: &ObjectMeta) -> impl Iterator<Item = &ManagedFieldsEntry> {
+    syncs(metadata).filter(|entry| manager(entry).starts_with("argocd"))
 }
 
 fn syncs(metadata: &ObjectMeta) -> impl Iterator<Item = &ManagedFieldsEntry> {
@@ -171,6 +225,14 @@ fn owners<'a>(metadata: &'a ObjectMeta, pointer: &str) -> Vec<&'a ManagedFieldsE
 fn owns(entry: &ManagedFieldsEntry, pointer: &str) -> bool {
     let fields = entry.fields_v1.as_ref();
     fields.is_some_and(|fields| fields.0.pointer(pointer).is_some())
+}
+
+fn manager(entry: &ManagedFieldsEntry) -> &str {
+    entry.manager.as_deref().unwrap_or_default()
+}
+
+fn time(entry: &ManagedFieldsEntry) -> Option<Timestamp> {
+    entry.time.as_ref().map(|time| time.0)
 }
 
 fn annotation_pointer(key: &str) -> String {

@@ -1,5 +1,9 @@
 //! A sync does not end a suspension that has a record, and an action does not change a variable.
 
+use std::time::Duration;
+
+use kube::runtime::controller::Action;
+
 use super::*;
 
 const RECORD: &str = "ashlar.dev/suspension";
@@ -8,6 +12,7 @@ const MANIFEST: &str = "kubectl.kubernetes.io/last-applied-configuration";
 const TRACKING_ID: &str = "argocd.argoproj.io/tracking-id";
 const WHO: &str = "by alice: maintenance";
 const SYNC: &str = "argocd-controller";
+const FLUX: &str = "kustomize-controller";
 const USER: &str = "kubectl-patch";
 
 /// The arguments of `write`, and the expected `field` afterwards.
@@ -20,7 +25,8 @@ fn write(fixture: &Fixture, manager: &str, second: i64, changes: &Value) {
     let position = entries.iter().position(|entry| entry["manager"] == manager);
     let own = position.unwrap_or_else(|| {
         let fields = json!({"f:spec": {}, "f:metadata": {"f:annotations": {}}});
-        entries.push(json!({"manager": manager, "fieldsV1": fields}));
+        let operation = if manager == FLUX { "Apply" } else { "Update" };
+        entries.push(json!({"manager": manager, "operation": operation, "fieldsV1": fields}));
         entries.len() - 1
     });
     entries[own]["time"] = json!(Timestamp::from_second(second).unwrap());
@@ -95,7 +101,7 @@ fn condition(fixture: &Fixture, type_: &str) -> Option<String> {
     found.map(|condition| format!("{}/{}", condition.status, condition.reason))
 }
 
-#[tokio::test]
+#[tokio::test(start_paused = true)]
 async fn only_a_user_ends_a_suspension() {
     let (remove, set_false) = (json!({"suspend": null}), json!({"suspend": false}));
     let replace = json!({RECORD: null, MARKER: null, "suspend": null});
@@ -118,14 +124,24 @@ async fn only_a_user_ends_a_suspension() {
             (USER, 11, &resume, None),
         ],
         &[
-            ("kustomize-controller", 11, &set_false, Some(false)),
+            (FLUX, 11, &set_false, Some(false)),
             (USER, 11, &remove_record, None),
         ],
         &[(SYNC, 11, &apply_false, Some(false)), (USER, 11, &remove, None)],
+        &[(SYNC, 11, &set_false, Some(false)), (USER, 11, &remove, None)],
+        &[
+            (SYNC, 11, &replace_with_false, Some(false)),
+            (USER, 11, &remove, None),
+        ],
+        &[(FLUX, 11, &set_false, Some(false)), (USER, 12, &remove, None)],
+        &[
+            (FLUX, 11, &set_false, Some(false)),
+            (FLUX, 12, &remove, Some(true)),
+        ],
         // The second sync leaves the times unchanged.
         &[
-            (SYNC, 10, &set_false, Some(false)),
-            (SYNC, 10, &remove, Some(true)),
+            ("helm", 10, &set_false, Some(false)),
+            ("helm", 10, &remove, Some(true)),
             (USER, 10, &remove, None),
         ],
         &[
@@ -143,6 +159,33 @@ async fn only_a_user_ends_a_suspension() {
             write(&fixture, manager, *second, changes);
             assert_eq!(field(&fixture).await, *expected, "{changes} in {writes:?}");
         }
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_server_side_apply_in_the_second_of_the_last_one_does_not_resume() {
+    let fixture = suspended().await;
+    write(&fixture, FLUX, 11, &json!({}));
+    fixture.reconcile().await;
+    write(&fixture, FLUX, 11, &json!({"suspend": false}));
+    let interrupted = tokio::time::timeout(Duration::from_millis(900), fixture.reconcile());
+    assert!(interrupted.await.is_err());
+    write(&fixture, FLUX, 11, &json!({"suspend": null}));
+    assert_eq!(field(&fixture).await, Some(true));
+}
+
+#[tokio::test]
+async fn a_marker_that_was_exported_to_git_is_left_unchanged_and_does_not_prevent_a_resume() {
+    for resume in [json!({"suspend": null}), json!({RECORD: null, "suspend": null})] {
+        let fixture = suspended().await;
+        write(&fixture, SYNC, 11, &json!({MARKER: "exported"}));
+        assert_eq!(field(&fixture).await, Some(true));
+        write(&fixture, USER, 12, &resume);
+        fixture.reconcile().await;
+        assert!(fixture.run_kind().is_some(), "{resume}");
+        let annotations = fixture.api.get(WORKSPACE).unwrap()["metadata"]["annotations"].take();
+        assert_eq!(annotations[MARKER], "exported");
+        assert!(annotations["ashlar.dev/last-sync-2"].is_null());
     }
 }
 
@@ -219,6 +262,29 @@ async fn only_a_tracked_workspace_inherits_a_suspension_and_only_once() {
         }
         fixture.reconcile().await;
         assert!(fixture.run_kind().is_some(), "{inherits}");
+    }
+}
+
+#[tokio::test]
+async fn a_queued_plan_is_reported_only_if_the_actions_wait_for_the_status() {
+    for (manager, value, is_reported) in [
+        (SYNC, json!(["a"]), true),
+        (SYNC, json!("a"), false),
+        (FLUX, json!(["a"]), false),
+    ] {
+        let fixture = tracked(json!({})).await;
+        write(&fixture, manager, 10, &json!({}));
+        fixture.edit(json!({"variables": [{"name": "tags", "value": value}]}));
+        let action = Box::pin(reconcile(&fixture.context, "team", "app"))
+            .await
+            .unwrap();
+        assert!(matches!(fixture.run_kind(), Some(RunKind::Plan(..))));
+        // A queued run triggers no reconcile.
+        assert_eq!(action == Action::requeue(Duration::ZERO), is_reported);
+        fixture.reconcile().await;
+        let generation = fixture.api.get(WORKSPACE).unwrap()["metadata"]["generation"].take();
+        assert_eq!(generation == fixture.status().observed_generation, is_reported);
+        assert_eq!(fixture.ready() == "Unknown/Planning", is_reported);
     }
 }
 
