@@ -120,12 +120,27 @@ fn every_order_propagation_and_policy_ends_as_configured() -> Result<()> {
             .try_for_each(|line| run(&namespace, line).map(drop))?;
         if name.starts_with("workspace") && *policy == "Destroy" {
             // The copy of the inputs has the same digest, so the plan stays valid.
-            namespace.approve(name, &namespace.pending(name, "")?)?;
+            let digest = namespace.pending(name, "")?;
+            // With an owner, a delayed garbage collector could still delete the Plan.
+            let plan = run(
+                &namespace,
+                &format!("get workspace {name} --output=jsonpath={{.status.plan.diff.name}}"),
+            )?;
+            let owners = format!(
+                "get plans.ashlar.dev/{} --output=jsonpath={{.metadata.ownerReferences}}",
+                plan.trim()
+            );
+            assert_eq!(run(&namespace, &owners)?.trim(), "");
+            namespace.approve(name, &digest)?;
         }
     }
     cases
         .iter()
         .try_for_each(|(name, ..)| namespace.wait_gone(name))?;
+    eventually("no Plan or Run remains", || {
+        let names = run(&namespace, "get plans.ashlar.dev,runs.ashlar.dev --output=name")?;
+        Ok(names.trim().is_empty())
+    })?;
 
     let retained = BTreeSet::from_iter(cases.iter().filter(|case| case.1 == "Retain").map(|case| &case.0));
     let expected = |prefix: &str, suffix: &str| {

@@ -29,6 +29,8 @@ pub fn new(
 ) -> PlanApproval {
     let owner = match pull_request {
         Some(pull_request) => pull_request.owner_ref(&()),
+        // During a foreground deletion, the garbage collector would delete the approval. The operator deletes it instead.
+        None if workspace.metadata.deletion_timestamp.is_some() => None,
         None => workspace.owner_ref(&()),
     };
     let rejected = pull_request.filter(|_| decision == ApprovalDecision::Reject);
@@ -101,6 +103,25 @@ mod tests {
     use ashlar_api::{PullRequestSpec, WORKSPACE_LABEL, WorkspaceSpec};
 
     use super::*;
+
+    #[test]
+    fn a_workspace_owns_its_approvals_unless_it_is_being_deleted() {
+        for (deleted, owners) in [(None, 1), (Some("2026-01-01T00:00:00Z"), 0)] {
+            let metadata = serde_json::json!({"name": "app", "uid": "w", "deletionTimestamp": deleted});
+            let mut workspace = Workspace::new("app", WorkspaceSpec::default());
+            workspace.metadata = serde_json::from_value(metadata).unwrap();
+            let object = new(
+                &workspace,
+                None,
+                &UserInfo::default(),
+                ApprovalDecision::Approve,
+                "d",
+                None,
+            );
+            assert_eq!(object.owner_references().len(), owners);
+            assert_eq!(object.labels()[WORKSPACE_LABEL], "w");
+        }
+    }
 
     #[test]
     fn a_pull_request_owns_its_approvals_but_not_its_rejections() {

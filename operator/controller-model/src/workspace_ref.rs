@@ -19,6 +19,9 @@ pub struct WorkspaceRef {
     /// Set once the state has been moved out of a terminating namespace.
     #[serde(default)]
     pub relocation: Option<Relocation>,
+    /// Whether the Workspace is being deleted.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_deleted: bool,
 }
 
 /// The name under which the plan store holds a copy of the referenced objects. No digest has this form.
@@ -61,6 +64,7 @@ impl WorkspaceRef {
             terraform_workspace: workspace.spec.terraform_workspace.clone(),
             secret_suffix: state.and_then(|state| state.secret_suffix.clone()),
             relocation: None,
+            is_deleted: workspace.metadata.deletion_timestamp.is_some(),
         }
     }
 
@@ -99,6 +103,12 @@ impl WorkspaceRef {
             uid: self.uid.clone(),
             ..OwnerReference::default()
         }
+    }
+
+    /// The owners of a new Plan or Run. It has none during a deletion, because a foreground deletion would remove it before the
+    /// destroy has ended. The reconciler deletes it instead.
+    pub fn history_owners(&self) -> Option<Vec<OwnerReference>> {
+        (!self.is_deleted).then(|| vec![self.owner_reference()])
     }
 
     /// A command of the kubectl plugin for this Workspace, as a user can run it.

@@ -45,15 +45,14 @@ pub(super) fn with_an_invalid_field(case: &Case) -> Result<()> {
 pub(super) fn with_retain(case: &Case) -> Result<()> {
     let net = Manifest::workspace(case, "net").with_spec(json!({"deletionPolicy": "Retain"}));
     let infra = Application::deploy(case, &[&net])?;
-    let original = case.workspace("net")?;
+    let (original, before) = (case.workspace("net")?, case.snapshot()?);
 
     infra.sync(FORCE_AND_REPLACE)?;
     case.wait("net", "has been created again", |workspace| {
         workspace["metadata"]["uid"] != original["metadata"]["uid"]
     })?;
     infra.wait_ready()?;
-    case.snapshot()?;
-    case.expect_pots(&["pot-net-1"])
+    case.expect_unchanged(&before)
 }
 
 pub(super) fn with_deletion_protection(case: &Case) -> Result<()> {

@@ -75,6 +75,8 @@ fn renames_and_moves() -> Result<()> {
             moves::to_a_manual_application,
             moves::with_the_instance_label,
             moves::to_a_late_application,
+            moves::to_a_broken_application,
+            moves::out_of_a_deleted_application,
             moves::and_then_a_prune,
             moves::renamed_application,
             moves::reverted_prune,

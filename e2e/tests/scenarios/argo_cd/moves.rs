@@ -70,6 +70,42 @@ pub(super) fn to_a_late_application(case: &Case) -> Result<()> {
     case.expect_unchanged(&before)
 }
 
+/// The commit also breaks the manifests of the new Application, whose status then does not list the Workspace.
+pub(super) fn to_a_broken_application(case: &Case) -> Result<()> {
+    let change = Move::plain(case, json!({}))?;
+    let before = case.snapshot()?;
+    change.new.write(&[&change.net]);
+    case.write(
+        &format!("{}/kustomization.yaml", change.new.name),
+        "resources: [typo.yaml]\n",
+    );
+    change.old.push(&[])?;
+    change.new.refresh_until_failure()?;
+    case.wait_still_desired("net")?;
+
+    change.new.push(&[&change.net])?;
+    change.complete()?;
+    case.expect_unchanged(&before)
+}
+
+/// An ApplicationSet deletes the Application of a directory that is gone. That one has not compared the commit either.
+pub(super) fn out_of_a_deleted_application(case: &Case) -> Result<()> {
+    let change = Move::plain(case, json!({}))?;
+    let before = case.snapshot()?;
+    change.new.postpone_poll()?;
+    change.new.write(&[&change.net]);
+    change.old.write(&[]);
+    case.commit()?;
+    change.old.delete("")?;
+    case.wait_delayed_by("net", &change.new.name)?;
+
+    change.new.refresh()?;
+    case.hand_over("net")?;
+    change.old.wait_gone()?;
+    change.new.wait_ready()?;
+    case.expect_unchanged(&before)
+}
+
 pub(super) fn to_a_manual_application(case: &Case) -> Result<()> {
     let change = Move::plain(case, manual_sync())?;
     let before = case.snapshot()?;

@@ -126,6 +126,11 @@ impl<'a> Application<'a> {
     pub(crate) fn remove_source(&self) -> Result<()> {
         self.case.remove_directory(&self.name);
         self.case.commit()?;
+        self.refresh_until_failure()
+    }
+
+    /// Like [`Self::refresh`] for a commit that the Application cannot compare.
+    pub(crate) fn refresh_until_failure(&self) -> Result<()> {
         self.refresh_until("cannot compare its manifests", |sync| sync["status"] == "Unknown")
     }
 
@@ -150,16 +155,16 @@ impl<'a> Application<'a> {
         })
     }
 
-    /// Starts a sync with these flags of `argocd app sync`.
+    /// Starts a sync with these flags of `argocd app sync`, and does not wait for it.
     pub(crate) fn sync(&self, flags: &str) -> Result<()> {
-        self.start_sync(&format!("argocd app sync {} {flags}", self.name))
+        self.start_sync(&format!("argocd app sync {} {flags} --async", self.name))
     }
 
-    /// Runs an `argocd app sync` command as soon as no other operation is running. Does not wait for the sync.
+    /// Runs an `argocd app sync` command as soon as no other operation is running.
     pub(crate) fn start_sync(&self, line: &str) -> Result<()> {
         eventually(&format!("`{line}` is accepted"), || {
             self.wait_idle()?;
-            match self.case.run(&format!("{line} --async")) {
+            match self.case.run(line) {
                 Err(error)
                     if error
                         .to_string()

@@ -27,17 +27,25 @@ pub(super) struct Application {
     pub(super) destination: Option<String>,
     /// That namespace, and those of all entries.
     pub(super) namespaces: BTreeSet<String>,
-    pub(super) is_terminating: bool,
+    pub(super) deleted_at: Option<Timestamp>,
     pub(super) cascades: bool,
     /// Whether the last comparison with the manifests succeeded.
     pub(super) is_compared: bool,
+    /// Whether it failed. Before the first comparison, neither is true.
+    pub(super) has_failed: bool,
     /// When it last resolved its sources for a comparison.
     pub(super) compared_at: Option<Timestamp>,
-    /// The URL and target revision of each source, and the revision that was compared.
-    pub(super) revisions: Vec<([String; 2], String)>,
+    pub(super) sources: Vec<Source>,
     pub(super) is_syncing: bool,
     /// Its Workspaces. If it has any, also the other objects that the running sync has not applied.
     pub(super) entries: Vec<Entry>,
+}
+
+pub(super) struct Source {
+    /// The URL and the target revision.
+    target: [String; 2],
+    /// The revision that was compared.
+    pub(super) revision: Option<String>,
 }
 
 /// An item of `status.resources`.
@@ -46,6 +54,8 @@ pub(super) struct Entry {
     pub(super) key: ObjectKey,
     pub(super) is_desired: bool,
     pub(super) requires_pruning: bool,
+    /// Whether a sync may have pruned it since the comparison.
+    pub(super) may_be_pruned: bool,
     /// Whether it differs from its manifest, and the running sync has not applied that manifest.
     pub(super) is_unapplied: bool,
     /// Whether the running sync waits for its health or its deletion.
@@ -61,7 +71,7 @@ impl Application {
         let cluster = text(&target["server"]).or(text(&target["name"]));
         let cluster = cluster.map(|cluster| cluster.trim_end_matches('/'));
         let mut finalizers = items(&metadata["finalizers"]).iter().filter_map(text);
-        let is_terminating = metadata["deletionTimestamp"].is_string();
+        let deleted_at = json::time(&metadata["deletionTimestamp"]);
         Self {
             key: json::key("Application", metadata, ""),
             controller_namespace: string(&status["controllerNamespace"]),
@@ -71,12 +81,13 @@ impl Application {
                 .map(str::to_owned),
             destination: destination.map(str::to_owned),
             namespaces: namespaces.chain(destination).map(str::to_owned).collect(),
-            is_terminating,
-            cascades: is_terminating && finalizers.any(|name| name.starts_with(CASCADE_FINALIZER)),
+            deleted_at,
+            cascades: deleted_at.is_some() && finalizers.any(|name| name.starts_with(CASCADE_FINALIZER)),
             is_compared: text(&status["sync"]["status"])
                 .map_or(status["resources"].is_array(), |code| code != "Unknown"),
+            has_failed: status["sync"]["status"] == "Unknown",
             compared_at: json::time(&status["reconciledAt"]),
-            revisions: revisions(spec, &status["sync"]),
+            sources: sources(spec, &status["sync"]),
             is_syncing: status["operationState"]["phase"] == "Running",
             entries: entries(status, destination.unwrap_or_default()),
         }
@@ -85,6 +96,18 @@ impl Application {
     pub(super) fn is_named_by(&self, instance: &Instance) -> bool {
         let namespace = instance.namespace.as_ref().or(self.controller_namespace.as_ref());
         self.key.name == instance.name && namespace.is_none_or(|namespace| *namespace == self.key.namespace)
+    }
+
+    /// Its own and the other Application's view of each source that both follow.
+    pub(super) fn shared_sources<'a>(
+        &'a self,
+        other: &'a Self,
+    ) -> impl Iterator<Item = (&'a Source, &'a Source)> {
+        let pairs = self
+            .sources
+            .iter()
+            .flat_map(move |own| other.sources.iter().map(move |source| (own, source)));
+        pairs.filter(|(own, source)| own.target == source.target)
     }
 
     pub(super) fn workspaces(&self) -> impl Iterator<Item = &Entry> + Clone {
@@ -103,16 +126,34 @@ impl Entry {
     }
 }
 
-fn revisions(spec: &Value, sync: &Value) -> Vec<([String; 2], String)> {
+fn sources(spec: &Value, sync: &Value) -> Vec<Source> {
     let pairs = match items(&spec["sources"]) {
         [] => vec![(&spec["source"], &sync["revision"])],
-        sources => Vec::from_iter(sources.iter().zip(items(&sync["revisions"]))),
+        sources => {
+            let indexed = sources.iter().enumerate();
+            Vec::from_iter(indexed.map(|(index, source)| (source, &sync["revisions"][index])))
+        }
     };
     Vec::from_iter(pairs.into_iter().filter_map(|(source, revision)| {
         let url = repository(text(&source["repoURL"])?);
         let target = text(&source["targetRevision"]).unwrap_or("HEAD");
-        Some(([url, target].map(str::to_owned), string(revision)?))
+        Some(Source {
+            target: [url, target].map(str::to_owned),
+            revision: string(revision),
+        })
     }))
+}
+
+/// A manual sync resolves the latest revision itself, and the status describes that revision only after the next comparison.
+fn prunes_uncompared_revision(status: &Value) -> bool {
+    let operation = &status["operationState"];
+    let requested = &operation["operation"]["sync"];
+    let is_same = |field: &str| !requested[field].is_null() && requested[field] == status["sync"][field];
+    let times = json::time(&operation["finishedAt"]).zip(json::time(&status["reconciledAt"]));
+    let is_compared = is_same("revision")
+        || is_same("revisions")
+        || times.is_some_and(|(finished, compared)| compared > finished);
+    requested["prune"] == true && !is_compared
 }
 
 fn entries(status: &Value, default_namespace: &str) -> Vec<Entry> {
@@ -129,6 +170,7 @@ fn entries(status: &Value, default_namespace: &str) -> Vec<Entry> {
         let (applied, compared) = (&synced[field], &sync[field]);
         !applied.is_null() && !compared.is_null() && applied != compared
     });
+    let prunes_unseen = prunes_uncompared_revision(status);
     let relevant = resources
         .iter()
         .filter(|item| item["kind"] == "Workspace" || (is_running && item["status"] != "Synced"));
@@ -152,6 +194,7 @@ fn entries(status: &Value, default_namespace: &str) -> Vec<Entry> {
             key: json::key(kind, item, namespace),
             is_desired,
             requires_pruning,
+            may_be_pruned: prunes_unseen || result.is_some_and(|result| result["status"] == "Pruned"),
             is_unapplied: is_desired
                 && item["status"] != "Synced"
                 && (result.is_none() || has_later_revision),

@@ -14,6 +14,8 @@ use crate::cluster::{dependencies::key_of, index::ObjectKey};
 
 /// An ID in the inventory is `NAMESPACE_NAME_GROUP_KIND`.
 const WORKSPACE_SUFFIX: &str = "_ashlar.dev_Workspace";
+/// The reasons of `Ready` after a failure that precedes the update of the inventory.
+const APPLY_FAILURES: [&str; 2] = ["BuildFailed", "ReconciliationFailed"];
 
 pub(super) struct Kustomization {
     key: ObjectKey,
@@ -23,6 +25,7 @@ pub(super) struct Kustomization {
     is_remote: bool,
     is_suspended: bool,
     is_reconciling: bool,
+    has_failed: bool,
     source: Option<ObjectKey>,
     applied_revision: Option<String>,
     /// The last revision that it has begun to apply.
@@ -44,6 +47,7 @@ impl Kustomization {
         let workspaces = ids.iter().filter_map(|id| id.strip_suffix(WORKSPACE_SUFFIX));
         let mut conditions = items(&status["conditions"]).iter();
         let ready = conditions.find(|condition| condition["type"] == "Ready");
+        let reason = ready.and_then(|ready| text(&ready["reason"]));
         let is_suspended = spec["suspend"] == true;
         let role = if metadata["deletionTimestamp"].is_string() {
             let prunes = match text(&spec["deletionPolicy"]) {
@@ -67,6 +71,7 @@ impl Kustomization {
             is_remote: spec["kubeConfig"].is_object(),
             is_suspended,
             is_reconciling: ready.is_some_and(|ready| ready["status"] == "Unknown"),
+            has_failed: reason.is_some_and(|reason| APPLY_FAILURES.contains(&reason)),
             source: text(&source["kind"]).map(|kind| json::key(kind, source, &key.namespace)),
             attempted_revision: string(&status["lastAttemptedRevision"]).or(applied_revision.clone()),
             applied_revision,
@@ -80,17 +85,19 @@ impl Kustomization {
         matches!(self.role, Owner::Active(_))
     }
 
-    /// With `dependsOn`, a Kustomization applies a revision only after the one that pruned the Workspace is ready.
-    fn is_behind(&self, own: &Self, namespace: &str) -> bool {
-        let differs = |revision: &Option<String>| {
-            revision.is_some() && own.attempted_revision.is_some() && *revision != own.attempted_revision
-        };
-        !self.is_suspended
-            && self.source.is_some()
+    /// Whether it deploys the same source to the namespace, and has not completed the revision that pruned the Workspace.
+    fn lacks_revision_of(&self, own: &Self, namespace: &str) -> bool {
+        self.source.is_some()
             && self.source == own.source
             && self.namespaces.contains(namespace)
-            && differs(&self.applied_revision)
-            && (self.is_reconciling || differs(&self.attempted_revision))
+            && own.attempted_revision.is_some()
+            && self.applied_revision != own.attempted_revision
+    }
+
+    /// With `dependsOn`, a Kustomization applies a revision only after the one that pruned the Workspace is ready.
+    fn is_behind(&self, own: &Self) -> bool {
+        let differs = self.attempted_revision.is_some() && self.attempted_revision != own.attempted_revision;
+        !self.is_suspended && (self.is_reconciling || differs)
     }
 }
 
@@ -116,12 +123,18 @@ pub(super) async fn read(
         return Ok(finding);
     }
     let all = lists.all(client, deletion.listed_since).await?;
-    let mut others = all
-        .iter()
-        .filter(|other| other.key != *tracker && other.is_active() && !other.is_remote);
+    let others = all.iter().filter(|other| {
+        other.key != *tracker && !other.is_remote && !matches!(other.role, Owner::Terminating { .. })
+    });
     finding.evidence = others.clone().find_map(evidence);
     if let Some(own) = own.filter(|own| own.is_active()) {
-        let behind = others.find(|other| other.is_behind(own, &workspace.namespace));
+        let mut peers = others.filter(|other| other.lacks_revision_of(own, &workspace.namespace));
+        let failed = peers
+            .clone()
+            .find(|other| other.has_failed && other.attempted_revision == own.attempted_revision);
+        let failed = failed.map(|other| Evidence::NotCompared(other.key.clone()));
+        finding.evidence = finding.evidence.or(failed);
+        let behind = peers.find(|other| other.is_behind(own));
         finding.behind = behind.map(|other| other.key.clone());
     }
     Ok(finding)

@@ -10,8 +10,9 @@ use crate::cluster::{dependencies::dependents::secret_of, index::ObjectKey};
 /// The type of the condition that records evidence.
 pub(crate) const STILL_DESIRED: &str = "StillDesired";
 
-/// Argo CD polls every three minutes by default. An owner that is still behind after this time is not working.
-const MAX_BEHIND: SignedDuration = SignedDuration::from_secs(300);
+/// By default, Argo CD polls every three minutes, and reports an error only at the first poll three minutes after it occurred.
+/// An owner that is still behind after this time is not working.
+const MAX_BEHIND: SignedDuration = SignedDuration::from_secs(600);
 
 /// A deleted Workspace, and what the operator knows about it without asking a tool.
 pub(crate) struct Deletion<'a> {
@@ -20,6 +21,8 @@ pub(crate) struct Deletion<'a> {
     pub(crate) local: &'a [Workspace],
     /// Its trackers before the deletion. Empty if this process did not see them.
     pub(crate) earlier_trackers: &'a [Tracker],
+    /// Whether its owner has had no time to report a prune.
+    pub(crate) is_recent: bool,
     pub(crate) now: Timestamp,
     /// A list of all Applications or Kustomizations from before this time is not used.
     pub(crate) listed_since: Timestamp,
@@ -49,7 +52,7 @@ pub(crate) enum Evidence {
     Listed(ObjectKey),
     /// This Application desires a Workspace with this name, which does not exist. Its status does not show that one's state.
     MissingWorkspace(ObjectKey, String),
-    /// The Workspace's Application could not compare its manifests, and then marks every object for pruning.
+    /// The Workspace's owner, or another one that may have received the manifest, failed. Its status does not show what it desires.
     NotCompared(ObjectKey),
     ClaimedAgain,
     /// This Workspace of the same Application waits for the state of another one.
@@ -100,8 +103,11 @@ impl Evidence {
                 "{owner} has not yet created Workspace {:?}, which may take over this state.",
                 format!("{name:.253}")
             ),
+            Self::NotCompared(owner) if owner.kind == "Application" => {
+                format!("{owner} cannot compare its manifests, so it may desire this Workspace.")
+            }
             Self::NotCompared(owner) => {
-                format!("{owner} cannot compare its manifests, so it may still desire this Workspace.")
+                format!("{owner} cannot build or apply its manifests, so it may desire this Workspace.")
             }
             Self::ClaimedAgain => {
                 "A sync applied this Workspace after its deletion, so the deletion may be a move or may have been reverted."
@@ -134,10 +140,14 @@ pub(super) fn decide(findings: &[Result<Finding, String>], deletion: &Deletion<'
     }
     let deleted = deletion.workspace.metadata.deletion_timestamp.as_ref();
     let until = deleted.and_then(|deleted| deleted.0.checked_add(MAX_BEHIND).ok());
-    if let Some(until) = until.filter(|until| *until > deletion.now)
-        && let Some(owner) = read().find_map(|finding| finding.behind.clone())
-    {
-        return Intent::Behind { owner, until };
+    if let Some(owner) = read().find_map(|finding| finding.behind.clone()) {
+        // A Kustomization does not show its failure while it retries, or while it applies the fix.
+        if was_desired(deletion.workspace) {
+            return Intent::Desired(Evidence::Earlier);
+        }
+        if let Some(until) = until.filter(|until| *until > deletion.now) {
+            return Intent::Behind { owner, until };
+        }
     }
     let is_removed = owners.iter().any(|owner| match owner {
         Owner::Active(_) => true,

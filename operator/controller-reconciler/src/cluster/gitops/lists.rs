@@ -53,11 +53,9 @@ impl<T> Lists<T> {
         }
     }
 
-    /// The objects with this name, as they were no earlier than `since`. An empty result is not reused.
+    /// The objects with this name, as they were no earlier than `since`.
     pub(super) async fn named(&self, client: &Client, name: &str, since: Timestamp) -> Objects<T> {
-        let now = Timestamp::now();
-        let oldest = |count: usize| if count == 0 { now } else { since };
-        self.get(client, name, oldest).await
+        self.get(client, name, |_| since).await
     }
 
     /// All objects, as they were no earlier than `since`.
@@ -131,7 +129,10 @@ pub(super) fn is_unreadable(error: &kube::Error) -> bool {
 mod tests {
     use std::sync::atomic::{AtomicUsize, Ordering};
 
-    use axum::{Router, http::Uri};
+    use axum::{
+        Router,
+        http::{StatusCode, Uri},
+    };
     use serde_json::json;
 
     use super::*;
@@ -152,6 +153,24 @@ mod tests {
         let start = Timestamp::now();
         for (since, expected) in [(start, 2), (start, 2), (Timestamp::MAX, 4)] {
             assert_eq!(lists.all(&client, since).await.unwrap().len(), 3000);
+            assert_eq!(requests.load(Ordering::Relaxed), expected);
+        }
+    }
+
+    #[tokio::test]
+    async fn a_denied_lookup_is_reused() {
+        let requests = Arc::new(AtomicUsize::new(0));
+        let counter = requests.clone();
+        let handler = move || {
+            counter.fetch_add(1, Ordering::Relaxed);
+            let status = json!({"status": "Failure", "code": 403});
+            std::future::ready((StatusCode::FORBIDDEN, status.to_string()))
+        };
+        let client = Client::new(Router::new().fallback(handler), "default");
+        let lists = Lists::new("example.com/v1", "things", Value::is_object);
+        let start = Timestamp::now();
+        for (since, expected) in [(start, 1), (start, 1), (Timestamp::MAX, 2)] {
+            assert!(lists.named(&client, "a", since).await.unwrap().is_empty());
             assert_eq!(requests.load(Ordering::Relaxed), expected);
         }
     }

@@ -26,7 +26,7 @@ use self::{
 };
 use super::dependencies::{key_of, watch_key};
 
-/// How long an Application that was found counts as readable.
+/// How long it is remembered whether an Application is readable.
 const READABLE_FOR: SignedDuration = SignedDuration::from_secs(60);
 
 pub(crate) struct GitOps {
@@ -58,6 +58,7 @@ impl GitOps {
         for tracker in tracker::trackers(metadata) {
             findings.push(match tracker {
                 Tracker::Application(_) => continue,
+                Tracker::Release(_) if tracker::is_adopted_from_helm(metadata) => continue,
                 Tracker::Kustomization(key) => flux::read(&self.kustomizations, client, &key, deletion).await,
                 Tracker::Release(key) => helm::read(client, &key, deletion.workspace).await,
             });
@@ -81,11 +82,11 @@ impl GitOps {
         awaited: &Awaited,
     ) -> SyncWait {
         let key = watch_key(&key_of(workspace));
-        let named = self.applications.named(client, &instance.name, Timestamp::now());
-        let named = named.await.ok();
-        match argo::find_own(named.as_deref().unwrap_or_default(), instance, &key) {
-            Some(own) => sync_wait::find(own, &key, awaited),
-            None => sync_wait::assume(instance, awaited),
-        }
+        let since = sync_wait::oldest_lookup(&workspace.metadata, Timestamp::now());
+        let named = self.applications.named(client, &instance.name, since).await.ok();
+        let owners = argo::find_own(named.as_deref().unwrap_or_default(), instance, &key);
+        let waits = owners.into_iter().map(|own| sync_wait::find(own, &key, awaited));
+        let wait = waits.max_by_key(|wait| (wait.advice.is_some(), wait.is_active));
+        wait.unwrap_or_else(|| sync_wait::assume(instance, awaited))
     }
 }

@@ -5,9 +5,17 @@
 use std::collections::BTreeSet;
 
 use ashlar_api::{escape_line, shell_word};
+use jiff::{SignedDuration, Timestamp};
+use kube::api::ObjectMeta;
 
-use super::{application::Application, tracker::Instance};
+use super::{
+    application::Application,
+    tracker::{Instance, synced_at},
+};
 use crate::cluster::index::ObjectKey;
+
+/// How long the waiting Workspaces of an Application share a lookup. It is shorter than their polling interval.
+const SHARED_FOR: SignedDuration = SignedDuration::from_secs(10);
 
 /// What a Workspace waits for.
 pub(crate) enum Awaited {
@@ -24,6 +32,16 @@ pub(crate) struct SyncWait {
     pub(crate) is_active: bool,
     /// Whole sentences.
     pub(crate) advice: Option<String>,
+}
+
+/// The time from which a lookup of the Application can be reused.
+///
+/// One from before the Workspace was applied or deleted would not show that sync, so the Workspace would not poll.
+pub(super) fn oldest_lookup(metadata: &ObjectMeta, now: Timestamp) -> Timestamp {
+    let changed = synced_at(metadata).max(metadata.deletion_timestamp.as_ref().map(|time| time.0));
+    // These times are rounded down to a second.
+    let changed = changed.and_then(|time| time.checked_add(SignedDuration::from_secs(1)).ok());
+    (now - SHARED_FOR).max(changed.unwrap_or(Timestamp::MIN))
 }
 
 /// `own` is the Application of `workspace`.
@@ -101,10 +119,33 @@ fn delete_first(own: &Application, dependent: &ObjectKey) -> String {
     )
 }
 
-/// A sync without pruning does not wait for a deletion.
+/// A sync without pruning does not wait for a deletion. Without `--async`, the command fails because objects remain to be pruned.
 fn sync_without_prune(name: &str) -> String {
     format!(
-        "`argocd app terminate-op {name}`, then `argocd app sync {name}` without --prune. When the dependents are ready, sync \
-         with --prune."
+        "`argocd app terminate-op {name}`, then `argocd app sync {name} --async` without --prune. When the dependents are \
+         ready, sync with --prune."
     )
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+
+    #[test]
+    fn a_recent_lookup_is_reused_unless_it_may_precede_a_sync_or_the_deletion() {
+        let time = |second: i64| Timestamp::from_second(second).unwrap();
+        let write = |manager: &str, second: i64| json!({"managedFields": [{"manager": manager, "time": time(second)}]});
+        for (metadata, expected) in [
+            (json!({}), 90),
+            (write("argocd-controller", 50), 90),
+            (write("argocd-controller", 98), 99),
+            (write("ashlar", 98), 90),
+            (json!({"deletionTimestamp": time(95)}), 96),
+        ] {
+            let metadata: ObjectMeta = serde_json::from_value(metadata).unwrap();
+            assert_eq!(oldest_lookup(&metadata, time(100)), time(expected));
+        }
+    }
 }

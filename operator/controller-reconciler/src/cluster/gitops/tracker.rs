@@ -2,9 +2,11 @@
 
 use std::fmt;
 
+use ashlar_api::{HAS_STATE, SUSPENSION};
 use jiff::Timestamp;
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::ManagedFieldsEntry;
 use kube::api::ObjectMeta;
+use serde_json::Value;
 
 use crate::cluster::index::ObjectKey;
 
@@ -29,7 +31,8 @@ pub(crate) const LAST_APPLIED: &str = "kubectl.kubernetes.io/last-applied-config
 
 /// Argo CD applies under the first name, and creates or replaces under the second.
 const ARGO_MANAGERS: [&str; 2] = ["argocd-controller", "argocd-application-controller"];
-const OTHER_MANAGERS: [&str; 3] = ["kustomize-controller", "helm", "helm-controller"];
+const FLUX_MANAGER: &str = "kustomize-controller";
+const HELM_MANAGERS: [&str; 2] = ["helm", "helm-controller"];
 
 /// The owner of a Workspace's manifest. A Workspace that has moved to another tool can have several.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -75,8 +78,29 @@ pub(crate) fn trackers(metadata: &ObjectMeta) -> Vec<Tracker> {
 
 /// Argo CD can also track by a label with a custom key, and only its field manager shows that.
 pub(crate) fn is_tracked(metadata: &ObjectMeta) -> bool {
+    !trackers(metadata).is_empty() || has_argo_manager(metadata)
+}
+
+/// Like [`application`], but only if the object shows that Argo CD manages it.
+pub(crate) fn known_application(metadata: &ObjectMeta) -> Option<Instance> {
+    application(metadata).filter(|instance| instance.is_certain || has_argo_manager(metadata))
+}
+
+fn has_argo_manager(metadata: &ObjectMeta) -> bool {
     let mut entries = metadata.managed_fields.iter().flatten();
-    !trackers(metadata).is_empty() || entries.any(|entry| ARGO_MANAGERS.contains(&manager(entry)))
+    entries.any(|entry| ARGO_MANAGERS.contains(&manager(entry)))
+}
+
+/// Whether Argo CD or Flux has written the object since Helm did. The release then remains, but is no longer upgraded.
+pub(super) fn is_adopted_from_helm(metadata: &ObjectMeta) -> bool {
+    let is_other = |entry: &ManagedFieldsEntry| {
+        ARGO_MANAGERS.contains(&manager(entry)) || manager(entry) == FLUX_MANAGER
+    };
+    // A program that embeds Helm writes under its own name.
+    let is_helm = |entry: &ManagedFieldsEntry| {
+        HELM_MANAGERS.contains(&manager(entry)) || (!is_other(entry) && owns_key(entry, &[HELM_NAME]))
+    };
+    last_write(metadata, is_other) > last_write(metadata, is_helm)
 }
 
 pub(crate) fn application(metadata: &ObjectMeta) -> Option<Instance> {
@@ -116,11 +140,30 @@ pub(crate) fn has_same_application(one: &ObjectMeta, other: &ObjectMeta) -> bool
 pub(crate) fn is_sync_manager(metadata: &ObjectMeta, entry: &ManagedFieldsEntry) -> bool {
     match manager(entry) {
         // Argo CD 3.2 uses this name when it migrates an object to server-side apply.
-        "kubectl-client-side-apply" => {
-            value(metadata, LAST_APPLIED).is_some_and(|manifest| manifest.contains(TRACKING_ID))
-        }
-        name => ARGO_MANAGERS.contains(&name) || OTHER_MANAGERS.contains(&name),
+        "kubectl-client-side-apply" => value(metadata, LAST_APPLIED).is_some_and(is_argo_manifest),
+        name => ARGO_MANAGERS.contains(&name) || name == FLUX_MANAGER || HELM_MANAGERS.contains(&name),
     }
+}
+
+/// A manifest that a user has exported also has the tracking ID, together with fields that the operator or the API server wrote.
+fn is_argo_manifest(text: &str) -> bool {
+    let manifest: Value = serde_json::from_str(text).unwrap_or_default();
+    let metadata = &manifest["metadata"];
+    let has = |key: &str| metadata["annotations"][key].is_string();
+    has(TRACKING_ID) && !has(SUSPENSION) && !has(HAS_STATE) && metadata["uid"].is_null()
+}
+
+/// When a sync last changed the object.
+pub(super) fn synced_at(metadata: &ObjectMeta) -> Option<Timestamp> {
+    last_write(metadata, |entry| {
+        is_sync_manager(metadata, entry) || owns_key(entry, &TRACKING_KEYS)
+    })
+}
+
+fn last_write(metadata: &ObjectMeta, is_wanted: impl Fn(&ManagedFieldsEntry) -> bool) -> Option<Timestamp> {
+    let entries = metadata.managed_fields.iter().flatten();
+    let wanted = entries.filter(|entry| is_wanted(entry));
+    wanted.filter_map(|entry| Some(entry.time.as_ref()?.0)).max()
 }
 
 /// When a sync last applied the object after its deletion. `earlier` has its trackers from before the deletion, if they are known.
@@ -128,9 +171,7 @@ pub(crate) fn is_sync_manager(metadata: &ObjectMeta, entry: &ManagedFieldsEntry)
 /// An apply that changes nothing leaves no trace.
 pub(super) fn claimed_at(metadata: &ObjectMeta, earlier: &[Tracker]) -> Option<Timestamp> {
     let deleted = metadata.deletion_timestamp.as_ref()?.0;
-    let entries = metadata.managed_fields.iter().flatten();
-    let syncs = entries.filter(|entry| is_sync_manager(metadata, entry) || owns_tracking_key(entry));
-    match syncs.filter_map(|entry| Some(entry.time.as_ref()?.0)).max() {
+    match synced_at(metadata) {
         Some(written) if written != deleted => (written > deleted).then_some(written),
         // These times have whole seconds, so only a new tracker shows that the write came second.
         _ => {
@@ -142,13 +183,14 @@ pub(super) fn claimed_at(metadata: &ObjectMeta, earlier: &[Tracker]) -> Option<T
     }
 }
 
-fn owns_tracking_key(entry: &ManagedFieldsEntry) -> bool {
+/// Whether the entry owns one of these annotations or labels.
+fn owns_key(entry: &ManagedFieldsEntry, wanted: &[&str]) -> bool {
     let maps = entry.fields_v1.iter().flat_map(|fields| {
         let metadata = &fields.0["f:metadata"];
         [&metadata["f:annotations"], &metadata["f:labels"]]
     });
     let mut keys = maps.filter_map(|map| map.as_object()).flat_map(|map| map.keys());
-    keys.any(|key| TRACKING_KEYS.contains(&key.trim_start_matches("f:")))
+    keys.any(|key| wanted.contains(&key.trim_start_matches("f:")))
 }
 
 fn manager(entry: &ManagedFieldsEntry) -> &str {
@@ -170,7 +212,7 @@ fn is_name(text: &str) -> bool {
 
 #[cfg(test)]
 mod tests {
-    use serde_json::{Value, json};
+    use serde_json::json;
 
     use super::*;
 
@@ -221,6 +263,28 @@ mod tests {
         for (manager, expected) in [("argocd-controller", true), ("argocd-server", false)] {
             let object = metadata(json!({"managedFields": [{"manager": manager}]}));
             assert_eq!(is_tracked(&object), expected);
+        }
+    }
+
+    #[test]
+    fn a_client_side_apply_of_an_exported_manifest_is_no_sync() {
+        for (applied, expected) in [
+            (json!({"annotations": {TRACKING_ID: "a"}}), true),
+            (json!({}), false),
+            (
+                json!({"annotations": {TRACKING_ID: "a", SUSPENSION: "by alice"}}),
+                false,
+            ),
+            (json!({"annotations": {TRACKING_ID: "a", HAS_STATE: "b"}}), false),
+            (json!({"annotations": {TRACKING_ID: "a"}, "uid": "c"}), false),
+        ] {
+            let manifest = json!({"metadata": applied}).to_string();
+            let object = metadata(json!({"annotations": {LAST_APPLIED: manifest}}));
+            let entry = ManagedFieldsEntry {
+                manager: Some("kubectl-client-side-apply".to_owned()),
+                ..ManagedFieldsEntry::default()
+            };
+            assert_eq!(is_sync_manager(&object, &entry), expected, "{manifest}");
         }
     }
 

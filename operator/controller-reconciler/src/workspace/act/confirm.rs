@@ -49,6 +49,8 @@ async fn confirm_apply(context: &Context, run: &RunInfo, is_job: bool) -> Option
     let workspace = api.get(&run.workspace.name).await.ok();
     let workspace =
         workspace.filter(|workspace| workspace.metadata.uid.as_ref() == Some(&run.workspace.uid))?;
+    let is_deleted = workspace.metadata.deletion_timestamp.is_some();
+    let version = workspace.metadata.resource_version.clone();
     let now = Timestamp::now();
     let memo = context.memos.update(&workspace, None, now);
     let uncached = Uncached::Confirmation { is_job };
@@ -66,6 +68,10 @@ async fn confirm_apply(context: &Context, run: &RunInfo, is_job: bool) -> Option
     // The check of the source is due if the apply has outlasted a restart, or has waited for the lock.
     let needs_recheck = decide_under_lock(&observed.observation) != decision;
     if needs_recheck && !has_latest_revision(context, &observed).await? {
+        return None;
+    }
+    // Listing the Applications can take long enough for a handover or a claim to arrive.
+    if is_deleted && api.get(&run.workspace.name).await.ok()?.metadata.resource_version != version {
         return None;
     }
     // Record the approvers before anything changes.

@@ -5,6 +5,7 @@ pub(super) mod elsewhere;
 pub(super) mod key_copy;
 pub(super) mod markers;
 pub(super) mod outputs;
+mod ownerless;
 pub(super) mod rejections;
 pub(super) mod request;
 pub(super) mod retained;
@@ -59,13 +60,15 @@ pub(super) async fn act(
             let released = Box::pin(outputs::anchor::release(context, observed)).await;
             released.map_err(ReconcileError::Outputs)?;
             retained::discard(context, &observed.reference).await?;
+            let discarded = Box::pin(ownerless::discard(&context.client, workspace)).await;
+            discarded.map_err(ReconcileError::api("delete the Plans and Runs"))?;
             key_copy::discard(context, observed).await;
             if let Some(protection) = &context.options.namespace_protection {
                 protection.release(&observed.reference).await;
             }
             set_finalizer(context, workspace, false).await?;
-            // Rejections have no owner, so the garbage collector leaves them.
-            let (approvals, client) = (&context.approvals, &context.cached_client);
+            // Rejections and the approvals of the destroy have no owner, so the garbage collector leaves them.
+            let (approvals, client) = (&context.approvals, &context.client);
             if let Err(error) = approvals.prune(client, &observed.reference, &[]).await {
                 tracing::warn!(error, "failed to delete the PlanApprovals of a deleted Workspace");
             }

@@ -25,6 +25,9 @@ use crate::{
 /// How long the destroy of a tracked Workspace waits for a successor, or for evidence of one.
 const SUCCESSOR_DELAY: SignedDuration = SignedDuration::from_secs(30);
 
+/// The age limit of the list of all Applications or Kustomizations with which a destroy is confirmed.
+const MAX_CONFIRMATION_AGE: SignedDuration = SignedDuration::from_secs(60);
+
 /// The name under which the warning about an unreadable Application is dismissed.
 pub(crate) const APPLICATION_UNREADABLE: &str = "ApplicationUnreadable";
 
@@ -53,8 +56,8 @@ pub(super) async fn complete(
             && spec.approval.policy != ApprovalPolicy::Manual
             && !spec.deletion_protection
             && !is_dismissed(workspace, APPLICATION_UNREADABLE);
-        let instance = tracker::application(&workspace.metadata);
-        neighbors.is_exposed = match instance.filter(|instance| instance.is_certain && is_exposed) {
+        let instance = tracker::known_application(&workspace.metadata);
+        neighbors.is_exposed = match instance.filter(|_| is_exposed) {
             Some(instance) => {
                 let is_readable = context.gitops.can_read(client, &instance).await;
                 is_readable.map(|is_readable| !is_readable)
@@ -70,8 +73,12 @@ pub(super) async fn complete(
             workspace,
             local: &neighbors.local,
             earlier_trackers: &memo.trackers,
+            is_recent: false,
             now,
-            listed_since: if is_confirmation { now } else { deadline },
+            listed_since: match is_confirmation {
+                true => deadline.max(now - MAX_CONFIRMATION_AGE),
+                false => deadline,
+            },
         };
         neighbors.intent = context.gitops.intent(client, &deletion).await;
     }
@@ -79,28 +86,32 @@ pub(super) async fn complete(
 
 /// Whether an Argo CD sync may be about to create the successor of a Workspace that is deleted without a destroy.
 ///
-/// Such a deletion does not wait, so an owner that still lists the Workspace may merely not have reported the prune yet.
+/// Such a deletion does not wait for the deadline. Fails if a request failed.
 pub(crate) async fn expects_successor(
     context: &Context,
     workspace: &Workspace,
     local: &[Workspace],
     now: Timestamp,
-) -> bool {
+) -> Result<bool, String> {
     if tracker::application(&workspace.metadata).is_none() {
-        return false;
+        return Ok(false);
     }
     let deleted = workspace.metadata.deletion_timestamp.as_ref();
     let deletion = Deletion {
         workspace,
         local,
         earlier_trackers: &[],
+        is_recent: true,
         now,
         listed_since: deleted.map_or(now, |time| time.0),
     };
-    matches!(
-        context.gitops.intent(&context.client, &deletion).await,
-        Intent::Desired(Evidence::MissingWorkspace(..) | Evidence::Sibling(_)) | Intent::Failed(_)
-    )
+    match context.gitops.intent(&context.client, &deletion).await {
+        Intent::Failed(error) => Err(error),
+        // A Kustomization updates its inventory only after a prune.
+        Intent::Desired(Evidence::Listed(owner)) => Ok(owner.kind == "Application"),
+        Intent::Desired(Evidence::MissingWorkspace(..) | Evidence::Sibling(_)) => Ok(true),
+        _ => Ok(false),
+    }
 }
 
 fn is_dismissed(workspace: &Workspace, warning: &str) -> bool {
@@ -115,7 +126,7 @@ pub(crate) async fn read_sync_wait(
     observed: &Observation,
     obstacle: &Obstacle,
 ) -> SyncWait {
-    let Some(instance) = tracker::application(&workspace.metadata) else {
+    let Some(instance) = tracker::known_application(&workspace.metadata) else {
         return SyncWait::default();
     };
     let awaited = match obstacle.reason {

@@ -113,8 +113,8 @@ pub(super) fn has_finalizer(workspace: &Workspace) -> bool {
 pub(super) enum Uncached {
     Nothing,
     All,
-    /// Like `All`, and also the shared lists of Applications and Kustomizations. The state is read from the cache unless the run
-    /// is a Job, because a run of this process has just read it under its lock.
+    /// Like `All`, and the shared lists of Applications and Kustomizations must be recent. The state is read from the cache unless
+    /// the run is a Job, because a run of this process has just read it under its lock.
     Confirmation {
         is_job: bool,
     },

@@ -7,11 +7,13 @@ use std::{
 };
 
 use ashlar_api::Basis;
+use ashlar_controller_model::time::status_time;
 use axum::{
     Router,
     http::{Method, StatusCode, Uri},
 };
 use flate2::write::GzEncoder;
+use jiff::Timestamp;
 use k8s_openapi::ByteString;
 use kube::Client;
 use serde_json::{Value, json};
@@ -25,6 +27,8 @@ pub(super) struct ApiServer(Arc<Mutex<Store>>);
 struct Store {
     objects: BTreeMap<String, Value>,
     failures: BTreeMap<String, StatusCode>,
+    /// By path, the object to change during the next request, and the patch.
+    concurrent: BTreeMap<String, (String, Value)>,
     event_reasons: Vec<String>,
     version: usize,
     drops_rule_results: bool,
@@ -62,7 +66,11 @@ impl ApiServer {
         )
     }
 
-    fn handle(&self, method: &Method, path: &str, body: Value) -> Result<Value, StatusCode> {
+    fn handle(&self, method: &Method, path: &str, mut body: Value) -> Result<Value, StatusCode> {
+        let concurrent = self.0.lock().unwrap().concurrent.remove(path);
+        if let Some((key, patch)) = concurrent {
+            self.patch(&key, &patch);
+        }
         if let Some(code) = self.0.lock().unwrap().failures.get(path) {
             return Err(*code);
         }
@@ -72,6 +80,7 @@ impl ApiServer {
             return Ok(body);
         }
         if !path.contains('/') && method == Method::POST {
+            body["metadata"]["creationTimestamp"] = json!(status_time(Timestamp::now()));
             self.put(
                 &format!("{path}/{}", body["metadata"]["name"].as_str().unwrap()),
                 body.clone(),
@@ -142,6 +151,12 @@ impl ApiServer {
             object["metadata"]["generation"] = json!(self.writes());
         }
         self.put(key, object);
+    }
+
+    /// Like [`Self::patch`], during the next request for `path`.
+    pub(super) fn patch_during(&self, path: &str, key: &str, patch: Value) {
+        let mut store = self.0.lock().unwrap();
+        store.concurrent.insert(path.to_owned(), (key.to_owned(), patch));
     }
 
     /// Stores a state that the Workspace owns.

@@ -49,6 +49,29 @@ async fn destroy_passes_the_gate_and_then_deletes_the_empty_state() {
 }
 
 #[tokio::test]
+async fn the_ownerless_objects_of_a_deletion_end_with_it_but_orphaned_ones_remain() {
+    let fixture = deleted(json!({})).await;
+    let objects = [
+        ("earlier", "2025-12-31T23:59:59Z"),
+        ("later", "2026-01-01T00:00:00Z"),
+    ];
+    for resource in ["plans", "runs"] {
+        for (name, created) in objects {
+            let object = json!({"metadata": {"name": name, "creationTimestamp": created}});
+            fixture.api.put(&format!("{resource}/{name}"), object);
+        }
+    }
+    fixture.review("bob", json!({"spec": {"digest": OTHER}}));
+    fixture.finish(Ok(Outcome::Finalized)).await;
+    assert_eq!(fixture.api.get(WORKSPACE), None);
+    assert!(fixture.api.list("planapprovals").is_empty());
+    for resource in ["plans", "runs"] {
+        let exists = objects.map(|(name, _)| fixture.api.get(&format!("{resource}/{name}")).is_some());
+        assert_eq!(exists, [true, false], "{resource}");
+    }
+}
+
+#[tokio::test]
 async fn switching_to_destroy_while_finalizing_keeps_the_finalizer() {
     let fixture = deleted(json!({})).await;
     fixture.edit(json!({"deletionPolicy": "Destroy"}));

@@ -76,7 +76,7 @@ async fn publish(session: &RunSession, plan: &PlanStatus, diff: &PlanDiff) -> Re
         let mut object = Plan::new(&name, spec);
         object.metadata.labels = Some([(WORKSPACE_LABEL.to_owned(), workspace.uid.clone())].into());
         object.metadata.annotations = Some([(PUBLISHED_AT.to_owned(), now.clone())].into());
-        object.metadata.owner_references = Some(vec![workspace.owner_reference()]);
+        object.metadata.owner_references = workspace.history_owners();
         if let Some(preview) = &session.preview {
             preview.adopt(&mut object.metadata);
         }
@@ -91,7 +91,7 @@ async fn publish(session: &RunSession, plan: &PlanStatus, diff: &PlanDiff) -> Re
     Ok(reference)
 }
 
-/// A Plan is immutable, so an object with other content is replaced.
+/// A Plan is immutable, so an object with other content is replaced. So is one whose owner must be removed.
 async fn ensure(api: &Api<Plan>, object: &Plan) -> kube::Result<()> {
     match api.create(&post_params(), object).await {
         // A full quota is reported even if the object exists.
@@ -99,8 +99,11 @@ async fn ensure(api: &Api<Plan>, object: &Plan) -> kube::Result<()> {
         result => return result.map(drop),
     }
     let name = object.name_any();
+    let is_owned = |plan: &Plan| !plan.owner_references().is_empty();
     match api.get_opt(&name).await? {
-        Some(existing) if existing.spec == object.spec => return Ok(()),
+        Some(existing) if existing.spec == object.spec && (is_owned(object) || !is_owned(&existing)) => {
+            return Ok(());
+        }
         Some(_) => drop(api.delete(&name, &DeleteParams::default()).await?),
         None => {}
     }

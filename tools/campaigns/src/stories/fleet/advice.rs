@@ -119,6 +119,7 @@ fn parse_flags(words: &[&str]) -> Option<SyncFlags> {
     );
     while let Some(flag) = words.next() {
         match flag {
+            "--async" => {}
             "--prune" => flags.prune = true,
             "--resource" => {
                 let name = words
@@ -162,7 +163,7 @@ mod tests {
     fn an_argo_cd_command_names_an_application_and_may_select_workspaces() {
         assert_eq!(
             parse(
-                "Run `argocd app terminate-op argocd/f1-second`, then `argocd app sync f1-second` without `--prune`."
+                "Run `argocd app terminate-op argocd/f1-second`, then `argocd app sync f1-second --async` without `--prune`."
             ),
             [
                 Command::Terminate(App::Second),

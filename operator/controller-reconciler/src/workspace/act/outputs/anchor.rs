@@ -6,7 +6,6 @@
 
 use std::fmt::Debug;
 
-use ashlar_api::{Run, WORKSPACE_LABEL};
 use ashlar_controller_model::{
     field_manager::post_params,
     message::{api_error, format_errors},
@@ -18,10 +17,7 @@ use k8s_openapi::{
     api::{coordination::v1::Lease, core::v1::Secret},
     apimachinery::pkg::apis::meta::v1::OwnerReference,
 };
-use kube::{
-    Api, Client, Resource, ResourceExt,
-    api::{DeleteParams, ListParams},
-};
+use kube::{Api, Client, Resource, ResourceExt, api::DeleteParams};
 use serde::{Serialize, de::DeserializeOwned};
 use sha2::{Digest, Sha256};
 
@@ -31,6 +27,7 @@ use crate::{
         outline,
     },
     workspace::{
+        act::ownerless::has_orphaned_run,
         context::Context,
         observe::Observed,
         read::{gitops::expects_successor, neighbors::state_sharers},
@@ -171,7 +168,7 @@ async fn has_next_user(context: &Context, observed: &Observed, slot: &Slot) -> R
     let local = outline::list(&context.client, &own.namespace).await;
     let local = local.map_err(failed_to("list the Workspaces"))?;
     let is_named = !state_sharers(workspace, &local).is_empty();
-    Ok(is_named || expects_successor(context, workspace, &local, observed.observation.now).await)
+    Ok(is_named || expects_successor(context, workspace, &local, observed.observation.now).await?)
 }
 
 /// Whether the deletion has `--cascade=orphan`. The output objects cannot show that, because a foreground deletion also removes
@@ -185,13 +182,6 @@ async fn is_orphaning(context: &Context, observed: &Observed) -> Result<bool, St
     {
         return Ok(true);
     }
-    let own = &observed.reference;
-    let runs: Api<Run> = Api::namespaced(context.client.clone(), &own.namespace);
-    let params = ListParams::default().labels(&format!("{WORKSPACE_LABEL}={}", own.uid));
-    match runs.list_metadata(&params).await {
-        Ok(runs) => Ok(runs.items.iter().any(|run| run.owner_references().is_empty())),
-        // The installation has no Runs.
-        Err(kube::Error::Api(status)) if matches!(status.code, 403 | 404) => Ok(false),
-        Err(error) => Err(failed_to("list the Runs")(error)),
-    }
+    let found = has_orphaned_run(&context.client, &observed.workspace).await;
+    found.map_err(failed_to("list the Runs"))
 }

@@ -143,8 +143,7 @@ fn update_warnings(subject: &Subject<'_>, status: &mut WorkspaceStatus, resolved
                 .neighbors
                 .is_exposed
                 .map(|is_exposed| is_exposed && !rules.require_approval_always()),
-            has_application: tracker::application(&subject.workspace.metadata)
-                .is_some_and(|instance| instance.is_certain),
+            has_application: tracker::known_application(&subject.workspace.metadata).is_some(),
             namespace: &subject.reference.namespace,
             outputs,
             missing_dependencies: &resolved.neighbors.missing_dependencies,

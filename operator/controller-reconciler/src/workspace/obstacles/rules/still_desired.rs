@@ -48,7 +48,7 @@ fn advise(evidence: &Evidence, handover: &str) -> String {
         Evidence::Listed(owner) if owner.kind == "Application" => (resync, "remove the manifest or "),
         Evidence::Listed(_) => ("", "remove the manifest or "),
         Evidence::ClaimedAgain => (resync, ""),
-        Evidence::NotCompared(_) => ("", "fix the Application's error or "),
+        Evidence::NotCompared(_) => ("", "fix that error or "),
         Evidence::MissingWorkspace(..) | Evidence::Sibling(_) | Evidence::Earlier => ("", ""),
     };
     format!(

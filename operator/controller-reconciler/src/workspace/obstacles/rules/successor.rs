@@ -15,7 +15,7 @@ pub(super) fn find(observed: &Observation) -> Vec<Obstacle> {
         (Intent::Behind { owner, until }, _) => (
             *until,
             format!(
-                "The destroy waits, for at most five minutes, until {owner} has seen the revision that removed this \
+                "The destroy waits, for at most ten minutes, until {owner} has seen the revision that removed this \
                  Workspace. That revision may have moved it there."
             ),
         ),

@@ -118,18 +118,101 @@ async fn evidence_is_ignored_before_the_deadline_and_without_safeguards() {
 }
 
 #[tokio::test]
-async fn the_confirmation_does_not_use_a_shared_list() {
-    let fixture = removed().await;
-    for index in 0..600 {
-        let metadata = json!({"name": format!("other-{index}"), "namespace": "argocd"});
-        let key = format!("applications/other-{index}");
-        fixture.api.put(&key, json!({"metadata": metadata}));
+async fn the_confirmation_reuses_only_a_long_list_and_never_the_own_application() {
+    for (count, name, is_confirmed) in [(0, "new", false), (600, "new", true), (600, "infra", false)] {
+        let fixture = removed().await;
+        for index in 0..count {
+            let metadata = json!({"name": format!("other-{index}"), "namespace": "argocd"});
+            let key = format!("applications/other-{index}");
+            fixture.api.put(&key, json!({"metadata": metadata}));
+        }
+        assert_eq!(prune(&fixture).await, DESTROYS);
+        put_application(&fixture, name, &[desired("app")], &json!({}));
+        assert_eq!(fixture.lock().await, is_confirmed, "{count} {name}");
     }
-    assert_eq!(prune(&fixture).await, DESTROYS);
-    put_application(&fixture, "new", &[desired("app")], &json!({}));
-    assert!(!fixture.lock().await);
-    fixture.finish(Err(RunError::Abandoned)).await;
-    assert_contains(fixture.held().await, "\"argocd/new\" still desires");
+}
+
+#[tokio::test]
+async fn the_confirmation_sees_a_handover_or_a_claim_during_its_list() {
+    let handover = json!({"annotations": {"ashlar.dev/handover": "uid"}});
+    for metadata in [handover, written_by("argocd-controller")] {
+        let fixture = removed().await;
+        assert_eq!(prune(&fixture).await, DESTROYS);
+        fixture
+            .api
+            .patch_during("applications", WORKSPACE, json!({"metadata": metadata}));
+        assert!(!fixture.lock().await, "{metadata}");
+    }
+}
+
+#[tokio::test]
+async fn a_failed_application_counts_if_it_deploys_the_same_source_to_the_namespace() {
+    let failed = json!({"status": {"sync": {"status": "Unknown", "revision": null}}});
+    let sources = json!([{"repoURL": "https://git.test/all.git", "targetRevision": "main"}]);
+    let waits = "\"argocd/new\" cannot compare";
+    for (patch, expected) in [
+        (json!({}), waits),
+        (json!({"spec": {"source": null, "sources": sources}}), waits),
+        (json!({"spec": {"source": {"targetRevision": "v1"}}}), DESTROYS),
+        (json!({"spec": {"destination": {"namespace": "other"}}}), DESTROYS),
+        (json!({"status": null}), DESTROYS),
+    ] {
+        let fixture = removed().await;
+        put_application(&fixture, "new", &[], &failed);
+        fixture.api.patch("applications/new", &patch);
+        assert_contains(prune(&fixture).await, expected);
+        put_application(&fixture, "new", &[], &json!({}));
+        assert_eq!(outcome(&fixture).await, DESTROYS);
+    }
+}
+
+#[tokio::test]
+async fn a_cascade_waits_a_while_for_an_application_that_has_not_compared_since() {
+    let waits = "until Application \"argocd/new\" has seen";
+    for (seconds, patch, expected) in [
+        (60, json!({}), waits),
+        (60, json!({"status": null}), waits),
+        (700, json!({"status": null}), DESTROYS),
+        (60, json!({"status": {"reconciledAt": seconds_ago(0)}}), DESTROYS),
+        (
+            60,
+            json!({"spec": {"source": {"targetRevision": "v1"}}}),
+            DESTROYS,
+        ),
+        (
+            60,
+            json!({"spec": {"destination": {"namespace": "other"}}}),
+            DESTROYS,
+        ),
+    ] {
+        let (fixture, mut deleted) = (removed().await, cascade());
+        deleted["metadata"]["deletionTimestamp"] = seconds_ago(seconds);
+        put_application(&fixture, "infra", &[desired("app")], &deleted);
+        put_application(&fixture, "new", &[], &patch);
+        assert_contains(prune_since(&fixture, seconds).await, expected);
+        assert!(!is_still_desired(&fixture));
+    }
+}
+
+#[tokio::test]
+async fn an_application_with_the_same_name_and_a_forged_status_hides_no_evidence() {
+    let forged = json!({
+        "metadata": {"name": "infra", "namespace": "tenant"},
+        "status": {"controllerNamespace": "tenant", "reconciledAt": seconds_ago(-3600)},
+    });
+    let unknown = json!({"status": {"sync": {"status": "Unknown"}}});
+    for (patch, metadata, expected) in [
+        (unknown, json!({}), "\"argocd/infra\" cannot compare"),
+        (json!({}), written_by("argocd-controller"), "after its deletion"),
+        (json!({}), json!({}), DESTROYS),
+    ] {
+        let fixture = removed().await;
+        fixture.api.patch(APPLICATION, &patch);
+        // This one is listed first.
+        put_application(&fixture, "forged", &[extraneous("app")], &forged);
+        patch_metadata(&fixture, metadata);
+        assert_contains(prune(&fixture).await, expected);
+    }
 }
 
 #[tokio::test]
@@ -191,7 +274,7 @@ async fn a_destroy_waits_a_while_for_an_application_that_has_not_seen_the_revisi
     let behind = json!({"status": {"sync": {"revision": "a"}, "reconciledAt": seconds_ago(1000)}});
     for (seconds, patch, expected) in [
         (60, json!({}), "Unknown/Progressing"),
-        (400, json!({}), DESTROYS),
+        (700, json!({}), DESTROYS),
         (60, json!({"status": {"sync": {"revision": "b"}}}), DESTROYS),
         (60, json!({"status": {"reconciledAt": null}}), DESTROYS),
         (
@@ -232,9 +315,14 @@ async fn an_exposed_workspace_has_a_warning_while_its_application_is_unreadable(
             Some(patch) => fixture.api.patch(WORKSPACE, patch),
             None => put_application(&fixture, "infra", &[desired("app")], &json!({})),
         }
+        // The running operator remembers for a minute that the Application is unreadable.
+        let fixture = Fixture::start_operator(fixture.api);
         fixture.reconcile().await;
         assert!(fixture.status().warnings.is_empty(), "{patch:?}");
     }
     let fixture = tracked(json!({"labels": {"app.kubernetes.io/instance": "web"}})).await;
     assert!(fixture.status().warnings.is_empty());
+    sync(&fixture);
+    fixture.reconcile().await;
+    assert_contains(fixture.status().warnings.concat(), "spec.deletionProtection");
 }

@@ -87,3 +87,58 @@ async fn a_destroy_waits_for_a_kustomization_that_may_take_the_workspace_over() 
         assert_contains(prune(&fixture).await, expected);
     }
 }
+
+/// The changes to a Kustomization that has attempted this revision, and has this `Ready` condition.
+fn attempted(revision: &str, status: &str, reason: &str) -> Value {
+    let ready = json!({"type": "Ready", "status": status, "reason": reason});
+    json!({"status": {"lastAttemptedRevision": revision, "conditions": [ready]}})
+}
+
+#[tokio::test]
+async fn a_kustomization_counts_if_it_failed_to_build_or_apply_the_pruning_revision() {
+    let waits = "\"flux/new\" cannot build or apply";
+    let first = json!({"spec": {"targetNamespace": "team"}, "status": {"inventory": null, "lastAppliedRevision": null}});
+    for (revision, reason, patch, expected) in [
+        ("b", "BuildFailed", json!({}), waits),
+        ("b", "ReconciliationFailed", json!({}), waits),
+        ("b", "BuildFailed", first, waits),
+        ("b", "HealthCheckFailed", json!({}), DESTROYS),
+        ("a", "BuildFailed", json!({}), DESTROYS),
+        (
+            "b",
+            "BuildFailed",
+            json!({"status": {"lastAppliedRevision": "b"}}),
+            DESTROYS,
+        ),
+        (
+            "b",
+            "BuildFailed",
+            json!({"spec": {"sourceRef": {"name": "other"}}}),
+            DESTROYS,
+        ),
+    ] {
+        let fixture = removed().await;
+        put_kustomization(&fixture, "new", "a");
+        fixture
+            .api
+            .patch("kustomizations/new", &attempted(revision, "False", reason));
+        fixture.api.patch("kustomizations/new", &patch);
+        assert_contains(prune_since(&fixture, 700).await, expected);
+    }
+}
+
+#[tokio::test]
+async fn a_failure_still_counts_while_the_kustomization_retries() {
+    let fixture = removed().await;
+    put_kustomization(&fixture, "new", "a");
+    fixture
+        .api
+        .patch("kustomizations/new", &attempted("b", "False", "BuildFailed"));
+    assert_contains(prune_since(&fixture, 700).await, "cannot build or apply");
+    fixture
+        .api
+        .patch("kustomizations/new", &attempted("b", "Unknown", "Progressing"));
+    assert_contains(outcome(&fixture).await, "nothing shows that this has changed");
+    put_kustomization(&fixture, "new", "b");
+    assert_eq!(outcome(&fixture).await, DESTROYS);
+}

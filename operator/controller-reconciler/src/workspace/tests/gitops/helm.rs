@@ -40,3 +40,23 @@ async fn only_the_newest_revision_of_an_installed_release_is_evidence() {
         assert_contains(prune(&fixture).await, expected);
     }
 }
+
+#[tokio::test]
+async fn a_release_is_no_evidence_once_another_tool_has_adopted_the_workspace() {
+    let desires = "Helm release \"team/web\" still desires";
+    let fields = json!({"f:metadata": {"f:annotations": {"f:meta.helm.sh/release-name": {}}}});
+    for (earlier, later, expected) in [
+        ("helm", "argocd-controller", DESTROYS),
+        ("helm", "kustomize-controller", DESTROYS),
+        ("argocd-controller", "helm", desires),
+        ("argocd-controller", "installer", desires),
+    ] {
+        let annotations =
+            json!({"meta.helm.sh/release-name": "web", "meta.helm.sh/release-namespace": "team"});
+        let writes = [(earlier, 2000), (later, 1000)]
+            .map(|(manager, age)| json!({"manager": manager, "time": seconds_ago(age), "fieldsV1": fields}));
+        let fixture = tracked(json!({"annotations": annotations, "managedFields": writes})).await;
+        put_revision(&fixture, 1, "deployed", "app");
+        assert_contains(prune(&fixture).await, expected);
+    }
+}

@@ -40,6 +40,12 @@ fn written_by(manager: &str) -> Value {
     json!({"managedFields": [{"manager": manager, "time": seconds_ago(20)}]})
 }
 
+/// Records a write by Argo CD, after which earlier lookups of the Application are not reused.
+fn sync(fixture: &Fixture) {
+    let entry = json!({"manager": "argocd-controller", "time": seconds_ago(0)});
+    patch_metadata(fixture, json!({"managedFields": [entry]}));
+}
+
 /// The entry of an Application for a Workspace that it desires.
 fn desired(name: &str) -> Value {
     json!({"group": "ashlar.dev", "kind": "Workspace", "namespace": "team", "name": name, "status": "OutOfSync"})

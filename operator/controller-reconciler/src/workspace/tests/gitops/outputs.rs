@@ -1,5 +1,7 @@
 //! The owners of output objects. The garbage collector's part is tested on a cluster.
 
+use axum::http::StatusCode;
+
 use super::*;
 
 const OUTPUTS: &str = "configmaps/out";
@@ -50,14 +52,49 @@ async fn a_workspace_that_awaits_its_destroy_restores_an_object_without_owning_i
     assert_eq!(owner_kinds(&fixture), ["Lease"]);
 }
 
+/// Stores the Application with this running sync. Its comparison of revision `b` has the Workspace.
+fn put_syncing(fixture: &Fixture, sync: Value) {
+    let state = json!({"phase": "Running", "operation": {"sync": sync}});
+    put_application(
+        fixture,
+        "infra",
+        &[desired("app")],
+        &json!({"status": {"operationState": state}}),
+    );
+}
+
 #[tokio::test]
 async fn the_anchor_outlasts_a_retaining_workspace_only_for_a_next_user_or_an_orphan_deletion() {
     type Prepare = fn(&Fixture);
-    let cases: [(&str, Prepare, bool); 6] = [
+    let cases: [(&str, Prepare, bool); 10] = [
         ("removal", |_| {}, false),
         (
-            "stale status",
-            |f| put_application(f, "infra", &[desired("app")], &json!({})),
+            "prune of a revision that has not been compared",
+            |f| put_syncing(f, json!({"revision": "c", "prune": true})),
+            false,
+        ),
+        ("forced sync", |f| put_syncing(f, json!({"revision": "c"})), true),
+        (
+            "forced sync with prune",
+            |f| put_syncing(f, json!({"revision": "b", "prune": true})),
+            true,
+        ),
+        (
+            "move",
+            |f| {
+                put_syncing(f, json!({"revision": "c", "prune": true}));
+                put_application(f, "new", &[desired("app")], &json!({}));
+            },
+            true,
+        ),
+        (
+            "Run from during the deletion",
+            |f| {
+                f.api.put(
+                    "runs/late",
+                    json!({"metadata": {"name": "late", "creationTimestamp": TERMINATING}}),
+                )
+            },
             false,
         ),
         (
@@ -84,4 +121,24 @@ async fn the_anchor_outlasts_a_retaining_workspace_only_for_a_next_user_or_an_or
         assert_eq!(fixture.api.get(WORKSPACE), None, "{name}");
         assert_eq!(fixture.api.list("leases").len(), usize::from(is_kept), "{name}");
     }
+}
+
+#[tokio::test]
+async fn a_failed_request_for_the_applications_is_retried_before_the_anchor_is_released() {
+    let fixture = published().await;
+    patch_metadata(&fixture, tracked_by("infra", "app"));
+    fixture.delete();
+    fixture.reconcile().await;
+    fixture
+        .api
+        .fail("applications", StatusCode::INTERNAL_SERVER_ERROR);
+    fixture.executor.finish(Ok(Outcome::Finalized));
+    let error = Box::pin(reconcile(&fixture.context, "team", "app"))
+        .await
+        .unwrap_err();
+    assert_contains(error.to_string(), "Failed to list applications");
+    fixture.api.allow_all();
+    fixture.reconcile().await;
+    assert_eq!(fixture.api.get(WORKSPACE), None);
+    assert!(fixture.api.list("leases").is_empty());
 }

@@ -30,7 +30,7 @@ async fn a_deletion_names_the_dependent_that_the_sync_has_not_reached() {
         (
             desired("web"),
             &pruning,
-            "`argocd app sync argocd/infra` without --prune",
+            "`argocd app sync argocd/infra --async` without --prune",
         ),
         (extraneous("web"), &pruning, delete),
         (desired("web"), &cascade, delete),
@@ -50,6 +50,16 @@ async fn a_deletion_names_the_dependent_that_the_sync_has_not_reached() {
 #[tokio::test]
 async fn without_the_application_the_advice_is_conditional() {
     let fixture = with_dependent().await;
+    assert_contains(fixture.held().await, "If the sync of Application \"infra\" waits");
+
+    // Helm charts also set this label.
+    let labels = json!({"app.kubernetes.io/instance": "infra"});
+    patch_metadata(
+        &fixture,
+        json!({"annotations": {"argocd.argoproj.io/tracking-id": null}, "labels": labels}),
+    );
+    assert!(!fixture.held().await.contains("argocd"));
+    sync(&fixture);
     assert_contains(fixture.held().await, "If the sync of Application \"infra\" waits");
 }
 
@@ -79,6 +89,7 @@ async fn an_input_or_a_dependency_in_a_later_wave_is_named() {
     ] {
         let fixture = tracked(tracked_by("infra", "app")).await;
         fixture.edit(spec);
+        sync(&fixture);
         put_application(
             &fixture,
             "infra",
@@ -95,6 +106,7 @@ async fn an_approval_cannot_be_committed_while_the_sync_waits() {
     patch_metadata(&fixture, tracked_by("infra", "app"));
     for (phase, waits) in [("Running", true), ("Succeeded", false)] {
         put_application(&fixture, "infra", &[desired("app")], &syncing("Synced", phase));
+        sync(&fixture);
         let message = fixture.held().await;
         assert_eq!(message.contains("applies no later commit"), waits, "{message}");
         assert!(message.ends_with(DIGEST), "{message}");
