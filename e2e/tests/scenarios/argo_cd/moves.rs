@@ -56,7 +56,11 @@ pub(super) fn with_the_instance_label(case: &Case) -> Result<()> {
     let change = Move::prepare(case, Manifest::workspace(case, "net").patched(label), json!({}))?;
     let before = case.snapshot()?;
     change.prune()?;
-    change.complete()?;
+    change.new.refresh()?;
+    case.hand_over("net")?;
+    // Only its next poll shows the new Application that the Workspace is gone.
+    change.new.refresh()?;
+    change.new.wait_ready()?;
     case.expect_unchanged(&before)
 }
 

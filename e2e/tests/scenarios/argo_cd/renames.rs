@@ -36,13 +36,14 @@ pub(super) fn across_three_waves(case: &Case) -> Result<()> {
     let infra = Application::deploy(case, &[&net, &app, &web])?;
     let before = case.snapshot()?;
 
-    // Only `web` is pruned before its successor's wave. `app2` must be Healthy although `net2` is not ready.
+    // Argo CD reverses the waves again after each deletion, so both `web` and `app` are pruned in the first wave.
     infra.push(&[
         &net.renamed("net2"),
         &app.renamed("app2").using("net2"),
         &web.renamed("web2").using("app2"),
     ])?;
     case.hand_over("web")?;
+    case.hand_over("app")?;
     infra.wait_ready()?;
     case.expect_unchanged(&before)
 }

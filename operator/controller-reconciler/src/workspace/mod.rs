@@ -205,7 +205,7 @@ async fn reconcile_decoded(context: &Context, mut workspace: Workspace) -> Resul
     }
     let retry = match act(context, &observed, &decision).await? {
         ActionOutcome::Deleted => return Ok(Action::await_change()),
-        ActionOutcome::SkipStatus => None,
+        ActionOutcome::SkipStatus => status::blocks_actions(&observed).then_some(Duration::ZERO),
         ActionOutcome::PublishStatus => status::publish(context, &observed, &decision).await?,
     };
     if retry.is_none()

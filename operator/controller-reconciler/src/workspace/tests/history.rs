@@ -74,3 +74,18 @@ async fn an_apply_prunes_owned_approvals_of_forgotten_plans() {
             .all(|approval| approval["spec"]["approver"] != "old")
     );
 }
+
+#[tokio::test]
+async fn only_the_runs_of_a_deletion_have_no_owner() {
+    let fixture = Fixture::applied().await;
+    fixture.edit(json!({"deletionPolicy": "Destroy"}));
+    fixture.delete();
+    fixture.reconcile().await;
+    fixture.finish_plan(OTHER, Standing::Pending).await;
+    let runs = fixture.api.list("runs");
+    assert_eq!(runs.len(), 3);
+    for run in runs {
+        let is_ownerless = run["metadata"]["ownerReferences"].is_null();
+        assert_eq!(is_ownerless, run["spec"]["digest"] == OTHER, "{run}");
+    }
+}

@@ -41,9 +41,7 @@ pub(super) fn object(run: &RunInfo, plan: Option<&PlanStatus>, report: RunReport
     object
         .labels_mut()
         .insert(WORKSPACE_LABEL.to_owned(), run.workspace.uid.clone());
-    object
-        .owner_references_mut()
-        .push(run.workspace.owner_reference());
+    object.metadata.owner_references = run.workspace.history_owners();
     if let Some(preview) = &run.preview {
         preview.adopt(&mut object.metadata);
     }
