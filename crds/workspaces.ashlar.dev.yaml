@@ -1698,7 +1698,7 @@ spec:
                     type: string
                 type: object
               suspend:
-                description: "If true, the operator starts no fetch, plan or apply, including the destroy for `deletionPolicy: Destroy`. A run in progress continues, and Operations are still carried out. Defaults to false."
+                description: "If true, the operator starts no fetch, plan or apply, including the destroy for `deletionPolicy: Destroy`. A run in progress continues, and Operations are still carried out. A sync cannot end a suspension that the plugin, the console or an Argo CD action has set. Defaults to false."
                 type: boolean
               terraformWorkspace:
                 default: default
@@ -2138,7 +2138,9 @@ spec:
                   stage, `Drifted` that of the last drift check, and `Replicated` that of writing
                   the replica. `StillDesired` is present while a GitOps tool may still desire a
                   deleted Workspace, and `AwaitingPrune` while the Workspace cannot be ready until its
-                  own Argo CD Application prunes the owner of a state.
+                  own Argo CD Application prunes the owner of a state. `Suspended` is true during a
+                  suspension that a sync cannot end, and says who requested it and why.
+                  `ActionsUnsafe` is present while an Argo CD action could change a variable.
                 items:
                   description: >-
                     Condition contains details for one aspect of the current state of this API

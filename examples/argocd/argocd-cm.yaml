@@ -76,18 +76,38 @@ data:
       for _, condition in ipairs(obj.status and obj.status.conditions or {}) do
         if condition.type == "AwaitingApproval" and condition.status == "True" then
           is_awaiting_approval = condition.observedGeneration == obj.metadata.generation
+        elseif condition.type == "Suspended" and condition.status == "True" then
+          is_suspended = true
         end
       end
 
       return {
         approve = { disabled = not is_awaiting_approval, params = { { name = "digest" } } },
         reconcile = { disabled = is_suspended },
-        suspend = { disabled = is_suspended },
+        suspend = { disabled = is_suspended, params = { { name = "reason" } } },
         resume = { disabled = not is_suspended },
       }
     definitions:
       - name: approve
         action.lua: |
+          -- Argo CD's conversion to Lua and back changes some lists and maps, which only the operator can detect.
+          local has_collection = false
+          for _, settings in ipairs({ obj.spec, obj.spec.pullRequests }) do
+            for _, variable in ipairs(settings.variables or {}) do
+              has_collection = has_collection or type(variable.value) == "table"
+            end
+          end
+          if has_collection then
+            if obj.status == nil or obj.status.observedGeneration ~= obj.metadata.generation then
+              error("The operator has not checked whether this action would change a variable. Try again, or use kubectl ashlar.", 0)
+            end
+            for _, condition in ipairs(obj.status.conditions or {}) do
+              if condition.type == "ActionsUnsafe" and condition.status == "True" then
+                error(condition.message, 0)
+              end
+            end
+          end
+
           -- Argo CD reads the Workspace again before it runs an action. Copying the digest from the status could therefore
           -- approve a newer plan than the user reviewed.
           local digest = actionParams and actionParams.digest
@@ -104,6 +124,24 @@ data:
           return obj
       - name: reconcile
         action.lua: |
+          -- Argo CD's conversion to Lua and back changes some lists and maps, which only the operator can detect.
+          local has_collection = false
+          for _, settings in ipairs({ obj.spec, obj.spec.pullRequests }) do
+            for _, variable in ipairs(settings.variables or {}) do
+              has_collection = has_collection or type(variable.value) == "table"
+            end
+          end
+          if has_collection then
+            if obj.status == nil or obj.status.observedGeneration ~= obj.metadata.generation then
+              error("The operator has not checked whether this action would change a variable. Try again, or use kubectl ashlar.", 0)
+            end
+            for _, condition in ipairs(obj.status.conditions or {}) do
+              if condition.type == "ActionsUnsafe" and condition.status == "True" then
+                error(condition.message, 0)
+              end
+            end
+          end
+
           local os = require("os")
 
           obj.metadata.annotations = obj.metadata.annotations or {}
@@ -111,9 +149,59 @@ data:
           return obj
       - name: suspend
         action.lua: |
+          -- Argo CD's conversion to Lua and back changes some lists and maps, which only the operator can detect.
+          local has_collection = false
+          for _, settings in ipairs({ obj.spec, obj.spec.pullRequests }) do
+            for _, variable in ipairs(settings.variables or {}) do
+              has_collection = has_collection or type(variable.value) == "table"
+            end
+          end
+          if has_collection then
+            if obj.status == nil or obj.status.observedGeneration ~= obj.metadata.generation then
+              error("The operator has not checked whether this action would change a variable. Try again, or use kubectl ashlar.", 0)
+            end
+            for _, condition in ipairs(obj.status.conditions or {}) do
+              if condition.type == "ActionsUnsafe" and condition.status == "True" then
+                error(condition.message, 0)
+              end
+            end
+          end
+
+          local os = require("os")
+
+          -- A script does not receive the username, which is in Argo CD's event for the action.
+          local record = "by an Argo CD action at " .. os.date("!%Y-%m-%dT%H:%M:%SZ")
+          local reason = actionParams and actionParams.reason
+          if reason ~= nil and reason ~= "" then
+            record = record .. ": " .. reason
+          end
+
+          obj.metadata.annotations = obj.metadata.annotations or {}
+          obj.metadata.annotations["ashlar.dev/suspension"] = record
           obj.spec.suspend = true
           return obj
       - name: resume
         action.lua: |
+          -- Argo CD's conversion to Lua and back changes some lists and maps, which only the operator can detect.
+          local has_collection = false
+          for _, settings in ipairs({ obj.spec, obj.spec.pullRequests }) do
+            for _, variable in ipairs(settings.variables or {}) do
+              has_collection = has_collection or type(variable.value) == "table"
+            end
+          end
+          if has_collection then
+            if obj.status == nil or obj.status.observedGeneration ~= obj.metadata.generation then
+              error("The operator has not checked whether this action would change a variable. Try again, or use kubectl ashlar.", 0)
+            end
+            for _, condition in ipairs(obj.status.conditions or {}) do
+              if condition.type == "ActionsUnsafe" and condition.status == "True" then
+                error(condition.message, 0)
+              end
+            end
+          end
+
+          if obj.metadata.annotations ~= nil then
+            obj.metadata.annotations["ashlar.dev/suspension"] = nil
+          end
           obj.spec.suspend = nil
           return obj
