@@ -159,6 +159,11 @@ fn upgrade_v11_state_files_rejected_previews_and_ledgers_keep_their_effect() -> 
 }
 
 #[test]
+fn upgrade_v11_suspensions_and_handovers_keep_their_effect() -> Result<()> {
+    run("v11/gitops", operator::gitops::check)
+}
+
+#[test]
 fn upgrade_33df18c0_operator_objects_and_manifests_keep_working() -> Result<()> {
     run("33df18c0", operator::check)
 }

@@ -1,6 +1,7 @@
 //! The current operator continues the approvals, Operations, Jobs and interrupted applies of an earlier one.
 
 pub(crate) mod fleet;
+pub(crate) mod gitops;
 pub(crate) mod holds;
 mod interruptions;
 mod jobs;

@@ -61,6 +61,7 @@ pub(super) fn check_record(upgrade: &Upgrade) -> Result<()> {
 pub(super) fn check_history(upgrade: &Upgrade) -> Result<()> {
     let (name, cluster, author) = ("history", upgrade.cluster, upgrade.cluster.user(AUTHOR));
     upgrade.check_no_changes(name)?;
+    check_second_owner(upgrade)?;
     cluster.set_variable(name, "release", "third")?;
     assert_eq!(
         cluster.wait_for(name, "Ready")?["status"]["stateEncryptionKey"],
@@ -78,6 +79,31 @@ pub(super) fn check_history(upgrade: &Upgrade) -> Result<()> {
         current["resources"]["terraform_data.keyed"][0]["index_key"],
         "first"
     );
+    Ok(())
+}
+
+/// The UIDs of the Leases that own an object.
+pub(super) fn lease_owners(object: &Value) -> Vec<&Value> {
+    items(&object["metadata"]["ownerReferences"])
+        .filter(|owner| owner["kind"] == "Lease")
+        .map(|owner| &owner["uid"])
+        .collect()
+}
+
+/// The output objects get the Lease of their state as a second owner, even if no output changes.
+fn check_second_owner(upgrade: &Upgrade) -> Result<()> {
+    for (kind, resource) in [("Secret", "secrets"), ("ConfigMap", "configmaps")] {
+        let current = upgrade
+            .cluster
+            .wait_object(kind, "outputs", "a Lease owns the outputs", |object| {
+                lease_owners(object).len() == 1
+            })?;
+        ensure_contains(
+            &upgrade.recorded(resource, "outputs")?["metadata"]["ownerReferences"],
+            &current["metadata"]["ownerReferences"],
+            resource,
+        )?;
+    }
     Ok(())
 }
 

@@ -58,6 +58,8 @@ enum Case {
     Notifier,
     /// The files of a state, the holds of rejected previews, consents, released states, and a ledger with a backend's version.
     Safeguards,
+    /// Suspensions, handovers, the Lease that owns the outputs, and the conditions of tracked Workspaces.
+    Gitops,
 }
 
 fn main() -> Result<()> {
@@ -88,6 +90,7 @@ fn main() -> Result<()> {
             Case::PullRequest => operator::pull_request::record,
             Case::Notifier => operator::notifier::record,
             Case::Safeguards => operator::safeguards::record,
+            Case::Gitops => operator::gitops::record,
         };
         record(&build, draft.path()).with_context(|| format!("failed to record {}", name.get_name()))?;
         fs::rename(draft.path(), output)?;

@@ -1,6 +1,7 @@
 //! Code shared by the upgrade test and the recorder of its fixtures.
 #![allow(dead_code, reason = "the test and the recorder each use a part")]
 
+pub(crate) mod argo_cd;
 pub(crate) mod directory;
 pub(crate) mod git;
 pub(crate) mod infrastructure;
