@@ -105,7 +105,7 @@ pub(crate) fn find(spec: &WorkspaceSpec, status: &WorkspaceStatus, facts: &Facts
 
 fn unreadable_application(facts: &Facts<'_>) -> Candidate {
     let text = format!(
-        "The operator cannot read the Argo CD Application of this Workspace, so a rename, a move or a forced sync can destroy its \
+        "The Argo CD Application of this Workspace is missing or unreadable, so a rename, a move or a forced sync can destroy its \
          resources without approval. Set spec.deletionProtection to true, or let the operator list Applications (chart value \
          gitops.read). To dismiss this warning, set the annotation {DISMISSED_WARNINGS} to {APPLICATION_UNREADABLE}."
     );

@@ -56,7 +56,14 @@ impl ApiServer {
             };
         }
         let code = match self.handle(&method, path, serde_json::from_str(&body).unwrap_or_default()) {
-            Ok(object) => return (StatusCode::OK, object.to_string()),
+            Ok(mut object) => {
+                // Only stored objects with labels can match a selector.
+                let has_selector = uri.query().is_some_and(|query| query.contains("labelSelector"));
+                if let Some(Value::Array(items)) = object.get_mut("items").filter(|_| has_selector) {
+                    items.retain(|item| item["metadata"]["labels"].is_object());
+                }
+                return (StatusCode::OK, object.to_string());
+            }
             Err(code) => code,
         };
         let reason = code.canonical_reason().unwrap().replace(' ', "");
