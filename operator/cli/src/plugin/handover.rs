@@ -9,6 +9,7 @@ use ashlar_client::{
     workspace::{hand_over, is_valid_name, key},
 };
 use ashlar_controller::state_slot;
+use k8s_openapi::api::core::v1::Namespace;
 use kube::{Api, Client, ResourceExt};
 
 use super::{
@@ -32,6 +33,10 @@ pub(super) struct Args {
 }
 
 pub(super) async fn run(client: Client, args: &Args, printer: &Printer) -> anyhow::Result<()> {
+    // Ask first, because a sync can create the namespace again as soon as its Workspaces are gone.
+    let namespaces = Api::<Namespace>::all(client.clone());
+    let namespace = namespaces.get_metadata(client.default_namespace()).await.ok();
+    let is_terminating = namespace.map(|namespace| namespace.metadata.deletion_timestamp.is_some());
     let mut requested = Vec::new();
     // Request all first, because the end of one deletion can start the destroy of a dependency.
     for name in &args.name {
@@ -46,7 +51,7 @@ pub(super) async fn run(client: Client, args: &Args, printer: &Printer) -> anyho
                 "Warning: the destroy of {name} started before the handover took effect, so resources may be missing."
             ));
         }
-        for note in next_steps(workspace)? {
+        for note in next_steps(workspace, is_terminating)? {
             printer.note(&escape_line(&note));
         }
     }
@@ -132,13 +137,23 @@ fn suffix(workspace: &Workspace) -> anyhow::Result<String> {
     Ok(state_slot(workspace).map_err(to_error)?.suffix().to_owned())
 }
 
-fn next_steps(workspace: &Workspace) -> anyhow::Result<Vec<String>> {
-    let mut notes = vec![format!(
+/// `is_terminating` is `None` if the Namespace could not be read.
+fn next_steps(workspace: &Workspace, is_terminating: Option<bool>) -> anyhow::Result<Vec<String>> {
+    let continuation = format!(
         "The next Workspace with spec.state.secretSuffix {:?} continues with the state and the outputs.",
         suffix(workspace)?
-    )];
+    );
+    let adoption = "the state is retained in the operator's namespace, and no Workspace inherits it. Run `kubectl ashlar \
+                    state adopt` for the command that moves it to the next Workspace.";
+    let mut notes = vec![match is_terminating {
+        Some(false) => continuation,
+        Some(true) => format!("The namespace is being deleted, so {adoption}"),
+        None => format!("{continuation} If the namespace is being deleted, however, {adoption}"),
+    }];
     let state = workspace.spec.state.as_ref();
-    if let Some(encryption) = state.and_then(|state| state.encryption.as_ref()) {
+    let encryption = state.and_then(|state| state.encryption.as_ref());
+    // The keys are moved with the state.
+    if let Some(encryption) = encryption.filter(|_| is_terminating != Some(true)) {
         notes.push(format!("Keep the key Secret {:?}.", encryption.secret_ref.name));
     }
     // If a sync with waves has applied an object that then disappears, Argo CD 3.2 waits for it forever.
@@ -199,7 +214,7 @@ mod tests {
         let spec = json!({"source": {}, "state": {"encryption": encryption}});
         let notes = |id: &str| {
             let metadata = json!({"annotations": {"argocd.argoproj.io/tracking-id": id}});
-            next_steps(&workspace(metadata, &spec, &Value::Null))
+            next_steps(&workspace(metadata, &spec, &Value::Null), Some(false))
                 .unwrap()
                 .join(" ")
         };
@@ -212,5 +227,20 @@ mod tests {
             assert!(valid.contains(part), "{valid}");
         }
         assert!(!notes("a; b:ashlar.dev/Workspace:team/app").contains("argocd"));
+    }
+
+    #[test]
+    fn the_state_of_a_terminating_namespace_must_be_adopted() {
+        let workspace = workspace(json!({}), &json!({"source": {}}), &Value::Null);
+        for (is_terminating, expected) in [
+            (Some(false), [true, false]),
+            (Some(true), [false, true]),
+            (None, [true, true]),
+        ] {
+            let notes = next_steps(&workspace, is_terminating).unwrap().concat();
+            let found =
+                ["continues with the state", "`kubectl ashlar state adopt`"].map(|part| notes.contains(part));
+            assert_eq!(found, expected, "{notes}");
+        }
     }
 }
