@@ -15,6 +15,10 @@ use crate::cluster::index::ObjectKey;
 /// The prefix of the finalizers with which Argo CD deletes an Application's objects.
 const CASCADE_FINALIZER: &str = "resources-finalizer.argocd.argoproj.io";
 const IN_CLUSTER: [&str; 2] = ["https://kubernetes.default.svc", "in-cluster"];
+/// The types of the conditions that explain the sync status `Unknown`.
+const COMPARISON_ERRORS: [&str; 3] = ["ComparisonError", "InvalidSpecError", "UnknownError"];
+/// The default branch, whose name the status does not show.
+const HEAD: &str = "HEAD";
 
 /// It does not implement `Debug`, because a URL can contain credentials.
 pub(super) struct Application {
@@ -33,6 +37,8 @@ pub(super) struct Application {
     pub(super) is_compared: bool,
     /// Whether it failed. Before the first comparison, neither is true.
     pub(super) has_failed: bool,
+    /// Since when it has failed with the same message.
+    pub(super) failed_since: Option<Timestamp>,
     /// When it last resolved its sources for a comparison.
     pub(super) compared_at: Option<Timestamp>,
     pub(super) sources: Vec<Source>,
@@ -42,8 +48,8 @@ pub(super) struct Application {
 }
 
 pub(super) struct Source {
-    /// The URL and the target revision.
-    target: [String; 2],
+    url: String,
+    target_revision: String,
     /// The revision that was compared.
     pub(super) revision: Option<String>,
 }
@@ -72,6 +78,10 @@ impl Application {
         let cluster = cluster.map(|cluster| cluster.trim_end_matches('/'));
         let mut finalizers = items(&metadata["finalizers"]).iter().filter_map(text);
         let deleted_at = json::time(&metadata["deletionTimestamp"]);
+        let has_failed = status["sync"]["status"] == "Unknown";
+        let errors = items(&status["conditions"]).iter().filter(|condition| {
+            has_failed && text(&condition["type"]).is_some_and(|name| COMPARISON_ERRORS.contains(&name))
+        });
         Self {
             key: json::key("Application", metadata, ""),
             controller_namespace: string(&status["controllerNamespace"]),
@@ -85,7 +95,10 @@ impl Application {
             cascades: deleted_at.is_some() && finalizers.any(|name| name.starts_with(CASCADE_FINALIZER)),
             is_compared: text(&status["sync"]["status"])
                 .map_or(status["resources"].is_array(), |code| code != "Unknown"),
-            has_failed: status["sync"]["status"] == "Unknown",
+            has_failed,
+            failed_since: errors
+                .filter_map(|error| json::time(&error["lastTransitionTime"]))
+                .max(),
             compared_at: json::time(&status["reconciledAt"]),
             sources: sources(spec, &status["sync"]),
             is_syncing: status["operationState"]["phase"] == "Running",
@@ -107,7 +120,10 @@ impl Application {
             .sources
             .iter()
             .flat_map(move |own| other.sources.iter().map(move |source| (own, source)));
-        pairs.filter(|(own, source)| own.target == source.target)
+        pairs.filter(|(own, source)| {
+            let targets = [&*own.target_revision, &*source.target_revision];
+            own.url == source.url && (targets[0] == targets[1] || targets.contains(&HEAD))
+        })
     }
 
     pub(super) fn workspaces(&self) -> impl Iterator<Item = &Entry> + Clone {
@@ -135,10 +151,9 @@ fn sources(spec: &Value, sync: &Value) -> Vec<Source> {
         }
     };
     Vec::from_iter(pairs.into_iter().filter_map(|(source, revision)| {
-        let url = repository(text(&source["repoURL"])?);
-        let target = text(&source["targetRevision"]).unwrap_or("HEAD");
         Some(Source {
-            target: [url, target].map(str::to_owned),
+            url: repository(text(&source["repoURL"])?).to_owned(),
+            target_revision: text(&source["targetRevision"]).unwrap_or(HEAD).to_owned(),
             revision: string(revision),
         })
     }))

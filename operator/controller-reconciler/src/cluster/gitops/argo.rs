@@ -51,7 +51,10 @@ pub(super) async fn read(
     let others = Vec::from_iter(all.iter().filter(|other| is_other_local(other, &owners)));
     // These may have received the manifest in the commit that removed it.
     let mut peers = others.iter().filter(|other| {
-        other.namespaces.contains(&key.namespace)
+        let is_unrelated =
+            other.workspaces().next().is_none() && deletion.is_unrelated_failure(other.failed_since);
+        !is_unrelated
+            && other.namespaces.contains(&key.namespace)
             && owners
                 .iter()
                 .any(|own| own.shared_sources(other).next().is_some())
@@ -123,9 +126,7 @@ fn find_missing(application: &Application, is_trusted: bool, deletion: &Deletion
         })
         .map(|entry| &entry.key.name);
     let missing = names.find(|name| {
-        let mut local = deletion.local.iter();
-        !local.any(|other| other.metadata.name.as_ref() == Some(*name))
-            && (is_trusted || has_default_state(name, deletion.workspace))
+        deletion.is_missing(name) && (is_trusted || has_default_state(name, deletion.workspace))
     })?;
     Some(Evidence::MissingWorkspace(
         application.key.clone(),

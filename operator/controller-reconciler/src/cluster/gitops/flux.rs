@@ -2,13 +2,15 @@
 
 use std::collections::BTreeSet;
 
-use kube::Client;
+use jiff::Timestamp;
+use kube::{Client, api::ObjectMeta};
 use serde_json::Value;
 
 use super::{
     intent::{Deletion, Evidence, Finding, Owner},
     json::{self, items, string, text},
     lists::Lists,
+    tracker::{Tracker, synced_at, trackers},
 };
 use crate::cluster::{dependencies::key_of, index::ObjectKey};
 
@@ -24,8 +26,11 @@ pub(super) struct Kustomization {
     /// Whether it applies to the cluster of a kubeconfig.
     is_remote: bool,
     is_suspended: bool,
+    is_ready: bool,
     is_reconciling: bool,
     has_failed: bool,
+    /// Since when it has failed to apply the same manifests. The history omits failed builds, and each retry resets `Ready`.
+    failed_since: Option<Timestamp>,
     source: Option<ObjectKey>,
     applied_revision: Option<String>,
     /// The last revision that it has begun to apply.
@@ -66,12 +71,17 @@ impl Kustomization {
         };
         let source = &spec["sourceRef"];
         let applied_revision = string(&status["lastAppliedRevision"]);
+        let latest = &status["history"][0];
+        let is_failing = latest["lastReconciledStatus"] == "ReconciliationFailed"
+            && latest["metadata"]["revision"] == status["lastAttemptedRevision"];
         Self {
             role,
             is_remote: spec["kubeConfig"].is_object(),
             is_suspended,
+            is_ready: ready.is_some_and(|ready| ready["status"] == "True"),
             is_reconciling: ready.is_some_and(|ready| ready["status"] == "Unknown"),
             has_failed: reason.is_some_and(|reason| APPLY_FAILURES.contains(&reason)),
+            failed_since: json::time(&latest["firstReconciled"]).filter(|_| is_failing),
             source: text(&source["kind"]).map(|kind| json::key(kind, source, &key.namespace)),
             attempted_revision: string(&status["lastAttemptedRevision"]).or(applied_revision.clone()),
             applied_revision,
@@ -99,6 +109,14 @@ impl Kustomization {
         let differs = self.attempted_revision.is_some() && self.attempted_revision != own.attempted_revision;
         !self.is_suspended && (self.is_reconciling || differs)
     }
+
+    /// Whether it may be about to apply a revision that also removed `own`, whose status does not show that revision.
+    fn may_replace(&self, own: Option<&Self>, namespace: &str) -> bool {
+        !self.is_suspended
+            && !self.is_ready
+            && self.namespaces.contains(namespace)
+            && own.is_none_or(|own| own.source == self.source)
+    }
 }
 
 pub(super) async fn read(
@@ -123,19 +141,41 @@ pub(super) async fn read(
         return Ok(finding);
     }
     let all = lists.all(client, deletion.listed_since).await?;
-    let others = all.iter().filter(|other| {
+    let mut others = all.iter().filter(|other| {
         other.key != *tracker && !other.is_remote && !matches!(other.role, Owner::Terminating { .. })
     });
-    finding.evidence = others.clone().find_map(evidence);
+    let listed = others.clone().find_map(evidence);
+    finding.evidence = listed.or_else(|| find_namespace_claim(&all, &deletion.terminating?.metadata));
     if let Some(own) = own.filter(|own| own.is_active()) {
         let mut peers = others.filter(|other| other.lacks_revision_of(own, &workspace.namespace));
-        let failed = peers
-            .clone()
-            .find(|other| other.has_failed && other.attempted_revision == own.attempted_revision);
+        let failed = peers.clone().find(|other| {
+            let is_unrelated =
+                other.workspaces.is_empty() && deletion.is_unrelated_failure(other.failed_since);
+            other.has_failed && other.attempted_revision == own.attempted_revision && !is_unrelated
+        });
         let failed = failed.map(|other| Evidence::NotCompared(other.key.clone()));
         finding.evidence = finding.evidence.or(failed);
         let behind = peers.find(|other| other.is_behind(own));
         finding.behind = behind.map(|other| other.key.clone());
+    } else {
+        let behind = others.find(|other| other.may_replace(own, &workspace.namespace));
+        finding.behind = behind.map(|other| other.key.clone());
     }
     Ok(finding)
+}
+
+/// Flux applies a Namespace first, and waits until it is ready. A new owner therefore leaves a trace only on the Namespace.
+fn find_namespace_claim(all: &[Kustomization], namespace: &ObjectMeta) -> Option<Evidence> {
+    let deleted = namespace.deletion_timestamp.as_ref()?.0;
+    // Flux does not prune an object with another owner's labels, so a write in the same second came second.
+    let claimed = synced_at(namespace).filter(|written| *written >= deleted)?;
+    let claimant = trackers(namespace)
+        .into_iter()
+        .find_map(|tracker| match tracker {
+            Tracker::Kustomization(key) => Some(key),
+            Tracker::Application(_) | Tracker::Release(_) => None,
+        })?;
+    let found = all.iter().find(|found| found.key == claimant);
+    let has_withdrawn = found.is_some_and(|found| found.role.has_withdrawn(claimed));
+    (!has_withdrawn).then_some(Evidence::ClaimedNamespace(claimant))
 }

@@ -4,7 +4,7 @@
 
 use std::{collections::BTreeMap, io::Read};
 
-use ashlar_api::{InputKind, Workspace, WorkspaceKey};
+use ashlar_api::{InputKind, WorkspaceKey};
 use ashlar_controller_model::message::api_error;
 use base64::{Engine, engine::general_purpose::STANDARD};
 use flate2::read::GzDecoder;
@@ -14,7 +14,7 @@ use kube::{Api, Client, ResourceExt, api::ListParams};
 use serde::Deserialize;
 
 use super::{
-    intent::{Evidence, Finding, Owner},
+    intent::{Deletion, Evidence, Finding, Owner},
     lists::is_unreadable,
 };
 use crate::cluster::{dependencies::key_of, index::ObjectKey, objects};
@@ -48,9 +48,13 @@ struct Metadata {
 pub(super) async fn read(
     client: &Client,
     release: &ObjectKey,
-    workspace: &Workspace,
+    deletion: &Deletion<'_>,
 ) -> Result<Finding, String> {
-    match read_newest(client, release, &key_of(workspace)).await {
+    let workspace = key_of(deletion.workspace);
+    // A release is deleted with its namespace, although the admission policy delays that.
+    let is_deleted = deletion.terminating.is_some() && release.namespace == workspace.namespace;
+    match read_newest(client, release, &workspace).await {
+        Ok(Some(finding)) if is_deleted && finding.evidence.is_some() => Ok(Finding::default()),
         Ok(finding) => Ok(finding.unwrap_or_default()),
         Err(error) if is_unreadable(&error) => Ok(Finding::default()),
         Err(error) => Err(format!("Failed to read {release}: {}.", api_error(&error))),

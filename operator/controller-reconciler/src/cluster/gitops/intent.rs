@@ -2,7 +2,7 @@
 
 use ashlar_api::Workspace;
 use jiff::{SignedDuration, Timestamp};
-use kube::ResourceExt;
+use kube::{ResourceExt, api::ObjectMeta};
 
 use super::tracker::{Tracker, claimed_at, has_same_application};
 use crate::cluster::{dependencies::dependents::secret_of, index::ObjectKey};
@@ -19,6 +19,7 @@ pub(crate) struct Deletion<'a> {
     pub(crate) workspace: &'a Workspace,
     /// The Workspaces of its namespace. Use the list that was searched for a successor, or one could appear unnoticed.
     pub(crate) local: &'a [Workspace],
+    pub(crate) terminating: Option<&'a TerminatingNamespace>,
     /// Its trackers before the deletion. Empty if this process did not see them.
     pub(crate) earlier_trackers: &'a [Tracker],
     /// Whether its owner has had no time to report a prune.
@@ -26,6 +27,13 @@ pub(crate) struct Deletion<'a> {
     pub(crate) now: Timestamp,
     /// A list of all Applications or Kustomizations from before this time is not used.
     pub(crate) listed_since: Timestamp,
+}
+
+/// The namespace of a deleted Workspace, if it is being deleted too.
+pub(crate) struct TerminatingNamespace {
+    pub(crate) metadata: ObjectMeta,
+    /// The names of the Workspaces whose states have been moved out of it.
+    pub(crate) state_owners: Vec<String>,
 }
 
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -55,6 +63,8 @@ pub(crate) enum Evidence {
     /// The Workspace's owner, or another one that may have received the manifest, failed. Its status does not show what it desires.
     NotCompared(ObjectKey),
     ClaimedAgain,
+    /// This Kustomization applied the terminating Namespace, and applies no Workspace until that is gone.
+    ClaimedNamespace(ObjectKey),
     /// This Workspace of the same Application waits for the state of another one.
     Sibling(String),
     /// There was evidence, and no owner has shown a removal since. Deleting a stuck Application must not start the destroy.
@@ -82,6 +92,38 @@ pub(super) enum Owner {
     Terminating {
         deletes_objects: bool,
     },
+}
+
+impl Deletion<'_> {
+    /// Whether the Workspace with this name is yet to be created, and so may be a successor.
+    ///
+    /// A terminating namespace loses all Workspaces. Only those with another state are known to be unrelated.
+    pub(super) fn is_missing(&self, name: &str) -> bool {
+        let found = self.local.iter().find(|other| other.name_any() == name);
+        match (found, self.terminating) {
+            (found, None) => found.is_none(),
+            (Some(other), Some(_)) => secret_of(other) == secret_of(self.workspace),
+            (None, Some(namespace)) => !namespace.state_owners.iter().any(|owner| owner == name),
+        }
+    }
+
+    /// Whether a failure that began at this time is too old to come from the revision that pruned the Workspace.
+    pub(super) fn is_unrelated_failure(&self, since: Option<Timestamp>) -> bool {
+        let deleted = self.workspace.metadata.deletion_timestamp.as_ref();
+        let times = since.zip(deleted);
+        times.is_some_and(|(since, deleted)| deleted.0.duration_since(since) > MAX_BEHIND)
+    }
+}
+
+impl Owner {
+    /// Whether a claim that it made at this time has ended, provided that it does not list the Workspace.
+    pub(super) fn has_withdrawn(self, claimed: Timestamp) -> bool {
+        match self {
+            Self::Terminating { .. } => true,
+            Self::Active(compared) => compared > Some(claimed),
+            Self::Untracked | Self::Unreadable => false,
+        }
+    }
 }
 
 impl Intent {
@@ -113,6 +155,9 @@ impl Evidence {
                 "A sync applied this Workspace after its deletion, so the deletion may be a move or may have been reverted."
                     .to_owned()
             }
+            Self::ClaimedNamespace(owner) => format!(
+                "{owner} applied the namespace after its deletion, so it may also desire this Workspace."
+            ),
             Self::Sibling(name) => format!(
                 "Workspace {name:?} of the same Application awaits a handover, so this one may have been renamed too."
             ),
@@ -140,21 +185,19 @@ pub(super) fn decide(findings: &[Result<Finding, String>], deletion: &Deletion<'
     }
     let deleted = deletion.workspace.metadata.deletion_timestamp.as_ref();
     let until = deleted.and_then(|deleted| deleted.0.checked_add(MAX_BEHIND).ok());
+    let is_cascade = owners.contains(&Owner::Terminating {
+        deletes_objects: true,
+    });
     if let Some(owner) = read().find_map(|finding| finding.behind.clone()) {
         // A Kustomization does not show its failure while it retries, or while it applies the fix.
-        if was_desired(deletion.workspace) {
+        if was_desired(deletion.workspace) && !is_cascade {
             return Intent::Desired(Evidence::Earlier);
         }
         if let Some(until) = until.filter(|until| *until > deletion.now) {
             return Intent::Behind { owner, until };
         }
     }
-    let is_removed = owners.iter().any(|owner| match owner {
-        Owner::Active(_) => true,
-        Owner::Terminating { deletes_objects } => *deletes_objects,
-        Owner::Untracked | Owner::Unreadable => false,
-    });
-    if is_removed {
+    if is_cascade || owners.iter().any(|owner| matches!(owner, Owner::Active(_))) {
         Intent::Removed
     } else if was_desired(deletion.workspace) {
         Intent::Desired(Evidence::Earlier)
@@ -165,17 +208,16 @@ pub(super) fn decide(findings: &[Result<Finding, String>], deletion: &Deletion<'
 
 /// The evidence that needs no access to an owner.
 fn find_in_workspaces(owners: &[Owner], deletion: &Deletion<'_>) -> Option<Evidence> {
-    let is_terminating = |owner: &Owner| matches!(owner, Owner::Terminating { .. });
     if let Some(claimed) = claimed_at(&deletion.workspace.metadata, deletion.earlier_trackers) {
         // Any of the owners may have made the claim.
-        let has_withdrawn = |owner: &Owner| {
-            is_terminating(owner) || matches!(owner, Owner::Active(Some(compared)) if *compared > claimed)
-        };
-        if owners.is_empty() || !owners.iter().all(has_withdrawn) {
+        if owners.is_empty() || !owners.iter().all(|owner| owner.has_withdrawn(claimed)) {
             return Some(Evidence::ClaimedAgain);
         }
     }
-    if owners.iter().any(is_terminating) {
+    if owners
+        .iter()
+        .any(|owner| matches!(owner, Owner::Terminating { .. }))
+    {
         return None;
     }
     find_sibling(deletion).map(|sibling| Evidence::Sibling(sibling.name_any()))

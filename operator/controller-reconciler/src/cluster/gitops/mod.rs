@@ -60,7 +60,7 @@ impl GitOps {
                 Tracker::Application(_) => continue,
                 Tracker::Release(_) if tracker::is_adopted_from_helm(metadata) => continue,
                 Tracker::Kustomization(key) => flux::read(&self.kustomizations, client, &key, deletion).await,
-                Tracker::Release(key) => helm::read(client, &key, deletion.workspace).await,
+                Tracker::Release(key) => helm::read(client, &key, deletion).await,
             });
         }
         intent::decide(&findings, deletion)

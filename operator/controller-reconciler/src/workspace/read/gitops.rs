@@ -4,19 +4,22 @@ use ashlar_api::{
     ApprovalPolicy, DISMISSED_WARNINGS, DeletionPolicy, ProviderConfigKind, Reason, Safeguards, Workspace,
 };
 use jiff::{SignedDuration, Timestamp};
+use k8s_openapi::api::core::v1::Namespace;
 use kube::{Api, Resource, ResourceExt};
 
 use super::neighbors::Neighbors;
 use crate::{
     cluster::{
+        api_errors::failed_to,
         dependencies::watch_key,
         gitops::{
-            intent::{Deletion, Evidence, Intent},
+            intent::{Deletion, Evidence, Intent, TerminatingNamespace},
             sync_wait::{Awaited, SyncWait},
             tracker,
         },
         identity::Identity,
         index::ObjectKey,
+        state_users::list_states,
     },
     resolve::objects::referenced_keys,
     workspace::{context::Context, memo::Memo, observation::Observation, obstacles::obstacle::Obstacle},
@@ -68,10 +71,22 @@ pub(super) async fn complete(
     }
     // Until the deadline, an owner's status may not show an ordinary prune yet.
     let deadline = successor_deadline(workspace).unwrap_or(now);
-    if is_safeguarded && neighbors.successor.is_none() && deadline <= now {
+    if !is_safeguarded || deadline > now {
+        return;
+    }
+    let namespace = match read_terminating_namespace(context, workspace).await {
+        Ok(namespace) => namespace,
+        Err(error) => {
+            neighbors.intent = Intent::Failed(error);
+            return;
+        }
+    };
+    // A successor in a terminating namespace is about to be deleted too.
+    if neighbors.successor.is_none() || namespace.is_some() {
         let deletion = Deletion {
             workspace,
             local: &neighbors.local,
+            terminating: namespace.as_ref(),
             earlier_trackers: &memo.trackers,
             is_recent: false,
             now,
@@ -82,6 +97,31 @@ pub(super) async fn complete(
         };
         neighbors.intent = context.gitops.intent(client, &deletion).await;
     }
+}
+
+/// Returns `None` unless a tool tracks the Workspace, and the states are leaving its namespace.
+async fn read_terminating_namespace(
+    context: &Context,
+    workspace: &Workspace,
+) -> Result<Option<TerminatingNamespace>, String> {
+    let (options, name) = (&context.options, workspace.namespace().unwrap_or_default());
+    if !options.protects_namespaces || !tracker::is_tracked(&workspace.metadata) {
+        return Ok(None);
+    }
+    let api = Api::<Namespace>::all(context.client.clone());
+    let found = api
+        .get_metadata_opt(&name)
+        .await
+        .map_err(failed_to("read the namespace"))?;
+    let Some(found) = found.filter(|found| found.metadata.deletion_timestamp.is_some()) else {
+        return Ok(None);
+    };
+    let states = list_states(&context.client, &options.operator_namespace).await?;
+    let moved = states.into_iter().filter(|state| state.origin() == name);
+    Ok(Some(TerminatingNamespace {
+        metadata: found.metadata,
+        state_owners: Vec::from_iter(moved.filter_map(|state| Some(state.owner?.name))),
+    }))
 }
 
 /// Whether an Argo CD sync may be about to create the successor of a Workspace that is deleted without a destroy.
@@ -100,6 +140,7 @@ pub(crate) async fn expects_successor(
     let deletion = Deletion {
         workspace,
         local,
+        terminating: None,
         earlier_trackers: &[],
         is_recent: true,
         now,
@@ -139,7 +180,8 @@ pub(crate) async fn read_sync_wait(
                     .collect(),
             )
         }
-        // With evidence, the message already has the way out.
+        // With evidence, or where no PlanApproval can be created, the message already has the way out.
+        _ if observed.is_namespace_terminating => return SyncWait::default(),
         _ if obstacle.awaits_approval() && observed.intent.evidence().is_none() => Awaited::Approval,
         _ => return SyncWait::default(),
     };

@@ -176,8 +176,7 @@ pub(super) async fn read_snapshot<'a>(
             let stored = state.as_ref().ok().map(|state| &state.stored);
             let owner = state.as_ref().ok().and_then(|state| state.other_owner.as_ref());
             let mut neighbors = neighbors::read(context, &workspace, dependencies, stored, owner).await;
-            // A terminating namespace can have no successor.
-            if let (Ok(found), None) = (&mut neighbors, &reference.relocation) {
+            if let Ok(found) = &mut neighbors {
                 let is_confirmation = matches!(uncached, Uncached::Confirmation { .. });
                 let read = gitops::complete(context, &workspace, found, memo, now, is_confirmation);
                 Box::pin(read).await;

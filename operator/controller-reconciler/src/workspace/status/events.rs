@@ -181,7 +181,10 @@ fn ready(status: &WorkspaceStatus) -> Option<(Reason, &str)> {
 /// The event for a handover, or for a deletion that retained resources although the policy is `Destroy`.
 pub(crate) fn retention_notice(observed: &Observation) -> Option<Notice> {
     if observed.is_handed_over && observed.state.is_own() && observed.state.entry_count > 0 {
-        let message = "The state and the outputs are kept for the next Workspace that names the state.";
+        let message = match observed.is_namespace_terminating {
+            true => "The state is kept in the operator's namespace until a Workspace adopts it.",
+            false => "The state and the outputs are kept for the next Workspace that names the state.",
+        };
         return Some(Notice::normal(Reason::StateHandedOver, message));
     }
     if observed.deletion_policy != DeletionPolicy::Destroy || observed.state.entry_count == 0 {

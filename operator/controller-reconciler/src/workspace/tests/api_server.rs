@@ -32,6 +32,8 @@ struct Store {
     event_reasons: Vec<String>,
     version: usize,
     drops_rule_results: bool,
+    /// The object whose owner references cannot be changed.
+    fixed_owners: Option<String>,
 }
 
 impl ApiServer {
@@ -109,6 +111,10 @@ impl ApiServer {
         let version = &body["metadata"]["resourceVersion"];
         if !version.is_null() && *version != object["metadata"]["resourceVersion"] {
             return Err(StatusCode::CONFLICT);
+        }
+        let has_fixed_owners = self.0.lock().unwrap().fixed_owners.as_deref() == Some(key);
+        if has_fixed_owners && body["metadata"]["ownerReferences"] != object["metadata"]["ownerReferences"] {
+            return Err(StatusCode::FORBIDDEN);
         }
         if method == Method::PUT && key == path {
             object = body;
@@ -199,6 +205,11 @@ impl ApiServer {
 
     pub(super) fn fail(&self, path: &str, code: StatusCode) {
         self.0.lock().unwrap().failures.insert(path.to_owned(), code);
+    }
+
+    /// Acts as `OwnerReferencesPermissionEnforcement` does for a client that may not delete this object.
+    pub(super) fn deny_owner_changes(&self, key: &str) {
+        self.0.lock().unwrap().fixed_owners = Some(key.to_owned());
     }
 
     /// Prunes `status.plan.rules`, as an older CRD does.

@@ -9,6 +9,7 @@ use std::fmt::Debug;
 use ashlar_controller_model::{
     field_manager::post_params,
     message::{api_error, format_errors},
+    state_record::StateRecord,
     workspace_ref::WorkspaceRef,
 };
 use ashlar_store::kube::{Slot, owner_of};
@@ -17,14 +18,20 @@ use k8s_openapi::{
     api::{coordination::v1::Lease, core::v1::Secret},
     apimachinery::pkg::apis::meta::v1::OwnerReference,
 };
-use kube::{Api, Client, Resource, ResourceExt, api::DeleteParams};
+use kube::{
+    Api, Client, Resource, ResourceExt,
+    api::{DeleteParams, ObjectMeta},
+};
 use serde::{Serialize, de::DeserializeOwned};
 use sha2::{Digest, Sha256};
 
+use super::handover::OUTPUTS_OF;
 use crate::{
     cluster::{
         api_errors::{failed_to, ignore_not_found},
+        dependencies::dependents::secret_of,
         outline,
+        state_users::list_states,
     },
     workspace::{
         act::ownerless::has_orphaned_run,
@@ -33,6 +40,8 @@ use crate::{
         read::{gitops::expects_successor, neighbors::state_sharers},
     },
 };
+
+const NAME_PREFIX: &str = "ashlar-outputs-";
 
 pub(super) struct Anchor {
     /// The operator's own client.
@@ -45,10 +54,9 @@ impl Anchor {
     /// Returns `None` if the state has an invalid name or has left the namespace.
     pub(super) fn new(client: &Client, workspace: &WorkspaceRef) -> Option<Self> {
         let slot = workspace.slot().ok().filter(|_| workspace.relocation.is_none())?;
-        let hash = hex::encode(&Sha256::digest(slot.secret())[..10]);
         Some(Self {
             client: client.clone(),
-            name: format!("ashlar-outputs-{hash}"),
+            name: lease_name(&slot.secret()),
             slot,
         })
     }
@@ -107,6 +115,53 @@ impl Anchor {
         }
     }
 
+    /// Whether only the anchor of another state keeps the object, and no Workspace is expected to continue with that state.
+    pub(super) async fn is_abandoned(&self, object: &ObjectMeta) -> Result<bool, String> {
+        let Some(former) = self.former_anchor(object) else {
+            return Ok(false);
+        };
+        let namespace = self.slot.namespace();
+        let local = outline::list(&self.client, namespace).await;
+        let local = local.map_err(failed_to("list the Workspaces"))?;
+        // A Workspace that could not change the owners has adopted the object through the annotation.
+        let writer = object.annotations.as_ref().and_then(|map| map.get(OUTPUTS_OF));
+        let is_used = local.iter().any(|other| {
+            other.metadata.name.as_ref() == writer
+                || secret_of(other).is_some_and(|secret| lease_name(&secret) == former)
+        });
+        if is_used {
+            return Ok(false);
+        }
+        let states = list_states(&self.client, namespace).await?;
+        Ok(!states.iter().any(|state| {
+            lease_name(&state.slot.secret()) == former
+                && StateRecord::parse(state.record.as_deref()).handed_over
+        }))
+    }
+
+    /// Makes this anchor an owner of the one that still owns an adopted object, so that the object outlasts the other state.
+    pub(super) async fn retain_former(&self, object: &ObjectMeta) -> kube::Result<()> {
+        let Some(name) = self.former_anchor(object) else {
+            return Ok(());
+        };
+        let mut lease = self.leases().get(name).await?;
+        if !lease.owner_references().iter().any(|owner| self.matches(owner)) {
+            let own = self.get_or_create().await?;
+            lease.owner_references_mut().push(reference_to(&own));
+            self.leases().replace(name, &post_params(), &lease).await?;
+        }
+        Ok(())
+    }
+
+    /// The name of another state's anchor, if that is the object's only owner.
+    fn former_anchor<'a>(&self, object: &'a ObjectMeta) -> Option<&'a str> {
+        let [owner] = object.owner_references.as_deref()? else {
+            return None;
+        };
+        let is_anchor = owner.kind == "Lease" && owner.name.starts_with(NAME_PREFIX);
+        (is_anchor && !self.matches(owner)).then_some(owner.name.as_str())
+    }
+
     fn leases(&self) -> Api<Lease> {
         Api::namespaced(self.client.clone(), self.slot.namespace())
     }
@@ -124,6 +179,13 @@ impl Anchor {
         lease.metadata.owner_references = Some(vec![reference_to(&state)]);
         self.leases().create(&post_params(), &lease).await
     }
+}
+
+fn lease_name(state_secret: &str) -> String {
+    format!(
+        "{NAME_PREFIX}{}",
+        hex::encode(&Sha256::digest(state_secret)[..10])
+    )
 }
 
 fn reference_to<K: Resource<DynamicType = ()>>(object: &K) -> OwnerReference {

@@ -104,7 +104,7 @@ async fn write_objects(
     }
 }
 
-/// Never overwrites an object that the Workspace does not own.
+/// Never overwrites an object that the Workspace neither owns nor may adopt.
 async fn write<K>(
     client: &Client,
     publication: &Publication<'_>,
@@ -139,7 +139,12 @@ where
     let is_owned = anchors.iter().any(|owner| owner.uid == workspace.uid);
     anchors.retain(|owner| anchor.is_some_and(|anchor| anchor.matches(owner)));
     let may_adopt = !anchors.is_empty() || object.annotations().get(OUTPUTS_OF) == Some(&workspace.name);
-    if found.is_some() && !is_owned && !may_adopt {
+    let is_foreign = match anchor {
+        _ if found.is_none() || is_owned || may_adopt => false,
+        Some(anchor) => !Box::pin(anchor.is_abandoned(object.meta())).await?,
+        None => true,
+    };
+    if is_foreign {
         return Err(error(
             "already exists and does not belong to this Workspace. Delete it, or choose another name in spec.outputs",
         ));
@@ -173,7 +178,16 @@ where
         owned.meta_mut().owner_references = Some([vec![workspace.owner_reference()], anchors].concat());
         match api.replace(name, &params, &owned).await {
             // With OwnerReferencesPermissionEnforcement, changing the owner needs the verb delete. The annotation or the anchor is enough.
-            Err(kube::Error::Api(status)) if status.code == 403 => {}
+            Err(kube::Error::Api(status)) if status.code == 403 => {
+                if let Some(anchor) = anchor
+                    && let Err(error) = Box::pin(anchor.retain_former(object.meta())).await
+                {
+                    tracing::warn!(
+                        error = api_error(&error),
+                        "failed to add an owner to the Lease that owns the outputs"
+                    );
+                }
+            }
             adopted => return adopted.map(drop).map_err(failed),
         }
     }

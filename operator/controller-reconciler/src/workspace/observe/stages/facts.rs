@@ -78,7 +78,7 @@ pub(crate) fn collect(
         has_unplanned_dependencies: tracked.has_unplanned_dependencies,
         // Every other Workspace of a terminating namespace is about to be deleted.
         successor: neighbors.successor.clone().filter(|_| !is_namespace_terminating),
-        successor_deadline: successor_deadline(workspace).filter(|_| !is_namespace_terminating),
+        successor_deadline: successor_deadline(workspace),
         intent: neighbors.intent.clone(),
         sync_wait: Default::default(),
         state_sharers: match is_namespace_terminating {

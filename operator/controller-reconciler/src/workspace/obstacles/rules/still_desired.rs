@@ -24,7 +24,10 @@ pub(super) fn find(observed: &Observation) -> Vec<Obstacle> {
         Intent::NoEvidence | Intent::Behind { .. } | Intent::Removed => return Vec::new(),
     };
     let handover = observed.command("handover", &[]);
-    let (message, advice) = (evidence.message(), advise(evidence, &handover));
+    let (message, advice) = (
+        evidence.message(),
+        advise(evidence, &handover, observed.is_namespace_terminating),
+    );
     let has_plan = observed
         .pending_plan()
         .is_some_and(|plan| plan.kind == PlanKind::Destroy);
@@ -41,7 +44,7 @@ pub(super) fn find(observed: &Observation) -> Vec<Obstacle> {
     }]
 }
 
-fn advise(evidence: &Evidence, handover: &str) -> String {
+fn advise(evidence: &Evidence, handover: &str, is_namespace_terminating: bool) -> String {
     // If a sync with waves has applied an object that then disappears, Argo CD 3.2 waits for it forever.
     let resync = " If an Argo CD sync then does not continue, terminate it and sync again.";
     let (next, alternative) = match evidence {
@@ -49,9 +52,16 @@ fn advise(evidence: &Evidence, handover: &str) -> String {
         Evidence::Listed(_) => ("", "remove the manifest or "),
         Evidence::ClaimedAgain => (resync, ""),
         Evidence::NotCompared(_) => ("", "fix that error or "),
-        Evidence::MissingWorkspace(..) | Evidence::Sibling(_) | Evidence::Earlier => ("", ""),
+        Evidence::MissingWorkspace(..)
+        | Evidence::ClaimedNamespace(_)
+        | Evidence::Sibling(_)
+        | Evidence::Earlier => ("", ""),
+    };
+    let adoption = match is_namespace_terminating {
+        true => " When the namespace exists again, adopt the state with `kubectl ashlar state adopt`.",
+        false => "",
     };
     format!(
-        "To keep the resources, run `{handover}`.{next} To destroy them, {alternative}approve the destroy plan."
+        "To keep the resources, run `{handover}`.{next}{adoption} To destroy them, {alternative}approve the destroy plan."
     )
 }

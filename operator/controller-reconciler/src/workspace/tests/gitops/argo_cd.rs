@@ -150,8 +150,22 @@ async fn a_failed_application_counts_if_it_deploys_the_same_source_to_the_namesp
     let failed = json!({"status": {"sync": {"status": "Unknown", "revision": null}}});
     let sources = json!([{"repoURL": "https://git.test/all.git", "targetRevision": "main"}]);
     let waits = "\"argocd/new\" cannot compare";
+    let since = |kind: &str, seconds, entries: &[Value]| {
+        let condition = json!({"type": kind, "lastTransitionTime": seconds_ago(seconds)});
+        json!({"status": {"conditions": [condition], "resources": entries}})
+    };
     for (patch, expected) in [
         (json!({}), waits),
+        (since("ComparisonError", 700, &[]), DESTROYS),
+        (since("ComparisonError", 300, &[]), waits),
+        (since("ComparisonError", 700, &[extraneous("db")]), waits),
+        (since("SyncError", 700, &[]), waits),
+        (json!({"spec": {"source": {"targetRevision": "HEAD"}}}), waits),
+        (json!({"spec": {"source": {"targetRevision": null}}}), waits),
+        (
+            json!({"spec": {"source": {"repoURL": "https://git.test/other", "targetRevision": "HEAD"}}}),
+            DESTROYS,
+        ),
         (json!({"spec": {"source": null, "sources": sources}}), waits),
         (json!({"spec": {"source": {"targetRevision": "v1"}}}), DESTROYS),
         (json!({"spec": {"destination": {"namespace": "other"}}}), DESTROYS),
@@ -325,4 +339,55 @@ async fn an_exposed_workspace_has_a_warning_while_its_application_is_unreadable(
     sync(&fixture);
     fixture.reconcile().await;
     assert_contains(fixture.status().warnings.concat(), "spec.deletionProtection");
+}
+
+#[tokio::test]
+async fn a_terminating_namespace_has_the_same_delay_and_evidence() {
+    for (seconds, entry, expected) in [
+        (60, extraneous("app"), DESTROYS),
+        (-3600, extraneous("app"), "/Progressing"),
+        (
+            60,
+            desired("app"),
+            "adopt the state with `kubectl ashlar state adopt`",
+        ),
+        (60, desired("app2"), "has not yet created Workspace \"app2\""),
+        (60, desired("gone"), DESTROYS),
+        (60, extraneous("app2"), DESTROYS),
+    ] {
+        let mut fixture = removed().await;
+        put_application(&fixture, "new", &[entry], &json!({}));
+        delete_namespace(&mut fixture);
+        assert_contains(prune_since(&fixture, seconds).await, expected);
+    }
+}
+
+#[tokio::test]
+async fn evidence_outlasts_the_deletion_of_the_namespace_and_of_a_successor_in_it() {
+    let mut fixture = removed().await;
+    put_application(&fixture, "new", &[desired("app2")], &json!({}));
+    assert_contains(prune(&fixture).await, "has not yet created");
+    put_workspace(&fixture, "app2", "app");
+    delete_namespace(&mut fixture);
+    fixture.reconcile().await;
+    assert!(is_still_desired(&fixture));
+    assert!(!fixture.starts_apply().await);
+}
+
+#[tokio::test]
+async fn a_digest_or_a_handover_ends_the_wait_in_a_terminating_namespace() {
+    for expected in [RunKind::Apply(PlanKind::Destroy), RunKind::Finalize] {
+        let mut fixture = removed().await;
+        put_application(&fixture, "new", &[desired("app")], &json!({}));
+        delete_namespace(&mut fixture);
+        let ready = prune(&fixture).await;
+        assert!(!ready.contains("kubectl ashlar approve"), "{ready}");
+        assert_contains(ready, "spec.approval.approvedPlan");
+        match expected {
+            RunKind::Finalize => hand_over(&fixture, "uid"),
+            _ => fixture.edit(json!({"approval": {"approvedPlan": DESTROY}})),
+        }
+        fixture.reconcile().await;
+        assert_eq!(fixture.run_kind(), Some(expected));
+    }
 }

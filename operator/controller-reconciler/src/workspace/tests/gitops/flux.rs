@@ -98,7 +98,27 @@ fn attempted(revision: &str, status: &str, reason: &str) -> Value {
 async fn a_kustomization_counts_if_it_failed_to_build_or_apply_the_pruning_revision() {
     let waits = "\"flux/new\" cannot build or apply";
     let first = json!({"spec": {"targetNamespace": "team"}, "status": {"inventory": null, "lastAppliedRevision": null}});
+    let since = |revision: &str, seconds, entries: Value| {
+        let latest = json!({
+            "lastReconciledStatus": "ReconciliationFailed", "firstReconciled": seconds_ago(seconds), "metadata": {"revision": revision},
+        });
+        json!({"spec": {"targetNamespace": "team"}, "status": {"history": [latest], "inventory": entries}})
+    };
     for (revision, reason, patch, expected) in [
+        (
+            "b",
+            "ReconciliationFailed",
+            since("b", 2000, Value::Null),
+            DESTROYS,
+        ),
+        (
+            "b",
+            "ReconciliationFailed",
+            since("b", 2000, inventory("db")),
+            waits,
+        ),
+        ("b", "ReconciliationFailed", since("b", 800, Value::Null), waits),
+        ("b", "BuildFailed", since("a", 2000, Value::Null), waits),
         ("b", "BuildFailed", json!({}), waits),
         ("b", "ReconciliationFailed", json!({}), waits),
         ("b", "BuildFailed", first, waits),
@@ -141,4 +161,67 @@ async fn a_failure_still_counts_while_the_kustomization_retries() {
     assert_contains(outcome(&fixture).await, "nothing shows that this has changed");
     put_kustomization(&fixture, "new", "b");
     assert_eq!(outcome(&fixture).await, DESTROYS);
+}
+
+#[tokio::test]
+async fn the_removal_of_a_kustomization_waits_a_while_for_one_that_is_not_ready() {
+    let waits = "until Kustomization \"flux/new\" has seen";
+    let other_source = json!({"spec": {"sourceRef": {"name": "other"}}});
+    for (is_gone, seconds, patch, expected) in [
+        (false, 60, json!({}), waits),
+        (true, 60, other_source.clone(), waits),
+        (false, 60, other_source, DESTROYS),
+        (true, 700, json!({}), DESTROYS),
+        (
+            true,
+            60,
+            attempted("b", "True", "ReconciliationSucceeded"),
+            DESTROYS,
+        ),
+        (true, 60, json!({"spec": {"suspend": true}}), DESTROYS),
+        (
+            true,
+            60,
+            json!({"status": {"inventory": {"entries": []}}}),
+            DESTROYS,
+        ),
+    ] {
+        let fixture = removed().await;
+        match is_gone {
+            true => fixture.api.remove(OWN),
+            false => fixture
+                .api
+                .patch(OWN, &json!({"metadata": {"deletionTimestamp": TERMINATING}})),
+        }
+        put_kustomization(&fixture, "new", "a");
+        fixture.api.patch(
+            "kustomizations/new",
+            &attempted("a", "False", "DependencyNotReady"),
+        );
+        fixture.api.patch("kustomizations/new", &patch);
+        assert_contains(prune_since(&fixture, seconds).await, expected);
+        assert!(!is_still_desired(&fixture));
+    }
+}
+
+#[tokio::test]
+async fn a_kustomization_that_applied_the_terminating_namespace_counts_until_it_succeeds() {
+    for (written, expected) in [(1000, DESTROYS), (20, "\"flux/new\" applied the namespace")] {
+        let mut fixture = removed().await;
+        delete_namespace(&mut fixture);
+        let metadata = json!({
+            "labels": {"kustomize.toolkit.fluxcd.io/name": "new", "kustomize.toolkit.fluxcd.io/namespace": "flux"},
+            "managedFields": [{"manager": "kustomize-controller", "time": seconds_ago(written)}],
+        });
+        fixture
+            .api
+            .patch("namespaces/team", &json!({"metadata": metadata}));
+        assert_contains(prune(&fixture).await, expected);
+        put_kustomization(&fixture, "new", "b");
+        let ready = json!({"type": "Ready", "status": "True", "lastTransitionTime": seconds_ago(0)});
+        fixture
+            .api
+            .patch("kustomizations/new", &json!({"status": {"conditions": [ready]}}));
+        assert_eq!(outcome(&fixture).await, DESTROYS);
+    }
 }

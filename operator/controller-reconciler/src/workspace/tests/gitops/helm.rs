@@ -60,3 +60,12 @@ async fn a_release_is_no_evidence_once_another_tool_has_adopted_the_workspace() 
         assert_contains(prune(&fixture).await, expected);
     }
 }
+
+#[tokio::test]
+async fn a_release_is_no_evidence_if_its_namespace_is_being_deleted() {
+    let annotations = json!({"meta.helm.sh/release-name": "web", "meta.helm.sh/release-namespace": "team"});
+    let mut fixture = tracked(json!({"annotations": annotations})).await;
+    put_revision(&fixture, 1, "deployed", "app");
+    delete_namespace(&mut fixture);
+    assert_eq!(prune(&fixture).await, DESTROYS);
+}

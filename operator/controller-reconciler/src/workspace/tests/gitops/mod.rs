@@ -8,6 +8,7 @@ mod outputs;
 mod suspension;
 mod waits;
 
+use ashlar_controller_model::workspace_ref::{Relocation, WorkspaceRef};
 use jiff::SignedDuration;
 
 use super::*;
@@ -88,6 +89,40 @@ async fn tracked(metadata: Value) -> Fixture {
     fixture.edit(json!({"deletionPolicy": "Destroy", "approval": {"policy": "Auto"}}));
     fixture.reconcile().await;
     fixture
+}
+
+/// Deletes the namespace, and moves the state as the operator would. The Workspace `gone` has left a state there too.
+fn delete_namespace(fixture: &mut Fixture) {
+    let options = &mut fixture.context.options;
+    (options.protects_namespaces, options.operator_namespace) = (true, "system".to_owned());
+    let api = &fixture.api;
+    api.patch(
+        "namespaces/team",
+        &json!({"metadata": {"uid": "team", "deletionTimestamp": seconds_ago(60)}}),
+    );
+    let workspace = serde_json::from_str(&api.get(WORKSPACE).unwrap().to_string()).unwrap();
+    let original = WorkspaceRef::of(&workspace).slot().unwrap();
+    let moved = Relocation::of("system", "team", &original)
+        .slot("default")
+        .unwrap();
+    api.put(
+        &format!("namespaces/system/secrets/{}", moved.secret()),
+        api.get(STATE).unwrap(),
+    );
+    api.remove(STATE);
+    let mut other = state_of("gone");
+    other["metadata"]["namespace"] = json!("system");
+    other["metadata"]["annotations"]["ashlar.dev/moved-from"] = json!("team/tfstate-default-gone");
+    api.put("namespaces/system/secrets", json!({"items": [other]}));
+}
+
+/// The Secret of the default state of this Workspace, without its data.
+fn state_of(name: &str) -> Value {
+    json!({"metadata": {
+        "name": format!("tfstate-default-{name}"), "namespace": "team",
+        "labels": {"tfstate": "true", "tfstateWorkspace": "default", "tfstateSecretSuffix": name},
+        "annotations": {"ashlar.dev/workspace": json!({"name": name, "uid": name}).to_string()},
+    }})
 }
 
 /// Plans the destroy of a Workspace that was deleted a minute ago.

@@ -1,6 +1,7 @@
 //! The owners of output objects. The garbage collector's part is tested on a cluster.
 
 use axum::http::StatusCode;
+use sha2::{Digest, Sha256};
 
 use super::*;
 
@@ -141,4 +142,65 @@ async fn a_failed_request_for_the_applications_is_retried_before_the_anchor_is_r
     fixture.reconcile().await;
     assert_eq!(fixture.api.get(WORKSPACE), None);
     assert!(fixture.api.list("leases").is_empty());
+}
+
+/// The object belongs only to the anchor of the state of the deleted Workspace `db`. Also returns that Lease's key.
+async fn left_by_another_state() -> (Fixture, String) {
+    let fixture = published().await;
+    let name = format!(
+        "ashlar-outputs-{}",
+        hex::encode(&Sha256::digest("tfstate-default-db")[..10])
+    );
+    let lease = format!("leases/{name}");
+    fixture.api.put(&lease, json!({"metadata": {"name": name}}));
+    fixture.api.put("secrets/tfstate-default-db", state_of("db"));
+    let owner =
+        json!({"apiVersion": "coordination.k8s.io/v1", "kind": "Lease", "name": name, "uid": "lease"});
+    let metadata = json!({"ownerReferences": [owner], "annotations": {"ashlar.dev/outputs-of": "db"}});
+    fixture.api.patch(OUTPUTS, &json!({"metadata": metadata}));
+    (fixture, lease)
+}
+
+#[tokio::test]
+async fn an_object_of_another_state_is_adopted_unless_that_state_has_a_next_user() {
+    type Prepare = fn(&Fixture);
+    let cases: [(&str, Prepare, bool); 4] = [
+        ("abandoned", |_| {}, true),
+        ("named", |f| put_workspace(f, "db2", "db"), false),
+        (
+            "written by another Workspace",
+            |f| put_workspace(f, "db", "other"),
+            false,
+        ),
+        (
+            "handed over",
+            |f| {
+                let annotations = json!({"ashlar.dev/record": r#"{"handedOver":true}"#});
+                f.api.patch(
+                    "secrets/tfstate-default-db",
+                    &json!({"metadata": {"annotations": annotations}}),
+                );
+            },
+            false,
+        ),
+    ];
+    for (name, prepare, is_adopted) in cases {
+        let (fixture, _) = left_by_another_state().await;
+        prepare(&fixture);
+        fixture.reconcile().await;
+        assert_eq!(fixture.ready() != "False/OutputsFailed", is_adopted, "{name}");
+        let has_former_owner = owners(&fixture).iter().any(|owner| owner["uid"] == "lease");
+        assert_eq!(has_former_owner, !is_adopted, "{name}");
+    }
+}
+
+#[tokio::test]
+async fn an_adopted_object_outlasts_the_other_state_even_if_its_owners_cannot_be_changed() {
+    let (fixture, lease) = left_by_another_state().await;
+    fixture.api.deny_owner_changes(OUTPUTS);
+    fixture.reconcile().await;
+    assert!(fixture.ready().starts_with("True/"));
+    assert_eq!(owner_kinds(&fixture), ["Lease"]);
+    let lease = fixture.api.get(&lease).unwrap();
+    assert_eq!(lease["metadata"]["ownerReferences"][0]["kind"], "Lease");
 }
