@@ -50,16 +50,14 @@ type Outputs = BTreeMap<String, Output>;
 
 pub(super) async fn run(client: Client, args: &Args, printer: &Printer) -> anyhow::Result<()> {
     let workspace = cluster::workspace(&client, &args.name).await?;
+    let is_suspended = workspace.is_suspended();
     let outputs = if args.show_sensitive {
         from_state(&state::read(&client, &workspace).await?)?
     } else {
         from_status(&workspace.status.unwrap_or_default().outputs)
     };
     if outputs.is_empty() {
-        printer.note(match args.show_sensitive {
-            true => "Warning: the state has no outputs. They are recorded when a plan is applied.",
-            false => "Warning: the status has no outputs. They are recorded when an apply succeeds. To read the state, pass --show-sensitive.",
-        });
+        printer.note(empty_warning(args.show_sensitive, is_suspended));
     } else if !args.show_sensitive && outputs.len() >= MAX_STATUS_OUTPUTS {
         printer.note(&format!(
             "Warning: the status lists only the first {MAX_STATUS_OUTPUTS} outputs. To read all, pass --show-sensitive."
@@ -74,6 +72,18 @@ pub(super) async fn run(client: Client, args: &Args, printer: &Printer) -> anyho
         Some(name) => format_one(&outputs, name, args.format)?,
     });
     Ok(())
+}
+
+fn empty_warning(is_from_state: bool, is_suspended: bool) -> &'static str {
+    match (is_from_state, is_suspended) {
+        (true, _) => "Warning: the state has no outputs. They are recorded when a plan is applied.",
+        (false, true) => {
+            "Warning: the status has no outputs. The Workspace is suspended, so it records none until you resume it. To read the state, pass --show-sensitive."
+        }
+        (false, false) => {
+            "Warning: the status has no outputs. They are recorded when an apply succeeds. To read the state, pass --show-sensitive."
+        }
+    }
 }
 
 fn from_status(outputs: &[OutputStatus]) -> Outputs {
@@ -150,6 +160,17 @@ mod tests {
             output("password", true, None),
             output("text", false, Some(r#""a\nb = 1""#)),
         ])
+    }
+
+    #[test]
+    fn a_suspension_explains_only_an_empty_status() {
+        let warnings = [(false, true), (false, false), (true, true)];
+        let warnings =
+            warnings.map(|(is_from_state, is_suspended)| empty_warning(is_from_state, is_suspended));
+        assert_eq!(
+            warnings.map(|text| text.contains("suspended")),
+            [true, false, false]
+        );
     }
 
     #[test]

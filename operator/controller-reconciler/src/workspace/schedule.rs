@@ -19,6 +19,8 @@ pub(super) const MAX_BACKOFF: Duration = Duration::from_secs(3600);
 const MIN_REQUEUE: Duration = Duration::from_millis(500);
 const FINALIZER_REQUEUE: Duration = Duration::from_secs(5);
 const GITOPS_POLL: SignedDuration = SignedDuration::from_secs(15);
+/// How often a destroy that waits for something else looks for new evidence, such as a revert.
+const EVIDENCE_POLL: SignedDuration = SignedDuration::from_secs(60);
 
 /// The durations in a Workspace's spec.
 #[derive(Clone, Copy, Debug)]
@@ -129,9 +131,12 @@ pub(super) fn requeue_after(observed: &Observation, decision: &Decision, schedul
 /// No watch reports a change to an Application, a Kustomization or a Helm release.
 fn next_gitops_check(observed: &Observation) -> Option<Timestamp> {
     match observed.intent {
-        Intent::NoEvidence | Intent::Removed if !observed.sync_wait.is_active => observed
-            .successor_deadline
-            .filter(|deadline| *deadline > observed.now),
+        Intent::NoEvidence | Intent::Removed if !observed.sync_wait.is_active => {
+            match observed.successor_deadline? {
+                deadline if deadline > observed.now => Some(deadline),
+                _ => observed.now.checked_add(EVIDENCE_POLL).ok(),
+            }
+        }
         _ => observed.now.checked_add(GITOPS_POLL).ok(),
     }
 }
@@ -154,12 +159,14 @@ mod tests {
     };
 
     #[test]
-    fn gitops_tools_are_asked_at_the_deadline_and_then_while_they_delay_the_workspace() {
+    fn gitops_tools_are_asked_at_the_deadline_and_then_periodically() {
         let mut observed = pending();
         let delay = |observed: &Observation| requeue_after(observed, &decide(observed), SCHEDULE).as_secs();
         observed.successor_deadline = Some(observed.now + SignedDuration::from_secs(20));
         assert_eq!(delay(&observed), 20);
         (observed.successor_deadline, observed.intent) = (Some(observed.now), Intent::Removed);
+        assert_eq!(delay(&observed), 60);
+        observed.successor_deadline = None;
         assert_eq!(delay(&observed), 600);
         observed.sync_wait.is_active = true;
         assert_eq!(delay(&observed), 15);

@@ -40,10 +40,13 @@ pub(super) async fn read(
         },
         ..Finding::default()
     };
-    finding.evidence = owners
-        .iter()
-        .filter(|own| own.deleted_at.is_none())
-        .find_map(|own| find_own_evidence(own, &key, deletion));
+    for own in owners.iter().filter(|own| own.deleted_at.is_none()) {
+        finding.evidence = finding
+            .evidence
+            .or_else(|| find_own_evidence(own, &key, deletion));
+        let desired = own.workspaces().filter(|entry| entry.is_desired);
+        finding.desired.extend(desired.map(|entry| entry.key.clone()));
+    }
     if finding.evidence.is_some() {
         return Ok(finding);
     }

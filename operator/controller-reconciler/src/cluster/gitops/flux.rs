@@ -135,7 +135,7 @@ pub(super) async fn read(
     let mut finding = Finding {
         owner: own.map_or(Owner::Unreadable, |own| own.role),
         evidence: own.and_then(evidence),
-        behind: None,
+        ..Finding::default()
     };
     if finding.evidence.is_some() {
         return Ok(finding);
@@ -147,6 +147,9 @@ pub(super) async fn read(
     let listed = others.clone().find_map(evidence);
     finding.evidence = listed.or_else(|| find_namespace_claim(&all, &deletion.terminating?.metadata));
     if let Some(own) = own.filter(|own| own.is_active()) {
+        let desired = own.workspaces.iter().filter_map(|id| id.split_once('_'));
+        let desired = desired.map(|(namespace, name)| ObjectKey::new("Workspace", namespace, name));
+        finding.desired = desired.collect();
         let mut peers = others.filter(|other| other.lacks_revision_of(own, &workspace.namespace));
         let failed = peers.clone().find(|other| {
             let is_unrelated =

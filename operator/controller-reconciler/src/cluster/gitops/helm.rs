@@ -89,7 +89,7 @@ async fn read_newest(
         owner: Owner::Active(Some(Timestamp::MAX)),
         evidence: has_workspace(&manifest, &release.namespace, workspace)
             .then(|| Evidence::Listed(release.clone())),
-        behind: None,
+        ..Finding::default()
     }))
 }
 

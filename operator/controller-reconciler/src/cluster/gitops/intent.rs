@@ -67,6 +67,12 @@ pub(crate) enum Evidence {
     ClaimedNamespace(ObjectKey),
     /// This Workspace of the same Application waits for the state of another one.
     Sibling(String),
+    /// This Workspace looks like the successor, but has another state.
+    OtherState {
+        successor: ObjectKey,
+        /// The `secretSuffix` that names the deleted Workspace's state. `None` if the successor is in another namespace.
+        suffix: Option<String>,
+    },
     /// There was evidence, and no owner has shown a removal since. Deleting a stuck Application must not start the destroy.
     Earlier,
 }
@@ -78,6 +84,8 @@ pub(super) struct Finding {
     pub(super) evidence: Option<Evidence>,
     /// Another owner that has not seen the revision of the prune.
     pub(super) behind: Option<ObjectKey>,
+    /// The Workspaces that the owner desires.
+    pub(super) desired: Vec<ObjectKey>,
 }
 
 /// The Application, Kustomization or release that the Workspace's tracker names.
@@ -161,6 +169,13 @@ impl Evidence {
             Self::Sibling(name) => format!(
                 "Workspace {name:?} of the same Application awaits a handover, so this one may have been renamed too."
             ),
+            Self::OtherState { successor, suffix } => {
+                let cause = match suffix {
+                    Some(_) => "its spec.state.secretSuffix is this Workspace's name, which names another state",
+                    None => "a state does not follow a Workspace to another namespace",
+                };
+                format!("{successor} may replace this one, but {cause}. It may therefore create duplicate resources.")
+            }
             Self::Earlier => {
                 "This Workspace or a successor was still desired after the deletion, and nothing shows that this has changed."
                     .to_owned()

@@ -9,6 +9,7 @@ mod helm;
 pub(crate) mod intent;
 mod json;
 mod lists;
+mod lookalike;
 pub(crate) mod sync_wait;
 pub(crate) mod tracker;
 
@@ -19,7 +20,7 @@ use kube::Client;
 use self::{
     application::Application,
     flux::Kustomization,
-    intent::{Deletion, Intent},
+    intent::{Deletion, Evidence, Intent},
     lists::Lists,
     sync_wait::{Awaited, SyncWait},
     tracker::{Instance, Tracker},
@@ -63,7 +64,19 @@ impl GitOps {
                 Tracker::Release(key) => helm::read(client, &key, deletion).await,
             });
         }
-        intent::decide(&findings, deletion)
+        let intent = intent::decide(&findings, deletion);
+        if intent
+            .evidence()
+            .is_some_and(|evidence| *evidence != Evidence::Earlier)
+        {
+            return intent;
+        }
+        let desired = Vec::from_iter(findings.into_iter().flatten().flat_map(|finding| finding.desired));
+        match lookalike::find(client, &desired, deletion).await {
+            Ok(Some(evidence)) => Intent::Desired(evidence),
+            Err(error) if intent.evidence().is_none() => Intent::Failed(error),
+            Ok(None) | Err(_) => intent,
+        }
     }
 
     /// Returns `None` if the request failed.

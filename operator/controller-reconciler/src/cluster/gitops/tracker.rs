@@ -203,7 +203,7 @@ fn value<'a>(metadata: &'a ObjectMeta, key: &str) -> Option<&'a str> {
 }
 
 /// A tenant writes these names, and they become part of requests, messages and commands.
-fn is_name(text: &str) -> bool {
+pub(super) fn is_name(text: &str) -> bool {
     let is_allowed = |byte: u8| byte.is_ascii_alphanumeric() || b"-._".contains(&byte);
     text.len() <= 253
         && text.starts_with(|first: char| first.is_ascii_alphanumeric())

@@ -4,6 +4,10 @@ use ashlar_api::{ApprovalProgress, ApprovalRequirement, ObstacleEffect as Effect
 use ashlar_controller_model::{message::truncate, time::status_time};
 use jiff::Timestamp;
 
+/// A suspension delays a deletion only if that would destroy resources.
+pub(crate) const RESUMING_DESTROYS: &str =
+    "This Workspace is being deleted, so resuming it starts the destroy.";
+
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct Obstacle {
     pub(crate) effect: Effect,

@@ -27,7 +27,7 @@ use crate::{
             Assessment,
             approvals::is_ordinary,
             assess,
-            obstacle::{Obstacle, Report, Stops},
+            obstacle::{Obstacle, RESUMING_DESTROYS, Report, Stops},
         },
     },
 };
@@ -158,14 +158,11 @@ fn describe_idle(
         }
         Idle::Suspended { up_to_date } => {
             let ready = if up_to_date { True } else { Unknown };
-            let message = match &observed.suspension {
-                Some(suspension) => {
-                    let advice = suspension.advice(&observed.command("resume", &[]));
-                    format!("{} {advice}", suspension.message())
-                }
-                None => "Reconciliation is suspended. Set spec.suspend to false to resume.".to_owned(),
-            };
-            return conditions.ready(ready, Reason::Suspended, &message);
+            return conditions.ready(
+                ready,
+                Reason::Suspended,
+                &suspension_message(observed, assessment),
+            );
         }
         Idle::InSync if standing(status) == Some(Standing::Applied) => (
             True,
@@ -199,6 +196,27 @@ fn describe_idle(
         ),
     };
     conditions.ready(ready, reason, &with_limits(message, status, observed));
+}
+
+fn suspension_message(observed: &Observation, assessment: &Assessment) -> String {
+    let (cause, mut advice) = match &observed.suspension {
+        Some(suspension) => (
+            suspension.message(),
+            suspension.advice(&observed.command("resume", &[])),
+        ),
+        None => (
+            "Reconciliation is suspended.".to_owned(),
+            "Set spec.suspend to false to resume.".to_owned(),
+        ),
+    };
+    if observed.deleting {
+        let mut obstacles = assessment.obstacles.iter();
+        let evidence = obstacles.find(|obstacle| obstacle.reason == Reason::StillDesired);
+        let alternative = evidence.map_or_else(|| RETAIN_ADVICE.to_owned(), Obstacle::text);
+        advice = format!("{RESUMING_DESTROYS} {alternative} {advice}");
+    }
+    let room = MAX_MESSAGE_BYTES.saturating_sub(advice.len() + 1);
+    format!("{} {advice}", truncate_to(&cause, room.max(MIN_CAUSE_BYTES)))
 }
 
 /// Uncertain changes alone have their own reason, because a user should resolve them instead of approving.

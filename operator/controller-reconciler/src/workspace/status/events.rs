@@ -13,7 +13,12 @@ use ashlar_controller_model::{
 use super::{conditions::READY, drift};
 use crate::{
     cluster::events::Notice,
-    workspace::{decision::Decision, observation::Observation, observe::replica, obstacles::obstacle::Event},
+    workspace::{
+        decision::{Decision, Idle},
+        observation::Observation,
+        observe::replica,
+        obstacles::obstacle::Event,
+    },
 };
 
 /// The event for a finished run, unless the `old` status already reported the same.
@@ -144,11 +149,15 @@ pub(crate) fn spec_notice(old: &WorkspaceStatus, new: &WorkspaceStatus) -> Optio
 /// The event for a wait that has just begun and needs a user's attention.
 pub(crate) fn wait_notice(
     decision: &Decision,
+    is_deleted: bool,
     old: &WorkspaceStatus,
     new: &WorkspaceStatus,
 ) -> Option<Notice> {
-    let obstacle = decision.obstacle()?;
     let (reason, message) = ready(new).filter(|ready_now| Some(*ready_now) != ready(old))?;
+    if is_deleted && matches!(decision, Decision::Idle(Idle::Suspended { .. })) {
+        return Some(Notice::warning(reason, message));
+    }
+    let obstacle = decision.obstacle()?;
     let refused = new
         .approval
         .as_ref()

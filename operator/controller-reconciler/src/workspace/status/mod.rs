@@ -84,7 +84,7 @@ pub(super) async fn publish(
             move_notice(&old, &new),
             warning_notice(&old, &new),
             mistakes,
-            wait_notice(decision, &old, &new),
+            wait_notice(decision, observed.observation.deleting, &old, &new),
         ];
         for notice in notices.into_iter().flatten() {
             context.events.publish(workspace, notice).await;

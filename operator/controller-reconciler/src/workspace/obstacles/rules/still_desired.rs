@@ -48,6 +48,18 @@ fn advise(evidence: &Evidence, handover: &str, is_namespace_terminating: bool) -
     // If a sync with waves has applied an object that then disappears, Argo CD 3.2 waits for it forever.
     let resync = " If an Argo CD sync then does not continue, terminate it and sync again.";
     let (next, alternative) = match evidence {
+        Evidence::OtherState { suffix, .. } => {
+            let next = match suffix {
+                Some(suffix) => {
+                    format!("create that Workspace again with spec.state.secretSuffix {suffix:?}")
+                }
+                None => "move the state there with `kubectl ashlar state adopt`".to_owned(),
+            };
+            return format!(
+                "To keep the resources, run `{handover}`, destroy any duplicates, and {next}. To destroy the original \
+                 resources, approve the destroy plan."
+            );
+        }
         Evidence::Listed(owner) if owner.kind == "Application" => (resync, "remove the manifest or "),
         Evidence::Listed(_) => ("", "remove the manifest or "),
         Evidence::ClaimedAgain => (resync, ""),

@@ -4,7 +4,7 @@ use ashlar_api::{Reason, Remover};
 
 use crate::workspace::{
     observation::{Observation, task::Task},
-    obstacles::obstacle::{Obstacle, Stops},
+    obstacles::obstacle::{Obstacle, RESUMING_DESTROYS, Stops},
 };
 
 pub(super) fn find(observed: &Observation) -> Vec<Obstacle> {
@@ -14,7 +14,7 @@ pub(super) fn find(observed: &Observation) -> Vec<Obstacle> {
         true => Stops::Work,
         false => Stops::Everything,
     };
-    let (message, remedy) = match &observed.suspension {
+    let (mut message, remedy) = match &observed.suspension {
         Some(suspension) => (
             suspension.message(),
             "Resume the Workspace. A sync does not end this suspension.",
@@ -24,6 +24,9 @@ pub(super) fn find(observed: &Observation) -> Vec<Obstacle> {
             "Set spec.suspend to false to resume.",
         ),
     };
+    if observed.deleting {
+        message += &format!(" {RESUMING_DESTROYS}");
+    }
     Vec::from_iter(waits.then(|| Obstacle {
         commands: vec![observed.command("resume", &[])],
         ..Obstacle::delay(stops, Reason::Suspended, message).remedy(Remover::Editor, remedy)

@@ -47,6 +47,16 @@ async fn an_inventory_is_evidence_until_the_workspace_or_the_kustomization_is_re
 }
 
 #[tokio::test]
+async fn a_namesake_in_another_namespace_of_the_inventory_is_evidence() {
+    let fixture = removed().await;
+    let inventory = json!({"entries": [{"id": "prod_app_ashlar.dev_Workspace"}]});
+    fixture
+        .api
+        .patch(OWN, &json!({"status": {"inventory": inventory}}));
+    assert_contains(prune(&fixture).await, "\"prod/app\" may replace this one");
+}
+
+#[tokio::test]
 async fn a_claim_counts_until_a_later_reconcile_succeeds() {
     let fixture = removed().await;
     patch_metadata(&fixture, written_by("kustomize-controller"));

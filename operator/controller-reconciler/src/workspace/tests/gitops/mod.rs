@@ -4,6 +4,7 @@ mod argo_cd;
 mod flux;
 mod handover;
 mod helm;
+mod lookalikes;
 mod outputs;
 mod suspension;
 mod waits;

@@ -308,3 +308,19 @@ async fn a_variable_that_an_action_would_change_is_reported_until_it_is_rewritte
         assert_eq!(condition(&fixture, "ActionsUnsafe"), None);
     }
 }
+
+#[tokio::test]
+async fn a_deleted_workspace_warns_that_resuming_destroys_and_names_a_handover_first() {
+    for (entry, first) in [(extraneous("app"), "resume"), (desired("app"), "handover")] {
+        let fixture = suspended().await;
+        put_application(&fixture, "infra", &[entry], &json!({}));
+        fixture.delete();
+        let (ready, warning) = (fixture.held().await, "resuming it starts the destroy");
+        let command = format!("kubectl ashlar {first} app -n team");
+        assert_eq!(ready.split('`').nth(1), Some(&*command), "{ready}");
+        assert_contains(ready, warning);
+        assert_contains(fixture.status().obstacles.remove(0).message, warning);
+        let reasons = fixture.api.event_reasons();
+        assert_eq!(reasons.iter().filter(|reason| *reason == "Suspended").count(), 1);
+    }
+}
