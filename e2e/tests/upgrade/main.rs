@@ -109,31 +109,37 @@ fn upgrade_v5_chart_values_keep_their_effect() -> Result<()> {
 }
 
 #[test]
+#[ignore = "repeats a case of 33df18c0; run `cargo xtask e2e long upgrade`"]
 fn upgrade_v6_holds_and_known_drift_keep_their_effect() -> Result<()> {
     run("v6/holds", operator::holds::check)
 }
 
 #[test]
+#[ignore = "repeats a case of 33df18c0; run `cargo xtask e2e long upgrade`"]
 fn upgrade_v7_bound_plans_and_recorded_inputs_keep_their_effect() -> Result<()> {
     run("v7/reviews", operator::reviews::check)
 }
 
 #[test]
+#[ignore = "repeats a case of 33df18c0; run `cargo xtask e2e long upgrade`"]
 fn upgrade_v8_dependencies_markers_and_key_copies_keep_their_effect() -> Result<()> {
     run("v8/fleet", operator::fleet::check)
 }
 
 #[test]
+#[ignore = "repeats a case of 33df18c0; run `cargo xtask e2e long upgrade`"]
 fn upgrade_v9_replicas_recoveries_and_kept_files_keep_their_effect() -> Result<()> {
     run("v9/replica", operator::replica::check)
 }
 
 #[test]
+#[ignore = "repeats a case of 33df18c0; run `cargo xtask e2e long upgrade`"]
 fn upgrade_v10_approved_pull_request_is_applied_after_its_merge() -> Result<()> {
     run("v10", operator::pull_request::check)
 }
 
 #[test]
+#[ignore = "repeats a case of 33df18c0; run `cargo xtask e2e long upgrade`"]
 fn upgrade_v10_notifier_delivers_its_outbox_and_repeats_nothing() -> Result<()> {
     run("v10/notifier", operator::notifier::check)
 }

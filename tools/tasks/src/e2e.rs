@@ -120,7 +120,7 @@ fn select(args: &Args) -> Result<Suite> {
         }
         Some("long") => {
             let filter = format!("{} & !test(/^{ARGO_CD}::/)", containing(filter));
-            let mut suite = suite("--test scenarios --test cli", filter);
+            let mut suite = suite("--test scenarios --test cli --test upgrade", filter);
             suite
                 .tools
                 .extend([Group::Kustomize, Group::Azurite, Group::FakeGcs]);

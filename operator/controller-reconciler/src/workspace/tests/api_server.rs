@@ -59,8 +59,9 @@ impl ApiServer {
         }
         let code = match self.handle(&method, path, serde_json::from_str(&body).unwrap_or_default()) {
             Ok(mut object) => {
-                // Only stored objects with labels can match a selector.
-                let has_selector = uri.query().is_some_and(|query| query.contains("labelSelector"));
+                // A Secret without labels, such as that of `put_state`, matches no selector.
+                let has_selector =
+                    path == "secrets" && uri.query().is_some_and(|query| query.contains("labelSelector"));
                 if let Some(Value::Array(items)) = object.get_mut("items").filter(|_| has_selector) {
                     items.retain(|item| item["metadata"]["labels"].is_object());
                 }

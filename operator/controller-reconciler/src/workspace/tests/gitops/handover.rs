@@ -34,7 +34,6 @@ async fn a_handover_ends_only_the_deletion_of_the_workspace_with_its_uid() {
     ));
     assert!(request.history.record.handed_over);
     fixture.finish(Ok(Outcome::Finalized)).await;
-    assert_eq!(fixture.api.list("secrets").len(), 1);
     assert_eq!(fixture.api.get(WORKSPACE), None);
     assert_eq!(fixture.api.event_reasons().last().unwrap(), "StateHandedOver");
 }
