@@ -21,6 +21,8 @@ const FINALIZER_REQUEUE: Duration = Duration::from_secs(5);
 const GITOPS_POLL: SignedDuration = SignedDuration::from_secs(15);
 /// How often a destroy that waits for something else looks for new evidence, such as a revert.
 const EVIDENCE_POLL: SignedDuration = SignedDuration::from_secs(60);
+/// How often a Workspace that waits for another object checks whether a sync has begun to wait for the Workspace.
+const SYNC_POLL: SignedDuration = SignedDuration::from_secs(30);
 
 /// The durations in a Workspace's spec.
 #[derive(Clone, Copy, Debug)]
@@ -132,9 +134,11 @@ pub(super) fn requeue_after(observed: &Observation, decision: &Decision, schedul
 fn next_gitops_check(observed: &Observation) -> Option<Timestamp> {
     match observed.intent {
         Intent::NoEvidence | Intent::Removed if !observed.sync_wait.is_active => {
-            match observed.successor_deadline? {
-                deadline if deadline > observed.now => Some(deadline),
-                _ => observed.now.checked_add(EVIDENCE_POLL).ok(),
+            match observed.successor_deadline {
+                Some(deadline) if deadline > observed.now => Some(deadline),
+                _ if observed.sync_wait.is_exposed => observed.now.checked_add(SYNC_POLL).ok(),
+                Some(_) => observed.now.checked_add(EVIDENCE_POLL).ok(),
+                None => None,
             }
         }
         _ => observed.now.checked_add(GITOPS_POLL).ok(),
@@ -168,6 +172,8 @@ mod tests {
         assert_eq!(delay(&observed), 60);
         observed.successor_deadline = None;
         assert_eq!(delay(&observed), 600);
+        observed.sync_wait.is_exposed = true;
+        assert_eq!(delay(&observed), 30);
         observed.sync_wait.is_active = true;
         assert_eq!(delay(&observed), 15);
         (observed.sync_wait.is_active, observed.intent) = (false, Intent::Desired(Evidence::Earlier));

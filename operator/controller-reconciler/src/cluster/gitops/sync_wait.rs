@@ -30,6 +30,8 @@ pub(crate) enum Awaited {
 pub(crate) struct SyncWait {
     /// Whether the Application is syncing or deleting its objects, so that the advice can change.
     pub(crate) is_active: bool,
+    /// Whether a later sync could need advice. One that leaves the Workspace unchanged triggers no reconcile.
+    pub(crate) is_exposed: bool,
     /// Whole sentences.
     pub(crate) advice: Option<String>,
 }
@@ -57,6 +59,8 @@ pub(super) fn find(own: &Application, workspace: &ObjectKey, awaited: &Awaited) 
     };
     SyncWait {
         is_active: own.is_syncing || own.cascades,
+        // The message about an approval already has a way out.
+        is_exposed: !matches!(awaited, Awaited::Approval),
         advice: advice.as_deref().map(escape_line),
     }
 }
@@ -66,6 +70,7 @@ pub(super) fn assume(instance: &Instance, awaited: &Awaited) -> SyncWait {
     let has_dependents = matches!(awaited, Awaited::Dependents(dependents) if !dependents.is_empty());
     SyncWait {
         is_active: false,
+        is_exposed: false,
         advice: has_dependents.then(|| {
             format!(
                 "If the sync of Application \"{instance}\" waits for this deletion, it updates or deletes no dependent in a \
