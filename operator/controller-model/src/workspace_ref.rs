@@ -2,7 +2,7 @@
 
 use ashlar_api::{Workspace, WorkspaceKey, plugin_command};
 use ashlar_diag::Diags;
-use ashlar_store::kube::{Keyring, Slot};
+use ashlar_store::kube::{Keyring, Slot, StateEntry};
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::OwnerReference;
 use kube::{Resource, ResourceExt};
 use serde::{Deserialize, Serialize};
@@ -37,7 +37,18 @@ pub struct Relocation {
 impl Relocation {
     /// The UID ensures that a later namespace with the same name neither inherits nor overwrites the state.
     pub fn of(operator_namespace: &str, namespace_uid: &str, original: &Slot) -> Self {
-        let hash = Sha256::digest(format!("{namespace_uid}/{}", original.secret()));
+        Self::of_secret(operator_namespace, namespace_uid, &original.secret())
+    }
+
+    /// Whether `state` was moved out of the namespace with this UID, and not out of an earlier one with the same name.
+    pub fn is_from(namespace_uid: &str, state: &StateEntry) -> bool {
+        state.moved_from.as_ref().is_some_and(|(_, secret)| {
+            Self::of_secret(state.slot.namespace(), namespace_uid, secret).suffix == state.slot.suffix()
+        })
+    }
+
+    fn of_secret(operator_namespace: &str, namespace_uid: &str, secret: &str) -> Self {
+        let hash = Sha256::digest(format!("{namespace_uid}/{secret}"));
         Self {
             namespace: operator_namespace.to_owned(),
             suffix: format!("retained-h{}", hex::encode(&hash[..10])),

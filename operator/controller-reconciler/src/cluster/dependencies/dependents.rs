@@ -279,8 +279,14 @@ async fn nodes(
         node
     });
     let named = BTreeSet::from_iter(secrets.values());
+    // A state that was handed over in a terminating namespace stays in the operator's namespace until it is adopted.
+    let unadopted = moved.iter().filter_map(|state| {
+        let ((origin, secret), owner) = (state.moved_from.as_ref()?, state.owner.as_ref()?);
+        (origin == namespace && uids.get(&owner.name) != Some(&owner.uid)).then_some((secret, state))
+    });
     let unnamed = states.iter().filter(|(secret, _)| !named.contains(secret));
-    let handed_over = unnamed.filter_map(|(secret, state)| Node::of_state(namespace, secret, state));
+    let unused = unnamed.map(|(secret, state)| (secret, *state)).chain(unadopted);
+    let handed_over = unused.filter_map(|(secret, state)| Node::of_state(namespace, secret, state));
     Ok(nodes.chain(handed_over).collect())
 }
 

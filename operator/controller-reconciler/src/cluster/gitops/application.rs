@@ -43,6 +43,8 @@ pub(super) struct Application {
     pub(super) compared_at: Option<Timestamp>,
     pub(super) sources: Vec<Source>,
     pub(super) is_syncing: bool,
+    /// When the latest sync began.
+    pub(super) sync_started: Option<Timestamp>,
     /// Its Workspaces. If it has any, also the other objects that the running sync has not applied.
     pub(super) entries: Vec<Entry>,
 }
@@ -102,6 +104,7 @@ impl Application {
             compared_at: json::time(&status["reconciledAt"]),
             sources: sources(spec, &status["sync"]),
             is_syncing: status["operationState"]["phase"] == "Running",
+            sync_started: json::time(&status["operationState"]["startedAt"]),
             entries: entries(status, destination.unwrap_or_default()),
         }
     }

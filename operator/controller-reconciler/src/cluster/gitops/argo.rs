@@ -46,12 +46,19 @@ pub(super) async fn read(
             .or_else(|| find_own_evidence(own, &key, deletion));
         let desired = own.workspaces().filter(|entry| entry.is_desired);
         finding.desired.extend(desired.map(|entry| entry.key.clone()));
+        finding.sync_started = finding.sync_started.into_iter().chain(own.sync_started).min();
     }
     if finding.evidence.is_some() {
         return Ok(finding);
     }
     let all = lists.all(client, deletion.listed_since).await?;
     let others = Vec::from_iter(all.iter().filter(|other| is_other_local(other, &owners)));
+    let trusted = others
+        .iter()
+        .filter(|other| may_replace(other, &owners, &key.namespace));
+    let entries = trusted.flat_map(|other| other.workspaces());
+    let local = entries.filter(|entry| entry.is_desired && entry.key.namespace == key.namespace);
+    finding.desired.extend(local.map(|entry| entry.key.clone()));
     // These may have received the manifest in the commit that removed it.
     let mut peers = others.iter().filter(|other| {
         let is_unrelated =

@@ -35,8 +35,9 @@ pub(super) struct Kustomization {
     applied_revision: Option<String>,
     /// The last revision that it has begun to apply.
     attempted_revision: Option<String>,
-    /// The target namespace, and those in the inventory.
-    namespaces: BTreeSet<String>,
+    target_namespace: Option<String>,
+    /// The namespaces in the inventory.
+    applied_namespaces: BTreeSet<String>,
     /// The Workspaces in the inventory, as `NAMESPACE_NAME`.
     workspaces: Vec<String>,
 }
@@ -48,7 +49,6 @@ impl Kustomization {
         let entries = items(&status["inventory"]["entries"]).iter();
         let ids = Vec::from_iter(entries.filter_map(|entry| text(&entry["id"])));
         let namespaces = ids.iter().copied().filter_map(|id| id.split('_').next());
-        let namespaces = namespaces.chain(text(&spec["targetNamespace"]));
         let workspaces = ids.iter().filter_map(|id| id.strip_suffix(WORKSPACE_SUFFIX));
         let mut conditions = items(&status["conditions"]).iter();
         let ready = conditions.find(|condition| condition["type"] == "Ready");
@@ -85,7 +85,8 @@ impl Kustomization {
             source: text(&source["kind"]).map(|kind| json::key(kind, source, &key.namespace)),
             attempted_revision: string(&status["lastAttemptedRevision"]).or(applied_revision.clone()),
             applied_revision,
-            namespaces: namespaces.map(str::to_owned).collect(),
+            target_namespace: string(&spec["targetNamespace"]),
+            applied_namespaces: namespaces.map(str::to_owned).collect(),
             workspaces: workspaces.map(str::to_owned).collect(),
             key,
         }
@@ -99,7 +100,7 @@ impl Kustomization {
     fn lacks_revision_of(&self, own: &Self, namespace: &str) -> bool {
         self.source.is_some()
             && self.source == own.source
-            && self.namespaces.contains(namespace)
+            && self.deploys_to(namespace)
             && own.attempted_revision.is_some()
             && self.applied_revision != own.attempted_revision
     }
@@ -111,11 +112,31 @@ impl Kustomization {
     }
 
     /// Whether it may be about to apply a revision that also removed `own`, whose status does not show that revision.
-    fn may_replace(&self, own: Option<&Self>, namespace: &str) -> bool {
-        !self.is_suspended
-            && !self.is_ready
-            && self.namespaces.contains(namespace)
-            && own.is_none_or(|own| own.source == self.source)
+    ///
+    /// Once `own` is gone, its source is unknown. Any tenant can set `targetNamespace`, so that alone counts only next to `tracker`.
+    fn may_replace(&self, own: Option<&Self>, tracker: &ObjectKey, namespace: &str) -> bool {
+        let is_related = match own {
+            Some(own) => own.source == self.source,
+            None => {
+                [&*tracker.namespace, namespace].contains(&&*self.key.namespace)
+                    || self.applied_namespaces.contains(namespace)
+            }
+        };
+        !self.is_ready && self.deploys_to(namespace) && is_related
+    }
+
+    fn desired(&self) -> impl Iterator<Item = ObjectKey> {
+        let names = self.workspaces.iter().filter_map(|id| id.split_once('_'));
+        names.map(|(namespace, name)| ObjectKey::new("Workspace", namespace, name))
+    }
+
+    fn deploys_to(&self, namespace: &str) -> bool {
+        self.target_namespace.as_deref() == Some(namespace) || self.applied_namespaces.contains(namespace)
+    }
+
+    /// Whether a failure may hide that it has received the manifest.
+    fn has_related_failure(&self, deletion: &Deletion<'_>) -> bool {
+        self.has_failed && !(self.workspaces.is_empty() && deletion.is_unrelated_failure(self.failed_since))
     }
 }
 
@@ -141,29 +162,35 @@ pub(super) async fn read(
         return Ok(finding);
     }
     let all = lists.all(client, deletion.listed_since).await?;
-    let mut others = all.iter().filter(|other| {
+    let others = all.iter().filter(|other| {
         other.key != *tracker && !other.is_remote && !matches!(other.role, Owner::Terminating { .. })
     });
     let listed = others.clone().find_map(evidence);
     finding.evidence = listed.or_else(|| find_namespace_claim(&all, &deletion.terminating?.metadata));
-    if let Some(own) = own.filter(|own| own.is_active()) {
-        let desired = own.workspaces.iter().filter_map(|id| id.split_once('_'));
-        let desired = desired.map(|(namespace, name)| ObjectKey::new("Workspace", namespace, name));
-        finding.desired = desired.collect();
+    let desired = others.clone().flat_map(Kustomization::desired);
+    finding.desired = Vec::from_iter(desired.filter(|key| key.namespace == workspace.namespace));
+    let (failed, behind) = if let Some(own) = own.filter(|own| own.is_active()) {
+        finding.desired.extend(own.desired());
         let mut peers = others.filter(|other| other.lacks_revision_of(own, &workspace.namespace));
         let failed = peers.clone().find(|other| {
-            let is_unrelated =
-                other.workspaces.is_empty() && deletion.is_unrelated_failure(other.failed_since);
-            other.has_failed && other.attempted_revision == own.attempted_revision && !is_unrelated
+            other.has_related_failure(deletion) && other.attempted_revision == own.attempted_revision
         });
-        let failed = failed.map(|other| Evidence::NotCompared(other.key.clone()));
-        finding.evidence = finding.evidence.or(failed);
-        let behind = peers.find(|other| other.is_behind(own));
-        finding.behind = behind.map(|other| other.key.clone());
+        (failed, peers.find(|other| other.is_behind(own)))
     } else {
-        let behind = others.find(|other| other.may_replace(own, &workspace.namespace));
-        finding.behind = behind.map(|other| other.key.clone());
-    }
+        let mut peers = others.filter(|other| other.may_replace(own, tracker, &workspace.namespace));
+        let failed = peers.clone().find(|other| {
+            // Without the source, the failure of any application in the namespace would otherwise count.
+            let is_candidate =
+                own.is_some() || !other.workspaces.is_empty() || other.applied_revision.is_none();
+            is_candidate
+                && other.applied_revision != other.attempted_revision
+                && other.has_related_failure(deletion)
+        });
+        (failed, peers.find(|other| !other.is_suspended))
+    };
+    let failed = failed.map(|other| Evidence::NotCompared(other.key.clone()));
+    finding.evidence = finding.evidence.or(failed);
+    finding.behind = behind.map(|other| other.key.clone());
     Ok(finding)
 }
 

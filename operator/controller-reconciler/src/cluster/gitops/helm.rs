@@ -17,7 +17,11 @@ use super::{
     intent::{Deletion, Evidence, Finding, Owner},
     lists::is_unreadable,
 };
-use crate::cluster::{dependencies::key_of, index::ObjectKey, objects};
+use crate::cluster::{
+    dependencies::{key_of, watch_key},
+    index::ObjectKey,
+    objects,
+};
 
 /// The size limit of a decompressed release. A larger one is unreadable.
 const MAX_RELEASE_BYTES: u64 = 32 << 20;
@@ -84,12 +88,17 @@ async fn read_newest(
     }
     let data = objects::read(client, InputKind::Secret, &release.namespace, &newest.name_any()).await?;
     let manifest = data.and_then(|data| decode_manifest(data.get("release")?));
-    Ok(manifest.map(|manifest| Finding {
-        // Helm stores a revision before it applies it, so no write is later than the newest one.
-        owner: Owner::Active(Some(Timestamp::MAX)),
-        evidence: has_workspace(&manifest, &release.namespace, workspace)
-            .then(|| Evidence::Listed(release.clone())),
-        ..Finding::default()
+    Ok(manifest.map(|manifest| {
+        let desired = find_workspaces(&manifest, &release.namespace, workspace);
+        Finding {
+            // Helm stores a revision before it applies it, so no write is later than the newest one.
+            owner: Owner::Active(Some(Timestamp::MAX)),
+            evidence: desired
+                .contains(&watch_key(workspace))
+                .then(|| Evidence::Listed(release.clone())),
+            desired,
+            ..Finding::default()
+        }
     }))
 }
 
@@ -105,26 +114,29 @@ fn decode_manifest(encoded: &[u8]) -> Option<String> {
     Some(release.manifest)
 }
 
-/// Parses only the documents that mention the Workspace. One that cannot be parsed may be that Workspace.
-fn has_workspace(manifest: &str, default_namespace: &str, workspace: &WorkspaceKey) -> bool {
-    let is_workspace = |object: &Document| {
+/// A document that cannot be parsed counts as the `deleted` Workspace if it has that name.
+fn find_workspaces(manifest: &str, default_namespace: &str, deleted: &WorkspaceKey) -> Vec<ObjectKey> {
+    let key_if_workspace = |object: &Document| {
         let namespace = object.metadata.namespace.as_deref();
-        let namespace = namespace.filter(|name| !name.is_empty());
-        object.api_version.starts_with("ashlar.dev/")
-            && object.kind == "Workspace"
-            && object.metadata.name == workspace.name
-            && namespace.unwrap_or(default_namespace) == workspace.namespace
+        let namespace = namespace
+            .filter(|name| !name.is_empty())
+            .unwrap_or(default_namespace);
+        (object.api_version.starts_with("ashlar.dev/") && object.kind == "Workspace")
+            .then(|| ObjectKey::new("Workspace", namespace, &object.metadata.name))
     };
-    let words = ["ashlar.dev/", "Workspace", &*workspace.name];
-    let mut texts = manifest
-        .split("\n---")
-        .filter(|text| words.iter().all(|word| text.contains(*word)));
-    texts.any(|text| match serde_saphyr::from_multiple::<Document>(text) {
-        Ok(documents) => documents
-            .iter()
-            .any(|document| is_workspace(document) || document.items.iter().any(is_workspace)),
-        Err(_) => true,
-    })
+    let texts = manifest.split("\n---");
+    let mut found = Vec::new();
+    for text in texts.filter(|text| text.contains("ashlar.dev/") && text.contains("Workspace")) {
+        match serde_saphyr::from_multiple::<Document>(text) {
+            Ok(documents) => {
+                let items = documents.iter().flat_map(|document| &document.items);
+                found.extend(documents.iter().chain(items).filter_map(key_if_workspace));
+            }
+            Err(_) if text.contains(&deleted.name) => found.push(watch_key(deleted)),
+            Err(_) => {}
+        }
+    }
+    found
 }
 
 #[cfg(test)]
@@ -153,7 +165,8 @@ mod tests {
             let manifest =
                 format!("---\n# Source: a.yaml\nkind: Secret\n---\n# Source: b.yaml\n{document}\n");
             let key = WorkspaceKey::new("app", None, "team");
-            assert_eq!(has_workspace(&manifest, "team", &key), expected, "{document}");
+            let found = find_workspaces(&manifest, "team", &key);
+            assert_eq!(found.contains(&watch_key(&key)), expected, "{document}");
         }
     }
 }

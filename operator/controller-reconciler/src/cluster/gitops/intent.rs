@@ -70,8 +70,8 @@ pub(crate) enum Evidence {
     /// This Workspace looks like the successor, but has another state.
     OtherState {
         successor: ObjectKey,
-        /// The `secretSuffix` that names the deleted Workspace's state. `None` if the successor is in another namespace.
-        suffix: Option<String>,
+        /// The fields that would name the deleted Workspace's state. `None` if the successor is in another namespace.
+        correction: Option<String>,
     },
     /// There was evidence, and no owner has shown a removal since. Deleting a stuck Application must not start the destroy.
     Earlier,
@@ -84,8 +84,10 @@ pub(super) struct Finding {
     pub(super) evidence: Option<Evidence>,
     /// Another owner that has not seen the revision of the prune.
     pub(super) behind: Option<ObjectKey>,
-    /// The Workspaces that the owner desires.
+    /// The Workspaces that the owner desires, and those that other owners desire in the same namespace.
     pub(super) desired: Vec<ObjectKey>,
+    /// When the owner's latest sync began, if the tool reports it.
+    pub(super) sync_started: Option<Timestamp>,
 }
 
 /// The Application, Kustomization or release that the Workspace's tracker names.
@@ -113,6 +115,16 @@ impl Deletion<'_> {
             (Some(other), Some(_)) => secret_of(other) == secret_of(self.workspace),
             (None, Some(namespace)) => !namespace.state_owners.iter().any(|owner| owner == name),
         }
+    }
+
+    /// Whether an owner has to create this desired Workspace, for the first time or again. Its next spec is then unknown.
+    fn awaits_creation(&self, desired: &ObjectKey) -> bool {
+        let is_deleted = |other: &Workspace| {
+            other.name_any() == desired.name && other.metadata.deletion_timestamp.is_some()
+        };
+        self.workspace.metadata.namespace.as_ref() == Some(&desired.namespace)
+            && (self.is_missing(&desired.name)
+                || (self.terminating.is_none() && self.local.iter().any(is_deleted)))
     }
 
     /// Whether a failure that began at this time is too old to come from the revision that pruned the Workspace.
@@ -169,9 +181,9 @@ impl Evidence {
             Self::Sibling(name) => format!(
                 "Workspace {name:?} of the same Application awaits a handover, so this one may have been renamed too."
             ),
-            Self::OtherState { successor, suffix } => {
-                let cause = match suffix {
-                    Some(_) => "its spec.state.secretSuffix is this Workspace's name, which names another state",
+            Self::OtherState { successor, correction } => {
+                let cause = match correction {
+                    Some(_) => "it names another state",
                     None => "a state does not follow a Workspace to another namespace",
                 };
                 format!("{successor} may replace this one, but {cause}. It may therefore create duplicate resources.")
@@ -198,6 +210,11 @@ pub(super) fn decide(findings: &[Result<Finding, String>], deletion: &Deletion<'
     if let Some(evidence) = find_in_workspaces(&owners, deletion) {
         return Intent::Desired(evidence);
     }
+    // `secretSuffix` is immutable, so a successor that named the wrong state is deleted and created again.
+    let mut desired = read().flat_map(|finding| &finding.desired);
+    if was_desired(deletion.workspace) && desired.any(|key| deletion.awaits_creation(key)) {
+        return Intent::Desired(Evidence::Earlier);
+    }
     let deleted = deletion.workspace.metadata.deletion_timestamp.as_ref();
     let until = deleted.and_then(|deleted| deleted.0.checked_add(MAX_BEHIND).ok());
     let is_cascade = owners.contains(&Owner::Terminating {
@@ -205,7 +222,7 @@ pub(super) fn decide(findings: &[Result<Finding, String>], deletion: &Deletion<'
     });
     if let Some(owner) = read().find_map(|finding| finding.behind.clone()) {
         // A Kustomization does not show its failure while it retries, or while it applies the fix.
-        if was_desired(deletion.workspace) && !is_cascade {
+        if was_desired(deletion.workspace) && (!is_cascade || owner.kind == "Kustomization") {
             return Intent::Desired(Evidence::Earlier);
         }
         if let Some(until) = until.filter(|until| *until > deletion.now) {
@@ -258,6 +275,12 @@ fn find_sibling<'a>(deletion: &Deletion<'a>) -> Option<&'a Workspace> {
 }
 
 fn was_desired(workspace: &Workspace) -> bool {
+    recorded_evidence(workspace).is_some()
+}
+
+/// The message of the evidence that the last reconcile found.
+pub(super) fn recorded_evidence(workspace: &Workspace) -> Option<&str> {
     let mut conditions = workspace.status.iter().flat_map(|status| &status.conditions);
-    conditions.any(|condition| condition.type_ == STILL_DESIRED && condition.status == "True")
+    let found = conditions.find(|condition| condition.type_ == STILL_DESIRED && condition.status == "True");
+    found.map(|condition| &*condition.message)
 }

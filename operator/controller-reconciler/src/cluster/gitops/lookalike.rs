@@ -2,11 +2,11 @@
 
 use ashlar_api::Workspace;
 use ashlar_controller_model::workspace_ref::WorkspaceRef;
-use jiff::SignedDuration;
+use jiff::{SignedDuration, Timestamp};
 use kube::{Api, Client, Resource, ResourceExt, api::ObjectMeta};
 
 use super::{
-    intent::{Deletion, Evidence},
+    intent::{Deletion, Evidence, Finding, recorded_evidence},
     tracker::is_name,
 };
 use crate::cluster::{
@@ -16,33 +16,33 @@ use crate::cluster::{
     index::ObjectKey,
 };
 
-/// A Workspace that was created longer than this before the deletion does not come from the same commit.
+/// A Workspace that was created longer than this before the deletion and its sync does not come from the same commit.
 const MAX_AGE: SignedDuration = SignedDuration::from_secs(600);
 
-/// `desired` has the Workspaces that the owners of the deleted one desire, in any namespace.
 pub(super) async fn find(
     client: &Client,
-    desired: &[ObjectKey],
+    findings: &[Finding],
     deletion: &Deletion<'_>,
 ) -> Result<Option<Evidence>, String> {
-    if let Some(evidence) = find_renamed(deletion) {
+    let sync_started = findings.iter().filter_map(|finding| finding.sync_started).min();
+    if let Some(evidence) = find_renamed(deletion, sync_started) {
         return Ok(Some(evidence));
     }
     let own = key_of(deletion.workspace);
-    for key in desired {
+    for key in findings.iter().flat_map(|finding| &finding.desired) {
         if key.name != own.name || key.namespace == own.namespace || !is_name(&key.namespace) {
             continue;
         }
         let api = Api::<Identity<Workspace>>::namespaced(client.clone(), &key.namespace);
         let is_successor = match api.get(&key.name).await {
-            Ok(found) => is_new(found.meta(), deletion),
+            Ok(found) => is_new(key, found.meta(), deletion, sync_started),
             Err(kube::Error::Api(status)) if matches!(status.code, 403 | 404) => status.code == 404,
             Err(error) => return Err(failed_to("read a Workspace in another namespace")(error)),
         };
         if is_successor {
             return Ok(Some(Evidence::OtherState {
                 successor: key.clone(),
-                suffix: None,
+                correction: None,
             }));
         }
     }
@@ -50,25 +50,57 @@ pub(super) async fn find(
 }
 
 /// After a first rename, the name of a Workspace is no longer the suffix of its state.
-fn find_renamed(deletion: &Deletion<'_>) -> Option<Evidence> {
+fn find_renamed(deletion: &Deletion<'_>, sync_started: Option<Timestamp>) -> Option<Evidence> {
     let own = deletion.workspace;
+    let terraform_workspace = &own.spec.terraform_workspace;
     let found = deletion.local.iter().find(|other| {
         let state = other.spec.state.as_ref();
         state.is_some_and(|state| state.secret_suffix == Some(own.name_any()))
             && other.metadata.deletion_timestamp.is_none()
             && secret_of(other) != secret_of(own)
+            && !is_older(&other.metadata, &own.metadata)
             // The Terraform workspaces of one configuration ordinarily share a suffix.
-            && (other.spec.terraform_workspace == own.spec.terraform_workspace
-                || is_new(&other.metadata, deletion))
+            && (other.spec.terraform_workspace == *terraform_workspace
+                || is_new(&watch_key(&key_of(other)), &other.metadata, deletion, sync_started))
     })?;
+    let slot = WorkspaceRef::of(own).slot().ok()?;
+    let mut correction = format!("spec.state.secretSuffix {:?}", slot.suffix());
+    if found.spec.terraform_workspace != *terraform_workspace {
+        correction += &format!(" and spec.terraformWorkspace {terraform_workspace:?}");
+    }
     Some(Evidence::OtherState {
         successor: watch_key(&key_of(found)),
-        suffix: Some(WorkspaceRef::of(own).slot().ok()?.suffix().to_owned()),
+        correction: Some(correction),
     })
 }
 
-fn is_new(other: &ObjectMeta, deletion: &Deletion<'_>) -> bool {
-    let deleted = deletion.workspace.metadata.deletion_timestamp.as_ref();
-    let times = other.creation_timestamp.as_ref().zip(deleted);
-    times.is_none_or(|(created, deleted)| deleted.0.duration_since(created.0) <= MAX_AGE)
+fn is_older(other: &ObjectMeta, own: &ObjectMeta) -> bool {
+    let times = other
+        .creation_timestamp
+        .as_ref()
+        .zip(own.creation_timestamp.as_ref());
+    times.is_some_and(|(other, own)| other < own)
+}
+
+/// With `PruneLast`, one sync can create a Workspace and prune its predecessor hours later.
+fn is_new(
+    key: &ObjectKey,
+    other: &ObjectMeta,
+    deletion: &Deletion<'_>,
+    sync_started: Option<Timestamp>,
+) -> bool {
+    let own = &deletion.workspace.metadata;
+    // The next sync overwrites the start time, which must not end the evidence.
+    if recorded_evidence(deletion.workspace).is_some_and(|message| message.starts_with(&key.to_string())) {
+        return true;
+    }
+    // The sync that created the deleted Workspace did not also replace it.
+    let sync_started =
+        sync_started.filter(|started| own.creation_timestamp.iter().all(|time| time.0 < *started));
+    let deleted = own.deletion_timestamp.iter().map(|time| time.0);
+    let times = other
+        .creation_timestamp
+        .as_ref()
+        .zip(deleted.chain(sync_started).min());
+    times.is_none_or(|(created, began)| began.duration_since(created.0) <= MAX_AGE)
 }

@@ -71,8 +71,8 @@ impl GitOps {
         {
             return intent;
         }
-        let desired = Vec::from_iter(findings.into_iter().flatten().flat_map(|finding| finding.desired));
-        match lookalike::find(client, &desired, deletion).await {
+        let findings = Vec::from_iter(findings.into_iter().flatten());
+        match lookalike::find(client, &findings, deletion).await {
             Ok(Some(evidence)) => Intent::Desired(evidence),
             Err(error) if intent.evidence().is_none() => Intent::Failed(error),
             Ok(None) | Err(_) => intent,

@@ -3,6 +3,7 @@
 use ashlar_api::{
     ApprovalPolicy, DISMISSED_WARNINGS, DeletionPolicy, ProviderConfigKind, Reason, Safeguards, Workspace,
 };
+use ashlar_controller_model::workspace_ref::Relocation;
 use jiff::{SignedDuration, Timestamp};
 use k8s_openapi::api::core::v1::Namespace;
 use kube::{Api, Resource, ResourceExt};
@@ -117,7 +118,10 @@ async fn read_terminating_namespace(
         return Ok(None);
     };
     let states = list_states(&context.client, &options.operator_namespace).await?;
-    let moved = states.into_iter().filter(|state| state.origin() == name);
+    let uid = found.uid().unwrap_or_default();
+    let moved = states
+        .into_iter()
+        .filter(|state| Relocation::is_from(&uid, state));
     Ok(Some(TerminatingNamespace {
         metadata: found.metadata,
         state_owners: Vec::from_iter(moved.filter_map(|state| Some(state.owner?.name))),

@@ -36,7 +36,7 @@ pub(super) fn find(observed: &Observation) -> Vec<Obstacle> {
         (
             &observed.handed_over_dependents,
             "The plan destroys resources that these handed-over states may use",
-            "To wait for those dependents, create their Workspaces.",
+            "To wait for those dependents, create their Workspaces, and adopt any state that has left its namespace.",
         ),
         (
             &observed.unshared_dependents,

@@ -48,11 +48,9 @@ fn advise(evidence: &Evidence, handover: &str, is_namespace_terminating: bool) -
     // If a sync with waves has applied an object that then disappears, Argo CD 3.2 waits for it forever.
     let resync = " If an Argo CD sync then does not continue, terminate it and sync again.";
     let (next, alternative) = match evidence {
-        Evidence::OtherState { suffix, .. } => {
-            let next = match suffix {
-                Some(suffix) => {
-                    format!("create that Workspace again with spec.state.secretSuffix {suffix:?}")
-                }
+        Evidence::OtherState { correction, .. } => {
+            let next = match correction {
+                Some(fields) => format!("create that Workspace again with {fields}"),
                 None => "move the state there with `kubectl ashlar state adopt`".to_owned(),
             };
             return format!(

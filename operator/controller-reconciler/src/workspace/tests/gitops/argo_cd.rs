@@ -353,6 +353,7 @@ async fn a_terminating_namespace_has_the_same_delay_and_evidence() {
         ),
         (60, desired("app2"), "has not yet created Workspace \"app2\""),
         (60, desired("gone"), DESTROYS),
+        (60, desired("former"), "has not yet created Workspace \"former\""),
         (60, extraneous("app2"), DESTROYS),
     ] {
         let mut fixture = removed().await;

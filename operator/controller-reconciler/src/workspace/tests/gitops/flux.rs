@@ -10,6 +10,7 @@ fn inventory(workspace: &str) -> Value {
 
 /// Stores a Kustomization that has applied this revision, and has another Workspace in the namespace.
 fn put_kustomization(fixture: &Fixture, name: &str, revision: &str) {
+    put_workspace(fixture, name, name);
     let object = json!({
         "metadata": {"name": name, "namespace": "flux"},
         "spec": {"prune": true, "sourceRef": {"kind": "GitRepository", "name": "all"}},
@@ -30,7 +31,7 @@ async fn removed() -> Fixture {
 #[tokio::test]
 async fn an_inventory_is_evidence_until_the_workspace_or_the_kustomization_is_removed() {
     for patch in [
-        json!({"status": {"inventory": inventory("other")}}),
+        json!({"status": {"inventory": inventory("infra")}}),
         json!({"metadata": {"deletionTimestamp": TERMINATING}}),
     ] {
         let fixture = removed().await;
@@ -233,5 +234,75 @@ async fn a_kustomization_that_applied_the_terminating_namespace_counts_until_it_
             .api
             .patch("kustomizations/new", &json!({"status": {"conditions": [ready]}}));
         assert_eq!(outcome(&fixture).await, DESTROYS);
+    }
+}
+
+#[tokio::test]
+async fn a_failed_kustomization_counts_after_the_removal_of_the_old_one() {
+    for is_gone in [false, true] {
+        let fixture = removed().await;
+        fixture
+            .api
+            .patch(OWN, &json!({"metadata": {"deletionTimestamp": TERMINATING}}));
+        if is_gone {
+            fixture.api.remove(OWN);
+        }
+        put_kustomization(&fixture, "new", "a");
+        fixture
+            .api
+            .patch("kustomizations/new", &attempted("b", "False", "BuildFailed"));
+        assert_contains(prune_since(&fixture, 700).await, "cannot build or apply");
+        fixture
+            .api
+            .patch("kustomizations/new", &attempted("b", "Unknown", "Progressing"));
+        assert_contains(outcome(&fixture).await, "nothing shows that this has changed");
+    }
+}
+
+#[tokio::test]
+async fn another_tenant_cannot_delay_a_cascade_with_a_target_namespace() {
+    for (namespace, expected) in [("flux", "cannot build or apply"), ("other", DESTROYS)] {
+        let fixture = removed().await;
+        fixture.api.remove(OWN);
+        let mut object = attempted("b", "False", "BuildFailed");
+        object["metadata"] = json!({"name": "new", "namespace": namespace});
+        object["spec"] = json!({"targetNamespace": "team"});
+        fixture.api.put("kustomizations/new", object);
+        assert_contains(prune(&fixture).await, expected);
+    }
+}
+
+#[tokio::test]
+async fn earlier_evidence_lasts_while_a_workspace_of_the_inventory_is_missing() {
+    let fixture = removed().await;
+    fixture
+        .api
+        .patch(OWN, &json!({"status": {"inventory": inventory("app")}}));
+    assert_contains(prune(&fixture).await, "still desires");
+    fixture
+        .api
+        .patch(OWN, &json!({"status": {"inventory": inventory("store")}}));
+    assert_contains(outcome(&fixture).await, "nothing shows that this has changed");
+    put_workspace(&fixture, "store", "store");
+    assert_eq!(outcome(&fixture).await, DESTROYS);
+}
+
+#[tokio::test]
+async fn a_cascade_ignores_failures_that_cannot_hide_a_move() {
+    let application = json!({"status": {"inventory": {"entries": [{"id": "team_web_apps_Deployment"}]}}});
+    for (revision, patch, expected) in [
+        ("a", json!({}), DESTROYS),
+        ("b", application, DESTROYS),
+        ("b", json!({"spec": {"suspend": true}}), "cannot build or apply"),
+    ] {
+        let fixture = removed().await;
+        fixture.api.remove(OWN);
+        put_kustomization(&fixture, "new", "a");
+        fixture.api.patch(
+            "kustomizations/new",
+            &attempted(revision, "False", "ReconciliationFailed"),
+        );
+        fixture.api.patch("kustomizations/new", &patch);
+        assert_contains(prune_since(&fixture, 700).await, expected);
     }
 }

@@ -132,3 +132,18 @@ async fn an_indirect_dependent_awaits_a_prune_only_by_its_own_application() {
         assert_eq!(awaits_prune(&fixture), expected, "{application} {mode}");
     }
 }
+
+#[tokio::test]
+async fn a_handover_in_a_terminating_namespace_protects_the_dependencies() {
+    for (is_handed_over, expected) in [(false, DESTROYS), (true, "team/tfstate-default-web")] {
+        let mut fixture = tracked(json!({})).await;
+        delete_namespace(&mut fixture);
+        let mut state = moved_state("web", "team");
+        let record = json!({"dependencies": ["team/app"], "handedOver": is_handed_over});
+        state["metadata"]["annotations"]["ashlar.dev/record"] = json!(record.to_string());
+        fixture.api.put(MOVED_STATES, json!({"items": [state]}));
+        // This one has not adopted the state.
+        put_workspace(&fixture, "web", "web");
+        assert_contains(prune(&fixture).await, expected);
+    }
+}

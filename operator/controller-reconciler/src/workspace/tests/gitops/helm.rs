@@ -69,3 +69,11 @@ async fn a_release_is_no_evidence_if_its_namespace_is_being_deleted() {
     delete_namespace(&mut fixture);
     assert_eq!(prune(&fixture).await, DESTROYS);
 }
+
+#[tokio::test]
+async fn a_release_that_changes_the_namespace_is_evidence() {
+    let annotations = json!({"meta.helm.sh/release-name": "web", "meta.helm.sh/release-namespace": "team"});
+    let fixture = tracked(json!({"annotations": annotations})).await;
+    put_revision(&fixture, 2, "deployed", "app\n  namespace: prod");
+    assert_contains(prune(&fixture).await, "\"prod/app\" may replace this one");
+}

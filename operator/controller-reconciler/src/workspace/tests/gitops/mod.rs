@@ -17,6 +17,7 @@ use super::*;
 const DESTROY: &str = "sha256:dd";
 const DESTROYS: &str = "The destroy is queued.";
 const APPLICATION: &str = "applications/infra";
+const MOVED_STATES: &str = "namespaces/system/secrets";
 const TERMINATING: &str = "2026-01-01T00:00:00Z";
 
 fn seconds_ago(seconds: i64) -> Value {
@@ -92,7 +93,8 @@ async fn tracked(metadata: Value) -> Fixture {
     fixture
 }
 
-/// Deletes the namespace, and moves the state as the operator would. The Workspace `gone` has left a state there too.
+/// Deletes the namespace, and moves the state as the operator would. The Workspace `gone` has left a state there too,
+/// and so has `former`, from an earlier namespace with the same name.
 fn delete_namespace(fixture: &mut Fixture) {
     let options = &mut fixture.context.options;
     (options.protects_namespaces, options.operator_namespace) = (true, "system".to_owned());
@@ -111,10 +113,23 @@ fn delete_namespace(fixture: &mut Fixture) {
         api.get(STATE).unwrap(),
     );
     api.remove(STATE);
-    let mut other = state_of("gone");
-    other["metadata"]["namespace"] = json!("system");
-    other["metadata"]["annotations"]["ashlar.dev/moved-from"] = json!("team/tfstate-default-gone");
-    api.put("namespaces/system/secrets", json!({"items": [other]}));
+    let others = [moved_state("gone", "team"), moved_state("former", "earlier")];
+    api.put(MOVED_STATES, json!({"items": others}));
+}
+
+/// The default state of this Workspace, after it has left the namespace `team` with this UID.
+fn moved_state(name: &str, namespace_uid: &str) -> Value {
+    let original = ashlar_store::kube::Slot::new("team", "default", name, Default::default()).unwrap();
+    let moved = Relocation::of("system", namespace_uid, &original)
+        .slot("default")
+        .unwrap();
+    let mut state = state_of(name);
+    let metadata = &mut state["metadata"];
+    metadata["namespace"] = json!("system");
+    metadata["name"] = json!(moved.secret());
+    metadata["labels"]["tfstateSecretSuffix"] = json!(moved.suffix());
+    metadata["annotations"]["ashlar.dev/moved-from"] = json!(format!("team/{}", original.secret()));
+    state
 }
 
 /// The Secret of the default state of this Workspace, without its data.
