@@ -63,6 +63,16 @@ impl Cluster {
         Process::load(&self.pid_file(program)).filter(Process::is_running)
     }
 
+    /// The number of attempts to delete this namespace that the namespace controller has finished.
+    pub fn namespace_deletion_attempts(&self, namespace: &str) -> Result<usize> {
+        let (log, field) = (
+            fs::read(self.log(Program::ControllerManager))?,
+            format!(" namespace={namespace:?}"),
+        );
+        let is_attempt = |line: &&str| line.contains("Finished syncing namespace") && line.contains(&field);
+        Ok(String::from_utf8_lossy(&log).lines().filter(is_attempt).count())
+    }
+
     /// Starts a program of Kubernetes, unless it is running. Does not wait until it is ready.
     pub fn start(&self, program: Program) -> Result<()> {
         let command = match program {
@@ -220,6 +230,8 @@ impl Cluster {
             "--bind-address=127.0.0.1",
             "--leader-elect=false",
             "--use-service-account-credentials=true",
+            // For `namespace_deletion_attempts`.
+            "--vmodule=namespace_controller=4",
         ]);
         for (flag, file) in [
             ("--service-account-private-key-file", "service-accounts.key"),

@@ -12,12 +12,13 @@ use crate::stories::api::{has_status, object};
 use crate::stories::fleet::event::Event;
 use crate::stories::fleet::setup::{Life, Namespace};
 use crate::stories::fleet::situation::Workspace;
+use crate::stories::operator::STEP_TIMEOUT;
 use crate::stories::team::User;
 
-/// Exceeds the end of a namespace without Workspaces on an overloaded machine.
-const NAMESPACE_TIMEOUT: Duration = Duration::from_secs(180);
-/// The namespace controller retries at growing intervals of up to a minute, but also five seconds after each update.
-const NAMESPACE_UPDATE_INTERVAL: Duration = Duration::from_secs(6);
+/// Exceeds the time in which the operator releases a namespace without Workspaces.
+const RELEASE_TIMEOUT: Duration = Duration::from_secs(120);
+/// After the release, one attempt of the namespace controller may be in progress, and the next one may have a conflict.
+const MAX_ATTEMPTS: usize = 3;
 const NAMESPACE_POLL: Duration = Duration::from_secs(1);
 
 /// `Some` holds an error of the request, which the judge must see. `Err` is a failure of the testbed.
@@ -122,27 +123,32 @@ impl Stage<'_> {
         }
     }
 
+    /// The namespace controller deletes one object at a time, so an attempt can take minutes on a busy machine. Only failed
+    /// attempts show that something holds the namespace.
     fn create_namespace(&self) -> Reply {
-        let (start, mut next_update) = (Instant::now(), Duration::ZERO);
+        // An update ends the controller's backoff. It also makes an attempt in progress fail, so it is not repeated.
+        let update = json!({"metadata": {"annotations": {"example.test/awaited": "true"}}});
+        match self.api.patch(&self.namespace(), &update) {
+            Err(error) if has_status(&error, 404) => {}
+            result => result?,
+        }
+        let (start, mut earlier_attempts) = (Instant::now(), 0);
         loop {
+            let attempts = self
+                .environment
+                .testbed
+                .cluster
+                .namespace_deletion_attempts(&self.name)?;
             let namespace = match self.api.get(&self.namespace()) {
                 Err(error) if has_status(&error, 404) => break,
                 result => result?,
             };
-            if start.elapsed() > NAMESPACE_TIMEOUT {
+            if start.elapsed() < RELEASE_TIMEOUT {
+                earlier_attempts = attempts;
+            } else if attempts >= earlier_attempts + MAX_ATTEMPTS
+                || start.elapsed() > RELEASE_TIMEOUT + STEP_TIMEOUT
+            {
                 return Ok(Some(namespace["status"]["conditions"].to_string()));
-            }
-            if start.elapsed() >= next_update {
-                let annotations = json!({"example.test/waited": start.elapsed().as_secs().to_string()});
-                match self.api.patch(
-                    &self.namespace(),
-                    &json!({"metadata": {"annotations": annotations}}),
-                ) {
-                    Err(error) if has_status(&error, 404) => break,
-                    result => result?,
-                }
-                // An update during the controller's attempt makes its write of the conditions fail, so slow attempts need longer gaps.
-                next_update = start.elapsed() * 2 + NAMESPACE_UPDATE_INTERVAL;
             }
             sleep(NAMESPACE_POLL);
         }
