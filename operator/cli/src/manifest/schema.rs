@@ -3,6 +3,8 @@
 //! CEL rules are not evaluated. The rules that select between alternative fields are repeated here, because a
 //! manifest that violates them has no defined plan.
 
+use std::{cell::RefCell, collections::BTreeMap, rc::Rc};
+
 use k8s_openapi::ByteString;
 use kube::{CustomResourceExt, api::ObjectMeta};
 use regex::Regex;
@@ -171,8 +173,21 @@ fn string_problem(text: &str, schema: &Json) -> Option<String> {
     if !allowed.is_empty() && !allowed.contains(&text) {
         return Some(format!("expected one of {}", allowed.join(", ")));
     }
-    let pattern = Regex::new(schema["pattern"].as_str()?).ok()?;
+    let pattern = compile(schema["pattern"].as_str()?)?;
     (!pattern.is_match(text)).then(|| format!("the value must match {pattern}"))
+}
+
+/// Compiles each pattern once. One with Unicode classes takes milliseconds, and applies to the name of every variable.
+fn compile(pattern: &str) -> Option<Rc<Regex>> {
+    thread_local! {
+        static COMPILED: RefCell<BTreeMap<String, Option<Rc<Regex>>>> = const { RefCell::new(BTreeMap::new()) };
+    }
+    COMPILED.with_borrow_mut(|compiled| {
+        let entry = compiled.entry(pattern.to_owned());
+        entry
+            .or_insert_with(|| Regex::new(pattern).ok().map(Rc::new))
+            .clone()
+    })
 }
 
 fn strings(list: &Json) -> Vec<&str> {
@@ -181,4 +196,16 @@ fn strings(list: &Json) -> Vec<&str> {
         .flatten()
         .filter_map(Json::as_str)
         .collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::{Rc, compile};
+
+    #[test]
+    fn each_pattern_is_compiled_once() {
+        let [first, other, again] = ["^a$", "^b$", "^a$"].map(|pattern| compile(pattern).unwrap());
+        assert!(Rc::ptr_eq(&first, &again));
+        assert!(other.is_match("b"));
+    }
 }
