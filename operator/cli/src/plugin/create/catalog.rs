@@ -120,6 +120,9 @@ impl Entry {
             (false, true) if names.is_empty() && (file.ends_with(".backend") || file.ends_with(".cfg")) => {
                 return None;
             }
+            (false, true) if !selects_state && (file.ends_with(".ini") || file.ends_with(".txt")) => {
+                return None;
+            }
             (false, true) => true,
             (false, false) if selects_state && backend::accepts_all(module, names) => true,
             (false, false) => return None,
@@ -191,5 +194,6 @@ fn has_settings(file: &str) -> bool {
     let is_foreign = name.starts_with('.') || name == "terragrunt.hcl" || name.ends_with(".tftest.hcl");
     is_variable_file(file)
         || (name.contains('.') && is_listed("backend tfbackend", extension))
-        || (!is_foreign && name.contains('.') && is_listed("cfg conf config hcl", extension))
+        || (!is_foreign && name.contains('.') && is_listed("cfg conf config hcl ini", extension))
+        || (file.contains("backend") && name.ends_with(".txt"))
 }

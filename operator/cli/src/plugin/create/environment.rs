@@ -27,7 +27,7 @@ pub(super) struct EnvironmentArgs {
     backend_config: Vec<String>,
     /// Terraform workspace, as `terraform workspace list` shows it. Required if the checkout has selected one other than `default`.
     #[arg(long, value_name = "NAME")]
-    terraform_workspace: Option<String>,
+    pub(super) terraform_workspace: Option<String>,
     /// Do not look for variable files and backend files.
     #[arg(long)]
     no_detect: bool,

@@ -10,8 +10,8 @@ use super::{
 
 /// Words that describe a file or directory, and not an environment.
 const GENERIC_WORDS: &str = "auto azurerm backend backends cfg conf config configs configuration env environment \
-    environments envs gcs hcl inputs json parameters params projects s3 settings stages state terraform tf tfbackend \
-    tfstate tfvars values var variables vars workspace workspaces";
+    environments envs gcs hcl ini inputs json parameters params projects s3 settings stages state terraform tf tfbackend \
+    tfstate tfvars txt values var variables vars workspace workspaces";
 /// Names of the files that several environments share.
 const SHARED_WORDS: &str = "all base common default defaults global globals shared";
 

@@ -62,7 +62,8 @@ pub(super) struct Args {
 impl Args {
     fn convert_unit(&self, unit: &Checkout, git: &Json, notes: &mut Vec<Note>) -> anyhow::Result<Stack> {
         let secret = self.credentials.vars_from.last().map(String::as_str);
-        let mut stack = terragrunt::convert(unit, git, self.dialect, notes, secret)?;
+        let has_workspace = self.environment.terraform_workspace.is_some();
+        let mut stack = terragrunt::convert(unit, git, self.dialect, notes, secret, has_workspace)?;
         stack.add_options(&self.environment)?;
         Ok(stack)
     }
@@ -78,7 +79,7 @@ pub(super) async fn run(
     if args.recursive {
         return recursive::run(&args, namespace, printer);
     }
-    let (workspace, notes) = generate(&args, namespace)?;
+    let (workspace, notes) = generate(&args, namespace, &|line| printer.note(line))?;
     printer.result(&render(&workspace));
     let name = workspace["metadata"]["name"].as_str().unwrap_or_default();
     let scope = namespace.map(|name| format!("-n {name} ")).unwrap_or_default();
@@ -93,12 +94,17 @@ pub(super) async fn run(
 }
 
 /// Returns the Workspace, and a note for each thing that is missing or was assumed.
-fn generate(args: &Args, namespace: Option<&str>) -> anyhow::Result<(Json, Vec<Note>)> {
+fn generate(
+    args: &Args,
+    namespace: Option<&str>,
+    progress: &dyn Fn(&str),
+) -> anyhow::Result<(Json, Vec<Note>)> {
     let mut notes = Vec::new();
     let checkout = Checkout::open(&args.directory)?;
     let git = source::describe(&checkout, &args.source, &mut notes)?;
     let url = git["url"].as_str().unwrap_or_default();
     let (stack, name) = if terragrunt::is_unit(&checkout) {
+        progress("Rendering the Terragrunt unit...");
         let stack = args.convert_unit(&checkout, &git, &mut notes)?;
         (stack, name::of_directory(&checkout, url))
     } else {

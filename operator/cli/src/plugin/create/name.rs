@@ -7,8 +7,8 @@ use super::{checkout::Checkout, environment::Environment};
 /// Directories that only group modules or variable files.
 const GROUP_DIRECTORIES: &str = "env environments envs stacks terraform tfvars vars";
 /// Words that do not distinguish one backend file or state key from another.
-const BACKEND_WORDS: &str = "azurerm backend backends conf config env environments envs gcs hcl json stacks terraform \
-    tfbackend tfstate tfvars vars";
+const BACKEND_WORDS: &str = "azurerm backend backends conf config env environments envs gcs hcl ini json stacks \
+    terraform tfbackend tfstate tfvars txt vars";
 const MAX_LENGTH: usize = 63;
 
 pub(super) fn derive(checkout: &Checkout, url: &str, environment: &Environment) -> String {

@@ -83,7 +83,7 @@ impl Repository {
     }
 
     pub(super) fn create_in(&self, directory: &str, options: &str) -> (Json, String) {
-        let result = match super::generate(&self.args(directory, options), Some("team")) {
+        let result = match super::generate(&self.args(directory, options), Some("team"), &|_| ()) {
             Ok((workspace, notes)) => (
                 workspace,
                 Vec::from_iter(notes.into_iter().map(|note| note.text)).join("\n"),

@@ -9,6 +9,7 @@ mod tests;
 use std::collections::{BTreeMap, BTreeSet};
 
 use anyhow::ensure;
+use ashlar_api::escape_line;
 use ashlar_value::Dialect;
 use serde_json::Value as Json;
 
@@ -42,7 +43,7 @@ struct Draft {
 }
 
 pub(super) fn run(args: &Args, namespace: Option<&str>, printer: &Printer) -> anyhow::Result<()> {
-    let report = generate(args, namespace)?;
+    let report = generate(args, namespace, &|line| printer.note(line))?;
     for row in &report.rows {
         printer.result(&render(&row.workspace));
     }
@@ -61,13 +62,13 @@ pub(super) fn run(args: &Args, namespace: Option<&str>, printer: &Printer) -> an
     Ok(())
 }
 
-fn generate(args: &Args, namespace: Option<&str>) -> anyhow::Result<Report> {
+fn generate(args: &Args, namespace: Option<&str>, progress: &dyn Fn(&str)) -> anyhow::Result<Report> {
     // An invalid option is one error, instead of one for each directory.
     args.credentials.env()?;
     let top = Checkout::open(&args.directory)?;
     let mut report = Report::default();
     let git = source::describe(&top, &args.source, &mut report.notes)?;
-    let mut drafts = draft_all(&top, &git, args, &mut report);
+    let mut drafts = draft_all(&top, &git, args, &mut report, progress);
     states::assume_workspaces(&mut drafts);
     states::note_shared(&mut drafts);
     for Draft {
@@ -91,7 +92,13 @@ fn generate(args: &Args, namespace: Option<&str>) -> anyhow::Result<Report> {
     Ok(report)
 }
 
-fn draft_all(top: &Checkout, git: &Json, args: &Args, report: &mut Report) -> Vec<Draft> {
+fn draft_all(
+    top: &Checkout,
+    git: &Json,
+    args: &Args,
+    report: &mut Report,
+    progress: &dyn Fn(&str),
+) -> Vec<Draft> {
     let (catalog, url) = (Catalog::new(top), git["url"].as_str().unwrap_or_default());
     // Environments do not take the name of a directory, because dependencies refer to units by that name.
     let paths = top.repository.modules.iter();
@@ -100,7 +107,8 @@ fn draft_all(top: &Checkout, git: &Json, args: &Args, report: &mut Report) -> Ve
     // Only a converted unit shows which directory is its module.
     directories.sort_by_key(|(_, role)| !matches!(role, Role::Unit));
     let (mut drafts, mut unit_modules) = (Vec::new(), BTreeSet::<String>::new());
-    for (checkout, mut role) in directories {
+    let units = directories.partition_point(|(_, role)| matches!(role, Role::Unit));
+    for (number, (checkout, mut role)) in (1..).zip(directories) {
         let is_part = ancestors(&checkout.path).any(|path| unit_modules.contains(path))
             && !Outline::read(&checkout, Dialect::OpenTofu).has_backend;
         if !matches!(role, Role::Unit) && (is_part || unit_modules.contains(&checkout.path)) {
@@ -113,10 +121,16 @@ fn draft_all(top: &Checkout, git: &Json, args: &Args, report: &mut Report) -> Ve
                 continue;
             }
             Role::Root => draft_root(&checkout, &name, &catalog, git, args, &mut taken),
-            Role::Unit => draft_unit(&checkout, name, git, args).map(|draft| {
-                unit_modules.insert(draft.stack.checkout.path.clone());
-                vec![draft]
-            }),
+            Role::Unit => {
+                let path = escape_line(&checkout.path);
+                progress(&format!(
+                    "Rendering Terragrunt unit {number} of {units}: ./{path}"
+                ));
+                draft_unit(&checkout, name, git, args).map(|draft| {
+                    unit_modules.insert(draft.stack.checkout.path.clone());
+                    vec![draft]
+                })
+            }
         };
         match drafted {
             Ok(drafted) => drafts.extend(drafted),

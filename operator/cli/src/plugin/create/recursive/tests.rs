@@ -1,6 +1,6 @@
 //! Tests of `create --recursive` on common layouts of repositories.
 
-use std::collections::BTreeSet;
+use std::{cell::RefCell, collections::BTreeSet};
 
 use super::{generate, report::Report};
 use crate::plugin::create::tests::Repository;
@@ -16,7 +16,7 @@ fn s3(arguments: &str, rest: &str) -> String {
 
 fn search(repository: &Repository, directory: &str) -> Report {
     let args = repository.args(directory, "--recursive --provider-config cloud");
-    let report = generate(&args, None).unwrap();
+    let report = generate(&args, None, &|_| ()).unwrap();
     assert!(!report.text().contains("CANARY"), "{}", report.text());
     report
 }
@@ -364,5 +364,47 @@ fn no_file_of_an_environment_is_silently_omitted() {
             "a-prod prod.tfvars prod.backend | choose among: --var-file prod.secrets.tfvars",
             "b-prod prod/main.tfvars prod/zones.tfvars prod/backend.hcl",
         ],
+    );
+}
+
+#[test]
+fn ini_and_text_files_are_backend_files_if_they_select_a_state() {
+    check(
+        &[
+            ("app/main.tf", &s3("", "")),
+            ("app/backend.ini", "key = \"app\""),
+            ("app/backend/tox.ini", "[tox]"),
+            ("app/backend/settings.ini", "port = 80"),
+            ("app/backend/requirements.txt", "flask==3"),
+            ("db/main.tf", &s3("key = \"db\"", "")),
+            ("db/backend.ini", "key = \"other\""),
+            ("dns/main.tf", &s3("", "")),
+            ("dns/backend.txt", "key = \"dns\""),
+        ],
+        &[
+            "app backend.ini",
+            "db | choose among: --backend-config backend.ini",
+            "dns backend.txt",
+        ],
+    );
+}
+
+#[test]
+fn progress_names_each_terragrunt_unit() {
+    // These units are rejected before Terragrunt starts.
+    let repository = Repository::with_files(&[
+        ("app/main.tf", OUTPUT),
+        ("db/terragrunt.hcl.json", "{}"),
+        ("dns/terragrunt.hcl.json", "{}"),
+    ]);
+    let lines = RefCell::new(Vec::new());
+    let progress = |line: &str| lines.borrow_mut().push(line.to_owned());
+    generate(&repository.args(".", "--recursive"), None, &progress).unwrap();
+    assert_eq!(
+        lines.take(),
+        [
+            "Rendering Terragrunt unit 1 of 2: ./db",
+            "Rendering Terragrunt unit 2 of 2: ./dns"
+        ]
     );
 }

@@ -83,7 +83,8 @@ pub(super) fn note_unseen_inputs(unit: &Unit, notes: &mut Vec<Note>) {
     let mut words = hooks
         .flat_map(|(_, hook)| strings(&hook["execute"]))
         .flat_map(str::split_whitespace);
-    if unit.ambient.contains("TF_WORKSPACE") || words.any(|word| word == "workspace") {
+    let may_select = unit.ambient.contains("TF_WORKSPACE") || words.any(|word| word == "workspace");
+    if may_select && !unit.has_workspace_option {
         notes.push(Note::need(
             "--terraform-workspace",
             "A hook or TF_WORKSPACE may select a Terraform workspace. Name it with --terraform-workspace.",

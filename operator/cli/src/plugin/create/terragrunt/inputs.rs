@@ -47,6 +47,8 @@ pub(super) struct Inputs {
     pub(super) values: BTreeMap<String, Input>,
     /// The variables that the Workspace's variable files set.
     pub(super) in_files: BTreeSet<String>,
+    /// The variables that only the caller's environment sets. They can be meant for another module.
+    pub(super) only_ambient: BTreeSet<String>,
     pub(super) variable_files: Vec<String>,
     pub(super) terraform_workspace: Option<String>,
     /// Whether the outputs of a dependency can set further variables.
@@ -86,6 +88,9 @@ impl Inputs {
             .filter_map(|name| name.strip_prefix("TF_VAR_"))
         {
             inputs.set(name, Json::Null, Provenance::of([Origin::Environment]), false);
+            if !traced.attributes.contains_key(name) && unit.rendered["inputs"].get(name).is_none() {
+                inputs.only_ambient.insert(name.to_owned());
+            }
         }
         let mut blocks = Vec::from_iter(entries(&unit.rendered["terraform"]["extra_arguments"]));
         blocks.retain(|(_, block)| {
@@ -108,6 +113,7 @@ impl Inputs {
     }
 
     pub(super) fn set(&mut self, name: &str, value: Json, provenance: Provenance, is_override: bool) {
+        self.only_ambient.remove(name);
         self.values.insert(
             name.to_owned(),
             Input {
@@ -126,14 +132,16 @@ impl Inputs {
                 self.set(variable, value.clone(), provenance, false);
             } else if name == "TF_WORKSPACE" && provenance.is_public() {
                 self.terraform_workspace = value.as_str().filter(|name| !name.is_empty()).map(str::to_owned);
-            } else if name == "TF_WORKSPACE" {
+            } else if name == "TF_WORKSPACE" && !unit.has_workspace_option {
                 self.terraform_workspace = Some("missing".to_owned());
                 notes.push(Note::need(
                     "--terraform-workspace",
                     "The value of TF_WORKSPACE is withheld. Pass --terraform-workspace.",
                 ));
-            } else if !name.starts_with("TF_CLI_ARGS") {
-                notes.push(Note::info(format!( "extra_arguments sets the environment variable {name}. If a provider or the backend needs it, pass --env or --env-from."
+            } else if name != "TF_WORKSPACE" && !name.starts_with("TF_CLI_ARGS") {
+                notes.push(Note::info(format!(
+                    "extra_arguments sets the environment variable {name}. If a provider or the backend needs it, \
+                     pass --env or --env-from."
                 )));
             }
         }

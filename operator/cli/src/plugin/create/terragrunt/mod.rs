@@ -65,6 +65,7 @@ pub(super) fn convert(
     dialect: Option<Dialect>,
     notes: &mut Vec<Note>,
     secret: Option<&str>,
+    has_workspace_option: bool,
 ) -> anyhow::Result<Stack> {
     ensure!(
         checkout.tracks(CONFIG_FILE),
@@ -83,6 +84,7 @@ pub(super) fn convert(
         checkout,
         git,
         rendered,
+        has_workspace_option,
         trace: trace::trace(context),
         ambient: env::vars_os()
             .filter_map(|(name, _)| name.into_string().ok())

@@ -6,15 +6,24 @@ use std::{
     fs,
     os::unix::fs::PermissionsExt,
     path::Path,
-    process::{Command, Output},
+    process::{Command, Output, Stdio},
+    sync::mpsc,
+    thread,
+    time::Duration,
 };
 
 use anyhow::{Context, bail};
 use regex::Regex;
+use rustix::process::{Pid, Signal, kill_process};
 use serde_json::Value as Json;
 
 use super::{paths, trace::Trace};
 use crate::plugin::create::checkout::Checkout;
+
+/// It leaves time to download the modules of dependencies.
+const TIME_LIMIT: Duration = Duration::from_secs(300);
+/// How long Terragrunt has to exit after each signal. It waits 15 seconds before it forwards one to its commands.
+const GRACE_PERIOD: Duration = Duration::from_secs(20);
 
 const STAND_IN: &str = r#"#!/bin/sh
 case "$1" in
@@ -69,9 +78,34 @@ fn run(unit: &Checkout, terraform: &Path) -> anyhow::Result<Output> {
         .arg("--download-dir")
         .arg(terraform.with_file_name("downloads"))
         .current_dir(&unit.directory)
-        .env("PWD", &unit.directory)
-        .output()
-        .context("Failed to run terragrunt, which must be on your PATH to convert a Terragrunt unit")
+        .env("PWD", &unit.directory);
+    output_within(&mut command, TIME_LIMIT)
+}
+
+/// Terragrunt stays in this process group, so that Ctrl-C reaches it and its commands can prompt on the terminal.
+pub(super) fn output_within(terragrunt: &mut Command, limit: Duration) -> anyhow::Result<Output> {
+    let child = terragrunt
+        .stdin(Stdio::null())
+        .stdout(Stdio::piped())
+        .stderr(Stdio::piped())
+        .spawn()
+        .context("Failed to run terragrunt, which must be on your PATH to convert a Terragrunt unit")?;
+    let pid = Pid::from_child(&child);
+    let (sender, receiver) = mpsc::channel();
+    thread::spawn(move || sender.send(child.wait_with_output()));
+    if let Ok(output) = receiver.recv_timeout(limit) {
+        return output.context("Failed to read the output of `terragrunt render`");
+    }
+    for signal in [Signal::TERM, Signal::KILL] {
+        if kill_process(pid, signal).is_err() || receiver.recv_timeout(GRACE_PERIOD).is_ok() {
+            break;
+        }
+    }
+    bail!(
+        "`terragrunt render` did not finish within {} seconds. A command, a download or a request for credentials \
+         may be blocked. To find it, run `terragrunt render --json --log-level debug` in the unit's directory.",
+        limit.as_secs()
+    )
 }
 
 /// The configuration is the end of the last line. The output of `run_cmd` precedes it.

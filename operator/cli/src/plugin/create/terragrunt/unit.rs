@@ -20,6 +20,8 @@ pub(super) struct Unit<'a> {
     pub(super) trace: Trace,
     /// The names of the caller's environment variables.
     pub(super) ambient: BTreeSet<String>,
+    /// Whether the caller passed `--terraform-workspace`.
+    pub(super) has_workspace_option: bool,
 }
 
 /// The Workspaces of the units that this one depends on.

@@ -54,9 +54,14 @@ impl Writer<'_> {
         let (mut variables, mut env) = (Vec::new(), Vec::new());
         let (traced, mut has_withheld_names) = (self.unit.trace.config.get("inputs").as_object(), false);
         let mut missing: BTreeMap<Origins, Vec<&str>> = BTreeMap::new();
+        let mut omitted = Vec::new();
         for (name, input) in &inputs.values {
             let declaration = declared.get(name.as_str());
             if declaration.is_none() && (workdir.is_complete || !ashlar_syntax::is_identifier(name)) {
+                continue;
+            }
+            if declaration.is_none() && inputs.only_ambient.contains(name) {
+                omitted.push(format!("TF_VAR_{name}"));
                 continue;
             }
             // A computed name can itself be a secret.
@@ -101,6 +106,7 @@ impl Writer<'_> {
                 notes,
             );
         }
+        notes.extend(omitted_note(&omitted));
         for (origins, names) in missing {
             let summary = format!("inputs: {}", abridge(&names));
             let (names, cause, secret) = (names.join(", "), describe(&origins), self.secret);
@@ -156,6 +162,19 @@ impl Writer<'_> {
         }
         Ok(())
     }
+}
+
+fn omitted_note(names: &[String]) -> Option<Note> {
+    (!names.is_empty()).then(|| {
+        Note::need(
+            format!("review {}", abridge(names)),
+            format!(
+                "These variables of your shell were omitted, because neither the unit nor a known file of the \
+                 module has them: {}. If the module declares one, pass it with --env or --env-from.",
+                names.join(", ")
+            ),
+        )
+    })
 }
 
 /// Any variable can be among the outputs of a dependency that `inputs` uses as a whole.

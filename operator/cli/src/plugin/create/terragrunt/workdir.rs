@@ -150,7 +150,7 @@ impl Workdir {
                 None if is_automatic(file) => {}
                 None => self.withhold(
                     file,
-                    "is not text, is not committed as it is, or has a Git filter",
+                    "is not text, has uncommitted changes, or has a Git filter",
                     notes,
                 ),
             }

@@ -4,7 +4,7 @@ mod conversion;
 mod origins;
 mod sources;
 
-use std::{fs, path::Path, process::Command};
+use std::{fs, path::Path, process::Command, time::Duration};
 
 use serde_json::{Value as Json, json};
 use tempfile::TempDir;
@@ -21,6 +21,7 @@ const UNIT: &str = "live/app/terragrunt.hcl";
 struct Repository {
     _directory: TempDir,
     unit: Checkout,
+    has_workspace_option: bool,
 }
 
 impl Repository {
@@ -43,6 +44,7 @@ impl Repository {
         Self {
             unit: Checkout::open(&directory.path().join("live/app")).unwrap(),
             _directory: directory,
+            has_workspace_option: false,
         }
     }
 
@@ -69,6 +71,7 @@ impl Repository {
             git: &json!({"url": "https://git.test/infra.git", "secretRef": {"name": "git"}}),
             rendered: serde_json::from_str(&rendered.to_string().replace("ROOT", root)).unwrap(),
             trace: self.trace(config),
+            has_workspace_option: self.has_workspace_option,
             ambient: ["TF_VAR_ambient".to_owned()].into(),
         };
         let mut notes = Vec::new();
@@ -149,4 +152,26 @@ fn the_output_of_commands_is_not_the_configuration() {
     let stdout = format!("text\n{{\"inputs\": 2}}{rendered}\n");
     assert_eq!(super::render::configuration(&stdout), Some(rendered));
     assert_eq!(super::render::configuration("{\"inputs\": 2}"), None);
+}
+
+#[test]
+fn a_render_that_exceeds_the_time_limit_is_an_error() {
+    let error = super::render::output_within(Command::new("sleep").arg("600"), Duration::ZERO).unwrap_err();
+    assert!(error.to_string().contains("did not finish within"), "{error}");
+}
+
+#[test]
+fn the_terraform_workspace_is_requested_only_without_the_option() {
+    let mut repository = Repository::new(&[]);
+    let hook = json!({"before_hook": {"a": {"execute": ["terraform", "workspace", "select", "a"]}}});
+    let block = json!({"commands": ["plan"], "env_vars": {"TF_WORKSPACE": "CANARY"}});
+    for terraform in [hook, json!({"extra_arguments": {"a": block}})] {
+        for has_option in [false, true] {
+            repository.has_workspace_option = has_option;
+            let (_, notes) = repository.convert("", json!({"terraform": terraform}));
+            for text in ["--terraform-workspace", "TF_WORKSPACE"] {
+                assert_eq!(notes.contains(text), !has_option, "{notes}");
+            }
+        }
+    }
 }

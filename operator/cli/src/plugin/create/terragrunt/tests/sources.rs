@@ -82,3 +82,24 @@ fn a_module_that_was_not_read_gets_its_inputs_from_the_environment() {
     );
     assert!(notes.contains("a path on this machine: path."), "{notes}");
 }
+
+#[test]
+fn a_module_that_was_not_read_waits_only_for_shell_variables_that_override_an_input() {
+    let convert = |name: &str| {
+        let (source, inputs) = ("github.com/team/app", json!({name: 1}));
+        let config = format!("terraform {{ source = {source:?} }}\ninputs = {inputs}");
+        Repository::new(&[]).convert(
+            &config,
+            json!({"terraform": {"source": source}, "inputs": inputs}),
+        )
+    };
+    let (spec, notes) = convert("other");
+    assert_eq!(spec["env"], json!({"TF_VAR_other": {"value": "1"}}));
+    assert!(notes.contains("TF_VAR_ambient. If the module"), "{notes}");
+
+    let (spec, _) = convert("ambient");
+    assert_eq!(
+        spec["env"]["TF_VAR_ambient"]["valueFrom"]["secretKeyRef"]["key"],
+        "ambient"
+    );
+}
