@@ -158,6 +158,11 @@ fn a_removed_module_instance_runs_the_actions_that_need_only_the_caller() {
             target == "var.n",
             "{output}"
         );
+        assert_eq!(
+            output.contains("This plan destroys module.m[0].kiln_pot.a without the action."),
+            calls == "delete a",
+            "{output}"
+        );
     }
 }
 
@@ -168,7 +173,12 @@ fn continue_lets_a_destroy_omit_an_action_whose_input_is_gone() {
     project.run("state rm kiln_pot.base", true);
     check(&project, DESTROY, false, "");
     project.write(&text("events = [before_destroy]\non_failure = continue"));
-    assert!(check(&project, DESTROY, true, "delete a").contains("Warning: Unknown action config"));
+    let output = check(&project, DESTROY, true, "delete a");
+    assert!(output.contains("Warning: Unknown action config"), "{output}");
+    assert!(
+        output.contains("destroys kiln_pot.a without the action"),
+        "{output}"
+    );
 }
 
 #[test]

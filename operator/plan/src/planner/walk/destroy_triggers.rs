@@ -91,8 +91,7 @@ pub(super) async fn plan_destroy_entry(
         }
         // A destroy cannot first restore a missing object that the action needs.
         if engine.mode == Mode::Destroy && config.on_failure() == Some(OnFailure::Continue) {
-            let severity = Severity::Warning;
-            result = result.or_else(|errors: Diags| Ok(errors.map(|error| Diag { severity, ..error })));
+            result = result.or_else(|errors: Diags| Ok(errors.map(|error| omission_warning(error, change))));
         }
     }
     Visit::new(result, records)
@@ -192,5 +191,19 @@ fn omit(change: &Change, callers: &[Caller], cause: &str, span: Span) -> Result<
         let detail = format!("{detail} To destroy the object without the action, set on_failure = continue.");
         return Err(Diag::error(SUMMARY, detail).at(span).into());
     }
-    Ok(Diag::warning(SUMMARY, detail).at(span).into())
+    Ok(omission_warning(Diag::error(SUMMARY, detail).at(span), change).into())
+}
+
+/// Turns the reason why an action cannot be planned into a warning that starts with the consequence.
+fn omission_warning(cause: Diag, change: &Change) -> Diag {
+    let detail = format!(
+        "This plan destroys {} without the action. {}",
+        change.subject(),
+        cause.detail
+    );
+    Diag {
+        severity: Severity::Warning,
+        detail: detail.trim_end().to_owned(),
+        ..cause
+    }
 }
