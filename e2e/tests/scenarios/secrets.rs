@@ -287,3 +287,21 @@ output "plain" { value = terraform_data.plain.store.output.text }
     }
     Ok(())
 }
+
+#[test]
+fn a_short_secret_is_masked_in_a_store_block_as_in_an_input() -> Result<()> {
+    let module = |value: &str| {
+        let input = format!("input = sensitive(\"{value}\")");
+        pots("a")
+            + &format!("resource \"terraform_data\" \"direct\" {{ {input} }}\n")
+            + &format!("resource \"terraform_data\" \"stored\" {{\nstore {{ {input} }}\n}}\n")
+    };
+    let app = Unattended::start("stored-short", &module("q~1"), json!({}))?;
+    for module in [module("q~2"), pots("a")] {
+        app.push(&module)?;
+        let plan = app.team.user("bob").plugin(&format!("plan {NAME}"))?;
+        assert!(plan.contains("terraform_data.stored"), "{plan}");
+        assert!(!plan.contains("q~") && !readable(&app)?.contains("q~"), "{plan}");
+    }
+    Ok(())
+}

@@ -53,6 +53,7 @@ fn sensitive_key_sets(plan: &Plan) -> BTreeSet<Vec<Arc<str>>> {
         .iter()
         .flat_map(|change| [&change.before, &change.after])
     {
+        key_sets.extend(stored_secret(object).as_ref().and_then(keys));
         object.walk(&mut |_, value| {
             if value.marks().contains(Mark::Sensitive) {
                 key_sets.extend(keys(value));
@@ -61,6 +62,13 @@ fn sensitive_key_sets(plan: &Plan) -> BTreeSet<Vec<Arc<str>>> {
         });
     }
     key_sets
+}
+
+/// In the `store` block of `terraform_data`, the write-only input has the mark and the output has the value.
+fn stored_secret(object: &Value) -> Option<Value> {
+    let store = object.attr("store")?;
+    let is_secret = store.attr("input")?.marks().contains(Mark::Sensitive);
+    Some(store.attr("output").filter(|_| is_secret)?.unmark_deep().0)
 }
 
 fn keys(value: &Value) -> Option<Vec<Arc<str>>> {
@@ -80,6 +88,7 @@ impl<'a> Secrets<'a> {
     fn new(known: &'a RunSecrets, objects: &[&Value]) -> Self {
         let (mut strings, mut values) = (Redactor::default(), Vec::new());
         for object in objects {
+            values.extend(stored_secret(object).filter(is_distinctive));
             object.walk(&mut |_, value| {
                 let is_sensitive = value.marks().contains(Mark::Sensitive);
                 if is_sensitive && is_distinctive(value) {
