@@ -1,6 +1,6 @@
 //! Decisions about sources that must be fetched.
 
-use ashlar_api::PlanKind;
+use ashlar_api::{PlanKind, Reason};
 use ashlar_controller_model::request::Cause;
 
 use crate::workspace::{
@@ -19,6 +19,12 @@ pub(super) fn precedes(observed: &Observation, kind: PlanKind, next: &Decision, 
         Decision::Plan { cause, .. } => !matches!(cause, Cause::Interval | Cause::Requested),
         next => matches!(next, Decision::Apply { .. }),
     };
+    // Only a newer revision can remove a protection that has failed the plan of a deletion.
+    let reason = observed.failure.as_ref().map(|failure| failure.reason);
+    if (!proceeds || is_stopped) && matches!(reason, Some(Reason::PlanFailed | Reason::InvalidConfiguration))
+    {
+        return is_source_due(observed, false);
+    }
     (!proceeds || is_stopped || observed.deleting) && is_fetch_due(observed, false)
 }
 
@@ -36,13 +42,15 @@ fn needs_recheck(observed: &Observation) -> bool {
 
 /// With `checks_edits`, a fetch is also due after an edit or for an Operation.
 pub(super) fn is_fetch_due(observed: &Observation, checks_edits: bool) -> bool {
+    // A deletion uses the fetched revision or the last applied plan, and does not wait for a newer one.
+    let has_files = observed.inputs_digest().is_some() || observed.last_applied.is_some();
+    !(observed.deleting && has_files) && is_source_due(observed, checks_edits)
+}
+
+fn is_source_due(observed: &Observation, checks_edits: bool) -> bool {
     let Some(source) = &observed.source else {
         return false;
     };
-    // A deletion uses the fetched revision or the last applied plan, and does not wait for a newer one.
-    if observed.deleting && (observed.inputs_digest().is_some() || observed.last_applied.is_some()) {
-        return false;
-    }
     if checks_edits && source.needs_check {
         return true;
     }

@@ -224,6 +224,28 @@ fn an_edit_checks_the_source_despite_a_backoff() {
 }
 
 #[test]
+fn a_deletion_whose_plan_failed_looks_for_a_new_revision() {
+    let failed = |observed: &mut Observation| {
+        observed.plan = None;
+        observed.failure = Some(Failure {
+            message: "It is protected.".to_owned(),
+            inputs: Some("i1".to_owned()),
+            reason: Reason::PlanFailed,
+            until: at(1500),
+        });
+    };
+    let [due, later] = [900, 1400].map(|second| source(Freshness::PollAt(at(second))));
+    check(
+        &[&due, &destroying, &applied, &failed],
+        Decision::Fetch(PlanKind::Destroy),
+    );
+    check(
+        &[&later, &destroying, &applied, &failed],
+        Expected::Wait(Reason::PlanFailed),
+    );
+}
+
+#[test]
 fn destroy_mode_does_not_wait_for_the_source() {
     let destroy = |observed: &mut Observation| observed.mode = Mode::Destroy;
     let planned = |observed: &mut Observation| observed.plan.as_mut().unwrap().kind = PlanKind::Destroy;
