@@ -4,6 +4,7 @@ mod imports;
 mod keys;
 mod obstacles;
 mod protection;
+mod settings;
 mod states;
 
 use std::collections::BTreeSet;

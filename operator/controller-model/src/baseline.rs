@@ -33,6 +33,7 @@ pub struct Baseline {
     #[serde(skip_serializing_if = "Option::is_none")]
     pub protected: Option<String>,
     /// A short hash for each `destroy = false` and destroy event of a resource, which the last applied plan may also lack.
+    /// A failed plan also adds `prevent_destroy`, and the settings in text that did not load.
     #[serde(skip_serializing_if = "BTreeSet::is_empty")]
     pub destroy_settings: BTreeSet<String>,
     /// The outputs that contain a secret without being sensitive. Each save of an apply updates this in the same write.

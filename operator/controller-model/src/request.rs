@@ -289,6 +289,17 @@ pub struct PlanParams {
     pub unbound_digest: Option<String>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub check: Option<Check>,
+    #[serde(default)]
+    pub latest: LatestSource,
+}
+
+/// For [`Configuration::LastApplied`], what is known about the newest source. No plan may have loaded it.
+#[derive(Default, Serialize, Deserialize)]
+pub struct LatestSource {
+    /// `status.source.destroySettings`, if a revision has been fetched.
+    pub destroy_settings: Option<Vec<String>>,
+    /// The files of an inline or ConfigMap source.
+    pub files: Option<Bundle>,
 }
 
 /// Describes a plan that is a periodic check.

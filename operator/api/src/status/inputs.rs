@@ -27,6 +27,10 @@ pub struct SourceStatus {
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(length(max = 256))]
     pub modules: Vec<ModulePin>,
+    /// Hashes of the `prevent_destroy` arguments, `destroy = false` arguments and destroy events in this revision. For
+    /// internal use: a destroy from the last applied configuration fails if it would ignore one.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub destroy_settings: Vec<String>,
     /// Error of the last fetch. Absent if it succeeded.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub failure: Option<SourceFailure>,

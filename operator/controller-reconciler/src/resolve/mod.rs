@@ -22,6 +22,7 @@ use std::sync::Arc;
 
 use ashlar_api::{InputsStatus, Mode, Workspace, WorkspaceSpec};
 use ashlar_controller_model::{
+    bundle::Bundle,
     inputs::{InputError, RunInputs},
     request::SourceFiles,
     source::{FetchRequest, LoadedFiles},
@@ -49,6 +50,8 @@ pub(crate) struct Resolution {
     pub(crate) source: Option<Result<ResolvedSource, InputError>>,
     /// For a Workspace that is deleted or in `Destroy` mode, the inputs that are still available.
     pub(crate) remaining: Option<Result<RunInputs, InputError>>,
+    /// For such a Workspace, its inline or ConfigMap source if `current` is an error.
+    pub(crate) unplanned_files: Option<Bundle>,
 }
 
 impl Resolution {
@@ -91,6 +94,7 @@ pub(crate) fn resolve(
         return Resolution {
             current: Err(error.clone()),
             source: None,
+            unplanned_files: None,
             remaining: destroys.then(|| Err(error.clone())),
         };
     }
@@ -124,7 +128,9 @@ pub(crate) fn resolve(
         })
     });
     let remaining = destroys.then(|| complete(variables::resolve(spec, objects, OnError::SkipVariable)));
+    let is_unplanned = destroys && current.is_err() && !spec.source.is_fetched();
     Resolution {
+        unplanned_files: is_unplanned.then(|| inline::bundle(spec, objects).ok()).flatten(),
         current,
         source,
         remaining,

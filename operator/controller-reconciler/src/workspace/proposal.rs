@@ -136,6 +136,7 @@ impl<'a> Proposal<'a> {
             recheck: None,
             check: None,
             unbound_digest: None,
+            latest: Default::default(),
         };
         let cause = Some(Cause::PullRequest.as_str().to_owned());
         Ok(RunRequest {

@@ -7,6 +7,7 @@ mod apply_operation;
 mod backend;
 mod backend_warning;
 pub mod credentials;
+mod destroy_settings;
 pub mod elsewhere;
 pub mod env;
 mod expressions;

@@ -9,7 +9,7 @@ use ashlar_controller_model::{
     origin,
     request::{
         ApplyParams, BackendParams, Cause, Check, Configuration, FormatVersion, HandledAnnotations, History,
-        Inputs, OperationApplyParams, OperationPlanParams, PlanParams, PlanScope, Precondition,
+        Inputs, LatestSource, OperationApplyParams, OperationPlanParams, PlanParams, PlanScope, Precondition,
         ReviewContext, RunAction, RunId, RunInfo, RunKind, RunRequest, RunSettings,
     },
     state_record::StateRecord,
@@ -296,6 +296,7 @@ fn action(observed: &Observed, decision: &Decision) -> Option<RunAction> {
                 unbound_digest: unbound.map(|plan| plan.digest.clone()),
                 scope,
                 configuration,
+                latest: latest_source(observed),
                 inputs: inputs()?,
                 inputs_digest,
                 rules: observed.rules.clone(),
@@ -329,6 +330,18 @@ fn action(observed: &Observed, decision: &Decision) -> Option<RunAction> {
         },
         _ => return None,
     })
+}
+
+fn latest_source(observed: &Observed) -> LatestSource {
+    let resolution = observed.resolution.as_ref();
+    // `status.source` outlasts a change to a source that needs no fetch.
+    let is_fetched = resolution.is_some_and(|resolution| resolution.source.is_some());
+    let status = observed.status.source.as_ref();
+    let fetched = status.filter(|source| is_fetched && source.revision.is_some());
+    LatestSource {
+        destroy_settings: fetched.map(|source| source.destroy_settings.clone()),
+        files: resolution.and_then(|resolution| resolution.unplanned_files.clone()),
+    }
 }
 
 fn uses_earlier_configuration(observed: &Observed, action: &RunAction) -> bool {

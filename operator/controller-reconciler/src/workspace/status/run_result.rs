@@ -143,7 +143,15 @@ impl Merge<'_> {
     fn success(&mut self, outcome: &Outcome) {
         match outcome {
             Outcome::Fetched { source, previous_mac } if self.is_latest_fetch(previous_mac) => {
+                // A fetch does not load an unchanged revision again.
+                let unchanged = self
+                    .status
+                    .source
+                    .take()
+                    .filter(|known| known.seal == source.seal && source.destroy_settings.is_empty());
                 self.status.source = Some(SourceStatus {
+                    destroy_settings: unchanged
+                        .map_or_else(|| source.destroy_settings.clone(), |known| known.destroy_settings),
                     checked_for: self.run.annotations.source_check.clone(),
                     ..(**source).clone()
                 });

@@ -32,7 +32,10 @@ use super::{
     selection::{Guesses, Selection, select, unlisted},
     variable_files,
 };
-use crate::run::variables::{self, ParsedValues};
+use crate::run::{
+    destroy_settings::{self, DestroySettings},
+    variables::{self, ParsedValues},
+};
 
 /// Which files of a downloaded source a bundle holds.
 #[derive(Clone, Copy)]
@@ -49,6 +52,7 @@ pub(super) struct Loaded {
     selected_paths: BTreeSet<String>,
     pub(super) pins: Vec<ModulePin>,
     pub(super) depends_on_variables: bool,
+    pub(super) destroy_settings: DestroySettings,
 }
 
 impl Loaded {
@@ -194,6 +198,7 @@ pub(super) fn load_blocking(
         packages: loader.remote.plan_pins(),
     });
     Ok(Loaded {
+        destroy_settings: destroy_settings::of_source(&bundle, &tree, &diags),
         bundle,
         module_files,
         selected_paths,

@@ -85,7 +85,10 @@ async fn fetch(
         config_digest: loaded.config_digest(|content| keys.keyed_hash(content)),
         depends_on_variables: loaded.depends_on_variables,
     };
-    Ok(request.key.sign(&fetched, loaded.pins, keys))
+    Ok(SourceStatus {
+        destroy_settings: Vec::from_iter(loaded.destroy_settings),
+        ..request.key.sign(&fetched, loaded.pins, keys)
+    })
 }
 
 /// Loads the current files of the Workspace.

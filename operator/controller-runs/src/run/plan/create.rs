@@ -94,7 +94,7 @@ pub(super) async fn create(
     variant: Variant,
 ) -> Result<Created, RunError> {
     let (scope, inputs) = (&params.scope, require_inputs(&params.inputs, Reason::PlanFailed)?);
-    let prepared = prepare(session, &params.configuration, inputs, stored, scope.deleting).await?;
+    let prepared = prepare(session, params, inputs, stored).await?;
     let lacks_variables = prepared.variables.values().any(is_unavailable);
     let mut options = options(session, scope, prepared.dialect)?;
     options.refresh &= !variant.is_hypothetical;

@@ -26,10 +26,11 @@ use super::{
     drift::ClassifiedDrift,
     known_drift::DriftMemory,
     lost_files, lost_objects, moves,
-    protection::{destroy_settings, protected_resource},
+    protection::protected_resource,
     provider_inputs::{self, Comparison},
 };
 use crate::run::{
+    destroy_settings,
     hooks::Preserved,
     kept_files::{Completeness, UNFINISHED},
     output_guard::{OutputGuard, providers},
@@ -217,7 +218,7 @@ fn next_baseline(session: &RunSession, created: &Created, earlier: &Baseline) ->
     let (plan, mut baseline) = (&created.plan, earlier.clone());
     if let Some(tree) = created.tree.as_ref().filter(|_| !created.is_from_last_applied) {
         baseline.protected = protected_resource(tree, resources(plan));
-        baseline.destroy_settings = destroy_settings(tree);
+        baseline.destroy_settings = destroy_settings::of_planned(tree);
     }
     let is_from_flux = session.history.is_from_flux;
     if plan.options.mode == Mode::Normal && (!is_from_flux || plan.deferred.is_empty()) {

@@ -11,14 +11,10 @@ use ashlar_controller_model::{
     state_record::StateRecord,
 };
 
-use super::{
-    explain::Explained,
-    prepare::prepare,
-    protection::{destroy_settings, protected_resource},
-};
-use crate::run::{lock::LockedState, session::RunSession};
+use super::{explain::Explained, prepare::inspect};
+use crate::run::{destroy_settings::text, fetch, lock::LockedState, session::RunSession};
 
-/// Adds the findings of a plan to the stored baseline. Only an apply or an empty plan removes anything from it.
+/// Adds the findings of a plan to the stored baseline. Only an apply or an empty plan removes a loaded setting from it.
 pub(super) fn add(stored: &mut Baseline, explained: &Explained) {
     let Explained {
         created,
@@ -29,6 +25,7 @@ pub(super) fn add(stored: &mut Baseline, explained: &Explained) {
     if baseline.protected.is_some() {
         stored.protected.clone_from(&baseline.protected);
     }
+    stored.destroy_settings.retain(|id| text::setting(id).is_none());
     stored
         .destroy_settings
         .extend(baseline.destroy_settings.iter().cloned());
@@ -47,23 +44,20 @@ pub(super) async fn after_failure(
     let stored = &locked.stored;
     let mut record = StateRecord::read(stored);
     let is_owner = matches!(&stored.owner, Some(owner) if owner.uid == session.workspace.uid);
-    let is_wanted = is_owner
-        && stored.record.is_some()
-        && record.baseline.protected.is_none()
-        && matches!(params.configuration, Configuration::Current(_));
-    let Some(inputs) = params.inputs.get().ok().filter(|_| is_wanted) else {
+    let inputs = params
+        .inputs
+        .get()
+        .ok()
+        .filter(|_| is_owner && stored.record.is_some());
+    let (Some(inputs), Configuration::Current(files)) = (inputs, &params.configuration) else {
         return Ok(());
     };
-    let tree = prepare(session, &params.configuration, inputs, stored, false)
-        .await?
-        .tree;
-    let resources = stored.state.resources.keys().map(|address| address.config());
-    let earlier = record.baseline.clone();
-    record
-        .baseline
-        .destroy_settings
-        .extend(tree.iter().flat_map(destroy_settings));
-    record.baseline.protected = tree.and_then(|tree| protected_resource(&tree, resources));
+    let bundle = fetch::load_source(session, files).await?;
+    let (settings, protected) = inspect(session, bundle, inputs, &stored.state);
+    let (earlier, baseline) = (record.baseline.clone(), &mut record.baseline);
+    baseline.destroy_settings.retain(|id| text::setting(id).is_none());
+    baseline.destroy_settings.extend(settings);
+    baseline.protected = baseline.protected.take().or(protected);
     if record.baseline != earlier
         && let Err(diags) = locked.store.replace_record(record.encode()).await
     {

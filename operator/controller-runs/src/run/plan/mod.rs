@@ -140,7 +140,7 @@ async fn run_admitted(session: &RunSession, params: PlanParams) -> Result<RunRes
     })
 }
 
-/// Returns `result`. If planning has failed, first stores the configuration's `prevent_destroy`.
+/// Returns `result`. If planning has failed, first stores the configuration's destroy settings.
 fn keep_protection(
     session: &RunSession,
     deadline: Instant,
@@ -151,7 +151,7 @@ fn keep_protection(
     if let (Err(RunError::Failed { reason, .. }), PlanState::Locked(locked)) = (&result, state)
         && matches!(reason, Reason::PlanFailed | Reason::InvalidConfiguration)
     {
-        // This fails if the configuration does not load, which the plan's own error reports.
+        // This fails if the source is unavailable, which the plan's own error reports.
         let _ = run_until(
             session,
             deadline,

@@ -1,6 +1,6 @@
 //! Loads the configuration and variables of a plan, from the current inputs or from the last applied plan.
 
-use std::{collections::BTreeSet, sync::Arc};
+use std::sync::Arc;
 
 use ashlar_addr::ConfigResource;
 use ashlar_api::Reason;
@@ -8,7 +8,7 @@ use ashlar_config::{Files, Input, InputValue, Origin, Tree, VersionCheck};
 use ashlar_controller_model::{
     bundle::{Bundle, engine_dialect, version_check},
     inputs::RunInputs,
-    request::Configuration,
+    request::{Configuration, PlanParams},
     result::RunError,
     state_record::StateRecord,
 };
@@ -18,10 +18,9 @@ use ashlar_state::State;
 use ashlar_store::Recovered;
 use ashlar_value::Dialect;
 
-use super::protection::{
-    destroy_settings, ignored_setting, may_add_destroy_setting, may_hide_protection, protected_resource,
-};
+use super::protection::{may_hide_protection, protected_resource};
 use crate::run::{
+    destroy_settings::{self, DestroySettings, text},
     fetch::{self, files::EarlyFiles},
     session::RunSession,
     stored_plan::{self, StoredPlan},
@@ -49,51 +48,55 @@ struct Invalid {
     error: RunError,
     /// Whether the configuration may set `prevent_destroy`. If so, a destroy must not use an earlier configuration.
     may_protect: bool,
-    /// The [`destroy_settings`] of the blocks that could be loaded.
-    destroy_settings: BTreeSet<String>,
-    /// The source, if some of its blocks or modules could not be loaded.
-    unloaded: Option<Box<Bundle>>,
-}
-
-impl Invalid {
-    /// Returns the `earlier` configuration, unless this one may have a destroy setting in a part that was not loaded.
-    fn fall_back(self, earlier: Result<Prepared, RunError>) -> Result<Prepared, RunError> {
-        let Ok(earlier) = earlier else {
-            return Err(self.error);
-        };
-        if let (Some(mut source), Modules::Kept(locations)) = (self.unloaded, &earlier.modules) {
-            // After an error in a calling module, only the earlier configuration shows where its children are.
-            source.modules = Some(locations.clone());
-            if may_add_destroy_setting(&source.config_files(earlier.dialect), &earlier.files) {
-                return Err(self.error);
-            }
-        }
-        Ok(earlier)
-    }
+    settings: DestroySettings,
 }
 
 pub(super) async fn prepare(
     session: &RunSession,
-    configuration: &Configuration,
+    params: &PlanParams,
     inputs: &RunInputs,
     stored: &Recovered,
-    deleting: bool,
 ) -> Result<Prepared, RunError> {
-    let bundle = match configuration {
+    let bundle = match &params.configuration {
         Configuration::LastApplied(digest) => {
-            return from_stored_plan(session, digest, inputs, stored, &BTreeSet::new()).await;
+            let mut latest = params
+                .latest
+                .destroy_settings
+                .clone()
+                .map(DestroySettings::from_iter);
+            if let Some(bundle) = params.latest.files.clone() {
+                let (settings, _) = inspect(session, bundle, inputs, &stored.state);
+                latest.get_or_insert_default().extend(settings);
+            }
+            return from_stored_plan(session, digest, inputs, stored, latest).await;
         }
         Configuration::Current(files) => fetch::load_source(session, files).await?,
     };
-    let dialect = engine_dialect(session.settings.dialect);
-    let version_check = version_check(session.settings.required_version);
-    let current = from_bundle(bundle, dialect, version_check, inputs, &stored.state);
-    match (current, &session.history.last_applied) {
-        (Err(invalid), Some(digest)) if deleting && !invalid.may_protect => {
-            let earlier = from_stored_plan(session, digest, inputs, stored, &invalid.destroy_settings).await;
-            invalid.fall_back(earlier)
+    match (
+        from_bundle(session, bundle, inputs, &stored.state),
+        &session.history.last_applied,
+    ) {
+        (Err(invalid), Some(digest)) if params.scope.deleting && !invalid.may_protect => {
+            let earlier = from_stored_plan(session, digest, inputs, stored, Some(invalid.settings)).await;
+            earlier.map_err(|_| invalid.error)
         }
         (prepared, _) => prepared.map_err(|invalid| invalid.error),
+    }
+}
+
+/// The destroy settings of a source and, if it is valid, a resource that it protects with `prevent_destroy`.
+pub(super) fn inspect(
+    session: &RunSession,
+    bundle: Bundle,
+    inputs: &RunInputs,
+    state: &State,
+) -> (DestroySettings, Option<String>) {
+    match from_bundle(session, bundle, inputs, state) {
+        Ok(Prepared { bundle, tree, .. }) => tree.map_or_else(Default::default, |tree| {
+            let settings = destroy_settings::of_source(&bundle, &tree, &Diags::new());
+            (settings, protected_resource(&tree, resources(state)))
+        }),
+        Err(invalid) => (invalid.settings, None),
     }
 }
 
@@ -101,13 +104,22 @@ fn resources(state: &State) -> impl Iterator<Item = ConfigResource> {
     state.resources.keys().map(|address| address.config())
 }
 
+/// OpenTofu stores `destroy = false` with an object, and follows it in any configuration.
+fn destroyed(state: &State, dialect: Dialect) -> impl Iterator<Item = ConfigResource> {
+    let objects = state
+        .objects()
+        .filter(move |(.., object)| !(dialect == Dialect::OpenTofu && object.skip_destroy));
+    objects.map(|(address, ..)| address.resource.config())
+}
+
 fn from_bundle(
+    session: &RunSession,
     bundle: Bundle,
-    dialect: Dialect,
-    version_check: VersionCheck,
     inputs: &RunInputs,
     state: &State,
 ) -> Result<Prepared, Invalid> {
+    let dialect = engine_dialect(session.settings.dialect);
+    let version_check = version_check(session.settings.required_version);
     let files = bundle.config_files(dialect);
     let variables = variables::parse(&files, dialect, &inputs.variables, bundle.tfvars_files());
     let mut sources = Sources::new();
@@ -121,28 +133,24 @@ fn from_bundle(
     let values = variables.as_ref().unwrap_or(&no_values);
     let (tree, _, diags) =
         load_module_with(&files, dialect, version_check, values, &mut library, &mut sources);
-    let invalid = |diags: Diags| Invalid {
+    let invalid = |errors: &Diags| Invalid {
         error: RunError::failed(
             Reason::InvalidConfiguration,
-            inputs.redactor.errors(&diags, &sources),
+            inputs.redactor.errors(errors, &sources),
         ),
         may_protect: protected_resource(&tree, resources(state)).is_some()
-            || may_hide_protection(&files, &diags, &sources),
-        destroy_settings: destroy_settings(&tree),
-        unloaded: None,
+            || may_hide_protection(&files, errors, &sources),
+        settings: destroy_settings::of_source(&bundle, &tree, &diags),
     };
     if diags.has_errors() {
-        return Err(Invalid {
-            unloaded: Some(Box::new(bundle)),
-            ..invalid(diags)
-        });
+        return Err(invalid(&diags));
     }
     // Modules are loaded from memory, never from the working directory, which providers can modify.
     let modules = bundle.modules.clone().unwrap_or_else(|| ModuleLocations {
         folders: fetch::module_directories(&tree),
         ..ModuleLocations::default()
     });
-    let variables = variables.map_err(invalid)?;
+    let variables = variables.map_err(|errors| invalid(&errors))?;
     Ok(Prepared {
         bundle,
         files,
@@ -157,12 +165,13 @@ fn from_bundle(
     })
 }
 
+/// `latest` has the settings of the newest source, if they are known.
 async fn from_stored_plan(
     session: &RunSession,
     digest: &str,
     inputs: &RunInputs,
     state: &Recovered,
-    current_settings: &BTreeSet<String>,
+    latest: Option<DestroySettings>,
 ) -> Result<Prepared, RunError> {
     let stored = stored_plan::load(session, digest)
         .await
@@ -210,11 +219,19 @@ async fn from_stored_plan(
         );
         return Err(RunError::failed(Reason::PlanFailed, message));
     }
-    if let Some(setting) = ignored_setting(
-        &(&baseline.destroy_settings | current_settings),
-        &tree,
-        &state.state,
-    ) {
+    let mut later = baseline.destroy_settings;
+    if let Some(latest) = latest {
+        later.retain(|id| text::setting(id).is_none());
+        later.extend(latest);
+    }
+    let unloaded = || {
+        let known = text::mentions(&bundle, plan.config.clone(), dialect);
+        let setting = later.difference(&known).find_map(|id| text::setting(id))?;
+        Some(format!("a use of {setting}"))
+    };
+    if let Some(setting) =
+        destroy_settings::ignored(&later, &tree, destroyed(&state.state, dialect)).or_else(unloaded)
+    {
         let message = format!(
             "The source or an input is unavailable, and the last applied configuration lacks {setting}, which was added \
              later. Restore the source and the inputs, so that the destroy follows that setting."
@@ -232,6 +249,8 @@ async fn from_stored_plan(
         version_check,
         is_from_last_applied: true,
         // Earlier releases recorded no baseline.
-        is_unprotected: baseline.protected.is_none() && !baseline.providers.is_empty(),
+        is_unprotected: baseline.protected.is_none()
+            && !baseline.providers.is_empty()
+            && !destroy_settings::may_prevent_destroy(&later, resources(&state.state)),
     })
 }
