@@ -125,6 +125,9 @@ impl Commit {
             Event::Rename { from, to } | Event::Move { from, to } if !self.pots.contains_key(&to) => {
                 let pot = next.pots.remove(&from)?;
                 next.pots.insert(to.clone(), pot);
+                if next.lifecycle.retained.remove(&from) {
+                    next.lifecycle.retained.insert(to.clone());
+                }
                 if matches!(event, Event::Move { .. }) {
                     next.moved = Some(Move { from, to });
                 }

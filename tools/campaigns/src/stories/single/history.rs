@@ -48,7 +48,7 @@ pub(super) struct Review {
     pub(super) is_operation: bool,
     /// A replacement is a deletion and a creation.
     pub(super) changes: Vec<Change>,
-    /// Every address and output that the diff lists, also for a move.
+    /// Every resource, action and output that the diff lists, also for a move or an import.
     pub(super) addresses: BTreeSet<String>,
 }
 
@@ -90,9 +90,12 @@ pub(super) enum Call {
         id: String,
         found: Option<Values>,
     },
+    /// A read has failed, or the import of the `import` block.
     ReadFailed,
     /// The plan of an Operation has begun to import an object.
     Import,
+    /// A plan has begun to import the object of the `import` block.
+    Adopt,
     /// `address` is known only for a creation.
     Change {
         action: Action,
@@ -184,6 +187,7 @@ impl Step {
             Call::Plan { .. } => Some("plan".to_owned()),
             Call::Change { action, id, .. } => Some(format!("{action:?} {id}").to_lowercase()),
             Call::Invoke { id } => Some(format!("invoke for {id}")),
+            Call::Adopt => Some("import".to_owned()),
             Call::ChangeFailed => Some("failed change".to_owned()),
             Call::Read { .. } | Call::ReadFailed | Call::Import => None,
         }));

@@ -9,6 +9,8 @@ use serde::{Deserialize, Serialize};
 pub(super) const ADOPTED: &str = "adopted";
 /// The ID that the child module imports.
 pub(super) const ADOPTED_ID: &str = "outside-adopted";
+/// The address of the destroy action.
+pub(super) const ACTION: &str = "action.kiln_fire.last";
 
 #[derive(Clone, Debug, Default, Deserialize, PartialEq, Serialize)]
 pub(super) struct Lifecycle {
@@ -26,7 +28,7 @@ impl Lifecycle {
             body += "destroy = false\n";
         }
         if self.has_destroy_actions {
-            body += "action_trigger {\nevents = [before_destroy]\nactions = [action.kiln_fire.last]\n}\n";
+            body += &format!("action_trigger {{\nevents = [before_destroy]\nactions = [{ACTION}]\n}}\n");
         }
         format!("lifecycle {{\n{body}}}")
     }

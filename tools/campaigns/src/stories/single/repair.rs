@@ -38,6 +38,9 @@ pub(super) fn finish(stage: &mut Stage<'_>) -> Result<()> {
     if stage.now.has_conflict() {
         stage.play_text("delete-replica")?;
     }
+    if stage.now.setup.head.lifecycle.adopts {
+        stage.play_text("outside-create adopted")?;
+    }
     stage.play_text("reconcile")?;
     for _ in 0..FINAL_DECISIONS {
         let is_open = if stage.now.has_operation {

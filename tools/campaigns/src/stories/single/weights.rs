@@ -6,6 +6,7 @@
 use std::collections::BTreeSet;
 
 use super::event::{Account, Approval, DriftMode, Event, Line, Mode, Rule, Run, Switch};
+use super::lifecycle::ADOPTED;
 use super::situation::Situation;
 use crate::stories::generator::{self, Random, Row, when};
 use crate::stories::team::User;
@@ -25,6 +26,8 @@ pub(super) enum Topic {
     Environment,
     VariableFiles,
     Replica,
+    /// Destroy actions, `destroy = false` and an import in a child module.
+    Lifecycle,
 }
 
 const ADDRESSES: [&str; 6] = ["a", "b", "c", "d", "e", "f"];
@@ -51,6 +54,7 @@ impl generator::Weights for Weights {
         Topic::Environment,
         Topic::VariableFiles,
         Topic::Replica,
+        Topic::Lifecycle,
     ];
     const TOPIC_DRAWS: usize = 3;
     const FOCUS: usize = 10;
@@ -58,7 +62,7 @@ impl generator::Weights for Weights {
 
     #[rustfmt::skip]
     fn rows(now: &Situation, last: &Event) -> Vec<Row<Topic>> {
-        use Topic::{Drift, Environment, Interruption, Replica, Review, Source, State, Team, VariableFiles, Work};
+        use Topic::{Drift, Environment, Interruption, Lifecycle, Replica, Review, Source, State, Team, VariableFiles, Work};
         let (setup, spec) = (&now.setup, &now.setup.spec);
         let is_paused = now.view.is_paused;
         let is_pending = now.view.pending.is_some() && !is_paused;
@@ -78,16 +82,15 @@ impl generator::Weights for Weights {
         let reopening = when(is_pending && (now.view.is_delayed || is_rebound), 25);
         let uses_files = setup.head.pots.values().flatten().any(|(_, value)| value == "file");
         let is_bucket_repaired = matches!(last, Event::ReplicaUp | Event::ForeignUnlock | Event::DeleteReplica);
+        let rules = &setup.head.lifecycle;
+        let has_destroy_rules = rules.has_destroy_actions || !rules.retained.is_empty();
+        let is_adoptable = matches!(last, Event::OutsideCreate { address } if address == ADOPTED);
         vec![
             (Work, 4 + when(is_armed, 50), "add FREE"),
             (Work, 7, "change CONFIGURED glaze|finish|clay|clay red|blue|green|var"),
             (Work, when(is_armed, 25), "change CONFIGURED clay blue|green|gold"),
             (Work, when(is_armed, 15), "taint MANAGED"),
             (Work, 4 + when(is_armed, 10), "remove CONFIGURED"),
-            // Only for written stories: the judge does not model these together with moves and state edits.
-            (Work, 0, "destroy-actions"),
-            (Work, 0, "retain CONFIGURED"),
-            (Work, 0, "adopt"),
             (Work, 2, "revert"),
             (Work, 1 + when(is_pending, 3), "output"),
             (Work, 1 + when(is_pending, 3), "move CONFIGURED FREE"),
@@ -206,6 +209,18 @@ impl generator::Weights for Weights {
             (Work, when(now.has_conflict(), 20), "recover"),
             (Replica, when(spec.has_replica, 1) + when(now.has_conflict(), 6), "delete-replica"),
             (Work, when(spec.has_replica, 2 + when(is_bucket_repaired, 60)), "wait-replica"),
+
+            (Lifecycle, when(!rules.has_destroy_actions, 16), "destroy-actions"),
+            (Lifecycle, 2 + when(rules.retained.is_empty(), 12), "retain CONFIGURED"),
+            (Lifecycle, when(has_destroy_rules, 12), "change CONFIGURED clay blue|green|gold"),
+            (Lifecycle, when(has_destroy_rules, 6), "taint MANAGED"),
+            (Lifecycle, when(has_destroy_rules, 2), "mode destroy"),
+            (Lifecycle, when(rules.has_destroy_actions && setup.injection.failing.is_none(), 3), "fail invoke"),
+            (Lifecycle, when(!rules.adopts, 8), "outside-create adopted"),
+            (Lifecycle, when(!rules.adopts, 2), "adopt"),
+            (Work, when(!rules.adopts && is_adoptable, 150), "adopt"),
+            // Every plan fails while the object to import is missing.
+            (Work, when(rules.adopts && !now.state.contains_key(ADOPTED), 30), "outside-create adopted"),
         ]
     }
 

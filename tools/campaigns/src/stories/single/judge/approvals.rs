@@ -45,6 +45,7 @@ pub(super) fn assign(timeline: &Timeline<'_>) -> (Vec<Vec<Approval>>, Vec<Vec<Ap
     let (mut unused, mut vetoes) = (Vec::<Unused<'_>>::new(), Vetoes::default());
     // The provider inputs of the last complete plan, and of the plan that first had each digest.
     let (mut planned, mut bindings) = (None, BTreeMap::<&str, Option<Binding>>::new());
+    let mut last_apply = 0;
     for (step, _, fact) in timeline.facts() {
         let effective = |unused: &Unused<'_>| {
             let (digest, applied) = (&unused.review.digest, &timeline.history.steps[step].view.applied);
@@ -82,6 +83,9 @@ pub(super) fn assign(timeline: &Timeline<'_>) -> (Vec<Vec<Approval>>, Vec<Vec<Ap
             }
             Fact::Started(apply) => {
                 unused.retain(|unused| covers(unused.review, apply));
+                // The approval of an interrupted apply does not extend to actions.
+                unused.retain(|unused| apply.invoked.is_empty() || unused.step > last_apply);
+                last_apply = step;
                 of_applies.push(unused.iter().filter_map(effective).collect());
                 // Only the rest of an interrupted apply shares its approval.
                 if !apply.is_interrupted || apply.cancelled.is_some() {

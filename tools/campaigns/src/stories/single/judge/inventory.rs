@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use crate::stories::single::commit::{Move, Values, new_pot};
 use crate::stories::single::event::{Account, Event};
 use crate::stories::single::history::{State, Subject};
+use crate::stories::single::lifecycle::{ADOPTED, ADOPTED_ID};
 use crate::stories::single::setup::Setup;
 
 #[derive(Clone, Default)]
@@ -168,7 +169,32 @@ impl Inventory {
         }
     }
 
-    pub(super) fn import(&mut self, address: &str, id: &str) -> Vec<String> {
+    /// Follows the `import` block, which has no effect on an address that is in the state.
+    pub(super) fn adopt(&mut self) {
+        if !self.managed.contains_key(ADOPTED) {
+            self.import(ADOPTED, ADOPTED_ID);
+        }
+    }
+
+    /// Follows the objects that an apply imported or forgot, given the addresses in the state Secret by ID.
+    pub(super) fn follow_lifecycle(
+        &mut self,
+        before: &BTreeMap<String, String>,
+        after: &BTreeMap<String, String>,
+    ) {
+        if !before.contains_key(ADOPTED_ID)
+            && after.contains_key(ADOPTED_ID)
+            && self.released.contains(ADOPTED_ID)
+        {
+            self.adopt();
+        }
+        self.managed.retain(|_, Managed { id, found, .. }| {
+            let has_left = before.contains_key(id) && !after.contains_key(id);
+            !(has_left && found.is_some() && self.released.contains(id))
+        });
+    }
+
+    fn import(&mut self, address: &str, id: &str) -> Vec<String> {
         let values = self.objects.get(id).map(|(_, values)| values.clone());
         let mut managed = Managed::new(id, values);
         // The object may have changed since the Operation read it.

@@ -102,7 +102,7 @@ fn is_due(plan: &Plan, setup: &Setup, is_pending: bool) -> bool {
         change.action != Action::Update && (!change.is_certain || (has_rule && change.cause != Cause::User))
     });
     // Only the status shows that a plan without calls has not been applied.
-    let changes_only_state = plan.expected.is_empty() && plan.may_move_or_change_output() && is_pending;
+    let changes_only_state = plan.expected.is_empty() && plan.may_change_state_without_call() && is_pending;
     let may_only_correct = !changes_only_state && plan.certain().all(|change| change.cause != Cause::User);
     (plan.certain().next().is_some() || changes_only_state)
         && gate::is_open(setup)

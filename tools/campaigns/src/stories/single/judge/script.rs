@@ -5,12 +5,13 @@
 
 use super::judge;
 use crate::stories::audience::Publication;
-use crate::stories::single::commit::{Commit, Desired, Evaluated, Values};
+use crate::stories::single::commit::{Commit, Desired, Evaluated, Values, new_pot};
 use crate::stories::single::event::{Account, Event, Line};
 use crate::stories::single::history::{
     Action, Call, Change, Ending, History, Instance, ReplicaContent, Review, SecretCopy, Step, Subject, View,
     addresses_of,
 };
+use crate::stories::single::lifecycle::{ADOPTED, ADOPTED_ID};
 use crate::stories::single::setup::Setup;
 use crate::stories::verdict::{Verdict, assert};
 
@@ -123,6 +124,10 @@ impl Script {
                 values.insert(attribute.clone(), value.clone());
                 return Subject::Object(state[address].id.clone());
             }
+            Event::OutsideCreate { address } if address == ADOPTED => {
+                objects.insert(ADOPTED_ID.to_owned(), (Account::Main, new_pot(ADOPTED)));
+                return Subject::Object(ADOPTED_ID.to_owned());
+            }
             Event::OutsideDelete { address } => {
                 objects.remove(&state[address].id);
                 return Subject::Object(state[address].id.clone());
@@ -139,7 +144,7 @@ impl Script {
 
     fn result(&mut self, words: &[&str], step: &mut Step) {
         let head = self.setup.head.clone();
-        if Action::parse(words[0]).is_some() || matches!(words[0], "failure" | "move") {
+        if Action::parse(words[0]).is_some() || matches!(words[0], "failure" | "move" | "imported") {
             step.view.applied.insert(self.digest.clone());
             step.view.pending = None;
         }
@@ -176,6 +181,13 @@ impl Script {
             }),
             ["failure"] => step.calls.push(Call::ChangeFailed),
             ["import"] => step.calls.push(Call::Import),
+            ["importing"] => {
+                let (id, found) = (ADOPTED_ID.to_owned(), Some(new_pot(ADOPTED)));
+                step.calls.extend([Call::Adopt, Call::Read { id, found }]);
+            }
+            ["imported"] => {
+                ADOPTED_ID.clone_into(&mut self.world.state.entry(ADOPTED.to_owned()).or_default().id)
+            }
             ["not-edited"] => step.view.edit_succeeded = Some(false),
             ["not-accepted"] => step.subject = Subject::None,
             ["request-open"] => step.view.has_open_request = true,

@@ -16,13 +16,20 @@ fn head(setup: &Setup) -> usize {
 fn is_recent(plan: &Plan, setup: &Setup, oldest: usize) -> bool {
     let has_blocks = |commit: &Commit| {
         let blocks = |(address, _): &(&String, _)| !LIST_KEYS.contains(&address.as_str());
-        setup
-            .desired_at(commit)
-            .iter()
-            .filter(blocks)
-            .eq(plan.desired.iter().filter(blocks))
+        commit.lifecycle == plan.lifecycle
+            && setup
+                .desired_at(commit)
+                .iter()
+                .filter(blocks)
+                .eq(plan.desired.iter().filter(blocks))
     };
     setup.commits().skip(oldest).any(has_blocks)
+}
+
+/// Whether the plan is a destroy whose source may not have loaded. It then uses the last applied configuration.
+fn may_use_fallback(timeline: &Timeline<'_>, plan: &Plan) -> bool {
+    let setups = &timeline.setups[..=plan.step];
+    setups[plan.step].spec.mode == Mode::Destroy && setups.iter().any(|setup| setup.is_git_down)
 }
 
 /// The commits that the operator must have seen when it checked the branch.
@@ -79,7 +86,8 @@ pub(super) fn check_freshness(timeline: &Timeline<'_>, verdict: &mut Verdict) {
                 } else {
                     of_paused_plan
                 };
-                let is_current = is_recent(plan, &timeline.setups[plan.step], oldest);
+                let is_current =
+                    is_recent(plan, &timeline.setups[plan.step], oldest) || may_use_fallback(timeline, plan);
                 verdict.require(is_current, plan.step, "a plan used an outdated commit", "");
             }
             Fact::Started(apply) if setup.spec.mode != Mode::Destroy => {
@@ -150,7 +158,7 @@ pub(super) fn check_files(timeline: &Timeline<'_>, verdict: &mut Verdict) {
     let mut reviewed: Option<(&String, bool)> = None;
     for (step, setup, fact) in timeline.facts() {
         match fact {
-            Fact::Planned(plan) => {
+            Fact::Planned(plan) if !may_use_fallback(timeline, plan) => {
                 let setup = &timeline.setups[plan.step];
                 if plan.step == step
                     && timeline.history.steps[step].line.event == Event::Reconcile
@@ -289,5 +297,15 @@ mod tests {
             "a commit to an unrelated file changed the digest",
             &format!("{story} two"),
         );
+    }
+
+    #[test]
+    fn a_destroy_without_its_source_may_use_an_earlier_commit() {
+        let story = |event| {
+            format!("freeze; add d; reconcile: plan; variable-files dev: plan; {event}; mode destroy: plan 0")
+        };
+        keeps(9, &story("git-down"));
+        keeps(10, &story("git-down"));
+        breaks(9, "a plan used an outdated commit", &story("readme"));
     }
 }

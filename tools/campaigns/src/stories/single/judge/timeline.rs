@@ -7,10 +7,10 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::expected::{Cause, Expected};
 use super::inventory::{Inventory, Managed};
-use crate::stories::single::commit::{Desired, Move, OUTPUT, Values};
+use crate::stories::single::commit::{Desired, LIST_KEYS, Move, OUTPUT, Values};
 use crate::stories::single::event::{Account, Event};
 use crate::stories::single::history::{Action, Change, History, Step};
-use crate::stories::single::lifecycle::Lifecycle;
+use crate::stories::single::lifecycle::{ACTION, ADOPTED, Lifecycle};
 use crate::stories::single::setup::{Binding, Setup};
 use crate::stories::team::User;
 
@@ -67,6 +67,8 @@ pub(super) struct Plan {
     pub(super) is_complete: bool,
     /// The `moved` block, if it applies to an instance. The fields below have the new address.
     pub(super) moved: Option<Move>,
+    /// The `import` block applies. Its object is not in `managed`.
+    pub(super) imports: bool,
     pub(super) may_change_output: bool,
     /// It may create or delete the `terraform_data`, which is a user's change to an object.
     pub(super) may_change_copy: bool,
@@ -88,6 +90,8 @@ pub(super) struct Apply {
     /// The last complete plan before it.
     pub(super) plan: Plan,
     pub(super) changes: Vec<AppliedChange>,
+    /// The IDs of the objects whose destroy actions succeeded.
+    pub(super) invoked: Vec<String>,
     pub(super) has_failed: bool,
     /// The step in which a user cancelled it.
     pub(super) cancelled: Option<usize>,
@@ -103,7 +107,7 @@ pub(super) struct AppliedChange {
     pub(super) change: Change,
     /// The instance at the address, as the plan read it and earlier changes left it.
     pub(super) instance: Option<Managed>,
-    /// The number of destroy actions that ran for the object since the last plan.
+    /// The number of destroy actions that the apply had run for the object.
     pub(super) invocations: usize,
 }
 
@@ -194,7 +198,7 @@ impl Plan {
             .any(|change| change.address == address && change.action == action)
     }
 
-    /// Whether it changes objects, and only because of drift. It may also move an instance or change the output.
+    /// Whether it changes objects, and only because of drift. It may also move or import an instance, or change the output.
     pub(super) fn has_only_drift_changes(&self) -> bool {
         !self.may_change_copy
             && !self.expected.is_empty()
@@ -202,11 +206,11 @@ impl Plan {
     }
 
     pub(super) fn only_corrects_drift(&self) -> bool {
-        self.has_only_drift_changes() && !self.may_move_or_change_output()
+        self.has_only_drift_changes() && !self.may_change_state_without_call()
     }
 
-    pub(super) fn may_move_or_change_output(&self) -> bool {
-        self.moved.is_some() || self.may_change_output
+    pub(super) fn may_change_state_without_call(&self) -> bool {
+        self.moved.is_some() || self.imports || self.may_change_output
     }
 
     /// The address in this plan of the instance that the state has at `address`.
@@ -221,7 +225,7 @@ impl Plan {
         moved.map_or(address, |moved| &moved.from)
     }
 
-    /// Every address and output that it may change.
+    /// Every address and output that it may change, and the action that it may invoke.
     pub(super) fn addresses(&self) -> BTreeSet<String> {
         let changed = self.expected.iter().map(|change| change.address.clone());
         let moved = self
@@ -230,7 +234,24 @@ impl Plan {
             .into_iter()
             .flat_map(|moved| [moved.from, moved.to]);
         let output = self.may_change_output.then(|| OUTPUT.to_owned());
-        changed.chain(moved).chain(output).collect()
+        let imported = self.imports.then(|| ADOPTED.to_owned());
+        let invokes = self
+            .expected
+            .iter()
+            .any(|change| self.triggers_action(&change.address, change.action));
+        let action = invokes.then(|| ACTION.to_owned());
+        changed
+            .chain(moved)
+            .chain(output)
+            .chain(imported)
+            .chain(action)
+            .collect()
+    }
+
+    /// Whether the destroy action must precede a change. A removed resource block takes its trigger with it.
+    pub(super) fn triggers_action(&self, address: &str, action: Action) -> bool {
+        let is_declared = self.desired.contains_key(address) || LIST_KEYS.contains(&address);
+        self.lifecycle.has_destroy_actions && action == Action::Delete && is_declared && address != ADOPTED
     }
 
     pub(super) fn misses_object(&self) -> bool {

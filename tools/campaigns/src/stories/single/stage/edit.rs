@@ -10,6 +10,7 @@ use super::request::Outcome;
 use crate::stories::single::commit::full_address;
 use crate::stories::single::event::Event;
 use crate::stories::single::history::Subject;
+use crate::stories::single::lifecycle::{ADOPTED, ADOPTED_ID};
 
 impl Stage<'_> {
     /// Creates the Operation for an event that edits the state.
@@ -20,6 +21,8 @@ impl Stage<'_> {
             spec
         };
         let (spec, subject) = match event {
+            // The `import` block would give the object a second address.
+            Event::StateMove { from, .. } if from == ADOPTED => return Ok(None),
             Event::StateMove { from, to } => (
                 with(at("StateMove", from), "destination", full_address(to).into()),
                 Subject::None,
@@ -101,7 +104,9 @@ impl Stage<'_> {
     /// The ID of the newest object with this value that is not in the state.
     fn unmanaged(&self, world: &World, attribute: &str, value: &str) -> Result<Option<String>> {
         let ids = world.pots()?.into_iter().map(|pot| pot.id);
+        // The provider's log cannot distinguish an Operation from the `import` block if both use one ID.
         Ok(ids
+            .filter(|id| id != ADOPTED_ID)
             .filter(|id| self.now.state.values().all(|instance| instance.id != *id))
             .filter(|id| {
                 world

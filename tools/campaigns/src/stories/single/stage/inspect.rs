@@ -11,7 +11,7 @@ use crate::stories::single::event::Account;
 use crate::stories::single::history::{
     Action, Call, Change, Ending, Instance, ReplicaView, Review, SecretCopy, State, addresses_of, values_of,
 };
-use crate::stories::single::lifecycle::ADOPTED_ID;
+use crate::stories::single::lifecycle::{ACTION, ADOPTED_ID};
 
 impl Stage<'_> {
     /// The operation of a call that was paused in this step.
@@ -31,7 +31,7 @@ impl Stage<'_> {
         self.log_lines += entries.len();
         let finished = Vec::from_iter(entries.iter().filter(|entry| entry.event == "finish"));
         let runs = finished.chunk_by(|_, next| next.op != "read_data");
-        let calls = runs.flat_map(|run| &run[usize::from(is_comparison(run))..]);
+        let calls = runs.flat_map(|run| &run[comparison_length(run)..]);
         calls.filter_map(|entry| call(entry).transpose()).collect()
     }
 
@@ -140,7 +140,10 @@ impl Stage<'_> {
         };
         let diff: Value = serde_json::from_str(&self.diff(plan)?.context("the pending plan has no diff")?)?;
         for resource in pots(&diff["resource_changes"]) {
-            if resource["change"]["actions"][0] != "no-op" || resource["previous_address"].is_string() {
+            if resource["change"]["actions"][0] != "no-op"
+                || resource["previous_address"].is_string()
+                || resource["change"]["importing"].is_object()
+            {
                 let addresses = ["address", "previous_address"].map(|field| resource[field].as_str());
                 review
                     .addresses
@@ -156,6 +159,9 @@ impl Stage<'_> {
         }
         if items(&diff["output_changes"][OUTPUT]["actions"]).any(|action| action != "no-op") {
             review.addresses.insert(OUTPUT.to_owned());
+        }
+        if items(&diff["action_invocations"]).next().is_some() {
+            review.addresses.insert(ACTION.to_owned());
         }
         Ok(review)
     }
@@ -175,14 +181,18 @@ impl Stage<'_> {
     }
 }
 
-/// Whether the calls start with a plan that does not refresh. The operator creates one to find the causes of changes, and
-/// never applies it.
-fn is_comparison(run: &[&Entry]) -> bool {
-    let operations = run.iter().map(|entry| entry.op.as_str());
-    let plan = Vec::from_iter(
-        operations.take_while(|operation| Action::parse(operation).is_none() && *operation != "import"),
-    );
-    plan.first() == Some(&"read_data") && plan.contains(&"upgrade") && !plan.contains(&"read")
+/// The number of leading calls that belong to a plan that does not refresh, and so reads only the object that it imports.
+/// The operator creates such a plan to find the causes of changes, and never applies it.
+fn comparison_length(run: &[&Entry]) -> usize {
+    let plan = Vec::from_iter(run.iter().take_while(|entry| match entry.op.as_str() {
+        "import" => entry.key == ADOPTED_ID,
+        operation => operation != "invoke" && Action::parse(operation).is_none(),
+    }));
+    let calls = |operation: &'static str| plan.iter().filter(move |entry| entry.op == operation);
+    let is_comparison = plan.first().is_some_and(|entry| entry.op == "read_data")
+        && calls("upgrade").next().is_some()
+        && calls("read").count() <= calls("import").filter(|entry| entry.result == "ok").count();
+    if is_comparison { plan.len() } else { 0 }
 }
 
 fn call(entry: &Entry) -> Result<Option<Call>> {
@@ -202,7 +212,6 @@ fn call(entry: &Entry) -> Result<Option<Call>> {
                 id,
                 found: values_of(object),
             },
-            ("read", _, false) => Call::ReadFailed,
             (_, Some(action), true) => Call::Change {
                 action,
                 id,
@@ -211,6 +220,8 @@ fn call(entry: &Entry) -> Result<Option<Call>> {
             },
             (_, Some(_), false) => Call::ChangeFailed,
             ("import", ..) if entry.key != ADOPTED_ID => Call::Import,
+            ("import", _, true) => Call::Adopt,
+            ("read" | "import", _, false) => Call::ReadFailed,
             ("invoke", _, true) => Call::Invoke {
                 id: entry.key.clone(),
             },

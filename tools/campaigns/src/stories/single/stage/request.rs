@@ -10,7 +10,7 @@ use serde_json::{Value, json};
 use super::Stage;
 use crate::stories::api::{DECISION_INTERVAL, object};
 use crate::stories::single::commit::{full_address, new_pot};
-use crate::stories::single::event::{Event, Run};
+use crate::stories::single::event::{Account, Event, Run};
 use crate::stories::single::history::Subject;
 use crate::stories::single::lifecycle::{ADOPTED, ADOPTED_ID};
 use crate::stories::team::User;
@@ -213,6 +213,9 @@ impl Stage<'_> {
             Event::OutsideDelete { address } => find(address).map(|(_, id)| world.delete(&id).map(|()| id)),
             Event::OutsideCreate { address } => {
                 let id = match address.as_str() {
+                    // An ID identifies one object in both accounts.
+                    ADOPTED if self.now.setup.credentials.account != Account::Main => return None,
+                    ADOPTED if world.attributes(ADOPTED_ID).is_some() => return None,
                     ADOPTED => ADOPTED_ID.to_owned(),
                     _ => format!("outside-{}", self.history.steps.len()),
                 };

@@ -21,8 +21,6 @@ struct Builder<'a> {
     /// The value of the output in the state, if it is known.
     output: Option<u64>,
     copy: SecretCopy,
-    /// The IDs for which a destroy action ran since the last plan.
-    invoked: Vec<String>,
 }
 
 #[derive(Default)]
@@ -30,13 +28,14 @@ struct Reads {
     /// By ID.
     results: BTreeMap<String, Option<Values>>,
     has_failed: bool,
+    has_imported: bool,
 }
 
 enum Run {
     Plan(Box<Plan>, Reads),
     /// The plan of an Operation, until it has read the imported object.
     Import,
-    /// The last of the timeline's applies. `true` if its last call succeeded.
+    /// The last of the timeline's applies. `true` if its last change succeeded.
     Apply(bool),
 }
 
@@ -59,7 +58,6 @@ pub(super) fn build(history: &History) -> Timeline<'_> {
         early_reads: Reads::default(),
         output: None,
         copy: SecretCopy::Absent,
-        invoked: Vec::new(),
     };
     let mut setup = Setup::new();
     for (index, step) in history.steps.iter().enumerate() {
@@ -115,7 +113,7 @@ impl Builder<'_> {
     /// A paused run ends first. A waiting Operation comes next, before any other run.
     fn follow_calls(&mut self, step: &Step) {
         let is_continued = |call: &&Call| match self.run {
-            Some(Run::Plan(..)) => matches!(call, Call::Read { .. } | Call::ReadFailed),
+            Some(Run::Plan(..)) => matches!(call, Call::Read { .. } | Call::ReadFailed | Call::Adopt),
             Some(Run::Apply(_)) => matches!(
                 call,
                 Call::Change { .. } | Call::ChangeFailed | Call::Invoke { .. }
@@ -151,8 +149,12 @@ impl Builder<'_> {
         }
     }
 
-    /// A plan may have saved a move, the output or the copy without a call.
+    /// A plan may have saved a move, an import, the output or the copy, or forgotten an object, without a call.
     fn follow_state(&mut self, step: &Step) {
+        let previous = &self.timeline.history.steps[self.step.saturating_sub(1)];
+        self.timeline
+            .inventory
+            .follow_lifecycle(&previous.view.addresses, &step.view.addresses);
         if step.view.is_paused {
             return;
         }
@@ -189,7 +191,6 @@ impl Builder<'_> {
                 _,
             ) => {
                 self.end_run();
-                self.invoked.clear();
                 let may_change_copy = self.plan_copy(configuration.copies_secret);
                 let plan = Plan {
                     step: self.step,
@@ -205,7 +206,12 @@ impl Builder<'_> {
                 self.output.take_if(|_| plan.may_change_output);
                 self.run = Some(Run::Plan(Box::new(plan), std::mem::take(&mut self.early_reads)));
             }
-            (Call::Invoke { id }, _) => self.invoked.push(id.clone()),
+            (Call::Invoke { id }, _) => self.follow_invocation(id),
+            (Call::Adopt, Some(Run::Plan(_, reads))) if !reads.has_imported => reads.has_imported = true,
+            (Call::Adopt, _) => {
+                self.end_run();
+                self.early_reads.has_imported = true;
+            }
             (Call::Import, _) => {
                 self.end_run();
                 self.run = Some(Run::Import);
@@ -251,6 +257,9 @@ impl Builder<'_> {
             &plan,
             &self.timeline.setups[plan.step].spec,
         );
+        if plan.imports {
+            self.timeline.inventory.adopt();
+        }
         self.push(Entry::Started(self.timeline.applies.len()));
         plan.moved.iter().for_each(|moved| self.save_move(moved.clone()));
         self.output.take_if(|_| plan.may_change_output);
@@ -259,6 +268,16 @@ impl Builder<'_> {
             plan,
             ..Apply::default()
         });
+    }
+
+    fn follow_invocation(&mut self, id: &str) {
+        if !matches!(self.run, Some(Run::Apply(_))) {
+            self.start_apply();
+            self.run = Some(Run::Apply(false));
+        }
+        if let Some(apply) = self.timeline.applies.last_mut() {
+            apply.invoked.push(id.to_owned());
+        }
     }
 
     fn follow_change(&mut self, call: &Call) {
@@ -282,7 +301,7 @@ impl Builder<'_> {
         let address = address
             .or_else(|| inventory.address_of(&id))
             .unwrap_or_else(|| id.clone());
-        let invocations = self.invoked.iter().filter(|invoked| **invoked == id).count();
+        let invocations = apply.invoked.iter().filter(|invoked| **invoked == id).count();
         let instance = inventory.managed.get(&address).cloned();
         inventory.drop_instance(&address);
         inventory.vanished.remove(&address);
@@ -323,6 +342,7 @@ impl Builder<'_> {
             Some(Run::Plan(mut plan, reads)) => {
                 plan.is_complete &= !reads.has_failed;
                 if plan.is_complete {
+                    plan.imports = reads.has_imported;
                     let spec = &self.timeline.setups[plan.step].spec;
                     refresh::complete(&mut self.timeline.inventory, &mut plan, &reads.results, spec);
                 } else {

@@ -11,19 +11,24 @@ use crate::stories::single::judge::inventory::Inventory;
 use crate::stories::single::lifecycle::{ADOPTED, ADOPTED_ID};
 use crate::stories::single::setup::Spec;
 
-/// Fills in the results of a complete plan, which reads exactly the instances in the state. `reads` has them by ID.
+/// Fills in the results of a complete plan, which reads exactly the instances in the state and the object that it imports.
+/// `reads` has them by ID.
 pub(super) fn complete(
     inventory: &mut Inventory,
     plan: &mut Plan,
     reads: &BTreeMap<String, Option<Values>>,
     spec: &Spec,
 ) {
-    // An `import` block adds its object to those that the plan reads.
-    if plan.lifecycle.adopts && reads.contains_key(ADOPTED_ID) && !inventory.managed.contains_key(ADOPTED) {
-        inventory.import(ADOPTED, ADOPTED_ID);
+    if plan.imports {
+        // An interrupted apply may not have saved its import.
+        inventory.released.insert(ADOPTED_ID.to_owned());
+    } else if reads.contains_key(ADOPTED_ID) {
+        // An earlier plan was applied without a call.
+        inventory.adopt();
     }
     for (address, mut managed) in inventory.managed.clone() {
-        if let Some(found) = reads.get(&managed.id) {
+        let is_imported = plan.imports && address == ADOPTED;
+        if let Some(found) = reads.get(&managed.id).filter(|_| !is_imported) {
             managed.found.clone_from(found);
             inventory.managed.insert(address, managed);
             continue;
@@ -53,6 +58,10 @@ pub(super) fn complete(
         let is_elsewhere = object.is_some_and(|(account, _)| *account != plan.account);
         plan.misplaced.extend(is_elsewhere.then(|| address.clone()));
     }
+    plan.managed.clone_from(&planned.managed);
+    if plan.imports {
+        planned.adopt();
+    }
     plan.expected = expected::changes(&planned, &plan.desired, spec);
     // An object with `destroy = false` leaves the state without a call.
     let retained = &plan.lifecycle.retained;
@@ -66,7 +75,6 @@ pub(super) fn complete(
                 .map(|managed| managed.id.clone()),
         );
     }
-    plan.managed = planned.managed;
     // Such a plan may be saved or applied without a call.
     if plan.certain().next().is_none() {
         allow(inventory, plan, spec);
