@@ -3102,6 +3102,11 @@ spec:
                   configDigest:
                     description: "Keyed hash of the files that a plan can read: the modules, and other paths that they name. A new revision triggers a plan only if this hash changes."
                     type: string
+                  destroySettings:
+                    description: "Hashes of the `prevent_destroy` arguments, `destroy = false` arguments and destroy events in this revision. For internal use: a destroy from the last applied configuration fails if it would ignore one."
+                    items:
+                      type: string
+                    type: array
                   digest:
                     description: Digest of the fetched content.
                     type: string

@@ -296,7 +296,7 @@ pub struct PlanParams {
 /// For [`Configuration::LastApplied`], what is known about the newest source. No plan may have loaded it.
 #[derive(Default, Serialize, Deserialize)]
 pub struct LatestSource {
-    /// `status.source.destroySettings`, if a revision has been fetched.
+    /// `status.source.destroySettings`, unless it is empty.
     pub destroy_settings: Option<Vec<String>>,
     /// The files of an inline or ConfigMap source.
     pub files: Option<Bundle>,

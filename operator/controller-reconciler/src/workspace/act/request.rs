@@ -337,7 +337,8 @@ fn latest_source(observed: &Observed) -> LatestSource {
     // `status.source` outlasts a change to a source that needs no fetch.
     let is_fetched = resolution.is_some_and(|resolution| resolution.source.is_some());
     let status = observed.status.source.as_ref();
-    let fetched = status.filter(|source| is_fetched && source.revision.is_some());
+    // An empty list is no evidence, because earlier CRDs prune the field.
+    let fetched = status.filter(|source| is_fetched && !source.destroy_settings.is_empty());
     LatestSource {
         destroy_settings: fetched.map(|source| source.destroy_settings.clone()),
         files: resolution.and_then(|resolution| resolution.unplanned_files.clone()),

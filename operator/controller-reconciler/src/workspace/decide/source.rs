@@ -1,6 +1,6 @@
 //! Decisions about sources that must be fetched.
 
-use ashlar_api::{PlanKind, Reason};
+use ashlar_api::PlanKind;
 use ashlar_controller_model::request::Cause;
 
 use crate::workspace::{
@@ -19,13 +19,18 @@ pub(super) fn precedes(observed: &Observation, kind: PlanKind, next: &Decision, 
         Decision::Plan { cause, .. } => !matches!(cause, Cause::Interval | Cause::Requested),
         next => matches!(next, Decision::Apply { .. }),
     };
-    // Only a newer revision can remove a protection that has failed the plan of a deletion.
-    let reason = observed.failure.as_ref().map(|failure| failure.reason);
-    if (!proceeds || is_stopped) && matches!(reason, Some(Reason::PlanFailed | Reason::InvalidConfiguration))
-    {
+    if (!proceeds || is_stopped) && is_requested_despite_protection(observed) {
         return is_source_due(observed, false);
     }
     (!proceeds || is_stopped || observed.deleting) && is_fetch_due(observed, false)
+}
+
+/// Only a newer revision can remove the `prevent_destroy` that stops a deletion. Fetching it needs a request, because the commit
+/// that removed the Workspace may also have removed the protected resource's block.
+fn is_requested_despite_protection(observed: &Observation) -> bool {
+    let (source, failure) = (observed.source.as_ref(), observed.failure.as_ref());
+    source.is_some_and(|source| source.requested)
+        && failure.is_some_and(|failure| failure.message.contains("prevent_destroy"))
 }
 
 /// Only a run finds out that a lock is free again. So that each attempt does not cost a fetch, the check waits for its confirmation.

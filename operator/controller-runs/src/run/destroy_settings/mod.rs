@@ -19,6 +19,8 @@ use self::text::{PREVENTS_DESTROY, SETTINGS, SKIPS_DESTROY};
 const MAX_FORMER_ADDRESSES: usize = 2000;
 /// Stands for the former addresses beyond that limit.
 const ANY_ADDRESS: &str = "*";
+/// A source with more identifiers counts as having added every setting.
+const MAX_SETTINGS: usize = 4000;
 
 pub(super) type DestroySettings = BTreeSet<String>;
 
@@ -39,6 +41,9 @@ pub(super) fn of_source(bundle: &Bundle, tree: &Tree, diags: &Diags) -> DestroyS
             None => bundle.root_files(dialect),
         };
         settings.extend(text::mentions(bundle, files, dialect));
+    }
+    if settings.len() > MAX_SETTINGS {
+        return SETTINGS.map(|setting| format!("{setting}:{ANY_ADDRESS}")).into();
     }
     settings
 }

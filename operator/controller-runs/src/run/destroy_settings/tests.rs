@@ -128,4 +128,18 @@ fn an_unrelated_edit_adds_no_mention() {
         assert_eq!(new.first().and_then(|id| text::setting(id)), expected, "{added}");
     }
     assert_ne!(mentions(&earlier), mentions(&resource("b", SKIP)));
+    let removed = |name: &str| mentions(&format!("removed {{\nfrom = t.{name}\n{SKIP}\n"));
+    assert_ne!(removed("a"), removed("b"));
+    let json = |name: &str| mentions(&format!("{{\n\"{name}\": {{\n\"destroy\": false"));
+    assert_ne!(json("a"), json("b"));
+}
+
+#[test]
+fn too_many_settings_count_as_every_setting() {
+    let (_, settings) = load(&format!(
+        "resource {{\n{}",
+        "after_destroy ".repeat(MAX_SETTINGS + 1)
+    ));
+    assert_eq!(settings.len(), SETTINGS.len());
+    assert!(may_prevent_destroy(&settings, iter::empty()));
 }

@@ -13,18 +13,25 @@ pub(super) const SETTINGS: [&str; 4] = [PREVENTS_DESTROY, SKIPS_DESTROY, "before
 
 /// Identifies each mention of a setting in `files`, and in the local modules that they seem to call.
 ///
-/// An identifier depends only on the directory and the block's header, so an unrelated edit does not change it.
+/// An identifier depends only on the directory and the block's address, so an unrelated edit does not change it.
+/// The lines of a JSON file do not show that address, so its whole text takes that place.
 pub(in crate::run) fn mentions(bundle: &Bundle, mut files: Files, dialect: Dialect) -> BTreeSet<String> {
     let directory_of = |name: &str| clean(name.rsplit_once('/').map_or(".", |(directory, _)| directory));
     let mut directories = BTreeSet::from_iter(files.iter().map(|(name, _)| directory_of(name)));
     let (mut ids, mut counts) = (BTreeSet::new(), BTreeMap::<_, usize>::new());
     while let Some((name, text)) = files.pop() {
         let (directory, mut header) = (directory_of(&name), String::new());
+        let is_json = text.trim_start().starts_with('{');
+        if is_json {
+            header = hex::encode(Sha256::digest(text.as_bytes()));
+        }
         for line in text.lines().map(without_comment) {
             let words =
                 line.split(|character: char| !character.is_alphanumeric() && !"_-".contains(character));
             let words = Vec::from_iter(words.filter(|word| !word.is_empty()));
             match words[..] {
+                _ if is_json => {}
+                ["from", ref address @ ..] if header.is_empty() => header = address.join("."),
                 ["resource", kind, label, ..] => header = format!("{kind}.{label}"),
                 ["removed", ..] => header.clear(),
                 _ => {}

@@ -224,23 +224,29 @@ fn an_edit_checks_the_source_despite_a_backoff() {
 }
 
 #[test]
-fn a_deletion_whose_plan_failed_looks_for_a_new_revision() {
-    let failed = |observed: &mut Observation| {
-        observed.plan = None;
-        observed.failure = Some(Failure {
-            message: "It is protected.".to_owned(),
-            inputs: Some("i1".to_owned()),
-            reason: Reason::PlanFailed,
-            until: at(1500),
-        });
-    };
-    let [due, later] = [900, 1400].map(|second| source(Freshness::PollAt(at(second))));
+fn a_deletion_fetches_only_on_request_and_to_remove_prevent_destroy() {
+    let [protected, timed_out] = ["It sets lifecycle.prevent_destroy.", "Timeout."].map(|message| {
+        move |observed: &mut Observation| {
+            observed.plan = None;
+            observed.failure = Some(Failure {
+                message: message.to_owned(),
+                inputs: Some("i1".to_owned()),
+                reason: Reason::PlanFailed,
+                until: at(1500),
+            });
+        }
+    });
+    let due = source(Freshness::PollAt(at(900)));
     check(
-        &[&due, &destroying, &applied, &failed],
+        &[&due, &destroying, &applied, &protected, &requested],
         Decision::Fetch(PlanKind::Destroy),
     );
     check(
-        &[&later, &destroying, &applied, &failed],
+        &[&due, &destroying, &applied, &protected],
+        Expected::Wait(Reason::PlanFailed),
+    );
+    check(
+        &[&due, &destroying, &applied, &timed_out, &requested],
         Expected::Wait(Reason::PlanFailed),
     );
 }
