@@ -24,6 +24,9 @@ pub struct PlanReview {
     pub last_applied_revision: Option<String>,
     /// The value of `status.plan.cause`.
     pub cause: Option<String>,
+    /// When all objects were last read, in RFC 3339 format. Set only if the plan used a minimal refresh.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub last_full_refresh_at: Option<String>,
     /// Whether `inputs` are compared with those of the last apply. If not, all inputs are listed.
     pub has_earlier_inputs: bool,
     /// The variables and provider settings that changed.
@@ -68,6 +71,14 @@ pub struct PlannedProvisioner {
 }
 
 impl PlanReview {
+    /// The sentences that describe a plan with a minimal refresh.
+    pub fn minimal_refresh_notice(last_full_refresh_at: impl Display) -> String {
+        format!(
+            "Minimal refresh: the plan read only the objects that it changes or refers to. The last full check was at \
+             {last_full_refresh_at}."
+        )
+    }
+
     /// Puts the review at the start of a diff's text, and into its JSON document.
     pub fn prepend_to(&self, text: &str, mut json: Json) -> PlanDiff {
         json[MEMBER] = serde_json::json!(self);
@@ -112,6 +123,9 @@ impl Display for PlanReview {
             ))?;
         }
         line(&format!("Cause: {}", self.cause.as_deref().unwrap_or("unknown")))?;
+        if let Some(time) = &self.last_full_refresh_at {
+            line(&Self::minimal_refresh_notice(time))?;
+        }
         if !self.inputs.is_empty() {
             line(match self.has_earlier_inputs {
                 true => "Inputs that changed since the last apply:",

@@ -113,6 +113,22 @@ pub(crate) fn targets_or_exclude() -> Rule {
     )
 }
 
+pub(crate) fn minimal_refresh_needs_refresh() -> Rule {
+    rule(
+        "!has(self.minimalRefresh) || !self.minimalRefresh || !has(self.refresh) || self.refresh",
+        "minimalRefresh cannot be combined with refresh: false, which reads no objects; remove one of them",
+    )
+}
+
+pub(crate) fn minimal_refresh_needs_checks() -> Rule {
+    rule(
+        "!has(self.plan) || !has(self.plan.minimalRefresh) || !self.plan.minimalRefresh || \
+         !has(self.driftDetection) || !has(self.driftDetection.mode) || self.driftDetection.mode != 'Disabled'",
+        "plan.minimalRefresh relies on periodic checks to read the other objects; remove it, or set \
+         driftDetection.mode to Correct or Report",
+    )
+}
+
 pub(crate) fn path_needs_fetched_source() -> Rule {
     rule(
         "!has(self.path) || has(self.sourceRef) || has(self.git) || has(self.oci)",

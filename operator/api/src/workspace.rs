@@ -69,6 +69,7 @@ use crate::{
 #[serde(rename_all = "camelCase")]
 #[x_kube(
     validation = rules::immutable_secret_suffix(),
+    validation = rules::minimal_refresh_needs_checks(),
     validation = rules::previews_need_a_branch(),
     validation = rules::previews_replace_the_account(),
     validation = rules::reviews_need_previews()
@@ -444,7 +445,7 @@ pub struct StateSettings {
 
 /// Planning options.
 #[derive(KubeSchema, Clone, Debug, Deserialize, Serialize, PartialEq)]
-#[x_kube(validation = rules::targets_or_exclude())]
+#[x_kube(validation = rules::targets_or_exclude(), validation = rules::minimal_refresh_needs_refresh())]
 #[serde(rename_all = "camelCase")]
 pub struct PlanSettings {
     /// Maximum number of concurrent provider operations in one run, from 1 to 256. Defaults to 10.
@@ -455,6 +456,11 @@ pub struct PlanSettings {
     /// detected. `Observe` mode always refreshes.
     #[serde(default = "default_refresh")]
     pub refresh: bool,
+    /// If true, the plan for an edit, a commit or a pull request reads only the objects that it changes or deletes, and
+    /// those that they refer to. If one is missing or has drifted, it reads all objects, as periodic checks and all other
+    /// plans do. Requires `refresh` and drift detection. Defaults to false.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub minimal_refresh: bool,
     /// Addresses of resource instances to replace, like `-replace`. Used in the modes `Manage` and `PlanOnly`. Each
     /// entry is consumed by one apply, even if that apply fails. To replace an instance again, remove its entry, wait
     /// for the next plan, and add it again.
@@ -493,6 +499,7 @@ impl Default for PlanSettings {
         Self {
             parallelism: default_parallelism(),
             refresh: default_refresh(),
+            minimal_refresh: false,
             replace: Vec::new(),
             targets: Vec::new(),
             exclude: Vec::new(),

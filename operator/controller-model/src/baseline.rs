@@ -29,6 +29,9 @@ pub struct Baseline {
     /// A keyed hash of the inputs of each provider configuration.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     pub providers: BTreeMap<String, String>,
+    /// Like `providers`, without the identity and the environment. Recorded only with `spec.plan.minimalRefresh`.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    pub provider_arguments: BTreeMap<String, String>,
     /// A resource with `prevent_destroy`. Adding the argument needs no apply, so the last applied plan may lack it.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub protected: Option<String>,

@@ -6,8 +6,8 @@
 use std::time::Duration;
 
 use ashlar_api::{
-    BackendSettings, DeletionPolicy, Dialect, DriftIgnore, Mode, PlanKind, PlanSettings, ReplicaSettings,
-    RequiredVersion, RunApproval, StateStatus, WorkspaceSpec, WorkspaceStatus,
+    BackendSettings, Basis, DeletionPolicy, Dialect, DriftIgnore, Mode, PlanKind, PlanSettings,
+    ReplicaSettings, RequiredVersion, RunApproval, StateStatus, WorkspaceSpec, WorkspaceStatus,
 };
 use ashlar_policy::Rules;
 use ashlar_store::{
@@ -291,6 +291,8 @@ pub struct PlanParams {
     pub check: Option<Check>,
     #[serde(default)]
     pub latest: LatestSource,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub minimal_refresh: Option<MinimalRefresh>,
 }
 
 /// For [`Configuration::LastApplied`], what is known about the newest source. No plan may have loaded it.
@@ -300,6 +302,16 @@ pub struct LatestSource {
     pub destroy_settings: Option<Vec<String>>,
     /// The files of an inline or ConfigMap source.
     pub files: Option<Bundle>,
+}
+
+/// Allows a plan to try a minimal refresh.
+#[derive(Clone, Serialize, Deserialize)]
+pub struct MinimalRefresh {
+    pub last_full_refresh_at: Timestamp,
+    /// The basis of the latest plan. Any other state results from an edit or an unfinished apply.
+    pub basis: Basis,
+    /// Set for a preview with its own identity, whose environment never equals that of the Workspace.
+    pub compares_only_arguments: bool,
 }
 
 /// Describes a plan that is a periodic check.
@@ -537,6 +549,9 @@ pub struct History {
     /// Whether the current source is a Flux artifact.
     #[serde(default)]
     pub is_from_flux: bool,
+    /// `status.lastHandledReconcileAt`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub handled_request: Option<String>,
 }
 
 #[derive(Clone, Serialize, Deserialize)]
@@ -568,6 +583,7 @@ impl History {
             elsewhere: None,
             is_read_only: false,
             is_from_flux: false,
+            handled_request: status.last_handled_reconcile_at.clone(),
             interrupted: status
                 .continuation
                 .as_ref()

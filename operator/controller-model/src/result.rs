@@ -6,6 +6,7 @@ use ashlar_api::{
 };
 use ashlar_diag::Diags;
 use ashlar_store::kube::Holder;
+use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 
 use crate::{
@@ -114,6 +115,9 @@ pub struct PlanContents {
     pub moves: Vec<Move>,
     /// Whether the plan refreshed every object and deferred nothing.
     pub is_exhaustive: bool,
+    /// If the plan used a minimal refresh, the time of the last full one.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub minimal_since: Option<Timestamp>,
     /// Whether the plan compared the whole configuration with the state, in `Manage` mode.
     pub is_managing: bool,
     /// Whether the plan becomes `status.fallbackPlan`.

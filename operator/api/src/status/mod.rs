@@ -172,6 +172,10 @@ pub struct WorkspaceStatus {
     /// Time of the next drift check or retry. Absent if drift detection is disabled.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub next_run_at: Option<Time>,
+    /// Time at which the last plan or check that read every object ended. Absent after a plan that has targets,
+    /// exclusions or deferred changes, only invokes actions, or does not refresh.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub last_full_refresh_at: Option<Time>,
     /// Last value of the `ashlar.dev/requestedAt` or `reconcile.fluxcd.io/requestedAt` annotation that a plan handled.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub last_handled_reconcile_at: Option<String>,
@@ -236,6 +240,7 @@ impl Default for WorkspaceStatus {
             failures: 0,
             last_failure: None,
             next_run_at: None,
+            last_full_refresh_at: None,
             last_handled_reconcile_at: None,
             last_handled_settled: None,
             providers: Vec::new(),

@@ -56,6 +56,10 @@ pub struct PlanStatus {
     /// True if `spec.plan.targets` or `spec.plan.exclude` limits the plan, so other changes may remain.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub partial: bool,
+    /// True if the plan read only the objects that it changes or refers to, so others may have drifted since
+    /// `status.lastFullRefreshAt`. See `spec.plan.minimalRefresh`.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub minimal_refresh: bool,
     /// Actions from `spec.plan.invoke` that the plan invokes. If set, the plan changes no resources.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(length(max = 64))]

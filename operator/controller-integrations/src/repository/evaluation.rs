@@ -1,6 +1,6 @@
 //! The result of previewing one pull request for one Workspace. Pure.
 
-use ashlar_api::{ChangeSet, PlanStatus, Reason};
+use ashlar_api::{ChangeSet, PlanReview, PlanStatus, Reason};
 use ashlar_controller_model::result::{Outcome, RunError};
 use ashlar_controller_reconciler::policy::Problem;
 
@@ -63,7 +63,7 @@ impl Evaluation {
     pub(super) fn of_run(
         outcome: Option<Result<Outcome, RunError>>,
         has_own_identity: bool,
-        origin: Origin,
+        mut origin: Origin,
         run: Option<String>,
     ) -> Self {
         match outcome {
@@ -75,12 +75,17 @@ impl Evaluation {
                                the one after the merge. Give the identity in spec.pullRequests read access to them.";
                 Self::Failed(Problem::new(Reason::ObjectsMissing, message), run)
             }
-            Some(Ok(Outcome::Planned { plan, contents, .. })) => Self::Planned(Box::new(Planned {
-                plan: *plan,
-                changes: contents.unwrap_or_default().changes,
-                origin,
-                run,
-            })),
+            Some(Ok(Outcome::Planned { plan, contents, .. })) => {
+                let contents = contents.unwrap_or_default();
+                let notice = contents.minimal_since.map(PlanReview::minimal_refresh_notice);
+                origin.notes.extend(notice);
+                Self::Planned(Box::new(Planned {
+                    plan: *plan,
+                    changes: contents.changes,
+                    origin,
+                    run,
+                }))
+            }
             Some(Err(RunError::Failed { reason, message })) => Self::Failed(Problem { reason, message }, run),
             Some(Err(RunError::LockHeld(_))) => Self::Locked,
             _ => Self::Interrupted,

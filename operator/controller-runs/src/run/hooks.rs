@@ -1,11 +1,14 @@
 //! The controller's engine hooks: the attributes that a plan leaves alone, and the arguments that its providers receive.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    sync::OnceLock,
+};
 
 use ashlar_addr::{ProviderConfig, ResourceInstance};
 use ashlar_api::DriftIgnore;
 use ashlar_controller_model::ignored_drift::selects;
-use ashlar_plan::Hooks;
+use ashlar_plan::{Hooks, RefreshReport, RefreshScope};
 use ashlar_value::Value;
 use parking_lot::Mutex;
 use serde::{Deserialize, Serialize};
@@ -32,6 +35,8 @@ pub(super) struct RunHooks<'a> {
     preserved: &'a Preserved,
     pub(super) only_reads: bool,
     pub(super) ignores_prevent_destroy: bool,
+    /// If set, the refresh is minimal, and its report is stored here.
+    pub(super) minimal_refresh: Option<&'a OnceLock<RefreshReport>>,
     arguments: Mutex<BTreeMap<ProviderConfig, Value>>,
 }
 
@@ -41,6 +46,7 @@ impl<'a> RunHooks<'a> {
             preserved,
             only_reads: false,
             ignores_prevent_destroy: false,
+            minimal_refresh: None,
             arguments: Mutex::default(),
         }
     }
@@ -64,6 +70,17 @@ impl Hooks for RunHooks<'_> {
             paths.extend(rule.attributes.iter().cloned());
         }
         paths
+    }
+
+    fn refresh_scope(&self) -> RefreshScope {
+        self.minimal_refresh
+            .map_or(RefreshScope::All, |_| RefreshScope::Referenced)
+    }
+
+    fn refresh_finished(&self, report: RefreshReport) {
+        if let Some(cell) = self.minimal_refresh {
+            cell.get_or_init(|| report);
+        }
     }
 
     fn only_reads(&self) -> bool {

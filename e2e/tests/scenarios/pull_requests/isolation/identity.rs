@@ -56,7 +56,7 @@ fn a_preview_identity_replaces_the_credentials_and_preserves_the_digest() -> Res
         &[("app/main.tf", MODULE), ("plain/main.tf", plain)],
     )?;
     fixture.create_workspace(PLAIN, PLAIN, json!({}))?;
-    create_app(&fixture)?;
+    create_app(&fixture, &json!({}))?;
     namespace.pending(PLAIN, "")?;
     fixture.create_repository(json!({}))?;
     let bob = fixture.user("bob", "approver")?;
@@ -95,8 +95,38 @@ fn a_preview_identity_replaces_the_credentials_and_preserves_the_digest() -> Res
     check_requests(host)
 }
 
+#[test]
+#[ignore = "slow: run `cargo xtask e2e long`"]
+fn a_minimal_preview_says_so_and_its_approval_survives_the_merge() -> Result<()> {
+    let fixture = start_gitlab("preview-minimal", &["identity.serviceAccounts=optional"])?;
+    let (namespace, host) = (&fixture.namespace, &fixture.host);
+    commit(host, DEFAULT_BRANCH, &[("app/main.tf", MODULE)])?;
+    create_app(&fixture, &json!({"minimalRefresh": true}))?;
+    allow_secrets(namespace, "planner", &["--resource-name=database"])?;
+    fixture.create_repository(json!({}))?;
+    let bob = fixture.user("bob", "approver")?;
+
+    let head = commit(host, BRANCH, &[("app/b.tf", &pot("b", ""))])?;
+    let number = host.open_pull_request(&NewPullRequest::new(BRANCH))?;
+    let digest = approve_preview(&fixture, &bob, number, &head)?;
+    fixture.wait_comment(number, &["Minimal refresh", "last full check"])?;
+    merge(host, number)?;
+    fixture.wait_applied(APP, &digest)?;
+    assert_eq!(namespace.world.count("finish", "read", "a")?, 0);
+
+    let head = commit(
+        host,
+        "region",
+        &[("app/kiln.tf", "provider \"kiln\" { region = \"south\" }\n")],
+    )?;
+    let number = host.open_pull_request(&NewPullRequest::new("region"))?;
+    fixture.wait_result(number, &head, "Succeeded")?;
+    assert!(namespace.world.count("finish", "read", "a")? > 0);
+    Ok(())
+}
+
 /// Creates and applies a Workspace that runs as `production`. Its previews run as `planner`, which can read no Secret.
-fn create_app(fixture: &Fixture<StandIn>) -> Result<()> {
+fn create_app(fixture: &Fixture<StandIn>, plan: &Value) -> Result<()> {
     let namespace = &fixture.namespace;
     for account in ["production", "planner"] {
         namespace.kubectl(&["create", "serviceaccount", account])?;
@@ -121,6 +151,7 @@ fn create_app(fixture: &Fixture<StandIn>) -> Result<()> {
     create_provider_config(namespace, "snoop", snoop)?;
     let spec = json!({
         "serviceAccountName": "production",
+        "plan": plan,
         "env": [world, {"name": "PRODUCTION_KEY", "valueFrom": secret("production")}],
         "credentialFiles": [{"name": "key", "env": "PRODUCTION_FILE", "valueFrom": secret("production")}],
         "variables": [{"name": "password", "valueFrom": secret("database")}],

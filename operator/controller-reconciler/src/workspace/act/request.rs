@@ -22,7 +22,7 @@ use crate::workspace::{
     decide::is_low_priority,
     decision::Decision,
     observation::{Observation, ObservedState, task::PlanFrom},
-    observe::{Observed, holds::state_edits::hold_operation, replica::settings_hash},
+    observe::{Observed, holds::state_edits::hold_operation, minimal_refresh, replica::settings_hash},
     obstacles::assess,
     schedule::Schedule,
     status::state::record_started_apply,
@@ -244,7 +244,11 @@ fn defers_lock(observation: &Observation, cause: Cause) -> bool {
 fn check(observed: &Observed) -> Option<Check> {
     let (workspace, status) = (&observed.workspace, &observed.status);
     let (due, schedule) = (observed.observation.due?, Schedule::of(workspace));
-    let is_empty = status.plan.iter().any(|plan| plan.standing == Standing::Empty);
+    // A shared check only confirms the latest plan, so it would not end the holds that a minimal plan has left.
+    let is_empty = status
+        .plan
+        .iter()
+        .any(|plan| plan.standing == Standing::Empty && !plan.minimal_refresh);
     let plan = &workspace.spec.plan;
     let is_whole = plan.targets.is_empty() && plan.exclude.is_empty();
     Some(Check {
@@ -297,6 +301,8 @@ fn action(observed: &Observed, decision: &Decision) -> Option<RunAction> {
                 scope,
                 configuration,
                 latest: latest_source(observed),
+                minimal_refresh: minimal_refresh::permit(&observed.workspace, status, observation.now)
+                    .filter(|_| *cause == Cause::InputsChanged && !observation.requested),
                 inputs: inputs()?,
                 inputs_digest,
                 rules: observed.rules.clone(),

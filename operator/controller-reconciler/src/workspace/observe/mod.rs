@@ -10,6 +10,7 @@ pub(super) mod drift;
 pub(super) mod freshness;
 pub(super) mod holds;
 pub(super) mod lossy_variables;
+pub(super) mod minimal_refresh;
 pub(super) mod ordering;
 pub(super) mod replica;
 mod stages;

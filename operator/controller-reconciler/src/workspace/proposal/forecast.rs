@@ -180,6 +180,7 @@ impl ForecastFacts<'_> {
             truncated: false,
             warnings: Vec::new(),
             partial: false,
+            minimal_refresh: false,
             invokes: Vec::new(),
             replaced: Vec::new(),
             deferred: Vec::new(),

@@ -14,7 +14,7 @@ use super::{
         Status::{False, True, Unknown},
     },
     drift,
-    messages::{self, UP_TO_DATE, changes, with_limits},
+    messages::{self, UP_TO_DATE, changes, with_limits, with_refresh_notice},
 };
 use crate::{
     cluster::gitops::intent::{Intent, STILL_DESIRED},
@@ -359,7 +359,8 @@ fn describe_drift(conditions: &mut Conditions<'_>, observed: &Observation, statu
         _ if !observed.detects_drift => conditions.remove(&[DRIFTED]),
         (_, Some(found)) => conditions.set(DRIFTED, True, Reason::DriftDetected, &drift::message(found)),
         (Some(PlanKind::Apply | PlanKind::Refresh), None) => {
-            conditions.set(DRIFTED, False, Reason::NoDriftDetected, "No drift was detected.")
+            let message = with_refresh_notice("No drift was detected.", status);
+            conditions.set(DRIFTED, False, Reason::NoDriftDetected, &message);
         }
         _ => conditions.remove(&[DRIFTED]),
     }

@@ -1,6 +1,6 @@
 //! Condition messages that describe a plan.
 
-use ashlar_api::{DeferredStatus, PlanKind, WorkspaceStatus};
+use ashlar_api::{DeferredStatus, PlanKind, PlanReview, WorkspaceStatus};
 use ashlar_controller_model::message::{MAX_MESSAGE_BYTES, truncate_to};
 
 use crate::workspace::{observation::Observation, obstacles::approvals::Approvals};
@@ -12,9 +12,19 @@ pub(super) fn changes(status: &WorkspaceStatus) -> &str {
     status.plan.as_ref().map_or("", |plan| &plan.summary.text)
 }
 
+/// Appends the time of the last full check, if the latest plan used a minimal refresh.
+pub(super) fn with_refresh_notice(message: &str, status: &WorkspaceStatus) -> String {
+    match (&status.plan, &status.last_full_refresh_at) {
+        (Some(plan), Some(time)) if plan.minimal_refresh => {
+            format!("{message} {}", PlanReview::minimal_refresh_notice(time.0))
+        }
+        _ => message.to_owned(),
+    }
+}
+
 /// Appends what the latest plan leaves out.
 pub(super) fn with_limits(message: &str, status: &WorkspaceStatus, observed: &Observation) -> String {
-    let mut message = message.to_owned();
+    let mut message = with_refresh_notice(message, status);
     let Some(plan) = &status.plan else { return message };
     if let Some(backend) = status.backend.as_ref().filter(|_| plan.operation.is_none()) {
         message += &format!(

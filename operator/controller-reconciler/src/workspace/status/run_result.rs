@@ -171,7 +171,14 @@ impl Merge<'_> {
                     .last_failure
                     .take_if(|failure| Reason::parse(&failure.reason) != Some(Reason::Cancelled));
             }
-            Outcome::Rechecked { drift, .. } => {
+            Outcome::Rechecked { drift, contents } => {
+                // A shared check has no contents. It repeats the latest plan.
+                let was_full = self.status.last_full_refresh_at.is_some();
+                self.refreshed(
+                    contents
+                        .as_ref()
+                        .map_or(was_full, |contents| contents.is_exhaustive),
+                );
                 if let Some(plan) = &mut self.status.plan {
                     plan.drift.clone_from(drift);
                 }
@@ -193,6 +200,9 @@ impl Merge<'_> {
                     .planned_dependencies
                     .clone_from(&self.run.annotations.dependencies);
                 self.status.providers.clone_from(providers);
+                if !plan.minimal_refresh {
+                    self.refreshed(contents.as_ref().is_some_and(|contents| contents.is_exhaustive));
+                }
                 self.planned((**plan).clone());
                 if let Some(outputs) = outputs {
                     self.status.outputs.clone_from(outputs);
@@ -210,7 +220,7 @@ impl Merge<'_> {
                 self.status.outputs.clone_from(outputs);
                 self.status.last_failure = None;
                 self.status.failures = 0;
-                self.status.next_run_at = Some(self.next_plan());
+                self.schedule_check();
             }
             Outcome::Settled => {
                 self.status
@@ -286,8 +296,21 @@ impl Merge<'_> {
         }
         status.replaced.retain(|entry| plan.replaced.contains(entry));
         status.plan = Some(plan);
-        self.status.next_run_at = Some(self.next_plan());
+        self.schedule_check();
         self.note_synced();
+    }
+
+    fn refreshed(&mut self, is_full: bool) {
+        self.status.last_full_refresh_at = is_full.then(|| status_time(self.now));
+    }
+
+    /// Neither a minimal plan nor its apply postpones the check.
+    fn schedule_check(&mut self) {
+        if self.status.plan.as_ref().is_some_and(|plan| plan.minimal_refresh) {
+            self.status.next_run_at.get_or_insert(status_time(self.now));
+        } else {
+            self.status.next_run_at = Some(self.next_plan());
+        }
     }
 
     /// Deferred changes are planned immediately after an apply, but only while that makes progress. A configuration that uses

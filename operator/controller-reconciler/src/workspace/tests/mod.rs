@@ -8,6 +8,7 @@ mod executor;
 mod gitops;
 mod history;
 mod holds;
+mod minimal_refresh;
 mod operations;
 mod ordering;
 mod ownership;
@@ -60,6 +61,7 @@ pub(super) fn plan(digest: &str, standing: Standing) -> PlanStatus {
         warnings: Vec::new(),
         basis: Basis::default(),
         partial: false,
+        minimal_refresh: false,
         invokes: Vec::new(),
         replaced: Vec::new(),
         deferred: Vec::new(),

@@ -10,6 +10,7 @@ use ashlar_controller_model::{
 };
 use ashlar_plan::{Action, Change, Mode, Plan, show::is_visible};
 use ashlar_state::State;
+use jiff::Timestamp;
 
 use super::moves;
 use crate::run::session::RunSession;
@@ -22,7 +23,13 @@ pub(super) struct Losses {
     pub(super) deletions: BTreeSet<String>,
 }
 
-pub(super) fn contents(session: &RunSession, plan: &Plan, stored: &State, losses: &Losses) -> PlanContents {
+pub(super) fn contents(
+    session: &RunSession,
+    plan: &Plan,
+    stored: &State,
+    losses: &Losses,
+    minimal_since: Option<Timestamp>,
+) -> PlanContents {
     let changes = match plan.wants_approval() {
         true => of_plan(plan, stored),
         false => ChangeSet::new(),
@@ -44,7 +51,11 @@ pub(super) fn contents(session: &RunSession, plan: &Plan, stored: &State, losses
         lost_files: change_set::bounded(&planned(&[DELETE], &losses.deletions), MAX_BYTES),
         is_backend_changed: None,
         moves: bounded(moves),
-        is_exhaustive: plan.options.refresh && plan.options.invoke.is_empty() && plan.is_complete(),
+        is_exhaustive: plan.options.refresh
+            && plan.options.invoke.is_empty()
+            && plan.is_complete()
+            && minimal_since.is_none(),
+        minimal_since,
         is_fallback: false,
         is_managing: session.settings.mode == ashlar_api::Mode::Manage && plan.options.mode == Mode::Normal,
     }

@@ -3,7 +3,7 @@
 use std::{
     collections::{BTreeMap, BTreeSet},
     fmt::Display,
-    sync::Arc,
+    sync::{Arc, OnceLock},
 };
 
 use ashlar_addr::{ProviderConfig, ResourceInstance};
@@ -11,18 +11,19 @@ use ashlar_api::{ChangeCause, PlanKind, Reason};
 use ashlar_config::{Files, Tree};
 use ashlar_controller_model::{
     bundle::Bundle,
-    inputs::CREDENTIALS_VERSION,
+    inputs::{CREDENTIALS_VERSION, RunInputs},
     message::Redactor,
     request::{Configuration, PlanParams, PlanScope},
     result::RunError,
 };
 use ashlar_diag::{Diag, DiagKind, Diags, Sources};
-use ashlar_plan::{Options, Plan, Schemas};
+use ashlar_plan::{Options, Plan, RefreshReport, Schemas};
 use ashlar_port::{NoProgress, Progress};
 use ashlar_provider::Purpose;
 use ashlar_runner::{Extensions, PlanRequest, is_limit_error, is_memory_shortage, plan_with};
 use ashlar_store::{Recovered, kube::Slot};
 use ashlar_value::{Dialect, Value};
+use jiff::Timestamp;
 
 use super::{diff, options::plan_options, prepare::prepare, provider_inputs};
 use crate::run::{
@@ -51,6 +52,8 @@ pub(super) struct Variant {
     pub(super) is_hypothetical: bool,
     /// Uses the provider processes and credential files of a group. Such a plan is not reported either.
     pub(super) shared: Option<Arc<Membership>>,
+    /// Reads only the objects that the plan changes or refers to. Receives the engine's report, even if the plan fails.
+    pub(super) minimal_refresh: Option<Arc<OnceLock<RefreshReport>>>,
 }
 
 /// A plan that the engine has created, and that is not stored yet.
@@ -68,6 +71,8 @@ pub(super) struct Created {
     pub(super) preserved: Preserved,
     /// A hash of the inputs of each provider configuration.
     pub(super) provider_inputs: BTreeMap<String, String>,
+    /// Like `provider_inputs`, without the identity and the environment.
+    pub(super) argument_hashes: BTreeMap<String, String>,
     pub(super) provider_arguments: BTreeMap<ProviderConfig, Value>,
     pub(super) exposure: Option<Exposure>,
     pub(super) tree: Option<Tree>,
@@ -77,9 +82,16 @@ pub(super) struct Created {
     pub(super) diags: Diags,
     pub(super) redactor: Redactor,
     pub(super) refreshes_all: bool,
+    /// If the plan used a minimal refresh, the time of the last full one.
+    pub(super) minimal_since: Option<Timestamp>,
 }
 
 impl Created {
+    /// Whether every object was read with this plan's provider inputs, by the plan itself or by the refresh that it relies on.
+    pub(super) fn has_tested_inputs(&self) -> bool {
+        self.refreshes_all || self.minimal_since.is_some()
+    }
+
     pub(super) fn render(self, causes: &BTreeMap<String, ChangeCause>, has_rules: bool) -> diff::Rendered {
         let (tree, schemas) = (self.tree.as_ref(), &self.schemas);
         diff::render(self.plan, tree, schemas, &self.redactor, causes, has_rules)
@@ -147,6 +159,7 @@ pub(super) async fn create(
     let secrets = Vec::from_iter(inputs.withheld.iter().map(|secret| secret.text.clone()));
     let (public_env, mut hooks) = (credentials.public_env(inputs), RunHooks::new(&variant.preserved));
     hooks.ignores_prevent_destroy = prepared.is_unprotected;
+    hooks.minimal_refresh = variant.minimal_refresh.as_deref();
     hooks.only_reads = scope.kind == PlanKind::Operation;
     let extensions = Extensions::default()
         .with_public_env(&public_env)
@@ -184,11 +197,14 @@ pub(super) async fn create(
     let unmarked = [inputs.withheld.clone(), remote_states.withheld(), of_providers].concat();
     let tree = prepared.tree.as_ref().filter(|_| is_reported);
     let (keys, account) = (&session.env.keys, session.settings.service_account.as_deref());
-    let hashes = provider_inputs::hashes(keys, account, inputs, &plan, &bundle, path, arguments.clone());
+    let hashes = |account, inputs: &RunInputs| {
+        provider_inputs::hashes(keys, account, inputs, &plan, &bundle, path, arguments.clone())
+    };
     Ok(Created {
         is_from_last_applied: prepared.is_from_last_applied,
         exposure: tree.map(|tree| Exposure::of_plan(&plan, tree, &schemas, unmarked)),
-        provider_inputs: hashes,
+        provider_inputs: hashes(account, inputs),
+        argument_hashes: hashes(None, &RunInputs::default()),
         provider_arguments: arguments,
         unkept_file_users: kept_files::users_of(&kept.unkept, &stored.state, &bundle.root, path),
         plan,
@@ -205,6 +221,7 @@ pub(super) async fn create(
         diags,
         redactor,
         refreshes_all,
+        minimal_since: None,
     })
 }
 

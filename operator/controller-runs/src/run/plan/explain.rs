@@ -25,7 +25,7 @@ use super::{
     create::{Created, Variant, create},
     drift::ClassifiedDrift,
     known_drift::DriftMemory,
-    lost_files, lost_objects, moves,
+    lost_files, lost_objects, minimal, moves,
     protection::protected_resource,
     provider_inputs::{self, Comparison},
 };
@@ -71,7 +71,10 @@ pub(super) async fn explain(
     };
     let edited = edited_changes(session);
 
-    let mut created = plan_with(&[], false).await?;
+    let mut created = match Box::pin(minimal::attempt(session, slot, stored, params, &earlier)).await? {
+        Some(created) => created,
+        None => plan_with(&[], false).await?,
+    };
     let Created { plan, schemas, .. } = &created;
     let mut known = earlier.drift.clone();
     follow_drift(&mut known, &moves::of_plan(plan));
@@ -106,7 +109,7 @@ pub(super) async fn explain(
         current: &created.provider_inputs,
         earlier: &earlier.providers,
         renewed,
-        limits: (!created.refreshes_all).then(|| limits(&session.settings.plan)),
+        limits: (!created.has_tested_inputs()).then(|| limits(&session.settings.plan)),
     };
     let mut baseline = Baseline {
         drift: memory.after(plan, schemas, unconfigured, &always.rules),
@@ -219,6 +222,10 @@ fn next_baseline(session: &RunSession, created: &Created, earlier: &Baseline) ->
     if let Some(tree) = created.tree.as_ref().filter(|_| !created.is_from_last_applied) {
         baseline.protected = protected_resource(tree, resources(plan));
         baseline.destroy_settings = destroy_settings::of_planned(tree);
+    }
+    baseline.provider_arguments.clear();
+    if session.settings.plan.minimal_refresh && created.has_tested_inputs() && plan.vanished().is_empty() {
+        baseline.provider_arguments.clone_from(&created.argument_hashes);
     }
     let is_from_flux = session.history.is_from_flux;
     if plan.options.mode == Mode::Normal && (!is_from_flux || plan.deferred.is_empty()) {

@@ -11,6 +11,7 @@ mod input_changes;
 mod known_drift;
 mod lost_files;
 mod lost_objects;
+mod minimal;
 mod moves;
 pub(super) mod operation;
 pub mod options;
@@ -75,7 +76,7 @@ pub(super) async fn run(session: &RunSession, params: PlanParams) -> Result<RunR
     Box::pin(run_admitted(session, params)).await
 }
 
-async fn run_admitted(session: &RunSession, params: PlanParams) -> Result<RunResult, RunError> {
+async fn run_admitted(session: &RunSession, mut params: PlanParams) -> Result<RunResult, RunError> {
     let mut state = PlanState::open(session, params.defer_lock).await?;
     let mut backend = None;
     let outcome = async {
@@ -96,6 +97,10 @@ async fn run_admitted(session: &RunSession, params: PlanParams) -> Result<RunRes
         // Only the engine sees the state of a trial. The basis and the outputs are those of the Workspace's own state.
         let planned = external.as_ref().unwrap_or(state.stored());
         session.handle.set_total(planned.state.objects().count());
+        // Another tool may have changed any object.
+        params
+            .minimal_refresh
+            .take_if(|_| external.is_some() || checked.is_changed() == Some(true));
         let may_share = external.is_none() && checked.warning.is_none() && !records_backend;
         let attempt =
             async { Ok(may_share && shared_check::finds_no_change(session, &state, &params).await) };
@@ -117,7 +122,7 @@ async fn run_admitted(session: &RunSession, params: PlanParams) -> Result<RunRes
         if let Some(pending) = run_until(session, deadline, work)? {
             let contents = PlanContents {
                 is_backend_changed: checked.is_changed(),
-                ..changes::contents(session, &pending, &state.stored().state, &explained.losses)
+                ..changes::contents(session, &pending, &state.stored().state, &explained.losses, None)
             };
             return Ok(Outcome::Rechecked {
                 contents: Some(contents),

@@ -61,7 +61,13 @@ async fn plan(session: &RunSession, params: &PreviewParams) -> Result<Outcome, R
     }
     let explained = explained?;
     let (plan, losses) = (&explained.created.plan, &explained.losses);
-    let contents = changes::contents(session, plan, &stored.state, losses);
+    let contents = changes::contents(
+        session,
+        plan,
+        &stored.state,
+        losses,
+        explained.created.minimal_since,
+    );
     Ok(Outcome::Planned {
         plan: Box::new(report(session, params, &stored, explained).await?),
         outputs: None,
@@ -99,6 +105,7 @@ async fn report(
     let settings = &session.settings.plan;
     let mut status = plan_status(plan, &created.schemas, params, settings, stored, digest);
     status.warnings = created.redactor.warnings(&warnings, &created.sources);
+    status.minimal_refresh = created.minimal_since.is_some();
     if !plan.wants_approval() {
         return Ok(status);
     }

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use ashlar_api::{ProviderVersion, Reason};
+use ashlar_api::Reason;
 use ashlar_controller_model::{
     baseline::Baseline,
     binding,
@@ -29,7 +29,7 @@ use super::{
     explain::Explained,
     findings, input_changes, publish, review,
     state::PlanState,
-    summary::{add_causes, plan_status, plan_warnings},
+    summary::{add_causes, plan_status, plan_warnings, provider_versions},
     unmatched,
 };
 use crate::run::{
@@ -54,17 +54,6 @@ pub(super) fn needs_lock(session: &RunSession, stored: &Recovered, explained: &E
     let is_claimed = stored.state.lineage.is_empty()
         || (is_owned && stored.record == Some(state_record(session, plan, &explained.baseline)));
     !is_claimed || plan.state_to_save().is_some()
-}
-
-/// A sidecar of unknown version reports 0.0.0.
-fn provider_versions(plan: &Plan) -> Vec<ProviderVersion> {
-    let known = plan.providers.iter().filter(|pin| pin.version != "0.0.0");
-    known
-        .map(|pin| ProviderVersion {
-            source: pin.provider.to_string(),
-            version: pin.version.clone(),
-        })
-        .collect()
 }
 
 fn state_record(session: &RunSession, plan: &Plan, baseline: &Baseline) -> String {
@@ -163,9 +152,10 @@ pub(super) async fn record(
     let mut status = plan_status(&plan, &schemas, params, &settings.plan, stored, digest);
     status.warnings = redactor.warnings(&warnings, sources);
     status.basis.references = (has_changes && !keeps_digest).then(|| binding::references(inputs, keys));
+    status.minimal_refresh = created.minimal_since.is_some();
     status.drift = drift.filter(|_| has_changes);
     add_causes(&mut status, &plan, &causes);
-    let mut contents = changes::contents(session, &plan, &stored.state, &losses);
+    let mut contents = changes::contents(session, &plan, &stored.state, &losses, created.minimal_since);
     (contents.is_fallback, contents.is_backend_changed) = (is_fallback, backend.is_changed());
     if let Some(review) = review {
         let has_rules = !rules.is_empty();
@@ -195,7 +185,7 @@ fn is_fallback(
     // A fallback plan must find the objects, or a destroy would orphan them. A replacement fallback must find all.
     let finds_objects = !plan.wants_approval()
         || !has_managed_resources(stored)
-        || (created.refreshes_all
+        || (created.has_tested_inputs()
             && plan.is_complete()
             && plan.options.mode == Mode::Normal
             && lost_objects.is_empty()

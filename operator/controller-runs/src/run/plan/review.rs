@@ -38,6 +38,7 @@ pub(super) async fn of_plan(
 ) -> PlanReview {
     let earlier = last_applied(session).await;
     let mut review = context(session, digest, earlier.as_ref());
+    review.last_full_refresh_at = created.minimal_since.map(|time| time.to_string());
     review.has_earlier_inputs = earlier.is_some();
     review.inputs = inputs.changes_since(&earlier.unwrap_or_default(), &created.redactor);
     if let Some(tree) = &created.tree {

@@ -3,7 +3,8 @@
 use std::collections::BTreeMap;
 
 use ashlar_api::{
-    ChangeCause, ChangeStatus, DeferredStatus, PlanKind, PlanSettings, PlanStatus, PlanSummary, Standing,
+    ChangeCause, ChangeStatus, DeferredStatus, PlanKind, PlanSettings, PlanStatus, PlanSummary,
+    ProviderVersion, Standing,
 };
 use ashlar_controller_model::{
     request::PlanParams,
@@ -23,7 +24,7 @@ pub(super) const MAX_PATHS: usize = 8;
 const MAX_NAME_CHARS: usize = 250;
 const MAX_ADDRESSES_IN_WARNING: usize = 10;
 
-/// The caller adds the warnings, the causes, the drift and the diff.
+/// The caller adds the warnings, the causes, the drift, the kind of refresh and the diff.
 pub(super) fn plan_status(
     plan: &Plan,
     schemas: &Schemas,
@@ -83,6 +84,7 @@ pub(super) fn plan_status(
             })
             .collect(),
         deferred_again: false,
+        minimal_refresh: false,
         diff: None,
         drift: None,
         rules: None,
@@ -118,6 +120,17 @@ pub(super) fn add_causes(status: &mut PlanStatus, plan: &Plan, causes: &BTreeMap
                 .and_then(|planned| causes.get(&planned.subject()).copied()),
         };
     }
+}
+
+/// A sidecar of unknown version reports 0.0.0.
+pub(super) fn provider_versions(plan: &Plan) -> Vec<ProviderVersion> {
+    let known = plan.providers.iter().filter(|pin| pin.version != "0.0.0");
+    known
+        .map(|pin| ProviderVersion {
+            source: pin.provider.to_string(),
+            version: pin.version.clone(),
+        })
+        .collect()
 }
 
 fn creates_object(plan: &Plan, address: &str) -> bool {

@@ -74,10 +74,9 @@ fn applied(status: &mut WorkspaceStatus, digest: &str) {
     let changes = begin::changes_of(status, digest)
         .map(change_set::with_implied)
         .unwrap_or_default();
-    let is_whole_plan = status
-        .plan
-        .as_ref()
-        .is_some_and(|plan| plan.kind != PlanKind::Operation && !plan.partial && plan.deferred.is_empty());
+    let is_whole_plan = status.plan.as_ref().is_some_and(|plan| {
+        plan.kind != PlanKind::Operation && !plan.partial && !plan.minimal_refresh && plan.deferred.is_empty()
+    });
     status.unapplied_plans.retain(|plan| plan.digest != digest);
     if is_whole_plan {
         recovery::end(status);

@@ -106,6 +106,7 @@ pub(super) fn status(
         warnings: Vec::new(),
         basis,
         partial: false,
+        minimal_refresh: false,
         invokes: Vec::new(),
         replaced: params.replaced.clone(),
         deferred: Vec::new(),

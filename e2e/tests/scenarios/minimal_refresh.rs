@@ -1,0 +1,196 @@
+//! `spec.plan.minimalRefresh`: which objects a plan reads, and when it reads all of them.
+
+use anyhow::Result;
+use ashlar_e2e::{Bench, Namespace, Operator, condition, reason};
+use serde_json::{Value, json};
+
+use crate::{
+    kiln::{self, NAME},
+    team::Team,
+};
+
+const MODULE: &str = r#"
+variable "glaze" { default = "blue" }
+variable "region" { default = "north" }
+variable "revision" { default = 0 }
+provider "kiln" { region = var.region }
+resource "kiln_pot" "base" {
+  name  = "base"
+  glaze = "blue"
+}
+resource "kiln_pot" "edited" {
+  name  = "edited"
+  glaze = "${var.glaze} on ${kiln_pot.base.id}"
+}
+resource "kiln_pot" "other" {
+  name  = "other"
+  glaze = "blue"
+}
+"#;
+
+fn create(namespace: &Namespace, module: &str) -> Result<Value> {
+    let spec =
+        json!({"plan": {"minimalRefresh": true}, "interval": "1h", "driftDetection": {"mode": "Report"}});
+    namespace.apply(&kiln::workspace(namespace, module, spec))?;
+    apply(namespace)
+}
+
+/// Applies the pending plan, and returns the status.
+fn apply(namespace: &Namespace) -> Result<Value> {
+    let digest = namespace.pending(NAME, "")?;
+    namespace.approve(NAME, &digest)?;
+    namespace.wait(NAME, "the plan is applied", |workspace| {
+        let status = &workspace["status"];
+        (status["lastAppliedPlan"] == digest).then(|| status.clone())
+    })
+}
+
+/// Sets one variable and resets the others. Returns the status with the resulting plan.
+fn edit(namespace: &Namespace, name: &str, value: &str) -> Result<Value> {
+    let before = namespace.workspace(NAME)?["status"]["plan"]["basis"]["inputs"].take();
+    namespace.patch(
+        NAME,
+        &json!({"spec": {"variables": [{"name": name, "value": value}]}}),
+    )?;
+    namespace.wait(NAME, "the edit is planned", |workspace| {
+        let status = &workspace["status"];
+        (status["plan"]["basis"]["inputs"] != before).then(|| status.clone())
+    })
+}
+
+/// Makes the periodic check due, and returns the Workspace after it.
+fn check(namespace: &Namespace) -> Result<Value> {
+    const PAST: &str = "2000-01-01T00:00:00Z";
+    let path = format!(
+        "/apis/ashlar.dev/v1alpha1/namespaces/{}/workspaces/{NAME}/status",
+        namespace.name
+    );
+    namespace
+        .api()
+        .patch(&path, &json!({"status": {"nextRunAt": PAST}}))?;
+    namespace.wait(NAME, "the check has ended", |workspace| {
+        (workspace["status"]["nextRunAt"] != PAST).then(|| workspace.clone())
+    })
+}
+
+fn reads(namespace: &Namespace) -> Result<[usize; 3]> {
+    let count = |name| namespace.world.count("finish", "read", name);
+    Ok([count("base")?, count("edited")?, count("other")?])
+}
+
+fn drift(namespace: &Namespace, id: &str) -> Result<()> {
+    let mut pot = namespace.world.pot(id)?;
+    pot["attributes"]["glaze"] = json!("red");
+    namespace.world.put_pot(id, &pot)
+}
+
+fn is_minimal(status: &Value) -> bool {
+    status["plan"]["minimalRefresh"] == true
+}
+
+#[test]
+fn an_edit_reads_what_it_uses_and_the_check_reads_the_rest() -> Result<()> {
+    let namespace = &Namespace::new(&Bench::open()?, "minimal")?;
+    let _operator = Operator::start(namespace, &[])?;
+    let first = create(namespace, MODULE)?;
+    for spec in [
+        json!({"plan": {"refresh": false}}),
+        json!({"driftDetection": {"mode": "Disabled"}}),
+    ] {
+        let result = namespace.patch(NAME, &json!({"spec": spec}));
+        assert!(result.is_err_and(|error| format!("{error:#}").contains("minimalRefresh")));
+    }
+    drift(namespace, "pot-other-1")?;
+    assert!(is_minimal(&edit(namespace, "glaze", "green")?));
+    assert_eq!(apply(namespace)?["nextRunAt"], first["nextRunAt"]);
+    assert_eq!(reads(namespace)?, [1, 1, 0]);
+    assert_eq!(condition(&check(namespace)?, "Drifted").as_deref(), Some("True"));
+
+    // The plan that supersedes the correction still has the drift.
+    let status = edit(namespace, "glaze", "white")?;
+    assert!(!is_minimal(&status));
+    assert_eq!(
+        status["plan"]["drift"]["resources"][0]["address"],
+        "kiln_pot.other"
+    );
+    Ok(())
+}
+
+#[test]
+#[ignore = "slow: run `cargo xtask e2e long`"]
+fn drift_a_missing_object_new_provider_inputs_and_errors_cause_a_full_refresh() -> Result<()> {
+    let namespace = &Namespace::new(&Bench::open()?, "minimal-fallback")?;
+    let _operator = Operator::start(namespace, &[])?;
+    let guarded = r#"
+resource "kiln_pot" "external" {
+  name  = "external"
+  glaze = "blue"
+  lifecycle { ignore_changes = [glaze] }
+}
+output "guarded" {
+  value = 1
+  precondition {
+    condition     = var.revision != "strict" || kiln_pot.external.glaze == "red"
+    error_message = "The pot is not red."
+  }
+}"#;
+    create(namespace, &format!("{MODULE}{guarded}"))?;
+    let expect_full = |name, value| -> Result<Value> {
+        let before = reads(namespace)?[2];
+        let status = edit(namespace, name, value)?;
+        assert!(!is_minimal(&status) && status["failures"].is_null(), "{status:#}");
+        assert_eq!(reads(namespace)?[2], before + 1);
+        Ok(status)
+    };
+    expect_full("region", "south")?;
+    expect_full("region", "north")?;
+    assert!(is_minimal(&edit(namespace, "revision", "1")?));
+    drift(namespace, "pot-external-1")?;
+    expect_full("revision", "strict")?;
+
+    drift(namespace, "pot-base-1")?;
+    assert_eq!(expect_full("glaze", "green")?["plan"]["drift"]["count"], 1);
+    apply(namespace)?;
+    namespace.world.break_pot("pot-edited-1")?;
+    assert_eq!(expect_full("glaze", "white")?["plan"]["summary"]["creates"], 1);
+    apply(namespace)?;
+    assert!(is_minimal(&edit(namespace, "glaze", "black")?));
+    Ok(())
+}
+
+#[test]
+#[ignore = "slow: run `cargo xtask e2e long`"]
+fn a_minimal_plan_keeps_its_digest_and_its_rejection() -> Result<()> {
+    let team = Team::new("minimal-review", &[])?;
+    let (namespace, bob) = (&team.namespace, team.user("bob"));
+    let first = create(namespace, MODULE)?;
+    assert!(is_minimal(&edit(namespace, "glaze", "green")?));
+    let digest = namespace.pending(NAME, "")?;
+    let review = bob.plugin(&format!("plan {NAME}"))?;
+    let time = first["lastFullRefreshAt"].as_str().unwrap_or_default();
+    assert!(
+        review.contains(&format!("The last full check was at {time}.")),
+        "{review}"
+    );
+
+    assert_eq!(check(namespace)?["status"]["plan"]["digest"], digest);
+    namespace.request(NAME, "again")?;
+    let status = namespace.wait(NAME, "the request is handled", |workspace| {
+        let status = &workspace["status"];
+        (status["lastHandledReconcileAt"] == "again").then(|| status.clone())
+    })?;
+    assert!(
+        !is_minimal(&status) && status["plan"]["digest"] == digest,
+        "{status:#}"
+    );
+    assert_eq!(reads(namespace)?, [3, 3, 2]);
+
+    bob.plugin(&format!("reject {NAME} --digest {digest} --yes"))?;
+    namespace.wait_reason(NAME, "ApprovalRejected")?;
+    let status = edit(namespace, "glaze", "blue")?;
+    assert!(is_minimal(&status) && status["holds"].is_array(), "{status:#}");
+    let checked = check(namespace)?;
+    assert!(checked["status"]["holds"].is_null(), "{checked:#}");
+    assert_eq!(reason(&checked, "Ready").as_deref(), Some("NoChanges"));
+    Ok(())
+}

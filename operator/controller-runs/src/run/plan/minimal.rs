@@ -1,0 +1,202 @@
+//! Tries a plan that reads only the objects that it changes or refers to.
+//!
+//! The attempt is discarded if anything suggests that the state is outdated. Drift, lost objects and lost files are therefore
+//! always explained from a full refresh.
+
+use std::{
+    collections::BTreeMap,
+    sync::{Arc, OnceLock},
+};
+
+use ashlar_addr::Mode;
+use ashlar_controller_model::{
+    baseline::Baseline,
+    moves::follow_drift,
+    request::{MinimalRefresh, PlanParams},
+    result::RunError,
+    state::{has_managed_resources, plan_basis},
+};
+use ashlar_store::{Recovered, kube::Slot};
+use ashlar_value::Mark;
+
+use super::{
+    create::{Created, Variant, create},
+    known_drift::DriftMemory,
+    moves,
+    provider_inputs::{Comparison, Difference},
+    summary::provider_versions,
+};
+use crate::run::{hooks::Preserved, kept_files::Completeness, session::RunSession};
+
+/// Returns `None` if the caller must plan with a full refresh.
+pub(super) async fn attempt(
+    session: &RunSession,
+    slot: &Slot,
+    stored: &Recovered,
+    params: &PlanParams,
+    earlier: &Baseline,
+) -> Result<Option<Created>, RunError> {
+    let permit = params.minimal_refresh.as_ref();
+    let Some(permit) = permit.filter(|permit| is_state_known(permit, stored, earlier)) else {
+        return Ok(None);
+    };
+    let report = Arc::new(OnceLock::new());
+    let variant = Variant {
+        preserved: Preserved::always(&session.settings.ignored_drift),
+        minimal_refresh: Some(report.clone()),
+        ..Variant::default()
+    };
+    let result = create(session, slot, stored, params, variant).await;
+    // There is no report if the plan only invokes actions, or failed before it used any object.
+    let Some(report) = report.get() else {
+        return result.map(Some);
+    };
+    let cause = match result {
+        Err(error) if session.handle.stop.is_set() => return Err(error),
+        Err(_) => "an outdated value may have caused an error",
+        Ok(_) if report.needs_full_plan => "an object is missing, has drifted or is deferred",
+        Ok(created) if !has_same_providers(session, &created, permit, earlier) => {
+            "the inputs or the version of a provider may have changed"
+        }
+        Ok(created)
+            if created.completeness != Completeness::Complete || !created.unkept_file_users.is_empty() =>
+        {
+            "files of an earlier apply are missing"
+        }
+        Ok(created) if reverts_known_drift(session, &created, earlier) => "the plan reverts recorded drift",
+        Ok(created) => {
+            session
+                .handle
+                .log(&format!("Minimal refresh. Objects read: {}.", report.read));
+            return Ok(Some(Created {
+                refreshes_all: false,
+                minimal_since: Some(permit.last_full_refresh_at),
+                ..created
+            }));
+        }
+    };
+    session
+        .handle
+        .log(&format!("Reading all objects, because {cause}."));
+    Ok(None)
+}
+
+/// Whether the state is the one that the latest plan or its apply has left, and the baseline describes it.
+fn is_state_known(permit: &MinimalRefresh, stored: &Recovered, earlier: &Baseline) -> bool {
+    let mut basis = plan_basis(&permit.basis.inputs, stored);
+    basis.references.clone_from(&permit.basis.references);
+    basis == permit.basis
+        && has_managed_resources(stored)
+        && stored.uncertain.is_empty()
+        && earlier.forgotten_drift.is_none()
+        && earlier.former_directory.is_none()
+}
+
+fn has_same_providers(
+    session: &RunSession,
+    created: &Created,
+    permit: &MinimalRefresh,
+    earlier: &Baseline,
+) -> bool {
+    let has_same_inputs = match permit.compares_only_arguments {
+        true => is_unchanged(&created.argument_hashes, &earlier.provider_arguments),
+        false => is_unchanged(&created.provider_inputs, &earlier.providers),
+    };
+    let (versions, pinned) = (
+        provider_versions(&created.plan),
+        &session.history.record.providers,
+    );
+    has_same_inputs
+        && !has_unhashed_arguments(created)
+        && versions.iter().all(|version| pinned.contains(version))
+}
+
+/// A new token counts as a change, because it can belong to another account.
+fn is_unchanged(current: &BTreeMap<String, String>, earlier: &BTreeMap<String, String>) -> bool {
+    let comparison = Comparison {
+        current,
+        earlier,
+        renewed: Default::default(),
+        limits: None,
+    };
+    current
+        .keys()
+        .all(|config| comparison.difference(config) == Difference::None)
+}
+
+/// The hashes cover ephemeral variables, but neither unknown values nor the results of ephemeral resources.
+fn has_unhashed_arguments(created: &Created) -> bool {
+    let may_open = created.tree.as_ref().is_none_or(|tree| {
+        let mut resources = tree
+            .members
+            .values()
+            .flat_map(|member| member.module.resources.keys());
+        resources.any(|resource| resource.mode == Mode::Ephemeral)
+    });
+    let mut arguments = created.provider_arguments.values();
+    arguments
+        .any(|value| !value.is_wholly_known() || (may_open && value.marks_deep().contains(Mark::Ephemeral)))
+}
+
+fn reverts_known_drift(session: &RunSession, created: &Created, earlier: &Baseline) -> bool {
+    let mut known = earlier.drift.clone();
+    follow_drift(&mut known, &moves::of_plan(&created.plan));
+    let memory = DriftMemory {
+        known: &known,
+        forgotten: None,
+        key: session.env.keys.hash_key(),
+    };
+    !memory.reverted_by(&created.plan, &created.schemas).is_empty()
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+
+    #[test]
+    fn an_edited_state_or_an_unfinished_apply_needs_a_full_refresh() {
+        let resource = json!({
+            "mode": "managed", "type": "a", "name": "b", "provider": r#"provider["example.com/c/a"]"#,
+            "instances": [{"schema_version": 0, "attributes": {}}],
+        });
+        let file = json!({"version": 4, "terraform_version": "1.15.5", "lineage": "l", "serial": 1, "resources": [resource]});
+        let check = |edit: fn(&mut Recovered)| {
+            let mut stored = Recovered {
+                state: ashlar_state::read(file.to_string().as_bytes()).unwrap(),
+                ..Recovered::default()
+            };
+            let permit = MinimalRefresh {
+                last_full_refresh_at: jiff::Timestamp::UNIX_EPOCH,
+                basis: plan_basis("inputs", &stored),
+                compares_only_arguments: false,
+            };
+            edit(&mut stored);
+            is_state_known(&permit, &stored, &Baseline::default())
+        };
+        assert!(check(|_| {}));
+        assert!(!check(|stored| stored.state.serial += 1));
+        assert!(!check(|stored| stored.begun = Some("sha256:aa".to_owned())));
+    }
+
+    #[test]
+    fn only_inputs_that_a_full_refresh_has_used_are_unchanged() {
+        let hashes = |hash: &str| BTreeMap::from([("aws".to_owned(), hash.to_owned())]);
+        // The second part changes with every variable.
+        for (earlier, expected) in [
+            ("a.x", true),
+            ("a.y", true),
+            ("b.x", false),
+            ("a.x@limits", false),
+            ("unverified", false),
+        ] {
+            assert_eq!(
+                is_unchanged(&hashes("a.x"), &hashes(earlier)),
+                expected,
+                "{earlier}"
+            );
+        }
+        assert!(!is_unchanged(&hashes("a.x"), &BTreeMap::new()));
+    }
+}
