@@ -17,6 +17,7 @@ mod line;
 mod mixed;
 mod operator;
 mod outcome;
+mod refresh;
 mod report;
 mod review;
 mod shrink;

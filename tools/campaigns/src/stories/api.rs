@@ -10,6 +10,9 @@ use serde_json::{Value, json};
 pub(super) const ASHLAR: &str = "/apis/ashlar.dev/v1alpha1";
 pub(super) const CORE: &str = "/api/v1";
 pub(super) const POLICIES: &str = "/apis/ashlar.dev/v1alpha1/planpolicies";
+pub(super) const REQUESTED_AT: &str = "ashlar.dev/requestedAt";
+/// A new value of this annotation makes a Workspace look for commits, without requesting a plan.
+pub(super) const CHECK_SOURCE: &str = "ashlar.dev/check-source";
 /// A user's latest decision counts, and creation times have a resolution of one second.
 pub(super) const DECISION_INTERVAL: Duration = Duration::from_millis(1100);
 /// The reasons of a Workspace that is about to start a run, or is in one.
@@ -26,6 +29,14 @@ const WORK: [&str; 7] = [
 /// An object of Ashlar's API group.
 pub(super) fn object(kind: &str, name: &str, spec: &Value) -> Value {
     json!({"apiVersion": "ashlar.dev/v1alpha1", "kind": kind, "metadata": {"name": name}, "spec": spec})
+}
+
+/// Lets the time pass until the next drift check or retry of the Workspace at `path`.
+pub(super) fn make_run_due(api: &Api, path: &str) -> Result<()> {
+    api.patch(
+        &format!("{path}/status"),
+        &json!({"status": {"nextRunAt": "2000-01-01T00:00:00Z"}}),
+    )
 }
 
 pub(super) fn list(api: &Api, collection: &str) -> Result<Vec<Value>> {
@@ -75,6 +86,6 @@ pub(super) fn is_working(workspace: &Value) -> bool {
 
 /// Whether a plan was requested with an annotation, and has not ended.
 pub(super) fn has_open_request(workspace: &Value) -> bool {
-    let request = text(&workspace["metadata"]["annotations"]["ashlar.dev/requestedAt"]);
+    let request = text(&workspace["metadata"]["annotations"][REQUESTED_AT]);
     !request.is_empty() && text(&workspace["status"]["lastHandledReconcileAt"]) != request
 }

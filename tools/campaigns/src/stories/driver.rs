@@ -51,6 +51,11 @@ pub(super) trait Stage {
     /// The steps so far, for reports.
     fn steps(&self) -> Vec<Played>;
 
+    /// The number of plans with a minimal refresh, for reports.
+    fn minimal_plans(&self) -> usize {
+        0
+    }
+
     /// Returns a verdict for each of the family's rules.
     fn judge(&self) -> Vec<Verdict>;
 }
@@ -88,6 +93,7 @@ fn run<S: Stage>(stage: &mut S, story: &Story<'_>, with_repairs: bool) -> Result
         steps: stage.steps(),
         repairs,
         skipped,
+        minimal_plans: stage.minimal_plans(),
         verdicts: stage.judge(),
     })
 }
@@ -97,7 +103,7 @@ fn play_random<S: Stage>(
     mut generator: Generator<'_, S::Weights>,
     events: usize,
 ) -> Result<()> {
-    if let Some(text) = generator.opening() {
+    for text in generator.opening() {
         stage.play_text(text)?;
     }
     let mut played = 0;

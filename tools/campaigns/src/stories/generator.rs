@@ -10,7 +10,8 @@ use std::collections::BTreeSet;
 use anyhow::{Result, bail};
 use sha2::{Digest as _, Sha256};
 
-use super::line::{Event, Line, kind};
+use super::line::{Event, Line, kind, kinds};
+use super::refresh::TOGGLE;
 
 /// A topic, a weight and a template. In a template, `a|b` is a choice, and a word in capitals is a placeholder.
 pub(super) type Row<Topic> = (Topic, usize, &'static str);
@@ -115,8 +116,15 @@ impl<'a, W: Weights> Generator<'a, W> {
         }
     }
 
-    pub(super) fn opening(&mut self) -> Option<&'static str> {
-        W::opening(&mut self.random).filter(|text| self.is_included(text))
+    /// The lines that precede the random events. A seed with an odd tens digit turns minimal refresh on.
+    pub(super) fn opening(&mut self) -> Vec<&'static str> {
+        let is_minimal = self.random.seed % 20 >= 10 && kinds::<W::Event>().iter().any(|kind| kind == TOGGLE);
+        let lines = [is_minimal.then_some(TOGGLE), W::opening(&mut self.random)];
+        lines
+            .into_iter()
+            .flatten()
+            .filter(|text| self.is_included(text))
+            .collect()
     }
 
     /// `last` is the last event that took effect.
@@ -165,7 +173,7 @@ impl<'a, W: Weights> Generator<'a, W> {
 /// Returns the kinds of events that have no template. Panics if a template that can be filled in does not parse.
 #[cfg(test)]
 pub(super) fn kinds_without_template<W: Weights>(now: &W::Situation, last: &W::Event) -> Vec<String> {
-    let (mut generator, mut missing) = (Generator::<W>::new(1, &[]), super::line::kinds::<W::Event>());
+    let (mut generator, mut missing) = (Generator::<W>::new(1, &[]), kinds::<W::Event>());
     for (_, _, template) in W::rows(now, last) {
         for text in (0..6).filter_map(|_| generator.fill(template, now)) {
             Line::<W::Event>::parse(&text).unwrap();

@@ -12,6 +12,7 @@ pub(super) struct Outcome {
     pub(super) repairs: usize,
     /// The lines of a written story that had no effect.
     pub(super) skipped: Vec<String>,
+    pub(super) minimal_plans: usize,
     /// One for each rule.
     pub(super) verdicts: Vec<Verdict>,
 }

@@ -37,6 +37,17 @@ pub(super) fn print_summary(family: Family, outcomes: &[(&str, &Outcome)]) {
         let cell = |kind: &String| format!("{:>7} {kind:<18}", counts.get(kind.as_str()).unwrap_or(&0));
         println!("{}", String::from_iter(row.iter().map(cell)).trim_end());
     }
+    let minimal = || {
+        outcomes
+            .iter()
+            .map(|(_, outcome)| outcome.minimal_plans)
+            .filter(|plans| *plans > 0)
+    };
+    println!(
+        "\nMinimal plans: {} in {} stories",
+        minimal().sum::<usize>(),
+        minimal().count()
+    );
     println!(
         "\n{:<50}{:>10}{:>10}",
         "Stories by promise", "exercised", "broken"

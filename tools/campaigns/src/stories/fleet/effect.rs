@@ -22,14 +22,14 @@ fn require(condition: bool) -> Option<()> {
 impl Situation {
     /// The next setup, or `None` if the event does not apply.
     pub(super) fn after(&self, event: &Event) -> Option<Setup> {
-        use Event::{Approve, Backup, Commit, Reconcile, Retry, Start, Stop};
+        use Event::{Approve, Backup, Commit, Poll, Reconcile, Retry, Start, Stop};
         require(self.permits(event))?;
         let mut next = self.setup.clone();
         self.change(&mut next, event)?;
         require(next.declared().count() <= MAX_STACKS)?;
         next.has_backup &= matches!(
             event,
-            Backup | Commit { .. } | Reconcile { .. } | Retry | Approve { .. } | Stop | Start
+            Backup | Commit { .. } | Reconcile { .. } | Poll { .. } | Retry | Approve { .. } | Stop | Start
         );
         let is_access_pruned = next.pruned.iter().any(|input| *input != Input::Credentials);
         for name in self.setup.stacks.keys() {
@@ -59,14 +59,9 @@ impl Situation {
                 next.stacks.get_mut(stack)?.set_uses(uses.clone());
             }
             Event::Replace { old, new } => self.replace(next, old, new)?,
-            Event::Commit { stacks } => {
-                require(stacks.iter().all(is_declared))?;
-                next.commits += 1;
-                for name in stacks {
-                    next.stacks.get_mut(name)?.revision = now.commits + 1;
-                }
-            }
-            Event::Reconcile { stack } => {
+            Event::Commit { stacks } => commit(next, stacks)?,
+            Event::MinimalRefresh => self.toggle_refresh(next)?,
+            Event::Reconcile { stack } | Event::Poll { stack } => {
                 require(now.declared().count() > 0 && stack.iter().all(is_declared))?
             }
             Event::Retry => {
@@ -161,6 +156,11 @@ impl Situation {
             }
         }
         Some(())
+    }
+
+    fn toggle_refresh(&self, next: &mut Setup) -> Option<()> {
+        next.minimal_refresh = Some(next.minimal_refresh != Some(true));
+        require(self.is_open() && next.declared().all(|(name, _)| self.can_edit(name)))
     }
 
     fn add(&self, next: &mut Setup, name: &str, uses: &[String], options: Options) -> Option<()> {
@@ -293,6 +293,18 @@ impl Situation {
                 .iter()
                 .all(|workspace| is_complete(workspace.stack()))
     }
+}
+
+fn commit(setup: &mut Setup, stacks: &[String]) -> Option<()> {
+    setup.commits += 1;
+    for name in stacks {
+        let stack = setup
+            .stacks
+            .get_mut(name)
+            .filter(|stack| stack.life == Life::Declared)?;
+        stack.revision = setup.commits;
+    }
+    Some(())
 }
 
 /// The key Secret of a stack, if it exists and the operator has had the opportunity to copy it.

@@ -38,6 +38,12 @@ pub(super) enum Event {
     Reconcile {
         stack: Option<String>,
     },
+    /// Make one Workspace, or all, look for commits, as a webhook does.
+    Poll {
+        stack: Option<String>,
+    },
+    /// Turn `spec.plan.minimalRefresh` on or off, in all current and later Workspaces.
+    MinimalRefresh,
     /// Let the retry interval of each failed Workspace pass.
     Retry,
     /// Approve the pending plan with a PlanApproval or, in a terminating namespace, in the spec.

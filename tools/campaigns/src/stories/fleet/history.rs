@@ -9,6 +9,7 @@ use super::event::{Event, Line};
 use super::situation::Situation;
 use crate::stories::audience::Publication;
 use crate::stories::outcome::Played;
+use crate::stories::refresh::Access;
 
 #[derive(Default)]
 pub(super) struct History {
@@ -26,6 +27,7 @@ pub(super) struct Step {
     /// Why the request failed. The setup is then unchanged.
     pub(super) error: Option<String>,
     pub(super) calls: Vec<Call>,
+    pub(super) accesses: Vec<Access>,
     /// The situation at the end of the step.
     pub(super) now: Situation,
     pub(super) published: Vec<Publication>,

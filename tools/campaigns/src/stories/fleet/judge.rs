@@ -6,6 +6,7 @@
 mod convergence;
 mod deletion;
 mod inventory;
+mod minimal;
 mod order;
 mod outputs;
 #[cfg(test)]
@@ -19,10 +20,11 @@ use super::setup::Setup;
 use super::situation::Overdue;
 use crate::stories::canary;
 use crate::stories::verdict::{self, Rule, Verdict};
+pub(super) use minimal::minimal_plans;
 
 type Check = fn(&History, &mut Verdict);
 
-pub(super) const RULES: [Rule<Check>; 12] = [
+pub(super) const RULES: [Rule<Check>; 13] = [
     (1, "Every change is intended", usage::check_intent),
     (2, "The gate has no gaps", suspension::check),
     (11, "Ordinary work needs no approval", sync::check_prunes),
@@ -35,6 +37,7 @@ pub(super) const RULES: [Rule<Check>; 12] = [
     (21, "Every deletion ends", deletion::check),
     (30, "A waiting sync names the way out", sync::check),
     (31, "Outputs last as long as the resources", outputs::check),
+    (33, "A minimal plan hides nothing", minimal::check),
 ];
 
 /// Returns a verdict for each of [`RULES`].

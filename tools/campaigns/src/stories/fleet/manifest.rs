@@ -173,6 +173,9 @@ fn spec(setup: &Setup, name: &str, site: &Site) -> Value {
         spec["state"]["encryption"] =
             json!({"secretRef": {"name": key_secret(name)}, "activeKey": key.active});
     }
+    if let Some(is_minimal) = setup.minimal_refresh {
+        spec["plan"] = json!({"minimalRefresh": is_minimal});
+    }
     if options.job {
         spec["execution"] = json!({"mode": "Job"});
     }

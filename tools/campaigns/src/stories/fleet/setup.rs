@@ -10,6 +10,8 @@ pub(super) struct Setup {
     pub(super) stacks: BTreeMap<String, Stack>,
     /// The number of the last commit that changed a module.
     pub(super) commits: usize,
+    /// `None` until the first `minimal-refresh` event.
+    pub(super) minimal_refresh: Option<bool>,
     pub(super) pruned: BTreeSet<Input>,
     pub(super) namespace: Namespace,
     pub(super) is_operator_down: bool,

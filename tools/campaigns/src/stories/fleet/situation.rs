@@ -5,6 +5,7 @@ use std::collections::BTreeSet;
 use super::advice::Advice;
 use super::delivery::ApplicationStatus;
 use super::setup::{Life, Setup, stack_of};
+use crate::stories::refresh::RefreshStatus;
 
 /// The reasons of a Workspace that cannot read or load an input.
 const INPUT_ERRORS: [&str; 5] = [
@@ -56,6 +57,7 @@ pub(super) struct Workspace {
     pub(super) has_open_request: bool,
     /// The digest of the plan that awaits approval.
     pub(super) pending: Option<String>,
+    pub(super) refresh: RefreshStatus,
 }
 
 /// A status that nothing in the situation explains.
@@ -76,6 +78,11 @@ pub(super) enum Overdue {
 impl Workspace {
     pub(super) fn stack(&self) -> &str {
         stack_of(&self.name)
+    }
+
+    /// Whether a request for one stack, or for all, reaches this Workspace.
+    pub(super) fn is_selected(&self, stack: Option<&str>) -> bool {
+        !self.is_deleting && stack.is_none_or(|stack| stack == self.stack())
     }
 
     pub(super) fn describe(&self) -> String {

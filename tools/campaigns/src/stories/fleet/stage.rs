@@ -31,6 +31,7 @@ use crate::stories::environment::Environment;
 use crate::stories::family::Family;
 use crate::stories::operator::Operator;
 use crate::stories::outcome::Played;
+use crate::stories::refresh::Access;
 use crate::stories::verdict::Verdict;
 use backup::Backup;
 
@@ -51,6 +52,7 @@ pub(super) struct Stage<'a> {
     log_lines: usize,
     /// The calls of the current step.
     calls: Vec<Call>,
+    accesses: Vec<Access>,
     /// The result of all calls.
     objects: Objects,
     /// The digests that the user has approved.
@@ -88,6 +90,7 @@ impl<'a> Stage<'a> {
             world,
             log_lines: 0,
             calls: Vec::new(),
+            accesses: Vec::new(),
             objects: Objects::new(),
             approved: BTreeSet::new(),
             backup: Backup::default(),
@@ -170,7 +173,12 @@ impl<'a> Stage<'a> {
     fn reaches_operator(&self, event: &Event) -> bool {
         match event {
             Event::Commit { .. } | Event::Backup => false,
-            Event::Reconcile { .. } | Event::Retry | Event::Approve { .. } | Event::Start => true,
+            Event::MinimalRefresh if self.now.setup.declared().next().is_none() => false,
+            Event::Reconcile { .. }
+            | Event::Poll { .. }
+            | Event::Retry
+            | Event::Approve { .. }
+            | Event::Start => true,
             _ => self.argo.is_none(),
         }
     }
@@ -184,6 +192,7 @@ impl<'a> Stage<'a> {
             line,
             error,
             calls,
+            accesses: std::mem::take(&mut self.accesses),
             now: self.now.clone(),
             published,
             outputs,
@@ -268,6 +277,10 @@ impl driver::Stage for Stage<'_> {
 
     fn steps(&self) -> Vec<Played> {
         self.history.steps.iter().map(Step::describe).collect()
+    }
+
+    fn minimal_plans(&self) -> usize {
+        judge::minimal_plans(&self.history)
     }
 
     fn judge(&self) -> Vec<Verdict> {

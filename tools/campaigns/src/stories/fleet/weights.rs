@@ -68,12 +68,16 @@ impl generator::Weights for Weights {
         let is_deleting = now.workspaces.iter().any(|workspace| workspace.is_deleting);
         let has_account = setup.stacks.values().any(|stack| stack.options.account);
         let has_graph = now.objects.len() > 1;
+        let is_minimal = setup.minimal_refresh == Some(true);
         let mut rows = vec![
             (Work, 3 + when(count < 2, 300) + when(count == 2, 50), "add NEW USES OPTIONS"),
             (Work, 5, "commit SOME"),
             (Order, 8, "commit ALL"),
-            (Work, 1 + when(is_committed, 90), "reconcile DEPENDENT"),
+            (Work, 1 + when(is_committed && !is_minimal, 90), "reconcile DEPENDENT"),
             (Work, when(is_committed, 15), "reconcile STACK|"),
+            (Work, when(setup.minimal_refresh.is_some(), 2 + when(!is_minimal, 15)), "minimal-refresh"),
+            (Work, when(is_minimal && !is_committed, 15), "commit SOME|ALL"),
+            (Work, when(is_minimal && is_committed, 120), "poll DEPENDENT|"),
             (Work, 2, "retry"),
             (Work, 22, "approve STACK"),
             (Work, 2, "use STACK USES"),

@@ -19,6 +19,9 @@ pub(super) enum Event {
     Create {
         host: Host,
     },
+    /// Turn `spec.plan.minimalRefresh` on or off in both Workspaces. The first such line must directly follow `create`. It
+    /// also gives each stack a *spare* object, which no commit changes.
+    MinimalRefresh,
     /// Set `approval.policy: Manual`, before the first pull request.
     Manual {
         #[arg(required = true)]
@@ -83,6 +86,10 @@ pub(super) enum Event {
     },
     /// Request a plan.
     Reconcile {
+        stack: Stack,
+    },
+    /// Let the time pass until the next drift check.
+    Wait {
         stack: Stack,
     },
     /// Put the namespace under a PlanPolicy that denies deletions.
@@ -187,6 +194,11 @@ impl Stack {
             Self::App => "app",
             Self::Net => "net",
         }
+    }
+
+    /// The name of its spare object.
+    pub(super) fn spare(self) -> String {
+        format!("spare-{}", self.name())
     }
 
     pub(super) fn named(name: &str) -> Option<Self> {

@@ -4,6 +4,7 @@ use super::event::{Line, Stack};
 use super::situation::Situation;
 use crate::stories::audience::Publication;
 use crate::stories::outcome::Played;
+use crate::stories::refresh::Access;
 
 /// One event that took effect, and the operator's reactions until it was idle.
 pub(super) struct Step {
@@ -12,6 +13,7 @@ pub(super) struct Step {
     pub(super) now: Situation,
     /// The successful changes in the provider's log, with the object's new value unless it was deleted.
     pub(super) changes: Vec<(Stack, Option<String>)>,
+    pub(super) accesses: Vec<Access>,
     /// The digests of the new Runs of the type `Apply`.
     pub(super) applies: Vec<(Stack, String)>,
     /// The writes to a Workspace or its objects, as `RESOURCE/NAME`.
@@ -45,6 +47,7 @@ impl Step {
             line,
             now,
             changes: Vec::new(),
+            accesses: Vec::new(),
             applies: Vec::new(),
             writes: Vec::new(),
             messages: Vec::new(),

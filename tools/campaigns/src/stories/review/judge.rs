@@ -5,6 +5,7 @@
 
 mod approvals;
 mod isolation;
+mod minimal;
 mod notifications;
 mod progress;
 mod reports;
@@ -16,10 +17,11 @@ use super::history::Step;
 use super::situation::Situation;
 use crate::stories::canary;
 use crate::stories::verdict::{self, Rule, Verdict};
+pub(super) use minimal::minimal_plans;
 
 type Check = fn(Moment<'_>, &mut Verdict);
 
-pub(super) const RULES: [Rule<Check>; 8] = [
+pub(super) const RULES: [Rule<Check>; 9] = [
     (2, "The gate has no gaps", isolation::check_gate),
     (12, "The Workspace converges", progress::check),
     (16, "Secrets stay secret", check_secrets),
@@ -32,6 +34,7 @@ pub(super) const RULES: [Rule<Check>; 8] = [
     (27, "A pull request's report is current", reports::check),
     (28, "An outage blocks no reconciliation", progress::check_outage),
     (29, "No notification is lost", notifications::check),
+    (33, "A minimal plan hides nothing", minimal::check),
 ];
 
 /// Returns a verdict for each of [`RULES`].

@@ -8,7 +8,7 @@ use serde_json::{Value, json};
 
 use super::event::{Run, Stack};
 use super::tree::{FILES, File, Tree};
-use crate::stories::api::object;
+use crate::stories::api::{items, object};
 use crate::stories::canary::{self, MARKER};
 
 /// The name of the Repository.
@@ -35,6 +35,13 @@ resource "kiln_pot" "main" {
   name  = var.name
   glaze = "mVERSION-${var.call}"
   clay  = var.password
+}
+"#;
+const SPARE: &str = r#"
+variable "spare" { default = "" }
+resource "kiln_pot" "spare" {
+  count = var.spare == "" ? 0 : 1
+  name  = var.spare
 }
 "#;
 const CALL: &str = r#"
@@ -71,7 +78,7 @@ pub(super) fn changed_files(old: &Tree, new: &Tree) -> Vec<(String, Option<Strin
             ),
             File::Root(stack) => (
                 format!("{}/main.tf", stack.name()),
-                format!("{REQUIRED_PROVIDERS}{PROVIDER}"),
+                format!("{REQUIRED_PROVIDERS}{PROVIDER}{SPARE}"),
             ),
             File::Call(stack) => (
                 format!("{}/pot.tf", stack.name()),
@@ -140,6 +147,13 @@ pub(super) fn spec(stack: Stack, site: &Site) -> Value {
         "interval": "24h",
         "retryInterval": "1h",
     })
+}
+
+/// A merge patch that sets minimal refresh, and adds the spare object.
+pub(super) fn minimal_refresh(stack: Stack, site: &Site, is_on: Option<bool>) -> Value {
+    let mut variables = Vec::from_iter(items(&spec(stack, site)["variables"]).cloned());
+    variables.push(json!({"name": "spare", "value": stack.spare()}));
+    json!({"spec": {"plan": {"minimalRefresh": is_on}, "variables": variables}})
 }
 
 pub(super) fn policy() -> Value {

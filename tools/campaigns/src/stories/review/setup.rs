@@ -15,6 +15,8 @@ pub(super) struct Setup {
     pub(super) manual: BTreeSet<Stack>,
     /// Whether reviews on the host count for the `manual` Workspaces.
     pub(super) has_reviews: bool,
+    /// `None` until the first `minimal-refresh` event.
+    pub(super) minimal_refresh: Option<bool>,
     pub(super) suspended: BTreeSet<Stack>,
     pub(super) denies_deletions: bool,
     pub(super) failure: Option<Run>,
@@ -79,6 +81,9 @@ impl Setup {
                 next.manual.extend(stacks);
                 next.has_reviews = reviews;
             }
+            Event::MinimalRefresh if self.minimal_refresh.is_some() || self.is_initial() => {
+                next.minimal_refresh = Some(self.minimal_refresh != Some(true))
+            }
             Event::Open { edit } => {
                 let request = Request {
                     state: State::Open,
@@ -119,6 +124,14 @@ impl Setup {
             _ => {}
         }
         (next != *self).then_some(next)
+    }
+
+    fn is_initial(&self) -> bool {
+        *self
+            == Self {
+                main: Tree::initial(),
+                ..Self::default()
+            }
     }
 
     fn edit(&mut self, tree: &Tree, edit: Edit) -> Option<Tree> {

@@ -7,6 +7,7 @@ use ashlar_testkit::git_hosts::Status;
 use super::event::{Event, Stack};
 use super::setup::{Setup, State};
 use super::tree::Tree;
+use crate::stories::refresh::RefreshStatus;
 
 /// The start of the value of an object that was changed outside Ashlar.
 const DRIFT: &str = "drift";
@@ -58,6 +59,7 @@ pub(super) struct Workspace {
     pub(super) has_open_request: bool,
     /// The host has not confirmed the reviews for an apply, so the Workspace tries again every minute.
     pub(super) awaits_host: bool,
+    pub(super) refresh: RefreshStatus,
 }
 
 #[derive(Clone, Default)]
@@ -104,6 +106,7 @@ impl Situation {
             Event::Review { number } => {
                 self.setup.has_reviews && self.setup.state(number) == Some(State::Open)
             }
+            Event::Wait { stack } => self.can_plan(stack),
             Event::LoseResponse => self.setup.is_host_up(),
             _ => {
                 next.setup = self.setup.after(event)?;
@@ -138,6 +141,11 @@ impl Situation {
             _ => {}
         }
         plans
+    }
+
+    /// Whether a plan of the Workspace would start immediately, and succeed.
+    pub(super) fn can_plan(&self, stack: Stack) -> bool {
+        self.setup.can_fetch(stack) && self.setup.failure.is_none() && !self.workspace(stack).awaits_host
     }
 
     pub(super) fn workspace(&self, stack: Stack) -> &Workspace {

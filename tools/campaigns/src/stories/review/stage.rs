@@ -196,6 +196,10 @@ impl driver::Stage for Stage<'_> {
         self.steps.iter().map(Step::describe).collect()
     }
 
+    fn minimal_plans(&self) -> usize {
+        judge::minimal_plans(&self.steps)
+    }
+
     fn judge(&self) -> Vec<Verdict> {
         judge::judge(&self.steps)
     }

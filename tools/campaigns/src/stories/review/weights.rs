@@ -60,6 +60,7 @@ impl generator::Weights for Weights {
         let is_previewed = matches!(last, Event::Open { .. } | Event::Push { .. } | Event::Rebase { .. });
         let needs_decision = is_previewed && !setup.manual.is_empty();
         let is_decided = matches!(last, Event::ApprovePreview { .. } | Event::Review { .. } | Event::RejectPreview { .. });
+        let has_spares = setup.minimal_refresh.is_some();
         vec![
             // Each open pull request is previewed again after every apply, so there are at most two.
             (Work, when(open == 0, 60) + when(open == 1, 6), "open EDIT"),
@@ -77,6 +78,8 @@ impl generator::Weights for Weights {
 
             (Work, 2 + when(is_decided, 6), "drift app|app|net"),
             (Work, 1 + when(matches!(last, Event::Drift { .. } | Event::Fail { .. }), 20), "reconcile app|net"),
+            (Work, when(has_spares, 2 + when(is_decided, 10) + when(setup.minimal_refresh == Some(false), 15)), "minimal-refresh"),
+            (Work, when(has_spares, 6 + when(is_decided, 15)), "wait app|app|net"),
             (Gate, 9, "deny"),
             (Work, 5, "allow"),
             (Gate, 4, "suspend app|net"),

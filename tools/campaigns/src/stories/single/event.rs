@@ -100,6 +100,9 @@ pub(super) enum Event {
     Safeguards {
         state: Switch,
     },
+    /// Turn `spec.plan.minimalRefresh` on or off, unless drift detection is disabled.
+    MinimalRefresh,
+    /// `disabled` also turns minimal refresh off, because the API server rejects that combination.
     DriftMode {
         mode: DriftMode,
     },
@@ -146,6 +149,8 @@ pub(super) enum Event {
     },
 
     Reconcile,
+    /// Make the operator look for commits, as a webhook does.
+    Poll,
     /// Let the time pass until the next drift check or retry.
     Wait,
     /// Let the time pass until the next check of the replica.

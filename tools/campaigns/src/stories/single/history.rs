@@ -6,6 +6,7 @@ use super::commit::{ATTRIBUTES, Evaluated, Values};
 use super::event::{Account, Line};
 use crate::stories::audience::Publication;
 use crate::stories::outcome::Played;
+use crate::stories::refresh::RefreshStatus;
 
 #[derive(Default)]
 pub(super) struct History {
@@ -125,6 +126,13 @@ pub(super) struct View {
     pub(super) output: u64,
     pub(super) copy: SecretCopy,
     pub(super) replica: ReplicaView,
+    pub(super) refresh: RefreshStatus,
+    /// The diff of the pending plan says that it is minimal, with the time of the last full check.
+    pub(super) is_reviewed_as_minimal: bool,
+    /// The changes of pots in `status.holds`.
+    pub(super) held: BTreeSet<(String, Action)>,
+    /// The `Drifted` condition is true.
+    pub(super) is_drifted: bool,
     /// The status says that only a window or a freeze delays the pending plan.
     pub(super) is_delayed: bool,
     pub(super) is_ready: bool,
@@ -191,6 +199,8 @@ impl Step {
             Call::ChangeFailed => Some("failed change".to_owned()),
             Call::Read { .. } | Call::ReadFailed | Call::Import => None,
         }));
+        let has_plan = self.calls.iter().any(|call| matches!(call, Call::Plan { .. }));
+        results.extend((has_plan && self.view.refresh.is_minimal).then(|| "minimal".to_owned()));
         results.extend(self.view.is_paused.then(|| "paused".to_owned()));
         results.push(self.view.reason.clone());
         let replica = &self.view.replica.reason;
@@ -199,6 +209,12 @@ impl Step {
             text: self.line.text.clone(),
             results,
         }
+    }
+}
+
+impl Call {
+    pub(super) fn continues_plan(&self) -> bool {
+        matches!(self, Self::Read { .. } | Self::ReadFailed | Self::Adopt)
     }
 }
 

@@ -15,6 +15,7 @@ mod intent;
 mod inventory;
 mod lifecycle;
 mod liveness;
+mod minimal;
 mod operations;
 mod replica;
 mod reviews;
@@ -31,7 +32,7 @@ use timeline::Timeline;
 
 type Check = fn(&Timeline<'_>, &mut Verdict);
 
-pub(super) const RULES: [Rule<Check>; 20] = [
+pub(super) const RULES: [Rule<Check>; 21] = [
     (1, "Every change is intended", intent::check),
     (2, "The gate has no gaps", gate::check),
     (3, "A rejection lasts", holds::check_rejections),
@@ -56,10 +57,21 @@ pub(super) const RULES: [Rule<Check>; 20] = [
     (23, "No other writer is overwritten", replica::check_other_writers),
     (24, "A recovery is reviewed", replica::check_recovery),
     (32, "Lifecycle rules are followed", lifecycle::check),
+    (33, "A minimal plan hides nothing", minimal::check),
 ];
 
 /// Returns a verdict for each of [`RULES`].
 pub(super) fn judge(history: &History) -> Vec<Verdict> {
     let timeline = Timeline::new(history);
     verdict::check_all(&RULES, |check, verdict| check(&timeline, verdict))
+}
+
+/// The number of plans that skipped an object, according to the provider's log.
+pub(super) fn minimal_plans(history: &History) -> usize {
+    let timeline = Timeline::without_approvals(history);
+    timeline
+        .plans()
+        .iter()
+        .filter(|plan| plan.skips_objects())
+        .count()
 }

@@ -39,6 +39,8 @@ pub(super) struct Spec {
     pub(super) requirement: Option<Requirement>,
     pub(super) safeguards: Switch,
     pub(super) drift_mode: DriftMode,
+    /// `None` until the first `minimal-refresh` event.
+    pub(super) minimal_refresh: Option<bool>,
     pub(super) ignore: Vec<Ignore>,
     pub(super) is_window_closed: bool,
     pub(super) is_suspended: bool,
@@ -186,7 +188,15 @@ impl Setup {
             }
             Event::ClearRequire => spec.requirement = None,
             Event::Safeguards { state } => spec.safeguards = state,
-            Event::DriftMode { mode } => spec.drift_mode = mode,
+            Event::MinimalRefresh if spec.drift_mode != DriftMode::Disabled => {
+                spec.minimal_refresh = Some(!spec.is_minimal())
+            }
+            Event::DriftMode { mode } => {
+                spec.drift_mode = mode;
+                spec.minimal_refresh = spec
+                    .minimal_refresh
+                    .map(|is_on| is_on && mode != DriftMode::Disabled);
+            }
             Event::Ignore { address, attribute } => spec.set_ignore(address, attribute, false),
             Event::Preserve { address, attribute } => spec.set_ignore(address, Some(attribute), true),
             Event::ClearIgnore => spec.ignore.clear(),
@@ -230,7 +240,7 @@ impl Setup {
             | Event::ResolveImport | Event::ResolveAbsent | Event::Cancel | Event::ForceUnlock | Event::DeleteOperations
             | Event::CliRemove { .. } | Event::Lock | Event::OutsideChange { .. } | Event::OutsideDelete { .. }
             | Event::OutsideCreate { .. } | Event::Stop | Event::Kill | Event::WaitReplica | Event::Recover
-            | Event::ForeignApply { .. } | Event::DeleteReplica => {}
+            | Event::ForeignApply { .. } | Event::DeleteReplica | Event::Poll | Event::MinimalRefresh => {}
         }
         next
     }
@@ -243,6 +253,10 @@ impl Setup {
 }
 
 impl Spec {
+    pub(super) fn is_minimal(&self) -> bool {
+        self.minimal_refresh == Some(true)
+    }
+
     /// The attributes of a resource whose drift is ignored.
     pub(super) fn ignored(&self, address: &str) -> BTreeSet<String> {
         let rule = self.ignore.iter().find(|rule| rule.address == address);

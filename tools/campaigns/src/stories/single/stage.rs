@@ -54,6 +54,8 @@ pub(super) struct Stage<'a> {
     status: Value,
     /// Number of lines of the provider's log that the history covers.
     log_lines: usize,
+    /// The configuration that the last plan in those lines evaluated.
+    configuration: String,
     /// The name of the state edit that has not ended.
     edit: Option<String>,
     /// The pending plans since the last apply, as their status described them.
@@ -86,6 +88,7 @@ impl<'a> Stage<'a> {
             has_policy: false,
             status: Value::Null,
             log_lines: 0,
+            configuration: String::new(),
             edit: None,
             plans: Vec::new(),
             last_decision: None,
@@ -269,6 +272,10 @@ impl driver::Stage for Stage<'_> {
         self.history.steps.iter().map(Step::describe).collect()
     }
 
+    fn minimal_plans(&self) -> usize {
+        judge::minimal_plans(&self.history)
+    }
+
     fn judge(&self) -> Vec<Verdict> {
         judge::judge(&self.history)
     }
@@ -277,13 +284,14 @@ impl driver::Stage for Stage<'_> {
 /// Whether the event writes an object that the operator watches.
 fn is_watched(event: &Event, old: &Setup, next: &Setup) -> bool {
     use Event::{
-        Approve, ApproveInSpec, DeleteOperations, ForceUnlock, Reconcile, Reject, RejectPrevious, Wait,
+        Approve, ApproveInSpec, DeleteOperations, ForceUnlock, Poll, Reconcile, Reject, RejectPrevious, Wait,
         WaitReplica,
     };
     (&old.spec, old.policy, old.credentials) != (&next.spec, next.policy, next.credentials)
         || event.is_edit_operation()
         || [
             Reconcile,
+            Poll,
             Wait,
             WaitReplica,
             Approve,

@@ -85,6 +85,7 @@ impl generator::Weights for Weights {
         let rules = &setup.head.lifecycle;
         let has_destroy_rules = rules.has_destroy_actions || !rules.retained.is_empty();
         let is_adoptable = matches!(last, Event::OutsideCreate { address } if address == ADOPTED);
+        let (is_minimal, noticing) = (spec.is_minimal(), when(is_committed && !is_idle, 110 + when(is_armed, 200)));
         vec![
             (Work, 4 + when(is_armed, 50), "add FREE"),
             (Work, 7, "change CONFIGURED glaze|finish|clay|clay red|blue|green|var"),
@@ -100,10 +101,17 @@ impl generator::Weights for Weights {
             (Work, 2, "variable red|blue|green"),
             (Work, 1, "edit-spec"),
             (Work, 2 + when(is_pending, 2), "rotate-secret"),
-            (Work, 2 + when(is_committed && !is_idle, 110 + when(is_armed, 200)), "reconcile"),
-            (Work, 3 + when(is_drifted && !is_idle, 60), "wait"),
+            (Work, 2 + when(!is_minimal, noticing), "reconcile"),
+            (Work, 3 + when(is_drifted && !is_idle && !is_minimal, 60), "wait"),
             (Work, when(is_pending, 8), "approve"),
             (Work, when(is_pending, 4), "approve-in-spec"),
+
+            (Work, when(spec.minimal_refresh.is_some(), 2 + when(is_pending, 3) + when(!is_minimal, 20)), "minimal-refresh"),
+            (Work, when(is_minimal, 2 + 2 * noticing), "poll"),
+            (Work, when(is_minimal, 15 + when(is_drifted, 50)), "change CONFIGURED glaze|finish|clay blue|green|gold"),
+            (Work, when(is_minimal && *last == Event::Reject, 40), "revert"),
+            (Work, when(is_minimal, 5), "outside-change MANAGED glaze|finish blue|green|gold"),
+            (Work, when(is_minimal && now.view.refresh.is_minimal && !is_idle, 8 + when(is_pending, 15)), "wait"),
 
             (Review, when(is_pending && *last != Event::Reject, 16) + when(is_paused, 2), "reject"),
             (Review, when(is_pending, 4), "reject-previous"),
@@ -294,6 +302,13 @@ mod tests {
     fn every_kind_of_event_has_a_template() {
         let missing = kinds_without_template::<Weights>(&Situation::new(), &Event::Create);
         assert!(missing.is_empty(), "{missing:?}");
+    }
+
+    #[test]
+    fn the_tens_digit_selects_minimal_refresh() {
+        let opening = |seed, excluded: &[String]| Generator::<Weights>::new(seed, excluded).opening();
+        assert_eq!(opening(11, &[]), ["minimal-refresh"]);
+        assert!(opening(21, &[]).is_empty() && opening(11, &["minimal-refresh".to_owned()]).is_empty());
     }
 
     #[test]

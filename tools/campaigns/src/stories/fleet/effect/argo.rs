@@ -22,9 +22,12 @@ impl Situation {
         let is_delivered = self.is_delivered();
         match event {
             Event::Argo(_) | Event::Approve { .. } | Event::Retry | Event::Stop | Event::Start => true,
-            Event::Add { .. } | Event::Use { .. } | Event::Commit { .. } | Event::Reconcile { .. } => {
-                is_delivered
-            }
+            Event::Add { .. }
+            | Event::Use { .. }
+            | Event::Commit { .. }
+            | Event::Reconcile { .. }
+            | Event::Poll { .. }
+            | Event::MinimalRefresh => is_delivered,
             Event::Retain { stack } => is_delivered || !self.setup.is_managed(stack),
             Event::Recreate { new_name, .. } => is_delivered && !*new_name,
             Event::Replace { old, .. } => is_delivered && !self.setup.is_suspended(old),

@@ -12,6 +12,7 @@ use crate::stories::fleet::delivery::{Activity, ApplicationStatus};
 use crate::stories::fleet::event::{App, ArgoEvent, Event, Line};
 use crate::stories::fleet::history::{Call, Ending, History, Object, Objects, Outputs, Step, stacks_of};
 use crate::stories::fleet::situation::{Situation, Workspace};
+use crate::stories::refresh::Access;
 use crate::stories::verdict::{Verdict, assert};
 
 #[track_caller]
@@ -42,6 +43,7 @@ fn step(line: Line) -> Step {
         line,
         error: None,
         calls: Vec::new(),
+        accesses: Vec::new(),
         now: Situation::default(),
         published: Vec::new(),
         outputs: Outputs::new(),
@@ -100,7 +102,11 @@ impl Script {
 
     /// An ID is the name of a stack, with an optional number. A write has the current revision, and uses the other IDs.
     fn result(&mut self, words: &[&str], step: &mut Step) {
+        if let ["update" | "delete", id, ..] = *words {
+            step.accesses.push(Access::Change(id.to_owned()));
+        }
         match *words {
+            ["read", id] => step.accesses.push(Access::Read(id.to_owned())),
             ["create" | "update", id, ref uses @ ..] => {
                 let stack = id.trim_end_matches(char::is_numeric);
                 let object = Object {

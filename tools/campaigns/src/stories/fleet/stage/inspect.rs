@@ -10,6 +10,7 @@ use crate::stories::api::{CORE, condition, has_open_request, is_working, items, 
 use crate::stories::fleet::history::{Call, Ending, Object, Outputs, stacks_of};
 use crate::stories::fleet::manifest::OUTPUTS_LABEL;
 use crate::stories::fleet::situation::Workspace;
+use crate::stories::refresh::{Access, RefreshStatus};
 
 impl Stage<'_> {
     /// The log is read last, so that it has every call that the Workspaces show.
@@ -18,6 +19,7 @@ impl Stage<'_> {
         let entries = self.world.log_from(self.log_lines)?;
         self.log_lines += entries.len();
         for entry in entries {
+            self.accesses.extend(Access::of(&entry));
             if entry.event == "finish" && entry.result == "ok" && entry.is_change() {
                 let call = match entry.op.as_str() {
                     "delete" => Call::Delete(text(&entry.detail["id"]).to_owned()),
@@ -122,5 +124,6 @@ fn workspace(object: &Value) -> Workspace {
             || items(&metadata["finalizers"]).any(|name| name == "foregroundDeletion"),
         has_open_request: has_open_request(object),
         pending: digest.map(str::to_owned),
+        refresh: RefreshStatus::of(status),
     }
 }

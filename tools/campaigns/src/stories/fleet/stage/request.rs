@@ -8,7 +8,7 @@ use ashlar_testkit::process;
 use serde_json::json;
 
 use super::Stage;
-use crate::stories::api::{has_status, object};
+use crate::stories::api::{CHECK_SOURCE, REQUESTED_AT, has_status, object};
 use crate::stories::fleet::event::Event;
 use crate::stories::fleet::setup::{Life, Namespace};
 use crate::stories::fleet::situation::Workspace;
@@ -28,10 +28,13 @@ impl Stage<'_> {
     /// Runs before the setup changes.
     pub(super) fn request(&mut self, event: &Event) -> Reply {
         match event {
-            Event::Reconcile { stack } => self.reconcile(|workspace| {
-                !workspace.is_deleting && stack.as_ref().is_none_or(|stack| stack == workspace.stack())
-            })?,
-            Event::Retry => self.reconcile(Workspace::has_failed)?,
+            Event::Reconcile { stack } => {
+                self.annotate(REQUESTED_AT, |workspace| workspace.is_selected(stack.as_deref()))?
+            }
+            Event::Poll { stack } => {
+                self.annotate(CHECK_SOURCE, |workspace| workspace.is_selected(stack.as_deref()))?
+            }
+            Event::Retry => self.annotate(REQUESTED_AT, Workspace::has_failed)?,
             Event::Approve { stack } => self.approve(stack)?,
             Event::Retain { stack } => {
                 let stack = &self.now.setup.stacks[stack];
@@ -60,13 +63,13 @@ impl Stage<'_> {
             Event::Begin | Event::Add { .. } | Event::Use { .. } | Event::Replace { .. } | Event::Commit { .. }
             | Event::Rename { .. } | Event::Delete { .. } | Event::Destroy { .. } | Event::Manage { .. }
             | Event::Recreate { .. } | Event::Prune { .. } | Event::PruneKey { .. } | Event::ApplyInputs
-            | Event::Encrypt { .. } | Event::RotateKey { .. } => {}
+            | Event::Encrypt { .. } | Event::RotateKey { .. } | Event::MinimalRefresh => {}
         }
         Ok(None)
     }
 
-    fn reconcile(&self, is_selected: impl Fn(&Workspace) -> bool) -> Result<()> {
-        let patch = json!({"metadata": {"annotations": {"ashlar.dev/requestedAt": self.unique_name()}}});
+    fn annotate(&self, annotation: &str, is_selected: impl Fn(&Workspace) -> bool) -> Result<()> {
+        let patch = json!({"metadata": {"annotations": {annotation: self.unique_name()}}});
         for workspace in self
             .now
             .workspaces

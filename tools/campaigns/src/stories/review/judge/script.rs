@@ -7,6 +7,7 @@ use ashlar_testkit::git_hosts::{Status, StatusState};
 
 use super::judge;
 use crate::stories::audience::Publication;
+use crate::stories::refresh::Access;
 use crate::stories::review::event::{Event, Line, Stack};
 use crate::stories::review::history::{Attempt, Message, Step};
 use crate::stories::review::situation::{Page, Preview, Situation, Workspace};
@@ -69,10 +70,14 @@ fn play(steps: &[Step], text: &str) -> Step {
 fn record(words: &[&str], step: &mut Step) {
     match *words {
         ["change", name, value] => step.record_change(stack(name), Some(value.to_owned())),
+        ["read", ref names @ ..] => step
+            .accesses
+            .extend(names.iter().map(|name| Access::Read((*name).to_owned()))),
         // Applies the content of `main`.
         ["apply", name, digest] => {
             let value = step.now.setup.main.content(stack(name));
             step.record_change(stack(name), value);
+            step.accesses.push(Access::Change(name.to_owned()));
             step.applies.push((stack(name), digest.to_owned()));
             record(&[name, "is", "Applied", digest], step);
             workspace(step, name).last_applied = digest.to_owned();

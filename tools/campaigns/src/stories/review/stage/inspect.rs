@@ -7,6 +7,7 @@ use serde_json::Value;
 use super::Stage;
 use crate::stories::api::{condition, has_open_request, is_working, items, list, reason, text};
 use crate::stories::audience::Publication;
+use crate::stories::refresh::{Access, RefreshStatus};
 use crate::stories::review::event::Stack;
 use crate::stories::review::history::{Attempt, Step};
 use crate::stories::review::manifest::REPOSITORY;
@@ -90,7 +91,9 @@ impl Stage<'_> {
         let entries = self.world.log_from(self.log_lines)?;
         self.log_lines += entries.len();
         for entry in entries {
-            if entry.event == "finish" && entry.result == "ok" && entry.is_change() {
+            step.accesses.extend(Access::of(&entry));
+            let creates_spare = entry.op == "create" && Stack::ALL.map(Stack::spare).contains(&entry.key);
+            if entry.event == "finish" && entry.result == "ok" && entry.is_change() && !creates_spare {
                 let stack =
                     Stack::named(&entry.key).with_context(|| format!("unexpected object {}", entry.key))?;
                 let value = text(&entry.detail["object"]["glaze"]);
@@ -115,6 +118,7 @@ fn workspace(object: &Value) -> Workspace {
         is_working: is_working(object),
         has_open_request: has_open_request(object),
         awaits_host: text(&ready["message"]).contains(UNCONFIRMED),
+        refresh: RefreshStatus::of(status),
     }
 }
 

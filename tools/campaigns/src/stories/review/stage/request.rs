@@ -7,7 +7,7 @@ use serde_json::{Value, json};
 
 use super::Stage;
 use super::host::REVIEWER;
-use crate::stories::api::{CORE, items, object};
+use crate::stories::api::{CORE, items, make_run_due, object};
 use crate::stories::review::event::{Event, HostOutage, ReceiverOutage, Stack};
 use crate::stories::review::manifest::{self, DENY_LABEL, HOST_SECRET, RECEIVER_SECRET, REPOSITORY};
 use crate::stories::review::situation::Situation;
@@ -31,6 +31,14 @@ impl Stage<'_> {
             Event::Approve { .. } => self.decide(event, "Approve", None),
             Event::Drift { stack } => self.change_outside(stack, next),
             Event::Reconcile { stack } => self.patch_workspace(stack, &self.plan_request()),
+            Event::Wait { stack } => make_run_due(
+                self.api,
+                &format!("{}/{}", self.collection("workspaces"), stack.name()),
+            ),
+            Event::MinimalRefresh => Stack::ALL.into_iter().try_for_each(|stack| {
+                let patch = manifest::minimal_refresh(stack, &self.site, next.setup.minimal_refresh);
+                self.patch_workspace(stack, &patch)
+            }),
             Event::Deny | Event::Allow => {
                 let labels = json!({DENY_LABEL: next.setup.denies_deletions.to_string()});
                 let path = format!("{CORE}/namespaces/{}", self.name);

@@ -27,6 +27,7 @@ pub(super) fn wrong_plans(timeline: &Timeline<'_>) -> Vec<usize> {
                 let is_suspect = plan.misses_object() && !accepted.contains(&plan.account);
                 if plan.is_complete
                     && !is_suspect
+                    && !plan.skips_objects()
                     && (!plan.misses_object() || plan.certain().next().is_none())
                 {
                     accepted.push(plan.account);

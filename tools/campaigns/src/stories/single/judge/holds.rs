@@ -122,7 +122,10 @@ impl<'a> Holds<'a> {
 
 /// Whether the plan ends the holds on the changes that it lacks.
 fn ends_holds(timeline: &Timeline<'_>, plan: &Plan) -> bool {
-    plan.is_complete && !plan.is_in_wrong_account && timeline.setups[plan.step].spec.mode == Mode::Manage
+    plan.is_complete
+        && !plan.skips_objects()
+        && !plan.is_in_wrong_account
+        && timeline.setups[plan.step].spec.mode == Mode::Manage
 }
 
 pub(super) fn check_rejections(timeline: &Timeline<'_>, verdict: &mut Verdict) {
@@ -235,7 +238,7 @@ pub(super) fn check_credentials(timeline: &Timeline<'_>, verdict: &mut Verdict) 
                 unapproved.clear()
             }
             Fact::Ended(apply) => was_interrupted |= !apply.is_complete(),
-            Fact::Planned(plan) if plan.is_complete => {
+            Fact::Planned(plan) if plan.is_complete && !plan.skips_objects() => {
                 for address in plan.lost.iter().filter(|address| unapproved.contains(address)) {
                     verdict.require(
                         false,

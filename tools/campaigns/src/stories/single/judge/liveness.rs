@@ -125,6 +125,7 @@ impl Obstacles {
     fn is_narrowed_by(&self, timeline: &Timeline<'_>, plan: &Plan) -> bool {
         timeline.setups[plan.step].spec.mode == Mode::Manage
             && plan.step > self.since
+            && !plan.is_minimal
             && !self.may_have_lost_objects
     }
 

@@ -35,9 +35,10 @@ pub(super) fn check(timeline: &Timeline<'_>, verdict: &mut Verdict) {
                     approved.insert(&review.digest);
                 }
             }
-            // New credentials that miss an object add a hold, and with it a requirement.
+            // New credentials that miss an object add a hold, and with it a requirement. They also find skipped drift.
             Fact::Planned(plan) => {
-                is_planned = plan.is_complete && plan.step == step && !plan.misses_object()
+                is_planned =
+                    plan.is_complete && plan.step == step && !plan.misses_object() && !plan.may_miss_drift
             }
             Fact::Started(_) | Fact::Edited(_) => is_planned = false,
             Fact::Ended(_) | Fact::Moved(_) => {}
@@ -91,7 +92,7 @@ pub(super) fn check(timeline: &Timeline<'_>, verdict: &mut Verdict) {
     }
 }
 
-fn affects_only_gate(event: &Event) -> bool {
+pub(super) fn affects_only_gate(event: &Event) -> bool {
     use Event::{
         Approval, Approve, ApproveInSpec, ClearRequire, CloseWindow, Freeze, OpenWindow, Require, Unfreeze,
     };

@@ -1,7 +1,7 @@
 //! Handwritten histories for the tests of the rules.
 //!
 //! Steps are separated by `;`, and follow the first apply. A step is `EVENT [REVIEWED CHANGES]: RESULTS`, where the last two
-//! parts are optional lists. [`Script::result`] has the possible results.
+//! parts are optional lists. [`Script::result`] and [`Script::observe`] have the possible results.
 
 use super::judge;
 use crate::stories::audience::Publication;
@@ -155,6 +155,20 @@ impl Script {
                 let commit = self.setup.ancestors[commit.parse::<usize>().unwrap()].clone();
                 self.plan(&commit, None, step);
             }
+            // A plan that reads only these addresses.
+            ["minimal", ref addresses @ ..] => {
+                let start = step.calls.len() + 1;
+                self.plan(&head, None, step);
+                let reads = step
+                    .calls
+                    .split_off(start)
+                    .into_iter()
+                    .zip(self.world.state.keys());
+                step.calls.extend(
+                    reads.filter_map(|(read, address)| addresses.contains(&address.as_str()).then_some(read)),
+                );
+                (step.view.refresh.is_minimal, step.view.is_reviewed_as_minimal) = (true, true);
+            }
             ["reads-first"] => {
                 let start = step.calls.len();
                 self.plan(&head, None, step);
@@ -188,6 +202,21 @@ impl Script {
             ["imported"] => {
                 ADOPTED_ID.clone_into(&mut self.world.state.entry(ADOPTED.to_owned()).or_default().id)
             }
+            ["end"] => self.history.ending = Some(std::mem::take(&mut self.world)),
+            _ => Self::observe(words, step),
+        }
+    }
+
+    /// The results that only the status and the log show.
+    fn observe(words: &[&str], step: &mut Step) {
+        match *words {
+            ["unmarked"] => step.view.is_reviewed_as_minimal = false,
+            ["drifted"] => step.view.is_drifted = true,
+            ["held", action, address] => step
+                .view
+                .held
+                .extend([(address.to_owned(), Action::parse(action).unwrap())]),
+            ["next-check", time] => step.view.refresh.next_check = Some(time.to_owned()),
             ["not-edited"] => step.view.edit_succeeded = Some(false),
             ["not-accepted"] => step.subject = Subject::None,
             ["request-open"] => step.view.has_open_request = true,
@@ -209,7 +238,6 @@ impl Script {
                 place: "log",
                 text: text.join(" "),
             }),
-            ["end"] => self.history.ending = Some(std::mem::take(&mut self.world)),
             _ => panic!("unknown result {words:?}"),
         }
     }

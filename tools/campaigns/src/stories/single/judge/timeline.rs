@@ -1,6 +1,7 @@
 //! The plans, applies and state edits of a history, in the order in which they happened.
 
 mod builder;
+mod fallback;
 mod refresh;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -76,6 +77,12 @@ pub(super) struct Plan {
     pub(super) is_in_wrong_account: bool,
     /// The instances in the state, with the results of its reads.
     pub(super) managed: BTreeMap<String, Managed>,
+    /// The IDs of the instances that it did not read. For those, `managed` has the result of an earlier read.
+    pub(super) skipped: BTreeSet<String>,
+    /// It skipped an object, or the status calls it minimal although it had to read them all.
+    pub(super) is_minimal: bool,
+    /// A skipped object may differ from the state.
+    pub(super) may_miss_drift: bool,
     pub(super) expected: Vec<Expected>,
     /// The addresses whose objects it did not find because they are in the other account.
     pub(super) misplaced: Vec<String>,
@@ -189,6 +196,10 @@ impl<'a> Timeline<'a> {
 }
 
 impl Plan {
+    pub(super) fn skips_objects(&self) -> bool {
+        !self.skipped.is_empty()
+    }
+
     pub(super) fn certain(&self) -> impl Iterator<Item = &Expected> {
         self.expected.iter().filter(|change| change.is_certain)
     }

@@ -6,6 +6,7 @@ use serde_json::Value;
 
 use super::Stage;
 use crate::stories::api::{condition, decode_state, items, list, reason, text};
+use crate::stories::refresh::RefreshStatus;
 use crate::stories::single::commit::{COPY, OUTPUT, short_address};
 use crate::stories::single::event::Account;
 use crate::stories::single::history::{
@@ -30,9 +31,20 @@ impl Stage<'_> {
         let entries = self.main.log_from(self.log_lines)?;
         self.log_lines += entries.len();
         let finished = Vec::from_iter(entries.iter().filter(|entry| entry.event == "finish"));
-        let runs = finished.chunk_by(|_, next| next.op != "read_data");
-        let calls = runs.flat_map(|run| &run[comparison_length(run)..]);
-        calls.filter_map(|entry| call(entry).transpose()).collect()
+        let (mut calls, mut follows_reads) = (Vec::new(), false);
+        for run in finished.chunk_by(|_, next| next.op != "read_data") {
+            // A minimal plan can read as little as a comparison, but only a comparison repeats the plan just before it.
+            let may_compare =
+                !self.now.setup.spec.is_minimal() || (follows_reads && run[0].key == self.configuration);
+            let start = if may_compare { comparison_length(run) } else { 0 };
+            calls.extend(run[start..].iter().filter_map(|entry| call(entry).transpose()));
+            follows_reads =
+                run.iter().any(|entry| entry.op == "read") && !run.iter().any(|entry| entry.is_change());
+            if run[0].op == "read_data" {
+                self.configuration.clone_from(&run[0].key);
+            }
+        }
+        calls.into_iter().collect()
     }
 
     /// Updates the situation from the status that `settle` has read.
@@ -86,6 +98,29 @@ impl Stage<'_> {
             is_reported_current: replicated["status"] == "True",
             reason: text(&replicated["reason"]).to_owned(),
         };
+        self.inspect_refresh()
+    }
+
+    fn inspect_refresh(&mut self) -> Result<()> {
+        let refresh = RefreshStatus::of(&self.status);
+        let diff = match refresh.is_minimal && refresh.is_pending {
+            true => self.diff(&self.status["plan"])?,
+            false => None,
+        };
+        let diff: Value = serde_json::from_str(diff.as_deref().unwrap_or("null"))?;
+        let view = &mut self.now.view;
+        view.refresh = refresh;
+        view.is_reviewed_as_minimal = diff["review"]["last_full_refresh_at"].is_string();
+        view.is_drifted = condition(&self.status, "Drifted")["status"] == "True";
+        view.held.clear();
+        let holds = items(&self.status["holds"]).filter_map(|hold| hold["changes"].as_object());
+        for (action, addresses) in holds.flatten() {
+            let pots = items(addresses)
+                .map(text)
+                .filter(|address| address.contains("kiln_pot."));
+            view.held
+                .extend(pots.filter_map(|address| Some((short_address(address), Action::parse(action)?))));
+        }
         Ok(())
     }
 

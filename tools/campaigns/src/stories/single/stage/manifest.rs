@@ -80,7 +80,7 @@ pub(super) fn spec(spec: &Spec, url: &str, account: &Path, main: &Path) -> Value
         "applyWindows": spec.is_window_closed.then_some(leap_day),
         "suspend": spec.is_suspended,
         // One paused call then stops the whole run.
-        "plan": {"parallelism": 1},
+        "plan": {"parallelism": 1, "minimalRefresh": spec.minimal_refresh},
         "interval": "24h",
         "retryInterval": "1h",
         "timeout": format!("{}m", 60 + spec.edits),

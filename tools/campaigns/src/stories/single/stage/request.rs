@@ -8,7 +8,7 @@ use ashlar_testkit::testbed::kiln::World;
 use serde_json::{Value, json};
 
 use super::Stage;
-use crate::stories::api::{DECISION_INTERVAL, object};
+use crate::stories::api::{CHECK_SOURCE, DECISION_INTERVAL, make_run_due, object};
 use crate::stories::single::commit::{full_address, new_pot};
 use crate::stories::single::event::{Account, Event, Run};
 use crate::stories::single::history::Subject;
@@ -29,9 +29,13 @@ impl Stage<'_> {
                 let annotations = json!({"ashlar.dev/requestedAt": self.unique_name()});
                 done(self.patch_workspace(&json!({"metadata": {"annotations": annotations}})))
             }
+            Event::Poll => {
+                done(self.patch_workspace(
+                    &json!({"metadata": {"annotations": {CHECK_SOURCE: self.unique_name()}}}),
+                ))
+            }
             Event::Wait if self.status["nextRunAt"].is_string() && !self.now.view.is_paused => {
-                let due = json!({"status": {"nextRunAt": "2000-01-01T00:00:00Z"}});
-                done(self.api.patch(&format!("{}/status", self.workspace()), &due))
+                done(make_run_due(self.api, &self.workspace()))
             }
             Event::WaitReplica
                 if self.status["replica"]["nextCheckAt"].is_string() && !self.now.view.is_paused =>
@@ -119,7 +123,7 @@ impl Stage<'_> {
             | Event::Stop | Event::Kill | Event::Start | Event::CopySecret | Event::Require { .. } | Event::ClearRequire
             | Event::RenameSecret | Event::AccountFrom { .. } | Event::Region { .. } | Event::Tfvars { .. }
             | Event::VariableFiles { .. } | Event::Replica { .. } | Event::ReplicaDown | Event::ReplicaUp
-            | Event::ForeignLock | Event::ForeignUnlock => Ok(None),
+            | Event::ForeignLock | Event::ForeignUnlock | Event::MinimalRefresh => Ok(None),
         }
     }
 

@@ -1,8 +1,8 @@
 //! Divides the provider's calls into plans and applies, and keeps the inventory current.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
-use super::{AppliedChange, Apply, Edit, Entry, FailedEdit, Plan, Timeline, refresh};
+use super::{AppliedChange, Apply, Edit, Entry, FailedEdit, Plan, Timeline, fallback, refresh};
 use crate::stories::single::commit::{Move, Values};
 use crate::stories::single::event::{Event, Mode};
 use crate::stories::single::history::{Action, Call, Change, History, SecretCopy, Step, Subject};
@@ -29,6 +29,10 @@ struct Reads {
     results: BTreeMap<String, Option<Values>>,
     has_failed: bool,
     has_imported: bool,
+    /// The step in which the run began, if it has discarded a minimal plan.
+    first_step: Option<usize>,
+    /// The results of that plan, which may include the first reads of this one.
+    discarded: BTreeMap<String, Option<Values>>,
 }
 
 enum Run {
@@ -113,7 +117,7 @@ impl Builder<'_> {
     /// A paused run ends first. A waiting Operation comes next, before any other run.
     fn follow_calls(&mut self, step: &Step) {
         let is_continued = |call: &&Call| match self.run {
-            Some(Run::Plan(..)) => matches!(call, Call::Read { .. } | Call::ReadFailed | Call::Adopt),
+            Some(Run::Plan(..)) => call.continues_plan(),
             Some(Run::Apply(_)) => matches!(
                 call,
                 Call::Change { .. } | Call::ChangeFailed | Call::Invoke { .. }
@@ -124,6 +128,7 @@ impl Builder<'_> {
             .calls
             .split_at(step.calls.iter().take_while(is_continued).count());
         rest.iter().for_each(|call| self.follow_call(call));
+        let later = self.follow_fallback(step, later);
         if let Some(has_succeeded) = step.view.edit_succeeded {
             self.end_run();
             match self.requested_edit.take() {
@@ -147,6 +152,53 @@ impl Builder<'_> {
             self.end_run();
             self.early_reads = Reads::default();
         }
+    }
+
+    /// Follows the calls that repeat a paused plan in its run, and returns the others.
+    fn follow_fallback<'c>(&mut self, step: &Step, calls: &'c [Call]) -> &'c [Call] {
+        let Some(Run::Plan(paused, _)) = &self.run else {
+            return calls;
+        };
+        let (repeated, later) = calls.split_at(fallback::length(paused, calls, step, &self.timeline.setups));
+        if !repeated.is_empty() {
+            self.discard_plan();
+        }
+        repeated.iter().for_each(|call| self.follow_call(call));
+        later
+    }
+
+    /// Ends the run before a plan. A minimal plan that another plan follows immediately has no effect.
+    fn begin_plan(&mut self) {
+        match &self.run {
+            Some(Run::Plan(plan, reads))
+                if plan.step == self.step && !self.skipped(plan, reads).is_empty() =>
+            {
+                self.discard_plan()
+            }
+            _ => self.end_run(),
+        }
+    }
+
+    fn discard_plan(&mut self) {
+        if let Some(Run::Plan(plan, reads)) = self.run.take() {
+            (self.early_reads.first_step, self.early_reads.discarded) = (Some(plan.step), reads.results);
+        }
+    }
+
+    /// The IDs of the instances that a plan with minimal refresh has not read, although they are certainly in the state.
+    fn skipped(&self, plan: &Plan, reads: &Reads) -> BTreeSet<String> {
+        let Timeline {
+            history,
+            setups,
+            inventory,
+            ..
+        } = &self.timeline;
+        let stored = &history.steps[self.step].view.addresses;
+        let ids = inventory.managed.values().map(|managed| managed.id.clone());
+        ids.filter(|_| setups[plan.step].spec.is_minimal())
+            .filter(|id| !reads.results.contains_key(id) && !reads.discarded.contains_key(id))
+            .filter(|id| stored.contains_key(id) || !inventory.may_be_unmanaged(id))
+            .collect()
     }
 
     /// A plan may have saved a move, an import, the output or the copy, or forgotten an object, without a call.
@@ -190,10 +242,10 @@ impl Builder<'_> {
                 },
                 _,
             ) => {
-                self.end_run();
+                self.begin_plan();
                 let may_change_copy = self.plan_copy(configuration.copies_secret);
                 let plan = Plan {
-                    step: self.step,
+                    step: self.early_reads.first_step.unwrap_or(self.step),
                     account: *account,
                     desired: configuration.desired.clone(),
                     lifecycle: configuration.lifecycle.clone(),
@@ -209,7 +261,7 @@ impl Builder<'_> {
             (Call::Invoke { id }, _) => self.follow_invocation(id),
             (Call::Adopt, Some(Run::Plan(_, reads))) if !reads.has_imported => reads.has_imported = true,
             (Call::Adopt, _) => {
-                self.end_run();
+                self.begin_plan();
                 self.early_reads.has_imported = true;
             }
             (Call::Import, _) => {
@@ -221,7 +273,7 @@ impl Builder<'_> {
                 reads.results.insert(id.clone(), found.clone());
             }
             (Call::Read { id, found }, _) => {
-                self.end_run();
+                self.begin_plan();
                 self.early_reads.results.insert(id.clone(), found.clone());
             }
             (Call::ReadFailed, Some(Run::Plan(_, reads))) => reads.has_failed = true,
@@ -343,8 +395,12 @@ impl Builder<'_> {
                 plan.is_complete &= !reads.has_failed;
                 if plan.is_complete {
                     plan.imports = reads.has_imported;
+                    plan.skipped = self.skipped(&plan, &reads);
+                    let status = &self.timeline.history.steps[self.step].view.refresh;
+                    plan.is_minimal = plan.skips_objects() || status.is_minimal;
+                    let results = reads.discarded.into_iter().chain(reads.results).collect();
                     let spec = &self.timeline.setups[plan.step].spec;
-                    refresh::complete(&mut self.timeline.inventory, &mut plan, &reads.results, spec);
+                    refresh::complete(&mut self.timeline.inventory, &mut plan, &results, spec);
                 } else {
                     (plan.moved, plan.may_change_output) = (None, false);
                 }

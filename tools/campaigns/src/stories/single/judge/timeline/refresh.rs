@@ -6,13 +6,13 @@ use super::Plan;
 use crate::stories::single::commit::Values;
 use crate::stories::single::event::Mode;
 use crate::stories::single::history::Action;
-use crate::stories::single::judge::expected;
+use crate::stories::single::judge::expected::{self, Cause};
 use crate::stories::single::judge::inventory::Inventory;
 use crate::stories::single::lifecycle::{ADOPTED, ADOPTED_ID};
 use crate::stories::single::setup::Spec;
 
-/// Fills in the results of a complete plan, which reads exactly the instances in the state and the object that it imports.
-/// `reads` has them by ID.
+/// Fills in the results of a complete plan, which reads the object that it imports, and every instance in the state except
+/// `plan.skipped`. `reads` has them by ID.
 pub(super) fn complete(
     inventory: &mut Inventory,
     plan: &mut Plan,
@@ -27,6 +27,15 @@ pub(super) fn complete(
         inventory.adopt();
     }
     for (address, mut managed) in inventory.managed.clone() {
+        if plan.skipped.contains(&managed.id) {
+            let actual = inventory.objects.get(&managed.id).map(|(_, values)| values);
+            plan.may_miss_drift |= actual.is_none()
+                || managed
+                    .records
+                    .iter()
+                    .any(|record| record.values.as_ref() != actual);
+            continue;
+        }
         let is_imported = plan.imports && address == ADOPTED;
         if let Some(found) = reads.get(&managed.id).filter(|_| !is_imported) {
             managed.found.clone_from(found);
@@ -63,6 +72,11 @@ pub(super) fn complete(
         planned.adopt();
     }
     plan.expected = expected::changes(&planned, &plan.desired, spec);
+    // Skipping an object excuses only the correction of its drift.
+    plan.expected.retain(|change| {
+        let managed = planned.managed.get(&change.address);
+        change.cause == Cause::User || managed.is_none_or(|managed| !plan.skipped.contains(&managed.id))
+    });
     // An object with `destroy = false` leaves the state without a call.
     let retained = &plan.lifecycle.retained;
     for change in plan.expected.extract_if(.., |change| {
@@ -84,6 +98,9 @@ pub(super) fn complete(
 /// Notes that the reads of a plan may have been saved.
 pub(super) fn allow(inventory: &mut Inventory, plan: &Plan, spec: &Spec) {
     for (address, managed) in &mut inventory.managed {
+        if plan.skipped.contains(&managed.id) {
+            continue;
+        }
         let ignored = match plan.only_corrects_drift() {
             true => spec.ignored(address),
             false => BTreeSet::new(),
