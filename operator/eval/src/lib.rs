@@ -63,7 +63,9 @@ pub use expr::{
     check_references, decode_constant, evaluate, evaluate_as, evaluate_constant, evaluate_with,
     evaluate_with_only, type_constraint,
 };
-pub use reference::find::{block_references, calls, references, traversals, traversals_in_block};
+pub use reference::find::{
+    block_references, calls, computed_indexes, references, traversals, traversals_in_block,
+};
 pub use reference::{Reference, Subject, errors as reference_errors};
 pub use scope::constant::{ConstantContext, with_budget, with_run_budget};
 pub use scope::{MapScope, Scope, cache::ExprCache};

@@ -60,6 +60,7 @@ pub use planner::{
 pub use render::{show, text};
 pub use runtime::{
     Engine, Expansion, FinalValues, Hooks, InstanceScope, Instances, ModuleValues, NoHooks, ProgressReporter,
-    Repetition, Values, actions, check_blocks, combine, display_id, expand_resource, identity_text, instance,
-    merge_with_state, module_nodes, outputs, provider_diags, stored_value, unknown_as_null,
+    RefreshReport, RefreshScope, Repetition, Values, actions, check_blocks, combine, display_id,
+    expand_resource, identity_text, instance, merge_with_state, module_nodes, outputs, provider_diags,
+    stored_value, unknown_as_null,
 };

@@ -3,6 +3,7 @@
 mod actions;
 mod ephemeral;
 pub(crate) mod fake;
+mod minimal_refresh;
 
 use std::{collections::BTreeMap, sync::Arc};
 

@@ -108,6 +108,19 @@ pub fn calls(expr: &Expr) -> Vec<&Expr> {
     calls
 }
 
+/// Every traversal in an expression that is followed by a computed index, as in `a.b[count.index]`, with that index.
+pub fn computed_indexes(expr: &Expr) -> Vec<(&Traversal, &Expr)> {
+    let mut indexes: Vec<(&Traversal, &Expr)> = Vec::new();
+    walk(expr, &[], |node| {
+        if let ExprKind::Index { collection, key, .. } = &node.kind
+            && let ExprKind::Traversal(traversal) = &collection.kind
+        {
+            indexes.push((traversal, key));
+        }
+    });
+    indexes
+}
+
 /// The number of nodes in an expression.
 pub(crate) fn node_count(expr: &Expr) -> usize {
     let mut count = 0;

@@ -9,10 +9,7 @@ use ashlar_value::{
 };
 
 use crate::{
-    Action, Change, Mode, Plan, Schemas,
-    model::{objects_as_json, schema_of},
-    render::text::changed_attributes,
-    unmarked,
+    Action, Change, Mode, Plan, Schemas, model::schema_of, render::text::changed_attributes, unmarked,
 };
 
 /// A resource instance that was changed outside Ashlar.
@@ -90,11 +87,6 @@ impl Plan {
         let mut outputs = self.changed_outputs();
         self.options.mode == Mode::RefreshOnly
             || (changes.all(is_explained) && outputs.all(|output| !output.after.is_wholly_known()))
-    }
-
-    /// Whether both plans found the same objects of this mode.
-    pub fn found_same_objects(&self, other: &Self, mode: ResourceMode) -> bool {
-        objects_as_json(&self.prior_state, mode).eq(objects_as_json(&other.prior_state, mode))
     }
 }
 

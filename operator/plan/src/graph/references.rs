@@ -25,6 +25,37 @@ pub(crate) struct NodeReferences {
     keys: Vec<(ConfigResource, InstanceKey)>,
     /// The resources that are referenced without a key.
     whole: Vec<ConfigResource>,
+    /// The individual references. They are collected only if this is `Some`.
+    sources: Option<Vec<SourceReference>>,
+}
+
+/// One reference in an expression of a node.
+pub(crate) struct SourceReference {
+    /// The module in which the expression is evaluated: that of the node, or an enclosing one.
+    pub(crate) module: ModuleAddr,
+    pub(crate) subject: Subject,
+    /// The literal instance key.
+    pub(crate) key: InstanceKey,
+    /// The memory address of the traversal, which identifies it in the syntax tree.
+    pub(crate) traversal: usize,
+    /// Whether the traversal ends with its subject, so that a computed index after it selects an instance.
+    pub(crate) ends_at_subject: bool,
+}
+
+/// The references in the expressions of one node, which do not include `depends_on`.
+pub(crate) fn source_references(inputs: &GraphInputs<'_>, node: &Node) -> Vec<SourceReference> {
+    let mut arguments = BTreeMap::new();
+    if let Node::Variable(path, _) = node
+        && !path.is_root()
+    {
+        arguments.insert(path, inputs.tree.arguments(path));
+    }
+    let mut resolved = NodeReferences {
+        sources: Some(Vec::new()),
+        ..NodeReferences::default()
+    };
+    resolved.add_node(inputs, node, &arguments);
+    resolved.sources.unwrap_or_default()
 }
 
 type Keys = BTreeMap<ConfigResource, BTreeSet<InstanceKey>>;
@@ -224,6 +255,15 @@ impl NodeReferences {
     fn add_references(&mut self, module: &ModuleAddr, resolved: &[Reference<'_>]) {
         for reference in resolved {
             self.add_subject(module, &reference.subject, &reference.key);
+            if let Some(sources) = &mut self.sources {
+                sources.push(SourceReference {
+                    module: module.clone(),
+                    subject: reference.subject.clone(),
+                    key: reference.key.clone(),
+                    traversal: std::ptr::from_ref(reference.traversal).addr(),
+                    ends_at_subject: reference.traversal.steps.len() == reference.consumed,
+                });
+            }
         }
     }
 

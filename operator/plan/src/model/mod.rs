@@ -27,7 +27,6 @@ pub use self::{
     step::{Op, Step, StepId, StepLine},
 };
 pub(crate) use self::{
-    plan::objects_as_json,
     schemas::{find_schema, resource_schema, schema_of},
     step::describe,
 };

@@ -262,7 +262,7 @@ pub struct Summary {
 }
 
 /// The objects of one mode, parsed so that a comparison ignores the formatting of their attributes.
-pub(crate) fn objects_as_json(state: &State, mode: ResourceMode) -> impl Iterator<Item: PartialEq> {
+fn objects_as_json(state: &State, mode: ResourceMode) -> impl Iterator<Item: PartialEq> {
     let objects = state.objects();
     let objects = objects.filter(move |(address, ..)| address.resource.resource.mode == mode);
     objects.map(|(address, deposed, object)| (address, deposed, attributes_json(object)))

@@ -29,6 +29,9 @@ use crate::{
     runtime::Deferrals,
 };
 
+/// The results of a walk, with their steps and deferred changes.
+pub(super) type Scheduled = (WalkResults, Vec<Step>, Vec<DeferredChange>);
+
 /// Sorts and checks the results, removes the deferred changes, and builds the steps. A plan with errors has no steps.
 pub(super) fn schedule(
     runner: &WalkRunner<'_>,

@@ -2,6 +2,7 @@
 //!
 //! `pipeline` applies `moves` to the state and builds the graph. `walk_runner` runs a `walk` over it, followed by
 //! `destroy` in destroy mode. `assemble` then separates the `deferred` changes, builds the `steps` and returns the plan.
+//! After a walk that has read only the changed objects, `minimal` reads those that the changes refer to.
 
 mod assemble;
 mod checks;
@@ -12,6 +13,7 @@ pub(crate) mod evaluate_state;
 pub(crate) mod generate;
 mod imports;
 pub(crate) mod inputs;
+mod minimal;
 mod moves;
 pub(crate) mod pipeline;
 mod removed;

@@ -8,12 +8,13 @@ use ashlar_state::State;
 use futures::future::BoxFuture;
 
 use super::{
-    assemble::{assemble_plan, schedule},
+    assemble::{Scheduled, assemble_plan, schedule},
     diagnostics::{deduplicate, in_source_order},
     inputs::{Inputs, PlanResult},
+    minimal,
     moves::{self, Moves},
     removed::RemovedBlocks,
-    walk::{action_requests::undeclared_actions, results::WalkResults},
+    walk::{action_requests::undeclared_actions, refresh::RefreshPolicy, results::WalkResults},
     walk_runner::WalkRunner,
 };
 use crate::{
@@ -23,8 +24,8 @@ use crate::{
         orphan_provider_errors,
         subgraphs::{invoke_subgraph, query_subgraph},
     },
-    model::{DeferredChange, Mode, Step},
-    runtime::{Deferrals, Hooks, NoHooks, extend_or_fail, fail_on_errors},
+    model::Mode,
+    runtime::{Deferrals, Hooks, NoHooks, RefreshScope, extend_or_fail, fail_on_errors},
 };
 
 /// Creates a plan.
@@ -58,6 +59,9 @@ async fn validate_and_plan(mut inputs: Inputs<'_>, hooks: &dyn Hooks) -> PlanRes
     if validation.has_errors() {
         return without_plan(in_source_order(validation));
     }
+    if inputs.options.mode == Mode::Destroy && hooks.refresh_scope() == RefreshScope::Changed {
+        inputs.options.refresh = false;
+    }
     let warning = inputs.options.selection.plan_warning();
     let mut result = plan_validated(inputs, hooks).await.unwrap_or_else(without_plan);
     result.diags.extend(warning);
@@ -68,16 +72,20 @@ async fn validate_and_plan(mut inputs: Inputs<'_>, hooks: &dyn Hooks) -> PlanRes
 /// Plans a valid configuration. An `Err` means that there is not even a partial plan.
 async fn plan_validated(inputs: Inputs<'_>, hooks: &dyn Hooks) -> Result<PlanResult, Diags> {
     let (state, moves) = prepare_state(&inputs, hooks).await?;
-    let mut scheduled = walk_and_schedule(&inputs, &state, &moves, hooks, true).await;
-    // No value comes from an orphan, so waiting for one must not make a valid change impossible.
-    let (Ok((WalkResults { diags, .. }, ..)) | Err(diags)) = &scheduled;
-    let is_orphan = |resource: &AbsResource| {
-        let resource = resource.config();
-        inputs.tree.resource(&resource).is_none() && inputs.tree.call(&resource.module).is_some()
+    let mut refresh = RefreshPolicy::new(&inputs.options, hooks);
+    let mut walks = 0;
+    let scheduled = loop {
+        let scheduled = walk_avoiding_cycles(&inputs, &state, &moves, hooks, &refresh).await;
+        walks += 1;
+        match scheduled {
+            Ok((results, ..)) if minimal::needs_another_walk(&results, walks) => {
+                refresh.outdated.extend(results.reads.outdated);
+            }
+            scheduled => break scheduled,
+        }
     };
-    if diags.iter().any(ashlar_config::is_cycle) && state.resources.keys().any(is_orphan) {
-        drop(scheduled);
-        scheduled = walk_and_schedule(&inputs, &state, &moves, hooks, false).await;
+    if refresh.scope == RefreshScope::Referenced {
+        hooks.refresh_finished(minimal::report(scheduled.as_ref().ok()));
     }
     let (results, steps, deferred) = scheduled?;
     if inputs.query {
@@ -90,14 +98,37 @@ async fn plan_validated(inputs: Inputs<'_>, hooks: &dyn Hooks) -> Result<PlanRes
     Ok(assemble_plan(inputs, results, steps, deferred))
 }
 
+/// Walks again without waiting for orphans if that caused a cycle. No value comes from an orphan, so waiting for one
+/// must not make a valid change impossible.
+async fn walk_avoiding_cycles(
+    inputs: &Inputs<'_>,
+    state: &State,
+    moves: &Moves,
+    hooks: &dyn Hooks,
+    refresh: &RefreshPolicy,
+) -> Result<Scheduled, Diags> {
+    let scheduled = walk_and_schedule(inputs, state, moves, hooks, refresh, true).await;
+    let (Ok((WalkResults { diags, .. }, ..)) | Err(diags)) = &scheduled;
+    let is_orphan = |resource: &AbsResource| {
+        let resource = resource.config();
+        inputs.tree.resource(&resource).is_none() && inputs.tree.call(&resource.module).is_some()
+    };
+    if diags.iter().any(ashlar_config::is_cycle) && state.resources.keys().any(is_orphan) {
+        drop(scheduled);
+        return walk_and_schedule(inputs, state, moves, hooks, refresh, false).await;
+    }
+    scheduled
+}
+
 /// Builds the graph, walks it and orders the changes. A query has no steps.
 async fn walk_and_schedule(
     inputs: &Inputs<'_>,
     state: &State,
     moves: &Moves,
     hooks: &dyn Hooks,
+    refresh: &RefreshPolicy,
     awaits_orphans: bool,
-) -> Result<(WalkResults, Vec<Step>, Vec<DeferredChange>), Diags> {
+) -> Result<Scheduled, Diags> {
     let (tree, options) = (inputs.tree, &inputs.options);
     let graph_inputs = GraphInputs {
         tree,
@@ -126,7 +157,7 @@ async fn walk_and_schedule(
             .as_ref()
             .is_some_and(|graph| graph.sorted_indexes().is_none())
     {
-        return Box::pin(walk_and_schedule(inputs, state, moves, hooks, false)).await;
+        return Box::pin(walk_and_schedule(inputs, state, moves, hooks, refresh, false)).await;
     }
     let removed = RemovedBlocks::of(tree);
     let mut errors: Diags = ashlar_config::missing_provider(tree).into_iter().collect();
@@ -145,7 +176,11 @@ async fn walk_and_schedule(
         graph: &graph,
         untargeted,
         hooks,
+        refresh,
     };
+    if refresh.scope == RefreshScope::Referenced {
+        return Box::pin(minimal::plan(&runner, &graph_inputs)).await;
+    }
     let (mut results, deferrals) = match options.mode {
         Mode::Destroy => (runner.destroy().await?, Deferrals::default()),
         Mode::Normal | Mode::RefreshOnly => runner.plan().await?,

@@ -15,7 +15,10 @@ use super::{
     inputs::Inputs,
     moves::Moves,
     removed::{RemovedBlocks, forget_warning},
-    walk::{PlanScope, PlanWalk, destroy_triggers::plan_destroy_actions, results::WalkResults},
+    walk::{
+        PlanScope, PlanWalk, destroy_triggers::plan_destroy_actions, refresh::RefreshPolicy,
+        results::WalkResults,
+    },
 };
 use crate::{
     graph::{
@@ -36,15 +39,22 @@ pub(crate) struct WalkRunner<'w> {
     pub(crate) graph: &'w Graph<Node>,
     pub(crate) untargeted: &'w Graph<Node>,
     pub(crate) hooks: &'w dyn Hooks,
+    pub(crate) refresh: &'w RefreshPolicy,
 }
 
 impl<'w> WalkRunner<'w> {
     /// Plans in normal or refresh-only mode. An `Err` means that not even a partial plan can be shown.
     pub(crate) async fn plan(&self) -> Result<(WalkResults, Deferrals), Diags> {
-        let Inputs { tree, options, .. } = self.inputs;
-        let engine = self.engine(options.invoke.is_empty());
+        let engine = self.engine(self.inputs.options.invoke.is_empty());
         let walk = self.walk_and_validate(&engine, self.graph, PlanScope::All);
         let mut results = self.run_and_close(&engine, walk).await?;
+        self.add_unvisited(&mut results);
+        Ok((results, engine.deferrals.into_inner()))
+    }
+
+    /// Adds the results for the imports and the removed outputs that have no node.
+    pub(super) fn add_unvisited(&self, results: &mut WalkResults) {
+        let Inputs { tree, options, .. } = self.inputs;
         if options.mode == Mode::Normal {
             results
                 .diags
@@ -57,7 +67,6 @@ impl<'w> WalkRunner<'w> {
                 }
             }
         }
-        Ok((results, engine.deferrals.into_inner()))
     }
 
     /// Refreshes the state if that is enabled, and plans the removal of the selected objects.
@@ -135,7 +144,7 @@ impl<'w> WalkRunner<'w> {
     }
 
     /// Creates the engine for one walk. It defers changes only if both `may_defer` and the options allow that.
-    fn engine(&self, may_defer: bool) -> Engine<'w> {
+    pub(super) fn engine(&self, may_defer: bool) -> Engine<'w> {
         let inputs = self.inputs;
         let values = Values::new(
             inputs.tree,
@@ -177,6 +186,7 @@ impl<'w> WalkRunner<'w> {
             engine,
             inputs: self.inputs,
             options: &self.inputs.options,
+            refresh: self.refresh,
             graph,
             order: self.order,
             moves: self.moves,
@@ -189,7 +199,7 @@ impl<'w> WalkRunner<'w> {
     }
 
     /// Walks the graph and then validates the moves. Their errors replace all others, which they may have caused.
-    async fn walk_and_validate(
+    pub(super) async fn walk_and_validate(
         &self,
         engine: &Engine<'_>,
         graph: &Graph<Node>,
@@ -208,7 +218,7 @@ impl<'w> WalkRunner<'w> {
     }
 
     /// Runs `work`, then closes the engine's ephemeral resources and providers, even after a failure.
-    async fn run_and_close(
+    pub(super) async fn run_and_close(
         &self,
         engine: &Engine<'_>,
         work: impl Future<Output = Result<WalkResults, Diags>>,

@@ -23,6 +23,15 @@ pub trait Hooks: Sync {
         false
     }
 
+    /// The objects that a plan reads if [`Options::refresh`](crate::Options::refresh) is set. An apply ignores it.
+    fn refresh_scope(&self) -> RefreshScope {
+        RefreshScope::All
+    }
+
+    /// Receives the result of a plan with [`RefreshScope::Referenced`]. It is not called if that scope does not apply, or
+    /// if the plan fails before it builds the graph.
+    fn refresh_finished(&self, _report: RefreshReport) {}
+
     /// Whether to ignore `prevent_destroy`, because the run uses an older configuration and the current one no longer
     /// sets it.
     fn ignores_prevent_destroy(&self) -> bool {
@@ -40,6 +49,36 @@ pub trait Hooks: Sync {
 
     /// Receives the evaluated arguments of any block, with their marks, before they are sent to a provider or provisioner.
     fn arguments_evaluated(&self, _arguments: &Value) {}
+}
+
+/// The managed objects that a plan reads from their providers. Data sources are always read.
+///
+/// The scope is not stored in the plan, and is not part of its digest.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum RefreshScope {
+    /// Every object.
+    #[default]
+    All,
+    /// Terraform's `-minimal-refresh`: the objects that the plan updates, replaces, imports or upgrades to a newer
+    /// schema. A destroy is planned with refreshing turned off, and a refresh-only plan reads every object.
+    Changed,
+    /// Also the objects that the plan deletes or moves, and those that any change refers to, directly or indirectly.
+    /// A destroy or a refresh-only plan reads every object.
+    Referenced,
+}
+
+/// The result of a refresh with [`RefreshScope::Referenced`].
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct RefreshReport {
+    /// The number of managed objects that were read.
+    pub read: usize,
+    /// Whether the caller must discard the plan and its diagnostics, and plan again with [`RefreshScope::All`].
+    ///
+    /// This is the case if an object is missing or has drifted, if a change is deferred, and after an error, which an
+    /// outdated value may have caused. An object has not drifted if it needs no change before or after the read.
+    pub needs_full_plan: bool,
 }
 
 /// Plans and applies exactly as Terraform does.

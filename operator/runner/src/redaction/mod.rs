@@ -12,7 +12,7 @@ use std::{
 use aho_corasick::AhoCorasick;
 use ashlar_addr::{ProviderConfig, ResourceInstance};
 use ashlar_funcs::Budget;
-use ashlar_plan::Hooks;
+use ashlar_plan::{Hooks, RefreshReport, RefreshScope};
 use ashlar_provider::{Redactor, SecretListener};
 use ashlar_state::{State, sensitive_texts};
 use ashlar_value::{Data, Mark, Marks, Type, Value};
@@ -57,6 +57,14 @@ impl Hooks for RedactingHooks<'_> {
 
     fn only_reads(&self) -> bool {
         self.inner.only_reads()
+    }
+
+    fn refresh_scope(&self) -> RefreshScope {
+        self.inner.refresh_scope()
+    }
+
+    fn refresh_finished(&self, report: RefreshReport) {
+        self.inner.refresh_finished(report);
     }
 
     fn ignores_prevent_destroy(&self) -> bool {

@@ -7,7 +7,11 @@
 
 mod stream;
 
-use std::{collections::HashSet, fmt};
+use std::{
+    collections::{BTreeMap, HashSet},
+    fmt,
+    sync::Arc,
+};
 
 use ashlar_addr::{ConfigResource, DeposedKey, Mode as ResourceMode, ResourceInstance, Target};
 use ashlar_state::Object;
@@ -16,7 +20,9 @@ use hmac::{Hmac, Mac};
 use serde_json::{Value as Json, json};
 use sha2::{Digest, Sha256};
 
-use crate::model::{Action, Change, Invocation, Mode, Op, Plan, Step, StepId, encoding::fingerprint_bytes};
+use crate::model::{
+    Action, Change, Invocation, Mode, Op, OutputChange, Plan, Step, StepId, encoding::fingerprint_bytes,
+};
 
 /// Increment this only when the same inputs would be evaluated or applied differently.
 const SEMANTICS_VERSION: u32 = 1;
@@ -226,13 +232,27 @@ fn addresses(targets: &[Target]) -> Vec<String> {
 }
 
 /// The stored objects that can affect expressions that apply evaluates again.
-///
-/// These are the transitive dependencies of provider configurations, resource changes, reads, ephemeral resources,
-/// actions and changed outputs, including dependencies that only order such steps.
 fn referenced_objects(plan: &Plan, key: &[u8]) -> Vec<Json> {
     if plan.prior_state.resources.is_empty() {
         return Vec::new();
     }
+    let resources = covered_resources(&plan.steps, &plan.changes, &plan.outputs);
+    let objects = plan.prior_state.objects();
+    let referenced_objects = objects.filter(|(address, ..)| resources.contains(&address.resource.config()));
+    referenced_objects
+        .map(|(address, deposed, object)| object_json(&address, deposed, object, key))
+        .collect()
+}
+
+/// The resources whose stored objects are part of the digest.
+///
+/// These are the transitive dependencies of provider configurations, resource changes, reads, ephemeral resources,
+/// actions and changed outputs, including dependencies that only order such steps.
+pub(crate) fn covered_resources(
+    steps: &[Step],
+    changes: &[Change],
+    outputs: &BTreeMap<Arc<str>, OutputChange>,
+) -> HashSet<ConfigResource> {
     let has_effect = |op: &Op| match op {
         Op::Configure(_)
         | Op::Write(_)
@@ -242,7 +262,7 @@ fn referenced_objects(plan: &Plan, key: &[u8]) -> Vec<Json> {
         | Op::Action(_)
         | Op::Open(_) => true,
         Op::Output(module, name) => {
-            let change = plan.outputs.get(name).filter(|_| module.is_root());
+            let change = outputs.get(name).filter(|_| module.is_root());
             change.is_some_and(|change| change.action != Action::NoOp)
         }
         _ => false,
@@ -254,7 +274,7 @@ fn referenced_objects(plan: &Plan, key: &[u8]) -> Vec<Json> {
             Op::Delete(_) | Op::Drop(_) | Op::Forget(_) | Op::Join(_) | Op::Close(_) | Op::Release(_)
         )
     };
-    let numbered = (0..).map(StepId).zip(&plan.steps);
+    let numbered = (0..).map(StepId).zip(steps);
     let mut stack: Vec<(StepId, &Step)> = numbered.filter(|(_, step)| has_effect(&step.op)).collect();
     let mut seen: HashSet<StepId> = stack.iter().map(|(id, _)| *id).collect();
     let mut resources: HashSet<ConfigResource> = HashSet::new();
@@ -263,13 +283,12 @@ fn referenced_objects(plan: &Plan, key: &[u8]) -> Vec<Json> {
             resources.insert(resource.clone());
         }
         for id in &step.after {
-            let dependency = plan
-                .steps
+            let dependency = steps
                 .get(id.0 as usize)
                 .filter(|step| !is_ordering_only(&step.op));
             // A dependency on one instance is a reference by key, which can match in several module instances.
             if let Some(Op::Write(at) | Op::Read(at) | Op::Assert(at)) = dependency.map(|step| &step.op) {
-                let change = plan.changes.get(*at);
+                let change = changes.get(*at);
                 resources.extend(change.map(|change| change.address.resource.config()));
             }
             if let Some(dependency) = dependency.filter(|_| seen.insert(*id)) {
@@ -277,11 +296,7 @@ fn referenced_objects(plan: &Plan, key: &[u8]) -> Vec<Json> {
             }
         }
     }
-    let objects = plan.prior_state.objects();
-    let referenced_objects = objects.filter(|(address, ..)| resources.contains(&address.resource.config()));
-    referenced_objects
-        .map(|(address, deposed, object)| object_json(&address, deposed, object, key))
-        .collect()
+    resources
 }
 
 fn object_json(address: &ResourceInstance, deposed: Option<DeposedKey>, object: &Object, key: &[u8]) -> Json {

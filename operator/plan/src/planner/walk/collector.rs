@@ -101,6 +101,7 @@ impl<'w, 'a> Collector<'w, 'a> {
             match record {
                 Record::Change(change) => results.changes.push(*change),
                 Record::Drift(change) => results.drift.push(*change),
+                Record::Read(read) => results.reads.add(*read),
                 Record::State(update) => update.apply(&mut results.refreshed),
                 Record::Expansion(resource, expansion) => _ = results.expansions.insert(resource, expansion),
                 Record::TriggerValue(entry) => self.trigger_values.extend([*entry]),

@@ -12,7 +12,7 @@ use super::{PlanWalk, replace_triggers, resources::ResourceContext, results::Rec
 use crate::{
     model::{Action, Change, Mode},
     runtime::{
-        DecodedObject, Expansion, Instance, ModuleValues, check_blocks,
+        DecodedObject, Expansion, Instance, ModuleValues, RefreshScope, check_blocks,
         instance::{conditions, managed::Outcome, stored::to_object},
         into_result,
     },
@@ -75,9 +75,14 @@ impl<'a> PlanWalk<'_, 'a> {
         let importing = context.imports.of(address);
         let may_import = self.options.mode == Mode::Normal && self.state.instance(address).is_none();
         let importing = importing.filter(|_| may_import);
-        let outcome = instance
-            .plan_managed(stored, importing.as_ref(), None, self.options, triggered, absent)
-            .await?;
+        let importing = importing.as_ref();
+        let outcome = if self.refresh.scope == RefreshScope::All {
+            instance
+                .plan_managed(stored, importing, None, self.options, triggered, absent)
+                .await?
+        } else {
+            Box::pin(self.plan_minimally(&instance, stored, importing, triggered, records)).await?
+        };
         self.record_outcome(&instance, outcome, records)
     }
 

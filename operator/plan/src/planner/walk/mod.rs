@@ -6,13 +6,14 @@
 pub(super) mod action_requests;
 mod action_triggers;
 mod collector;
-mod concurrent;
+pub(super) mod concurrent;
 pub(super) mod destroy_triggers;
 mod instances;
 mod invocations;
 pub(crate) mod lists;
 mod observed;
 mod placeholder;
+pub(super) mod refresh;
 mod removals;
 pub(super) mod replace_triggers;
 mod resources;
@@ -35,6 +36,7 @@ use self::{
     action_requests::plan_request,
     action_triggers::plan_trigger,
     collector::Collector,
+    refresh::RefreshPolicy,
     removals::Configured,
     results::{Record, Visit, WalkResults},
     upstream::Upstream,
@@ -44,7 +46,7 @@ use crate::{
     graph::{Node, is_ephemeral, order::DependencyOrder, subgraphs::is_list},
     model::{Options, check_address},
     runtime::{
-        Engine, actions, check_blocks,
+        Engine, RefreshScope, actions, check_blocks,
         module_nodes::{self, for_each_instance},
         outputs,
     },
@@ -55,6 +57,7 @@ pub(crate) struct PlanWalk<'w, 'a> {
     pub(crate) engine: &'w Engine<'a>,
     pub(crate) inputs: &'w Inputs<'w>,
     pub(crate) options: &'w Options,
+    pub(crate) refresh: &'w RefreshPolicy,
     pub(crate) graph: &'w Graph<Node>,
     pub(crate) order: &'w DependencyOrder,
     pub(crate) moves: &'w Moves,
@@ -146,6 +149,8 @@ impl PlanWalk<'_, '_> {
                 Box::pin(self.engine.open(resource, &on_check)).await
             }
             Node::Resource(resource) if is_list(resource) => Box::pin(self.list(resource, records)).await,
+            // The reads after the walk may need a provider's ephemeral credentials, so those are closed with the engine.
+            Node::Release(_) if self.refresh.scope == RefreshScope::Referenced => Ok(Diags::new()),
             Node::Release(resource) => Box::pin(self.engine.release(resource)).await,
             Node::Resource(resource) => self.visit_resource(resource, upstream, records).await,
             Node::Orphan(resource) => {

@@ -208,7 +208,7 @@ impl PlanWalk<'_, '_> {
         records: &mut Vec<Record>,
     ) -> Result<Diags, Diags> {
         let plans = self.options.mode != Mode::RefreshOnly && !configured.has_unknown_keys();
-        let mut outcome = removal.read(object, self.options, plans).await?;
+        let mut outcome = self.read_removal(&removal, object, plans, records).await?;
         let refreshed = outcome
             .refreshed
             .as_ref()

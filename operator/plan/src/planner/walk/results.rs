@@ -12,7 +12,10 @@ use ashlar_diag::{Diag, Diags};
 use ashlar_state::{Object, State};
 use ashlar_value::Value;
 
-use super::lists::Listing;
+use super::{
+    lists::Listing,
+    refresh::{Read, Reads},
+};
 use crate::{
     graph::Node,
     model::{Change, Check, Invocation, OutputChange},
@@ -27,6 +30,7 @@ pub(crate) struct WalkResults {
     pub(crate) refreshed: State,
     pub(crate) changes: Vec<Change>,
     pub(crate) drift: Vec<Change>,
+    pub(crate) reads: Reads,
     /// The resources whose pending changes postpone the read of a data source.
     pub(crate) awaited: HashSet<ConfigResource>,
     pub(crate) expansions: HashMap<AbsResource, Expansion>,
@@ -46,6 +50,7 @@ pub(crate) struct WalkResults {
 pub(super) enum Record {
     Change(Box<Change>),
     Drift(Box<Change>),
+    Read(Box<Read>),
     State(Box<StateUpdate>),
     Expansion(AbsResource, Expansion),
     /// The new object of a replacement, as `replace_triggered_by` compares it.

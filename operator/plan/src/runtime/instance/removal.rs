@@ -91,9 +91,7 @@ impl Removal<'_, '_> {
         let (previous, mut diags) =
             read_stored(self.engine, provider, &self.address, self.schema, stored, None).await?;
         let mut refreshed = Some(previous.clone());
-        // Terraform does not refresh an object that it plans to forget.
-        let needs_refresh = !(self.forgets && plan) || self.engine.tree.root().dialect == Dialect::OpenTofu;
-        if options.refresh && needs_refresh {
+        if options.refresh && self.needs_refresh(plan) {
             let (decoded, new_diags) =
                 refresh(self.engine, provider, &self.address, self.schema, &previous, None).await?;
             diags.extend(new_diags);
@@ -105,6 +103,11 @@ impl Removal<'_, '_> {
             change: None,
             diags,
         })
+    }
+
+    /// Terraform does not refresh an object that it plans to forget.
+    pub(crate) fn needs_refresh(&self, plan: bool) -> bool {
+        !(self.forgets && plan) || self.engine.tree.root().dialect == Dialect::OpenTofu
     }
 
     /// Plans to forget or destroy the refreshed object, if it still exists.

@@ -1,0 +1,102 @@
+//! Compares objects that a provider may have normalized.
+//!
+//! After a write, the legacy SDK returns null for unset attributes. The next read turns them into empty or zero values,
+//! although the remote object has not changed.
+
+use std::collections::HashSet;
+
+use ashlar_addr::{Mode as ResourceMode, ResourceInstance};
+use ashlar_state::{Object, State};
+use serde_json::Value as Json;
+
+use crate::model::{Mode, Plan};
+
+impl Plan {
+    /// Whether both plans found the same objects of this mode.
+    ///
+    /// In a managed object that neither plan changes, null equals an empty or zero value: a plan with a minimal refresh
+    /// may not have read that object.
+    pub fn found_same_objects(&self, other: &Self, mode: ResourceMode) -> bool {
+        let changes = self.changes.iter().chain(&other.changes);
+        let changed: HashSet<&ResourceInstance> = changes
+            .filter(|change| change.is_effective())
+            .map(|change| &change.address)
+            .collect();
+        let may_be_unread = mode == ResourceMode::Managed && self.options.mode == Mode::Normal;
+        let has_mode = |address: &ResourceInstance| address.resource.resource.mode == mode;
+        let count = |state: &State| state.objects().filter(|(address, ..)| has_mode(address)).count();
+        let mut objects = self
+            .prior_state
+            .objects()
+            .filter(|(address, ..)| has_mode(address));
+        count(&self.prior_state) == count(&other.prior_state)
+            && objects.all(
+                |(address, deposed, object)| match other.prior_state.object(&address, deposed) {
+                    Some(found) if may_be_unread && !changed.contains(&address) => {
+                        is_equivalent(object, found)
+                    }
+                    Some(found) => attributes(object) == attributes(found),
+                    None => false,
+                },
+            )
+    }
+}
+
+/// Whether the attributes differ only in that some are null in one object, and empty or zero in the other.
+pub(crate) fn is_equivalent(one: &Object, other: &Object) -> bool {
+    one.attributes == other.attributes
+        || attributes(one)
+            .zip(attributes(other))
+            .is_some_and(|(one, other)| is_equivalent_json(&one, &other))
+}
+
+fn attributes(object: &Object) -> Option<Json> {
+    serde_json::from_slice(&object.attributes).ok()
+}
+
+fn is_equivalent_json(one: &Json, other: &Json) -> bool {
+    match (one, other) {
+        (Json::Null, value) | (value, Json::Null) => match value {
+            Json::Null => true,
+            Json::Bool(value) => !value,
+            Json::Number(number) => number.as_i64() == Some(0),
+            Json::String(text) => text.is_empty(),
+            Json::Array(items) => items.is_empty(),
+            Json::Object(members) => members.is_empty(),
+        },
+        (Json::Array(one), Json::Array(other)) => {
+            one.len() == other.len() && one.iter().zip(other).all(|(a, b)| is_equivalent_json(a, b))
+        }
+        (Json::Object(one), Json::Object(other)) => {
+            one.keys().eq(other.keys())
+                && one
+                    .values()
+                    .zip(other.values())
+                    .all(|(a, b)| is_equivalent_json(a, b))
+        }
+        _ => one == other,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+
+    #[test]
+    fn only_null_equals_an_empty_or_zero_value() {
+        for (one, other, expected) in [
+            (json!([null, null, null, null]), json!([0, "", false, []]), true),
+            (json!({"a": [{"b": null}]}), json!({"a": [{"b": {}}]}), true),
+            (json!(null), json!(true), false),
+            (json!(null), json!({"tag": ""}), false),
+            (json!({}), json!({"tag": ""}), false),
+            (json!([]), json!([{}]), false),
+            (json!(0), json!(1), false),
+        ] {
+            assert_eq!(is_equivalent_json(&one, &other), expected, "{one} {other}");
+            assert_eq!(is_equivalent_json(&other, &one), expected, "{other} {one}");
+        }
+    }
+}

@@ -1,0 +1,85 @@
+//! Pairs the dependencies of a node with the expressions that select their instances.
+
+use std::collections::{HashMap, HashSet};
+
+use ashlar_config::Tree;
+use ashlar_eval::{calls, computed_indexes, traversals};
+use ashlar_graph::Graph;
+use ashlar_syntax::{Body, Expr, Traversal};
+
+use crate::graph::{GraphInputs, Node, SourceReference, source_references, subject_nodes};
+
+/// The direct dependencies of a node.
+pub(super) struct Edges<'a> {
+    /// Its references, each with the computed index that follows it, if that can be evaluated by itself.
+    pub(super) references: Vec<(SourceReference, Option<&'a Expr>)>,
+    /// The dependencies that no expression names, such as its provider, its module call and those in `depends_on`.
+    pub(super) others: Vec<&'a Node>,
+}
+
+impl<'a> Edges<'a> {
+    pub(super) fn of(inputs: &GraphInputs<'a>, graph: &'a Graph<Node>, node: &Node) -> Self {
+        let references = source_references(inputs, node);
+        let named: HashSet<Node> = references
+            .iter()
+            .flat_map(|reference| subject_nodes(&reference.module, &reference.subject))
+            .collect();
+        let id = |traversal: &Traversal| std::ptr::from_ref(traversal).addr();
+        let ids: HashSet<usize> = references.iter().map(|reference| reference.traversal).collect();
+        // A traversal that is no reference starts at a loop variable. A function could return another result each time.
+        let is_repeatable = |index: &Expr| {
+            calls(index).is_empty() && traversals(index).into_iter().all(|used| ids.contains(&id(used)))
+        };
+        let indexes: HashMap<usize, &Expr> = expressions(inputs.tree, node)
+            .into_iter()
+            .flat_map(computed_indexes)
+            .filter(|(_, index)| is_repeatable(index))
+            .map(|(traversal, index)| (id(traversal), index))
+            .collect();
+        let with_index = |reference: SourceReference| {
+            let index = indexes
+                .get(&reference.traversal)
+                .filter(|_| reference.ends_at_subject);
+            (reference, index.copied())
+        };
+        let dependencies = graph
+            .index_of(node)
+            .into_iter()
+            .flat_map(|index| graph.dependency_indexes(index));
+        Self {
+            references: references.into_iter().map(with_index).collect(),
+            others: dependencies
+                .filter_map(|index| graph.get(index))
+                .filter(|other| !named.contains(*other))
+                .collect(),
+        }
+    }
+}
+
+/// The expressions to search for computed indexes. In any other expression, such an index selects all instances.
+fn expressions<'a>(tree: &'a Tree, node: &Node) -> Vec<&'a Expr> {
+    let Some(member) = node.module().and_then(|path| tree.members.get(path)) else {
+        return Vec::new();
+    };
+    let (module, mut exprs) = (&member.module, Vec::<&Expr>::new());
+    match node {
+        Node::Variable(path, name) if !path.is_root() => exprs.extend(tree.arguments(path).remove(name)),
+        Node::Local(_, name) => exprs.extend(module.locals.get(name).map(|local| &local.expr)),
+        Node::Output(_, name) => exprs.extend(module.outputs.get(name).map(|output| &output.value)),
+        Node::Resource(resource) => {
+            if let Some(config) = tree.resource(resource) {
+                exprs.extend(config.expressions());
+                collect_arguments(&config.body, &mut exprs);
+            }
+        }
+        _ => {}
+    }
+    exprs
+}
+
+fn collect_arguments<'a>(body: &'a Body, exprs: &mut Vec<&'a Expr>) {
+    exprs.extend(body.attributes.iter().map(|attribute| &attribute.expr));
+    for block in &body.blocks {
+        collect_arguments(&block.body, exprs);
+    }
+}

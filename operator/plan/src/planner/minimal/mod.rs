@@ -1,0 +1,158 @@
+//! Plans with [`RefreshScope::Referenced`](crate::RefreshScope::Referenced).
+//!
+//! The walk reads the objects that change, and uses the stored values of all others. `trace` then finds the objects that
+//! the changes refer to, and `groups` adds samples of the others that the digest covers. They are read concurrently,
+//! before the providers are closed. Usually they equal their stored values, which confirms the plan. Otherwise the walk
+//! is repeated, and reads the outdated objects before it uses them.
+
+mod edges;
+mod groups;
+mod trace;
+
+use ashlar_diag::Diags;
+
+use self::groups::groups;
+use super::{
+    assemble::{Scheduled, schedule},
+    walk::{PlanScope, concurrent::join_limited, refresh::differs, results::WalkResults},
+    walk_runner::WalkRunner,
+};
+use crate::{
+    format::digest::covered_resources,
+    graph::GraphInputs,
+    model::{Change, Step},
+    runtime::{DecodedObject, Engine, RefreshReport, instance::refresh::refresh},
+};
+
+/// The first walk can find an outdated object, and the second one that the rest of its group is outdated too.
+const MAX_WALKS: usize = 3;
+
+/// Walks the graph, orders the changes and reads the objects that they refer to.
+pub(super) async fn plan(runner: &WalkRunner<'_>, inputs: &GraphInputs<'_>) -> Result<Scheduled, Diags> {
+    let engine = runner.engine(true);
+    let (mut steps, mut deferred) = (Vec::new(), Vec::new());
+    let work = async {
+        let mut results = runner
+            .walk_and_validate(&engine, runner.graph, PlanScope::All)
+            .await?;
+        runner.add_unvisited(&mut results);
+        results.diags.extend(runner.inputs.checked.iter().cloned());
+        (steps, deferred) = schedule(runner, inputs, &mut results, &engine.deferrals.lock());
+        if deferred.is_empty() && !is_unusable(&results) {
+            read_referenced(runner, inputs, &engine, &steps, &mut results).await?;
+        }
+        Ok(results)
+    };
+    let mut results = runner.run_and_close(&engine, work).await?;
+    // A provider that defers one object may defer the read of any other, and the digest lists all deferrals.
+    results.reads.needs_full_plan |= !engine.deferrals.lock().is_empty();
+    Ok((results, steps, deferred))
+}
+
+/// Whether to repeat the walk with the outdated objects in `results`, after that many `walks`.
+pub(super) fn needs_another_walk(results: &WalkResults, walks: usize) -> bool {
+    !results.reads.outdated.is_empty() && !is_unusable(results) && walks < MAX_WALKS
+}
+
+/// Summarizes the last walk, which has no results if it failed without a partial plan.
+pub(super) fn report(scheduled: Option<&Scheduled>) -> RefreshReport {
+    let results = scheduled.map(|(results, ..)| results);
+    RefreshReport {
+        read: results.map_or(0, |results| results.reads.objects.len()),
+        needs_full_plan: results
+            .is_none_or(|results| is_unusable(results) || !results.reads.outdated.is_empty()),
+    }
+}
+
+fn is_unusable(results: &WalkResults) -> bool {
+    results.reads.needs_full_plan || results.diags.has_errors()
+}
+
+/// How a remote object compares with the stored one.
+#[derive(Clone, Copy)]
+enum Comparison {
+    Same,
+    /// Only its private data or its identity differs. The provider's plan can depend on those.
+    Metadata,
+    /// Null attributes became empty or zero, or the reverse.
+    Normalized,
+    Different,
+    Missing,
+}
+
+async fn read_referenced(
+    runner: &WalkRunner<'_>,
+    inputs: &GraphInputs<'_>,
+    engine: &Engine<'_>,
+    steps: &[Step],
+    results: &mut WalkResults,
+) -> Result<(), Diags> {
+    let referenced = trace::referenced(runner, inputs, &engine.values, results);
+    let covered = covered_resources(steps, &results.changes, &results.outputs);
+    let groups = groups(&results.changes, &results.reads, &referenced, &covered);
+    let mut reads = Vec::new();
+    for group in &groups {
+        for change in group.to_read() {
+            reads.push(compare(engine, results, change));
+        }
+    }
+    let mut comparisons = join_limited(engine.max_started(), reads.into_iter())
+        .await
+        .into_iter();
+    for group in &groups {
+        let mut is_group_outdated = false;
+        for (change, compared) in group.to_read().iter().zip(&mut comparisons) {
+            let (comparison, warnings) = compared?;
+            results.diags.extend(warnings);
+            results.reads.objects.insert((change.address.clone(), None));
+            match comparison {
+                Comparison::Same => continue,
+                Comparison::Metadata => {}
+                Comparison::Normalized => is_group_outdated = true,
+                // If the next walk finds that a referenced object has drifted, reading its group was unnecessary.
+                Comparison::Different => is_group_outdated |= group.referenced.is_empty(),
+                Comparison::Missing => results.reads.needs_full_plan = true,
+            }
+            results.reads.outdated.push(change.address.clone());
+        }
+        if is_group_outdated {
+            results
+                .reads
+                .outdated
+                .extend(group.others.iter().map(|change| change.address.clone()));
+        }
+    }
+    Ok(())
+}
+
+/// Reads the object of a no-op change. Also returns any warnings.
+async fn compare(
+    engine: &Engine<'_>,
+    results: &WalkResults,
+    change: &Change,
+) -> Result<(Comparison, Diags), Diags> {
+    let address = &change.address;
+    let Some(object) = results.refreshed.current(address) else {
+        return Ok((Comparison::Missing, Diags::new()));
+    };
+    let stored = DecodedObject::from_stored(object, change.before.clone(), change.before_identity.clone());
+    let provider = engine.provider(&change.provider)?;
+    let schema = engine.resource_schema(&change.provider.provider, &address.resource.resource)?;
+    let body = engine
+        .tree
+        .resource(&address.resource.config())
+        .map(|config| &config.body);
+    let (read, warnings) = refresh(engine, &*provider, address, schema, &stored, body).await?;
+    let comparison = if read.value.is_null() {
+        Comparison::Missing
+    } else if differs(&stored, Some(&read), schema)? {
+        Comparison::Different
+    } else if read.value != stored.value {
+        Comparison::Normalized
+    } else if read.private != stored.private || read.identity != stored.identity {
+        Comparison::Metadata
+    } else {
+        Comparison::Same
+    };
+    Ok((comparison, warnings))
+}

@@ -1,0 +1,245 @@
+//! Finds the resource instances that the changes of a plan refer to, directly or indirectly.
+//!
+//! The search follows every edge of the graph. It narrows an edge to one instance of a module or resource only if it can
+//! determine the key.
+
+use std::collections::{HashMap, HashSet};
+
+use ashlar_addr::{ConfigResource, InstanceKey, Module, ModuleInstance, ResourceInstance};
+use ashlar_eval::{Subject, evaluate};
+use ashlar_syntax::Expr;
+
+use super::edges::Edges;
+use crate::{
+    graph::{GraphInputs, Node, SourceReference, subject_nodes, triggers::trigger_blocks},
+    model::{Action, Change},
+    planner::{walk::results::WalkResults, walk_runner::WalkRunner},
+    runtime::{Repetition, Values},
+};
+
+/// Some instances of a node.
+#[derive(Clone, Default, PartialEq, Eq, Hash)]
+struct Selector {
+    /// An instance of the node's module, or of an enclosing module to select all instances within that one.
+    module: ModuleInstance,
+    /// The key of a resource instance. `None` selects all keys.
+    key: InstanceKey,
+}
+
+impl Selector {
+    /// All instances in `module` that have the same keys as `instance` in the module calls that both share.
+    fn near(instance: &ModuleInstance, module: &Module) -> Self {
+        let steps = instance.0.iter().zip(module.0.iter());
+        let shared = steps.take_while(|((name, _), other)| name == *other);
+        Self {
+            module: ModuleInstance(shared.map(|(step, _)| step.clone()).collect()),
+            key: InstanceKey::None,
+        }
+    }
+
+    fn names_instance_of(&self, module: &Module) -> bool {
+        self.module.0.len() == module.0.len()
+    }
+}
+
+/// The instances of each node that the changes depend on.
+pub(super) struct Referenced(HashMap<Node, HashSet<Selector>>);
+
+impl Referenced {
+    pub(super) fn contains(&self, resource: &ConfigResource, address: &ResourceInstance) -> bool {
+        let Some(selectors) = self.0.get(&Node::Resource(resource.clone())) else {
+            return false;
+        };
+        let path = &address.resource.module.0;
+        let has = |depth: usize, key| {
+            let module = ModuleInstance(path[..depth].into());
+            selectors.contains(&Selector { module, key })
+        };
+        has(path.len(), address.key.clone()) || (0..=path.len()).any(|depth| has(depth, InstanceKey::None))
+    }
+}
+
+/// Follows the references of the changed objects, their action triggers and the changed outputs.
+pub(super) fn referenced(
+    runner: &WalkRunner<'_>,
+    inputs: &GraphInputs<'_>,
+    values: &Values<'_>,
+    results: &WalkResults,
+) -> Referenced {
+    let mut search = Search {
+        runner,
+        values,
+        results,
+        seen: HashMap::new(),
+        pending: Vec::new(),
+    };
+    for change in results.changes.iter().filter(|change| change.is_effective()) {
+        search.add_change(change);
+    }
+    for (name, output) in &results.outputs {
+        if output.action != Action::NoOp {
+            search.add(Node::Output(Module::root(), name.clone()), Selector::default());
+        }
+    }
+    let mut edges = HashMap::new();
+    while let Some((node, selector)) = search.pending.pop() {
+        let edges = edges
+            .entry(node.clone())
+            .or_insert_with(|| Edges::of(inputs, runner.graph, &node));
+        search.follow(&node, &selector, edges);
+    }
+    Referenced(search.seen)
+}
+
+struct Search<'s, 'w, 'a> {
+    runner: &'s WalkRunner<'w>,
+    values: &'s Values<'a>,
+    results: &'s WalkResults,
+    seen: HashMap<Node, HashSet<Selector>>,
+    pending: Vec<(Node, Selector)>,
+}
+
+impl Search<'_, '_, '_> {
+    fn add(&mut self, node: Node, selector: Selector) {
+        if self.runner.graph.contains(&node)
+            && self
+                .seen
+                .entry(node.clone())
+                .or_default()
+                .insert(selector.clone())
+        {
+            self.pending.push((node, selector));
+        }
+    }
+
+    fn add_change(&mut self, change: &Change) {
+        let (address, resource) = (&change.address, change.address.resource.config());
+        let own = Selector {
+            module: address.resource.module.clone(),
+            key: address.key.clone(),
+        };
+        self.add(Node::Resource(resource.clone()), own.clone());
+        self.add(Node::Orphan(address.resource.clone()), own.clone());
+        for (block, trigger) in trigger_blocks(self.runner.inputs.tree, &resource)
+            .iter()
+            .enumerate()
+        {
+            for entry in 0..trigger.entries().len() {
+                self.add(Node::Trigger(resource.clone(), block, entry), own.clone());
+            }
+        }
+        // The state also has the references that the configuration no longer has, but without their keys.
+        let configured = self.runner.order.dependencies(&resource);
+        let stored = self.runner.state.object(address, change.deposed);
+        if let Some(stored) = stored.filter(|stored| stored.dependencies != configured) {
+            let configured: HashSet<&ConfigResource> = configured.iter().collect();
+            for former in stored
+                .dependencies
+                .iter()
+                .filter(|former| !configured.contains(former))
+            {
+                let selector = match former.module == resource.module {
+                    true => Selector::near(&own.module, &former.module),
+                    false => Selector::default(),
+                };
+                self.add(Node::Resource(former.clone()), selector);
+            }
+        }
+    }
+
+    fn follow(&mut self, node: &Node, from: &Selector, edges: &Edges<'_>) {
+        for (reference, index) in &edges.references {
+            let selector = self.select(node, from, reference, *index);
+            for target in subject_nodes(&reference.module, &reference.subject) {
+                self.add(target, selector.clone());
+            }
+        }
+        // A trigger also depends on its resource and on the previous trigger, which were added with the change.
+        if matches!(node, Node::Trigger(..)) {
+            return;
+        }
+        for &other in &edges.others {
+            if let Some(module) = other.module() {
+                self.add(other.clone(), Selector::near(&from.module, module));
+            }
+        }
+    }
+
+    /// The instances that a reference selects. A key that matches none may be an attribute name, or need a conversion.
+    fn select(
+        &self,
+        node: &Node,
+        from: &Selector,
+        reference: &SourceReference,
+        index: Option<&Expr>,
+    ) -> Selector {
+        let mut selector = Selector::near(&from.module, &reference.module);
+        if !selector.names_instance_of(&reference.module) {
+            return selector;
+        }
+        let key = || {
+            let computed = index
+                .and_then(|index| self.evaluate_key(index, &selector.module, self.repetition(node, from)));
+            computed.unwrap_or_else(|| reference.key.clone())
+        };
+        match &reference.subject {
+            Subject::Resource(resource) => {
+                let address = resource.within(selector.module.clone()).instance(key());
+                let expansion = self.results.expansions.get(&address.resource);
+                if expansion.is_some_and(|expansion| expansion.contains(&address.key))
+                    || self.runner.state.instance(&address).is_some()
+                {
+                    selector.key = address.key;
+                }
+            }
+            Subject::Module { call, .. } => {
+                let child = selector.module.child(call.clone(), key());
+                if self.values.instance(&child).is_some() {
+                    selector.module = child;
+                }
+            }
+            _ => {}
+        }
+        selector
+    }
+
+    /// The values of `each` and `count` in the expressions of a node. They are empty unless one instance is selected.
+    fn repetition(&self, node: &Node, selector: &Selector) -> Repetition {
+        match node {
+            Node::Resource(resource) => {
+                let address = resource.resource.within(selector.module.clone());
+                match self.results.expansions.get(&address) {
+                    Some(expansion) if expansion.contains(&selector.key) => {
+                        expansion.repetition(&selector.key)
+                    }
+                    _ => Repetition::of_key(&selector.key),
+                }
+            }
+            Node::Variable(module, _) if selector.names_instance_of(module) => {
+                let instance = self.values.instance(&selector.module);
+                instance
+                    .map(|instance| instance.repetition.clone())
+                    .unwrap_or_default()
+            }
+            _ => Repetition::default(),
+        }
+    }
+
+    /// Returns `None` for a sensitive key, which the progress of the read would reveal.
+    fn evaluate_key(
+        &self,
+        index: &Expr,
+        module: &ModuleInstance,
+        repetition: Repetition,
+    ) -> Option<InstanceKey> {
+        let module = self.values.instance(module)?;
+        let (key, diags) = evaluate(index, &module.instance_scope(repetition, None));
+        if diags.has_errors() || !key.marks().is_empty() {
+            return None;
+        }
+        match key.as_str() {
+            Some(text) => Some(InstanceKey::String(text.clone())),
+            None => key.as_number()?.to_i64().map(InstanceKey::Int),
+        }
+    }
+}

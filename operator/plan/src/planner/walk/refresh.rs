@@ -1,0 +1,155 @@
+//! Decides which objects a walk with a minimal refresh reads, and records whether they have drifted.
+//!
+//! Behavior reference: Terraform `context_plan_minimal_refresh_test.go`.
+
+use std::collections::HashSet;
+
+use ashlar_addr::{DeposedKey, ResourceInstance};
+use ashlar_diag::Diags;
+use ashlar_state::Object;
+use ashlar_value::schema::Schema;
+
+use super::{PlanWalk, results::Record};
+use crate::{
+    analysis::normalization::is_equivalent,
+    model::{Action, Importing, Mode, Options},
+    runtime::{
+        DecodedObject, Hooks, Instance, RefreshScope,
+        instance::{
+            managed::Outcome,
+            removal::{Removal, RemovalOutcome},
+            stored::to_object,
+        },
+    },
+};
+
+/// The objects that a walk reads.
+pub(crate) struct RefreshPolicy {
+    /// The requested scope, or `All` if it does not apply to this plan.
+    pub(crate) scope: RefreshScope,
+    /// The [outdated](Reads::outdated) objects of the earlier walks, which are read even if they need no change.
+    pub(crate) outdated: HashSet<ResourceInstance>,
+    without_refresh: Options,
+}
+
+impl RefreshPolicy {
+    pub(crate) fn new(options: &Options, hooks: &dyn Hooks) -> Self {
+        let applies = options.refresh && options.mode == Mode::Normal && !hooks.only_reads();
+        Self {
+            scope: if applies {
+                hooks.refresh_scope()
+            } else {
+                RefreshScope::All
+            },
+            outdated: HashSet::new(),
+            without_refresh: Options {
+                refresh: false,
+                ..options.clone()
+            },
+        }
+    }
+}
+
+/// The reads of a plan with [`RefreshScope::Referenced`].
+#[derive(Default)]
+pub(crate) struct Reads {
+    pub(crate) objects: HashSet<(ResourceInstance, Option<DeposedKey>)>,
+    /// The objects whose stored values the walk has used, although a read would have changed them.
+    pub(crate) outdated: Vec<ResourceInstance>,
+    pub(crate) needs_full_plan: bool,
+}
+
+pub(super) struct Read {
+    object: (ResourceInstance, Option<DeposedKey>),
+    has_drifted: bool,
+}
+
+impl Reads {
+    pub(super) fn add(&mut self, read: Read) {
+        self.objects.insert(read.object);
+        self.needs_full_plan |= read.has_drifted;
+    }
+}
+
+impl PlanWalk<'_, '_> {
+    /// Plans an instance from its stored object. If that results in a change, reads the object and plans again.
+    pub(super) async fn plan_minimally(
+        &self,
+        instance: &Instance<'_, '_>,
+        stored: Option<&Object>,
+        importing: Option<&Importing>,
+        triggered: Result<bool, Diags>,
+        records: &mut Vec<Record>,
+    ) -> Result<Outcome, Diags> {
+        let plan =
+            |options| instance.plan_managed(stored, importing, None, options, triggered.clone(), false);
+        let has_change =
+            |outcome: &Outcome| outcome.change.iter().any(|change| change.action != Action::NoOp);
+        let plans_first = stored.is_some_and(|stored| !self.always_reads(instance, stored));
+        if plans_first {
+            let outcome = plan(&self.refresh.without_refresh).await?;
+            if !has_change(&outcome) {
+                return Ok(outcome);
+            }
+        }
+        let outcome = plan(self.options).await?;
+        if let (Some(previous), RefreshScope::Referenced) = (&outcome.previous, self.refresh.scope) {
+            records.push(Record::Read(Box::new(Read {
+                object: (instance.address.clone(), None),
+                // Other resources routinely change the computed attributes of an object, such as the policies of a role.
+                has_drifted: (plans_first || has_change(&outcome))
+                    && differs(previous, outcome.refreshed.as_ref(), instance.schema)?,
+            })));
+        }
+        Ok(outcome)
+    }
+
+    /// Whether an object is read even if its stored form needs no change.
+    fn always_reads(&self, instance: &Instance<'_, '_>, stored: &Object) -> bool {
+        let address = &instance.address;
+        let has_new_provider = || {
+            let resource = self.state.resources.get(&address.resource);
+            resource.is_some_and(|resource| resource.provider_of(&address.key) != instance.provider)
+        };
+        stored.schema_version < instance.schema.version
+            || self.refresh.scope == RefreshScope::Referenced
+                && (self.refresh.outdated.contains(address)
+                    || self.moves.from.contains_key(address)
+                    || has_new_provider())
+    }
+
+    /// Upgrades an orphaned or deposed object, and reads it if the scope includes it.
+    pub(super) async fn read_removal(
+        &self,
+        removal: &Removal<'_, '_>,
+        stored: &Object,
+        plans: bool,
+        records: &mut Vec<Record>,
+    ) -> Result<RemovalOutcome, Diags> {
+        let options = match self.refresh.scope {
+            RefreshScope::Changed => &self.refresh.without_refresh,
+            RefreshScope::All | RefreshScope::Referenced => self.options,
+        };
+        let outcome = removal.read(stored, options, plans).await?;
+        if self.refresh.scope == RefreshScope::Referenced && removal.needs_refresh(plans) {
+            records.push(Record::Read(Box::new(Read {
+                object: (removal.address.clone(), removal.deposed),
+                has_drifted: differs(&outcome.previous, outcome.refreshed.as_ref(), removal.schema)?,
+            })));
+        }
+        Ok(outcome)
+    }
+}
+
+/// Whether a read found an object missing, or found more than a normalization of its attributes.
+pub(crate) fn differs(
+    stored: &DecodedObject,
+    read: Option<&DecodedObject>,
+    schema: &Schema,
+) -> Result<bool, Diags> {
+    let Some(read) = read else { return Ok(true) };
+    Ok(
+        stored.value != read.value
+            && !is_equivalent(&*to_object(stored, schema)?, &*to_object(read, schema)?),
+    )
+}
