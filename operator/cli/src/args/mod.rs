@@ -156,6 +156,11 @@ mod tests {
         check("", true, true);
         check("--refresh-only", false, true);
         check("--refresh-only", true, false);
+        check("--minimal-refresh", true, true);
+        check("--minimal-refresh --replace a.b", false, true);
+        check("--minimal-refresh --refresh-only", false, false);
+        check("--minimal-refresh --refresh=false", false, false);
+        check("--minimal-refresh --invoke action.a.b", false, false);
         check("--refresh-only --refresh=false", false, false);
         check("--refresh-only --refresh=true", false, true);
         check("--refresh-only --replace a.b", false, false);

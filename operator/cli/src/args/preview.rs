@@ -5,7 +5,7 @@ use std::path::PathBuf;
 use clap::Args;
 
 /// Options that the manifest replaces, or that would write a file.
-const CONFLICTS: [&str; 17] = [
+const CONFLICTS: [&str; 18] = [
     "dir",
     "vars",
     "var_files",
@@ -14,6 +14,7 @@ const CONFLICTS: [&str; 17] = [
     "parallelism",
     "refresh",
     "refresh_only",
+    "minimal_refresh",
     "replace",
     "invoke",
     "allow_deferral",

@@ -28,6 +28,9 @@ pub(crate) struct PlanOptions {
     /// Plan to record drift in the state without changing infrastructure.
     #[arg(long)]
     pub(crate) refresh_only: bool,
+    /// Read a remote object only if the plan would update or replace it. Drift in other objects is not detected.
+    #[arg(long)]
+    pub(crate) minimal_refresh: bool,
     /// Force replacement of this resource instance. Repeatable.
     #[arg(long = "replace", value_name = "ADDRESS", value_parser = parse_managed_instance)]
     pub(crate) replace: Vec<ResourceInstance>,
@@ -61,6 +64,7 @@ impl PlanOptions {
         Self {
             refresh: true,
             refresh_only: false,
+            minimal_refresh: false,
             replace: Vec::new(),
             invoke: None,
             allow_deferral: false,
@@ -102,6 +106,13 @@ impl PlanOptions {
                 "--replace cannot be combined with destroy mode, because a destroy plan does not create \
                  resources.",
             )
+        } else if self.minimal_refresh && (*refresh_only || invoke.is_some()) {
+            Some(
+                "--minimal-refresh cannot be combined with --refresh-only or --invoke, because those plans \
+                 have no resource changes. Remove one of the options.",
+            )
+        } else if self.minimal_refresh && !*refresh {
+            Some("--minimal-refresh cannot be combined with --refresh=false. Remove one of the options.")
         } else {
             None
         }

@@ -78,6 +78,7 @@ pub(crate) async fn run(args: &ImportArgs, printer: &Printer) -> anyhow::Result<
         generate: None,
         extra_files,
         last_begun: recovered.begun.as_deref(),
+        has_uncertain_changes: !recovered.uncertain.is_empty(),
         purpose: Purpose::Import,
     };
     let result = session.plan(recovered.state.clone(), params).await?;

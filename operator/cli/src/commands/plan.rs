@@ -32,6 +32,7 @@ pub(crate) async fn run(args: &PlanArgs, printer: &Printer) -> anyhow::Result<Ex
         generate: args.generate_config_out.as_deref(),
         extra_files: Files::new(),
         last_begun: recovered.begun.as_deref(),
+        has_uncertain_changes: !recovered.uncertain.is_empty(),
         purpose: args.out.as_ref().map_or(Purpose::Show, |_| Purpose::Store),
     };
     let state = std::mem::take(&mut recovered.state);

@@ -10,7 +10,7 @@ use std::{
 use anyhow::Context;
 use ashlar_config::{Files, Input};
 use ashlar_diag::{Diag, Diags, Sources};
-use ashlar_plan::{Hooks, Mode, Options, Plan, Schemas, Selection, generated_file};
+use ashlar_plan::{Hooks, Mode, Options, Plan, RefreshScope, Schemas, Selection, generated_file};
 use ashlar_runner::{Extensions, Modules, PlanOutcome, PlanRequest, PlanUsage, THREAD_STACK, plan_for};
 use ashlar_state::State;
 use ashlar_store::{
@@ -84,6 +84,8 @@ pub(crate) struct PlanParams<'a> {
     pub(crate) extra_files: Files,
     /// The digest of the last plan whose apply began.
     pub(crate) last_begun: Option<&'a str>,
+    /// Whether an interrupted run left changes with an unknown outcome.
+    pub(crate) has_uncertain_changes: bool,
     pub(crate) purpose: Purpose,
 }
 
@@ -105,6 +107,14 @@ struct ImportHooks;
 impl Hooks for ImportHooks {
     fn only_reads(&self) -> bool {
         true
+    }
+}
+
+struct MinimalRefreshHooks;
+
+impl Hooks for MinimalRefreshHooks {
+    fn refresh_scope(&self) -> RefreshScope {
+        RefreshScope::Changed
     }
 }
 
@@ -174,6 +184,7 @@ impl<'a> Session<'a> {
             generate,
             extra_files,
             last_begun,
+            has_uncertain_changes,
             purpose,
         } = params;
         let (dialect, dir, settings) = (run.language.dialect, &self.workdir.path, &self.workdir.settings);
@@ -243,8 +254,16 @@ impl<'a> Session<'a> {
             upgrade: run.download.upgrade,
             generate: generate.map(generated_name),
         };
+        let mut extensions = Extensions::default().with_version_check(run.version.check());
+        // Approving the plan acknowledges the uncertain changes, which requires a full refresh.
+        if options.minimal_refresh && has_uncertain_changes {
+            self.printer.note(
+                "Reading every object despite --minimal-refresh, because an earlier run was interrupted.",
+            );
+        } else if options.minimal_refresh {
+            extensions = extensions.with_hooks(&MinimalRefreshHooks);
+        }
         let progress = progress::reporter(self.printer);
-        let extensions = Extensions::default().with_version_check(run.version.check());
         let (usage, extensions) = match purpose {
             Purpose::Show => (PlanUsage::Show, extensions),
             Purpose::Store => (PlanUsage::Store, extensions),

@@ -142,9 +142,10 @@ fn a_second_interrupt_terminates_an_unresponsive_provider() {
         "{}",
         project.output()
     );
-    // The next run reports the interrupted change as uncertain.
-    let mut next = project.start(&["plan"]);
+    // The next run reports the interrupted change as uncertain, and reads every object.
+    let mut next = project.start(&["plan", "-minimal-refresh"]);
     assert!(wait_for_exit(&mut next).success(), "{}", project.output());
     let output = project.output();
     assert!(output.contains("Changes with unknown outcome"), "{output}");
+    assert!(output.contains("kiln_pot.quick: Refreshing"), "{output}");
 }

@@ -24,6 +24,7 @@ mod import;
 mod install;
 mod interrupts;
 mod large_plans;
+mod minimal_refresh;
 mod modules;
 mod options;
 mod orphan_cycles;

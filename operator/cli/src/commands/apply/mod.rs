@@ -162,6 +162,7 @@ async fn create_plan(
         generate: None,
         extra_files: Files::new(),
         last_begun: recovered.begun.as_deref(),
+        has_uncertain_changes: !recovered.uncertain.is_empty(),
         purpose: Purpose::Apply,
     };
     // The state is needed again only to acknowledge uncertain changes.
