@@ -6,6 +6,7 @@
 //! | [`resolve`] | Turns a spec and its referenced objects into the inputs of a run |
 //! | [`policy`] | Finds the PlanPolicies, approvals, authors and reviews that apply to a plan |
 //! | [`cluster`] | Kubernetes API access |
+//! | [`once_map`] | Shares a result among concurrent tasks |
 //!
 //! A module imports only modules below it in this table.
 //!
@@ -17,6 +18,7 @@
 )]
 
 pub mod cluster;
+pub mod once_map;
 pub mod policy;
 pub mod resolve;
 pub mod workspace;

@@ -4,3 +4,4 @@ mod fixture;
 mod gitea;
 mod isolation;
 mod stand_ins;
+mod unaffected;

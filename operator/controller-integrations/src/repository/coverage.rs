@@ -17,7 +17,7 @@ use ashlar_githost::same_repository;
 use super::{
     caveat::Caveat,
     omissions::{Graph, Omissions, dependents},
-    origin::{Branch, Origin},
+    origin::{Branch, FluxLocations, Origin},
     store::{Store, Tracked},
     target::{Targets, dependencies},
 };
@@ -109,16 +109,21 @@ fn find(
 async fn read_graph(task: &Task, url: &str, targets: &Targets) -> (Graph, BTreeMap<WorkspaceKey, Upstream>) {
     let (mut graph, mut upstreams) = (Graph::new(), BTreeMap::new());
     let mut pending: Vec<(WorkspaceKey, BTreeSet<WorkspaceKey>)> = Vec::new();
+    let mut writers = BTreeMap::<_, Vec<&str>>::new();
+    for (name, seen) in targets.all() {
+        for object in &seen.writes {
+            writers.entry(object).or_default().push(name);
+        }
+    }
     for (name, seen) in targets.all() {
         let key = |name: &str| WorkspaceKey::new(name, None, &task.namespace);
         let mut used = seen.dependencies.clone();
-        if !seen.reads.is_empty() {
-            let writers = targets.all().iter();
-            let writers = writers.filter(|(_, other)| !other.writes.is_disjoint(&seen.reads));
-            used.extend(writers.map(|(name, _)| key(name)));
+        for object in &seen.reads {
+            used.extend(writers.get(object).into_iter().flatten().map(|name| key(name)));
         }
         pending.push((key(name), used));
     }
+    let mut flux = FluxLocations::new();
     let mut visited = BTreeSet::<WorkspaceKey>::new();
     while let Some((reader, used)) = pending.pop() {
         for key in used {
@@ -144,7 +149,8 @@ async fn read_graph(task: &Task, url: &str, targets: &Targets) -> (Graph, BTreeM
                             let origin = Origin::of(&workspace.spec.source);
                             let settings = workspace.spec.pull_requests.as_ref();
                             let repository = settings.map(|settings| settings.repository_ref.name.clone());
-                            if let Some(branch) = origin.branch_of(task, &key.namespace, url).await {
+                            if let Some(branch) = origin.branch_of(task, &key.namespace, url, &mut flux).await
+                            {
                                 upstreams.insert(key.clone(), Upstream { branch, repository });
                             }
                             pending.push((key.clone(), dependencies(&workspace)));

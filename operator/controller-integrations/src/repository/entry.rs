@@ -30,6 +30,14 @@ const SHORT_RETRY: Duration = Duration::from_secs(2);
 const LONG_RETRY: Duration = Duration::from_secs(60);
 const MAX_RETRY: Duration = Duration::from_secs(3600);
 
+/// Finds a Workspace's entry. The entries are sorted by name, except for those that a merge has added.
+pub(super) fn position(entries: &[WorkspacePreview], name: &str) -> Option<usize> {
+    let sorted = entries.binary_search_by(|entry| entry.name.as_str().cmp(name));
+    sorted
+        .ok()
+        .or_else(|| entries.iter().position(|entry| entry.name == name))
+}
+
 /// Discards an outdated result. Its plan remains for comparison, as do earlier plans with one of the `decisions`.
 pub(super) fn reset(entry: &mut WorkspacePreview, basis: String, decisions: &[(&str, ApprovalDecision)]) {
     let has = |plan: &PreviewPlan, decision| decisions.contains(&(&*plan.digest, decision));

@@ -13,6 +13,7 @@ use ashlar_controller_model::{
     source::{FetchRequest, LoadedFiles, SourceLocation},
 };
 use ashlar_controller_reconciler::{
+    cluster::output_states::OutputStates,
     policy::Problem,
     workspace::{
         finished_plan,
@@ -37,13 +38,14 @@ use super::{
     reach::Reach,
     removal,
     target::Target,
-    trees::{Download, Downloads, TreeRequest, Trees, relevant_conflict},
+    trees::{Downloads, TargetBranch, TreeRequest, Trees, relevant_conflict},
 };
 use crate::task::Services;
 
 pub(super) struct Subject {
     pub(super) services: Arc<Services>,
-    pub(super) downloads: Arc<Downloads>,
+    pub(super) downloads: Downloads,
+    pub(super) states: OutputStates,
     pub(super) target: Target,
     pub(super) preview: PreviewInfo,
     pub(super) target_branch: String,
@@ -115,7 +117,8 @@ pub(super) async fn run(subject: Subject, mut cancel: watch::Receiver<()>) -> Ev
             let waiting = Evaluation::Waiting(cause.to_owned());
             return Err(Box::pin(subject.unless_out_of_reach(waiting, None)).await);
         }
-        let proposal = match Proposal::read(context, &subject.target.workspace).await {
+        let proposal = match Proposal::read(context, &subject.target.workspace, subject.states.clone()).await
+        {
             Ok(proposal) => proposal,
             Err(problem) => return Err(Box::pin(subject.unless_out_of_reach(problem.into(), None)).await),
         };
@@ -148,7 +151,7 @@ impl Subject {
     async fn prepare(&self, proposal: &Proposal<'_>) -> Result<(RunRequest, Origin, Permit), Evaluation> {
         let workspace = &self.target.workspace;
         let previews = &self.services.previews;
-        let (_download, trees) = match self.download(&proposal.fetch).await {
+        let trees = match self.download(&proposal.fetch).await {
             Ok(downloaded) => downloaded,
             Err(failure) => return Err(self.unless_out_of_reach(failure, Some(&proposal.fetch)).await),
         };
@@ -213,8 +216,7 @@ impl Subject {
         Ok((proposal.request(settings, change).await?, origin, permit))
     }
 
-    /// Other previews share the download for as long as the caller holds it.
-    async fn download(&self, fetch: &FetchRequest) -> Result<(Arc<Download>, Trees), Evaluation> {
+    async fn download(&self, fetch: &FetchRequest) -> Result<Arc<Trees>, Evaluation> {
         let (url, credentials) = match (&self.target.branch, &fetch.location) {
             (Branch::Unknown(message), _) => return Err(source_failed(message)),
             (_, SourceLocation::Git { url, .. }) => (url, fetch.source_credentials().map_err(source_failed)?),
@@ -241,23 +243,23 @@ impl Subject {
         url: &str,
         credentials: Credentials,
         submodules: bool,
-    ) -> Result<(Arc<Download>, Trees), Evaluation> {
-        let target = &self.target;
-        let download = self.downloads.share(TreeRequest {
-            url: url.to_owned(),
-            credentials,
-            submodules,
-            flux: target.flux.clone(),
-            target_branch: self.target_branch.clone(),
+    ) -> Result<Arc<Trees>, Evaluation> {
+        let request = TreeRequest {
+            target: TargetBranch {
+                url: url.to_owned(),
+                credentials,
+                submodules,
+                name: self.target_branch.clone(),
+            },
+            flux: self.target.flux.clone(),
             head: self.head.clone(),
             merge_base: self.merge_base.clone(),
-            fetched: target.unfetched.as_deref().or(target.commit()).map(str::to_owned),
-        });
-        let trees = self
-            .downloads
-            .trees(self.services.previews.fetcher(), &download)
-            .await;
-        Ok((download, trees.map_err(source_failed)?))
+        };
+        let fetcher = self.services.previews.fetcher();
+        self.downloads
+            .trees(fetcher, &request)
+            .await
+            .map_err(source_failed)
     }
 
     /// Replaces the result for a Workspace that cannot read its source, if the pull request changes nothing that it could use.
@@ -267,7 +269,7 @@ impl Subject {
         let (true, Ok(credentials)) = (is_same_repository, self.repository_credentials()) else {
             return result;
         };
-        let (_download, trees) = match self.trees(url, credentials, false).await {
+        let trees = match self.trees(url, credentials, false).await {
             Ok(downloaded) => downloaded,
             // Only a failure is retried.
             Err(failure) if matches!(result, Evaluation::Waiting(_)) => return failure,
@@ -279,7 +281,7 @@ impl Subject {
         }
     }
 
-    async fn is_out_of_reach(&self, trees: Trees, fetch: Option<&FetchRequest>) -> bool {
+    async fn is_out_of_reach(&self, trees: Arc<Trees>, fetch: Option<&FetchRequest>) -> bool {
         let workspace = &self.target.workspace;
         let (spec, values) = (
             &workspace.spec,
@@ -300,11 +302,9 @@ impl Subject {
         let namespace = workspace.namespace().unwrap_or_default();
         let _permit = self.services.previews.comparisons.admit(&namespace).await;
         let compare = move || {
-            // The whole value must move, because it keeps the files in the cache.
-            let owned = trees;
-            owned.conflicts.is_empty()
+            trees.conflicts.is_empty()
                 && matches!(
-                    reach.is_unchanged(&owned.base.folder, &owned.merged.folder),
+                    reach.is_unchanged(&trees.base.folder, &trees.merged.folder),
                     Ok(true)
                 )
         };
@@ -314,6 +314,9 @@ impl Subject {
     async fn compare(&self, proposal: &Proposal<'_>, trees: &Trees) -> Change {
         let comparisons = &self.services.previews.comparisons;
         let _permit = comparisons.admit(&proposal.reference.namespace).await;
+        if self.is_untouched(proposal, trees).await {
+            return Change::Same(None);
+        }
         let merged = self.load(proposal, &trees.merged).await;
         if let (Ok(merged), Some(fetched)) = (&merged, &proposal.fetch.fetched)
             && trees.conflicts.is_empty()
@@ -336,6 +339,17 @@ impl Subject {
             (Err(_), Err(merged)) => Change::Unloadable(merged),
             (_, merged) => Change::Files(Box::new(merged), comparison),
         }
+    }
+
+    /// Whether earlier loads with the current variables show that both trees give the Workspace the same files.
+    async fn is_untouched(&self, proposal: &Proposal<'_>, trees: &Trees) -> bool {
+        // Only the loaded files show whether a conflict matters.
+        if !trees.conflicts.is_empty() {
+            return false;
+        }
+        let (fetcher, Proposal { fetch, reference, .. }) = (self.services.previews.fetcher(), proposal);
+        let merged = proposed::known_digest(fetcher, &trees.merged, fetch, reference).await;
+        merged.is_some() && merged == proposed::known_digest(fetcher, &trees.base, fetch, reference).await
     }
 
     async fn load(&self, proposal: &Proposal<'_>, content: &Content) -> Result<LoadedFiles, FetchError> {

@@ -9,9 +9,8 @@ use ashlar_api::{
     Obstacle, ObstacleEffect, PreviewPhase, PullRequest, PullRequestStatus, Reason, Remover, Workspace,
     WorkspacePreview,
 };
-use ashlar_controller_model::pull_request::entry;
 use ashlar_controller_reconciler::{
-    cluster::{approvals, index::ObjectKey},
+    cluster::{approvals, index::ObjectKey, output_states::OutputStates},
     workspace::{
         context::Context,
         proposal::{ForecastFacts, ForecastSubject, Proposal, Upstream},
@@ -24,6 +23,7 @@ use tokio::time::Instant;
 
 use super::{
     basis::{is_complete, recorded_drift},
+    entry::position,
     store::{Store, Tracked},
     target::Targets,
 };
@@ -71,10 +71,19 @@ impl Forecasts {
         }
         let (context, now) = (task.context(), Timestamp::now());
         let mut previewed = Vec::new();
-        for (name, target) in &targets.by_name {
-            let entries = store.open().filter_map(|tracked| entry(&tracked.status, name));
-            let entries = Vec::from_iter(entries.filter(|entry| has_forecast(entry)));
-            if !entries.is_empty() {
+        let mut by_workspace = BTreeMap::<&str, Vec<&WorkspacePreview>>::new();
+        for tracked in store.open() {
+            for entry in tracked
+                .status
+                .workspaces
+                .iter()
+                .filter(|entry| has_forecast(entry))
+            {
+                by_workspace.entry(&entry.name).or_default().push(entry);
+            }
+        }
+        for (name, entries) in by_workspace {
+            if let Some((name, target)) = targets.by_name.get_key_value(name) {
                 self.read(context, &target.workspace, &entries).await;
                 let upstream = Upstream::read(context, &target.workspace).await;
                 previewed.push((name, &target.workspace, upstream));
@@ -128,7 +137,7 @@ impl Forecasts {
             // The switch matters only to a plan that deletes objects.
             Some(_) if plans.iter().any(|plan| plan.destroys > 0) => {
                 let read = async {
-                    let proposal = Proposal::read(context, workspace).await?;
+                    let proposal = Proposal::read(context, workspace, OutputStates::default()).await?;
                     proposal.was_applied_without_flux().await
                 };
                 Box::pin(read).await.map_err(|problem| problem.message)
@@ -148,8 +157,7 @@ impl Forecasts {
 /// Adds one Workspace's forecast to a pull request.
 fn record(context: &Context, facts: &ForecastFacts<'_>, name: &str, tracked: &mut Tracked) {
     let previews = &mut tracked.status.workspaces;
-    let is_own = |entry: &WorkspacePreview| entry.name == name && has_forecast(entry);
-    let Some(index) = previews.iter().position(is_own) else {
+    let Some(index) = position(previews, name).filter(|index| has_forecast(&previews[*index])) else {
         return;
     };
     let subject = ForecastSubject {
@@ -213,7 +221,10 @@ fn unknown(message: &str, remedy: &str) -> Obstacle {
 
 /// The PullRequest with only the entry of one Workspace, if that has a plan.
 fn excerpt(tracked: &Tracked, workspace: &str) -> Option<PullRequest> {
-    let entry = entry(&tracked.status, workspace).filter(|entry| entry.plans().next().is_some())?;
+    let entries = &tracked.status.workspaces;
+    let entry = entries
+        .get(position(entries, workspace)?)
+        .filter(|entry| entry.plans().next().is_some())?;
     Some(PullRequest {
         metadata: tracked.object.metadata.clone(),
         spec: tracked.object.spec.clone(),

@@ -69,6 +69,10 @@ use crate::task::Task;
 const API_RETRY: Duration = Duration::from_secs(2);
 /// Covers changes that no watch reports.
 const MAX_SLEEP: Duration = Duration::from_secs(60);
+/// A step visits every Workspace, and a push causes an event for each. A pause that grows with their number collects these
+/// events, so that the work does not grow with its square.
+const PAUSE_PER_WORKSPACE: Duration = Duration::from_millis(1);
+const MAX_PAUSE: Duration = Duration::from_secs(2);
 
 struct Worker<'a> {
     task: &'a Task,
@@ -120,6 +124,8 @@ async fn run(task: &Task, repository: Repository) {
                 }
             };
             changed.clear();
+            let count = u32::try_from(worker.targets.all().len()).unwrap_or(u32::MAX);
+            sleep_until(wake_at.min(Instant::now() + MAX_PAUSE.min(PAUSE_PER_WORKSPACE * count))).await;
             tokio::select! {
                 () = changes.changed() => {}
                 () = worker.previews.finished() => {}

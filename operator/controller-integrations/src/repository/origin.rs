@@ -1,5 +1,7 @@
 //! Finds the Git repository and the branch that a Workspace's source follows.
 
+use std::collections::BTreeMap;
+
 use ashlar_api::{GitRef, Source, SourceKind, SourceRef};
 use ashlar_controller_model::message::api_error;
 use ashlar_githost::same_repository;
@@ -11,7 +13,7 @@ use crate::task::Task;
 /// Flux follows this branch if its source names no reference.
 const FLUX_DEFAULT_BRANCH: &str = "master";
 
-#[derive(Clone, Debug, PartialEq)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Branch {
     Named(String),
     /// The repository's default branch, until its name is known.
@@ -38,6 +40,10 @@ pub(super) enum Origin {
     Other,
 }
 
+/// The Flux sources that have been read, by the reader's namespace and the kind, namespace and name in its reference.
+pub(super) type FluxLocations = BTreeMap<(String, &'static str, Option<String>, String), Location>;
+
+#[derive(Clone)]
 pub(super) struct Location {
     url: Option<String>,
     pub(super) branch: Branch,
@@ -71,11 +77,17 @@ impl Origin {
     }
 
     /// The branch that it follows, if it is or may be the repository at `url`. `namespace` is the Workspace's.
-    pub(super) async fn branch_of(&self, task: &Task, namespace: &str, url: &str) -> Option<Branch> {
+    pub(super) async fn branch_of(
+        &self,
+        task: &Task,
+        namespace: &str,
+        url: &str,
+        known: &mut FluxLocations,
+    ) -> Option<Branch> {
         if matches!(self, Self::Flux(source) if source.kind != SourceKind::GitRepository) {
             return None;
         }
-        let location = self.locate(task, namespace).await;
+        let location = self.locate(task, namespace, known).await;
         let may_be_same = match &location.url {
             Some(own) => same_repository(own, url),
             None => matches!(location.branch, Branch::Unknown(_)),
@@ -83,7 +95,7 @@ impl Origin {
         may_be_same.then_some(location.branch)
     }
 
-    pub(super) async fn locate(&self, task: &Task, namespace: &str) -> Location {
+    pub(super) async fn locate(&self, task: &Task, namespace: &str, known: &mut FluxLocations) -> Location {
         let plain = |url: Option<String>, branch: Branch| Location {
             url,
             branch,
@@ -93,10 +105,22 @@ impl Origin {
         match self {
             Self::Git { url, branch } => plain(Some(url.clone()), branch.clone()),
             Self::Other => plain(None, Branch::None("its source is not in Git".to_owned())),
-            Self::Flux(source) => match read_flux(task, namespace, source).await {
-                Ok(object) => flux_location(&object),
-                Err(message) => plain(None, Branch::Unknown(message)),
-            },
+            Self::Flux(source) => {
+                let key = (
+                    namespace.to_owned(),
+                    source.kind.as_str(),
+                    source.namespace.clone(),
+                    source.name.clone(),
+                );
+                if let Some(location) = known.get(&key) {
+                    return location.clone();
+                }
+                let location = match read_flux(task, namespace, source).await {
+                    Ok(object) => flux_location(&object),
+                    Err(message) => plain(None, Branch::Unknown(message)),
+                };
+                known.entry(key).or_insert(location).clone()
+            }
         }
     }
 }

@@ -3,7 +3,6 @@
 use std::{
     collections::{BTreeMap, BTreeSet},
     panic::AssertUnwindSafe,
-    sync::Arc,
 };
 
 use ashlar_api::{
@@ -11,7 +10,10 @@ use ashlar_api::{
 };
 use ashlar_controller_model::{preview::PreviewInfo, workspace_ref::WorkspaceRef};
 use ashlar_controller_reconciler::{
-    cluster::operations::{ACCEPTED_BY, ORIGINAL_UID},
+    cluster::{
+        operations::{ACCEPTED_BY, ORIGINAL_UID},
+        output_states::OutputStates,
+    },
     policy::{self, Problem},
 };
 use futures::FutureExt;
@@ -57,7 +59,7 @@ pub(super) struct Previews {
     active: BTreeMap<Key, Active>,
     tasks: JoinSet<(Key, Evaluation)>,
     results: Vec<(Key, Evaluation)>,
-    downloads: Arc<Downloads>,
+    downloads: Downloads,
 }
 
 impl Previews {
@@ -116,6 +118,7 @@ impl Previews {
         coverage::update(task, &repository.spec.url, targets, store).await;
         self.cancel_outdated(store);
         let (now, mut next_retry) = (Timestamp::now(), None::<Timestamp>);
+        let (downloads, states) = (self.downloads.for_step(), OutputStates::default());
         for tracked in store.open_mut() {
             let verdict = judge(
                 &evidence(repository, connection, targets, &bases, tracked),
@@ -125,7 +128,10 @@ impl Previews {
             let Some(host) = host.filter(|_| tracked.is_compared()) else {
                 continue;
             };
-            for entry in &tracked.status.workspaces {
+            let downloads = downloads.for_request();
+            let is_unfinished =
+                |entry: &&WorkspacePreview| entry.phase == PreviewPhase::Pending || entry.retry_at.is_some();
+            for entry in tracked.status.workspaces.iter().filter(is_unfinished) {
                 let key = (tracked.object.spec.number, entry.name.clone());
                 let target = targets.by_name.get(&entry.name);
                 let Some(target) = target.filter(|_| !self.active.contains_key(&key)) else {
@@ -137,11 +143,11 @@ impl Previews {
                     Some(time) if time > now => {
                         next_retry = Some(next_retry.map_or(time, |next| next.min(time)))
                     }
-                    None if entry.phase != PreviewPhase::Pending => {}
                     Some(_) if entry.phase == PreviewPhase::Waiting && is_locked => {}
                     _ => {
                         let source = (repository.spec.url.clone(), host.git_secret());
-                        let subject = self.subject(task, tracked, entry, target, source);
+                        let subject =
+                            Self::subject((&downloads, &states), task, tracked, entry, target, source);
                         self.start(key, &entry.basis, subject);
                     }
                 }
@@ -165,9 +171,9 @@ impl Previews {
                 task.namespace, tracked.status.head_commit
             );
             let is_open = tracked.is_open();
-            let mut entries = tracked.status.workspaces.iter_mut();
+            let entries = &mut tracked.status.workspaces;
             if is_open
-                && let Some(entry) = entries.find(|entry| entry.name == name)
+                && let Some(entry) = entry::position(entries, &name).and_then(|index| entries.get_mut(index))
                 && active.is_some_and(|active| active.cancel.is_some() && active.basis == entry.basis)
             {
                 entry::record(entry, evaluation, &allow, Timestamp::now());
@@ -179,15 +185,15 @@ impl Previews {
     fn cancel_outdated(&mut self, store: &Store) {
         for ((number, name), active) in &mut self.active {
             let open = store.requests.get(number).filter(|tracked| tracked.is_open());
-            let mut entries = open.iter().flat_map(|tracked| &tracked.status.workspaces);
-            if !entries.any(|entry| entry.name == *name && entry.basis == active.basis) {
+            let entries = open.map_or(&[][..], |tracked| &tracked.status.workspaces);
+            if entry::position(entries, name).is_none_or(|index| entries[index].basis != active.basis) {
                 active.cancel = None;
             }
         }
     }
 
     fn subject(
-        &self,
+        (downloads, states): (&Downloads, &OutputStates),
         task: &Task,
         tracked: &Tracked,
         entry: &WorkspacePreview,
@@ -197,7 +203,8 @@ impl Previews {
         let status = &tracked.status;
         Subject {
             services: task.services.clone(),
-            downloads: self.downloads.clone(),
+            downloads: downloads.clone(),
+            states: states.clone(),
             target: target.clone(),
             preview: PreviewInfo {
                 name: tracked.object.name_any(),

@@ -27,7 +27,7 @@ use kube::{
     Api, Resource, ResourceExt,
     api::{DeleteParams, ListParams},
 };
-use serde::de::DeserializeOwned;
+use serde::{Serialize, de::DeserializeOwned};
 use tokio::time::Instant;
 
 use super::{failure::HostFailure, merged::is_followed, omissions::Omissions};
@@ -343,13 +343,15 @@ impl Store {
 
 /// Drops the details of the last entries until the status can be stored.
 fn fit(status: &mut PullRequestStatus) {
-    let size = |value: serde_json::Value| value.to_string().len();
-    let mut excess = size(serde_json::json!(status)).saturating_sub(MAX_STATUS_BYTES);
+    fn size(value: &impl Serialize) -> usize {
+        serde_json::to_vec(value).map_or(0, |bytes| bytes.len())
+    }
+    let mut excess = size(status).saturating_sub(MAX_STATUS_BYTES);
     for entry in status.workspaces.iter_mut().rev() {
         if excess == 0 {
             return;
         }
-        let before = size(serde_json::json!(entry));
+        let before = size(entry);
         entry.destructions.clear();
         entry.notes.clear();
         entry.earlier_plans.clear();
@@ -360,7 +362,7 @@ fn fit(status: &mut PullRequestStatus) {
             (obstacle.message, obstacle.remedy) = Default::default();
             obstacle.commands.truncate(1);
         }
-        excess = excess.saturating_sub(before - size(serde_json::json!(entry)));
+        excess = excess.saturating_sub(before - size(entry));
     }
 }
 

@@ -12,7 +12,7 @@ use ashlar_controller_reconciler::cluster::index::ObjectKey;
 use ashlar_githost::same_repository;
 use kube::ResourceExt;
 
-use super::origin::{Branch, FluxFilter, Origin};
+use super::origin::{Branch, FluxFilter, FluxLocations, Origin};
 use crate::{
     task::Task,
     workspaces::{Access, WorkspaceView},
@@ -86,6 +86,28 @@ impl Target {
         let source = self.workspace.status.as_ref()?.source.as_ref()?;
         source.revision.as_deref().map(commit_of)
     }
+
+    fn config_digest(&self) -> Option<&str> {
+        self.workspace
+            .status
+            .as_ref()?
+            .source
+            .as_ref()?
+            .config_digest
+            .as_deref()
+    }
+}
+
+/// Whether a Workspace has fetched a commit that changes its files, or that no other Workspace on its branch had.
+fn may_reveal_merge(before: &BTreeMap<String, Target>, after: &BTreeMap<String, Target>) -> bool {
+    let known = BTreeSet::from_iter(before.values().map(|target| (&target.branch, target.commit())));
+    after.iter().any(|(name, target)| {
+        before.get(name).is_some_and(|earlier| {
+            earlier.commit() != target.commit()
+                && (earlier.config_digest() != target.config_digest()
+                    || !known.contains(&(&earlier.branch, target.commit())))
+        })
+    })
 }
 
 /// The dependencies in the spec, and those that the resources still use.
@@ -188,14 +210,18 @@ impl Targets {
         }
     }
 
-    /// Returns whether a Workspace has fetched another commit. Call `resolve_branches` next.
+    /// Returns whether a Workspace may have fetched an unnoticed merge. Call `resolve_branches` next.
     pub(super) async fn refresh(&mut self, task: &Task, changed: &BTreeSet<ObjectKey>) -> kube::Result<bool> {
         self.view.refresh(task, changed).await?;
-        let (mut targets, mut unpreviewed, mut has_moved) = (BTreeMap::new(), BTreeMap::new(), false);
+        let (mut targets, mut unpreviewed, mut flux) =
+            (BTreeMap::new(), BTreeMap::new(), FluxLocations::new());
         let mut terminating = BTreeMap::new();
         for (name, seen) in &self.view.by_name {
             let Some(workspace) = seen.workspace.clone() else {
-                let branch = seen.origin.branch_of(task, &task.namespace, &self.url).await;
+                let branch = seen
+                    .origin
+                    .branch_of(task, &task.namespace, &self.url, &mut flux)
+                    .await;
                 let named = branch.map(|branch| (name.clone(), branch));
                 match seen.is_terminating {
                     true => terminating.extend(named),
@@ -203,7 +229,7 @@ impl Targets {
                 }
                 continue;
             };
-            let location = seen.origin.locate(task, &task.namespace).await;
+            let location = seen.origin.locate(task, &task.namespace, &mut flux).await;
             let target = Target {
                 is_stalled: location.is_stalled || is_stalled(&workspace),
                 workspace,
@@ -212,10 +238,9 @@ impl Targets {
                 unavailable: seen.unavailable(),
                 unfetched: None,
             };
-            let earlier = self.by_name.get(name);
-            has_moved |= earlier.is_some_and(|earlier| earlier.commit() != target.commit());
             targets.insert(name.clone(), target);
         }
+        let has_moved = may_reveal_merge(&self.by_name, &targets);
         (self.by_name, self.unpreviewed, self.terminating) = (targets, unpreviewed, terminating);
         let branches = self.by_name.values().map(|target| &target.branch);
         let mut branches = branches.chain(self.unpreviewed.values());
@@ -288,11 +313,45 @@ impl Targets {
 
 #[cfg(test)]
 mod tests {
-    use ashlar_api::{PreviewSettings, WorkspaceSpec};
+    use ashlar_api::{PreviewSettings, SourceStatus, WorkspaceSpec};
     use ashlar_controller_model::time::status_time;
     use jiff::Timestamp;
 
     use super::*;
+
+    #[test]
+    fn an_unrelated_commit_causes_one_poll_for_each_branch() {
+        let target = |branch: &str, commit: &str, files: &str| {
+            let mut workspace = Workspace::new("app", WorkspaceSpec::default());
+            workspace.status.get_or_insert_default().source = Some(SourceStatus {
+                revision: Some(commit.to_owned()),
+                config_digest: Some(files.to_owned()),
+                ..SourceStatus::default()
+            });
+            Target {
+                workspace: workspace.into(),
+                branch: Branch::Named(branch.to_owned()),
+                flux: None,
+                unavailable: None,
+                is_stalled: false,
+                unfetched: None,
+            }
+        };
+        let fetches = [
+            ("first", "main", "same", true),
+            ("second", "main", "same", false),
+            ("affected", "main", "changed", true),
+            ("promoted", "production", "same", true),
+        ];
+        let mut targets = BTreeMap::from(
+            fetches.map(|(name, branch, ..)| (name.to_owned(), target(branch, "old", "same"))),
+        );
+        for (name, branch, files, expected) in fetches {
+            let before = targets.clone();
+            targets.insert(name.to_owned(), target(branch, "new", files));
+            assert_eq!(may_reveal_merge(&before, &targets), expected, "{name}");
+        }
+    }
 
     #[test]
     fn a_workspace_remains_a_target_unless_it_is_being_deleted() {

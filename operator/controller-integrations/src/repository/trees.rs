@@ -1,13 +1,10 @@
 //! Downloads a pull request and its target branch, and merges them. Workspaces with the same source share the work.
 
-use std::{
-    collections::BTreeMap,
-    sync::{Arc, Weak},
-};
+use std::sync::Arc;
 
+use ashlar_controller_reconciler::once_map::OnceMap;
 use ashlar_sources::{Content, Credentials, FetchError, Fetcher, GitSource, Reference, missing_submodules};
-use parking_lot::Mutex;
-use tokio::sync::{OnceCell, Semaphore};
+use tokio::sync::Semaphore;
 
 use super::origin::FluxFilter;
 
@@ -15,19 +12,21 @@ use super::origin::FluxFilter;
 const MAX_DOWNLOADS: usize = 2;
 
 #[derive(Clone, PartialEq)]
-pub(super) struct TreeRequest {
+pub(super) struct TargetBranch {
     pub(super) url: String,
     pub(super) credentials: Credentials,
     pub(super) submodules: bool,
-    pub(super) flux: Option<FluxFilter>,
-    pub(super) target_branch: String,
-    pub(super) head: String,
-    pub(super) merge_base: Option<String>,
-    /// The latest known commit of the target branch. Once it changes, an earlier download of the branch may be outdated.
-    pub(super) fetched: Option<String>,
+    pub(super) name: String,
 }
 
-#[derive(Clone)]
+#[derive(Clone, PartialEq)]
+pub(super) struct TreeRequest {
+    pub(super) target: TargetBranch,
+    pub(super) flux: Option<FluxFilter>,
+    pub(super) head: String,
+    pub(super) merge_base: Option<String>,
+}
+
 pub(super) struct Trees {
     /// The target branch.
     pub(super) base: Content,
@@ -61,61 +60,67 @@ pub(super) fn relevant_conflict(
         .map(|conflict| conflict.path.clone())
 }
 
-pub(super) struct Download {
-    request: TreeRequest,
-    result: OnceCell<Result<Trees, FetchError>>,
-}
+type Branches = OnceMap<TargetBranch, Result<Content, FetchError>>;
 
+/// Only previews that start in the same step share a result, so each lookup is later than the event that caused the preview.
+#[derive(Clone)]
 pub(super) struct Downloads {
-    /// A download is shared for as long as a preview holds it.
-    shared: Mutex<BTreeMap<String, Vec<Weak<Download>>>>,
-    slots: Semaphore,
+    slots: Arc<Semaphore>,
+    branches: Arc<Branches>,
+    trees: Arc<OnceMap<TreeRequest, Result<Arc<Trees>, FetchError>>>,
 }
 
 impl Default for Downloads {
     fn default() -> Self {
         Self {
-            shared: Mutex::default(),
-            slots: Semaphore::new(MAX_DOWNLOADS),
+            slots: Arc::new(Semaphore::new(MAX_DOWNLOADS)),
+            branches: Arc::default(),
+            trees: Arc::default(),
         }
     }
 }
 
 impl Downloads {
-    pub(super) fn share(&self, request: TreeRequest) -> Arc<Download> {
-        let mut shared = self.shared.lock();
-        shared.retain(|_, downloads| {
-            downloads.retain(|download| download.strong_count() > 0);
-            !downloads.is_empty()
-        });
-        let downloads = shared.entry(request.head.clone()).or_default();
-        let mut live = downloads.iter().filter_map(Weak::upgrade);
-        live.find(|download| download.request == request)
-            .unwrap_or_else(|| {
-                let result = OnceCell::new();
-                let download = Arc::new(Download { request, result });
-                downloads.push(Arc::downgrade(&download));
-                download
-            })
+    /// Shares only the limit on downloads.
+    pub(super) fn for_step(&self) -> Self {
+        Self {
+            slots: self.slots.clone(),
+            ..Self::default()
+        }
     }
 
-    pub(super) async fn trees(&self, fetcher: &Fetcher, download: &Download) -> Result<Trees, FetchError> {
-        let work = || async {
+    /// Also shares the target branches. A pull request's own trees can leave the cache when its previews have ended.
+    pub(super) fn for_request(&self) -> Self {
+        Self {
+            trees: Arc::default(),
+            ..self.clone()
+        }
+    }
+
+    pub(super) async fn trees(
+        &self,
+        fetcher: &Fetcher,
+        request: &TreeRequest,
+    ) -> Result<Arc<Trees>, FetchError> {
+        let work = async {
             let _slot = self.slots.acquire().await;
-            fetch(fetcher, &download.request).await
+            Box::pin(fetch(fetcher, &self.branches, request))
+                .await
+                .map(Arc::new)
         };
-        download.result.get_or_init(work).await.clone()
+        self.trees.get(request, work).await
     }
 }
 
-async fn fetch(fetcher: &Fetcher, request: &TreeRequest) -> Result<Trees, FetchError> {
+async fn fetch(fetcher: &Fetcher, branches: &Branches, request: &TreeRequest) -> Result<Trees, FetchError> {
+    let target = &request.target;
     let git = |reference| async move {
-        let mut source = GitSource::new(&request.url, reference);
-        source.submodules = request.submodules;
-        fetcher.git(&source, &request.credentials).await
+        let mut source = GitSource::new(&target.url, reference);
+        source.submodules = target.submodules;
+        fetcher.git(&source, &target.credentials).await
     };
     let (mut base, head) = tokio::try_join!(
-        git(Reference::Branch(request.target_branch.clone())),
+        branches.get(target, git(Reference::Branch(target.name.clone()))),
         git(Reference::Commit(request.head.clone())),
     )?;
     let (mut merged, ancestor, paths) = match &request.merge_base {

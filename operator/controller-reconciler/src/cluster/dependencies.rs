@@ -16,7 +16,7 @@ use ashlar_controller_model::{
 use kube::{Api, Client, ResourceExt};
 use serde_json::json;
 
-use super::index::ObjectKey;
+use super::{index::ObjectKey, output_states::OutputStates};
 
 /// The search of indirect dependencies reads at most this many Workspaces.
 const MAX_SEARCHED: usize = 500;
@@ -41,6 +41,7 @@ pub(crate) struct Dependencies {
     pub(crate) peers: Vec<Peer>,
     /// The direct and indirect dependencies that take over a state when its owner is deleted.
     pub(crate) successors: BTreeMap<WorkspaceKey, WorkspaceRef>,
+    pub(crate) states: OutputStates,
 }
 
 /// A direct or indirect dependency with the same source.
@@ -88,7 +89,8 @@ async fn visible(
     }
 }
 
-pub(crate) async fn read(client: &Client, workspace: &Workspace) -> Result<Dependencies, String> {
+/// Reads only the direct dependencies, which suffice to resolve variables.
+pub(crate) async fn read_direct(client: &Client, workspace: &Workspace) -> Result<Dependencies, String> {
     let own = key_of(workspace);
     let mut dependencies = Dependencies::default();
     let mut waits = Vec::new();
@@ -111,6 +113,11 @@ pub(crate) async fn read(client: &Client, workspace: &Workspace) -> Result<Depen
         }
     }
     dependencies.blocker = (!waits.is_empty()).then(|| Blocker::NotReady(join_truncated(&waits, " ", 800)));
+    Ok(dependencies)
+}
+
+pub(crate) async fn read(client: &Client, workspace: &Workspace) -> Result<Dependencies, String> {
+    let (own, mut dependencies) = (key_of(workspace), read_direct(client, workspace).await?);
     let (mut reached, mut peers, mut successors) = (BTreeSet::new(), BTreeMap::new(), BTreeMap::new());
     let visit = |key: &WorkspaceKey, other: &Workspace| {
         reached.insert(key.to_string());

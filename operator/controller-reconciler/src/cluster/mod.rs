@@ -18,6 +18,7 @@ pub mod objects;
 pub mod operations;
 pub(crate) mod optional_kind;
 pub mod outline;
+pub mod output_states;
 pub mod policies;
 pub mod protection;
 pub mod pull_requests;

@@ -2,17 +2,17 @@
 
 use std::collections::BTreeMap;
 
-use ashlar_api::{OutputRef, Workspace, WorkspaceKey, WorkspaceSpec, plugin_command};
+use ashlar_api::{OutputRef, WorkspaceKey, WorkspaceSpec, plugin_command};
 use ashlar_controller_model::{
     message::format_errors,
     sharing::{is_current, shares_with},
     state_record::StateRecord,
     withheld::{self, NamedSecret},
-    workspace_ref::WorkspaceRef,
 };
 use ashlar_state::OutputState;
-use ashlar_store::kube::peek;
 use kube::Client;
+
+use crate::cluster::dependencies::Dependencies;
 
 /// Follows the Workspace's name in the error for an `outputRef`, and precedes the cause.
 pub(crate) const UNREADABLE: &str = "has outputs that cannot be read.";
@@ -29,23 +29,25 @@ pub(crate) async fn read(
     tenant: &Client,
     namespace: &str,
     spec: &WorkspaceSpec,
-    dependencies: &BTreeMap<WorkspaceKey, Workspace>,
+    dependencies: &Dependencies,
 ) -> (DependencyOutputs, Vec<NamedSecret>) {
     let (mut outputs, mut secrets) = (DependencyOutputs::new(), Vec::new());
     let key_of =
         |reference: &OutputRef| WorkspaceKey::new(&reference.name, reference.namespace.as_deref(), namespace);
     for reference in spec.output_refs() {
         let key = key_of(reference);
-        let Some(producer) = dependencies.get(&key).filter(|_| !outputs.contains_key(&key)) else {
+        let Some(producer) = dependencies
+            .workspaces
+            .get(&key)
+            .filter(|_| !outputs.contains_key(&key))
+        else {
             continue;
         };
         let is_shared = shares_with(producer, namespace);
-        let read = async {
-            let slot = WorkspaceRef::of(producer).slot()?;
-            peek(if is_shared { operator } else { tenant }, &slot).await
-        };
+        let account = spec.service_account_name.as_deref().filter(|_| !is_shared);
+        let client = if is_shared { operator } else { tenant };
         let status = producer.status.as_ref();
-        let read = match read.await {
+        let read = match dependencies.states.read(client, account, producer).await {
             // Report an error, or an optional reference would silently fall back to the variable's default.
             Ok(_) if status.is_some_and(|status| status.backend.is_some()) => Err(format!(
                 "Its state is still in its backend. Run `{}` first.",
@@ -69,13 +71,10 @@ pub(crate) async fn read(
                         secrets.extend(withheld::secrets(&output.value, positions));
                     }
                 }
-                Ok(stored.state.outputs)
+                Ok(stored.state.outputs.clone())
             }
             Err(_) if key.namespace != namespace => Err("Its state cannot be read.".to_owned()),
-            Err(diags) => {
-                let account = spec.service_account_name.as_deref().filter(|_| !is_shared);
-                Err(explain(format_errors(&diags), account, namespace))
-            }
+            Err(diags) => Err(explain(format_errors(&diags), account, namespace)),
         };
         outputs.insert(key, read);
     }

@@ -27,11 +27,15 @@ pub use self::{
 };
 use super::{
     context::Context,
+    observe::minimal_refresh,
     read::{StoredState, inputs::read_objects, read_state, state_keys},
     schedule::Schedule,
 };
 use crate::{
-    cluster::dependencies::{self, Dependencies},
+    cluster::{
+        dependencies::{self, Dependencies},
+        output_states::OutputStates,
+    },
     policy::{self, Problem},
     resolve::{self, objects::ReferencedObjects, preview, provider_configs::SharedConfigs, source},
 };
@@ -65,9 +69,14 @@ impl From<InputError> for Problem {
 }
 
 impl<'a> Proposal<'a> {
-    pub async fn read(context: &'a Context, workspace: &'a Workspace) -> Result<Self, Problem> {
+    pub async fn read(
+        context: &'a Context,
+        workspace: &'a Workspace,
+        states: OutputStates,
+    ) -> Result<Self, Problem> {
         let (client, reference) = (&context.cached_client, WorkspaceRef::of(workspace));
-        let dependencies = dependencies::read(client, workspace).await.ok();
+        let dependencies = dependencies::read_direct(client, workspace).await.ok();
+        let dependencies = dependencies.map(|direct| Dependencies { states, ..direct });
         let objects = read_objects(context, client, &reference, workspace, dependencies.as_ref()).await;
         let (objects, configs) = objects.map_err(Problem::unreadable)?;
         let keys = context.key.workspace(&reference.uid);
@@ -137,6 +146,7 @@ impl<'a> Proposal<'a> {
             check: None,
             unbound_digest: None,
             latest: Default::default(),
+            minimal_refresh: minimal_refresh::permit_preview(self.workspace, &self.status, Timestamp::now()),
         };
         let cause = Some(Cause::PullRequest.as_str().to_owned());
         Ok(RunRequest {

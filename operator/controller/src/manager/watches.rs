@@ -23,6 +23,7 @@ use ashlar_controller_reconciler::{
     },
     workspace::{context::Context, error_policy, reconcile_if_owned},
 };
+use ashlar_controller_runs::run::queue::FairQueue;
 use futures::{
     FutureExt, StreamExt, TryStreamExt,
     future::{BoxFuture, join_all},
@@ -39,8 +40,10 @@ use tokio::{sync::watch, task::JoinSet};
 
 use super::{http::Readiness, job::orphans::sweep, rescue::StateRescue, validation::Validator};
 
-/// Reconciles are short, but each waits for the API server several times.
-const MAX_CONCURRENT_RECONCILES: u16 = 32;
+/// Reconciles are short, but each waits for the API server several times. Some also wait for a tenant's Git host.
+const MAX_CONCURRENT_RECONCILES: usize = 32;
+/// The reconciles among which namespaces take turns. The controller polls all of them whenever one ends.
+const MAX_QUEUED_RECONCILES: u16 = 1024;
 /// Validation lists all namespaces, so their changes are collected for this long.
 const NAMESPACE_DELAY: Duration = Duration::from_secs(3);
 
@@ -182,12 +185,17 @@ impl Watches {
         let api = scoped_api::<Identity<K>>(&self.client, scope);
         let events = self.watch(api, self.shard_config());
         let (watches, mut stop) = (self.clone(), stop.clone());
+        let mut generations = Generations::new();
         let events = events.default_backoff().inspect_ok(move |event| {
             if let watcher::Event::InitApply(object)
             | watcher::Event::Apply(object)
             | watcher::Event::Delete(object) = event
             {
-                watches.reconcile_readers(&object_key(object));
+                // Every webhook changes a Repository's status, which only its task reads.
+                match is_spec_change(&mut generations, event) {
+                    true => watches.reconcile_readers(&object_key(object)),
+                    false => watches.context.changes.publish(&object_key(object)),
+                }
             }
         });
         let stopped = async move { drop(stop.wait_for(|is_stopped| *is_stopped).await) };
@@ -211,15 +219,20 @@ impl Watches {
             .watch(api, self.shard_config())
             .then(move |event| watches.clone().on_workspace_event(watched.clone(), event))
             .reflect(writer);
+        let queue = FairQueue::new(MAX_CONCURRENT_RECONCILES);
         Controller::for_stream(workspaces.applied_objects(), reader)
-            .with_config(controller::Config::default().concurrency(MAX_CONCURRENT_RECONCILES))
+            .with_config(controller::Config::default().concurrency(MAX_QUEUED_RECONCILES))
             .reconcile_on(requests.map(|target| target.into_kind_unchecked(())))
             .reconcile_all_on(self.context.ownership.changes())
             .graceful_shutdown_on(shutdown)
             .run(
-                |object, context| async move {
+                move |object, context| {
                     let (key, uid) = (object_key(&*object), object.uid().unwrap_or_default());
-                    reconcile_if_owned(&context, &key.namespace, &key.name, &uid).await
+                    let queue = queue.clone();
+                    async move {
+                        let _permit = queue.admit(&key.namespace).await;
+                        Box::pin(reconcile_if_owned(&context, &key.namespace, &key.name, &uid)).await
+                    }
                 },
                 |object, error, _| {
                     error_policy(&object.namespace().unwrap_or_default(), &object.name_any(), error)
@@ -277,26 +290,10 @@ impl Watches {
 
     /// Like [`Self::changes`], without the updates that leave the spec unchanged.
     fn spec_changes<K: Watched>(&self, api: Api<K>) -> BoxStream<'static, watcher::Result<K>> {
-        let mut generations = BTreeMap::new();
+        let mut generations = Generations::new();
         self.watch(api, watcher::Config::default())
             .default_backoff()
-            .try_filter(move |event| {
-                ready(match event {
-                    watcher::Event::Apply(object) => {
-                        let generation = object.meta().generation;
-                        generations.insert(object.uid(), generation) != Some(generation)
-                    }
-                    watcher::Event::InitApply(object) => {
-                        generations.insert(object.uid(), object.meta().generation);
-                        true
-                    }
-                    watcher::Event::Delete(object) => {
-                        generations.remove(&object.uid());
-                        true
-                    }
-                    watcher::Event::Init | watcher::Event::InitDone => true,
-                })
-            })
+            .try_filter(move |event| ready(is_spec_change(&mut generations, event)))
             .touched_objects()
             .boxed()
     }
@@ -408,6 +405,28 @@ impl Watches {
                 Err(error) => tracing::warn!(%error, kind = resource.kind, "a watch failed; retrying"),
             }
         }
+    }
+}
+
+/// The last generation of each object, by its UID.
+type Generations = BTreeMap<Option<String>, Option<i64>>;
+
+/// Records the event, and returns false for an update that leaves the spec unchanged.
+fn is_spec_change<K: Resource>(generations: &mut Generations, event: &watcher::Event<K>) -> bool {
+    match event {
+        watcher::Event::Apply(object) => {
+            let generation = object.meta().generation;
+            generations.insert(object.uid(), generation) != Some(generation)
+        }
+        watcher::Event::InitApply(object) => {
+            generations.insert(object.uid(), object.meta().generation);
+            true
+        }
+        watcher::Event::Delete(object) => {
+            generations.remove(&object.uid());
+            true
+        }
+        watcher::Event::Init | watcher::Event::InitDone => true,
     }
 }
 

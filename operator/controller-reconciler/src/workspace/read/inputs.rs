@@ -66,7 +66,7 @@ pub(crate) async fn read_objects(
         }
         let _permit = context.state_reads.acquire().await;
         (objects.outputs, objects.withheld) =
-            outputs::read(client, &tenant, namespace, spec, &dependencies.workspaces).await;
+            outputs::read(client, &tenant, namespace, spec, dependencies).await;
     }
     let configs = ConfigReader {
         client,
