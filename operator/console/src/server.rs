@@ -1,7 +1,6 @@
 //! Starts the local or the hosted console.
 
 use std::{
-    future::IntoFuture,
     net::{Ipv4Addr, Ipv6Addr},
     sync::Arc,
 };
@@ -26,6 +25,8 @@ use crate::{
 
 /// A fixed port keeps bookmarks valid.
 const DEFAULT_PORT: u16 = 8470;
+/// Above the limit of a form, so that a page can explain that limit.
+const MAX_BODY_BYTES: usize = 256 << 10;
 
 /// A console for one user, which listens on loopback.
 pub struct LocalConsole(Arc<Local>);
@@ -82,7 +83,7 @@ pub async fn serve_hosted(args: HostedArgs) -> anyhow::Result<()> {
     tracing::info!(address = %args.address, url = args.url.origin(), "serving the console");
     // Event streams never end, so a graceful shutdown would only wait. Browsers reconnect to another replica.
     tokio::select! {
-        result = axum::serve(listener, router).into_future() => Ok(result?),
+        () = ashlar_server::serve(listener, router, MAX_BODY_BYTES) => Ok(()),
         _ = terminated.recv() => Ok(()),
     }
 }

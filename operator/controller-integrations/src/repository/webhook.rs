@@ -11,13 +11,13 @@ use ashlar_controller_model::{field_manager::patch_params, message::api_error};
 use ashlar_controller_reconciler::{
     cluster::{custom, dependencies::key_of, trigger::Scope},
     policy::Problem,
-    workspace::annotate,
+    workspace::{annotate, has_push_request, push_request},
 };
 use ashlar_githost::{same_repository, webhook::Event};
 use axum::{
     Router,
-    body::{Body, to_bytes},
-    extract::{Path, State},
+    body::Bytes,
+    extract::{DefaultBodyLimit, Path, State},
     http::{HeaderMap, StatusCode},
     routing::post,
 };
@@ -27,14 +27,14 @@ use kube::{Api, ResourceExt, api::Patch};
 use parking_lot::Mutex;
 use serde_json::json;
 use sha2::{Digest, Sha256};
-use tokio::{sync::Semaphore, time::timeout};
+use tokio::sync::Semaphore;
 
 use crate::task::Services;
 
-/// These limits bound the memory of unauthenticated requests. If an event is too large, the next poll detects the change.
-const MAX_BODY_BYTES: usize = 2 << 20;
+/// If an event is larger, the next poll detects the change.
+pub const MAX_BODY_BYTES: usize = 2 << 20;
+/// Limits the API requests that unauthenticated clients cause. Only a complete request counts.
 const MAX_REQUESTS: usize = 32;
-const READ_TIMEOUT: Duration = Duration::from_secs(10);
 /// The events of a burst are merged into one update per interval.
 const UPDATE_INTERVAL: Duration = Duration::from_millis(500);
 const MAX_PUSHES: usize = 1000;
@@ -77,6 +77,7 @@ pub fn router(services: Arc<Services>, scopes: Vec<Scope>) -> Router {
     };
     Router::new()
         .route(&path("{namespace}", "{name}"), post(receive))
+        .layer(DefaultBodyLimit::max(MAX_BODY_BYTES))
         .with_state(Arc::new(receiver))
 }
 
@@ -99,21 +100,9 @@ async fn receive(
     State(receiver): State<Arc<Receiver>>,
     Path((namespace, name)): Path<(String, String)>,
     headers: HeaderMap,
-    body: Body,
+    body: Bytes,
 ) -> (StatusCode, &'static str) {
-    let Ok(_permit) = receiver.requests.try_acquire() else {
-        return (StatusCode::SERVICE_UNAVAILABLE, "too many requests\n");
-    };
-    let body = match timeout(READ_TIMEOUT, to_bytes(body, MAX_BODY_BYTES)).await {
-        Ok(Ok(body)) => body,
-        Ok(Err(_)) => {
-            return (
-                StatusCode::PAYLOAD_TOO_LARGE,
-                "the body is incomplete or exceeds 2 MiB\n",
-            );
-        }
-        Err(_) => return (StatusCode::REQUEST_TIMEOUT, "the body was not received in time\n"),
-    };
+    let _permit = receiver.requests.acquire().await;
     let repository = receiver.authenticate(&namespace, &name, &headers, &body).await;
     let metrics = receiver.services.context.metrics();
     metrics.integrations.record_webhook(repository.is_some());
@@ -211,11 +200,13 @@ impl Receiver {
             return Ok(());
         }
         let select = |workspace: Workspace| {
-            is_pushed(&workspace, repository, &hint.pushes).then(|| key_of(&workspace))
+            let is_new = !has_push_request(&workspace, &hint.token);
+            (is_new && is_pushed(&workspace, repository, &hint.pushes)).then(|| key_of(&workspace))
         };
         let pushed = custom::scan(&context.client, &namespace, None, select).await;
+        let request = push_request(&hint.token, Timestamp::now());
         for key in pushed.map_err(|error| api_error(&error))? {
-            annotate(context, &key, CHECK_SOURCE, Some(&hint.token))
+            annotate(context, &key, CHECK_SOURCE, Some(&request))
                 .await
                 .map_err(|error| error.to_string())?;
         }

@@ -7,6 +7,7 @@ use std::{
 };
 
 use anyhow::Context as _;
+use ashlar_controller_integrations::repository::webhook::MAX_BODY_BYTES;
 use ashlar_controller_telemetry::metrics::{CONTENT_TYPE, Metrics};
 use axum::{
     Router,
@@ -77,7 +78,7 @@ pub(super) fn metrics(metrics: Arc<Metrics>) -> Router {
 /// Serves each router that has an address, until the result is dropped. Routers with the same port share the first one's address.
 pub(super) async fn serve(
     endpoints: impl IntoIterator<Item = (Option<SocketAddr>, Router)>,
-) -> anyhow::Result<JoinSet<std::io::Result<()>>> {
+) -> anyhow::Result<JoinSet<()>> {
     let mut by_port = BTreeMap::new();
     for (address, router) in endpoints {
         let Some(address) = address else { continue };
@@ -89,7 +90,7 @@ pub(super) async fn serve(
         let listener = listen(address).await.with_context(|| {
             format!("failed to listen on {address}; check --health-address, --metrics-address and --webhook-address")
         })?;
-        servers.spawn(axum::serve(listener, router).into_future());
+        servers.spawn(ashlar_server::serve(listener, router, MAX_BODY_BYTES));
     }
     Ok(servers)
 }

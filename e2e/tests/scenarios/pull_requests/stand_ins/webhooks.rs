@@ -65,8 +65,16 @@ fn a_signed_push_triggers_a_fetch_only_for_its_own_namespace_and_branch() -> Res
     assert_eq!(status_code(&oversized), "413");
     assert_undisturbed(&namespace.workspace(APP)?, &initial);
 
+    let mut slow_clients = Vec::new();
+    for _ in 0..300 {
+        let mut stream = TcpStream::connect(&address)?;
+        let head = format!("POST {} HTTP/1.1\r\nContent-Length: 9\r\n\r\n", path(BITBUCKET));
+        stream.write_all(head.as_bytes())?;
+        slow_clients.push(stream);
+    }
     let accepted = post(&address, &path(BITBUCKET), SIGNATURE, BITBUCKET_PUSH)?;
     assert_eq!(status_code(&accepted), "202");
+    drop(slow_clients);
     wait_fetched(namespace, &first)?;
 
     host.add_webhook(&format!("http://{address}{}", path(REPOSITORY)), SECRET)?;

@@ -1,0 +1,97 @@
+//! The HTTP server of the probes, metrics, webhooks and hosted console, whose slow clients cannot exclude others.
+//!
+//! A connection carries one request, so that no timeout closes a connection that a proxy is about to reuse. The router receives
+//! only complete requests. This crate is internal.
+
+mod clients;
+#[cfg(test)]
+mod tests;
+
+use std::{convert::Infallible, sync::Arc, time::Duration};
+
+use axum::{
+    Router,
+    body::{Body, HttpBody},
+    http::{Request, StatusCode},
+    response::{IntoResponse, Response},
+    serve::Listener,
+};
+use futures::StreamExt;
+use hyper::{body::Incoming, server::conn::http1, service::service_fn};
+use hyper_util::rt::{TokioIo, TokioTimer};
+use tokio::time::timeout;
+use tower::ServiceExt;
+
+use self::clients::{Client, Clients};
+
+const MAX_HEADER_BYTES: usize = 64 << 10;
+/// The bodies of all requests together can have this multiple of the largest size.
+const MAX_BODIES: usize = 32;
+/// Applies once to the headers, and once to the body.
+const READ_TIMEOUT: Duration = Duration::from_secs(10);
+/// Ends the connection of a client that does not read its response.
+const CONNECTION_TIMEOUT: Duration = Duration::from_secs(300);
+
+/// Accepts connections until the future is dropped.
+///
+/// A response of unknown length, such as an event stream, exempts its connection from all limits. The router must limit those.
+pub async fn serve(mut listener: impl Listener, router: Router, max_body_bytes: usize) {
+    let clients = Clients::new(MAX_BODIES * max_body_bytes);
+    for id in 0.. {
+        let (stream, _) = listener.accept().await;
+        let (client, displaced) = clients.admit(id).await;
+        let (client, router) = (Arc::new(client), router.clone());
+        let service =
+            service_fn(move |request| respond(client.clone(), router.clone(), request, max_body_bytes));
+        let connection = http1::Builder::new()
+            .keep_alive(false)
+            .max_buf_size(MAX_HEADER_BYTES)
+            .timer(TokioTimer::new())
+            .header_read_timeout(READ_TIMEOUT)
+            .serve_connection(TokioIo::new(stream), service);
+        tokio::spawn(async move {
+            tokio::select! {
+                _ = connection => {}
+                Ok(Ok(())) | Err(_) = timeout(CONNECTION_TIMEOUT, displaced) => {}
+            }
+        });
+    }
+}
+
+async fn respond(
+    client: Arc<Client>,
+    router: Router,
+    request: Request<Incoming>,
+    max_body_bytes: usize,
+) -> Result<Response, Infallible> {
+    let (head, body) = request.into_parts();
+    let body = match timeout(READ_TIMEOUT, read(&client, body, max_body_bytes)).await {
+        Ok(Some(body)) => body,
+        Ok(None) => {
+            let message = format!("the body is incomplete or exceeds {max_body_bytes} bytes\n");
+            return Ok((StatusCode::PAYLOAD_TOO_LARGE, message).into_response());
+        }
+        Err(_) => {
+            return Ok((StatusCode::REQUEST_TIMEOUT, "the body was not received in time\n").into_response());
+        }
+    };
+    client.set_waiting(true);
+    let response = router.oneshot(Request::from_parts(head, body)).await?;
+    match response.body().size_hint().exact() {
+        Some(_) => client.set_waiting(false),
+        None => client.release(),
+    }
+    Ok(response)
+}
+
+async fn read(client: &Client, body: Incoming, max_bytes: usize) -> Option<Body> {
+    let (mut chunks, mut bytes) = (Body::new(body).into_data_stream(), Vec::new());
+    while let Some(chunk) = chunks.next().await {
+        let chunk = chunk
+            .ok()
+            .filter(|chunk| bytes.len() + chunk.len() <= max_bytes)?;
+        bytes.extend_from_slice(&chunk);
+        client.set_buffered(bytes.len());
+    }
+    Some(bytes.into())
+}
