@@ -7,6 +7,8 @@
 //! | `/http/state` | A state whose output `from` is the `Authorization` header |
 //! | `/http/stored` | The last state that was posted |
 //! | `/http/redirect?URL`, `/http/STATUS`, `/http/large` | A redirect, an empty response, and 9 MiB |
+//! | `/*/oversized` | Only the headers of a response of 1 GiB |
+//! | `/*/endless`, `/*/stalled` | No length, and a body that never ends or that stalls after 64 MiB |
 
 use std::{
     collections::BTreeMap,
@@ -17,6 +19,9 @@ use std::{
 };
 
 use serde_json::json;
+
+/// Recorded like a request when a response has stalled.
+pub(crate) const STALLED: &str = "STALLED";
 
 const KEYS: [&str; 6] = [
     "app",
@@ -83,6 +88,18 @@ impl BackendServer {
             .requests
             .push(format!("{method} {target} {headers:?} {body}"));
         let (path, query) = target.split_once('?').unwrap_or((target, ""));
+        match path.rsplit('/').next() {
+            Some("oversized") => {
+                return stream.write_all(b"HTTP/1.1 200 X\r\nContent-Length: 1073741824\r\n\r\n");
+            }
+            Some("endless") => return write_without_length(stream, usize::MAX),
+            Some("stalled") => {
+                write_without_length(stream, 64)?;
+                self.data().requests.push(STALLED.to_owned());
+                return io::copy(&mut stream, &mut io::sink()).map(drop);
+            }
+            _ => {}
+        }
         let authorization = headers.get("authorization").copied().unwrap_or_default();
         let (status, content) = self.respond(method, path, authorization, body);
         let location = if status == 302 { query } else { "" };
@@ -168,4 +185,10 @@ fn state(from: &str) -> String {
     });
     json!({"version": 4, "terraform_version": "1.5.0", "serial": 1, "lineage": "a", "outputs": outputs, "resources": []})
         .to_string()
+}
+
+fn write_without_length(mut stream: &TcpStream, mebibytes: usize) -> io::Result<()> {
+    stream.write_all(b"HTTP/1.1 200 X\r\nTransfer-Encoding: chunked\r\n\r\n")?;
+    let chunk = format!("100000\r\n{}\r\n", " ".repeat(0x10_0000)).into_bytes();
+    (0..mebibytes).try_for_each(|_| stream.write_all(&chunk))
 }

@@ -3,12 +3,12 @@
 use std::fs;
 
 use anyhow::Result;
-use ashlar_e2e::{Bench, Namespace, Operator, message};
+use ashlar_e2e::{Bench, Namespace, Operator, eventually, message};
 use ashlar_testkit::{object_server::ObjectServer, process};
 use serde_json::{Value, json};
 
 use crate::{
-    backend_server::BackendServer,
+    backend_server::{BackendServer, STALLED},
     s3_stack::{Stack, credentials},
 };
 
@@ -181,5 +181,84 @@ fn remote_backends_are_read_with_the_credentials_of_the_workspace() -> Result<()
             .lines()
             .all(|line| line.starts_with("GET "))
     );
+    Ok(())
+}
+
+fn http_trial(server: &BackendServer, name: &str) -> Value {
+    trial(
+        &module("http", ""),
+        &json!({"address": format!("{}/http/{name}", server.url)}),
+    )
+}
+
+#[test]
+fn an_oversized_state_is_rejected_by_its_header() -> Result<()> {
+    let server = BackendServer::start()?;
+    let namespace = Namespace::new(&Bench::open()?, "oversized")?;
+    let _operator = Operator::start(&namespace, &[])?;
+    let config = json!({
+        "bucket": "bucket", "key": "oversized", "region": "eu-west-1", "use_path_style": "true",
+        "endpoints": format!("{{ s3 = {:?} }}", server.url),
+    });
+    let mut s3 = trial(&module("s3", ""), &config);
+    s3["env"] = credentials();
+    let reader = format!(
+        "data \"terraform_remote_state\" \"a\" {{\nbackend = \"http\"\nconfig = {{ address = \"{}/http/oversized\" }}\n}}",
+        server.url
+    );
+    let reader = json!({"source": {"inline": {"files": {"main.tf": reader}}}});
+    for (name, spec, limit) in [
+        ("http", http_trial(&server, "oversized"), 256),
+        ("s3", s3, 256),
+        ("reader", reader, 8),
+    ] {
+        namespace.apply_workspace(name, &spec)?;
+        let error = namespace.wait(name, "the plan has failed", |workspace| {
+            workspace["status"]["lastFailure"]["message"]
+                .as_str()
+                .map(str::to_owned)
+        })?;
+        assert!(
+            error.contains(&format!("exceeds the limit of {limit} MiB")),
+            "{error}"
+        );
+    }
+    Ok(())
+}
+
+#[test]
+#[ignore = "transfers more than a gigabyte"]
+fn large_states_take_turns_and_a_stalled_one_blocks_no_small_state_or_other_namespace() -> Result<()> {
+    let (bench, server) = (Bench::open()?, BackendServer::start()?);
+    let other = Namespace::without_release(&bench, "turns-other")?;
+    let values = [format!("watchNamespaces[1]={}", other.name)];
+    let team = Namespace::with_values(&bench, "turns", &values)?;
+    let names = ["a", "b", "c", "d", "e", "f"];
+    for name in names {
+        team.apply_workspace(name, &http_trial(&server, "endless"))?;
+    }
+    let operator = Operator::start(&team, &[])?;
+    for name in names {
+        wait_error(&team, name, "exceeds the limit of 256 MiB")?;
+    }
+    let status = fs::read_to_string(format!("/proc/{}/status", operator.pid()))?;
+    let peak_kib = status
+        .split_whitespace()
+        .skip_while(|word| *word != "VmHWM:")
+        .nth(1);
+    assert!(
+        peak_kib.unwrap_or_default().parse::<u64>()? < 600 << 10,
+        "{peak_kib:?}"
+    );
+
+    team.apply_workspace("stalled", &http_trial(&server, "stalled"))?;
+    eventually("the response has stalled", || {
+        Ok(server.take_requests().contains(STALLED))
+    })?;
+    for (namespace, name) in [(&team, "other"), (&other, "large")] {
+        namespace.apply_workspace(name, &http_trial(&server, name))?;
+        namespace.wait_reason(name, "BackendFailed")?;
+    }
+    assert!(team.workspace("stalled")?["status"]["lastFailure"].is_null());
     Ok(())
 }

@@ -40,6 +40,7 @@ pub struct BackendAccess {
     providers: BTreeMap<Provider, PrivateInputs>,
     egress: EgressPolicy,
     limits: Limits,
+    tenant: Option<String>,
     /// Created on first use, because loading the system's CA certificates is slow.
     client: OnceLock<Result<BackendClient, FetchError>>,
 }
@@ -65,8 +66,15 @@ impl BackendAccess {
             // One address policy covers all connections that a configuration makes this process open.
             egress: settings.provisioners.reach.clone(),
             limits,
+            tenant: None,
             client: OnceLock::new(),
         }
+    }
+
+    /// Makes large downloads take turns; see [`BackendClient::with_tenant`]. Call it before [`Self::client`].
+    pub fn with_tenant(mut self, tenant: &str) -> Self {
+        self.tenant = Some(tenant.to_owned());
+        self
     }
 
     /// Whether a backend can take its credentials from the configuration of the provider at `address`.
@@ -79,9 +87,13 @@ impl BackendAccess {
 
     /// The client for all backends.
     pub fn client(&self) -> Result<&BackendClient, FetchError> {
-        let client = self
-            .client
-            .get_or_init(|| BackendClient::new(self.limits.clone(), self.egress.clone()));
+        let client = self.client.get_or_init(|| {
+            let client = BackendClient::new(self.limits.clone(), self.egress.clone())?;
+            Ok(match &self.tenant {
+                Some(tenant) => client.with_tenant(tenant),
+                None => client,
+            })
+        });
         client.as_ref().map_err(Clone::clone)
     }
 
@@ -117,6 +129,7 @@ pub(super) mod tests {
             providers: BTreeMap::new(),
             egress: EgressPolicy::restricted(Vec::new()),
             limits: Limits::default(),
+            tenant: None,
             client: OnceLock::new(),
         }
     }

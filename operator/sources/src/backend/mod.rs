@@ -27,7 +27,7 @@ use crate::{
     auth::Credentials,
     egress::EgressPolicy,
     error::{FetchError, Result, quoted},
-    http::HttpClient,
+    http::{HttpClient, Turns},
     limits::Limits,
 };
 
@@ -64,6 +64,13 @@ impl BackendClient {
             http: HttpClient::new(egress, limits)?,
             azure_responses: azure::ResponseCache::default(),
         })
+    }
+
+    /// Makes downloads of over 8 MiB take turns with those of other such clients in this process. A slow server blocks only
+    /// the downloads of its own `tenant`.
+    pub fn with_tenant(mut self, tenant: &str) -> Self {
+        self.http.turns = Some(Turns::of(tenant));
+        self
     }
 
     fn connection(&self) -> Connection {

@@ -7,6 +7,7 @@ mod retry;
 pub(crate) mod sigv4;
 mod tls;
 mod transport;
+mod turns;
 
 use std::{
     sync::Arc,
@@ -18,7 +19,7 @@ use ashlar_net::proxy::Proxies;
 use bytes::Bytes;
 use http::{HeaderMap, HeaderName, HeaderValue, Method, header};
 
-pub(crate) use self::{response::Response, retry::parse_delay};
+pub(crate) use self::{response::Response, retry::parse_delay, turns::Turns};
 use self::{retry::Attempts, tls::TrustStore, transport::Transport};
 use crate::{
     auth::CredentialScope,
@@ -37,6 +38,8 @@ pub(crate) struct HttpClient {
     pub(crate) limits: Limits,
     /// How many times a request is repeated after transient failures.
     pub(crate) retries: u32,
+    /// If set, large responses wait before they are read into memory.
+    pub(crate) turns: Option<Turns>,
     proxies: Arc<Proxies>,
     trust: Arc<TrustStore>,
     transport: Transport,
@@ -85,6 +88,7 @@ impl HttpClient {
             egress,
             limits,
             retries: retry::DEFAULT_RETRIES,
+            turns: None,
             proxies,
             trust,
         })
@@ -196,6 +200,7 @@ impl HttpClient {
             },
             limits: self.limits.clone(),
             retries: 0..self.retries,
+            turns: self.turns.clone(),
         };
         Response::receive(displayed.clone(), Box::new(attempts)).await
     }

@@ -9,7 +9,10 @@ use ashlar_net::address::Address;
 use bytes::Bytes;
 use http::{HeaderMap, StatusCode, header::AsHeaderName};
 
-use super::retry::{Attempts, retry_after};
+use super::{
+    retry::{Attempts, retry_after},
+    turns::SMALL_BYTES,
+};
 use crate::{
     error::{FetchError, FetchErrorKind, Result, storage_error},
     limits::format_bytes,
@@ -92,10 +95,21 @@ impl Response {
     }
 
     pub(super) async fn read_body(&mut self, limit: usize) -> Result<Vec<u8>> {
-        let mut body = Vec::new();
+        let (declared, limit) = (self.body.content_length(), limit as u64);
+        if declared.is_some_and(|declared| declared > limit) {
+            return Err(self.too_large("response", limit));
+        }
+        let (mut body, mut turn) = (Vec::new(), None);
         while let Some(chunk) = self.chunk().await? {
-            if body.len() + chunk.len() > limit {
-                return Err(self.too_large("response", limit as u64));
+            let size = (body.len() + chunk.len()) as u64;
+            if size > limit {
+                return Err(self.too_large("response", limit));
+            }
+            if declared.unwrap_or(size) > SMALL_BYTES
+                && let (None, Some(turns)) = (&turn, &self.attempts.turns)
+            {
+                let next = turns.take(declared.unwrap_or(limit));
+                turn = Some(self.attempts.before_deadline(next).await?);
             }
             body.extend_from_slice(&chunk);
         }

@@ -12,7 +12,7 @@ use std::{
 use http::{HeaderMap, HeaderValue, StatusCode, header};
 use url::Url;
 
-use super::Request;
+use super::{Request, turns::Turns};
 use crate::{
     error::{FetchError, Result},
     limits::{Limits, timeout_error},
@@ -32,6 +32,7 @@ pub(super) struct Attempts {
     pub(super) target: String,
     pub(super) limits: Limits,
     pub(super) retries: Range<u32>,
+    pub(super) turns: Option<Turns>,
 }
 
 impl Attempts {

@@ -2,10 +2,13 @@
 
 use std::{
     borrow::Cow,
-    io::{Read, Write},
+    io::{self, Read, Write},
 };
 
 use flate2::{Compression, bufread::GzDecoder, write::GzEncoder};
+
+/// A larger state is measured before it is read into memory. The size in the gzip trailer could be forged.
+const MAX_UNMEASURED_BYTES: u64 = 32 << 20;
 
 pub(super) fn compress(bytes: &[u8]) -> Vec<u8> {
     let mut compressed = GzEncoder::new(Vec::with_capacity(bytes.len() / 8), Compression::default());
@@ -24,11 +27,14 @@ pub(super) fn decompress(pieces: &[impl AsRef<[u8]>], max_bytes: u64) -> Result<
     };
     let mut rest = &*stream;
     let mut bytes = Vec::new();
-    let read = GzDecoder::new(&mut rest)
-        .take(max_bytes.saturating_add(1))
-        .read_to_end(&mut bytes);
-    read.map_err(|error| format!("the gzip data is truncated or corrupt ({error})"))?;
-    if bytes.len() as u64 > max_bytes {
+    let corrupt = |error: io::Error| format!("the gzip data is truncated or corrupt ({error})");
+    let mut decoder = GzDecoder::new(&mut rest).take(max_bytes.saturating_add(1));
+    (&mut decoder)
+        .take(MAX_UNMEASURED_BYTES)
+        .read_to_end(&mut bytes)
+        .map_err(corrupt)?;
+    let skipped = io::copy(&mut decoder, &mut io::sink()).map_err(corrupt)?;
+    if bytes.len() as u64 + skipped > max_bytes {
         return Err(format!(
             "the decompressed state is larger than {} MiB",
             max_bytes >> 20
@@ -37,6 +43,12 @@ pub(super) fn decompress(pieces: &[impl AsRef<[u8]>], max_bytes: u64) -> Result<
     let length_from = |index: usize| pieces[index..].iter().map(|piece| piece.len()).sum::<usize>();
     if !(0..=pieces.len()).any(|index| length_from(index) == rest.len()) {
         return Err("unexpected data follows the compressed state".to_owned());
+    }
+    if skipped > 0 {
+        bytes.clear();
+        GzDecoder::new(&*stream)
+            .read_to_end(&mut bytes)
+            .map_err(corrupt)?;
     }
     Ok(bytes)
 }
@@ -52,6 +64,15 @@ mod tests {
             (Err(actual), Err(expected)) => assert!(actual.contains(expected), "{actual}"),
             (actual, expected) => panic!("{actual:?} {expected:?}"),
         }
+    }
+
+    #[test]
+    fn a_measured_state_is_read_completely_unless_it_exceeds_the_limit() {
+        let size = MAX_UNMEASURED_BYTES + 2;
+        let bytes = b"ab".repeat(size as usize / 2);
+        let pieces = [compress(&bytes), b"remains".to_vec()];
+        assert!(decompress(&pieces, size) == Ok(bytes));
+        assert!(decompress(&pieces, size - 1).is_err_and(|error| error.contains("larger than")));
     }
 
     #[test]

@@ -105,7 +105,8 @@ impl ExternalState {
         let mut limits = Limits::default();
         (limits.package_bytes, limits.time) = (MAX_STATE_BYTES, TIMEOUT);
         let files = Arc::new(EarlyFiles::of(bundle));
-        let access = BackendAccess::confined(&settings, files, credentials.env(inputs), limits);
+        let access = BackendAccess::confined(&settings, files, credentials.env(inputs), limits)
+            .with_tenant(&session.workspace.namespace);
         let environment = access.environment(&arguments.kind);
         let target =
             Target::new(session, arguments, &environment).map_err(|error| redactor.redact(&error))?;

@@ -114,7 +114,8 @@ pub(in crate::run) async fn bounded<T>(
     tokio::select! {
         result = Box::pin(request) => result,
         () = expiry => Err(BackendError::Unavailable(format!(
-            "{location} did not respond within {} seconds. Check the endpoint and the network policies.",
+            "{location} did not respond within {} seconds. Check the endpoint and the network policies. A large state \
+             also waits for the other large downloads of its namespace.",
             limit.as_secs()
         ))),
     }

@@ -1,0 +1,104 @@
+//! Makes large responses take turns, to limit the memory into which they are read.
+//!
+//! A read reserves its size from its tenant's capacity until it ends. It also reserves it from the capacity of all tenants, but
+//! only briefly: a fast server has delivered by then, and a slow one must not block other tenants.
+
+use std::{
+    collections::BTreeMap,
+    sync::{Arc, LazyLock, Weak},
+    time::Duration,
+};
+
+use parking_lot::Mutex;
+use tokio::sync::{OwnedSemaphorePermit, Semaphore, oneshot};
+
+/// A response of up to this size needs no turn.
+pub(super) const SMALL_BYTES: u64 = 8 << 20;
+const CAPACITY_MIB: u32 = 256;
+/// How long one read can delay those of other tenants.
+const MAX_SHARED_TURN: Duration = Duration::from_secs(2);
+
+static ALL: LazyLock<Arc<Semaphore>> = LazyLock::new(capacity);
+static TENANTS: Mutex<BTreeMap<String, Weak<Semaphore>>> = Mutex::new(BTreeMap::new());
+
+/// The capacity for the reads of one tenant.
+#[derive(Clone)]
+pub(crate) struct Turns {
+    own: Arc<Semaphore>,
+    all: Arc<Semaphore>,
+}
+
+/// Dropping this ends the turn.
+pub(super) struct Turn {
+    _own: Option<OwnedSemaphorePermit>,
+    _shared: oneshot::Sender<()>,
+}
+
+fn capacity() -> Arc<Semaphore> {
+    Arc::new(Semaphore::new(CAPACITY_MIB as usize))
+}
+
+impl Turns {
+    pub(crate) fn of(tenant: &str) -> Self {
+        let mut tenants = TENANTS.lock();
+        tenants.retain(|_, own| own.strong_count() > 0);
+        let own = tenants
+            .get(tenant)
+            .and_then(Weak::upgrade)
+            .unwrap_or_else(capacity);
+        tenants.insert(tenant.to_owned(), Arc::downgrade(&own));
+        Self {
+            own,
+            all: ALL.clone(),
+        }
+    }
+
+    pub(super) async fn take(&self, bytes: u64) -> Turn {
+        let size = u32::try_from(bytes.div_ceil(1 << 20)).map_or(CAPACITY_MIB, |size| size.min(CAPACITY_MIB));
+        // The semaphores are never closed.
+        let own = self.own.clone().acquire_many_owned(size).await.ok();
+        let ((grant, granted), (shared, ended)) = (oneshot::channel(), oneshot::channel());
+        let all = self.all.clone();
+        // A separate task ends the shared turn even while the reader's task is busy with its run.
+        tokio::spawn(async move {
+            let _permit = all.acquire_many(size).await;
+            let _ = grant.send(());
+            let _ = tokio::time::timeout(MAX_SHARED_TURN, ended).await;
+        });
+        let _ = granted.await;
+        Turn {
+            _own: own,
+            _shared: shared,
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use tokio::time::{Instant, timeout};
+
+    use super::*;
+
+    const HALF: u64 = 128 << 20;
+
+    #[tokio::test(start_paused = true)]
+    async fn a_slow_read_blocks_its_own_tenant_and_only_delays_another() {
+        let (all, start) = (capacity(), Instant::now());
+        let [a, also_a, b] = ["a", "a", "b"].map(|tenant| Turns {
+            all: all.clone(),
+            ..Turns::of(tenant)
+        });
+        drop(b.take(u64::MAX).await);
+        let (slow, _other_half) = (a.take(HALF).await, also_a.take(HALF).await);
+        assert_eq!(start.elapsed(), Duration::ZERO);
+
+        let (queued, delay) = tokio::join!(timeout(Duration::from_secs(300), a.take(HALF)), async {
+            b.take(HALF).await;
+            start.elapsed()
+        });
+        assert!(queued.is_err());
+        assert_eq!(delay.as_secs(), MAX_SHARED_TURN.as_secs());
+        drop(slow);
+        assert!(timeout(MAX_SHARED_TURN / 2, a.take(HALF)).await.is_ok());
+    }
+}
