@@ -46,7 +46,7 @@ fn read_metric(address: &str, series: &str) -> Result<u64> {
     Ok(value.unwrap_or("0").trim().parse()?)
 }
 
-fn make_due(namespace: &Namespace, name: &str) -> Result<()> {
+pub(crate) fn make_due(namespace: &Namespace, name: &str) -> Result<()> {
     schedule(namespace, name, &json!(DUE))
 }
 
@@ -66,7 +66,7 @@ fn wait_checked(namespace: &Namespace, name: &str) -> Result<Value> {
     })
 }
 
-fn check(namespace: &Namespace, name: &str) -> Result<Value> {
+pub(crate) fn check(namespace: &Namespace, name: &str) -> Result<Value> {
     make_due(namespace, name)?;
     wait_checked(namespace, name)
 }

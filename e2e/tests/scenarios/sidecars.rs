@@ -7,6 +7,8 @@ use ashlar_e2e::{Bench, Namespace, Operator, Sidecar, World, condition, reason};
 use serde_json::{Value, json};
 use tempfile::TempDir;
 
+use crate::{shared_checks::check, warm::wait_handled};
+
 const RANDOM: &str = "registry.terraform.io/hashicorp/random";
 const KILN: &str = "forge.test/studio/kiln";
 
@@ -223,5 +225,46 @@ fn a_workspace_selects_which_sidecars_it_uses() -> Result<()> {
             "{conditions}"
         );
     }
+    Ok(())
+}
+
+#[test]
+fn a_request_or_a_check_restarts_the_provider_of_a_sidecar() -> Result<()> {
+    const SNOOP: &str = "forge.test/studio/snoop";
+    const REPORTS_PID: &str = r#"
+terraform {
+  required_providers {
+    snoop = { source = "forge.test/studio/snoop" }
+  }
+}
+data "snoop_read" "process" { path = "/proc/self/stat" }
+output "pid" { value = split(" ", data.snoop_read.process.content)[0] }
+"#;
+    let bench = Bench::open()?;
+    let namespace = Namespace::new(&bench, "sidecar-restart")?;
+    let address = TcpListener::bind("127.0.0.1:0")?.local_addr()?.to_string();
+    let _sidecar = Sidecar::start(&bench, SNOOP, &format!("tcp:{address}"), namespace.world.path())?;
+    let offered = json!({SNOOP: {"network": "tcp", "address": address, "protocol": 6, "version": "1.0.0"}});
+    let _operator = Operator::start(&namespace, &["--sidecars", &offered.to_string()])?;
+    let spec =
+        json!({"source": {"inline": {"files": {"main.tf": REPORTS_PID}}}, "approval": {"policy": "Auto"}});
+    namespace.apply_workspace("app", &spec)?;
+    let pid = || {
+        namespace.wait("app", "no plan is pending", |workspace| {
+            let is_done = workspace["status"]["plan"]["standing"] != "Pending";
+            ashlar_e2e::output(workspace, "pid").ok().filter(|_| is_done)
+        })
+    };
+    let first = pid()?;
+    namespace.request("app", "now")?;
+    wait_handled(&namespace, "app", "now")?;
+    let second = pid()?;
+    assert_ne!(first, second);
+    assert!(!std::fs::exists(format!(
+        "/proc/{}",
+        first.as_str().unwrap_or_default()
+    ))?);
+    check(&namespace, "app")?;
+    assert_ne!(second, pid()?);
     Ok(())
 }

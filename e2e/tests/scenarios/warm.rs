@@ -1,11 +1,16 @@
-//! Provider process reuse. A Workspace's next run starts no provider, and no process outlives its Workspace or the
-//! operator.
+//! Provider process reuse. A Workspace's next run starts no provider unless it must see the present, and no process
+//! outlives its Workspace or the operator.
 
 use std::{collections::BTreeMap, net::TcpListener};
 
 use anyhow::{Context, Result};
 use ashlar_e2e::{Bench, Namespace, Operator, eventually, scrape};
 use serde_json::json;
+
+use crate::{
+    kiln::{self, NAME},
+    shared_checks::{check, make_due},
+};
 
 fn workspace(name: &str) -> String {
     let module = "resource \"random_pet\" \"it\" {}\n\
@@ -53,7 +58,7 @@ fn the_next_plan_of_a_workspace_starts_no_provider() -> Result<()> {
         "the apply must reuse the plan's providers: {before:?}"
     );
 
-    namespace.request("pets", "once-more")?;
+    namespace.patch("pets", &json!({"spec": {"mode": "Observe"}}))?;
     let wait_until = |what: &str, reached: &dyn Fn(&BTreeMap<String, u64>) -> bool| -> Result<()> {
         eventually(what, || Ok(reached(&metrics(&address)?)))
             .with_context(|| format!("the metrics are {:?}", metrics(&address)))
@@ -73,5 +78,82 @@ fn the_next_plan_of_a_workspace_starts_no_provider() -> Result<()> {
         value(all, IDLE) == 0
     })?;
     assert!(operator.stop()?.success());
+    Ok(())
+}
+
+const POT: &str = r#"
+variable "glaze" { default = "blue" }
+resource "kiln_pot" "it" {
+  name  = "it"
+  glaze = var.glaze
+}
+"#;
+
+pub(crate) fn wait_handled(namespace: &Namespace, name: &str, token: &str) -> Result<()> {
+    namespace.wait(name, "the request is handled", |workspace| {
+        (workspace["status"]["lastHandledReconcileAt"] == token).then_some(())
+    })
+}
+
+/// Each process is configured once.
+fn processes(namespace: &Namespace) -> Result<usize> {
+    namespace.world.count("start", "configure", "")
+}
+
+#[test]
+fn a_request_or_an_infrequent_check_starts_a_new_process() -> Result<()> {
+    let namespace = Namespace::new(&Bench::open()?, "renewal")?;
+    let _operator = Operator::start(&namespace, &[])?;
+    let glaze = |value: &str| json!({"variables": [{"name": "glaze", "value": value}]});
+    namespace.apply(&kiln::workspace(&namespace, POT, json!({})))?;
+    let first = namespace.pending(NAME, "")?;
+    namespace.request(NAME, "pending")?;
+    wait_handled(&namespace, NAME, "pending")?;
+    assert_eq!(processes(&namespace)?, 2, "a request while a plan is pending");
+    namespace.approve(NAME, &first)?;
+    namespace.wait_reason(NAME, "Applied")?;
+    namespace.patch(NAME, &json!({"spec": glaze("red")}))?;
+    namespace.pending(NAME, &first)?;
+    assert_eq!(
+        processes(&namespace)?,
+        2,
+        "an apply and an edit after a handled request"
+    );
+
+    let metadata = json!({"annotations": {"ashlar.dev/requestedAt": "edit"}});
+    namespace.patch(NAME, &json!({"metadata": metadata, "spec": glaze("green")}))?;
+    wait_handled(&namespace, NAME, "edit")?;
+    assert_eq!(processes(&namespace)?, 3, "a request together with an edit");
+
+    namespace.world.block("read", "")?;
+    make_due(&namespace, NAME)?;
+    namespace.world.wait_blocked("read", "")?;
+    assert_eq!(processes(&namespace)?, 4, "a check");
+    namespace.request(NAME, "check")?;
+    namespace.world.release()?;
+    wait_handled(&namespace, NAME, "check")?;
+    assert_eq!(processes(&namespace)?, 5, "a request during a check");
+    Ok(())
+}
+
+#[test]
+fn a_check_does_not_return_to_a_shared_process_from_before_a_request() -> Result<()> {
+    let values = ["warmProviders.shareForChecks=true".to_owned()];
+    let namespace = Namespace::with_values(&Bench::open()?, "renewal-shared", &values)?;
+    let _operator = Operator::start(&namespace, &[])?;
+    let spec = json!({"approval": {"policy": "Auto"}, "interval": "2m"});
+    namespace.apply(&kiln::workspace(&namespace, POT, spec))?;
+    namespace.wait_for(NAME, "Ready", "True")?;
+    // The first check after an apply is private.
+    for _ in 0..3 {
+        check(&namespace, NAME)?;
+    }
+    assert_eq!(processes(&namespace)?, 2, "one private and one shared");
+    namespace.request(NAME, "now")?;
+    wait_handled(&namespace, NAME, "now")?;
+    for _ in 0..2 {
+        check(&namespace, NAME)?;
+    }
+    assert_eq!(processes(&namespace)?, 4, "one more of each");
     Ok(())
 }

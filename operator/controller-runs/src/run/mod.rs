@@ -24,6 +24,7 @@ pub mod plan;
 pub(crate) mod precedence;
 pub mod queue;
 pub(crate) mod remote_states;
+mod renewal;
 mod retention;
 mod session;
 pub mod sharing;
@@ -59,7 +60,9 @@ pub(crate) async fn execute(env: RunEnv, request: RunRequest, handle: Arc<RunHan
         RunAction::Plan(params) => params.check,
         _ => None,
     };
+    let is_requested = renewal::is_requested(&info, &history);
     let session = RunSession {
+        restarts_sidecars: is_requested || check.is_some() || info.preview.is_some(),
         env,
         handle,
         workspace: info.workspace,
@@ -71,6 +74,7 @@ pub(crate) async fn execute(env: RunEnv, request: RunRequest, handle: Arc<RunHan
         is_low_priority: info.is_low_priority,
         claims: Default::default(),
     };
+    renewal::retire_providers(&session, is_requested, check);
     let result = match action {
         RunAction::Fetch(request) => Ok(Box::pin(fetch::run(&session, &request)).await.into()),
         RunAction::Plan(params) => plan::run(&session, *params).await,

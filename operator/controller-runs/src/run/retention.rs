@@ -34,13 +34,18 @@ pub(super) fn of_private(run: &FinishedRun<'_>) -> Option<Duration> {
     }
     Some(match run.check.filter(|_| !is_repeated) {
         None => SOON,
-        Some(check) if check.interval <= SOON && !run.shares_next => check.interval + MARGIN,
+        Some(check) if is_frequent(check.interval) && !run.shares_next => check.interval + MARGIN,
         Some(_) => Duration::ZERO,
     })
 }
 
+/// Whether checks at this interval reuse the processes of earlier runs.
+pub(super) fn is_frequent(interval: Duration) -> bool {
+    interval <= SOON
+}
+
 pub(super) fn of_shared(interval: Duration) -> Duration {
-    match interval <= SOON {
+    match is_frequent(interval) {
         true => interval + MARGIN,
         false => MARGIN,
     }

@@ -43,6 +43,8 @@ use super::{
 const BUSY_MEMORY_PERCENT: u64 = 75;
 /// Lower, so that memory which becomes free goes to other runs first.
 const BUSY_MEMORY_PERCENT_FOR_CHECKS: u64 = 70;
+/// Higher, so that the runs of one namespace cannot hold all memory that the others may use.
+const BUSY_MEMORY_PERCENT_BELOW_SHARE: u64 = 90;
 /// Limits the wait for memory, which a long apply can hold throughout.
 const MAX_MEMORY_WAIT: Duration = Duration::from_secs(60);
 const MEMORY_POLL: Duration = Duration::from_millis(200);
@@ -60,6 +62,7 @@ pub(super) struct RunSession {
     pub(super) review: ReviewContext,
     pub(super) preview: Option<PreviewInfo>,
     pub(super) is_low_priority: bool,
+    pub(super) restarts_sidecars: bool,
     /// The working directories that the run has used, by name.
     pub(super) claims: Mutex<BTreeMap<PathBuf, Arc<Claim>>>,
 }
@@ -101,7 +104,10 @@ impl RunSession {
             let queue = &self.env.queue;
             let permit = queue.admit_as(priority, &self.workspace.namespace, due).await;
             self.wait_for_memory(priority).await;
-            (permit, self.env.shared.active_runs.enter())
+            (
+                permit,
+                self.env.shared.active_runs.enter(&self.workspace.namespace),
+            )
         };
         until_stopped(&self.handle.stop, admission)
             .await
@@ -110,11 +116,14 @@ impl RunSession {
 
     async fn wait_for_memory(&self, priority: Priority) {
         let shared = &self.env.shared;
-        let busy = match priority {
+        let busy = || match priority {
+            Priority::Normal if shared.active_runs.is_below_share(&self.workspace.namespace) => {
+                BUSY_MEMORY_PERCENT_BELOW_SHARE
+            }
             Priority::Normal => BUSY_MEMORY_PERCENT,
             Priority::Check => BUSY_MEMORY_PERCENT_FOR_CHECKS,
         };
-        let is_short = || container_memory_percent().is_some_and(|used| used >= busy);
+        let is_short = || container_memory_percent().is_some_and(|used| used >= busy());
         let deadline = Instant::now() + MAX_MEMORY_WAIT;
         while shared.active_runs.count() > 0 && is_short() && Instant::now() < deadline {
             let is_reclaiming = matches!(&shared.pool, Some(pool) if pool.reclaim(&self.tenant()));
@@ -250,8 +259,11 @@ impl RunSession {
     pub(super) fn sidecar_settings(&self, inputs: &RunInputs) -> Settings {
         let mut sidecars = self.env.shared.sidecars.clone();
         sidecars.retain(|provider, _| inputs.sidecars.contains(&provider.to_string()));
+        let installer = self.env.shared.runner.installer.clone();
         Settings {
+            installer: installer.with_tenant(&self.workspace.namespace),
             sidecars: Arc::new(sidecars),
+            turns: Arc::new(self.env.shared.runner.turns.with_restart(self.restarts_sidecars)),
             ..self.env.shared.runner.clone()
         }
     }

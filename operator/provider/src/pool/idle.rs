@@ -180,6 +180,11 @@ impl WarmPool {
         self.history.forget(tenant);
     }
 
+    /// Stops the idle processes of a tenant because they are too old for its next run. The validation results of checks remain.
+    pub fn retire(&self, tenant: &str) {
+        self.evict_where(StopReason::Age, |entry| &*entry.key.tenant == tenant);
+    }
+
     /// Stops the tenant's idle processes unless a run takes them within `period`. It extends no earlier period.
     pub fn expire_after(self: &Arc<Self>, tenant: &str, period: Duration) {
         let expires = Instant::now().checked_add(period);

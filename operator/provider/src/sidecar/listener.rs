@@ -3,12 +3,16 @@
 use std::{future::Future, io, os::unix::fs::PermissionsExt, pin::pin, time::Duration};
 
 use tokio::{
-    io::{copy, split},
+    io::{AsyncReadExt, AsyncWriteExt, copy, split},
     net::{TcpListener, UnixListener},
     task::JoinSet,
 };
 
+use super::restart;
 use crate::proto::{ListenAddress, address::Stream};
+
+/// The connection of a client that waits for a restart of the provider.
+pub(super) type RestartRequest = Box<dyn Stream>;
 
 pub(super) enum Listener {
     Unix(UnixListener),
@@ -44,23 +48,25 @@ pub(super) fn bind(listen: &ListenAddress) -> io::Result<Listener> {
     }
 }
 
-/// Accepts up to `limit` concurrent connections until `stop` completes.
+/// Accepts up to `limit` concurrent connections until `stop` completes or a client requests a restart.
 pub(super) async fn accept_connections(
     listener: &Listener,
     address: &ListenAddress,
     limit: usize,
-    connections: &mut JoinSet<()>,
+    connections: &mut JoinSet<Option<RestartRequest>>,
     stop: impl Future<Output = ()>,
-) {
+) -> Option<RestartRequest> {
     let stop = pin!(stop);
     let accept = async {
         loop {
-            while connections.try_join_next().is_some() {}
-            if connections.len() >= limit {
-                connections.join_next().await;
-                continue;
-            }
-            match listener.accept().await {
+            let accepted = tokio::select! {
+                Some(finished) = connections.join_next() => match finished {
+                    Ok(Some(request)) => return request,
+                    _ => continue,
+                },
+                accepted = listener.accept(), if connections.len() < limit => accepted,
+            };
+            match accepted {
                 Ok(stream) => drop(connections.spawn(forward(stream, address.clone()))),
                 // The cause may be temporary, such as a lack of descriptors, and exiting could interrupt an apply.
                 Err(error) => {
@@ -71,29 +77,37 @@ pub(super) async fn accept_connections(
         }
     };
     tokio::select! {
-        () = accept => {}
-        () = stop => {}
+        request = accept => Some(request),
+        () = stop => None,
     }
 }
 
 /// Copies bytes in both directions until either side closes. Waiting for both would let a hung provider occupy the
 /// connection slots of clients that have left.
-async fn forward(client: Box<dyn Stream>, address: ListenAddress) {
+async fn forward(client: Box<dyn Stream>, address: ListenAddress) -> Option<RestartRequest> {
     // The client sees a failure as a closed connection.
-    let Ok(provider) = address.connect().await else {
-        return;
-    };
+    let provider = address.connect().await.ok()?;
     let (mut from_client, mut to_client) = split(client);
     let (mut from_provider, mut to_provider) = split(provider);
+    let mut preface = [0; restart::REQUEST.len()];
+    let requests = async {
+        from_client.read_exact(&mut preface).await?;
+        if preface != *restart::REQUEST {
+            to_provider.write_all(&preface).await?;
+            copy(&mut from_client, &mut to_provider).await?;
+        }
+        io::Result::Ok(())
+    };
     tokio::select! {
-        _ = copy(&mut from_client, &mut to_provider) => {}
+        _ = requests => {}
         _ = copy(&mut from_provider, &mut to_client) => {}
     }
+    (preface == *restart::REQUEST).then(|| from_client.unsplit(to_client))
 }
 
 #[cfg(test)]
 mod tests {
-    use tokio::{io::AsyncReadExt, net::UnixStream};
+    use tokio::net::UnixStream;
 
     use super::*;
 

@@ -1,18 +1,18 @@
 //! Gives one run at a time access to a sidecar, because a provider process has only one configuration.
 
-use std::{
-    collections::{BTreeMap, BTreeSet},
-    sync::Arc,
-};
+use std::{collections::BTreeMap, sync::Arc};
 
 use parking_lot::Mutex;
 use tokio::sync::{Mutex as AsyncMutex, OwnedMutexGuard};
 
-use super::Sidecar;
+use super::{Sidecar, restart};
 
 /// One lock for each sidecar address, shared by all runs in this process.
 #[derive(Default)]
-pub struct SidecarLocks(Mutex<BTreeMap<String, Arc<AsyncMutex<()>>>>);
+pub struct SidecarLocks {
+    locks: Arc<Mutex<BTreeMap<String, Arc<AsyncMutex<()>>>>>,
+    restarts: bool,
+}
 
 /// Gives a run exclusive use of its sidecars until it is dropped.
 pub struct SidecarGuard(
@@ -21,16 +21,27 @@ pub struct SidecarGuard(
 );
 
 impl SidecarLocks {
+    /// Returns the same locks. If `restarts` is set, locking a sidecar through them also restarts its provider.
+    pub fn with_restart(&self, restarts: bool) -> Self {
+        Self {
+            locks: self.locks.clone(),
+            restarts,
+        }
+    }
+
     /// Locks the sidecars that need exclusive use. All runs lock in the same order, which prevents deadlock.
     pub async fn lock<'s>(&self, sidecars: impl Iterator<Item = &'s Sidecar>) -> SidecarGuard {
-        let addresses: BTreeSet<String> = sidecars
+        let sidecars: BTreeMap<String, &Sidecar> = sidecars
             .filter(|sidecar| sidecar.is_exclusive)
-            .map(ToString::to_string)
+            .map(|sidecar| (sidecar.to_string(), sidecar))
             .collect();
         let mut guards = Vec::new();
-        for address in addresses {
-            let lock = self.0.lock().entry(address).or_default().clone();
+        for (address, sidecar) in sidecars {
+            let lock = self.locks.lock().entry(address).or_default().clone();
             guards.push(lock.lock_owned().await);
+            if self.restarts {
+                restart::request(&sidecar.address).await;
+            }
         }
         SidecarGuard(guards)
     }

@@ -1,10 +1,11 @@
-//! Providers that run in another container. A run connects to a sidecar, but never starts or stops its process.
+//! Providers that run in another container. A run connects to a sidecar, and can ask its relay for a new process.
 
 mod config;
 mod exit_report;
 mod listener;
 mod locks;
 mod relay;
+mod restart;
 
 pub use config::{REATTACH_VARIABLE, Sidecar};
 pub use locks::{SidecarGuard, SidecarLocks};

@@ -1,7 +1,7 @@
 //! The server side of a sidecar: starts a provider, and forwards connections to it from a fixed address.
 //!
-//! A plugin chooses its own socket, so clients cannot know that address in advance. The relay neither inspects nor
-//! encrypts the traffic. Access is controlled only by the listen address.
+//! A plugin chooses its own socket, so clients cannot know that address in advance. The relay does not encrypt
+//! the traffic, and recognizes only a request to restart the provider. Access is controlled only by the listen address.
 
 use std::{ffi::OsString, future::Future, io, path::Path, pin::pin, process::Stdio, time::Duration};
 
@@ -14,6 +14,7 @@ use tokio::{
 use super::{
     exit_report::ExitReport,
     listener::{Listener, accept_connections, bind},
+    restart,
 };
 use crate::{
     launch::executable,
@@ -68,8 +69,7 @@ pub async fn relay_with_log(
     log: ProviderLog,
     stop: impl Future<Output = ()>,
 ) -> io::Result<RelayOutcome> {
-    let child = spawn(None, program, arguments, log).await?;
-    serve_and_report(child, listen, program, stop).await
+    serve_with_restarts(None, listen, program, arguments, log, stop).await
 }
 
 /// Like [`relay_with_log`], but starts the provider through `launcher`, without a sandbox. On Linux, the provider then exits
@@ -82,16 +82,33 @@ pub async fn relay_with_launcher(
     log: ProviderLog,
     stop: impl Future<Output = ()>,
 ) -> io::Result<RelayOutcome> {
-    let child = spawn(Some(launcher), program, arguments, log).await?;
-    serve_and_report(child, listen, program, stop).await
+    serve_with_restarts(Some(launcher), listen, program, arguments, log, stop).await
 }
 
+async fn serve_with_restarts(
+    launcher: Option<&Launcher>,
+    listen: &ListenAddress,
+    program: &Path,
+    arguments: &[OsString],
+    log: ProviderLog,
+    stop: impl Future<Output = ()>,
+) -> io::Result<RelayOutcome> {
+    let mut stop = pin!(stop);
+    loop {
+        let child = spawn(launcher, program, arguments, log).await?;
+        if let Some(outcome) = serve_and_report(child, listen, program, &mut stop).await? {
+            return Ok(outcome);
+        }
+    }
+}
+
+/// Returns `None` if the provider was killed for a restart.
 async fn serve_and_report(
     mut child: Child,
     listen: &ListenAddress,
     program: &Path,
     stop: impl Future<Output = ()>,
-) -> io::Result<RelayOutcome> {
+) -> io::Result<Option<RelayOutcome>> {
     let stderr = child.stderr.take();
     let mut has_served = false;
     let run = async {
@@ -117,7 +134,9 @@ async fn serve_and_report(
         }
     };
     match result {
-        Ok(RelayOutcome::Ended(status)) => Ok(RelayOutcome::Ended(status + &report.after_serving())),
+        Ok(Some(RelayOutcome::Ended(status))) => {
+            Ok(Some(RelayOutcome::Ended(status + &report.after_serving())))
+        }
         Err(error) if !has_served => Err(io::Error::new(
             error.kind(),
             format!("{error}{}", report.before_serving()),
@@ -154,6 +173,7 @@ async fn spawn(
         .env(handshake::COOKIE.0, handshake::COOKIE.1)
         .env(handshake::VERSIONS.0, handshake::VERSIONS.1)
         .env_remove(handshake::CLIENT_CERTIFICATE)
+        .process_group(0)
         .kill_on_drop(true);
     child::spawn(command)
         .await
@@ -179,16 +199,17 @@ async fn serve(
     mut child: Child,
     mut stdout: BufReader<ChildStdout>,
     stop: impl Future<Output = ()>,
-) -> io::Result<RelayOutcome> {
+) -> io::Result<Option<RelayOutcome>> {
     let serve = async {
         let mut connections = JoinSet::new();
-        accept_connections(&listener, address, MAX_CONNECTIONS, &mut connections, stop).await;
+        let request = accept_connections(&listener, address, MAX_CONNECTIONS, &mut connections, stop).await;
         // Close the listener, so that new clients fail instead of waiting.
         drop(listener);
         if let ListenAddress::Unix(path) = listen {
             let _ = std::fs::remove_file(path);
         }
-        while connections.join_next().await.is_some() {}
+        while request.is_none() && connections.join_next().await.is_some() {}
+        request.is_some()
     };
     // Discard further output, because a full pipe would block the provider.
     let drain = async {
@@ -196,11 +217,16 @@ async fn serve(
         while stdout.read(&mut buffer).await.is_ok_and(|count| count > 0) {}
         std::future::pending::<()>().await
     };
-    tokio::select! {
-        () = serve => Ok(RelayOutcome::Stopped),
-        () = drain => Ok(RelayOutcome::Stopped),
-        status = child.wait() => Ok(RelayOutcome::Ended(status?.to_string())),
+    let restarts = tokio::select! {
+        restarts = serve => restarts,
+        () = drain => false,
+        status = child.wait() => return Ok(Some(RelayOutcome::Ended(status?.to_string()))),
+    };
+    if !restarts {
+        return Ok(Some(RelayOutcome::Stopped));
     }
+    restart::kill(child, address).await?;
+    Ok(None)
 }
 
 /// Parses the address from a handshake that has no certificate, by adding a placeholder for it.

@@ -46,7 +46,8 @@ pub(super) async fn finds_no_change(session: &RunSession, state: &PlanState, par
         credentials: &resources.credentials,
         workdirs: &resources.workdirs,
     };
-    let Some(membership) = sharing.join(files, &identity).await else {
+    let earliest_start = sharing.eligibility.earliest_start(uid, check);
+    let Some(membership) = sharing.join(files, &identity, earliest_start).await else {
         return false;
     };
     let tenant = membership.group.name.clone();

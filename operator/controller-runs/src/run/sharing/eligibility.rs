@@ -6,6 +6,8 @@ use ashlar_controller_model::request::Check;
 use jiff::{SignedDuration, Timestamp};
 use parking_lot::Mutex;
 
+use crate::run::retention::is_frequent;
+
 /// A shared process lacks the Workspace's files, so a private one verifies its results at this interval.
 const PRIVATE_INTERVAL: SignedDuration = SignedDuration::from_hours(24);
 /// A private plan also replaces a daily private check that is due within this time.
@@ -22,6 +24,7 @@ struct Record {
     /// Consecutive attempts that had to be repeated, which doubles the cost of a check.
     misses: u32,
     checks_to_skip: u32,
+    requested_at: Option<Timestamp>,
 }
 
 impl Record {
@@ -30,6 +33,7 @@ impl Record {
             shares_until,
             misses: 0,
             checks_to_skip: 0,
+            requested_at: None,
         }
     }
 }
@@ -76,6 +80,20 @@ impl Eligibility {
         let mut all = self.0.lock();
         let record = all.entry(uid.to_owned()).or_insert(Record::until(now));
         record.shares_until = if conditions_pass { next } else { now };
+    }
+
+    pub(in crate::run) fn record_request(&self, uid: &str, now: Timestamp) {
+        let mut all = self.0.lock();
+        all.entry(uid.to_owned())
+            .or_insert(Record::until(now))
+            .requested_at = Some(now);
+    }
+
+    /// The check must not use a process that started before this time, because its caches may be outdated.
+    pub(in crate::run) fn earliest_start(&self, uid: &str, check: Check) -> Timestamp {
+        let requested_at = self.0.lock().get(uid).and_then(|record| record.requested_at);
+        let due = (!is_frequent(check.interval)).then_some(check.due);
+        requested_at.max(due).unwrap_or(Timestamp::MIN)
     }
 
     pub(in crate::run) fn forget(&self, uid: &str) {
@@ -130,6 +148,27 @@ mod tests {
         assert!(!allows(&all, now + MIN_SHARED_PERIOD + PRIVATE_INTERVAL));
         all.record_private_plan("a", false, now);
         assert!(!allows(&all, now));
+    }
+
+    #[test]
+    fn a_process_must_be_newer_than_a_request_and_than_an_infrequent_check() {
+        let (all, requested_at) = (Eligibility::default(), Timestamp::UNIX_EPOCH);
+        let due = requested_at + SignedDuration::from_secs(30);
+        all.record_request("a", requested_at);
+        for (uid, seconds, expected) in [
+            ("a", 120, requested_at),
+            ("b", 120, Timestamp::MIN),
+            ("a", 121, due),
+            ("b", 121, due),
+        ] {
+            let check = Check {
+                due,
+                interval: std::time::Duration::from_secs(seconds),
+                may_share: true,
+                has_warnings: false,
+            };
+            assert_eq!(all.earliest_start(uid, check), expected, "{uid} {seconds}");
+        }
     }
 
     #[test]

@@ -17,6 +17,7 @@ use std::{
 use ashlar_api::Dialect;
 use ashlar_controller_model::inputs::{CREDENTIALS_VERSION, RunInputs};
 use ashlar_provider::Purpose;
+use jiff::Timestamp;
 use kube::Client;
 use parking_lot::Mutex;
 use serde_json::json;
@@ -42,6 +43,7 @@ pub struct Sharing {
 pub(super) struct Group {
     /// Names the group's directories, and is its tenant in the pool. No namespace starts with a dot.
     pub(super) name: String,
+    created_at: Timestamp,
     directory: Arc<Workdir>,
     credential_directory: PathBuf,
     membership: tokio::sync::Mutex<Weak<Membership>>,
@@ -99,12 +101,15 @@ impl Identity<'_> {
 
 impl Sharing {
     /// Joins the running checks with the same identity. Returns `None` if the group's files cannot be written.
+    ///
+    /// A group from before `earliest_start` is replaced. Its checks finish, and its processes then expire.
     pub(super) async fn join(
         &self,
         resources: Resources<'_>,
         identity: &Identity<'_>,
+        earliest_start: Timestamp,
     ) -> Option<Arc<Membership>> {
-        let group = self.group(resources, identity.key())?;
+        let group = self.group(resources, identity.key(), earliest_start)?;
         let mut current = group.membership.lock().await;
         if let Some(membership) = current.upgrade() {
             return Some(membership);
@@ -122,9 +127,16 @@ impl Sharing {
         Some(membership)
     }
 
-    fn group(&self, resources: Resources<'_>, key: GroupKey) -> Option<Arc<Group>> {
+    fn group(
+        &self,
+        resources: Resources<'_>,
+        key: GroupKey,
+        earliest_start: Timestamp,
+    ) -> Option<Arc<Group>> {
         let mut groups = self.groups.lock();
-        if let Some(group) = groups.get(&key).and_then(Weak::upgrade) {
+        if let Some(group) = groups.get(&key).and_then(Weak::upgrade)
+            && group.created_at >= earliest_start
+        {
             return Some(group);
         }
         let name = format!(".shared-{}", self.next.fetch_add(1, Ordering::Relaxed));
@@ -132,6 +144,7 @@ impl Sharing {
             .workdirs
             .prepare(Path::new(&name), &name, &Snapshot::default());
         let group = Arc::new(Group {
+            created_at: Timestamp::now(),
             directory: directory.ok()?,
             credential_directory: resources.credentials.path(&name),
             name,
