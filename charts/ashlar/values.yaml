@@ -38,14 +38,15 @@ watchLabelSelector: ""
 # Shards must use the same Secret.
 keySecret: ""
 
-# Limits on concurrent runs.
+# Limits on concurrent runs. Namespaces that are below their share of a limit can together exceed it by up to four runs,
+# unless it is 1. See docs/scaling.md.
 concurrency:
-  # Maximum number of concurrent plans per replica.
+  # Maximum number of concurrent plans per replica, apart from the reserve for namespaces below their share.
   plan: 8
   # Maximum number of periodic checks that run in addition to `concurrency.plan` while CPU and memory are free. -1 means
   # four times `concurrency.plan`, or 0 if that is below 8.
   check: -1
-  # Maximum number of concurrent applies per replica.
+  # Maximum number of concurrent applies per replica, apart from the reserve for namespaces below their share.
   apply: 8
   # Maximum number of concurrent source downloads, and of state replica checks, per operator replica.
   fetch: 4

@@ -11,11 +11,14 @@ mod eval;
 mod eval_rows;
 mod fleet;
 mod instructions;
+mod isolation;
 mod layers;
 mod measure;
+mod monorepo;
 mod provider_configs;
 mod providers;
 mod pull_requests;
+mod refresh;
 mod schema;
 mod screenshots;
 mod shapes;
@@ -60,8 +63,11 @@ enum Benchmark {
     Eval(eval::Args),
     Fleet(fleet::Args),
     Instructions(instructions::Args),
+    Monorepo(monorepo::Args),
+    Isolation(isolation::Args),
     Providers(providers::Args),
     PullRequests(pull_requests::Args),
+    Refresh(refresh::Args),
     Schema(schema::Args),
     State(state::Args),
     Tree(tree::Args),
@@ -89,8 +95,11 @@ fn run(benchmark: &Benchmark) -> Result<()> {
         Benchmark::Eval(args) => eval::run(args),
         Benchmark::Fleet(args) => fleet::run(args),
         Benchmark::Instructions(args) => instructions::run(args),
+        Benchmark::Monorepo(args) => monorepo::run(args),
+        Benchmark::Isolation(args) => isolation::run(args),
         Benchmark::Providers(args) => providers::run(args),
         Benchmark::PullRequests(args) => pull_requests::run(args),
+        Benchmark::Refresh(args) => refresh::run(args),
         Benchmark::Schema(args) => schema::run(args),
         Benchmark::State(args) => state::run(args),
         Benchmark::Tree(args) => tree::run(args),

@@ -1,15 +1,22 @@
 //! What an executor provides to a run.
 
-use std::{collections::BTreeMap, path::PathBuf, sync::Arc};
+use std::{
+    collections::BTreeMap,
+    path::PathBuf,
+    sync::{Arc, Weak},
+};
 
 use ashlar_addr::Provider;
 use ashlar_provider::{Sidecar, WarmPool};
 use ashlar_runner::{GracePeriods, Settings};
-use ashlar_sources::Fetcher;
 use ashlar_store::kube::{Presence, WorkspaceKeys};
 use kube::Client;
+use parking_lot::Mutex;
 
-use super::{credentials::CredentialStore, queue::FairQueue, sharing::Sharing, workdir::Workdirs};
+use super::{
+    credentials::CredentialStore, fetch::shared::SharedFetcher, queue::FairQueue, sharing::Sharing,
+    workdir::Workdirs,
+};
 
 pub(crate) struct RunEnv {
     pub(crate) shared: Arc<SharedResources>,
@@ -41,26 +48,37 @@ pub struct SharedResources {
     pub pool: Option<Arc<WarmPool>>,
     /// Set if periodic checks share provider processes, which requires `pool`.
     pub sharing: Option<Sharing>,
-    pub fetcher: Fetcher,
+    pub fetcher: SharedFetcher,
     pub credentials: CredentialStore,
     pub active_runs: ActiveRuns,
     pub precedence: super::precedence::Precedence,
 }
 
-/// Counts the runs that have been admitted.
+/// Counts the runs that have been admitted, by namespace.
 #[derive(Default)]
-pub struct ActiveRuns(Arc<()>);
+pub struct ActiveRuns(Mutex<BTreeMap<String, Weak<()>>>);
 
 /// A guard that counts as one active run until it is dropped.
 pub(super) type ActiveRun = Arc<()>;
 
 impl ActiveRuns {
-    pub(super) fn enter(&self) -> ActiveRun {
-        self.0.clone()
+    pub(super) fn enter(&self, namespace: &str) -> ActiveRun {
+        let mut all = self.0.lock();
+        all.retain(|_, runs| runs.strong_count() > 0);
+        let run = all.get(namespace).and_then(Weak::upgrade).unwrap_or_default();
+        all.insert(namespace.to_owned(), Arc::downgrade(&run));
+        run
     }
 
     pub(super) fn count(&self) -> usize {
-        Arc::strong_count(&self.0) - 1
+        self.0.lock().values().map(Weak::strong_count).sum()
+    }
+
+    /// Whether the namespace has no run while another has several.
+    pub(super) fn is_below_share(&self, namespace: &str) -> bool {
+        let all = self.0.lock();
+        all.get(namespace).is_none_or(|runs| runs.strong_count() == 0)
+            && all.values().any(|runs| runs.strong_count() > 1)
     }
 }
 
@@ -75,7 +93,23 @@ impl SharedResources {
     }
 }
 
-/// A provider process is reused only for the same tenant.
+/// A provider process is reused only for the same tenant. The memory gate reads the namespace from this name.
 pub(super) fn pool_tenant(namespace: &str, workspace_uid: &str) -> String {
     format!("{namespace}/{workspace_uid}")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_namespace_is_below_its_share_only_without_a_run_while_another_has_several() {
+        let runs = ActiveRuns::default();
+        let [_first, second, own] = ["a", "a", "b"].map(|namespace| runs.enter(namespace));
+        assert_eq!((runs.count(), runs.is_below_share("b")), (3, false));
+        drop(own);
+        assert!(runs.is_below_share("b"));
+        drop(second);
+        assert!(!runs.is_below_share("b"));
+    }
 }

@@ -44,7 +44,8 @@ pub struct OperatorArgs {
     /// Additional directory that the providers of all Workspaces can write to. Repeat for several.
     #[arg(long = "writable", env = "ASHLAR_WRITABLE", value_delimiter = ':')]
     pub writable: Vec<PathBuf>,
-    /// Maximum number of concurrent plans.
+    /// Maximum number of concurrent plans. Namespaces that are below their share of a concurrency limit can together
+    /// exceed it by up to four runs, unless it is 1.
     #[arg(long, env = "ASHLAR_CONCURRENCY_PLAN", default_value_t = 8, value_parser = clap::value_parser!(u16).range(1..=1000))]
     pub concurrency_plan: u16,
     /// Maximum number of periodic checks that run in addition to `--concurrency-plan` while CPU and memory are free.

@@ -41,12 +41,21 @@ impl Installer {
     ) -> Result<Installed> {
         let request = self.request_at(location, request);
         let mutex = self.package_lock(location, &request);
-        // A concurrent install of the same package waits here, and then finds it in the cache.
-        let _guard = mutex.lock().await;
-        let (installer, source, lookup) = (self.clone(), location.clone(), request.clone());
-        match run_blocking(move || Ok(installer.find_cached(&source, &lookup))).await? {
-            Some(installed) => Ok(installed),
-            None => Ok(self.fetch(location, &request).await?.0),
+        let (turns, tenant, mut turn) = (&self.0.download_turns, self.3.as_deref(), None);
+        loop {
+            // A concurrent install of the same package waits here, and then finds it in the cache.
+            let guard = mutex.lock().await;
+            let (installer, source, lookup) = (self.clone(), location.clone(), request.clone());
+            if let Some(installed) = run_blocking(move || Ok(installer.find_cached(&source, &lookup))).await?
+            {
+                return Ok(installed);
+            }
+            if let Some(_turn) = turn.or_else(|| turns.try_take(tenant)) {
+                return Ok(self.fetch(location, &request).await?.0);
+            }
+            // Another tenant may need the same package, and get a turn sooner.
+            drop(guard);
+            turn = Some(turns.take(tenant).await);
         }
     }
 

@@ -11,6 +11,7 @@ mod import;
 mod plugin_cache;
 mod public;
 mod request;
+mod turns;
 mod versions;
 
 use std::{
@@ -24,7 +25,7 @@ use ashlar_addr::{Provider, Version};
 use ashlar_sources::{Client, PublicRegistry};
 use parking_lot::Mutex;
 
-use self::{import::Upstream, request::PackageRequest, versions::VersionCache};
+use self::{import::Upstream, request::PackageRequest, turns::DownloadTurns, versions::VersionCache};
 use crate::{
     cache::{Cache, InUse},
     digests::Digests,
@@ -55,7 +56,9 @@ type Listener = dyn Fn(InstallEvent) + Send + Sync;
 
 /// Installs providers. It is cheap to clone, and all runs of a process should share one.
 #[derive(Clone)]
-pub struct Installer(Arc<Inner>, PublicRegistry, Option<Arc<Upstream>>);
+pub struct Installer(Arc<Inner>, PublicRegistry, Option<Arc<Upstream>>, Option<Tenant>);
+
+type Tenant = Arc<str>;
 
 struct Inner {
     installation: Installation,
@@ -71,6 +74,7 @@ struct Inner {
     version_lists: Mutex<VersionCache>,
     /// Limits concurrent downloads across all runs.
     download_slots: Arc<tokio::sync::Semaphore>,
+    download_turns: DownloadTurns,
     /// One lock for each package that is being installed, so that it is downloaded and unpacked only once.
     package_locks: Mutex<HashMap<String, Weak<tokio::sync::Mutex<()>>>>,
 }
@@ -115,9 +119,10 @@ impl Installer {
             listener: Box::new(|_| ()),
             version_lists: Mutex::default(),
             download_slots: Arc::new(tokio::sync::Semaphore::new(Self::MAX_CONCURRENT_DOWNLOADS)),
+            download_turns: DownloadTurns::default(),
             package_locks: Mutex::default(),
         };
-        Self(Arc::new(inner), PublicRegistry::default(), None)
+        Self(Arc::new(inner), PublicRegistry::default(), None, None)
     }
 
     /// Creates an installer with only filesystem mirrors, in order of precedence.
@@ -148,6 +153,14 @@ impl Installer {
     #[must_use]
     pub fn with_required_signatures(self, required: bool) -> Self {
         self.configure(|inner| inner.requires_signatures = required)
+    }
+
+    /// Names the tenant for which this clone installs. A tenant has at most two concurrent downloads, so that others can
+    /// download while those hang.
+    #[must_use]
+    pub fn with_tenant(mut self, tenant: &str) -> Self {
+        self.3 = Some(tenant.into());
+        self
     }
 
     fn configure(mut self, change: impl FnOnce(&mut Inner)) -> Self {

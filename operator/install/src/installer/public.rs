@@ -20,7 +20,7 @@ impl Installer {
     /// Selects the registry for providers on the default host. [`Installed::provider`] has the host that was used.
     #[must_use]
     pub fn with_public_registry(self, registry: PublicRegistry) -> Self {
-        Self(self.0, registry, self.2)
+        Self(self.0, registry, self.2, self.3)
     }
 
     /// The registry for providers on the default host.

@@ -303,3 +303,31 @@ async fn concurrent_downloads_are_limited() {
     }
     assert_eq!(progress.0.lock().unwrap().exceeded_limit, Some(false));
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn hanging_downloads_do_not_block_another_tenant() {
+    let world = World::new().await;
+    let (installer, wanted, none) = (world.direct(), version("1.1.0"), Hashes::new());
+    let silent = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap();
+    let port = silent.local_addr().unwrap().port();
+    let (mut hanging, mut connections) = (tokio::task::JoinSet::new(), Vec::new());
+    for (index, tenant) in ["a", "a", "b"].into_iter().enumerate() {
+        let installer = installer.clone().with_tenant(tenant);
+        let provider: ashlar_addr::Provider = format!("localhost:{port}/studio/p{index}").parse().unwrap();
+        hanging.spawn(async move {
+            installer
+                .install(&provider, &version("1.0.0"), &Hashes::new())
+                .await
+        });
+        connections.push(silent.accept().await.unwrap());
+    }
+    // The first tenant has no turn left for the package that the last one needs too.
+    let [first, last] = ["a", "d"].map(|tenant| installer.clone().with_tenant(tenant));
+    let winner = tokio::select! {
+        biased;
+        result = first.install(&world.provider, &wanted, &none) => result.map(|_| "a"),
+        result = last.install(&world.provider, &wanted, &none) => result.map(|_| "d"),
+    };
+    assert_eq!(winner.unwrap(), "d");
+    assert!(hanging.try_join_next().is_none());
+}

@@ -5,7 +5,7 @@
 //! function. [`super::rules`] decides which start proceeds. Without a cgroup memory limit, no start waits.
 
 use std::{
-    collections::{BTreeMap, HashMap},
+    collections::{BTreeMap, BTreeSet, HashMap},
     path::{Path, PathBuf},
     sync::{
         Arc, LazyLock,
@@ -47,6 +47,8 @@ struct State {
     active: BTreeMap<u64, ActiveProcess>,
     /// The run of each waiting start.
     waiting: BTreeMap<u64, RunId>,
+    /// The namespace of each run, if it is known.
+    namespaces: BTreeMap<RunId, String>,
     /// The expected private memory of a process, by binary.
     estimates: HashMap<PathBuf, u64>,
 }
@@ -76,14 +78,27 @@ impl State {
             None => DEFAULT_ESTIMATE.min(usage.limit / 4),
         };
         let growth: u64 = self.active.values().map(ActiveProcess::expected_growth).sum();
+        let active = self.active.values().map(|process| process.run).collect();
         Demand {
             run,
             estimate,
             committed: usage.used + growth,
             limit: usage.limit,
-            active: self.active.values().map(|process| process.run).collect(),
+            below_share: self.below_share(&active),
+            active,
             waiting: self.waiting.values().copied().collect(),
         }
+    }
+
+    fn below_share(&self, active: &BTreeSet<RunId>) -> BTreeSet<RunId> {
+        let holders = Vec::from_iter(active.iter().filter_map(|run| self.namespaces.get(run)));
+        let distinct = BTreeSet::from_iter(holders.iter().copied());
+        let is_uneven = distinct.len() < holders.len();
+        self.namespaces
+            .iter()
+            .filter(|(run, namespace)| is_uneven && **run & DEFERRED == 0 && !distinct.contains(namespace))
+            .map(|(run, _)| *run)
+            .collect()
     }
 }
 
@@ -139,6 +154,17 @@ impl RunGate {
     /// Ranks this run as if it were newer than every run that is not deferred.
     pub(crate) fn defer_to_other_runs(&mut self) {
         self.run |= DEFERRED;
+    }
+
+    /// Records the namespace of a tenant of the form `NAMESPACE/NAME`. Call this after [`Self::defer_to_other_runs`].
+    pub(crate) fn set_tenant(&self, tenant: &str) {
+        if let Some((namespace, _)) = tenant.split_once('/') {
+            self.gate
+                .state
+                .lock()
+                .namespaces
+                .insert(self.run, namespace.to_owned());
+        }
     }
 
     /// Waits while a run that is not deferred waits for memory, which joining a shared process would keep in use.
@@ -216,6 +242,12 @@ impl RunGate {
     }
 }
 
+impl Drop for RunGate {
+    fn drop(&mut self) {
+        self.gate.state.lock().namespaces.remove(&self.run);
+    }
+}
+
 /// The entry of one process in a gate. Dropping it releases the reservation, or the place in the queue.
 pub(crate) struct Admission {
     gate: Arc<MemoryGate>,
@@ -273,4 +305,34 @@ fn insufficient_memory(provider: &ashlar_addr::Provider, demand: &Demand, waited
         demand.limit >> 20
     );
     Diag::error("Insufficient memory to start provider", detail)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn one_namespace_cannot_hold_all_memory_that_another_may_use() {
+        let (gate, binary) = (MemoryGate::new(None, MAX_WAIT), Path::new("provider"));
+        let [first, second, queued, other, next] = ["a/1", "a/2", "a/3", "b/1", "b/2"].map(|tenant| {
+            let run = RunGate::new(gate.clone());
+            run.set_tenant(tenant);
+            run
+        });
+        // A process is estimated at a quarter of the limit.
+        let starts = |run: &RunGate, used| {
+            let demand = gate
+                .state
+                .lock()
+                .demand(run.run, binary, MemoryUsage { used, limit: 1000 });
+            demand.decide(false, false) == Decision::Start
+        };
+        let _first = first.admit_running(binary);
+        assert!(!starts(&other, 650));
+        let _second = second.admit_running(binary);
+        gate.state.lock().waiting.insert(gate.next_id(), queued.run);
+        assert!(starts(&other, 650) && !starts(&other, 651) && !starts(&queued, 650));
+        let _other = other.admit_running(binary);
+        assert!(!starts(&next, 650));
+    }
 }

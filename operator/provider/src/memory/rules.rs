@@ -20,6 +20,8 @@ pub(super) struct Demand {
     pub(super) active: BTreeSet<RunId>,
     /// Runs that have a waiting start.
     pub(super) waiting: BTreeSet<RunId>,
+    /// Runs whose namespace has no process while several runs of another have one. Those runs may never free any memory.
+    pub(super) below_share: BTreeSet<RunId>,
 }
 
 #[derive(Debug, PartialEq, Eq)]
@@ -51,16 +53,17 @@ impl Demand {
         }
     }
 
-    /// Runs that have processes come first, then older runs.
+    /// Runs that have processes come first, then those below their share, then older runs.
     fn is_next(&self) -> bool {
-        let rank = |run: &RunId| (!self.active.contains(run), *run);
+        let rank = |run: &RunId| (!self.active.contains(run), !self.below_share.contains(run), *run);
         self.waiting.iter().all(|other| rank(&self.run) <= rank(other))
     }
 
     fn fits(&self) -> bool {
         // An additional run leaves more memory free, because the active runs may need further processes.
         let is_additional = !self.active.is_empty() && !self.active.contains(&self.run);
-        let margin = self.limit / if is_additional { 4 } else { 10 };
+        let may_borrow = self.below_share.contains(&self.run);
+        let margin = self.limit / if is_additional && !may_borrow { 4 } else { 10 };
         self.committed + self.estimate + margin <= self.limit
     }
 }
@@ -78,6 +81,7 @@ mod tests {
             limit: 1000,
             active: active.iter().copied().collect(),
             waiting: waiting.iter().copied().collect(),
+            below_share: BTreeSet::new(),
         }
     }
 

@@ -224,10 +224,12 @@ impl Plugins {
     }
 
     /// Reuses processes through `pool`. Except in shared checks, `tenant` must have no other run at the same
-    /// time. `keep_alive` is retained until all processes that this run starts have exited.
+    /// time. `keep_alive` is retained until all processes that this run starts have exited. Tenants of the form
+    /// `NAMESPACE/NAME` share scarce memory by namespace.
     pub fn with_pool(mut self, pool: Arc<WarmPool>, tenant: Arc<str>, keep_alive: KeepAlive) -> Self {
         let launch = launch_digest(&self.options);
         pool.begin_run(&tenant, &launch);
+        self.memory.set_tenant(&tenant);
         self.warm = Some(PoolAccess {
             pool,
             tenant,

@@ -2,6 +2,13 @@
 //!
 //! Periodic checks mostly wait for a cloud API, so they get additional slots while CPU and memory are free.
 
+use std::collections::BTreeMap;
+
+use super::reserve::Reserve;
+
+/// Checks borrow only after this many measurements without a free slot. No user waits for them, and borrowing in a queue
+/// that is moving would take a busy CPU from other runs, and split the turns of checks that share providers.
+pub(super) const STALL_MEASUREMENTS: usize = 25;
 /// The number of additional slots that one measurement can open. A new run needs time to show its cost.
 const GROWTH: usize = 2;
 
@@ -28,6 +35,8 @@ pub(super) struct Slots {
     is_cpu_busy: bool,
     normal_runs: usize,
     checks: usize,
+    /// The measurements during which checks have waited, since one last found a free slot.
+    stalled_for: usize,
 }
 
 impl Slots {
@@ -41,12 +50,46 @@ impl Slots {
 
     pub(super) fn has_room(&self, priority: Priority) -> bool {
         match priority {
-            // Checks count against the additional slots first, so that an edit does not wait for them.
-            Priority::Normal => self.normal_runs + self.checks.saturating_sub(self.max_extra) < self.regular,
+            Priority::Normal => self.used_regular() < self.regular,
             // Checks leave a busy CPU to other runs, but one continues, because such a run can be long.
             Priority::Check if self.is_cpu_busy && self.normal_runs > 0 && self.checks > 0 => false,
             Priority::Check => self.normal_runs + self.checks < self.regular + self.extra,
         }
+    }
+
+    /// Checks count against the additional slots first, so that an edit does not wait for them.
+    fn used_regular(&self) -> usize {
+        self.normal_runs + self.checks.saturating_sub(self.max_extra)
+    }
+
+    /// The reserve, if runs of this priority may borrow. `runs` counts the active runs by priority and namespace.
+    pub(super) fn reserve<'a>(
+        &self,
+        priority: Priority,
+        runs: impl Iterator<Item = (Priority, &'a str, usize)>,
+    ) -> Option<Reserve<'a>> {
+        if priority == Priority::Check && self.stalled_for < STALL_MEASUREMENTS {
+            return None;
+        }
+        let checks_compete = priority == Priority::Check || self.checks > self.max_extra;
+        let mut held = BTreeMap::new();
+        for (kind, namespace, count) in runs {
+            if count > 0 && (kind == Priority::Normal || checks_compete) {
+                *held.entry(namespace).or_default() += count;
+            }
+        }
+        Some(Reserve {
+            limit: self.regular,
+            used: self.used_regular(),
+            held,
+        })
+    }
+
+    pub(super) fn occupy(&mut self, priority: Priority) {
+        if priority == Priority::Check && self.has_room(priority) {
+            self.stalled_for = 0;
+        }
+        *self.running(priority) += 1;
     }
 
     pub(super) fn running(&mut self, priority: Priority) -> &mut usize {
@@ -68,6 +111,7 @@ impl Slots {
 
     pub(super) fn adapt(&mut self, headroom: Headroom) {
         let used = self.used_extra();
+        self.stalled_for += 1;
         self.is_cpu_busy = !headroom.cpu;
         self.extra = match headroom.cpu && headroom.memory {
             true => (used + GROWTH).min(self.max_extra),

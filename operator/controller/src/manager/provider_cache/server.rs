@@ -181,7 +181,8 @@ impl CacheServer {
                 reply(&mut channel, versions).await
             }
             Request::Package(query) => {
-                let package = self.installer.export_package(&query, is_allowed);
+                let installer = self.installer.clone().with_tenant(&claims.namespace);
+                let package = installer.export_package(&query, is_allowed);
                 let package = with_heartbeat(&mut channel, package).await?;
                 let manifest = package.as_ref().map(ExportedPackage::manifest);
                 reply(&mut channel, manifest.map_err(CacheMiss::clone)).await?;

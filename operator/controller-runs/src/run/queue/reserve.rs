@@ -1,0 +1,30 @@
+//! Decides, without I/O, which namespaces may exceed the limit of a full queue.
+//!
+//! One namespace can take every slot, and a run that hangs does not return its slot. A namespace that is below its fair
+//! share therefore borrows from a small reserve. No regular slot is filled until the total is below the limit again.
+
+use std::collections::BTreeMap;
+
+/// Enough for a fourth namespace to start while three others hang.
+const MAX_RESERVE: usize = 4;
+
+pub(super) struct Reserve<'a> {
+    pub(super) limit: usize,
+    /// The number of runs that count against the limit.
+    pub(super) used: usize,
+    /// The number of runs of each namespace.
+    pub(super) held: BTreeMap<&'a str, usize>,
+}
+
+impl Reserve<'_> {
+    pub(super) fn admits(&self, namespace: &str) -> bool {
+        let own = self.held.get(namespace).copied().unwrap_or(0);
+        // The reserve never doubles a limit, so a limit of one still serializes all runs.
+        let size = self.limit.saturating_sub(1).min(MAX_RESERVE);
+        let free = size.saturating_sub(self.used.saturating_sub(self.limit));
+        // A slot would be free if no namespace had more runs than this one is about to have.
+        let used_if_fair: usize = self.held.values().map(|held| (own + 1).min(*held)).sum();
+        // A borrower can hang too, so the last slots are left to namespaces without a run.
+        used_if_fair < self.limit && own * 2 < free
+    }
+}
