@@ -1,6 +1,6 @@
 //! A source that must be fetched: where it is, how to authenticate, and what is already pinned.
 
-use std::{collections::BTreeMap, sync::Arc};
+use std::{collections::BTreeMap, sync::Arc, time::Instant};
 
 use ashlar_api::{Dialect, FileText, GitRef, ModulePin, OciRef};
 use ashlar_sources::{Credentials, Keyring};
@@ -119,6 +119,9 @@ pub struct FetchRequest {
     /// Whether a run failed to load `fetched`, so that a fetch loads even an unchanged revision again.
     #[serde(default)]
     pub reloads: bool,
+    /// The run may use another Workspace's lookup if that began after this time. Without a time, it makes its own.
+    #[serde(skip)]
+    pub not_before: Option<Instant>,
 }
 
 impl FetchRequest {
@@ -156,6 +159,7 @@ impl FetchRequest {
             allows_only_pins: false,
             extra_files: BTreeMap::new(),
             reloads: false,
+            not_before: None,
         }
     }
 }

@@ -8,6 +8,7 @@ mod outages;
 mod pipelines;
 mod polling;
 mod reviews;
+mod shared_fetches;
 mod webhooks;
 
 use anyhow::{Result, ensure};

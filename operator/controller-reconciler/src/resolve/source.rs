@@ -181,6 +181,7 @@ pub(super) fn resolve(
         allows_only_pins: false,
         extra_files: spec.source.extra_files.clone(),
         reloads: has_failed_to_load(workspace),
+        not_before: None,
     };
     Ok(ResolvedSource {
         request,

@@ -67,8 +67,7 @@ pub trait RevisionReader: Send + Sync {
 #[async_trait]
 impl RevisionReader for SharedResources {
     async fn latest(&self, request: &FetchRequest) -> Option<String> {
-        let credentials = request.source_credentials().ok()?;
-        let latest = latest_revision(&self.fetcher, &request.location, &credentials).await;
+        let latest = latest_revision(&self.fetcher, request).await;
         latest.ok().flatten()
     }
 }

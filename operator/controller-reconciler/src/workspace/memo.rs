@@ -1,6 +1,9 @@
 //! Scheduling facts that are held in memory, because writing them to the status would change it constantly.
 
-use std::{collections::BTreeMap, time::Duration};
+use std::{
+    collections::BTreeMap,
+    time::{Duration, Instant},
+};
 
 use ashlar_api::Workspace;
 use ashlar_controller_model::{
@@ -12,7 +15,10 @@ use jiff::Timestamp;
 use kube::ResourceExt;
 use parking_lot::Mutex;
 
-use super::observation::{LockWait, Recheck};
+use super::{
+    lookups::Lookups,
+    observation::{LockWait, Recheck},
+};
 use crate::cluster::gitops::tracker::{Tracker, trackers};
 
 const LOCK_RETRY: Duration = Duration::from_secs(5);
@@ -23,7 +29,7 @@ const STORE_RETRY: Duration = Duration::from_secs(30);
 #[derive(Clone)]
 pub(super) struct Memo {
     first_seen: Timestamp,
-    last_fetch: Option<Timestamp>,
+    pub(super) lookups: Lookups,
     /// It starts as due, because the Workspace has also waited while no process reconciled it.
     pub(super) recheck: Recheck,
     /// The retry time of a failure that happened before this process first saw the Workspace.
@@ -50,7 +56,7 @@ impl Memo {
             .filter(|status| status.last_failure.is_some());
         Self {
             first_seen: now,
-            last_fetch: None,
+            lookups: Lookups::new((Instant::now(), now)),
             recheck: Recheck::Due,
             inherited_retry: failed.and_then(|status| Some(status.next_run_at.as_ref()?.0)),
             lock: None,
@@ -60,15 +66,6 @@ impl Memo {
             blocked_since: None,
             logged: None,
         }
-    }
-
-    /// When to poll the source. The first polls after a restart are spread over the interval, and later ones over a tenth of it.
-    pub(super) fn next_poll(&self, interval: Duration, jitter: f64) -> Timestamp {
-        let (start, fraction) = match self.last_fetch {
-            Some(last) => (last, 1.0 - 0.1 * jitter),
-            None => (self.first_seen, 0.9 * jitter),
-        };
-        start.checked_add(interval.mul_f64(fraction)).unwrap_or(start)
     }
 }
 
@@ -80,9 +77,10 @@ impl Memos {
     /// Records `run` if it has finished, and returns the memo.
     pub(super) fn update(&self, workspace: &Workspace, run: Option<&Run>, now: Timestamp) -> Memo {
         let mut memos = self.0.lock();
-        let memo = memos
-            .entry(workspace.uid().unwrap_or_default())
-            .or_insert_with(|| Memo::new(workspace, now));
+        let uid = workspace.uid().unwrap_or_default();
+        let mut memo = memos.remove(&uid).unwrap_or_else(|| Memo::new(workspace, now));
+        let others = memos.values().map(|other| &other.lookups);
+        memo.lookups.note_object(workspace, others, (Instant::now(), now));
         if workspace.metadata.deletion_timestamp.is_none() {
             memo.trackers = trackers(&workspace.metadata);
         }
@@ -103,16 +101,24 @@ impl Memos {
                     .filter(|_| result.outcome.is_err());
             }
             if matches!(run.info.kind, RunKind::Fetch(_)) {
-                memo.last_fetch = Some(now);
-                // The result of a Job can be from before a restart.
-                if result.outcome.is_ok() && run.info.id.requested_at >= memo.first_seen {
+                memo.lookups.finished_at = now;
+                // The result of a Job can be from before a restart, and a shared lookup from before the end of a wait.
+                if result.outcome.is_ok()
+                    && !memo.lookups.was_shared
+                    && run.info.id.requested_at >= memo.first_seen
+                {
                     memo.recheck = Recheck::NotNeeded;
                 } else if memo.recheck == Recheck::Started {
                     memo.recheck = Recheck::Failed;
                 }
             }
         }
-        memo.clone()
+        memos.insert(uid, memo.clone());
+        memo
+    }
+
+    pub(super) fn with<T>(&self, uid: &str, access: impl FnOnce(&mut Memo) -> T) -> Option<T> {
+        self.0.lock().get_mut(uid).map(access)
     }
 
     /// Whether the run has logged anything since the last call.
@@ -152,21 +158,5 @@ impl Memos {
 
     pub(super) fn forget(&self, uid: &str) {
         self.0.lock().remove(uid);
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn polls_are_spread_out_and_never_later_than_the_interval() {
-        let mut memo = Memo::new(&Workspace::new("app", Default::default()), Timestamp::UNIX_EPOCH);
-        let polls = |memo: &Memo| {
-            [0.0, 1.0].map(|jitter| memo.next_poll(Duration::from_secs(300), jitter).as_second())
-        };
-        assert_eq!(polls(&memo), [0, 270]);
-        memo.last_fetch = Timestamp::from_second(1000).ok();
-        assert_eq!(polls(&memo), [1300, 1270]);
     }
 }

@@ -20,6 +20,7 @@ pub mod context;
 mod decide;
 mod decision;
 pub mod error;
+mod lookups;
 mod memo;
 mod observation;
 mod observe;
@@ -48,11 +49,13 @@ use kube::runtime::controller::Action;
 use tracing::Instrument;
 
 pub use self::{
-    act::markers::annotate, operations::orphans::report_orphaned_operation,
+    act::markers::annotate,
+    lookups::{has_push_request, push_request},
+    operations::orphans::report_orphaned_operation,
     status::history::record::finished_plan,
 };
 use self::{
-    act::{ActionOutcome, act, confirm, key_copy, markers, outputs, rejections, retained},
+    act::{ActionOutcome, act, confirm, fetch, key_copy, markers, outputs, rejections, retained},
     context::Context,
     decide::{background, decide, preempts_drift_check, preempts_replica_check, recheck_after},
     decision::Decision,
@@ -185,6 +188,7 @@ async fn reconcile_decoded(context: &Context, mut workspace: Workspace) -> Resul
         return Ok(Action::requeue(Duration::ZERO));
     }
     observed.observation.outputs_error = outputs::publish(context, &observed).await.err();
+    fetch::note_inputs(context, &observed);
     let decision = decide(&observed.observation);
     tracing::debug!(?decision, "decided");
     if let Some(obstacle) = decision.obstacle() {

@@ -108,10 +108,11 @@ pub(super) fn requeue_after(observed: &Observation, decision: &Decision, schedul
         (_, Poll::Transient) if observed.deleting => FINALIZER_REQUEUE,
         (_, Poll::Transient | Poll::Retry) => schedule.retry.min(schedule.interval),
     };
+    // The end of a fetch triggers a reconcile.
     let source = observed
         .source
         .as_ref()
-        .filter(|_| !observed.suspended && !observed.deleting);
+        .filter(|_| !observed.suspended && !observed.deleting && !matches!(decision, Decision::Fetch(_)));
     let next_fetch = source.and_then(|source| match source.freshness {
         Freshness::NothingToFetch => None,
         Freshness::Outdated => source.retry_at,

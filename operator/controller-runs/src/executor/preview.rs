@@ -10,7 +10,6 @@ use ashlar_controller_model::{
     run_state::{Run, RunState},
 };
 use ashlar_controller_telemetry::spans;
-use ashlar_sources::Fetcher;
 use ashlar_store::kube::WorkspaceKeys;
 use tracing::Instrument;
 
@@ -18,6 +17,7 @@ use super::job::{JobExecutor, launch::LaunchError};
 use crate::run::{
     env::{RunEnv, SharedResources},
     execute,
+    fetch::shared::SharedFetcher,
     handle::RunHandle,
     queue::FairQueue,
 };
@@ -34,7 +34,7 @@ pub struct PreviewExecutor {
 }
 
 impl PreviewExecutor {
-    pub fn fetcher(&self) -> &Fetcher {
+    pub fn fetcher(&self) -> &SharedFetcher {
         &self.resources.fetcher
     }
 

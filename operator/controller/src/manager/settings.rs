@@ -110,7 +110,7 @@ impl LocalSettings {
             sidecars: Default::default(),
             pool: None,
             sharing: None,
-            fetcher: self.fetcher,
+            fetcher: self.fetcher.into(),
             credentials,
             active_runs: Default::default(),
             precedence: Default::default(),

@@ -48,7 +48,7 @@ pub(crate) struct Cache {
     limits: Limits,
     /// Prevents concurrent cleanups in this process.
     cleaning: Arc<Mutex<()>>,
-    /// The digests of the entries that this process has verified. Each entry is verified once.
+    /// The digests of the entries that this process has written or verified. Each entry is verified once.
     verified: Arc<Mutex<BTreeSet<String>>>,
 }
 
@@ -124,6 +124,7 @@ impl Cache {
             Ok(in_use)
         };
         let in_use = attempt().map_err(|error: io::Error| self.access_error(&error))?;
+        self.verified.lock().insert(digest.clone());
         self.clean();
         Ok(Content {
             folder: target,

@@ -6,6 +6,7 @@ use gix_hash::{ObjectId, oid};
 use gix_object::{CommitRefIter, Kind, TagRefIter, TreeRefIter, tree::EntryKind};
 use gix_pack::Bundle;
 
+use super::delta_cache::DeltaCache;
 use crate::{
     context::FetchContext,
     error::{FetchError, Result, quoted},
@@ -27,6 +28,7 @@ pub(crate) struct Submodule {
 pub(crate) struct ObjectDatabase<'a> {
     bundles: Vec<Bundle>,
     inflate: gix_zlib::Inflate,
+    deltas: DeltaCache,
     context: &'a FetchContext,
     /// The remaining budget for decoded objects, in bytes.
     remaining: u64,
@@ -37,6 +39,7 @@ impl<'a> ObjectDatabase<'a> {
         Self {
             bundles,
             inflate: gix_zlib::Inflate::default(),
+            deltas: DeltaCache::default(),
             context,
             remaining: context.http.limits.unpacked_bytes,
         }
@@ -50,7 +53,7 @@ impl<'a> ObjectDatabase<'a> {
         for bundle in &self.bundles {
             let mut data = Vec::new();
             let object = bundle
-                .find(id, &mut data, &mut self.inflate, &mut gix_pack::cache::Never)
+                .find(id, &mut data, &mut self.inflate, &mut self.deltas)
                 .map_err(|error| corrupt(error.to_string()))?;
             if let Some(kind) = object.map(|(data, _)| data.kind) {
                 // Every read counts, because one tree object can appear under many paths.

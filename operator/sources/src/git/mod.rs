@@ -6,6 +6,7 @@
 mod checkout;
 pub(crate) mod client;
 mod command;
+mod delta_cache;
 mod github_token;
 mod http;
 mod monitor;

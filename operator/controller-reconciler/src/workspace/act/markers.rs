@@ -2,7 +2,7 @@
 
 use ashlar_api::{CHECK_SOURCE, HAS_STATE, Workspace, WorkspaceKey};
 use ashlar_controller_model::{field_manager::patch_params, origin};
-use kube::{Api, ResourceExt, api::Patch};
+use kube::{Api, ResourceExt, api::Patch, core::Request};
 use serde_json::json;
 
 use crate::{
@@ -52,6 +52,10 @@ pub async fn annotate(
 ) -> Result<(), ReconcileError> {
     let patch = Patch::Merge(json!({"metadata": {"annotations": {name: value}}}));
     let api = Api::<Workspace>::namespaced(context.client.clone(), &key.namespace);
-    let patched = api.patch(&key.name, &patch_params(), &patch).await;
+    // The response fills the cache. It is not decoded, because a push annotates many Workspaces.
+    let patched = match Request::new(api.resource_url()).patch(&key.name, &patch_params(), &patch) {
+        Ok(request) => context.client.request_text(request).await,
+        Err(error) => Err(kube::Error::BuildRequest(error)),
+    };
     ignore_not_found(patched).map_err(ReconcileError::api("annotate the Workspace"))
 }

@@ -2,6 +2,7 @@
 
 pub(super) mod confirm;
 pub(super) mod elsewhere;
+pub(super) mod fetch;
 pub(super) mod key_copy;
 pub(super) mod markers;
 pub(super) mod outputs;
@@ -11,7 +12,7 @@ pub(super) mod request;
 pub(super) mod retained;
 
 use ashlar_api::{FINALIZER, PlanKind, Workspace};
-use ashlar_controller_model::{field_manager::patch_params, workspace_ref::WorkspaceRef};
+use ashlar_controller_model::{field_manager::patch_params, request::RunAction, workspace_ref::WorkspaceRef};
 use kube::{Api, ResourceExt, api::Patch};
 use serde_json::json;
 
@@ -106,6 +107,9 @@ pub(super) async fn act(
 async fn start(context: &Context, observed: &Observed, decision: &Decision) -> Result<(), ReconcileError> {
     let mut request = run_request(observed, decision).ok_or(ReconcileError::Unresolved)?;
     request.settings.file_keys = context.file_keys(&observed.reference);
+    if let RunAction::Fetch(action) = &mut request.action {
+        action.not_before = fetch::not_before(context, observed);
+    }
     if let Decision::Plan { kind, .. } | Decision::Apply { kind, .. } = decision
         && *kind != PlanKind::Operation
     {

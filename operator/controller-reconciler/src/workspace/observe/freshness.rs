@@ -17,7 +17,6 @@ use crate::{
     workspace::{
         memo::Memo,
         observation::{Freshness, ObservedSource, Recheck},
-        schedule::Schedule,
     },
 };
 
@@ -68,7 +67,6 @@ pub(crate) fn observe(
     status: &WorkspaceStatus,
     requests: &HandledAnnotations,
     memo: &Memo,
-    schedule: Schedule,
 ) -> ObservedSource {
     let source = match source {
         Ok(source) => source,
@@ -104,7 +102,7 @@ pub(crate) fn observe(
             _ if source.outdated => Freshness::Outdated,
             (None, _) => Freshness::NothingToFetch,
             (Some(_), Some(failure)) => Freshness::PollAt(failure.retry_at.0),
-            (Some(interval), None) => Freshness::PollAt(memo.next_poll(interval, schedule.jitter)),
+            (Some(interval), None) => Freshness::PollAt(memo.lookups.next_poll(interval)),
         },
         retry_at: failure.map(|failure| failure.retry_at.0),
         requested: requests

@@ -58,7 +58,18 @@ pub(super) async fn publish(
     if should_report(observed, decision) {
         let workspace = &observed.workspace;
         let old = workspace.status.clone().unwrap_or_default();
-        let new = complete(observed, decision, &context.options.replica);
+        let mut new = complete(observed, decision, &context.options.replica);
+        // The request of a push never returns to an earlier value, so clearing the last check is not worth a write.
+        if let (Decision::Fetch(_), None, Some(old), Some(new)) =
+            (decision, &observed.run, &old.source, &mut new.source)
+            && old.checked_for.is_some()
+            && context
+                .memos
+                .with(&observed.reference.uid, |memo| memo.lookups.is_for_push())
+                == Some(true)
+        {
+            new.checked_for.clone_from(&old.checked_for);
+        }
         let mut mistakes = None;
         if old != new {
             if is_running_elsewhere(context, observed).await {

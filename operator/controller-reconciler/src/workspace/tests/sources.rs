@@ -210,3 +210,42 @@ async fn a_pinned_source_is_fetched_again_only_after_a_failure_to_load_it() {
         assert!(matches!(fixture.run_kind(), Some(RunKind::Plan(..))));
     }
 }
+
+/// Whether the active fetch can use a lookup from before its start.
+fn shares_lookup(fixture: &Fixture) -> bool {
+    assert_eq!(fixture.run_kind(), FETCH);
+    let memos = &fixture.context.memos;
+    memos.with("uid", |memo| memo.lookups.was_shared).unwrap()
+}
+
+fn announce_push(fixture: &Fixture) {
+    let push = json!({"metadata": {"annotations": {ashlar_api::CHECK_SOURCE: "push-a-1"}}});
+    fixture.api.patch(WORKSPACE, &push);
+}
+
+#[tokio::test]
+async fn a_lookup_from_before_the_end_of_a_freeze_does_not_release_a_deletion() {
+    let fixture = frozen("Auto").await;
+    announce_push(&fixture);
+    unfreeze(&fixture).await;
+    for is_shared in [true, false] {
+        assert_eq!(shares_lookup(&fixture), is_shared);
+        finish_fetch(&fixture, Some("removal")).await;
+    }
+    assert!(fixture.starts_apply().await);
+}
+
+#[tokio::test]
+async fn an_edit_or_request_does_not_use_the_lookup_of_a_push() {
+    let events: [fn(&Fixture); 2] = [
+        |fixture| fixture.edit(json!({"interval": "2h"})),
+        |fixture| fixture.annotate("reconcile.fluxcd.io/requestedAt"),
+    ];
+    for event in events {
+        let fixture = frozen("Auto").await;
+        announce_push(&fixture);
+        event(&fixture);
+        fixture.reconcile().await;
+        assert!(!shares_lookup(&fixture));
+    }
+}

@@ -18,7 +18,11 @@ use ashlar_controller_model::{
 };
 use ashlar_runner::SourceView;
 
-use super::error::{FetchError, MAX_BUNDLE_BYTES, MAX_EXPANDED_BYTES};
+use super::{
+    error::{FetchError, MAX_BUNDLE_BYTES, MAX_EXPANDED_BYTES},
+    footprint::Reads,
+    listing::Depth,
+};
 
 /// The errors for a path that the source does not have.
 const ABSENT: [ErrorKind; 4] = [
@@ -29,18 +33,26 @@ const ABSENT: [ErrorKind; 4] = [
 ];
 
 /// A package in the cache and its position in the bundle.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Default)]
 pub(super) struct Mount {
     pub(super) path: String,
     pub(super) content: PathBuf,
+    /// Whether the package is known to have no omitted entries.
+    pub(super) is_complete: bool,
+    pub(super) reads: Reads,
 }
 
-/// The innermost package that contains `path`, and the path inside it.
-pub(super) fn find_mount<'m, 'p>(mounts: &'m [Mount], path: &'p str) -> Option<(&'m Mount, &'p str)> {
+/// The innermost package that contains `path`, and the path inside it. The caller must read no more of it than `depth`.
+pub(super) fn find_mount<'m, 'p>(
+    mounts: &'m [Mount],
+    path: &'p str,
+    depth: Depth,
+) -> Option<(&'m Mount, &'p str)> {
     mounts
         .iter()
         .filter_map(|mount| Some((mount, relative_to(path, &mount.path)?)))
         .max_by_key(|(mount, _)| mount.path.len())
+        .inspect(|(mount, inner)| mount.reads.add(inner, depth))
 }
 
 /// Reads the automatically loaded variable files. Symbolic links are skipped, as they are in a bundle.
@@ -127,7 +139,7 @@ struct Collector<'a> {
 impl Collector<'_> {
     /// Adds a file or directory, if it exists.
     fn add(&mut self, path: &str, is_wanted: &dyn Fn(&str) -> bool) -> Result<(), FetchError> {
-        let Some((mount, inner)) = find_mount(self.mounts, path) else {
+        let Some((mount, inner)) = find_mount(self.mounts, path, Depth::Tree) else {
             return Ok(());
         };
         let content = mount.content.join(inner);

@@ -11,7 +11,7 @@ use ashlar_controller_model::{
     source::{FetchRequest, SourceLocation},
 };
 use ashlar_runner::read_config_files;
-use ashlar_sources::{Content, Credentials, Fetcher, GitSource, OciReference, OciSource, Reference};
+use ashlar_sources::{Content, GitSource, OciReference, OciSource, Reference};
 use ashlar_value::Dialect;
 use sha2::{Digest, Sha256};
 
@@ -19,6 +19,7 @@ use super::{
     collect::read_auto_tfvars,
     error::FetchError,
     extra_files::{self, overlay},
+    shared::SharedFetcher,
     variable_files,
 };
 
@@ -37,29 +38,33 @@ pub(super) struct Download {
 
 /// Asks a Git or OCI server for the latest revision, without downloading it.
 pub async fn latest_revision(
-    fetcher: &Fetcher,
-    location: &SourceLocation,
-    credentials: &Credentials,
+    fetcher: &SharedFetcher,
+    request: &FetchRequest,
 ) -> Result<Option<String>, FetchError> {
-    let revision = match location {
+    let credentials = &request.source_credentials()?;
+    let revision = match &request.location {
         SourceLocation::Inline(_) | SourceLocation::Artifact(_) => return Ok(None),
         SourceLocation::Git { url, reference, .. } => {
             let repository = git_location(url, reference);
-            fetcher.git_revision(&repository, credentials).await?
+            let lookup = fetcher.git_revision(&repository, credentials);
+            fetcher.share_lookup(request, Box::pin(lookup)).await?
         }
         SourceLocation::Oci { url, reference } => {
             let repository = oci_location(url, reference);
-            fetcher.oci_revision(&repository, credentials).await?
+            let lookup = fetcher.oci_revision(&repository, credentials);
+            fetcher.share_lookup(request, Box::pin(lookup)).await?
         }
     };
     Ok(Some(revision))
 }
 
+/// `location` is that of the request, pinned to a revision.
 pub(super) async fn download(
-    fetcher: &Fetcher,
+    fetcher: &SharedFetcher,
+    request: &FetchRequest,
     location: &SourceLocation,
-    credentials: &Credentials,
 ) -> Result<Download, FetchError> {
+    let credentials = &request.source_credentials()?;
     let content = match location {
         SourceLocation::Inline(bundle) => {
             let hash = Sha256::digest(canonical(bundle.parts()));
@@ -72,8 +77,10 @@ pub(super) async fn download(
         }
         SourceLocation::Artifact(artifact) => {
             let (revision, digest) = (artifact.revision.clone(), artifact.digest.clone());
+            let download = Box::pin(fetcher.artifact(&artifact.url, &digest, &revision));
+            let content = fetcher.share_download(request, location, download).await?;
             return Ok(Download {
-                package: RootPackage::Cached(fetcher.artifact(&artifact.url, &digest, &revision).await?),
+                package: RootPackage::Cached(content),
                 revision,
                 digest,
             });
@@ -85,10 +92,13 @@ pub(super) async fn download(
         } => {
             let mut repository = git_location(url, reference);
             repository.submodules = *submodules;
-            fetcher.git(&repository, credentials).await?
+            let download = Box::pin(fetcher.git(&repository, credentials));
+            fetcher.share_download(request, location, download).await?
         }
         SourceLocation::Oci { url, reference } => {
-            fetcher.oci(&oci_location(url, reference), credentials).await?
+            let repository = oci_location(url, reference);
+            let download = Box::pin(fetcher.oci(&repository, credentials));
+            fetcher.share_download(request, location, download).await?
         }
     };
     Ok(Download {

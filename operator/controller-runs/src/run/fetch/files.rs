@@ -12,7 +12,10 @@ use ashlar_controller_model::{
 use ashlar_funcs::{FileError, FileKind, FunctionContext};
 use ashlar_runner::RunFiles;
 
-use super::collect::{Mount, find_mount};
+use super::{
+    collect::{Mount, find_mount},
+    listing::Depth,
+};
 
 pub(crate) struct EarlyFiles {
     /// The directory of the root module, where relative paths start.
@@ -48,14 +51,14 @@ impl EarlyFiles {
         entries.unwrap_or_default()
     }
 
-    fn locate(&self, path: &str) -> Result<Location<'_>, FileError> {
+    fn locate(&self, path: &str, depth: Depth) -> Result<Location<'_>, FileError> {
         let full = clean(&format!("{}/{path}", self.root));
         if path.starts_with('/') || escapes(&full) {
             return Err(FileError::Refused(format!(
                 "{path:?} is outside the Workspace's source. Use a relative path inside the source"
             )));
         }
-        match (find_mount(&self.mounts, &full), &self.in_memory) {
+        match (find_mount(&self.mounts, &full, depth), &self.in_memory) {
             (_, Some(bundle)) if bundle.files.contains_key(&full) => Ok(Location::Memory(bundle, full)),
             (Some((mount, inner)), _) => {
                 let files = RunFiles::confined_to(&mount.content);
@@ -84,14 +87,14 @@ fn list(bundle: &Bundle, directory: &str) -> Result<Vec<(String, FileKind)>, Fil
 
 impl FunctionContext for EarlyFiles {
     fn read_file(&self, path: &str) -> Result<Vec<u8>, FileError> {
-        match self.locate(path)? {
+        match self.locate(path, Depth::Entry)? {
             Location::Cache(files, path) => files.read_file(&path),
             Location::Memory(bundle, path) => Ok(bundle.files.get(&path).ok_or(FileError::Absent)?.to_vec()),
         }
     }
 
     fn file_kind(&self, path: &str) -> Result<FileKind, FileError> {
-        match self.locate(path)? {
+        match self.locate(path, Depth::Entry)? {
             Location::Cache(..) if !self.list_in_memory(path).is_empty() => Ok(FileKind::Directory),
             Location::Cache(files, path) => files.file_kind(&path),
             Location::Memory(bundle, path) if bundle.files.contains_key(&path) => Ok(FileKind::Regular),
@@ -100,7 +103,7 @@ impl FunctionContext for EarlyFiles {
     }
 
     fn list_dir(&self, path: &str) -> Result<Vec<(String, FileKind)>, FileError> {
-        match self.locate(path)? {
+        match self.locate(path, Depth::Names)? {
             Location::Cache(files, inner) => {
                 let extra = self.list_in_memory(path);
                 match files.list_dir(&inner) {
@@ -159,6 +162,7 @@ mod tests {
         let mount = Mount {
             path: "a/.terraform/modules/m".to_owned(),
             content: fetched.path().to_owned(),
+            ..Mount::default()
         };
         let files = EarlyFiles::new("a", Some(Arc::new(bundle)), vec![mount]);
         assert_eq!(text(files.read_file("env")), Ok("inline".to_owned()));

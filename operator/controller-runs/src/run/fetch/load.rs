@@ -19,7 +19,7 @@ use ashlar_controller_model::{
 use ashlar_diag::Sources;
 use ashlar_eval::{Subject, references};
 use ashlar_runner::ModuleLocations;
-use ashlar_sources::{Fetcher, check_unpacked};
+use ashlar_sources::check_unpacked;
 use tokio::time::Instant;
 
 use super::{
@@ -27,9 +27,13 @@ use super::{
     download::RootPackage,
     error::FetchError,
     files::EarlyFiles,
+    footprint::Reads,
+    known::Summary,
+    listing::Depth,
     modules::ModuleLoader,
     paths::{self, Inputs},
     selection::{Guesses, Selection, select, unlisted},
+    shared::SharedFetcher,
     variable_files,
 };
 use crate::run::{
@@ -53,9 +57,19 @@ pub(super) struct Loaded {
     pub(super) pins: Vec<ModulePin>,
     pub(super) depends_on_variables: bool,
     pub(super) destroy_settings: DestroySettings,
+    pub(super) reads: Reads,
 }
 
 impl Loaded {
+    pub(super) fn summary(&self, hash: impl Fn(&[u8]) -> String) -> Summary {
+        Summary {
+            config_digest: self.config_digest(hash),
+            depends_on_variables: self.depends_on_variables,
+            pins: self.pins.clone(),
+            destroy_settings: Vec::from_iter(self.destroy_settings.iter().cloned()),
+        }
+    }
+
     /// The value of `status.source.configDigest`.
     ///
     /// Its first part covers the module directories and the listed files. If the configuration uses other paths, a second part after a dot
@@ -109,7 +123,7 @@ pub(super) fn load_blocking(
     request: &FetchRequest,
     terraform_workspace: &str,
     scope: Scope,
-    fetcher: Fetcher,
+    fetcher: SharedFetcher,
     deadline: Instant,
 ) -> Result<Loaded, FetchError> {
     let dialect = engine_dialect(request.dialect);
@@ -140,7 +154,7 @@ pub(super) fn load_blocking(
     let directories = module_paths(loader.directories.values(), root);
     for (mount, inner) in directories
         .iter()
-        .filter_map(|directory| find_mount(mounts, directory))
+        .filter_map(|directory| find_mount(mounts, directory, Depth::Tree))
     {
         check_unpacked(&mount.content.join(inner))?;
     }
@@ -189,6 +203,7 @@ pub(super) fn load_blocking(
     if let (RootPackage::Cached(content), Ok(values)) = (package, &variables)
         && lacks_variable(&tree, values)
     {
+        loader.reads.add(".", Depth::Tree);
         bundle
             .other_files
             .extend(variable_files::find(&content.folder, root));
@@ -203,6 +218,7 @@ pub(super) fn load_blocking(
         module_files,
         selected_paths,
         pins: loader.pins,
+        reads: loader.reads,
         depends_on_variables,
     })
 }

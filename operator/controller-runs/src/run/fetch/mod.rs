@@ -2,17 +2,24 @@
 //!
 //! The files stay in the source cache, and the result holds only their revision and digests. A later plan reads them from the
 //! cache, or downloads that same revision again.
+//!
+//! Workspaces share lookups and downloads (`shared`), and skip the load of a revision that leaves their files alone (`known`).
 
 pub mod collect;
 pub mod download;
 pub mod error;
 mod extra_files;
 pub(super) mod files;
+mod flights;
+mod footprint;
+mod known;
+mod listing;
 mod load;
 mod modules;
 mod paths;
 pub mod proposed;
 mod selection;
+pub mod shared;
 pub mod variable_files;
 
 use ashlar_api::{Reason, SourceStatus};
@@ -30,6 +37,7 @@ pub(super) use self::load::module_directories;
 use self::{
     download::{RootPackage, download, latest_revision},
     error::FetchError,
+    known::{Purpose, Summary},
     load::{Loaded, Scope, load_blocking, load_matching},
 };
 use super::session::RunSession;
@@ -38,8 +46,7 @@ pub(super) async fn run(session: &RunSession, request: &FetchRequest) -> Result<
     let mut latest = None;
     let work = async {
         let _permit = session.env.queue.admit(&session.workspace.namespace).await;
-        let credentials = request.source_credentials()?;
-        latest = latest_revision(&session.env.shared.fetcher, &request.location, &credentials).await?;
+        latest = latest_revision(&session.env.shared.fetcher, request).await?;
         fetch(session, request, latest.as_deref()).await
     };
     let result = until_stopped(&session.handle.stop, timeout(session.timeout, work))
@@ -76,19 +83,45 @@ async fn fetch(
         || request.location.clone(),
         |revision| request.location.at(revision),
     );
-    let credentials = request.source_credentials()?;
-    let download = download(&session.env.shared.fetcher, &location, &credentials).await?;
-    let loaded = load_modules(session, download.package, request, Scope::Readable).await?;
+    let download = download(&session.env.shared.fetcher, request, &location).await?;
+    let summary = summarize(session, &download.package, request).await?;
     let fetched = FetchedRevision {
         revision: download.revision,
         digest: download.digest,
-        config_digest: loaded.config_digest(|content| keys.keyed_hash(content)),
-        depends_on_variables: loaded.depends_on_variables,
+        config_digest: summary.config_digest,
+        depends_on_variables: summary.depends_on_variables,
     };
     Ok(SourceStatus {
-        destroy_settings: Vec::from_iter(loaded.destroy_settings),
-        ..request.key.sign(&fetched, loaded.pins, keys)
+        destroy_settings: summary.destroy_settings,
+        ..request.key.sign(&fetched, summary.pins, keys)
     })
+}
+
+/// Loads a package, unless an earlier load shows the result.
+async fn summarize(
+    session: &RunSession,
+    package: &RootPackage,
+    request: &FetchRequest,
+) -> Result<Summary, FetchError> {
+    let (known, workspace) = (session.env.shared.fetcher.known(), &session.workspace);
+    if let RootPackage::Cached(content) = package
+        && let Some(summary) = known.find(workspace, request, content).await
+    {
+        return Ok(summary);
+    }
+    let loaded = load_modules(session, package.clone(), request, Scope::Readable).await?;
+    let summary = loaded.summary(|content| session.env.keys.keyed_hash(content));
+    if let RootPackage::Cached(content) = package {
+        known
+            .record(
+                (workspace, Purpose::Fetch),
+                request,
+                (content, &loaded.reads),
+                &summary,
+            )
+            .await;
+    }
+    Ok(summary)
 }
 
 /// Loads the current files of the Workspace.
@@ -119,7 +152,7 @@ async fn load_fetched(
     let package = match cached {
         Some(content) => RootPackage::Cached(content),
         None => {
-            let download = download(fetcher, &location, &request.source_credentials()?).await?;
+            let download = download(fetcher, request, &location).await?;
             if download.digest != fetched.digest {
                 return Err(changed());
             }

@@ -19,8 +19,9 @@ use ashlar_controller_model::{
 use ashlar_diag::{Diag, Diags};
 use ashlar_funcs::FunctionContext;
 use ashlar_runner::{RemoteModules, ResolveError, StoredPins, read_config_files};
-use ashlar_sources::{Content, Fetcher, Keyring, Pin};
+use ashlar_sources::{Content, Keyring, Pin};
 use ashlar_value::Dialect;
+use serde_json::json;
 use tokio::{
     runtime::Handle,
     time::{Instant, timeout_at},
@@ -32,6 +33,8 @@ use super::{
     error::{FetchError, MAX_PACKAGES},
     extra_files::overlay,
     files::EarlyFiles,
+    footprint::Reads,
+    shared::SharedFetcher,
 };
 
 pub(super) struct ModuleLoader<'a> {
@@ -39,13 +42,15 @@ pub(super) struct ModuleLoader<'a> {
     request: &'a FetchRequest,
     dialect: Dialect,
     keyring: Keyring,
-    fetcher: Fetcher,
+    fetcher: SharedFetcher,
     deadline: Instant,
     pub(super) remote: RemoteModules,
     in_memory: Arc<Bundle>,
     /// The directory of each child module, relative to the root module. Unlike the tree, it includes modules with errors.
     pub(super) directories: BTreeMap<Module, Arc<str>>,
     pub(super) mounts: Vec<Mount>,
+    /// The paths that were read in the package of the root module.
+    pub(super) reads: Reads,
     pub(super) pins: Vec<ModulePin>,
     /// The first download error. Nothing is loaded after it.
     pub(super) error: Option<FetchError>,
@@ -56,14 +61,17 @@ impl<'a> ModuleLoader<'a> {
         root: &'a RootPackage,
         in_memory: Arc<Bundle>,
         request: &'a FetchRequest,
-        fetcher: Fetcher,
+        fetcher: SharedFetcher,
         deadline: Instant,
     ) -> Result<Self, FetchError> {
+        let reads = Reads::default();
         let mounts = match root {
             RootPackage::Inline(_) => Vec::new(),
             RootPackage::Cached(content) => vec![Mount {
                 path: ".".to_owned(),
                 content: content.folder.clone(),
+                is_complete: fetcher.known().is_complete(content),
+                reads: reads.clone(),
             }],
         };
         let stored = StoredPins::Shared {
@@ -81,6 +89,7 @@ impl<'a> ModuleLoader<'a> {
             in_memory,
             directories: BTreeMap::new(),
             mounts,
+            reads,
             pins: Vec::new(),
             error: None,
         })
@@ -133,6 +142,8 @@ impl<'a> ModuleLoader<'a> {
         self.mounts.push(Mount {
             path: self.bundle_path(&self.remote.install_directory(call.path)),
             content: content.folder.clone(),
+            is_complete: self.fetcher.known().is_complete(&content),
+            reads: Reads::default(),
         });
         let for_status = to_status(pin.clone());
         if !self.pins.contains(&for_status) {
@@ -162,6 +173,11 @@ impl<'a> ModuleLoader<'a> {
         let download = self
             .remote
             .download(call, &self.fetcher, &self.keyring, &|_, _| {});
+        let pins = [&self.pins, &request.pins]
+            .map(|pins| Vec::from_iter(pins.iter().filter(|pin| pin.source == package)));
+        let download = self
+            .fetcher
+            .share_module(request, (call, json!(pins)), Box::pin(download));
         Handle::current()
             .block_on(async { timeout_at(self.deadline, download).await })
             .map_err(|_| FetchError::Timeout(call.path.to_string()))?
@@ -238,7 +254,7 @@ fn to_status(pin: Pin) -> ModulePin {
 mod tests {
     use ashlar_config::load;
     use ashlar_diag::Sources;
-    use ashlar_sources::{EgressPolicy, Limits};
+    use ashlar_sources::{EgressPolicy, Fetcher, Limits};
 
     use super::*;
     use ashlar_controller_model::bundle::Bundle;
@@ -259,8 +275,14 @@ mod tests {
             Limits::default(),
             EgressPolicy::restricted(Vec::new()),
         );
-        let mut loader =
-            ModuleLoader::new(&root, bundle.clone(), &request, fetcher.unwrap(), Instant::now()).unwrap();
+        let mut loader = ModuleLoader::new(
+            &root,
+            bundle.clone(),
+            &request,
+            fetcher.unwrap().into(),
+            Instant::now(),
+        )
+        .unwrap();
         let mut sources = Sources::new();
         let files = bundle.root_files(Dialect::Terraform);
         let (tree, diags) = load(

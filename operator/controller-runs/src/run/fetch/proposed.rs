@@ -7,35 +7,53 @@ use ashlar_controller_model::{
     workspace_ref::WorkspaceRef,
 };
 use ashlar_runner::with_evaluation_limits;
-use ashlar_sources::{Content, Fetcher};
+use ashlar_sources::Content;
 use ashlar_store::kube::WorkspaceKeys;
 use tokio::time::Instant;
 
 use super::{
     download::RootPackage,
     error::FetchError,
+    known::Purpose,
     load::{Scope, load_blocking},
+    shared::SharedFetcher,
 };
+
+/// The digest that [`load`] would return, if `content` has the files that an earlier load of the Workspace read.
+pub async fn known_digest(
+    fetcher: &SharedFetcher,
+    content: &Content,
+    request: &FetchRequest,
+    workspace: &WorkspaceRef,
+) -> Option<String> {
+    let summary = fetcher.known().find(workspace, request, content).await?;
+    Some(summary.config_digest)
+}
 
 /// Selects the files exactly as a fetch of `content` would, with the pins and module credentials of `request`.
 pub async fn load(
-    fetcher: &Fetcher,
+    fetcher: &SharedFetcher,
     content: &Content,
     request: &FetchRequest,
     (workspace, keys): (&WorkspaceRef, &WorkspaceKeys),
     timeout: Duration,
 ) -> Result<LoadedFiles, FetchError> {
-    let (fetcher, request, keys) = (fetcher.clone(), request.clone(), keys.clone());
-    let package = RootPackage::Cached(content.clone());
-    let name = workspace.terraform_workspace.clone();
-    let deadline = Instant::now() + timeout;
-    tokio::task::spawn_blocking(move || {
-        let load = || load_blocking(&package, &request, &name, Scope::Readable, fetcher, deadline);
-        let loaded = with_evaluation_limits(load)?;
-        Ok(LoadedFiles {
-            config_digest: loaded.config_digest(|content| keys.keyed_hash(content)),
-            bundle: loaded.bundle,
-        })
+    let work = {
+        let (fetcher, request, keys) = (fetcher.clone(), request.clone(), keys.clone());
+        let package = RootPackage::Cached(content.clone());
+        let name = workspace.terraform_workspace.clone();
+        let deadline = Instant::now() + timeout;
+        move || {
+            let load = || load_blocking(&package, &request, &name, Scope::Readable, fetcher, deadline);
+            with_evaluation_limits(load)
+                .map(|loaded| (loaded.summary(|bytes| keys.keyed_hash(bytes)), loaded))
+        }
+    };
+    let (summary, loaded) = tokio::task::spawn_blocking(work).await??;
+    let (owner, source) = ((workspace, Purpose::Preview), (content, &loaded.reads));
+    fetcher.known().record(owner, request, source, &summary).await;
+    Ok(LoadedFiles {
+        config_digest: summary.config_digest,
+        bundle: loaded.bundle,
     })
-    .await?
 }

@@ -123,6 +123,11 @@ impl StandIn {
         self.state().failure = failure.map(|(text, status)| (text.to_owned(), status));
     }
 
+    /// The number of Git requests so far.
+    pub fn git_requests(&self) -> usize {
+        self.state().git_requests
+    }
+
     /// During an outage, Git requests fail with status 503.
     pub fn set_git_outage(&self, is_down: bool) {
         self.state().is_git_down = is_down;

@@ -36,6 +36,7 @@ fn serve(mut client: TcpStream, state: &Mutex<State>) -> Result<()> {
     let response = if request.path().starts_with("/api/") {
         answer_api(&mut lock(state), &request)
     } else {
+        lock(state).git_requests += 1;
         Some(smart_http::answer(state, &request))
     };
     if let Some(response) = response {

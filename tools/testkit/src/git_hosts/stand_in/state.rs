@@ -169,6 +169,7 @@ pub(super) struct State {
     /// The text that selects the failing requests, and their status.
     pub(super) failure: Option<(String, u16)>,
     pub(super) is_git_down: bool,
+    pub(super) git_requests: usize,
     pub(super) is_closed: bool,
     pub(super) description: Option<Description>,
     pub(super) violations: Vec<String>,
@@ -208,6 +209,7 @@ impl State {
             outage: None,
             failure: None,
             is_git_down: false,
+            git_requests: 0,
             is_closed: false,
             description: None,
             violations: Vec::new(),

@@ -57,8 +57,7 @@ pub(crate) fn update(
         annotations.source_check =
             freshness::update_checked_for(status, workspace, source, operations.current(), keys);
     }
-    let source = source
-        .map(|source| freshness::observe(source, status, &annotations, &subject.memo, subject.schedule));
+    let source = source.map(|source| freshness::observe(source, status, &annotations, &subject.memo));
     let current = resolution.and_then(|resolution| resolution.current.as_ref().ok());
     let correction = drift::correction(spec, status, current);
 

@@ -28,6 +28,7 @@ fn files_are_collected_from_their_own_package() {
     let mount = |directory: &str, content: &Path| Mount {
         path: directory.to_owned(),
         content: content.to_owned(),
+        ..Mount::default()
     };
     let mounts = [
         mount(".", source.path()),

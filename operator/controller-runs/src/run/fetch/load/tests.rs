@@ -4,7 +4,7 @@ use std::{fs, os::unix::fs::symlink, path::Path};
 
 use ashlar_config::source::ModuleSource;
 use ashlar_controller_model::{inputs::InputError, listed_files::ListedFiles, variables::RawValue};
-use ashlar_sources::{EgressPolicy, Limits};
+use ashlar_sources::{Content, EgressPolicy, Fetcher, Limits};
 use sha2::{Digest, Sha256};
 
 use super::*;
@@ -12,6 +12,7 @@ use super::*;
 mod analysis;
 mod digests;
 mod extra_files;
+mod footprints;
 mod modules;
 mod selection;
 mod variable_files;
@@ -59,7 +60,7 @@ impl Source {
         source
     }
 
-    fn load(&self, variables: Result<Texts, ()>, scope: Scope) -> Result<Loaded, FetchError> {
+    fn download(&self) -> (Fetcher, Content) {
         let fetcher = Fetcher::new(
             self.cache.path().to_owned(),
             Limits::default(),
@@ -73,7 +74,13 @@ impl Source {
         .unwrap();
         let (constraints, keyring) = Default::default();
         let download = fetcher.module(&address, &constraints, &keyring, None, &|_, _| {});
-        let package = RootPackage::Cached(self.runtime.block_on(download).unwrap().0);
+        let content = self.runtime.block_on(download).unwrap().0;
+        (fetcher, content)
+    }
+
+    fn load(&self, variables: Result<Texts, ()>, scope: Scope) -> Result<Loaded, FetchError> {
+        let (fetcher, content) = self.download();
+        let package = RootPackage::Cached(content);
         let raw = |(name, text): &(&str, &str)| ((*name).to_owned(), RawValue::of_text(text));
         let request = FetchRequest {
             path: self.root.to_owned(),
@@ -94,7 +101,7 @@ impl Source {
             &request,
             "prod",
             scope,
-            fetcher,
+            fetcher.into(),
             Instant::now() + std::time::Duration::from_secs(600),
         )
     }

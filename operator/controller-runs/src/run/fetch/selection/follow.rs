@@ -9,7 +9,7 @@ use super::{
     MAX_WORDS, Mention, Selector, is_script,
     words::{is_only_parents, join_parents, parent, resolve, words},
 };
-use crate::run::fetch::error::MAX_BUNDLE_BYTES;
+use crate::run::fetch::{error::MAX_BUNDLE_BYTES, listing::Depth};
 
 /// Larger files are not searched for paths.
 const MAX_TEXT_BYTES: u64 = 1 << 20;
@@ -17,7 +17,7 @@ const MAX_TEXT_BYTES: u64 = 1 << 20;
 impl Selector<'_> {
     /// Selects the paths with `..` that are mentioned in a file, or in the files below a directory.
     pub(super) fn follow(&mut self, path: &str, is_executed: bool) {
-        let Some(location) = self.on_disk(path) else {
+        let Some(location) = self.on_disk(path, Depth::Names) else {
             return;
         };
         if self.selection.view.contains(".") || !self.followed.insert((path.to_owned(), is_executed)) {

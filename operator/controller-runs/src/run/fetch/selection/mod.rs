@@ -26,6 +26,7 @@ use super::{
     collect::{Mount, find_mount},
     error::FetchError,
     files::EarlyFiles,
+    listing::Depth,
 };
 
 /// If more paths are selected, or more words are tested, the whole source is selected.
@@ -58,7 +59,10 @@ impl Selection {
     pub(super) fn with_omissions(mut self, mounts: &[Mount]) -> Result<Self, FetchError> {
         for mount in mounts {
             let unreadable = |error| FetchError::Unreadable(mount.path.clone(), error);
-            let entries = omitted_entries(&mount.content).map_err(unreadable)?;
+            let entries = match mount.is_complete {
+                true => Vec::new(),
+                false => omitted_entries(&mount.content).map_err(unreadable)?,
+            };
             let mut omitted = Vec::from_iter(entries.into_iter().map(|path| (path, Omission::Entry)));
             // A module package has the same submodules as in Terraform.
             if mount.path == "." {
@@ -260,7 +264,9 @@ impl Selector<'_> {
             return self.add(".");
         }
         cancelled_directories(base, written).for_each(|directory| self.add_directory(&directory));
-        let location = self.on_disk(path).filter(|location| location.exists());
+        let location = self
+            .on_disk(path, Depth::Entry)
+            .filter(|location| location.exists());
         let is_script = location.as_ref().is_some_and(|location| is_script(location));
         let directory = parent(path);
         if self.modules.contains(path) {
@@ -296,16 +302,17 @@ impl Selector<'_> {
     }
 
     fn exists(&self, base: &str, path: &str) -> bool {
-        let location = resolve(base, path).and_then(|path| self.on_disk(&path));
+        let location = resolve(base, path).and_then(|path| self.on_disk(&path, Depth::Entry));
         location.is_some_and(|location| location.exists())
     }
 
     fn is_directory(&self, path: &str) -> bool {
-        self.on_disk(path).is_some_and(|location| location.is_dir())
+        self.on_disk(path, Depth::Entry)
+            .is_some_and(|location| location.is_dir())
     }
 
-    fn on_disk(&self, path: &str) -> Option<PathBuf> {
-        let (mount, inner) = find_mount(self.mounts, path)?;
+    fn on_disk(&self, path: &str, depth: Depth) -> Option<PathBuf> {
+        let (mount, inner) = find_mount(self.mounts, path, depth)?;
         Some(mount.content.join(inner))
     }
 }

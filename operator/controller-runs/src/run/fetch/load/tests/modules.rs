@@ -87,7 +87,7 @@ fn variables_and_files_can_select_modules() {
             &request,
             "default",
             Scope::Readable,
-            fetcher,
+            fetcher.into(),
             Instant::now(),
         )
         .map(|loaded| {

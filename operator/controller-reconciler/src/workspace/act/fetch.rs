@@ -1,0 +1,40 @@
+//! Passes a Workspace's events to its [`Lookups`](crate::workspace::lookups::Lookups).
+
+use std::time::Instant;
+
+use jiff::Timestamp;
+use serde_json::json;
+
+use crate::{
+    resolve::source::ResolvedSource,
+    workspace::{context::Context, observation::Recheck, observe::Observed},
+};
+
+fn resolved(observed: &Observed) -> Option<&ResolvedSource> {
+    observed.resolution.as_ref()?.source.as_ref()?.as_ref().ok()
+}
+
+pub(crate) fn note_inputs(context: &Context, observed: &Observed) {
+    let Some(source) = resolved(observed) else { return };
+    let operation = observed
+        .operations
+        .current()
+        .map(|operation| &operation.metadata.uid);
+    let inputs = json!([source.request.attempt, operation]);
+    let revision = source.request.fetched.as_ref().map(|fetched| &fetched.revision);
+    context.memos.with(&observed.reference.uid, |memo| {
+        memo.lookups.note_inputs(&inputs, revision, Instant::now())
+    });
+}
+
+/// The time after which the lookup of a starting fetch must begin. It is in the past only for a poll or a push.
+pub(super) fn not_before(context: &Context, observed: &Observed) -> Option<Instant> {
+    let (source, state) = (resolved(observed)?, observed.observation.source.as_ref()?);
+    context.memos.with(&observed.reference.uid, |memo| {
+        let is_routine = !state.requested
+            && state.error.is_none()
+            && matches!(memo.recheck, Recheck::NotNeeded | Recheck::Due);
+        let interval = source.poll_interval.filter(|_| is_routine);
+        memo.lookups.start(interval, (Instant::now(), Timestamp::now()))
+    })
+}

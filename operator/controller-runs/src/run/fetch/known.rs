@@ -1,0 +1,137 @@
+//! Remembers the last load of each Workspace, so that a commit that leaves its files alone needs no other.
+
+use std::{os::unix::fs::MetadataExt, sync::Arc, time::Instant};
+
+use ashlar_api::ModulePin;
+use ashlar_controller_model::{
+    hash::canonical, source::FetchRequest, variables::value_parts, workspace_ref::WorkspaceRef,
+};
+use ashlar_sources::{Content, omitted_entries};
+use serde_json::json;
+
+use super::{
+    flights::{Accept, Flights, Key, Recent, key_of},
+    footprint::{Footprint, Reads},
+    listing::Listing,
+};
+
+const MAX_LOADS: usize = 8192;
+/// A listing takes about 150 bytes for each file.
+const MAX_LISTINGS: usize = 16;
+const MAX_TREES: usize = 1024;
+
+/// The result of a load without its files.
+#[derive(Clone)]
+pub(super) struct Summary {
+    pub(super) config_digest: String,
+    pub(super) depends_on_variables: bool,
+    pub(super) pins: Vec<ModulePin>,
+    pub(super) destroy_settings: Vec<String>,
+}
+
+/// A preview does not displace the load of the Workspace's own revision.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Purpose {
+    Fetch,
+    Preview,
+}
+
+struct Load {
+    inputs: Key,
+    footprint: Footprint,
+    summary: Summary,
+}
+
+/// The digest and the change time of a cache entry. The digest does not cover empty directories, which can differ after an eviction.
+type TreeId = (String, i64, i64);
+
+#[derive(Default)]
+pub(super) struct KnownLoads {
+    /// By the UID of the Workspace.
+    loads: Recent<(String, Purpose), Arc<Load>, MAX_LOADS>,
+    listings: Flights<TreeId, Arc<Listing>, (), MAX_LISTINGS>,
+    completeness: Recent<TreeId, bool, MAX_TREES>,
+}
+
+impl KnownLoads {
+    /// The result that loading `content` would have, if an earlier load shows it.
+    pub(super) async fn find(
+        &self,
+        workspace: &WorkspaceRef,
+        request: &FetchRequest,
+        content: &Content,
+    ) -> Option<Summary> {
+        if request.reloads || (request.has_untrusted_pins && !request.pins.is_empty()) {
+            return None;
+        }
+        let inputs = inputs(workspace, request, &request.pins);
+        for purpose in [Purpose::Fetch, Purpose::Preview] {
+            let load = self.loads.get(&(workspace.uid.clone(), purpose));
+            if let Some(load) = load.filter(|load| load.inputs == inputs)
+                && load.footprint.matches(&*self.listing(content).await?)
+            {
+                return Some(load.summary.clone());
+            }
+        }
+        None
+    }
+
+    pub(super) async fn record(
+        &self,
+        (workspace, purpose): (&WorkspaceRef, Purpose),
+        request: &FetchRequest,
+        (content, reads): (&Content, &Reads),
+        summary: &Summary,
+    ) {
+        if !reads.is_whole_source()
+            && let Some(listing) = self.listing(content).await
+        {
+            let load = Load {
+                // A module's version or branch can resolve differently later, so the result holds only with these pins.
+                inputs: inputs(workspace, request, &summary.pins),
+                footprint: reads.footprint(&listing),
+                summary: summary.clone(),
+            };
+            self.loads
+                .update((workspace.uid.clone(), purpose), |_| Arc::new(load));
+        }
+    }
+
+    /// Whether every entry of a package is known to be unpacked. The first call for a package blocks.
+    pub(super) fn is_complete(&self, content: &Content) -> bool {
+        let Some(id) = tree_id(content) else { return false };
+        self.completeness.get(&id).unwrap_or_else(|| {
+            let is_complete = omitted_entries(&content.folder).is_ok_and(|entries| entries.is_empty());
+            self.completeness.update(id, |_| is_complete)
+        })
+    }
+
+    /// An unreadable tree has no listing. A load then reports the error, if it concerns the Workspace.
+    async fn listing(&self, content: &Content) -> Option<Arc<Listing>> {
+        let read = async {
+            let top = content.folder.clone();
+            let listing = tokio::task::spawn_blocking(move || Listing::read(&top)).await;
+            listing.ok().and_then(Result::ok).map(Arc::new).ok_or(())
+        };
+        let accept = Accept::Immutable(Instant::now());
+        self.listings.join(tree_id(content)?, accept, read).await.ok()
+    }
+}
+
+fn tree_id(content: &Content) -> Option<TreeId> {
+    let metadata = content.folder.metadata().ok()?;
+    Some((content.digest.clone(), metadata.ctime(), metadata.ctime_nsec()))
+}
+
+/// Everything that a successful load depends on, apart from the source. The selector covers the path, the dialect, and the listed and extra files.
+fn inputs(workspace: &WorkspaceRef, request: &FetchRequest, pins: &[ModulePin]) -> Key {
+    let hash = |bytes: &[u8]| blake3::hash(bytes).to_string();
+    let variables = request.variables.as_ref().ok();
+    let variables = variables.map(|values| hash(&canonical(value_parts(values))));
+    key_of(&json!([
+        hash(&request.key.selector),
+        variables,
+        workspace.terraform_workspace,
+        pins
+    ]))
+}

@@ -1,0 +1,166 @@
+//! Shares lookups and downloads among the Workspaces with the same URL, reference and credentials.
+
+use std::{ops::Deref, sync::Arc, time::Instant};
+
+use ashlar_config::{ModuleRequest, source::ModuleSource};
+use ashlar_controller_model::source::{FetchRequest, SourceLocation};
+use ashlar_sources::{Content, FetchError, Fetcher, ModuleError, Pin};
+use serde_json::{Value, json};
+
+use super::{
+    flights::{Accept, Flights, Key, key_of},
+    known::KnownLoads,
+};
+
+const MAX_RESULTS: usize = 1024;
+
+/// A [`Fetcher`] with the results that the runs of one process share. It is cheap to clone.
+#[derive(Clone)]
+pub struct SharedFetcher {
+    fetcher: Fetcher,
+    tables: Arc<Tables>,
+}
+
+/// A download is stored as its digest and revision, because a [`Content`] would prevent its eviction from the cache.
+type Downloads<K, T, E> = Flights<K, (String, String, T), E, MAX_RESULTS>;
+
+#[derive(Default)]
+struct Tables {
+    lookups: Flights<Key, String, FetchError, MAX_RESULTS>,
+    sources: Downloads<Key, (), FetchError>,
+    modules: Downloads<(ModuleSource, Key), Pin, ModuleError>,
+    known: KnownLoads,
+}
+
+impl From<Fetcher> for SharedFetcher {
+    fn from(fetcher: Fetcher) -> Self {
+        Self {
+            fetcher,
+            tables: Arc::default(),
+        }
+    }
+}
+
+impl Deref for SharedFetcher {
+    type Target = Fetcher;
+
+    fn deref(&self) -> &Fetcher {
+        &self.fetcher
+    }
+}
+
+impl SharedFetcher {
+    pub(super) fn known(&self) -> &KnownLoads {
+        &self.tables.known
+    }
+
+    pub(super) async fn share_lookup(
+        &self,
+        request: &FetchRequest,
+        lookup: impl Future<Output = Result<String, FetchError>>,
+    ) -> Result<String, FetchError> {
+        let (key, accept) = (
+            source_key(request, &request.location),
+            Accept::BegunAfter(not_before(request)),
+        );
+        self.tables.lookups.join(key, accept, lookup).await
+    }
+
+    /// `location` is pinned to a revision that the Workspace has looked up, which has checked its access.
+    pub(super) async fn share_download(
+        &self,
+        request: &FetchRequest,
+        location: &SourceLocation,
+        download: impl Future<Output = Result<Content, FetchError>>,
+    ) -> Result<Content, FetchError> {
+        let accept = match location {
+            // Only the download checks the access to submodules.
+            SourceLocation::Git { submodules: true, .. } => Accept::BegunAfter(not_before(request)),
+            _ => Accept::Immutable(not_before(request)),
+        };
+        let download = async { download.await.map(|content| (content, ())) };
+        let shared = self.share(
+            &self.tables.sources,
+            source_key(request, location),
+            accept,
+            download,
+        );
+        Ok(shared.await?.0)
+    }
+
+    /// `pins` has the pins that the call can use.
+    pub(super) async fn share_module(
+        &self,
+        request: &FetchRequest,
+        (call, pins): (&ModuleRequest<'_>, Value),
+        download: impl Future<Output = Result<(Content, Pin), ModuleError>>,
+    ) -> Result<(Content, Pin), ModuleError> {
+        let secrets = request.module_credentials.iter();
+        let secrets = Vec::from_iter(secrets.map(|(host, secret)| (host, &secret.data)));
+        let version = format!("{:?}", call.version);
+        let key = key_of(&json!([version, pins, request.has_untrusted_pins, secrets]));
+        let accept = Accept::BegunAfter(not_before(request));
+        self.share(&self.tables.modules, (call.source.clone(), key), accept, download)
+            .await
+    }
+
+    async fn share<K: Ord + Clone, T: Clone, E: Clone + From<FetchError>>(
+        &self,
+        table: &Downloads<K, T, E>,
+        key: K,
+        accept: Accept,
+        download: impl Future<Output = Result<(Content, T), E>>,
+    ) -> Result<(Content, T), E> {
+        let (mut download, mut own) = (Box::pin(download), None);
+        let work = async {
+            let (content, details) = download.as_mut().await?;
+            let content = own.insert(content);
+            Ok((content.digest.clone(), content.revision.clone(), details))
+        };
+        let (digest, revision, details) = table.join(key, accept, work).await?;
+        if own.is_none() {
+            own = self.fetcher.cached(&digest, &revision).await?;
+        }
+        match own {
+            Some(content) => Ok((content, details)),
+            None => download.await,
+        }
+    }
+}
+
+fn not_before(request: &FetchRequest) -> Instant {
+    request.not_before.unwrap_or_else(Instant::now)
+}
+
+fn source_key(request: &FetchRequest, location: &SourceLocation) -> Key {
+    key_of(&json!([
+        location,
+        request.credentials.as_ref().map(|secret| &secret.data)
+    ]))
+}
+
+#[cfg(test)]
+mod tests {
+    use ashlar_controller_model::source::CredentialSecret;
+
+    use super::*;
+
+    #[test]
+    fn the_contents_of_a_secret_decide_what_is_shared() {
+        let key = |secret: Option<(&str, &str)>| {
+            let mut request = FetchRequest::inline(Arc::default());
+            request.location = SourceLocation::Oci {
+                url: "oci://registry.test/a".to_owned(),
+                reference: Default::default(),
+            };
+            request.credentials = secret.map(|(name, password)| CredentialSecret {
+                name: name.to_owned(),
+                data: [("password".to_owned(), password.into())].into(),
+            });
+            source_key(&request, &request.location)
+        };
+        assert_eq!(key(Some(("a", "right"))), key(Some(("b", "right"))));
+        assert_ne!(key(Some(("a", "right"))), key(Some(("a", "wrong"))));
+        assert_ne!(key(Some(("a", "right"))), key(None));
+    }
+}
