@@ -17,6 +17,7 @@ use ashlar_testkit::testbed::{OPERATOR_NAMESPACE, Scratch, Testbed};
 use ashlar_testkit::tools::{self, Group, Tools};
 use clap::builder::RangedU64ValueParser;
 
+pub(crate) use self::aws::StandIn;
 use super::{measure, table};
 
 /// Measure the operator's API requests, memory and latency with many Workspaces.

@@ -13,7 +13,7 @@ use serde::{Deserialize, Serialize};
 use tempfile::TempDir;
 
 use super::backend::Backend;
-use super::measure;
+use super::measure::{self, Cost};
 use super::shapes::Files;
 use super::watch::{self, Usage};
 
@@ -157,9 +157,7 @@ impl Workdir {
 
     /// Measures one step. Steps find and leave the state in [`Self::state`].
     pub(super) fn run(&self, step: Step, options: watch::Options) -> Result<Usage> {
-        let _backend = (self.program != Program::Ashlar)
-            .then(|| self.init())
-            .transpose()?;
+        let _backend = self.init()?;
         let log = self.path("log");
         let usage = watch::run(self.command().args(step.arguments()), &log, options)?;
         if !usage.timed_out {
@@ -168,13 +166,27 @@ impl Workdir {
         Ok(usage)
     }
 
-    /// Initializes a peer with a backend that serves [`Self::state`].
-    fn init(&self) -> Result<Backend> {
+    /// Measures a command, and returns its output for the caller to verify.
+    pub(super) fn run_command(&self, arguments: &[&str]) -> Result<(Cost, String)> {
+        let _backend = self.init()?;
+        let log = self.path("log");
+        let cost = measure::run(
+            self.command().args(arguments).args(["-input=false", "-no-color"]),
+            &log,
+        )?;
+        Ok((cost, fs::read_to_string(log)?))
+    }
+
+    /// Initializes a peer with a backend that serves [`Self::state`]. Ashlar needs no initialization.
+    fn init(&self) -> Result<Option<Backend>> {
+        if self.program == Program::Ashlar {
+            return Ok(None);
+        }
         let backend = Backend::start(self.state())?;
         fs::write(self.path("module/backend.tf"), backend.configuration())?;
         process::remove_directory(&self.path("module/.terraform"))?;
         measure::set_up(self.command().args(["init", "-input=false", "-no-color"]))?;
-        Ok(backend)
+        Ok(Some(backend))
     }
 
     fn command(&self) -> Command {

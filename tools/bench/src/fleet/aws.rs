@@ -26,7 +26,7 @@ use ashlar_testkit::tools::{self, Group, Tools};
 use clap::builder::RangedU64ValueParser;
 
 use self::containers::Containers;
-use self::stand_in::StandIn;
+pub(crate) use self::stand_in::StandIn;
 use self::terraform::Terraform;
 use self::workload::Workload;
 use super::Args;

@@ -22,7 +22,7 @@ const MOTO_TIMEOUT: Duration = Duration::from_secs(120);
 /// The headers that moto needs. It builds the URLs of queues from `Host`.
 const FORWARDED_HEADERS: [&str; 4] = ["host", "authorization", "content-type", "x-amz-target"];
 
-pub(super) struct StandIn {
+pub(crate) struct StandIn {
     address: SocketAddr,
     server: Arc<Server>,
     pub(super) moto: Moto,
@@ -54,7 +54,7 @@ pub(super) struct Traffic {
 }
 
 impl StandIn {
-    pub(super) fn start(tools: &Tools, latency: Duration) -> Result<Self> {
+    pub(crate) fn start(tools: &Tools, latency: Duration) -> Result<Self> {
         let moto = Moto::start(tools)?;
         let listener = TcpListener::bind("127.0.0.1:0")?;
         let stand_in = Self {
@@ -76,11 +76,11 @@ impl StandIn {
         Ok(stand_in)
     }
 
-    pub(super) fn url(&self) -> String {
+    pub(crate) fn url(&self) -> String {
         format!("http://{}", self.address)
     }
 
-    pub(super) fn requests(&self) -> usize {
+    pub(crate) fn requests(&self) -> usize {
         self.server.state().traffic.requests
     }
 
@@ -89,7 +89,7 @@ impl StandIn {
     }
 
     /// Fails if a request could not be served.
-    pub(super) fn check_health(&self) -> Result<()> {
+    pub(crate) fn check_health(&self) -> Result<()> {
         match &self.server.state().error {
             Some(error) => bail!("the stand-in for AWS rejected a request: {error}"),
             None => Ok(()),
