@@ -1,16 +1,18 @@
-//! Determines the commit that `--version` shows.
+//! Determines the commit that `--version` shows, and sets the linker options.
 //!
 //! `ASHLAR_COMMIT` takes precedence. Only optimized builds read the checkout, so a commit never invalidates a
 //! development build.
 
 #[path = "src/args/git_head.rs"]
 mod git_head;
+mod link;
 
 use std::{env, path::Path};
 
 const SHOWN_DIGITS: usize = 12;
 
 fn main() {
+    link::configure();
     println!("cargo::rerun-if-env-changed=ASHLAR_COMMIT");
     let given = env::var("ASHLAR_COMMIT").unwrap_or_default();
     let build = if git_head::is_commit(&given) {
