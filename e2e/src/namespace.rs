@@ -1,6 +1,7 @@
 //! A namespace for one test, with helpers that write objects, read them and wait for them.
 
 use std::{
+    os::unix::fs::symlink,
     path::Path,
     thread::sleep,
     time::{Duration, Instant, SystemTime},
@@ -9,11 +10,12 @@ use std::{
 use anyhow::{Context, Result, bail};
 use ashlar_testkit::{
     cluster::{Api, quota},
-    process,
+    layout, process,
     release::Release,
 };
 use rustix::process::Signal;
 use serde_json::Value;
+use tempfile::TempDir;
 
 use crate::{Bench, JobRunner, World, reader::Reader};
 
@@ -24,6 +26,19 @@ const TIMEOUT: Duration = Duration::from_secs(180);
 fn pause(end: Instant) {
     let waited = TIMEOUT.saturating_sub(end.saturating_duration_since(Instant::now()));
     sleep((waited / 5).clamp(Duration::from_millis(400), Duration::from_millis(1500)));
+}
+
+/// Links to the chart's files, except the CRDs that the control plane already has. Helm would compress them twice to store the
+/// release, which takes a third of its CPU time.
+fn chart_without_crds() -> Result<TempDir> {
+    let chart = tempfile::tempdir()?;
+    for entry in layout::root().join("charts/ashlar").read_dir()? {
+        let entry = entry?;
+        if entry.file_name() != "definitions" {
+            symlink(entry.path(), chart.path().join(entry.file_name()))?;
+        }
+    }
+    Ok(chart)
 }
 
 /// The namespace of one scenario. It remains until the control plane is removed.
@@ -96,11 +111,12 @@ impl Namespace {
                 &namespace.name,
             )?);
         }
+        let chart = chart_without_crds()?;
         // Client-side validation is slow. The node and upgrade tests install the chart with it.
         process::output(
             namespace
                 .release()
-                .install(&values)
+                .install_chart(&chart.path().to_string_lossy(), &values)
                 .arg("--disable-openapi-validation"),
         )
         .context("cannot install the chart")?;

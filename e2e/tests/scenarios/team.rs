@@ -36,7 +36,7 @@ impl Team {
             ("carol", "approver"),
             ("viewer", "viewer"),
         ] {
-            team.grant(user, role)?;
+            team.bind(user, role)?;
         }
         sleep(ACTIVATION_DELAY);
         Ok(team)
@@ -51,18 +51,30 @@ impl Team {
         format!("ashlar-{}-{suffix}", self.namespace.name)
     }
 
+    /// Binds one of the chart's roles, and waits until the authorizer has seen the binding.
     pub(crate) fn grant(&self, user: &str, role: &str) -> Result<()> {
-        let binding = format!("{user}-{role}");
-        let arguments = [
-            "create",
-            "rolebinding",
-            &binding,
-            "--clusterrole",
-            &self.chart_object(role),
-            "--user",
-            user,
-        ];
-        self.namespace.kubectl(&arguments).map(drop)
+        let probe = self.bind(user, role)?;
+        eventually("the role is granted", || {
+            let rules = self
+                .namespace
+                .kubectl(&["auth", "can-i", "--list", "--as", &probe])?;
+            Ok(rules.contains("ashlar.dev"))
+        })
+    }
+
+    /// Returns the name of the RoleBinding, which is also that of a user with no other role.
+    fn bind(&self, user: &str, role: &str) -> Result<String> {
+        let name = format!("{user}-{role}");
+        let binding = json!({
+            "metadata": {"name": name},
+            "roleRef": {"kind": "ClusterRole", "name": self.chart_object(role)},
+            "subjects": [{"kind": "User", "name": user}, {"kind": "User", "name": name}],
+        });
+        let path = format!(
+            "/apis/rbac.authorization.k8s.io/v1/namespaces/{}/rolebindings",
+            self.namespace.name
+        );
+        self.namespace.api().post(&path, &binding).map(|()| name)
     }
 
     pub(crate) fn user<'a>(&'a self, name: &'a str) -> User<'a> {
@@ -129,14 +141,20 @@ impl<'a> User<'a> {
         let mut stdin = tempfile::tempfile()?;
         stdin.write_all(input.as_bytes())?;
         stdin.rewind()?;
-        let mut command = Command::new(tools::kubectl()?);
-        command.args(line.split(' ')).stdin(stdin);
+        // kubectl would only start the plugin, and takes more CPU time for that than most commands of the plugin.
+        let (program, arguments) = match line.strip_prefix("ashlar ") {
+            Some(arguments) => (directory.path().join("kubectl-ashlar"), arguments),
+            None => (tools::kubectl()?, line),
+        };
+        let mut command = Command::new(program);
+        command.args(arguments.split(' ')).stdin(stdin);
         if !line.starts_with("__complete") {
             command.args(["-n", &self.namespace.name, "--as", self.name]);
             command.args((self.name == "bob").then_some("--as-group=sre"));
         }
         Ok(command
             .env("PATH", directory.path())
+            .env("GOGC", "off")
             .env("KUBECONFIG", &self.namespace.bench.kubeconfig)
             .output()?)
     }

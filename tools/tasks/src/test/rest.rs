@@ -55,6 +55,12 @@ pub(super) fn stages() -> Vec<Stage> {
     let mut preparation = vec![install("other tools", groups)];
     preparation.extend(lint::other_languages());
 
+    let integration = Suite {
+        targets: TARGETS.to_owned(),
+        filter: format!("!{} & !{}", core::unit_tests(), any("binary", CLUSTER_TESTS)),
+        tools: vec![Group::Providers, Group::Helm],
+        ..Suite::default()
+    };
     let scenarios = e2e::suite("--test scenarios", format!("!{}", core::scenarios()));
     let with_jobs = Suite {
         uses_jobs: true,
@@ -69,38 +75,31 @@ pub(super) fn stages() -> Vec<Stage> {
     vec![
         vec![compilation, preparation],
         vec![
-            local_tests(),
+            vec![integration.step("integration tests")],
             vec![
                 stores.step("stores on a cluster"),
                 with_jobs.step("scenarios with Jobs"),
             ],
         ],
         vec![vec![scenarios.step("other scenarios")]],
+        // The node tests run one at a time and mostly wait for Pods, so the other sequential steps run meanwhile.
         vec![
-            vec![
-                Step::new("scenarios on a node", node_tests),
-                Step::new("release archive", release),
-            ],
+            vec![Step::new("scenarios on a node", node_tests)],
             campaigns(),
+            comparisons_and_release(),
         ],
     ]
 }
 
-fn local_tests() -> Vec<Step> {
-    let integration = Suite {
-        targets: TARGETS.to_owned(),
-        filter: format!("!{} & !{}", core::unit_tests(), any("binary", CLUSTER_TESTS)),
-        tools: vec![Group::Providers, Group::Helm],
-        ..Suite::default()
-    };
+fn comparisons_and_release() -> Vec<Step> {
     vec![
-        integration.step("integration tests"),
         conformance("known differences", "differences"),
         conformance("random configurations", "random --seed 1 --count 4 --no-shrink"),
         conformance("random schemas", "schemas --seed 1 --count 60 --providers kilnv5"),
         // The scheduled workflow runs the aws case, which takes six CPU-minutes.
         conformance("offline providers", "real tests/real --filter offline"),
         conformance("kubernetes provider", "real tests/real --filter kubernetes"),
+        Step::new("release archive", release),
     ]
 }
 

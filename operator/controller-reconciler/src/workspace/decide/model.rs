@@ -3,7 +3,10 @@
 //! The decisions are those of `decide` and `decide_under_lock`, with all their rules. The model supplies the objects, a watch that can be
 //! arbitrarily stale, and the state lock.
 
+use std::collections::HashMap;
+
 use ashlar_api::{ApprovalDecision, ApprovalPolicy, Basis, Mode, PlanKind, RuleEffect, Standing};
+use parking_lot::Mutex;
 use stateright::{Checker, Model, Property};
 
 use super::{decide, decide_under_lock, tests::pending};
@@ -47,7 +50,7 @@ impl Version {
     }
 }
 
-#[derive(Clone, Copy, Debug, Hash, PartialEq)]
+#[derive(Clone, Copy, Debug, Hash, PartialEq, Eq)]
 enum Block {
     Suspend,
     Denial,
@@ -61,7 +64,7 @@ enum Block {
 }
 
 /// The objects in the API server.
-#[derive(Clone, Copy, Debug, Default, Hash, PartialEq)]
+#[derive(Clone, Copy, Debug, Default, Hash, PartialEq, Eq)]
 struct Cluster {
     version: Version,
     has_uncertain_change: bool,
@@ -132,9 +135,20 @@ enum Action {
     },
 }
 
-struct GateModel(Policy);
+struct GateModel {
+    policy: Policy,
+    /// By the objects and whether the lock is held. Many worlds have the same objects.
+    decisions: Mutex<HashMap<(Cluster, bool), Decision>>,
+}
 
 impl GateModel {
+    fn decision(&self, cluster: Cluster, has_lock: bool) -> Decision {
+        let decide = if has_lock { decide_under_lock } else { decide };
+        let mut decisions = self.decisions.lock();
+        let entry = decisions.entry((cluster, has_lock));
+        entry.or_insert_with(|| decide(&self.observe(&cluster))).clone()
+    }
+
     fn observe(&self, cluster: &Cluster) -> Observation {
         let (mut observed, current) = (pending(), cluster.version.basis());
         observed.inputs = Some(Ok(current.inputs));
@@ -146,7 +160,7 @@ impl GateModel {
             plan
         });
         observed.continues = Vec::from_iter(cluster.continued().map(Version::digest));
-        match self.0 {
+        match self.policy {
             Policy::Auto => observed.approval.policy = ApprovalPolicy::Auto,
             Policy::ApprovedPlan => observed.approval.approved_plan = cluster.approved.map(Version::digest),
             // A required PlanApproval also overrides `Auto`.
@@ -177,7 +191,7 @@ impl GateModel {
     }
 
     fn confirm(&self, world: &mut World, plan: Version) -> Run {
-        let decision = decide_under_lock(&self.observe(&world.cluster));
+        let decision = self.decision(world.cluster, true);
         if !matches!(decision, Decision::Apply { digest, .. } if digest == plan.digest()) {
             world.has_cancelled = true;
             return Run::None;
@@ -207,7 +221,7 @@ impl Model for GateModel {
             let blocks = [Suspend, Denial, Rejection, Freeze, Window, Hold, StateInUse].map(Some);
             let blocks = blocks.into_iter().chain([None]).map(Edit::Block);
             let approvals = [world.cluster.plan, None].map(Edit::Approve);
-            let approvals = approvals.into_iter().filter(|_| self.0 != Policy::Auto);
+            let approvals = approvals.into_iter().filter(|_| self.policy != Policy::Auto);
             let edits = [Edit::Inputs, Edit::Settle]
                 .into_iter()
                 .chain(blocks)
@@ -256,7 +270,7 @@ impl Model for GateModel {
             }
             Action::DeliverEvents => world.cache = *cluster,
             Action::Reconcile(replica) => {
-                world.runs[replica] = match decide(&self.observe(&world.cache)) {
+                world.runs[replica] = match self.decision(world.cache, false) {
                     Decision::Plan { .. } => Run::Planned(Version {
                         inputs: world.cache.version.inputs,
                         ..cluster.version
@@ -295,7 +309,7 @@ impl Model for GateModel {
         vec![
             Property::<Self>::always("an apply has a current approval", |model, world| {
                 world.confirmed.is_none_or(|(plan, cluster)| {
-                    model.0 == Policy::Auto || (cluster.plan == Some(plan) && cluster.is_approved())
+                    model.policy == Policy::Auto || (cluster.plan == Some(plan) && cluster.is_approved())
                 })
             }),
             Property::<Self>::always(
@@ -319,9 +333,9 @@ impl Model for GateModel {
             Property::<Self>::always(
                 "an uncertain change prevents an automatic apply",
                 |model, world| {
-                    world
-                        .confirmed
-                        .is_none_or(|(_, cluster)| model.0 != Policy::Auto || !cluster.has_uncertain_change)
+                    world.confirmed.is_none_or(|(_, cluster)| {
+                        model.policy != Policy::Auto || !cluster.has_uncertain_change
+                    })
                 },
             ),
             Property::<Self>::sometimes("the confirmation cancels an outdated apply", |_, world| {
@@ -340,7 +354,8 @@ impl Model for GateModel {
 }
 
 fn check(policy: Policy) {
-    let checker = GateModel(policy).checker().spawn_bfs().join();
+    let decisions = Mutex::default();
+    let checker = GateModel { policy, decisions }.checker().spawn_bfs().join();
     println!("{} states", checker.unique_state_count());
     checker.assert_properties();
 }
