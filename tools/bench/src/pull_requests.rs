@@ -5,17 +5,15 @@
 //! each push starts two seconds after the previous comment. The comment is read every 50 ms.
 
 mod pushes;
+pub(crate) mod repository;
 mod workload;
 
-use std::net::TcpListener;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use anyhow::{Context, Result};
 use ashlar_testkit::cargo::{Profile, ashlar_or_build};
-use ashlar_testkit::cluster::Cluster;
-use ashlar_testkit::git_hosts::Gitea;
-use ashlar_testkit::testbed::{Scratch, Testbed, moto::Moto};
+use ashlar_testkit::testbed::moto::Moto;
 use ashlar_testkit::tools::{self, Group};
 
 use self::pushes::Sample;
@@ -86,18 +84,9 @@ fn measure_provider(provider: Provider, ashlar: &Path, pushes: u32) -> Result<Ve
         Some(moto) => Workload::aws(&moto.url),
         None => Workload::random(),
     };
-    let gitea = Gitea::start(tools.path("ASHLAR_GITEA")?)?;
-    let scratch = Scratch::new()?;
-    let cluster = Cluster::up(&scratch.cluster(), &tools)?;
-    let webhook_address = TcpListener::bind("127.0.0.1:0")?.local_addr()?;
-    let values = [
-        format!("providerMirrors={{{}}}", tools.path(mirror)?.display()),
-        "sources.permittedNetworks={127.0.0.0/8}".to_owned(),
-        format!("extraArgs={{--webhook-address,{webhook_address}}}"),
-    ];
-    let mut testbed = Testbed::install(scratch, cluster, &tools, ashlar, &values)?;
+    let (mut testbed, gitea) = repository::start(&tools, mirror, ashlar, repository::Trigger::Webhook)?;
     let result = workload
-        .install(&mut testbed, &gitea, webhook_address)
+        .install(&mut testbed, &gitea)
         .and_then(|()| pushes::measure(&mut testbed, &gitea, &workload, pushes));
     testbed.diagnose(result, &[])
 }

@@ -3,16 +3,14 @@
 use std::thread::sleep;
 use std::time::{Duration, Instant};
 
-use anyhow::{Result, ensure};
+use anyhow::Result;
 use ashlar_testkit::git_hosts::{DEFAULT_BRANCH, GitHost, Gitea, NewPullRequest};
 use ashlar_testkit::testbed::Testbed;
 
+use super::repository::wait_for_result;
 use super::workload::{AFFECTED, CHANGED_MODULE, WORKSPACES, Workload};
 
 const BRANCH: &str = "change";
-/// The resolution of the measurement. More frequent requests would take CPU time from the operator.
-const POLL_INTERVAL: Duration = Duration::from_millis(50);
-const TIMEOUT: Duration = Duration::from_secs(180);
 /// Lets Gitea and the operator finish the work that follows a comment, so that the samples are independent.
 const PAUSE: Duration = Duration::from_secs(2);
 
@@ -36,14 +34,14 @@ pub(super) fn measure(
     };
     let first = push(1)?;
     let number = gitea.open_pull_request(&NewPullRequest::new(BRANCH))?;
-    wait_for_result(testbed, gitea, number, &first)?;
+    wait_for_result(testbed, gitea, number, &first, (AFFECTED, WORKSPACES))?;
     let mut samples = Vec::new();
     for index in 0..=count {
         sleep(PAUSE);
         let start = Instant::now();
         let commit = push(index + 2)?;
         let pushed = Instant::now();
-        wait_for_result(testbed, gitea, number, &commit)?;
+        wait_for_result(testbed, gitea, number, &commit, (AFFECTED, WORKSPACES))?;
         let until_comment = pushed.elapsed();
         if index > 0 {
             eprintln!("push {index} of {count}: {until_comment:.2?}");
@@ -54,24 +52,4 @@ pub(super) fn measure(
         }
     }
     Ok(samples)
-}
-
-/// A comment about unfinished or failed previews has a different headline.
-fn wait_for_result(testbed: &mut Testbed, gitea: &Gitea, number: u64, commit: &str) -> Result<()> {
-    let headline = format!("### Ashlar: {AFFECTED} Workspaces with changes");
-    let scope = format!("Preview of commit `{commit:.12}` for {AFFECTED} of {WORKSPACES} Workspaces");
-    let start = Instant::now();
-    loop {
-        let comments = gitea.comments(number)?;
-        let text = comments.first().map_or("", |comment| comment.text.as_str());
-        if text.contains(&headline) && text.contains(&scope) {
-            return Ok(());
-        }
-        ensure!(
-            start.elapsed() < TIMEOUT,
-            "the comment does not show the result of {commit} after {TIMEOUT:?}:\n{text}"
-        );
-        testbed.check_health()?;
-        sleep(POLL_INTERVAL);
-    }
 }

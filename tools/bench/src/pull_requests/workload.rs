@@ -1,18 +1,15 @@
 //! The repository and the Workspaces of the benchmark. Only some of the Workspaces call the module that changes.
 
-use std::net::SocketAddr;
-
 use anyhow::Result;
-use ashlar_testkit::git_hosts::{BOT, DEFAULT_BRANCH, GitHost, Gitea};
+use ashlar_testkit::git_hosts::{DEFAULT_BRANCH, GitHost, Gitea};
 use ashlar_testkit::testbed::{Testbed, Workspace};
 use serde_json::{Value, json};
+
+use super::repository::{Trigger, create_workspace};
 
 pub(super) const WORKSPACES: usize = 10;
 pub(super) const AFFECTED: usize = 3;
 pub(super) const CHANGED_MODULE: &str = "modules/changed/main.tf";
-const NAMESPACE: &str = "team";
-const REPOSITORY: &str = "infra";
-const WEBHOOK_TOKEN: &str = "benchmark";
 
 const RANDOM_MODULE: &str = r#"variable "name" {}
 
@@ -77,33 +74,18 @@ impl Workload {
         self.module.replace("REVISION", &revision.to_string())
     }
 
-    /// Starts the operator, connects it to Gitea, and waits until all Workspaces are applied.
-    pub(super) fn install(
-        &self,
-        testbed: &mut Testbed,
-        gitea: &Gitea,
-        webhook_address: SocketAddr,
-    ) -> Result<()> {
+    /// Creates the Workspaces, and waits until they are applied.
+    pub(super) fn install(&self, testbed: &mut Testbed, gitea: &Gitea) -> Result<()> {
         self.push_files(gitea)?;
-        testbed.create_namespace(NAMESPACE)?;
-        testbed.start_replicas(1)?;
-        create_repository(testbed, gitea)?;
-        let url = format!("http://{webhook_address}/hooks/{NAMESPACE}/{REPOSITORY}");
-        gitea.add_webhook(&url, WEBHOOK_TOKEN)?;
         // One at a time, because each aws process needs hundreds of megabytes.
         for index in 0..WORKSPACES {
-            let name = workspace_name(index);
-            let spec = json!({
-                "source": {
-                    "git": {"url": gitea.url(), "secretRef": {"name": "git"}, "interval": "24h"},
-                    "path": format!("stacks/{name}"),
-                },
-                "pullRequests": {"repositoryRef": {"name": REPOSITORY}},
-                "approval": {"policy": "Auto"},
-                "env": self.env,
-                "interval": "24h",
-            });
-            testbed.api.create_workspace(NAMESPACE, &name, &spec)?;
+            create_workspace(
+                testbed,
+                gitea,
+                &workspace_name(index),
+                &self.env,
+                Trigger::Webhook,
+            )?;
             testbed.wait("Workspaces applied", index + 1, |testbed| {
                 Ok(testbed.watch.count(Workspace::is_ready))
             })?;
@@ -136,27 +118,4 @@ impl Workload {
 
 fn workspace_name(index: usize) -> String {
     format!("w{index}")
-}
-
-/// Only webhooks cause polls during the benchmark.
-fn create_repository(testbed: &Testbed, gitea: &Gitea) -> Result<()> {
-    let secrets = format!("/api/v1/namespaces/{NAMESPACE}/secrets");
-    for (name, data) in [
-        ("host", json!({"token": gitea.token()})),
-        ("git", json!({"username": BOT, "password": gitea.token()})),
-        ("webhook", json!({"token": WEBHOOK_TOKEN})),
-    ] {
-        testbed
-            .api
-            .post(&secrets, &json!({"metadata": {"name": name}, "stringData": data}))?;
-    }
-    let repository = json!({
-        "apiVersion": "ashlar.dev/v1alpha1", "kind": "Repository", "metadata": {"name": REPOSITORY},
-        "spec": {
-            "provider": "Gitea", "url": gitea.url(), "secretRef": {"name": "host"},
-            "webhook": {"secretRef": {"name": "webhook"}}, "pullRequests": {"interval": "24h"},
-        },
-    });
-    let path = format!("/apis/ashlar.dev/v1alpha1/namespaces/{NAMESPACE}/repositories");
-    testbed.api.post(&path, &repository)
 }

@@ -42,6 +42,14 @@ impl Replica {
         process::peak_memory(self.child.id())
     }
 
+    /// User and system time so far, without provider processes.
+    pub fn cpu_time(&self) -> Result<Duration> {
+        match process::Process::find(i32::try_from(self.child.id())?) {
+            Some(process) => process.cpu_time(),
+            None => bail!("replica {} has exited", self.id),
+        }
+    }
+
     /// Whether a thread of the operator or of a provider is running, or is waiting for a CPU or the disk.
     pub fn is_computing(&self) -> bool {
         is_computing(&self.child.id().to_string())

@@ -55,6 +55,11 @@ impl Gitea {
         Ok(gitea)
     }
 
+    /// The number of HTTP requests so far with which any Git client listed references or downloaded commits.
+    pub fn git_requests(&self) -> Result<usize> {
+        Ok(self.server.access_log()?.matches("git-upload-pack").count())
+    }
+
     fn create_user(&self, name: &str) -> Result<User> {
         if name != OWNER {
             let account = json!({

@@ -135,15 +135,23 @@ impl Server {
 
     /// The API requests of one user.
     pub(super) fn requests_of(&self, user: &str) -> Result<Vec<ApiRequest>> {
+        Ok(self
+            .access_log()?
+            .lines()
+            .filter_map(|line| parse_access(line, user))
+            .collect())
+    }
+
+    /// One line for each request so far.
+    pub(super) fn access_log(&self) -> Result<String> {
         // The log is written in the background. Once a new request appears in it, so have the earlier ones.
         let marker = self.log_markers.fetch_add(1, Ordering::Relaxed);
         let marker = format!("/api/v1/version?marker={marker}-");
         self.send(&Request::new("GET", &marker))?;
-        let log = wait_for("Gitea's access log", || {
+        wait_for("Gitea's access log", || {
             let log = fs::read_to_string(self.directory().join("access.log"))?;
             Ok(log.contains(&marker).then_some(log))
-        })?;
-        Ok(log.lines().filter_map(|line| parse_access(line, user)).collect())
+        })
     }
 }
 
