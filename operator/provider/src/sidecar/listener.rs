@@ -89,9 +89,11 @@ async fn forward(client: Box<dyn Stream>, address: ListenAddress) -> Option<Rest
     let provider = address.connect().await.ok()?;
     let (mut from_client, mut to_client) = split(client);
     let (mut from_provider, mut to_provider) = split(provider);
-    let mut preface = [0; restart::REQUEST.len()];
+    let mut preface = Vec::new();
     let requests = async {
-        from_client.read_exact(&mut preface).await?;
+        while preface.len() < restart::REQUEST.len() && restart::REQUEST.starts_with(&preface) {
+            preface.push(from_client.read_u8().await?);
+        }
         if preface != *restart::REQUEST {
             to_provider.write_all(&preface).await?;
             copy(&mut from_client, &mut to_provider).await?;
