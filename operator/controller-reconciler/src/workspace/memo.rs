@@ -103,10 +103,9 @@ impl Memos {
             if matches!(run.info.kind, RunKind::Fetch(_)) {
                 memo.lookups.finished_at = now;
                 // The result of a Job can be from before a restart, and a shared lookup from before the end of a wait.
-                if result.outcome.is_ok()
-                    && !memo.lookups.was_shared
-                    && run.info.id.requested_at >= memo.first_seen
-                {
+                if result.outcome.is_ok() && memo.lookups.was_shared {
+                    memo.recheck = Recheck::Due;
+                } else if result.outcome.is_ok() && run.info.id.requested_at >= memo.first_seen {
                     memo.recheck = Recheck::NotNeeded;
                 } else if memo.recheck == Recheck::Started {
                     memo.recheck = Recheck::Failed;

@@ -9,12 +9,15 @@ use ashlar_addr::{Mode as ResourceMode, ResourceInstance};
 use ashlar_state::{Object, State};
 use serde_json::Value as Json;
 
-use crate::model::{Mode, Plan};
+use crate::{
+    format::digest::covered_resources,
+    model::{Mode, Plan},
+};
 
 impl Plan {
     /// Whether both plans found the same objects of this mode.
     ///
-    /// In a managed object that neither plan changes, null equals an empty or zero value: a plan with a minimal refresh
+    /// In a managed object that neither plan changes or uses, null equals an empty or zero value: a plan with a minimal refresh
     /// may not have read that object.
     pub fn found_same_objects(&self, other: &Self, mode: ResourceMode) -> bool {
         let changes = self.changes.iter().chain(&other.changes);
@@ -22,6 +25,13 @@ impl Plan {
             .filter(|change| change.is_effective())
             .map(|change| &change.address)
             .collect();
+        let used: HashSet<_> = [self, other]
+            .into_iter()
+            .flat_map(|plan| covered_resources(&plan.steps, &plan.changes, &plan.outputs))
+            .collect();
+        let is_unused = |address: &ResourceInstance| {
+            !changed.contains(address) && !used.contains(&address.resource.config())
+        };
         let may_be_unread = mode == ResourceMode::Managed && self.options.mode == Mode::Normal;
         let has_mode = |address: &ResourceInstance| address.resource.resource.mode == mode;
         let count = |state: &State| state.objects().filter(|(address, ..)| has_mode(address)).count();
@@ -32,9 +42,7 @@ impl Plan {
         count(&self.prior_state) == count(&other.prior_state)
             && objects.all(
                 |(address, deposed, object)| match other.prior_state.object(&address, deposed) {
-                    Some(found) if may_be_unread && !changed.contains(&address) => {
-                        is_equivalent(object, found)
-                    }
+                    Some(found) if may_be_unread && is_unused(&address) => is_equivalent(object, found),
                     Some(found) => attributes(object) == attributes(found),
                     None => false,
                 },

@@ -28,6 +28,7 @@ pub(crate) fn note_inputs(context: &Context, observed: &Observed) {
 }
 
 /// The time after which the lookup of a starting fetch must begin. It is in the past only for a poll or a push.
+/// The check before an apply has none, and makes its own lookup once it leaves the queue.
 pub(super) fn not_before(context: &Context, observed: &Observed) -> Option<Instant> {
     let (source, state) = (resolved(observed)?, observed.observation.source.as_ref()?);
     context.memos.with(&observed.reference.uid, |memo| {
@@ -35,6 +36,7 @@ pub(super) fn not_before(context: &Context, observed: &Observed) -> Option<Insta
             && state.error.is_none()
             && matches!(memo.recheck, Recheck::NotNeeded | Recheck::Due);
         let interval = source.poll_interval.filter(|_| is_routine);
-        memo.lookups.start(interval, (Instant::now(), Timestamp::now()))
-    })
+        let time = memo.lookups.start(interval, (Instant::now(), Timestamp::now()));
+        (memo.recheck != Recheck::Started).then_some(time)
+    })?
 }

@@ -1,6 +1,10 @@
 //! Shares lookups and downloads among the Workspaces with the same URL, reference and credentials.
 
-use std::{ops::Deref, sync::Arc, time::Instant};
+use std::{
+    ops::Deref,
+    sync::Arc,
+    time::{Duration, Instant},
+};
 
 use ashlar_config::{ModuleRequest, source::ModuleSource};
 use ashlar_controller_model::source::{FetchRequest, SourceLocation};
@@ -13,6 +17,8 @@ use super::{
 };
 
 const MAX_RESULTS: usize = 1024;
+/// A fetch that has waited in the queue must not use a lookup from the start of that wait.
+const MAX_AGE: Duration = Duration::from_secs(60);
 
 /// A [`Fetcher`] with the results that the runs of one process share. It is cheap to clone.
 #[derive(Clone)]
@@ -129,7 +135,9 @@ impl SharedFetcher {
 }
 
 fn not_before(request: &FetchRequest) -> Instant {
-    request.not_before.unwrap_or_else(Instant::now)
+    let now = Instant::now();
+    let oldest = now.checked_sub(MAX_AGE).unwrap_or(now);
+    request.not_before.map_or(now, |time| time.max(oldest))
 }
 
 fn source_key(request: &FetchRequest, location: &SourceLocation) -> Key {
