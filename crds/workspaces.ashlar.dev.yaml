@@ -980,6 +980,13 @@ spec:
                     maxItems: 64
                     type: array
                     x-kubernetes-list-type: set
+                  minimalRefresh:
+                    description: >-
+                      If true, the plan for an edit, a commit or a pull request reads only the
+                      objects that it changes or deletes, and those that they refer to. If one is missing or
+                      has drifted, it reads all objects, as periodic checks and all other plans do.
+                      Requires `refresh` and drift detection. Defaults to false.
+                    type: boolean
                   parallelism:
                     default: 10
                     description: >-
@@ -1024,6 +1031,8 @@ spec:
                 x-kubernetes-validations:
                 - message: set at most one of targets and exclude
                   rule: "!has(self.targets) || size(self.targets) == 0 || !has(self.exclude) || size(self.exclude) == 0"
+                - message: "minimalRefresh cannot be combined with refresh: false, which reads no objects; remove one of them"
+                  rule: "!has(self.minimalRefresh) || !self.minimalRefresh || !has(self.refresh) || self.refresh"
               providers:
                 description: Provider settings for this Workspace.
                 properties:
@@ -1985,6 +1994,10 @@ spec:
                 state.secretSuffix is immutable because it selects the state Secret; create a
                 new Workspace to change it
               rule: "(has(self.state) && has(self.state.secretSuffix) ? self.state.secretSuffix : '') == (has(oldSelf.state) && has(oldSelf.state.secretSuffix) ? oldSelf.state.secretSuffix : '')"
+            - message: >-
+                plan.minimalRefresh relies on periodic checks to read the other objects; remove
+                it, or set driftDetection.mode to Correct or Report
+              rule: "!has(self.plan) || !has(self.plan.minimalRefresh) || !self.plan.minimalRefresh || !has(self.driftDetection) || !has(self.driftDetection.mode) || self.driftDetection.mode != 'Disabled'"
             - message: pullRequests needs source.git, or a source.sourceRef with the kind GitRepository
               rule: "!has(self.pullRequests) || has(self.source.git) || (has(self.source.sourceRef) && self.source.sourceRef.kind == 'GitRepository')"
             - message: >-
@@ -2400,6 +2413,13 @@ spec:
                 - message
                 - reason
                 type: object
+              lastFullRefreshAt:
+                description: >-
+                  Time at which the last plan or check that read every object ended. Absent after
+                  a plan that has targets, exclusions or deferred changes, only invokes actions,
+                  or does not refresh.
+                format: date-time
+                type: string
               lastHandledProviderUpgrade:
                 description: Last value of the `ashlar.dev/upgradeProviders` annotation that was handled.
                 type: string
@@ -2777,6 +2797,11 @@ spec:
                     - Refresh
                     - Operation
                     type: string
+                  minimalRefresh:
+                    description: >-
+                      True if the plan read only the objects that it changes or refers to, so others
+                      may have drifted since `status.lastFullRefreshAt`. See `spec.plan.minimalRefresh`.
+                    type: boolean
                   operation:
                     description: Operation that the plan carries out. Present only with the kind `Operation`.
                     properties:
