@@ -11,18 +11,18 @@ use crate::{
     upgrade::Upgrade,
 };
 
-const QUEUED: [&str; 2] = ["job-to-plan", "job-to-apply"];
+pub(super) const QUEUED: [&str; 2] = ["job-to-plan", "job-to-apply"];
 
 /// Starts the Jobs that had no Pod. No operator is running yet, so their reports answer the recorded requests.
-pub(super) fn start_queued(upgrade: &Upgrade) -> Result<JobRunner> {
-    for name in QUEUED {
+pub(super) fn start_queued(upgrade: &Upgrade, workspaces: [&str; 2]) -> Result<JobRunner> {
+    for name in workspaces {
         grant_access(
             upgrade,
             text(&recorded_secret(upgrade, name)?["metadata"]["name"])?,
         )?;
     }
     let runner = upgrade.cluster.start_job_runner()?;
-    for name in QUEUED {
+    for name in workspaces {
         job::wait_for_entry(upgrade.cluster, name, "report", "AwaitingConfirmation")?;
     }
     Ok(runner)
@@ -53,7 +53,7 @@ pub(super) fn check_queued(upgrade: &Upgrade) -> Result<()> {
     apply_pending_plan(upgrade, "job-to-plan")
 }
 
-fn recorded_secret<'a>(upgrade: &'a Upgrade, name: &str) -> Result<&'a Value> {
+pub(super) fn recorded_secret<'a>(upgrade: &'a Upgrade, name: &str) -> Result<&'a Value> {
     upgrade
         .recorded_list("secrets")
         .find(|secret| job::is_secret_of(secret, name))

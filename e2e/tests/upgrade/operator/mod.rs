@@ -5,6 +5,7 @@ pub(crate) mod gitops;
 pub(crate) mod holds;
 mod interruptions;
 mod jobs;
+pub(crate) mod minimal_refresh;
 pub(crate) mod notifier;
 mod plans;
 pub(crate) mod pull_request;
@@ -77,7 +78,7 @@ pub(crate) fn check(build: &Build, set: &Path) -> Result<()> {
 
     plans::open_window(&upgrade, "rejected")?;
     states::restore_from_backup(&upgrade, "backup")?;
-    let _runner = jobs::start_queued(&upgrade)?;
+    let _runner = jobs::start_queued(&upgrade, jobs::QUEUED)?;
     let _operator = cluster.start_operator()?;
     let started = Instant::now();
     let mut failures = run(&upgrade, CHECKS);

@@ -60,6 +60,8 @@ enum Case {
     Safeguards,
     /// Suspensions, handovers, the Lease that owns the outputs, and the conditions of tracked Workspaces.
     Gitops,
+    /// A minimal plan, the hashes of provider arguments, and the optional fields of the requests and reports of Jobs.
+    MinimalRefresh,
 }
 
 fn main() -> Result<()> {
@@ -91,6 +93,7 @@ fn main() -> Result<()> {
             Case::Notifier => operator::notifier::record,
             Case::Safeguards => operator::safeguards::record,
             Case::Gitops => operator::gitops::record,
+            Case::MinimalRefresh => operator::minimal_refresh::record,
         };
         record(&build, draft.path()).with_context(|| format!("failed to record {}", name.get_name()))?;
         fs::rename(draft.path(), output)?;

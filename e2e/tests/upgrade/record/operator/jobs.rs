@@ -39,6 +39,10 @@ pub(super) fn request(cluster: &Installation, workspaces @ [plans, applies]: Wor
     release_again(cluster, plans, spec.clone())?;
     spec["approval"]["approvedPlan"] = json!(cluster.pending_digest(applies)?);
     cluster.patch(applies, &json!({"spec": spec}))?;
+    wait_until_created(cluster, &workspaces)
+}
+
+pub(super) fn wait_until_created(cluster: &Installation, workspaces: &[&str]) -> Result<()> {
     poll("the Jobs exist", || {
         let jobs = cluster.kubectl(&["get", "jobs", "--output=name"])?;
         Ok(workspaces.iter().all(|name| jobs.contains(name)).then_some(()))
@@ -70,11 +74,15 @@ pub(super) fn wait_until_finished(cluster: &Installation) -> Result<()> {
     for (name, outcome) in FINISHED.into_iter().zip(["Planned", "Applied"]) {
         job::wait_for_entry(cluster, name, "report", outcome)?;
     }
+    wait_until_complete(cluster, FINISHED.len())
+}
+
+pub(super) fn wait_until_complete(cluster: &Installation, count: usize) -> Result<()> {
     poll("the Jobs are complete", || {
         let jobs = cluster.list(&["jobs"])?;
         let complete = jobs
             .iter()
             .filter(|job| job["status"]["completionTime"].is_string());
-        Ok((complete.count() == FINISHED.len()).then_some(()))
+        Ok((complete.count() == count).then_some(()))
     })
 }

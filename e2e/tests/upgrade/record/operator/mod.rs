@@ -5,6 +5,7 @@ pub(crate) mod gitops;
 pub(crate) mod holds;
 mod interruptions;
 mod jobs;
+pub(crate) mod minimal_refresh;
 pub(crate) mod notifier;
 mod plans;
 pub(crate) mod pull_request;
