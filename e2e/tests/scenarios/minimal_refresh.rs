@@ -7,6 +7,7 @@ use serde_json::{Value, json};
 use crate::{
     kiln::{self, NAME},
     team::Team,
+    warm::processes,
 };
 
 const MODULE: &str = r#"
@@ -104,6 +105,7 @@ fn an_edit_reads_what_it_uses_and_the_check_reads_the_rest() -> Result<()> {
     assert!(is_minimal(&edit(namespace, "glaze", "green")?));
     assert_eq!(apply(namespace)?["nextRunAt"], first["nextRunAt"]);
     assert_eq!(reads(namespace)?, [1, 1, 0]);
+    assert_eq!(processes(namespace)?, 1);
     assert_eq!(condition(&check(namespace)?, "Drifted").as_deref(), Some("True"));
 
     // The plan that supersedes the correction still has the drift.
@@ -192,5 +194,75 @@ fn a_minimal_plan_keeps_its_digest_and_its_rejection() -> Result<()> {
     let checked = check(namespace)?;
     assert!(checked["status"]["holds"].is_null(), "{checked:#}");
     assert_eq!(reason(&checked, "Ready").as_deref(), Some("NoChanges"));
+    Ok(())
+}
+
+#[test]
+fn a_full_refresh_starts_a_new_process_unless_checks_are_frequent() -> Result<()> {
+    let namespace = &Namespace::new(&Bench::open()?, "minimal-renewal")?;
+    let _operator = Operator::start(namespace, &[])?;
+    create(namespace, MODULE)?;
+    drift(namespace, "pot-base-1")?;
+    assert!(!is_minimal(&edit(namespace, "glaze", "green")?));
+    assert_eq!(processes(namespace)?, 2, "after a minimal attempt");
+    assert!(!is_minimal(&edit(namespace, "glaze", "white")?));
+    assert_eq!(
+        processes(namespace)?,
+        3,
+        "without an attempt, because the drift is known"
+    );
+    namespace.patch(NAME, &json!({"spec": {"interval": "2m"}}))?;
+    assert!(!is_minimal(&edit(namespace, "glaze", "black")?));
+    assert_eq!(processes(namespace)?, 3, "with frequent checks");
+    Ok(())
+}
+
+const SIBLINGS: &str = r#"
+variable "glaze" { default = "blue" }
+resource "kiln_pot" "base" {
+  for_each = toset(["used", "sibling"])
+  name     = each.key
+}
+resource "kiln_pot" "edited" {
+  name  = "edited"
+  glaze = "${var.glaze} on ${kiln_pot.base["used"].id}"
+}
+resource "kiln_pot" "other" {
+  name  = "other"
+  glaze = "blue"
+}
+"#;
+
+/// What matters is whether the object changed after it was last read, with or without the option.
+#[test]
+#[ignore = "slow: run `cargo xtask e2e long`"]
+fn an_unreported_change_replaces_a_minimal_plan_only_if_it_replaces_a_full_one() -> Result<()> {
+    let namespace = &Namespace::new(&Bench::open()?, "minimal-unreported")?;
+    let _operator = Operator::start(namespace, &[])?;
+    create(namespace, SIBLINGS)?;
+    let ignore = json!([{"address": "kiln_pot.other", "attributes": ["glaze"]}]);
+    // `finish` is computed.
+    for (id, attribute, is_kept) in [
+        ("pot-other-1", "finish", true),
+        ("pot-sibling-1", "finish", false),
+        ("pot-other-1", "glaze", false),
+    ] {
+        for has_option in [true, false] {
+            let case = format!("{id}-{attribute}-{has_option}");
+            let spec = json!({"plan": {"minimalRefresh": has_option}, "driftDetection": {"ignore": ignore}});
+            namespace.patch(NAME, &json!({"spec": spec}))?;
+            check(namespace)?;
+            let planned = edit(namespace, "glaze", &case)?;
+            assert_eq!(is_minimal(&planned), has_option, "{case}");
+            let mut pot = namespace.world.pot(id)?;
+            pot["attributes"][attribute] = json!(case);
+            namespace.world.put_pot(id, &pot)?;
+            let checked = check(namespace)?;
+            assert_ne!(condition(&checked, "Drifted").as_deref(), Some("True"), "{case}");
+            let digest = &checked["status"]["plan"]["digest"];
+            assert_eq!(*digest == planned["plan"]["digest"], is_kept, "{case}");
+            apply(namespace)?;
+        }
+    }
     Ok(())
 }

@@ -96,7 +96,7 @@ pub(crate) fn wait_handled(namespace: &Namespace, name: &str, token: &str) -> Re
 }
 
 /// Each process is configured once.
-fn processes(namespace: &Namespace) -> Result<usize> {
+pub(crate) fn processes(namespace: &Namespace) -> Result<usize> {
     namespace.world.count("start", "configure", "")
 }
 
@@ -133,6 +133,16 @@ fn a_request_or_an_infrequent_check_starts_a_new_process() -> Result<()> {
     namespace.world.release()?;
     wait_handled(&namespace, NAME, "check")?;
     assert_eq!(processes(&namespace)?, 5, "a request during a check");
+
+    let earlier = namespace.pending(NAME, "")?;
+    namespace.patch(NAME, &json!({"spec": {"suspend": true}}))?;
+    namespace.wait_reason(NAME, "Suspended")?;
+    make_due(&namespace, NAME)?;
+    let mut spec = glaze("white");
+    spec["suspend"] = json!(false);
+    namespace.patch(NAME, &json!({"spec": spec}))?;
+    namespace.pending(NAME, &earlier)?;
+    assert_eq!(processes(&namespace)?, 6, "an edit while a check is due");
     Ok(())
 }
 

@@ -144,6 +144,7 @@ impl<'a> Proposal<'a> {
             defer_lock: false,
             recheck: None,
             check: None,
+            replaced_check_interval: None,
             unbound_digest: None,
             latest: Default::default(),
             minimal_refresh: minimal_refresh::permit_preview(self.workspace, &self.status, Timestamp::now()),

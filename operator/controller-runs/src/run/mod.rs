@@ -62,7 +62,7 @@ pub(crate) async fn execute(env: RunEnv, request: RunRequest, handle: Arc<RunHan
     };
     let is_requested = renewal::is_requested(&info, &history);
     let session = RunSession {
-        restarts_sidecars: is_requested || check.is_some() || info.preview.is_some(),
+        restarts_sidecars: info.preview.is_some().into(),
         env,
         handle,
         workspace: info.workspace,
@@ -74,7 +74,7 @@ pub(crate) async fn execute(env: RunEnv, request: RunRequest, handle: Arc<RunHan
         is_low_priority: info.is_low_priority,
         claims: Default::default(),
     };
-    renewal::retire_providers(&session, is_requested, check);
+    renewal::retire_providers(&session, is_requested, check.map(|check| check.interval));
     let result = match action {
         RunAction::Fetch(request) => Ok(Box::pin(fetch::run(&session, &request)).await.into()),
         RunAction::Plan(params) => plan::run(&session, *params).await,

@@ -1,6 +1,8 @@
 //! Decides which runs need new provider processes. Some providers cache what they read, which would hide later drift.
 
-use ashlar_controller_model::request::{Cause, Check, History, RunInfo, RunKind};
+use std::{sync::atomic::Ordering, time::Duration};
+
+use ashlar_controller_model::request::{Cause, History, RunInfo, RunKind};
 use jiff::Timestamp;
 
 use super::{env::pool_tenant, retention::is_frequent, session::RunSession};
@@ -12,12 +14,17 @@ pub(super) fn is_requested(info: &RunInfo, history: &History) -> bool {
 }
 
 /// If the run needs new processes, makes the existing ones unavailable to it and to the Workspace's later runs.
-pub(super) fn retire_providers(session: &RunSession, is_requested: bool, check: Option<Check>) {
+///
+/// `check_interval` is set if the reads that follow serve as a periodic check.
+pub(super) fn retire_providers(session: &RunSession, is_requested: bool, check_interval: Option<Duration>) {
+    if is_requested || check_interval.is_some() {
+        session.restarts_sidecars.store(true, Ordering::Relaxed);
+    }
     let (shared, workspace) = (&session.env.shared, &session.workspace);
     let (Some(pool), None) = (&shared.pool, &session.preview) else {
         return;
     };
-    if is_requested || check.is_some_and(|check| !is_frequent(check.interval)) {
+    if is_requested || check_interval.is_some_and(|interval| !is_frequent(interval)) {
         pool.retire(&pool_tenant(&workspace.namespace, &workspace.uid));
     }
     if let Some(sharing) = shared.sharing.as_ref().filter(|_| is_requested) {

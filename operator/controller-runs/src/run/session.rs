@@ -3,7 +3,10 @@
 use std::{
     collections::{BTreeMap, btree_map::Entry},
     path::{Path, PathBuf},
-    sync::Arc,
+    sync::{
+        Arc,
+        atomic::{AtomicBool, Ordering},
+    },
     time::{Duration, Instant},
 };
 
@@ -62,7 +65,7 @@ pub(super) struct RunSession {
     pub(super) review: ReviewContext,
     pub(super) preview: Option<PreviewInfo>,
     pub(super) is_low_priority: bool,
-    pub(super) restarts_sidecars: bool,
+    pub(super) restarts_sidecars: AtomicBool,
     /// The working directories that the run has used, by name.
     pub(super) claims: Mutex<BTreeMap<PathBuf, Arc<Claim>>>,
 }
@@ -259,11 +262,12 @@ impl RunSession {
     pub(super) fn sidecar_settings(&self, inputs: &RunInputs) -> Settings {
         let mut sidecars = self.env.shared.sidecars.clone();
         sidecars.retain(|provider, _| inputs.sidecars.contains(&provider.to_string()));
+        let restarts = self.restarts_sidecars.load(Ordering::Relaxed);
         let installer = self.env.shared.runner.installer.clone();
         Settings {
             installer: installer.with_tenant(&self.workspace.namespace),
             sidecars: Arc::new(sidecars),
-            turns: Arc::new(self.env.shared.runner.turns.with_restart(self.restarts_sidecars)),
+            turns: Arc::new(self.env.shared.runner.turns.with_restart(restarts)),
             ..self.env.shared.runner.clone()
         }
     }

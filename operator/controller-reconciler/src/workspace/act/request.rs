@@ -259,6 +259,16 @@ fn check(observed: &Observed) -> Option<Check> {
     })
 }
 
+/// Whether a plan's full refresh must find what a check would: one is due, or later minimal plans will rely on this refresh.
+fn replaces_check(observed: &Observed, cause: Cause) -> bool {
+    let observation = &observed.observation;
+    // `due` is also the time of a retry, and of the plan for deferred changes.
+    let is_due = observation.due.is_some_and(|due| due <= observation.now)
+        && observation.failure.is_none()
+        && cause != Cause::Deferred;
+    cause != Cause::Interval && (is_due || observed.workspace.spec.plan.minimal_refresh)
+}
+
 fn action(observed: &Observed, decision: &Decision) -> Option<RunAction> {
     let Observed {
         observation, status, ..
@@ -308,6 +318,8 @@ fn action(observed: &Observed, decision: &Decision) -> Option<RunAction> {
                 rules: observed.rules.clone(),
                 defer_lock: defers_lock(observation, *cause),
                 check: check(observed).filter(|_| *cause == Cause::Interval),
+                replaced_check_interval: replaces_check(observed, *cause)
+                    .then(|| Schedule::of(&observed.workspace).interval),
                 recheck: assess(observation)
                     .reviewed_plan(observation)
                     .filter(|_| *cause == Cause::Interval)

@@ -34,6 +34,7 @@ use crate::run::{
     hooks::Preserved,
     kept_files::{Completeness, UNFINISHED},
     output_guard::{OutputGuard, providers},
+    renewal,
     session::{RunSession, require_inputs},
 };
 
@@ -73,7 +74,10 @@ pub(super) async fn explain(
 
     let mut created = match Box::pin(minimal::attempt(session, slot, stored, params, &earlier)).await? {
         Some(created) => created,
-        None => plan_with(&[], false).await?,
+        None => {
+            renewal::retire_providers(session, false, params.replaced_check_interval);
+            plan_with(&[], false).await?
+        }
     };
     let Created { plan, schemas, .. } = &created;
     let mut known = earlier.drift.clone();

@@ -1,0 +1,98 @@
+//! The settings of a run, which come from the Workspace's spec.
+
+use ashlar_api::{
+    BackendSettings, DeletionPolicy, Dialect, DriftIgnore, Mode, PlanSettings, ReplicaSettings,
+    RequiredVersion, WorkspaceSpec,
+};
+use ashlar_store::kube::{Keyring, WorkspaceKeys};
+use serde::{Deserialize, Serialize};
+
+/// The spec fields that a run needs in addition to its inputs.
+#[derive(Serialize, Deserialize)]
+pub struct RunSettings {
+    pub mode: Mode,
+    pub dialect: Dialect,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub required_version: Option<RequiredVersion>,
+    pub plan: PlanSettings,
+    #[serde(default)]
+    pub ignored_drift: Vec<DriftIgnore>,
+    /// The reconciler requests a plan or apply only if the Workspace may use this account.
+    pub service_account: Option<String>,
+    /// Further settings that an approval is bound to: the provider configurations and the image.
+    pub bindings: Vec<String>,
+    /// Whether stored plans must survive a foreground deletion of the Workspace.
+    #[serde(default)]
+    pub destroys_on_deletion: bool,
+    /// Whether to look for a state stored elsewhere while the Workspace has no resources.
+    pub check_external_state: bool,
+    /// `spec.state.ignoreExternal`.
+    #[serde(default)]
+    pub ignore_external: bool,
+    /// `spec.history.plans`.
+    pub retained_plans: usize,
+    /// `spec.history.states`.
+    #[serde(default)]
+    pub retained_states: usize,
+    #[serde(default)]
+    pub keyring: Keyring,
+    /// The keys of the state's kept files. A request of an earlier release has none.
+    #[serde(default)]
+    pub file_keys: Option<WorkspaceKeys>,
+    /// Whether `spec.state.encryption` has an active key.
+    #[serde(default)]
+    pub is_encrypted: bool,
+    #[serde(default)]
+    pub backend: Option<BackendSettings>,
+    #[serde(default)]
+    pub replica: Option<ReplicaSettings>,
+    /// Where the replica is known to be. Set only if the run uses an earlier configuration, which may name a former location.
+    #[serde(default)]
+    pub replica_location: Option<String>,
+}
+
+impl RunSettings {
+    pub fn of(spec: &WorkspaceSpec) -> Self {
+        let limits = spec.history.clone().unwrap_or_default();
+        let ignore_external = spec.state.as_ref().is_some_and(|state| state.ignore_external);
+        let encryption = spec.state.as_ref().and_then(|state| state.encryption.as_ref());
+        let configs = spec.providers.iter().flat_map(|providers| &providers.config_refs);
+        let configs = configs.map(|config| format!("{}:{}", config.kind.as_str(), config.name));
+        let image = spec
+            .execution
+            .as_ref()
+            .and_then(|execution| execution.image.as_ref());
+        Self {
+            bindings: configs
+                .chain(image.map(|image| format!("image:{image}")))
+                .collect(),
+            destroys_on_deletion: spec.deletion_policy == DeletionPolicy::Destroy,
+            mode: spec.mode,
+            dialect: spec.dialect,
+            required_version: spec.required_version,
+            plan: spec.plan.clone(),
+            service_account: spec.service_account_name.clone(),
+            ignored_drift: spec.drift_detection.clone().unwrap_or_default().ignore,
+            ignore_external,
+            check_external_state: spec.mode != Mode::PlanOnly && !ignore_external,
+            retained_plans: limits.plans.try_into().unwrap_or(0),
+            retained_states: limits.states.try_into().unwrap_or(0),
+            keyring: Keyring::default(),
+            file_keys: None,
+            is_encrypted: encryption.is_some_and(|encryption| encryption.active_key.is_some()),
+            backend: spec.backend().cloned(),
+            replica: spec.replica().cloned(),
+            replica_location: None,
+        }
+    }
+
+    /// Whether plans use the state in the module's backend while the Workspace has none.
+    pub fn allows_trial(&self) -> bool {
+        self.mode == Mode::PlanOnly && self.backend.is_some()
+    }
+
+    /// Whether a Workspace without a state must first find its backend and replica empty.
+    pub fn requires_vacancy(&self) -> bool {
+        self.mode != Mode::PlanOnly && (self.backend.is_some() || self.replica.is_some())
+    }
+}
