@@ -1,6 +1,6 @@
 //! Decisions about sources that must be fetched.
 
-use ashlar_api::PlanKind;
+use ashlar_api::{PlanKind, Reason};
 use ashlar_controller_model::request::Cause;
 
 use crate::workspace::{
@@ -19,18 +19,23 @@ pub(super) fn precedes(observed: &Observation, kind: PlanKind, next: &Decision, 
         Decision::Plan { cause, .. } => !matches!(cause, Cause::Interval | Cause::Requested),
         next => matches!(next, Decision::Apply { .. }),
     };
-    if (!proceeds || is_stopped) && is_requested_despite_protection(observed) {
+    if (!proceeds || is_stopped) && may_repair_destroy(observed) {
         return is_source_due(observed, false);
     }
     (!proceeds || is_stopped || observed.deleting) && is_fetch_due(observed, false)
 }
 
-/// Only a newer revision can remove the `prevent_destroy` that stops a deletion. Fetching it needs a request, because the commit
-/// that removed the Workspace may also have removed the protected resource's block.
-fn is_requested_despite_protection(observed: &Observation) -> bool {
-    let (source, failure) = (observed.source.as_ref(), observed.failure.as_ref());
-    source.is_some_and(|source| source.requested)
-        && failure.is_some_and(|failure| failure.message.contains("prevent_destroy"))
+/// Whether a failed destroy gets newer files. An edit of an inline source counts at once, as it does if it needs no fetch.
+///
+/// Only a newer revision can remove the `prevent_destroy` or the error that stops a deletion. Fetching it needs a request, because
+/// the commit that removed the Workspace may also have removed the protected resource's block.
+fn may_repair_destroy(observed: &Observation) -> bool {
+    let (Some(source), Some(failure)) = (&observed.source, &observed.failure) else {
+        return false;
+    };
+    let needs_commit =
+        failure.reason == Reason::InvalidConfiguration || failure.message.contains("prevent_destroy");
+    (source.is_inline && source.freshness == Freshness::Outdated) || (source.requested && needs_commit)
 }
 
 /// Only a run finds out that a lock is free again. So that each attempt does not cost a fetch, the check waits for its confirmation.

@@ -204,6 +204,8 @@ pub(crate) enum Correction {
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct ObservedSource {
     pub(crate) freshness: Freshness,
+    /// Whether the root module is in the spec or a ConfigMap.
+    pub(crate) is_inline: bool,
     /// When a failed fetch is retried.
     pub(crate) retry_at: Option<Timestamp>,
     /// Whether a reconcile was requested after the last fetch.

@@ -7,7 +7,7 @@
 use std::time::Duration;
 
 use ashlar_api::{CHECK_SOURCE, Operation, Workspace, WorkspaceStatus};
-use ashlar_controller_model::{inputs::InputError, request::HandledAnnotations};
+use ashlar_controller_model::{inputs::InputError, request::HandledAnnotations, source::SourceLocation};
 use ashlar_store::kube::WorkspaceKeys;
 use kube::ResourceExt;
 use serde_json::json;
@@ -104,6 +104,7 @@ pub(crate) fn observe(
             (Some(_), Some(failure)) => Freshness::PollAt(failure.retry_at.0),
             (Some(interval), None) => Freshness::PollAt(memo.lookups.next_poll(interval)),
         },
+        is_inline: matches!(source.request.location, SourceLocation::Inline(_)),
         retry_at: failure.map(|failure| failure.retry_at.0),
         requested: requests
             .is_new_request(status.and_then(|status| status.last_handled_reconcile_at.as_ref())),

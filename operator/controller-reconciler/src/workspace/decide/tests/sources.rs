@@ -252,6 +252,34 @@ fn a_deletion_fetches_only_on_request_and_to_remove_prevent_destroy() {
 }
 
 #[test]
+fn a_deletion_with_an_invalid_configuration_can_be_repaired() {
+    let invalid = |inputs: &'static str| {
+        move |observed: &mut Observation| {
+            observed.plan = None;
+            observed.failure = Some(Failure {
+                message: "Unclosed block.".to_owned(),
+                inputs: Some(inputs.to_owned()),
+                reason: Reason::InvalidConfiguration,
+                until: at(1500),
+            });
+        }
+    };
+    let inline = |observed: &mut Observation| observed.source.as_mut().unwrap().is_inline = true;
+    let (due, outdated) = (source(Freshness::PollAt(at(900))), source(Freshness::Outdated));
+    let (current, earlier) = (invalid("i1"), invalid("recorded:sha256:old"));
+    let fetch = || Decision::Fetch(PlanKind::Destroy);
+    let wait = || Expected::Wait(Reason::InvalidConfiguration);
+    check(&[&due, &destroying, &applied, &current], wait());
+    check(&[&due, &destroying, &applied, &current, &requested], fetch());
+    check(&[&outdated, &destroying, &applied, &earlier], wait());
+    check(&[&outdated, &destroying, &applied, &earlier, &inline], fetch());
+    check(
+        &[&outdated, &destroying, &applied, &earlier, &inline, &retry(1500)],
+        wait(),
+    );
+}
+
+#[test]
 fn destroy_mode_does_not_wait_for_the_source() {
     let destroy = |observed: &mut Observation| observed.mode = Mode::Destroy;
     let planned = |observed: &mut Observation| observed.plan.as_mut().unwrap().kind = PlanKind::Destroy;
