@@ -111,10 +111,11 @@ fn campaigns() -> Vec<Step> {
         .join(" ");
     vec![
         // Sharing also covers private checks, which follow every apply and every shared check that finds a change.
+        // Seeds 11 and 12 use minimal refresh.
         campaign(
             "stories",
             &format!(
-                "stories {written} --count=5 --events=20 --no-shrink --set warmProviders.shareForChecks=true"
+                "stories {written} --seed=8 --count=5 --events=20 --no-shrink --set warmProviders.shareForChecks=true"
             ),
         ),
         campaign("fault injection", "faults --sample=1"),
