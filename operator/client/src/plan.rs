@@ -2,9 +2,10 @@
 
 use anyhow::{Context, bail, ensure};
 use ashlar_api::{
-    ApprovalPolicy, ApprovalState, Hold, Mode, Obstacle, PlanStatus, PreviewPhase, PullRequestState, Reason,
-    RuleResult, Standing, Workspace, WorkspacePreview, plugin_command,
+    ApprovalPolicy, ApprovalState, Hold, Mode, Obstacle, PlanReview, PlanStatus, PreviewPhase,
+    PullRequestState, Reason, RuleResult, Standing, Workspace, WorkspacePreview, plugin_command,
 };
+use jiff::Timestamp;
 use kube::ResourceExt;
 
 use crate::workspace::{describe, key};
@@ -98,6 +99,21 @@ pub fn unlisted_holds<'a>(workspace: &'a Workspace, obstacles: &[Obstacle]) -> &
     match &workspace.status {
         Some(status) if obstacles.is_empty() || obstacles.iter().any(is_unreadable) => &status.holds,
         _ => &[],
+    }
+}
+
+/// When all objects were last read, if the plan used a minimal refresh. `plan` is set for the plan in the Workspace's status.
+///
+/// A check can confirm that plan without publishing its review again, so the status takes precedence.
+pub fn last_full_check(
+    workspace: &Workspace,
+    plan: Option<&PlanStatus>,
+    review: Option<&PlanReview>,
+) -> Option<Timestamp> {
+    let status = workspace.status.as_ref();
+    match plan.zip(status.and_then(|status| status.last_full_refresh_at.as_ref())) {
+        Some((plan, time)) => plan.minimal_refresh.then_some(time.0),
+        None => review?.last_full_refresh_at.as_ref()?.parse().ok(),
     }
 }
 

@@ -208,3 +208,61 @@ fn an_uncertain_change_has_two_complete_commands() -> Result<()> {
     }
     check_page(&browser)
 }
+
+#[test]
+#[ignore = "slow: run `cargo xtask e2e long`"]
+fn the_console_and_the_plugin_explain_a_minimal_refresh() -> Result<()> {
+    let Some(browser) = start_browser()? else {
+        return Ok(());
+    };
+    let team = Team::new("console-minimal", &[])?;
+    let (namespace, bob, name) = (&team.namespace, team.user("bob"), kiln::NAME);
+    let write = |glaze: &str| {
+        let module = format!("resource \"kiln_pot\" \"a\" {{\n name = \"a\"\n glaze = \"{glaze}\"\n}}");
+        let spec = json!({"plan": {"minimalRefresh": true}, "interval": "1h"});
+        namespace.apply(&kiln::workspace(namespace, &module, spec))
+    };
+    write("blue")?;
+    let first = namespace.pending(name, "")?;
+    namespace.approve(name, &first)?;
+    namespace.wait(name, "the plan is applied", |workspace| {
+        (workspace["status"]["lastAppliedPlan"] == first).then_some(())
+    })?;
+    write("green")?;
+    let digest = namespace.pending(name, &first)?;
+    let path = format!("/namespaces/{}/workspaces/{name}", namespace.name);
+    let console = open_local(&browser, namespace, "bob")?;
+    browser.open(&console.url(&format!("{path}/plan")))?;
+    check_page(&browser)?;
+
+    // A check that confirms the plan changes only the status.
+    let time = "2100-01-01T00:00:00Z";
+    let status = json!({"status": {"lastFullRefreshAt": time}});
+    namespace
+        .api()
+        .patch(&format!("/apis/ashlar.dev/v1alpha1{path}/status"), &status)?;
+    browser.wait_for(
+        &format!("#minimal-refresh:has([datetime='{time}'])"),
+        "Last full check",
+    )?;
+    let review = bob.plugin(&format!("plan {name}"))?;
+    let notice = review.lines().find(|line| line.starts_with("Minimal refresh"));
+    assert!(notice.is_some_and(|line| line.contains(time)), "{review}");
+
+    bob.plugin(&format!("reject {name} --digest {digest} --yes"))?;
+    namespace.wait_reason(name, "ApprovalRejected")?;
+    let explain = || bob.plugin(&format!("explain {name}"));
+    assert!(explain()?.contains("and then run `kubectl ashlar reconcile"));
+    write("blue")?;
+    namespace.wait_reason(name, "NoChanges")?;
+    assert!(explain()?.contains("without that, run `kubectl ashlar reconcile"));
+    browser.open(&console.url(&format!("{path}/plan")))?;
+    browser.wait_for("#minimal-refresh", "Last full check")?;
+
+    namespace.world.break_pot("pot-a-1")?;
+    write("white")?;
+    namespace.wait(name, "the log names the missing object", |_| {
+        let log = bob.plugin(&format!("logs {name}")).ok()?;
+        log.contains("because kiln_pot.a is missing").then_some(())
+    })
+}

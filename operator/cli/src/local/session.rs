@@ -33,6 +33,8 @@ use crate::{
 };
 
 const LOCK_RETRY_INTERVAL: Duration = Duration::from_millis(500);
+const MINIMAL_REFRESH_NOTICE: &str = "\nMinimal refresh: the plan did not check unchanged or deleted objects for drift. \
+                                      To read them, omit --minimal-refresh.";
 
 /// A root module and its selected workspace.
 pub(crate) struct Session<'a> {
@@ -256,12 +258,13 @@ impl<'a> Session<'a> {
         };
         let mut extensions = Extensions::default().with_version_check(run.version.check());
         // Approving the plan acknowledges the uncertain changes, which requires a full refresh.
-        if options.minimal_refresh && has_uncertain_changes {
+        let is_minimal = options.minimal_refresh && !has_uncertain_changes;
+        if is_minimal {
+            extensions = extensions.with_hooks(&MinimalRefreshHooks);
+        } else if options.minimal_refresh {
             self.printer.note(
                 "Reading every object despite --minimal-refresh, because an earlier run was interrupted.",
             );
-        } else if options.minimal_refresh {
-            extensions = extensions.with_hooks(&MinimalRefreshHooks);
         }
         let progress = progress::reporter(self.printer);
         let (usage, extensions) = match purpose {
@@ -291,6 +294,9 @@ impl<'a> Session<'a> {
             (None, _) | (_, Purpose::Import) => None,
             (Some((plan, _)), _) => self.print_and_hash(plan, &schemas, last_begun),
         };
+        if is_minimal && plan.is_some() && !self.printer.is_json() {
+            self.printer.note(MINIMAL_REFRESH_NOTICE);
+        }
         let prepared = plan.map(|(plan, bytes)| PreparedPlan {
             digest,
             plan,

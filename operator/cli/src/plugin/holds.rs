@@ -2,8 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use ashlar_api::{Hold, Reason, Workspace, escape_line, plugin_command};
-use ashlar_client::workspace::key;
+use ashlar_api::{Hold, Mode, Reason, Standing, Workspace, escape_line, plugin_command};
+use ashlar_client::{plan, workspace::key};
 
 /// How many changes of each hold are named.
 const MAX_NAMED: usize = 10;
@@ -62,6 +62,9 @@ fn remedy(workspace: &Workspace, hold: &Hold) -> String {
     let run = |verb: &str, arguments: &[&str]| {
         format!("run `{}`", plugin_command(verb, &key(workspace), arguments))
     };
+    let awaits_full_plan = workspace.spec.mode == Mode::Manage
+        && plan::current(workspace)
+            .is_ok_and(|plan| plan.minimal_refresh && plan.standing != Standing::Pending);
     let end = match Reason::parse(&hold.reason) {
         _ if hold.is_of_preview() => match pull_requests(hold)[..] {
             [name] => run(
@@ -80,6 +83,14 @@ fn remedy(workspace: &Workspace, hold: &Hold) -> String {
         Some(Reason::StateRecovered) => {
             "change the configuration so that a complete plan is empty".to_owned()
         }
+        _ if awaits_full_plan => format!(
+            "{} or wait for the next check. The latest plan lacks them, but it did not read every object",
+            run("reconcile", &[])
+        ),
+        Some(Reason::ApprovalRejected) if workspace.spec.plan.minimal_refresh => format!(
+            "make sure that a complete plan in Manage mode lacks them, and then {} or wait for the next check",
+            run("reconcile", &[])
+        ),
         _ => "change the configuration so that a complete plan in Manage mode lacks them".to_owned(),
     };
     format!("Approve a plan that has these changes. To end the hold without that, {end}.")

@@ -10,7 +10,7 @@ use ashlar_api::{
 pub(super) use ashlar_client::plan::current;
 use ashlar_client::{
     diff, obstacles,
-    plan::{other_results, unlisted_holds},
+    plan::{last_full_check, other_results, unlisted_holds},
 };
 use kube::Client;
 
@@ -81,7 +81,7 @@ pub(super) fn encode(json: &str, format: Format) -> anyhow::Result<String> {
     Ok(document(&json, true))
 }
 
-/// The review and the changes. The delays are the current ones, not those at the time of the plan.
+/// The review and the changes. The delays and the last full check are the current ones, not those at the time of the plan.
 pub(super) fn review_text(workspace: &Workspace, diff: &PlanDiff) -> String {
     let (Some(mut review), changes) = PlanReview::split(diff) else {
         return escape_controls(&diff.text);
@@ -91,6 +91,9 @@ pub(super) fn review_text(workspace: &Workspace, diff: &PlanDiff) -> String {
         .iter()
         .flat_map(|status| status.delays.clone())
         .collect();
+    let plan = current(workspace).ok().filter(|_| review.pull_request.is_none());
+    review.last_full_refresh_at =
+        last_full_check(workspace, plan, Some(&review)).map(|time| time.to_string());
     format!("{review}\n{}", escape_controls(changes))
 }
 

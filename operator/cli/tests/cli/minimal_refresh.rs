@@ -60,7 +60,11 @@ fn a_missing_object_is_noticed_only_if_it_changes() {
     let project = KilnProject::new(&pots(0, 1));
     project.run("apply -auto-approve", true);
     fs::remove_dir_all(project.path().join("world/objects/kiln_pot")).unwrap();
-    check(&project, "plan -detailed-exitcode", &[]);
+    let notice = "Minimal refresh:";
+    assert!(check(&project, "plan -detailed-exitcode", &[]).contains(notice));
+    for command in ["plan", "plan -minimal-refresh -json"] {
+        assert!(!project.run(command, true).contains(notice), "{command}");
+    }
     project.write(&pots(1, 1));
     assert!(check(&project, "plan", &["kiln_pot.lid"]).contains("1 to add, 0 to change"));
 }

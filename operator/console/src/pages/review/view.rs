@@ -3,10 +3,12 @@
 use std::sync::Arc;
 
 use ashlar_api::{
-    ApprovalState, Hold, Obstacle, ObstacleEffect, PlanKind, RuleResult, WorkspaceKey, plugin_command,
+    ApprovalState, Hold, Obstacle, ObstacleEffect, PlanKind, PlanReview, RuleResult, WorkspaceKey,
+    plugin_command,
 };
 use ashlar_client::{plan, workspace};
 use askama::Template;
+use jiff::Timestamp;
 use kube::ResourceExt;
 
 use super::{
@@ -136,6 +138,21 @@ impl Review<'_> {
                 "The pull request is merged or closed. Any further decision is on the Workspace's own plan."
             }
         }
+    }
+
+    fn last_full_check(&self) -> Option<Timestamp> {
+        plan::last_full_check(
+            &self.header.workspace,
+            self.subject.status,
+            self.list.review.as_ref(),
+        )
+    }
+
+    /// Omits a preview's note about its minimal refresh, which has its own notice.
+    fn warnings(&self) -> Vec<&String> {
+        let notice = self.last_full_check().map(PlanReview::minimal_refresh_notice);
+        let all = self.subject.warnings.iter();
+        all.filter(|warning| Some(*warning) != notice.as_ref()).collect()
     }
 
     fn other_results(&self) -> Vec<&RuleResult> {

@@ -54,7 +54,7 @@ pub(super) async fn attempt(
     let cause = match result {
         Err(error) if session.handle.stop.is_set() => return Err(error),
         Err(_) => "an outdated value may have caused an error",
-        Ok(_) if report.needs_full_plan => "an object is missing, has drifted or is deferred",
+        Ok(created) if report.needs_full_plan => &describe_outdated(&created),
         Ok(created) if !has_same_providers(session, &created, permit, earlier) => {
             "the inputs or the version of a provider may have changed"
         }
@@ -79,6 +79,15 @@ pub(super) async fn attempt(
         .handle
         .log(&format!("Reading all objects, because {cause}."));
     Ok(None)
+}
+
+/// Names an object if the discarded plan has one. The plan lacks the reads that followed its last walk.
+fn describe_outdated(Created { plan, schemas, .. }: &Created) -> String {
+    match plan.relevant_drift(schemas).first() {
+        Some(drifted) if drifted.attributes.is_empty() => format!("{} is missing", drifted.address),
+        Some(drifted) => format!("{} has drifted", drifted.address),
+        None => "an object is missing, has drifted or is deferred".to_owned(),
+    }
 }
 
 /// Whether the state is the one that the latest plan or its apply has left, and the baseline describes it.
