@@ -17,8 +17,10 @@ use ashlar_githost::{same_repository, webhook::Event};
 use axum::{
     Router,
     body::Bytes,
-    extract::{DefaultBodyLimit, Path, State},
+    extract::{DefaultBodyLimit, Path, Request, State},
     http::{HeaderMap, StatusCode},
+    middleware::{Next, from_fn_with_state},
+    response::{IntoResponse, Response},
     routing::post,
 };
 use jiff::Timestamp;
@@ -27,7 +29,7 @@ use kube::{Api, ResourceExt, api::Patch};
 use parking_lot::Mutex;
 use serde_json::json;
 use sha2::{Digest, Sha256};
-use tokio::sync::Semaphore;
+use tokio::{sync::Semaphore, time::timeout};
 
 use crate::task::Services;
 
@@ -35,6 +37,8 @@ use crate::task::Services;
 pub const MAX_BODY_BYTES: usize = 2 << 20;
 /// Limits the API requests that unauthenticated clients cause. Only a complete request counts.
 const MAX_REQUESTS: usize = 32;
+/// A waiting request holds one of the listener's connections, so it must not wait for an API server that hangs.
+const MAX_WAIT: Duration = Duration::from_secs(2);
 /// The events of a burst are merged into one update per interval.
 const UPDATE_INTERVAL: Duration = Duration::from_millis(500);
 const MAX_PUSHES: usize = 1000;
@@ -43,7 +47,6 @@ const SECRET_KEY: &str = "token";
 struct Receiver {
     services: Arc<Services>,
     scopes: Vec<Scope>,
-    requests: Semaphore,
     /// By the UID of the Repository. An entry exists while a task delivers its hints.
     hints: Mutex<BTreeMap<String, Hint>>,
 }
@@ -72,13 +75,25 @@ pub fn router(services: Arc<Services>, scopes: Vec<Scope>) -> Router {
     let receiver = Receiver {
         services,
         scopes,
-        requests: Semaphore::new(MAX_REQUESTS),
         hints: Mutex::default(),
     };
-    Router::new()
+    let router = Router::new()
         .route(&path("{namespace}", "{name}"), post(receive))
         .layer(DefaultBodyLimit::max(MAX_BODY_BYTES))
-        .with_state(Arc::new(receiver))
+        .with_state(Arc::new(receiver));
+    limit_requests(router)
+}
+
+fn limit_requests(router: Router) -> Router {
+    router.route_layer(from_fn_with_state(Arc::new(Semaphore::new(MAX_REQUESTS)), admit))
+}
+
+async fn admit(State(requests): State<Arc<Semaphore>>, request: Request, next: Next) -> Response {
+    let Ok(_permit) = timeout(MAX_WAIT, requests.acquire()).await else {
+        let message = "too many webhooks are in progress; try again later\n";
+        return (StatusCode::SERVICE_UNAVAILABLE, message).into_response();
+    };
+    next.run(request).await
 }
 
 pub(super) async fn secret(
@@ -102,7 +117,6 @@ async fn receive(
     headers: HeaderMap,
     body: Bytes,
 ) -> (StatusCode, &'static str) {
-    let _permit = receiver.requests.acquire().await;
     let repository = receiver.authenticate(&namespace, &name, &headers, &body).await;
     let metrics = receiver.services.context.metrics();
     metrics.integrations.record_webhook(repository.is_some());
@@ -255,6 +269,23 @@ impl Push {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[tokio::test(start_paused = true)]
+    async fn excess_requests_wait_for_a_burst_but_not_for_a_hanging_api_server() {
+        for (delay, rejected) in [(MAX_WAIT / 20, 0), (MAX_WAIT * 100, 300 - MAX_REQUESTS)] {
+            let router = Router::new().route("/", post(move || tokio::time::sleep(delay)));
+            let client = kube::Client::new(limit_requests(router), "team");
+            let send = |_| client.send(http::Request::post("/").body(Vec::<u8>::new().into()).unwrap());
+            let responses = futures::future::try_join_all((0..300).map(send)).await.unwrap();
+            let count = |status: u16| {
+                responses
+                    .iter()
+                    .filter(|response| response.status() == status)
+                    .count()
+            };
+            assert_eq!((count(200), count(503)), (300 - rejected, rejected));
+        }
+    }
 
     #[test]
     fn a_push_moves_only_the_sources_that_follow_its_reference() {
