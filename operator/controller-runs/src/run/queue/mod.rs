@@ -217,7 +217,7 @@ impl Drop for Permit {
     fn drop(&mut self) {
         let Some(queue) = self.queue.take() else { return };
         queue.update(|state| {
-            *state.slots.running(self.lane.0) -= 1;
+            state.slots.release(self.lane.0);
             if let Some(share) = state.lanes.get_mut(&self.lane) {
                 share.running -= 1;
             }

@@ -126,6 +126,21 @@ fn a_check_borrows_only_while_the_queue_is_stalled() {
 }
 
 #[test]
+fn throttled_checks_borrow_one_slot_for_each_stall() {
+    let mut simulation = Simulation::new(8, CheckPolicy::default());
+    simulation.arrive(Normal, 'n');
+    simulation.measure(BUSY, 1);
+    "abcd".chars().for_each(|name| simulation.arrive(Check, name));
+    simulation.measure(BUSY, 2 * STALL_MEASUREMENTS - 1);
+    assert_eq!(simulation.active(), "nab");
+    simulation.finish("b");
+    simulation.measure(BUSY, STALL_MEASUREMENTS - 1);
+    assert_eq!(simulation.active(), "na");
+    simulation.measure(BUSY, 1);
+    assert_eq!(simulation.active(), "nac");
+}
+
+#[test]
 fn runs_are_bounded_and_hanging_namespaces_do_not_stall_the_others() {
     let first: u64 = std::env::var("ASHLAR_TEST_SEED").map_or(0, |seed| seed.parse().unwrap());
     for seed in (first..).take(100) {
@@ -157,8 +172,8 @@ fn runs_are_bounded_and_hanging_namespaces_do_not_stall_the_others() {
             simulation.finish(healthy);
             simulation.arrive(priority, 'n');
             if priority == Check {
-                // Each free slot that a check finds restarts the count.
-                for _ in 0..limit {
+                // Each check that is ahead in the queue can restart the count.
+                for _ in 0..simulation.waiting.len() {
                     simulation.measure(BUSY, STALL_MEASUREMENTS);
                     simulation.finish(healthy);
                 }

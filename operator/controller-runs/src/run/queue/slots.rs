@@ -35,7 +35,8 @@ pub(super) struct Slots {
     is_cpu_busy: bool,
     normal_runs: usize,
     checks: usize,
-    /// The measurements during which checks have waited, since one last found a free slot.
+    /// The measurements during which checks have waited, since one last found a free slot. While checks are throttled,
+    /// every start and end of one also restarts the count. Otherwise, borrowers would replace each other indefinitely.
     stalled_for: usize,
 }
 
@@ -52,9 +53,13 @@ impl Slots {
         match priority {
             Priority::Normal => self.used_regular() < self.regular,
             // Checks leave a busy CPU to other runs, but one continues, because such a run can be long.
-            Priority::Check if self.is_cpu_busy && self.normal_runs > 0 && self.checks > 0 => false,
+            Priority::Check if self.is_throttled() && self.checks > 0 => false,
             Priority::Check => self.normal_runs + self.checks < self.regular + self.extra,
         }
+    }
+
+    fn is_throttled(&self) -> bool {
+        self.is_cpu_busy && self.normal_runs > 0
     }
 
     /// Checks count against the additional slots first, so that an edit does not wait for them.
@@ -86,13 +91,20 @@ impl Slots {
     }
 
     pub(super) fn occupy(&mut self, priority: Priority) {
-        if priority == Priority::Check && self.has_room(priority) {
+        if priority == Priority::Check && (self.has_room(priority) || self.is_throttled()) {
             self.stalled_for = 0;
         }
         *self.running(priority) += 1;
     }
 
-    pub(super) fn running(&mut self, priority: Priority) -> &mut usize {
+    pub(super) fn release(&mut self, priority: Priority) {
+        if priority == Priority::Check && self.is_throttled() {
+            self.stalled_for = 0;
+        }
+        *self.running(priority) -= 1;
+    }
+
+    fn running(&mut self, priority: Priority) -> &mut usize {
         match priority {
             Priority::Normal => &mut self.normal_runs,
             Priority::Check => &mut self.checks,
