@@ -41,7 +41,7 @@ pub struct Sharing {
 
 /// Exists while the group has a check or a provider process.
 pub(super) struct Group {
-    /// Names the group's directories, and is its tenant in the pool. No namespace starts with a dot.
+    /// The group's tenant in the pool, as `NAMESPACE/DIRECTORY`. The memory gate reads the namespace from it.
     pub(super) name: String,
     created_at: Timestamp,
     directory: Arc<Workdir>,
@@ -109,7 +109,7 @@ impl Sharing {
         identity: &Identity<'_>,
         earliest_start: Timestamp,
     ) -> Option<Arc<Membership>> {
-        let group = self.group(resources, identity.key(), earliest_start)?;
+        let group = self.group(resources, identity, earliest_start)?;
         let mut current = group.membership.lock().await;
         if let Some(membership) = current.upgrade() {
             return Some(membership);
@@ -130,15 +130,17 @@ impl Sharing {
     fn group(
         &self,
         resources: Resources<'_>,
-        key: GroupKey,
+        identity: &Identity<'_>,
         earliest_start: Timestamp,
     ) -> Option<Arc<Group>> {
+        let key = identity.key();
         let mut groups = self.groups.lock();
         if let Some(group) = groups.get(&key).and_then(Weak::upgrade)
             && group.created_at >= earliest_start
         {
             return Some(group);
         }
+        // No namespace or Workspace UID starts with a dot.
         let name = format!(".shared-{}", self.next.fetch_add(1, Ordering::Relaxed));
         let directory = resources
             .workdirs
@@ -147,7 +149,7 @@ impl Sharing {
             created_at: Timestamp::now(),
             directory: directory.ok()?,
             credential_directory: resources.credentials.path(&name),
-            name,
+            name: format!("{}/{name}", identity.namespace),
             membership: Default::default(),
             files: Default::default(),
         });
@@ -201,6 +203,28 @@ mod tests {
             inputs: &inputs,
         };
         identity.key()
+    }
+
+    #[tokio::test]
+    async fn a_group_counts_against_the_memory_of_its_namespace() {
+        let base = tempfile::tempdir().unwrap();
+        let config = kube::Config::new(http::Uri::default());
+        let resources = Resources {
+            client: &Client::new(axum::Router::new().fallback(|| async { "" }), "team"),
+            credentials: &CredentialStore::new(base.path().join("credentials"), &config, None),
+            workdirs: &Workdirs::new(base.path().to_owned(), None),
+        };
+        let identity = Identity {
+            namespace: "team",
+            account: None,
+            dialect: Dialect::default(),
+            inputs: &RunInputs::default(),
+        };
+        let group = Sharing::default()
+            .group(resources, &identity, Timestamp::MIN)
+            .unwrap();
+        assert_eq!(group.name, "team/.shared-0");
+        assert_eq!(group.directory.path(), base.path().join(".shared-0"));
     }
 
     #[test]
