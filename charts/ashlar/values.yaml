@@ -48,9 +48,11 @@ concurrency:
   check: -1
   # Maximum number of concurrent applies per replica, apart from the reserve for namespaces below their share.
   apply: 8
-  # Maximum number of concurrent source downloads, and of state replica checks, per operator replica.
+  # Maximum number of concurrent source downloads, and of state replica checks, per operator replica, apart from the
+  # reserve for namespaces below their share.
   fetch: 4
-  # Maximum number of concurrent previews of pull requests per replica, in addition to `concurrency.plan`.
+  # Maximum number of concurrent previews of pull requests per replica, apart from the reserve for namespaces below
+  # their share. Previews do not count against `concurrency.plan`.
   preview: 4
 
 # Limits on the evaluation of each plan and apply. See docs/security.md.

@@ -53,9 +53,11 @@ pub struct OperatorArgs {
     #[arg(long, env = "ASHLAR_CONCURRENCY_CHECK", value_parser = clap::value_parser!(u16).range(0..=4000))]
     pub concurrency_check: Option<u16>,
     /// Maximum number of concurrent applies.
+    /// Namespaces below their share can exceed it, as with `--concurrency-plan`.
     #[arg(long, env = "ASHLAR_CONCURRENCY_APPLY", default_value_t = 8, value_parser = clap::value_parser!(u16).range(1..=1000))]
     pub concurrency_apply: u16,
     /// Maximum number of concurrent previews of pull requests, in addition to plans.
+    /// Namespaces below their share can exceed it, as with `--concurrency-plan`.
     #[arg(long, env = "ASHLAR_CONCURRENCY_PREVIEW", default_value_t = 4, value_parser = clap::value_parser!(u16).range(1..=1000))]
     pub concurrency_preview: u16,
     /// Seconds that provider operations may continue after a run is cancelled. Providers are asked to stop after half
@@ -63,6 +65,7 @@ pub struct OperatorArgs {
     #[arg(long, env = "ASHLAR_PROVIDER_GRACE", default_value_t = 300)]
     pub provider_grace: u32,
     /// Maximum number of concurrent source downloads, and of state replica checks.
+    /// Namespaces below their share can exceed it, as with `--concurrency-plan`.
     #[arg(long, env = "ASHLAR_CONCURRENCY_FETCH", default_value_t = 4, value_parser = clap::value_parser!(u16).range(1..=1000))]
     pub concurrency_fetch: u16,
     /// Source download settings.
