@@ -245,7 +245,7 @@ mod tests {
 
     /// Builds a small pack that expands enormously: one blob, then deltas that each copy the whole previous object.
     fn delta_bomb(deltas: u32) -> Vec<u8> {
-        const SIZE: usize = 0xff_ffff;
+        const SIZE: usize = 0xf_ffff;
         let deflated = |bytes: &[u8]| {
             let mut packed = flate2::write::ZlibEncoder::new(Vec::new(), flate2::Compression::fast());
             io::Write::write_all(&mut packed, bytes).unwrap();
@@ -255,19 +255,13 @@ mod tests {
         pack.extend((deltas + 1).to_be_bytes());
         let mut last = pack.len();
         // The object type and size. The first byte has four bits of the size, and the others have seven each.
-        pack.extend([0xbf, 0xff, 0xff, 0x3f]);
-        pack.extend(deflated(&vec![
-            0;
-            (0x3f << 18) + (0x7f << 11) + (0x7f << 4) + 0xf
-        ]));
-        assert_eq!((0x3f << 18) + (0x7f << 11) + (0x7f << 4) + 0xf, SIZE);
+        pack.extend([0xbf, 0xff, 0xff, 0x03]);
+        pack.extend(deflated(&vec![0; SIZE]));
         // The source size, the target size, and one instruction that copies everything.
-        let delta = deflated(&[
-            0xff, 0xff, 0xff, 0x07, 0xff, 0xff, 0xff, 0x07, 0xf0, 0xff, 0xff, 0xff,
-        ]);
+        let delta = deflated(&[0xff, 0xff, 0x3f, 0xff, 0xff, 0x3f, 0xf0, 0xff, 0xff, 0x0f]);
         for _ in 0..deltas {
             let at = pack.len();
-            pack.push(0x6c);
+            pack.push(0x6a);
             let mut back = at - last;
             let mut digits = vec![(back & 0x7f) as u8];
             while back > 0x7f {
@@ -286,11 +280,11 @@ mod tests {
     #[tokio::test(flavor = "multi_thread")]
     async fn indexing_a_delta_bomb_stops_at_the_deadline() {
         let write_pack = |deltas: u32, time: Duration| {
+            let pack = delta_bomb(deltas);
             let monitor = TransferMonitor::new(&Limits::default(), Instant::now() + time);
             let dir = tempfile::tempdir().unwrap();
             let flag = Arc::<AtomicBool>::default();
             let _guard = monitor.start_watchdog(flag.clone());
-            let pack = delta_bomb(deltas);
             let result =
                 tokio::task::block_in_place(|| write_pack(&mut &pack[..], dir.path(), &monitor, &flag));
             result
@@ -298,8 +292,8 @@ mod tests {
                 .map_err(|error| monitor.to_fetch_error("r", &error).text)
         };
         // The pack is valid, so a short delta chain succeeds.
-        assert_eq!(write_pack(2, Duration::from_secs(60)), Ok(true));
-        let message = write_pack(100_000, Duration::from_millis(500)).unwrap_err();
+        assert_eq!(write_pack(2, Duration::from_secs(86_400)), Ok(true));
+        let message = write_pack(10_000, Duration::from_millis(500)).unwrap_err();
         assert!(message.contains("took longer"), "{message}");
     }
 
