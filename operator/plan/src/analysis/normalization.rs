@@ -17,8 +17,8 @@ use crate::{
 impl Plan {
     /// Whether both plans found the same objects of this mode.
     ///
-    /// In a managed object that neither plan changes or uses, null equals an empty or zero value: a plan with a minimal refresh
-    /// may not have read that object.
+    /// In a managed object that neither plan changes or uses, null equals an empty or zero value: a plan with a
+    /// minimal refresh may not have read that object.
     pub fn found_same_objects(&self, other: &Self, mode: ResourceMode) -> bool {
         let changes = self.changes.iter().chain(&other.changes);
         let changed: HashSet<&ResourceInstance> = changes

@@ -21,6 +21,7 @@ pub use node::{GraphInputs, Node};
 pub(crate) use passes::{LAST_UNTARGETED_PASS, build_with};
 pub use passes::{PASSES, Pass, build, build_untargeted};
 pub(crate) use references::{
-    ReferencedKeys, SourceReference, condition_nodes, source_references, subject_nodes,
+    CallArguments, ReferencedKeys, SourceReference, call_arguments, condition_nodes, source_references,
+    subject_nodes,
 };
 pub(crate) use releases::{add_releases, is_ephemeral};

@@ -9,7 +9,7 @@ use std::{
 };
 
 use ashlar_addr::{ConfigAction, ConfigResource, InstanceKey, Mode, Module as ModuleAddr, Resource};
-use ashlar_config::DependsOn;
+use ashlar_config::{DependsOn, Tree};
 use ashlar_eval::{CheckRule, Reference, Subject, block_references, references};
 use ashlar_graph::Graph;
 use ashlar_syntax::Expr;
@@ -18,8 +18,8 @@ use ashlar_value::Dialect;
 use super::{GraphInputs, Node};
 use crate::model::find_schema;
 
-#[derive(Default)]
-pub(crate) struct NodeReferences {
+pub(crate) struct NodeReferences<'t> {
+    tree: &'t Tree,
     pub(crate) nodes: BTreeSet<Node>,
     /// The instances that are referenced by key.
     keys: Vec<(ConfigResource, InstanceKey)>,
@@ -42,19 +42,23 @@ pub(crate) struct SourceReference {
     pub(crate) ends_at_subject: bool,
 }
 
-/// The references in the expressions of one node, which do not include `depends_on`.
-pub(crate) fn source_references(inputs: &GraphInputs<'_>, node: &Node) -> Vec<SourceReference> {
-    let mut arguments = BTreeMap::new();
-    if let Node::Variable(path, _) = node
-        && !path.is_root()
-    {
-        arguments.insert(path, inputs.tree.arguments(path));
-    }
-    let mut resolved = NodeReferences {
-        sources: Some(Vec::new()),
-        ..NodeReferences::default()
-    };
-    resolved.add_node(inputs, node, &arguments);
+/// The arguments of each module call, which are looked up for each variable of the module.
+pub(crate) type CallArguments<'a> = BTreeMap<&'a ModuleAddr, BTreeMap<Arc<str>, &'a Expr>>;
+
+pub(crate) fn call_arguments(tree: &Tree) -> CallArguments<'_> {
+    let children = tree.members.keys().filter(|path| !path.is_root());
+    children.map(|path| (path, tree.arguments(path))).collect()
+}
+
+/// The references in the expressions and in `depends_on` of one node.
+pub(crate) fn source_references<'a>(
+    inputs: &GraphInputs<'a>,
+    node: &Node,
+    arguments: &CallArguments<'a>,
+) -> Vec<SourceReference> {
+    let mut resolved = NodeReferences::new(inputs.tree);
+    resolved.sources = Some(Vec::new());
+    resolved.add_node(inputs, node, arguments);
     resolved.sources.unwrap_or_default()
 }
 
@@ -92,21 +96,17 @@ impl<'a> ReferencedKeys<'a> {
 pub(crate) fn node_references<'a>(
     inputs: &'a GraphInputs<'a>,
     graph: &'a Graph<Node>,
-) -> impl Iterator<Item = NodeReferences> + 'a {
-    // The arguments of a call are looked up for each variable of the module.
-    let mut arguments: BTreeMap<&ModuleAddr, BTreeMap<Arc<str>, &Expr>> = BTreeMap::new();
-    for path in inputs.tree.members.keys().filter(|path| !path.is_root()) {
-        arguments.insert(path, inputs.tree.arguments(path));
-    }
+) -> impl Iterator<Item = NodeReferences<'a>> + 'a {
+    let arguments = call_arguments(inputs.tree);
     graph.nodes().map(move |node| {
-        let mut resolved = NodeReferences::default();
+        let mut resolved = NodeReferences::new(inputs.tree);
         resolved.add_node(inputs, node, &arguments);
         resolved
     })
 }
 
 /// The nodes that a reference to `subject` depends on.
-pub(crate) fn subject_nodes(module: &ModuleAddr, subject: &Subject) -> Vec<Node> {
+pub(crate) fn subject_nodes(tree: &Tree, module: &ModuleAddr, subject: &Subject) -> Vec<Node> {
     match subject {
         Subject::Var(name) => vec![
             Node::Variable(module.clone(), name.clone()),
@@ -120,9 +120,13 @@ pub(crate) fn subject_nodes(module: &ModuleAddr, subject: &Subject) -> Vec<Node>
         }
         Subject::Module { call, output } => {
             let called = module.child(call.clone());
+            let outputs = tree.members.get(&called).map(|member| &member.module.outputs);
+            // A name that is not an output can be an instance key, as in `module.a.key.output`.
             vec![match output {
-                Some(output) => Node::Output(called, output.clone()),
-                None => Node::Close(called),
+                Some(output) if outputs.is_some_and(|outputs| outputs.contains_key(output)) => {
+                    Node::Output(called, output.clone())
+                }
+                _ => Node::Close(called),
             }]
         }
         Subject::Action { kind, name } => vec![Node::Action(ConfigAction {
@@ -134,13 +138,23 @@ pub(crate) fn subject_nodes(module: &ModuleAddr, subject: &Subject) -> Vec<Node>
     }
 }
 
-pub(crate) fn condition_nodes(module: &ModuleAddr, condition: &Expr) -> BTreeSet<Node> {
-    let mut resolved = NodeReferences::default();
+pub(crate) fn condition_nodes(tree: &Tree, module: &ModuleAddr, condition: &Expr) -> BTreeSet<Node> {
+    let mut resolved = NodeReferences::new(tree);
     resolved.add_exprs(module, [condition]);
     resolved.nodes
 }
 
-impl NodeReferences {
+impl<'t> NodeReferences<'t> {
+    fn new(tree: &'t Tree) -> Self {
+        Self {
+            tree,
+            nodes: BTreeSet::new(),
+            keys: Vec::new(),
+            whole: Vec::new(),
+            sources: None,
+        }
+    }
+
     /// The keys of the resources that are named only by key.
     fn into_keys(self) -> Keys {
         let mut keys = Keys::new();
@@ -153,12 +167,7 @@ impl NodeReferences {
         keys
     }
 
-    fn add_node<'a>(
-        &mut self,
-        inputs: &GraphInputs<'a>,
-        node: &Node,
-        arguments: &BTreeMap<&ModuleAddr, BTreeMap<Arc<str>, &'a Expr>>,
-    ) {
+    fn add_node<'a>(&mut self, inputs: &GraphInputs<'a>, node: &Node, arguments: &CallArguments<'a>) {
         let member = |path: &ModuleAddr| inputs.tree.members.get(path).map(|member| &member.module);
         match node {
             Node::Call(path) => {
@@ -275,7 +284,7 @@ impl NodeReferences {
                 key => self.keys.push((resource, key.clone())),
             }
         }
-        self.nodes.extend(subject_nodes(module, subject));
+        self.nodes.extend(subject_nodes(self.tree, module, subject));
     }
 
     fn add_exprs<'e>(&mut self, module: &ModuleAddr, exprs: impl IntoIterator<Item = &'e Expr>) {
@@ -307,6 +316,15 @@ impl NodeReferences {
     fn add_depends_on(&mut self, module: &ModuleAddr, entries: &[DependsOn]) {
         for entry in entries {
             self.add_subject(module, &entry.subject, &InstanceKey::None);
+            if let Some(sources) = &mut self.sources {
+                sources.push(SourceReference {
+                    module: module.clone(),
+                    subject: entry.subject.clone(),
+                    key: InstanceKey::None,
+                    traversal: std::ptr::from_ref(&entry.traversal).addr(),
+                    ends_at_subject: false,
+                });
+            }
         }
     }
 }

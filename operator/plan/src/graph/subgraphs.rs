@@ -33,7 +33,7 @@ pub(crate) fn destroy_subgraph(
         );
         if let Some(expr) = config.and_then(|config| config.lifecycle.prevent_destroy_when.as_ref()) {
             let module = resource.module.config();
-            let referenced = condition_nodes(&module, expr)
+            let referenced = condition_nodes(tree, &module, expr)
                 .into_iter()
                 .chain([Node::Call(module)]);
             needed.extend(referenced.filter(|node| graph.contains(node)));

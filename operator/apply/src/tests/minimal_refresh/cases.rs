@@ -57,6 +57,12 @@ fn a_reference_reads_one_instance_only_if_its_key_is_certain() {
         ),
         ("input = values(f_box.e)[0].name", "a0 a1 a2 ex ey"),
         ("depends_on = [module.m]", "a0 a1 a2 m0 m1"),
+        ("input = f_box.a[2].name; depends_on = [f_box.a]", "a0 a1 a2"),
+        (
+            "input = module.m[local.one].name; depends_on = [module.m]",
+            "a0 a1 a2 m0 m1",
+        ),
+        ("count = 2; input = f_box.a[count.index].name", "a0 a1"),
     ] {
         check(&stack, &with_box(arguments), "", expected);
     }
@@ -174,4 +180,36 @@ ephemeral "f_box" "key" {; provider = f.issuer; name = "key"; }
     let stack = refreshed(&format!("{BASE}{providers}"));
     let planned = stack.plan_like_full(&(with_box("input = f_box.a[2].name") + providers));
     assert_eq!(planned.calls, ["a2", "close"]);
+}
+
+#[test]
+fn a_module_instance_can_be_selected_with_attribute_syntax() {
+    let call = r#"module "k" {; source = "./m"; for_each = { x = 1 }; name = "k${each.key}"; }"#;
+    let text = |size: u8| with_box(&format!("input = module.k.x.name; size = {size}")) + call;
+    check(&refreshed(&text(1)), &text(2), "b", "b kx");
+}
+
+#[test]
+fn null_equals_an_empty_value_only_in_an_object_that_no_change_uses() {
+    let mut stack = Stack::default();
+    stack.apply(BASE, All);
+    for (text, expected) in [
+        (with_box(""), true),
+        (with_box("input = f_box.a[2].status"), false),
+        (with_box("input = module.m[1].name"), false),
+        (
+            with_box("") + r#"output "o" { value = [f_box.a[2].status] }"#,
+            false,
+        ),
+    ] {
+        // `status` is null until the object is read.
+        let [unread, read] = [Changed, All].map(|scope| stack.plan(&text, scope).plan);
+        for (one, other) in [(&unread, &read), (&read, &unread)] {
+            assert_eq!(
+                one.found_same_objects(other, ashlar_addr::Mode::Managed),
+                expected,
+                "{text}"
+            );
+        }
+    }
 }

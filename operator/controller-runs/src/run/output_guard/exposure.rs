@@ -148,6 +148,9 @@ fn sources(node: &Node, tree: &Tree, schemas: &Schemas) -> Option<Vec<Node>> {
             })),
             Subject::Module { call, output } => {
                 let child = path.child(call);
+                // A name that is not an output can be an instance key.
+                let output = output
+                    .filter(|name| module(&child).is_some_and(|module| module.outputs.contains_key(name)));
                 let names = module(&child)
                     .into_iter()
                     .flat_map(|module| module.outputs.keys());
@@ -171,4 +174,49 @@ fn arguments(body: &Body) -> Vec<&Expr> {
 
 fn nonsensitive_calls(expr: &Expr) -> Vec<Span> {
     Vec::from_iter(calls_of("nonsensitive", expr).iter().map(|call| call.span))
+}
+
+#[cfg(test)]
+mod tests {
+    use ashlar_config::{ModuleRequest, ModuleResolver, ResolvedModule, load};
+    use ashlar_diag::Diags;
+    use ashlar_value::Dialect;
+
+    use super::*;
+
+    struct Child;
+
+    impl ModuleResolver for Child {
+        fn find(&mut self, _: &ModuleRequest<'_>) -> Result<ResolvedModule, Diags> {
+            let text = "output \"a\" { value = 1 }\noutput \"b\" { value = 2 }";
+            Ok(ResolvedModule {
+                files: vec![("m/main.tf".into(), text.into())],
+                folder: "m".into(),
+            })
+        }
+    }
+
+    #[test]
+    fn an_instance_key_in_attribute_syntax_hides_no_output() {
+        for (value, expected) in [(r#"module.m["x"].a"#, 1), ("module.m.x.a", 2)] {
+            let text = format!(
+                "module \"m\" {{\nsource = \"./m\"\nfor_each = {{ x = 1 }}\n}}\noutput \"o\" {{ value = {value} }}"
+            );
+            let files = vec![("main.tf".into(), text.into())];
+            let (tree, errors) = load(
+                files,
+                Dialect::Terraform,
+                &BTreeMap::new(),
+                &mut Child,
+                &mut ashlar_diag::Sources::new(),
+            );
+            assert!(!errors.has_errors(), "{errors}");
+            let found = sources(
+                &Node::Output(Module::root(), "o".into()),
+                &tree,
+                &Schemas::default(),
+            );
+            assert_eq!(found.unwrap().len(), expected, "{value}");
+        }
+    }
 }

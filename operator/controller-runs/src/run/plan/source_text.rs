@@ -124,9 +124,13 @@ impl<'a> Configuration<'a> {
             }
             Subject::Module { call, output } => {
                 let child = path.child(call.clone());
+                // A name that is not an output can be an instance key.
+                let output = output
+                    .as_ref()
+                    .filter(|name| module(&child).is_some_and(|module| module.outputs.contains_key(*name)));
                 let outputs = module(&child).into_iter().flat_map(|module| &module.outputs);
                 let selected = outputs.filter(|(name, declared)| {
-                    !declared.sensitive && output.as_ref().is_none_or(|output| output == *name)
+                    !declared.sensitive && output.is_none_or(|output| output == *name)
                 });
                 let define = |expr| Definition::Expression(child.clone(), expr);
                 return selected

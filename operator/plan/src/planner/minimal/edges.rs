@@ -7,22 +7,29 @@ use ashlar_eval::{calls, computed_indexes, traversals};
 use ashlar_graph::Graph;
 use ashlar_syntax::{Body, Expr, Traversal};
 
-use crate::graph::{GraphInputs, Node, SourceReference, source_references, subject_nodes};
+use crate::graph::{CallArguments, GraphInputs, Node, SourceReference, source_references, subject_nodes};
 
 /// The direct dependencies of a node.
 pub(super) struct Edges<'a> {
-    /// Its references, each with the computed index that follows it, if that can be evaluated by itself.
-    pub(super) references: Vec<(SourceReference, Option<&'a Expr>)>,
-    /// The dependencies that no expression names, such as its provider, its module call and those in `depends_on`.
+    /// The references with a computed index that can be evaluated by itself. Only these differ between instances.
+    pub(super) indexed: Vec<(SourceReference, &'a Expr)>,
+    /// The remaining references.
+    pub(super) references: Vec<SourceReference>,
+    /// The dependencies that no reference names, such as its provider and its module call.
     pub(super) others: Vec<&'a Node>,
 }
 
 impl<'a> Edges<'a> {
-    pub(super) fn of(inputs: &GraphInputs<'a>, graph: &'a Graph<Node>, node: &Node) -> Self {
-        let references = source_references(inputs, node);
+    pub(super) fn of(
+        inputs: &GraphInputs<'a>,
+        graph: &'a Graph<Node>,
+        node: &Node,
+        arguments: &CallArguments<'a>,
+    ) -> Self {
+        let references = source_references(inputs, node, arguments);
         let named: HashSet<Node> = references
             .iter()
-            .flat_map(|reference| subject_nodes(&reference.module, &reference.subject))
+            .flat_map(|reference| subject_nodes(inputs.tree, &reference.module, &reference.subject))
             .collect();
         let id = |traversal: &Traversal| std::ptr::from_ref(traversal).addr();
         let ids: HashSet<usize> = references.iter().map(|reference| reference.traversal).collect();
@@ -30,24 +37,26 @@ impl<'a> Edges<'a> {
         let is_repeatable = |index: &Expr| {
             calls(index).is_empty() && traversals(index).into_iter().all(|used| ids.contains(&id(used)))
         };
-        let indexes: HashMap<usize, &Expr> = expressions(inputs.tree, node)
+        let indexes: HashMap<usize, &Expr> = expressions(inputs.tree, node, arguments)
             .into_iter()
             .flat_map(computed_indexes)
             .filter(|(_, index)| is_repeatable(index))
             .map(|(traversal, index)| (id(traversal), index))
             .collect();
-        let with_index = |reference: SourceReference| {
-            let index = indexes
-                .get(&reference.traversal)
-                .filter(|_| reference.ends_at_subject);
-            (reference, index.copied())
-        };
+        let (mut indexed, mut plain) = (Vec::new(), Vec::new());
+        for reference in references {
+            match indexes.get(&reference.traversal) {
+                Some(&index) if reference.ends_at_subject => indexed.push((reference, index)),
+                _ => plain.push(reference),
+            }
+        }
         let dependencies = graph
             .index_of(node)
             .into_iter()
             .flat_map(|index| graph.dependency_indexes(index));
         Self {
-            references: references.into_iter().map(with_index).collect(),
+            indexed,
+            references: plain,
             others: dependencies
                 .filter_map(|index| graph.get(index))
                 .filter(|other| !named.contains(*other))
@@ -57,13 +66,15 @@ impl<'a> Edges<'a> {
 }
 
 /// The expressions to search for computed indexes. In any other expression, such an index selects all instances.
-fn expressions<'a>(tree: &'a Tree, node: &Node) -> Vec<&'a Expr> {
+fn expressions<'a>(tree: &'a Tree, node: &Node, arguments: &CallArguments<'a>) -> Vec<&'a Expr> {
     let Some(member) = node.module().and_then(|path| tree.members.get(path)) else {
         return Vec::new();
     };
     let (module, mut exprs) = (&member.module, Vec::<&Expr>::new());
     match node {
-        Node::Variable(path, name) if !path.is_root() => exprs.extend(tree.arguments(path).remove(name)),
+        Node::Variable(path, name) => {
+            exprs.extend(arguments.get(path).and_then(|call| call.get(name).copied()));
+        }
         Node::Local(_, name) => exprs.extend(module.locals.get(name).map(|local| &local.expr)),
         Node::Output(_, name) => exprs.extend(module.outputs.get(name).map(|output| &output.value)),
         Node::Resource(resource) => {

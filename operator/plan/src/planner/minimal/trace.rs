@@ -11,7 +11,7 @@ use ashlar_syntax::Expr;
 
 use super::edges::Edges;
 use crate::{
-    graph::{GraphInputs, Node, SourceReference, subject_nodes, triggers::trigger_blocks},
+    graph::{GraphInputs, Node, SourceReference, call_arguments, subject_nodes, triggers::trigger_blocks},
     model::{Action, Change},
     planner::{walk::results::WalkResults, walk_runner::WalkRunner},
     runtime::{Repetition, Values},
@@ -71,6 +71,7 @@ pub(super) fn referenced(
         values,
         results,
         seen: HashMap::new(),
+        followed: HashSet::new(),
         pending: Vec::new(),
     };
     for change in results.changes.iter().filter(|change| change.is_effective()) {
@@ -81,11 +82,12 @@ pub(super) fn referenced(
             search.add(Node::Output(Module::root(), name.clone()), Selector::default());
         }
     }
+    let arguments = call_arguments(inputs.tree);
     let mut edges = HashMap::new();
     while let Some((node, selector)) = search.pending.pop() {
         let edges = edges
             .entry(node.clone())
-            .or_insert_with(|| Edges::of(inputs, runner.graph, &node));
+            .or_insert_with(|| Edges::of(inputs, runner.graph, &node, &arguments));
         search.follow(&node, &selector, edges);
     }
     Referenced(search.seen)
@@ -96,6 +98,8 @@ struct Search<'s, 'w, 'a> {
     values: &'s Values<'a>,
     results: &'s WalkResults,
     seen: HashMap<Node, HashSet<Selector>>,
+    /// The nodes whose edges without a computed index have been followed, and in which module instances.
+    followed: HashSet<(Node, ModuleInstance)>,
     pending: Vec<(Node, Selector)>,
 }
 
@@ -148,11 +152,21 @@ impl Search<'_, '_, '_> {
     }
 
     fn follow(&mut self, node: &Node, from: &Selector, edges: &Edges<'_>) {
-        for (reference, index) in &edges.references {
-            let selector = self.select(node, from, reference, *index);
-            for target in subject_nodes(&reference.module, &reference.subject) {
-                self.add(target, selector.clone());
+        for (reference, index) in &edges.indexed {
+            self.add_reference(node, from, reference, Some(*index));
+        }
+        // A long `for_each` or `depends_on` is followed once for the block, not once for each of its instances.
+        let scope = match node {
+            Node::Call(module) if let Some(parent) = module.parent() => {
+                Selector::near(&from.module, &parent).module
             }
+            _ => from.module.clone(),
+        };
+        if !self.followed.insert((node.clone(), scope)) {
+            return;
+        }
+        for reference in &edges.references {
+            self.add_reference(node, from, reference, None);
         }
         // A trigger also depends on its resource and on the previous trigger, which were added with the change.
         if matches!(node, Node::Trigger(..)) {
@@ -162,6 +176,19 @@ impl Search<'_, '_, '_> {
             if let Some(module) = other.module() {
                 self.add(other.clone(), Selector::near(&from.module, module));
             }
+        }
+    }
+
+    fn add_reference(
+        &mut self,
+        node: &Node,
+        from: &Selector,
+        reference: &SourceReference,
+        index: Option<&Expr>,
+    ) {
+        let selector = self.select(node, from, reference, index);
+        for target in subject_nodes(self.runner.inputs.tree, &reference.module, &reference.subject) {
+            self.add(target, selector.clone());
         }
     }
 

@@ -87,7 +87,7 @@ fn link_condition(
     let Some(condition) = trigger.and_then(|trigger| trigger.condition.as_ref()) else {
         return;
     };
-    for node in condition_nodes(&resource.module, condition) {
+    for node in condition_nodes(inputs.graph_inputs.tree, &resource.module, condition) {
         if let Some(target) = op_of(&node).filter(|target| graph.contains(target)) {
             graph.depend(op.clone(), target);
         }

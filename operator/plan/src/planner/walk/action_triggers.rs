@@ -146,7 +146,7 @@ fn is_blocked(engine: &Engine<'_>, action: &ActionInstance, block: &ActionTrigge
     let mut inputs = block
         .condition
         .iter()
-        .flat_map(|condition| condition_nodes(&action.module, condition));
+        .flat_map(|condition| condition_nodes(engine.tree, &action.module, condition));
     !deferrals.is_empty()
         && (inputs.any(|node| deferrals.affects(&node)) || deferrals.covers(&Node::Action(action.clone())))
 }

@@ -46,7 +46,7 @@ fn data_dependencies(
         let node = Node::Resource(resource.clone());
         resources.extend(resources_among(walk.graph.dependencies(&node)));
         for entry in &config.depends_on {
-            transitive.extend(subject_nodes(&resource.module, &entry.subject));
+            transitive.extend(subject_nodes(walk.engine.tree, &resource.module, &entry.subject));
         }
         transitive.retain(|node| !matches!(node, Node::Resource(_)));
     }
@@ -54,7 +54,7 @@ fn data_dependencies(
     let mut module = resource.module.clone();
     while let Some((parent, call)) = walk.engine.tree.call(&module) {
         for entry in call.depends_on.iter().flatten() {
-            transitive.extend(subject_nodes(&parent, &entry.subject));
+            transitive.extend(subject_nodes(walk.engine.tree, &parent, &entry.subject));
         }
         module = parent;
     }
