@@ -19,11 +19,12 @@ resource "aws_sqs_queue" "service" {
   tags     = local.tags
 }
 
+# The value is sensitive. If the policy contained it, the operator would redact the diff that the benchmark compares.
 resource "aws_ssm_parameter" "service" {
   for_each = local.services
   name     = "/${var.name}/${each.key}/queue"
   type     = "String"
-  value    = aws_sqs_queue.service[each.key].arn
+  value    = aws_sqs_queue.service[each.key].url
   tags     = local.tags
 }
 
