@@ -1,5 +1,7 @@
 //! Finds function calls in an expression, and the references outside of them. Pure.
 
+use ashlar_addr::{InstanceKey, Module};
+use ashlar_config::Tree;
 use ashlar_diag::Span;
 use ashlar_eval::{Reference, Subject, calls};
 use ashlar_syntax::{Expr, ExprKind};
@@ -11,7 +13,12 @@ pub(super) fn calls_of<'a>(function: &str, expr: &'a Expr) -> Vec<&'a Expr> {
     found
 }
 
-pub(super) fn outside(references: Vec<Reference<'_>>, spans: &[Span]) -> Vec<Subject> {
+pub(super) fn outside(
+    tree: &Tree,
+    module: &Module,
+    references: Vec<Reference<'_>>,
+    spans: &[Span],
+) -> Vec<Subject> {
     let is_inside = |inner: Span| {
         spans
             .iter()
@@ -20,5 +27,20 @@ pub(super) fn outside(references: Vec<Reference<'_>>, spans: &[Span]) -> Vec<Sub
     let outside = references
         .into_iter()
         .filter(|reference| !is_inside(reference.span));
-    outside.map(|reference| reference.subject).collect()
+    outside
+        .map(|reference| subject(tree, module, reference))
+        .collect()
+}
+
+/// In `module.a.b`, the last name is an instance key if the call has `for_each`. Any output can follow it.
+fn subject(tree: &Tree, module: &Module, mut reference: Reference<'_>) -> Subject {
+    if let Subject::Module { call, output } = &mut reference.subject
+        && reference.key == InstanceKey::None
+        && tree
+            .call(&module.child(call.clone()))
+            .is_some_and(|(_, call)| call.for_each.is_some())
+    {
+        *output = None;
+    }
+    reference.subject
 }

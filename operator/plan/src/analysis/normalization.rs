@@ -10,7 +10,7 @@ use ashlar_state::{Object, State};
 use serde_json::Value as Json;
 
 use crate::{
-    format::digest::covered_resources,
+    format::digest::used_resources,
     model::{Mode, Plan},
 };
 
@@ -27,7 +27,7 @@ impl Plan {
             .collect();
         let used: HashSet<_> = [self, other]
             .into_iter()
-            .flat_map(|plan| covered_resources(&plan.steps, &plan.changes, &plan.outputs))
+            .flat_map(|plan| used_resources(&plan.steps, &plan.changes, &plan.outputs))
             .collect();
         let is_unused = |address: &ResourceInstance| {
             !changed.contains(address) && !used.contains(&address.resource.config())

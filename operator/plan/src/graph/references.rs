@@ -12,7 +12,7 @@ use ashlar_addr::{ConfigAction, ConfigResource, InstanceKey, Mode, Module as Mod
 use ashlar_config::{DependsOn, Tree};
 use ashlar_eval::{CheckRule, Reference, Subject, block_references, references};
 use ashlar_graph::Graph;
-use ashlar_syntax::Expr;
+use ashlar_syntax::{Expr, Step, Traversal};
 use ashlar_value::Dialect;
 
 use super::{GraphInputs, Node};
@@ -136,6 +136,28 @@ pub(crate) fn subject_nodes(tree: &Tree, module: &ModuleAddr, subject: &Subject)
         })],
         _ => Vec::new(),
     }
+}
+
+/// The output that `module.a.key.output` uses if the call has `for_each`. The reference has the key in its place.
+fn output_after_key(tree: &Tree, module: &ModuleAddr, reference: &Reference<'_>) -> Option<Subject> {
+    let (
+        Subject::Module {
+            call,
+            output: Some(_),
+        },
+        InstanceKey::None,
+    ) = (&reference.subject, &reference.key)
+    else {
+        return None;
+    };
+    let (_, config) = tree.call(&module.child(call.clone()))?;
+    config.for_each.is_some().then(|| Subject::Module {
+        call: call.clone(),
+        output: match reference.remaining.first() {
+            Some(Step::Attr { name, .. }) => Some(name.clone()),
+            _ => None,
+        },
+    })
 }
 
 pub(crate) fn condition_nodes(tree: &Tree, module: &ModuleAddr, condition: &Expr) -> BTreeSet<Node> {
@@ -264,6 +286,9 @@ impl<'t> NodeReferences<'t> {
     fn add_references(&mut self, module: &ModuleAddr, resolved: &[Reference<'_>]) {
         for reference in resolved {
             self.add_subject(module, &reference.subject, &reference.key);
+            if let Some(output) = output_after_key(self.tree, module, reference) {
+                self.add_whole(module, &output, reference.traversal);
+            }
             if let Some(sources) = &mut self.sources {
                 sources.push(SourceReference {
                     module: module.clone(),
@@ -315,16 +340,21 @@ impl<'t> NodeReferences<'t> {
 
     fn add_depends_on(&mut self, module: &ModuleAddr, entries: &[DependsOn]) {
         for entry in entries {
-            self.add_subject(module, &entry.subject, &InstanceKey::None);
-            if let Some(sources) = &mut self.sources {
-                sources.push(SourceReference {
-                    module: module.clone(),
-                    subject: entry.subject.clone(),
-                    key: InstanceKey::None,
-                    traversal: std::ptr::from_ref(&entry.traversal).addr(),
-                    ends_at_subject: false,
-                });
-            }
+            self.add_whole(module, &entry.subject, &entry.traversal);
+        }
+    }
+
+    /// Adds a reference to all instances of `subject`.
+    fn add_whole(&mut self, module: &ModuleAddr, subject: &Subject, traversal: &Traversal) {
+        self.add_subject(module, subject, &InstanceKey::None);
+        if let Some(sources) = &mut self.sources {
+            sources.push(SourceReference {
+                module: module.clone(),
+                subject: subject.clone(),
+                key: InstanceKey::None,
+                traversal: std::ptr::from_ref(traversal).addr(),
+                ends_at_subject: false,
+            });
         }
     }
 }

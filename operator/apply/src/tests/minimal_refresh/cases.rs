@@ -13,6 +13,9 @@ module "m" {; source = "./m"; count = 2; name = "m${count.index}"; input = f_box
 locals { one = 1 }
 "#;
 
+const KEYED: &str =
+    r#";module "k" {; source = "./m"; for_each = { x = 1, constant = 2 }; name = "k${each.key}"; }"#;
+
 /// The base configuration and `f_box.b`.
 fn with_box(arguments: &str) -> String {
     format!(r#"{BASE} resource "f_box" "b" {{; name = "b"; {arguments}; }};"#)
@@ -184,24 +187,30 @@ ephemeral "f_box" "key" {; provider = f.issuer; name = "key"; }
 
 #[test]
 fn a_module_instance_can_be_selected_with_attribute_syntax() {
-    let call = r#"module "k" {; source = "./m"; for_each = { x = 1 }; name = "k${each.key}"; }"#;
-    let text = |size: u8| with_box(&format!("input = module.k.x.name; size = {size}")) + call;
-    check(&refreshed(&text(1)), &text(2), "b", "b kx");
+    // The second key is also the name of an output.
+    for key in ["x", "constant"] {
+        let text = |size: u8| with_box(&format!("input = module.k.{key}.name; size = {size}")) + KEYED;
+        check(&refreshed(&text(1)), &text(2), "b", "b kconstant kx");
+    }
 }
 
 #[test]
 fn null_equals_an_empty_value_only_in_an_object_that_no_change_uses() {
     let mut stack = Stack::default();
-    stack.apply(BASE, All);
+    stack.apply(&format!("{BASE}{KEYED}"), All);
     for (text, expected) in [
         (with_box(""), true),
         (with_box("input = f_box.a[2].status"), false),
         (with_box("input = module.m[1].name"), false),
+        (with_box("input = module.m[local.one].name"), false),
+        (with_box("input = module.k.x.name"), false),
         (
             with_box("") + r#"output "o" { value = [f_box.a[2].status] }"#,
             false,
         ),
     ] {
+        let text = text + KEYED;
+        stack.plan_like_full(&text);
         // `status` is null until the object is read.
         let [unread, read] = [Changed, All].map(|scope| stack.plan(&text, scope).plan);
         for (one, other) in [(&unread, &read), (&read, &unread)] {

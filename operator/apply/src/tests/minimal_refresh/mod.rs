@@ -25,6 +25,7 @@ resource "f_box" "inner" {
   name  = var.name
   input = var.input
 }
+output "constant" { value = 1 }
 output "name" { value = f_box.inner.name }
 "#;
 

@@ -129,14 +129,19 @@ fn sources(node: &Node, tree: &Tree, schemas: &Schemas) -> Option<Vec<Node>> {
             };
             let schema = by_type.get(&resource.resource.kind)?;
             published.extend(arguments(&config.body).into_iter().flat_map(nonsensitive_calls));
-            in_body = outside(block_references(&config.body, &schema.block).0, &published);
+            in_body = outside(
+                tree,
+                &resource.module,
+                block_references(&config.body, &schema.block).0,
+                &published,
+            );
             (resource.module.clone(), Vec::from_iter(&config.for_each))
         }
     };
     published.extend(expressions.iter().copied().flat_map(nonsensitive_calls));
     let in_expressions = expressions
         .into_iter()
-        .flat_map(|expr| outside(references(expr).0, &published));
+        .flat_map(|expr| outside(tree, &path, references(expr).0, &published));
     let mut nodes = Vec::from_iter(published.first().map(|_| Node::Nonsensitive));
     for subject in in_expressions.chain(in_body) {
         match subject {
@@ -148,9 +153,6 @@ fn sources(node: &Node, tree: &Tree, schemas: &Schemas) -> Option<Vec<Node>> {
             })),
             Subject::Module { call, output } => {
                 let child = path.child(call);
-                // A name that is not an output can be an instance key.
-                let output = output
-                    .filter(|name| module(&child).is_some_and(|module| module.outputs.contains_key(name)));
                 let names = module(&child)
                     .into_iter()
                     .flat_map(|module| module.outputs.keys());
@@ -198,9 +200,13 @@ mod tests {
 
     #[test]
     fn an_instance_key_in_attribute_syntax_hides_no_output() {
-        for (value, expected) in [(r#"module.m["x"].a"#, 1), ("module.m.x.a", 2)] {
+        for (value, expected) in [
+            (r#"module.m["x"].a"#, 1),
+            ("module.m.x.a", 2),
+            ("module.m.b.a", 2),
+        ] {
             let text = format!(
-                "module \"m\" {{\nsource = \"./m\"\nfor_each = {{ x = 1 }}\n}}\noutput \"o\" {{ value = {value} }}"
+                "module \"m\" {{\nsource = \"./m\"\nfor_each = {{ x = 1, b = 2 }}\n}}\noutput \"o\" {{ value = {value} }}"
             );
             let files = vec![("main.tf".into(), text.into())];
             let (tree, errors) = load(

@@ -64,7 +64,7 @@ impl<'a> Configuration<'a> {
                 break;
             }
             let hidden = Vec::from_iter(calls_of("sensitive", expr).iter().map(|call| call.span));
-            for subject in outside(references(expr).0, &hidden) {
+            for subject in outside(self.tree, &path, references(expr).0, &hidden) {
                 let is_argument = matches!(subject, Subject::Var(_));
                 for (name, definition) in self.define(&path, subject, for_each) {
                     let label = if path.is_root() {
@@ -124,13 +124,9 @@ impl<'a> Configuration<'a> {
             }
             Subject::Module { call, output } => {
                 let child = path.child(call.clone());
-                // A name that is not an output can be an instance key.
-                let output = output
-                    .as_ref()
-                    .filter(|name| module(&child).is_some_and(|module| module.outputs.contains_key(*name)));
                 let outputs = module(&child).into_iter().flat_map(|module| &module.outputs);
                 let selected = outputs.filter(|(name, declared)| {
-                    !declared.sensitive && output.is_none_or(|output| output == *name)
+                    !declared.sensitive && output.as_ref().is_none_or(|output| output == *name)
                 });
                 let define = |expr| Definition::Expression(child.clone(), expr);
                 return selected

@@ -236,7 +236,7 @@ fn referenced_objects(plan: &Plan, key: &[u8]) -> Vec<Json> {
     if plan.prior_state.resources.is_empty() {
         return Vec::new();
     }
-    let resources = covered_resources(&plan.steps, &plan.changes, &plan.outputs);
+    let resources = effect_dependencies(&plan.steps, &plan.changes, &plan.outputs, false);
     let objects = plan.prior_state.objects();
     let referenced_objects = objects.filter(|(address, ..)| resources.contains(&address.resource.config()));
     referenced_objects
@@ -244,14 +244,23 @@ fn referenced_objects(plan: &Plan, key: &[u8]) -> Vec<Json> {
         .collect()
 }
 
-/// The resources whose stored objects are part of the digest.
-///
-/// These are the transitive dependencies of provider configurations, resource changes, reads, ephemeral resources,
-/// actions and changed outputs, including dependencies that only order such steps.
-pub(crate) fn covered_resources(
+/// The resources that the digest covers, and those behind a reference to a whole module. Adding the latter to the
+/// digest would change it for pending plans.
+pub(crate) fn used_resources(
     steps: &[Step],
     changes: &[Change],
     outputs: &BTreeMap<Arc<str>, OutputChange>,
+) -> HashSet<ConfigResource> {
+    effect_dependencies(steps, changes, outputs, true)
+}
+
+/// The transitive dependencies of provider configurations, resource changes, reads, ephemeral resources, actions and
+/// changed outputs, including dependencies that only order such steps.
+fn effect_dependencies(
+    steps: &[Step],
+    changes: &[Change],
+    outputs: &BTreeMap<Arc<str>, OutputChange>,
+    follows_whole_modules: bool,
 ) -> HashSet<ConfigResource> {
     let has_effect = |op: &Op| match op {
         Op::Configure(_)
@@ -268,11 +277,10 @@ pub(crate) fn covered_resources(
         _ => false,
     };
     // These steps produce no value, so the search stops at them.
-    let is_ordering_only = |op: &Op| {
-        matches!(
-            op,
-            Op::Delete(_) | Op::Drop(_) | Op::Forget(_) | Op::Join(_) | Op::Close(_) | Op::Release(_)
-        )
+    let is_ordering_only = |op: &Op| match op {
+        Op::Delete(_) | Op::Drop(_) | Op::Forget(_) | Op::Join(_) | Op::Release(_) => true,
+        Op::Close(_) => !follows_whole_modules,
+        _ => false,
     };
     let numbered = (0..).map(StepId).zip(steps);
     let mut stack: Vec<(StepId, &Step)> = numbered.filter(|(_, step)| has_effect(&step.op)).collect();

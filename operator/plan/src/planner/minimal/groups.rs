@@ -17,7 +17,7 @@ use crate::{model::Change, planner::walk::refresh::Reads};
 pub(super) struct Group<'c> {
     /// The objects that a change refers to.
     pub(super) referenced: Vec<&'c Change>,
-    /// The objects that only the digest covers.
+    /// The remaining objects.
     pub(super) others: Vec<&'c Change>,
 }
 
@@ -31,19 +31,19 @@ impl<'c> Group<'c> {
     }
 }
 
-/// Groups the unread objects that are `referenced`, or that belong to a resource that the digest has `covered`.
+/// Groups the unread objects that are `referenced`, or that belong to a resource that the plan has `used`.
 pub(super) fn groups<'c>(
     changes: &'c [Change],
     reads: &Reads,
     referenced: &Referenced,
-    covered: &HashSet<ConfigResource>,
+    used: &HashSet<ConfigResource>,
 ) -> Vec<Group<'c>> {
     let mut groups: BTreeMap<_, Group<'c>> = BTreeMap::new();
     for change in changes.iter().filter(|change| !change.is_effective()) {
         let (address, resource) = (&change.address, change.address.resource.config());
         let is_referenced = referenced.contains(&resource, address);
         if resource.resource.mode != Mode::Managed
-            || !(is_referenced || covered.contains(&resource))
+            || !(is_referenced || used.contains(&resource))
             || reads.objects.contains(&(address.clone(), None))
         {
             continue;

@@ -18,7 +18,7 @@ use super::{
     walk_runner::WalkRunner,
 };
 use crate::{
-    format::digest::covered_resources,
+    format::digest::used_resources,
     graph::GraphInputs,
     model::{Change, Step},
     runtime::{DecodedObject, Engine, RefreshReport, instance::refresh::refresh},
@@ -88,8 +88,8 @@ async fn read_referenced(
     results: &mut WalkResults,
 ) -> Result<(), Diags> {
     let referenced = trace::referenced(runner, inputs, &engine.values, results);
-    let covered = covered_resources(steps, &results.changes, &results.outputs);
-    let groups = groups(&results.changes, &results.reads, &referenced, &covered);
+    let used = used_resources(steps, &results.changes, &results.outputs);
+    let groups = groups(&results.changes, &results.reads, &referenced, &used);
     let mut reads = Vec::new();
     for group in &groups {
         for change in group.to_read() {
