@@ -122,6 +122,9 @@ pub struct FetchRequest {
     /// The run may use another Workspace's lookup if that began after this time. Without a time, it makes its own.
     #[serde(skip)]
     pub not_before: Option<Instant>,
+    /// Whether a user requested the fetch, which then does not wait for an earlier download.
+    #[serde(skip)]
+    pub is_requested: bool,
 }
 
 impl FetchRequest {
@@ -160,6 +163,7 @@ impl FetchRequest {
             extra_files: BTreeMap::new(),
             reloads: false,
             not_before: None,
+            is_requested: false,
         }
     }
 }

@@ -182,6 +182,7 @@ pub(super) fn resolve(
         extra_files: spec.source.extra_files.clone(),
         reloads: has_failed_to_load(workspace),
         not_before: None,
+        is_requested: false,
     };
     Ok(ResolvedSource {
         request,

@@ -109,6 +109,7 @@ async fn start(context: &Context, observed: &Observed, decision: &Decision) -> R
     request.settings.file_keys = context.file_keys(&observed.reference);
     if let RunAction::Fetch(action) = &mut request.action {
         action.not_before = fetch::not_before(context, observed);
+        action.is_requested = observed.observation.source.iter().any(|source| source.requested);
     }
     if let Decision::Plan { kind, .. } | Decision::Apply { kind, .. } = decision
         && *kind != PlanKind::Operation

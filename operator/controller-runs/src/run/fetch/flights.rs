@@ -56,6 +56,8 @@ pub(super) enum Accept {
     BegunAfter(Instant),
     /// A successful result never changes, so the time applies only to an execution that has failed.
     Immutable(Instant),
+    /// Like `Immutable`, but the time also applies to an execution in progress, which may hang.
+    SucceededOrBegunAfter(Instant),
 }
 
 pub(super) type Flights<K, T, E, const CAPACITY: usize> = Recent<K, Arc<Flight<T, E>>, CAPACITY>;
@@ -72,7 +74,10 @@ impl<K: Ord + Clone, T: Clone, E: Clone, const CAPACITY: usize> Flights<K, T, E,
     ) -> Result<T, E> {
         let is_acceptable = |flight: &Arc<Flight<T, E>>| match accept {
             Accept::Immutable(_) if flight.result.get().is_none_or(Result::is_ok) => true,
-            Accept::Immutable(time) | Accept::BegunAfter(time) => flight.began_at > time,
+            Accept::SucceededOrBegunAfter(_) if flight.result.get().is_some_and(Result::is_ok) => true,
+            Accept::Immutable(time) | Accept::SucceededOrBegunAfter(time) | Accept::BegunAfter(time) => {
+                flight.began_at > time
+            }
         };
         let begin = || {
             Arc::new(Flight {
@@ -80,8 +85,15 @@ impl<K: Ord + Clone, T: Clone, E: Clone, const CAPACITY: usize> Flights<K, T, E,
                 result: OnceCell::new(),
             })
         };
-        let flight = self.update(key, |latest| latest.filter(is_acceptable).unwrap_or_else(begin));
-        flight.result.get_or_init(|| work).await.clone()
+        let flight = self.update(key.clone(), |latest| {
+            latest.filter(is_acceptable).unwrap_or_else(begin)
+        });
+        let result = flight.result.get_or_init(|| work).await.clone();
+        if result.is_ok() && !matches!(accept, Accept::BegunAfter(_)) {
+            // A later execution may have replaced this one, and cannot have a better result.
+            self.update(key, |_| flight);
+        }
+        result
     }
 }
 
@@ -92,7 +104,7 @@ mod tests {
         time::Duration,
     };
 
-    use futures::FutureExt;
+    use futures::{FutureExt, channel::oneshot};
 
     use super::*;
 
@@ -127,6 +139,22 @@ mod tests {
         );
         drop(first);
         assert_eq!(second.now_or_never(), Some(Ok(2)));
+    }
+
+    #[test]
+    fn overtaken_work_serves_later_callers_only_if_it_is_immutable() {
+        let check = |accept: fn(Instant) -> Accept| {
+            let (table, past) = (Table::default(), Instant::now() - Duration::from_secs(1));
+            let (finish, finished) = oneshot::channel();
+            let mut slow = Box::pin(table.join(0, accept(past), finished.map(Result::unwrap)));
+            assert_eq!((&mut slow).now_or_never(), None);
+            assert_eq!(join(&table, 0, accept(Instant::now()), Err(2)), Err(2));
+            finish.send(Ok(1)).unwrap();
+            assert_eq!(slow.now_or_never(), Some(Ok(1)));
+            [past, Instant::now()].map(|time| join(&table, 0, accept(time), Ok(3)))
+        };
+        assert_eq!(check(Accept::SucceededOrBegunAfter), [Ok(1), Ok(1)]);
+        assert_eq!(check(Accept::BegunAfter), [Err(2), Ok(3)]);
     }
 
     #[test]

@@ -82,6 +82,7 @@ impl SharedFetcher {
         let accept = match location {
             // Only the download checks the access to submodules.
             SourceLocation::Git { submodules: true, .. } => Accept::BegunAfter(not_before(request)),
+            _ if request.is_requested => Accept::SucceededOrBegunAfter(not_before(request)),
             _ => Accept::Immutable(not_before(request)),
         };
         let download = async { download.await.map(|content| (content, ())) };
@@ -149,9 +150,53 @@ fn source_key(request: &FetchRequest, location: &SourceLocation) -> Key {
 
 #[cfg(test)]
 mod tests {
+    use std::future::pending;
+
     use ashlar_controller_model::source::CredentialSecret;
+    use ashlar_sources::{EgressPolicy, Limits};
+    use futures::FutureExt;
 
     use super::*;
+
+    #[test]
+    fn a_queued_fetch_uses_no_lookup_older_than_the_limit() {
+        let earliest = |event| {
+            let mut request = FetchRequest::inline(Arc::default());
+            request.not_before = event;
+            not_before(&request)
+        };
+        let start = Instant::now();
+        let after_wait = earliest(Some(start - 2 * MAX_AGE));
+        assert!((start..=Instant::now()).contains(&(after_wait + MAX_AGE)));
+        assert_eq!(earliest(Some(start)), start);
+        assert!(earliest(None) >= start);
+    }
+
+    #[tokio::test]
+    async fn only_a_requested_fetch_repeats_a_download_in_progress() {
+        let cache = tempfile::tempdir().unwrap();
+        let egress = EgressPolicy::restricted(Vec::new());
+        let fetcher = Fetcher::new(cache.path().to_owned(), Limits::default(), egress);
+        let fetcher = &SharedFetcher::from(fetcher.unwrap());
+        let (mut started, mut hanging) = ([false; 4], Vec::new());
+        for (is_requested, has_started) in [false, false, true, false].into_iter().zip(&mut started) {
+            let mut fetch = Box::pin(async move {
+                let mut request = FetchRequest::inline(Arc::default());
+                request.is_requested = is_requested;
+                let download = async {
+                    *has_started = true;
+                    pending().await
+                };
+                fetcher
+                    .share_download(&request, &request.location, download)
+                    .await
+            });
+            assert!((&mut fetch).now_or_never().is_none());
+            hanging.push(fetch);
+        }
+        drop(hanging);
+        assert_eq!(started, [true, false, true, false]);
+    }
 
     #[test]
     fn the_contents_of_a_secret_decide_what_is_shared() {
