@@ -20,7 +20,7 @@ use async_trait::async_trait;
 use kube::Client;
 use tokio::sync::Semaphore;
 
-use super::memo::Memos;
+use super::{memo::Memos, own_writes::OwnWrites};
 use crate::{
     cluster::{
         approvals::Approvals, changes::ChangeFeed, events::Events, flux::FluxSources, gitops::GitOps,
@@ -107,6 +107,7 @@ pub struct Context {
     pub(super) approvals: Approvals,
     pub operations: Operations,
     pub(super) memos: Memos,
+    pub own_writes: OwnWrites,
     pub(super) state_reads: Semaphore,
     pub index: ReferenceIndex,
     pub changes: ChangeFeed,
@@ -137,6 +138,7 @@ impl Context {
             executor,
             options,
             memos: Memos::default(),
+            own_writes: OwnWrites::default(),
             state_reads: Semaphore::new(MAX_CONCURRENT_STATE_READS),
             index: ReferenceIndex::default(),
             changes: ChangeFeed::default(),
@@ -177,6 +179,7 @@ impl Context {
     pub async fn forget(&self, namespace: &str, name: &str, uid: &str) {
         self.index.set(namespace, name, BTreeSet::new());
         self.memos.forget(uid);
+        self.own_writes.forget(namespace, name);
         self.events.forget(uid);
         self.metrics().workspaces.remove(namespace, name);
         self.executor.forget(namespace, uid).await;

@@ -26,6 +26,7 @@ mod observation;
 mod observe;
 mod obstacles;
 mod operations;
+pub mod own_writes;
 pub mod proposal;
 pub(crate) mod read;
 mod schedule;
@@ -78,13 +79,19 @@ use self::{
 const JOB_POLL: Duration = Duration::from_secs(5);
 
 /// Reconciles a Workspace that this replica owns or still has a run for. Others are skipped without an API request.
+///
+/// `version` is the resource version of its latest watch event.
 pub async fn reconcile_if_owned(
     context: &Context,
     namespace: &str,
     name: &str,
     uid: &str,
+    version: Option<&str>,
 ) -> Result<Action, ReconcileError> {
     let is_owner = context.ownership.owns(namespace, name) && !context.draining.load(Ordering::SeqCst);
+    if is_owner && let Some(delay) = context.own_writes.take(namespace, name, version) {
+        return Ok(Action::requeue(delay));
+    }
     if is_owner || context.executor.has_local_run(uid) {
         return reconcile(context, namespace, name).await;
     }
@@ -95,6 +102,7 @@ pub async fn reconcile_if_owned(
 
 /// Moves a Workspace one step towards its desired state.
 pub async fn reconcile(context: &Context, namespace: &str, name: &str) -> Result<Action, ReconcileError> {
+    context.own_writes.begin(namespace, name);
     let work = async {
         match undecodable::read(&context.cached_client, namespace, name)
             .await
@@ -108,6 +116,7 @@ pub async fn reconcile(context: &Context, namespace: &str, name: &str) -> Result
             }
             Read::Undecodable(object) => reconcile_undecodable(context, namespace, name, *object).await?,
             Read::NotFound => {
+                context.own_writes.forget(namespace, name);
                 context.metrics().workspaces.remove(namespace, name);
                 context.executor.reject_orphans(namespace, name, None).await;
             }
@@ -228,7 +237,9 @@ async fn reconcile_decoded(context: &Context, mut workspace: Workspace) -> Resul
         .obstacle()
         .is_some_and(|obstacle| obstacle.poll == Poll::Transient);
     let early = context.memos.early_retry(&uid, is_blocked, now);
-    Ok(Action::requeue(early.map_or(delay, |early| early.min(delay))))
+    let delay = early.map_or(delay, |early| early.min(delay));
+    context.own_writes.finish(&namespace, &name, delay);
+    Ok(Action::requeue(delay))
 }
 
 /// Returns the rule by which a run gives way to other work, if it is a check that no user waits for.

@@ -220,6 +220,11 @@ impl Watches {
             .then(move |event| watches.clone().on_workspace_event(watched.clone(), event))
             .reflect(writer);
         let queue = FairQueue::new(MAX_CONCURRENT_RECONCILES);
+        let context = self.context.clone();
+        let requests = requests.inspect(move |target| {
+            let namespace = target.namespace.as_deref().unwrap_or_default();
+            context.own_writes.forget(namespace, &target.name);
+        });
         Controller::for_stream(workspaces.applied_objects(), reader)
             .with_config(controller::Config::default().concurrency(MAX_QUEUED_RECONCILES))
             .reconcile_on(requests.map(|target| target.into_kind_unchecked(())))
@@ -231,7 +236,15 @@ impl Watches {
                     let queue = queue.clone();
                     async move {
                         let _permit = queue.admit(&key.namespace).await;
-                        Box::pin(reconcile_if_owned(&context, &key.namespace, &key.name, &uid)).await
+                        let version = object.meta().resource_version.as_deref();
+                        Box::pin(reconcile_if_owned(
+                            &context,
+                            &key.namespace,
+                            &key.name,
+                            &uid,
+                            version,
+                        ))
+                        .await
                     }
                 },
                 |object, error, _| {

@@ -76,8 +76,15 @@ pub(super) async fn publish(
                 return Ok(Some(OTHER_REPLICA_POLL));
             }
             // An older CRD drops the warnings, which would then be new in every reconcile.
-            let stored = write(context, workspace, &new).await?.status;
-            mistakes = stored.and_then(|stored| spec_notice(&old, &stored));
+            let stored = write(context, workspace, &new).await?;
+            if *decision == Decision::Idle(Idle::InSync) && differs_only_in_source(&old, &new) {
+                context.metrics().workspaces.observe(&stored, Timestamp::now());
+                let (namespace, name) = (&observed.reference.namespace, &observed.reference.name);
+                context
+                    .own_writes
+                    .record(namespace, name, stored.resource_version());
+            }
+            mistakes = stored.status.and_then(|stored| spec_notice(&old, &stored));
             context.validation.count_matches(&old, &new);
             context.metrics().runs.record_veto(&old, &new);
             history::close_lost_apply(context, observed, &new).await;
@@ -106,6 +113,17 @@ pub(super) async fn publish(
         context.executor.remove(&run.info).await?;
     }
     Ok(None)
+}
+
+fn differs_only_in_source(old: &WorkspaceStatus, new: &WorkspaceStatus) -> bool {
+    let mut expected = old.clone();
+    expected.source.clone_from(&new.source);
+    expected.synced_revision.clone_from(&new.synced_revision);
+    // A message names the revision.
+    for (condition, updated) in expected.conditions.iter_mut().zip(&new.conditions) {
+        condition.message.clone_from(&updated.message);
+    }
+    expected == *new
 }
 
 fn reporting_delay(observed: &Observed) -> Option<Duration> {

@@ -12,7 +12,7 @@ fn hand_over(fixture: &Fixture) {
 }
 
 async fn step(fixture: &Fixture) {
-    Box::pin(reconcile_if_owned(&fixture.context, "team", "app", "uid"))
+    Box::pin(reconcile_if_owned(&fixture.context, "team", "app", "uid", None))
         .await
         .unwrap();
 }

@@ -4,24 +4,31 @@ use ashlar_controller_model::{result::FetchFailure, source::FetchRequest, source
 use async_trait::async_trait;
 
 use super::*;
-use crate::workspace::context::RevisionReader;
+use crate::workspace::{context::RevisionReader, observation::Recheck};
 
 const FETCH: Option<RunKind> = Some(RunKind::Fetch(PlanKind::Apply));
 const PLAN: Option<RunKind> = Some(RunKind::Plan(PlanKind::Apply, Cause::InputsChanged));
 
 /// Completes the active fetch with this revision, or fails it.
 async fn finish_fetch(fixture: &Fixture, revision: Option<&str>) {
+    fixture
+        .finish(fetch_outcome(fixture, revision.zip(revision)))
+        .await;
+}
+
+/// `found` is a revision and the digest of the Workspace's files in it.
+fn fetch_outcome(fixture: &Fixture, found: Option<(&str, &str)>) -> Result<Outcome, RunError> {
     let request = fixture.run().request;
     let RunAction::Fetch(fetch) = &request.action else {
         panic!("not a fetch: {:?}", fixture.run_kind())
     };
     let previous_mac = fetch.previous_mac.clone();
-    let outcome = match revision {
-        Some(revision) => {
+    match found {
+        Some((revision, files)) => {
             let fetched = FetchedRevision {
                 revision: revision.to_owned(),
                 digest: revision.to_owned(),
-                config_digest: revision.to_owned(),
+                config_digest: files.to_owned(),
                 depends_on_variables: false,
             };
             let keys = fixture.context.key.workspace("uid");
@@ -36,8 +43,7 @@ async fn finish_fetch(fixture: &Fixture, revision: Option<&str>) {
             revision: None,
             message: "The token has expired.".to_owned(),
         }))),
-    };
-    fixture.finish(outcome).await;
+    }
 }
 
 /// The Workspace follows a branch, and has started to plan the revision `removal`.
@@ -247,5 +253,55 @@ async fn an_edit_or_request_does_not_use_the_lookup_of_a_push() {
         event(&fixture);
         fixture.reconcile().await;
         assert!(!shares_lookup(&fixture));
+    }
+}
+
+#[tokio::test]
+async fn a_deletion_from_a_shared_lookup_is_checked_again_even_without_a_wait() {
+    for revision in ["second-removal", "revert"] {
+        let fixture = planning("Auto").await;
+        // The push arrives during the plan, so the Workspace is never idle.
+        announce_push(&fixture);
+        finish_deleting_plan(&fixture).await;
+        assert!(shares_lookup(&fixture));
+        assert_eq!(
+            fixture.context.memos.with("uid", |memo| memo.recheck),
+            Some(Recheck::NotNeeded)
+        );
+        finish_fetch(&fixture, Some("second-removal")).await;
+        finish_deleting_plan(&fixture).await;
+        assert!(!shares_lookup(&fixture));
+        finish_fetch(&fixture, Some(revision)).await;
+        match revision {
+            "revert" => assert_eq!(fixture.run_kind(), PLAN),
+            _ => assert!(fixture.starts_apply().await && fixture.lock().await),
+        }
+    }
+}
+
+#[tokio::test]
+async fn recording_an_unrelated_commit_needs_no_further_reconcile() {
+    for (files, is_skipped) in [("removal", true), ("other", false)] {
+        let fixture = planning("Auto").await;
+        fixture.finish_plan(OTHER, Standing::Empty).await;
+        announce_push(&fixture);
+        fixture.reconcile().await;
+        fixture
+            .executor
+            .finish(fetch_outcome(&fixture, Some(("next", files))));
+        Box::pin(reconcile(&fixture.context, "team", "app"))
+            .await
+            .unwrap();
+        let (object, writes) = (fixture.api.get(WORKSPACE).unwrap(), fixture.api.writes());
+        let version = object["metadata"]["resourceVersion"].as_str();
+        assert_eq!(
+            fixture.context.own_writes.take("team", "app", version).is_some(),
+            is_skipped
+        );
+        fixture.reconcile().await;
+        assert_eq!(
+            (fixture.api.writes(), fixture.run_kind()) == (writes, None),
+            is_skipped
+        );
     }
 }

@@ -1,0 +1,88 @@
+//! Skips the reconcile that would follow the recording of a commit that does not affect a Workspace.
+//!
+//! A push causes such a status write for every Workspace of the repository. Its watch event has no new information.
+
+use std::{
+    collections::BTreeMap,
+    time::{Duration, Instant},
+};
+
+use parking_lot::Mutex;
+
+/// An entry exists from the start of a reconcile until another one is requested.
+#[derive(Default)]
+pub struct OwnWrites(Mutex<BTreeMap<(String, String), Entry>>);
+
+#[derive(Default)]
+struct Entry {
+    /// The resource version after the write.
+    version: Option<String>,
+    /// When the next reconcile is due. It is set only if this one has succeeded.
+    due: Option<Instant>,
+}
+
+fn key(namespace: &str, name: &str) -> (String, String) {
+    (namespace.to_owned(), name.to_owned())
+}
+
+impl OwnWrites {
+    /// Call this for every request to reconcile, except the Workspace's own watch events and its timer.
+    pub fn forget(&self, namespace: &str, name: &str) {
+        self.0.lock().remove(&key(namespace, name));
+    }
+
+    pub(super) fn begin(&self, namespace: &str, name: &str) {
+        self.0.lock().insert(key(namespace, name), Entry::default());
+    }
+
+    pub(super) fn record(&self, namespace: &str, name: &str, version: Option<String>) {
+        if let Some(entry) = self.0.lock().get_mut(&key(namespace, name)) {
+            entry.version = version;
+        }
+    }
+
+    pub(super) fn finish(&self, namespace: &str, name: &str, delay: Duration) {
+        if let Some(entry) = self.0.lock().get_mut(&key(namespace, name)) {
+            entry.due = Instant::now().checked_add(delay);
+        }
+    }
+
+    /// Returns the delay until the next reconcile, if only the write of this resource version has happened since the last one.
+    pub(super) fn take(&self, namespace: &str, name: &str, version: Option<&str>) -> Option<Duration> {
+        let entry = self.0.lock().remove(&key(namespace, name))?;
+        let delay = entry.due?.checked_duration_since(Instant::now())?;
+        (entry.version? == version?).then_some(delay)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_request_at_any_time_a_failure_or_another_version_needs_a_reconcile() {
+        let skips = |steps: &str, version| {
+            let writes = OwnWrites::default();
+            writes.begin("team", "app");
+            for step in steps.split(' ') {
+                match step {
+                    "write" => writes.record("team", "app", Some("1".to_owned())),
+                    "finish" => writes.finish("team", "app", Duration::from_secs(3600)),
+                    _ => writes.forget("team", "app"),
+                }
+            }
+            [(); 2].map(|()| writes.take("team", "app", Some(version)).is_some())
+        };
+        assert_eq!(skips("write finish", "1"), [true, false]);
+        assert_eq!(skips("write finish", "2"), [false; 2]);
+        for steps in [
+            "write",
+            "finish",
+            "request write finish",
+            "write request finish",
+            "write finish request",
+        ] {
+            assert_eq!(skips(steps, "1"), [false; 2], "{steps}");
+        }
+    }
+}
