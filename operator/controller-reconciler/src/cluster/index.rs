@@ -3,11 +3,14 @@
 //! Missing objects are indexed too, so that creating one resumes the Workspaces that wait for it.
 
 use std::{
-    collections::{BTreeMap, BTreeSet},
+    collections::{BTreeMap, BTreeSet, VecDeque},
     fmt,
 };
 
 use parking_lot::Mutex;
+
+/// How many changes are remembered for the reconciles in progress.
+const MAX_CHANGES: usize = 4096;
 
 /// Identifies an object. A cluster-scoped one has an empty namespace.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -43,6 +46,9 @@ type Reader = (String, String);
 struct Tables {
     readers: BTreeMap<ObjectKey, BTreeSet<Reader>>,
     reads: BTreeMap<Reader, BTreeSet<ObjectKey>>,
+    /// The most recently changed objects, newest first.
+    changes: VecDeque<ObjectKey>,
+    change_count: usize,
 }
 
 impl Tables {
@@ -84,6 +90,33 @@ impl ReferenceIndex {
         self.0.lock().add(reader, object);
     }
 
+    /// Call this before [`Self::readers`], so that a Workspace that adds the reference later also finds the change.
+    pub fn record_change(&self, object: &ObjectKey) {
+        let mut tables = self.0.lock();
+        tables.changes.truncate(MAX_CHANGES - 1);
+        tables.changes.push_front(object.clone());
+        tables.change_count = tables.change_count.wrapping_add(1);
+    }
+
+    pub(crate) fn change_count(&self) -> usize {
+        self.0.lock().change_count
+    }
+
+    /// Whether an object that the Workspace now references may have changed since [`Self::change_count`] returned `count`.
+    pub(crate) fn has_changes_since(&self, namespace: &str, workspace: &str, count: usize) -> bool {
+        let tables = self.0.lock();
+        let new = tables.change_count.wrapping_sub(count);
+        let reads = tables.reads.get(&(namespace.to_owned(), workspace.to_owned()));
+        reads.is_some_and(|reads| {
+            new > MAX_CHANGES
+                || tables
+                    .changes
+                    .iter()
+                    .take(new)
+                    .any(|object| reads.contains(object))
+        })
+    }
+
     /// The Workspaces that reference the object.
     pub fn readers(&self, object: &ObjectKey) -> Vec<Reader> {
         Vec::from_iter(self.0.lock().readers.get(object).into_iter().flatten().cloned())
@@ -93,6 +126,24 @@ impl ReferenceIndex {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_change_between_a_read_and_its_reference_is_found() {
+        let index = ReferenceIndex::default();
+        let [direct, indirect, other] = ["a", "b", "c"].map(|name| ObjectKey::new("Workspace", "team", name));
+        let reconcile = |changes: &[&ObjectKey]| {
+            let count = index.change_count();
+            index.set("team", "app", [direct.clone()].into());
+            changes.iter().for_each(|object| index.record_change(object));
+            index.add("team", "app", indirect.clone());
+            index.has_changes_since("team", "app", count)
+        };
+        assert!(reconcile(&[&indirect, &other]));
+        assert!(!reconcile(&[&other]));
+        let others = vec![&other; MAX_CHANGES];
+        assert!(!reconcile(&others));
+        assert!(reconcile(&[vec![&indirect], others].concat()));
+    }
 
     #[test]
     fn only_the_workspaces_that_reference_an_object_are_found() {

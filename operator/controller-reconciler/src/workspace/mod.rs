@@ -103,6 +103,7 @@ pub async fn reconcile_if_owned(
 /// Moves a Workspace one step towards its desired state.
 pub async fn reconcile(context: &Context, namespace: &str, name: &str) -> Result<Action, ReconcileError> {
     context.own_writes.begin(namespace, name);
+    let change_count = context.index.change_count();
     let work = async {
         match undecodable::read(&context.cached_client, namespace, name)
             .await
@@ -131,6 +132,11 @@ pub async fn reconcile(context: &Context, namespace: &str, name: &str) -> Result
         Err(_) => ReconcileResult::Failed,
     };
     context.metrics().record_reconcile(label, started.elapsed());
+    // Some references, such as indirect dependencies, are known only after they are read. No watch reports a change in between.
+    if result.is_ok() && context.index.has_changes_since(namespace, name, change_count) {
+        context.own_writes.forget(namespace, name);
+        return Ok(Action::requeue(Duration::ZERO));
+    }
     result
 }
 
@@ -139,7 +145,6 @@ async fn reconcile_decoded(context: &Context, mut workspace: Workspace) -> Resul
         namespace, name, uid, ..
     } = WorkspaceRef::of(&workspace);
     context.metrics().workspaces.observe(&workspace, Timestamp::now());
-    // Registering before reading ensures that no change goes unnoticed.
     context.index.set(&namespace, &name, watched_objects(&workspace));
     let mut run = context.executor.current(&namespace, &name, &uid).await?;
     let last_job = workspace

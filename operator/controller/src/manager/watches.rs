@@ -379,6 +379,7 @@ impl Watches {
 
     fn reconcile_readers(&self, key: &ObjectKey) {
         self.context.changes.publish(key);
+        self.context.index.record_change(key);
         for (namespace, name) in self.context.index.readers(key) {
             self.trigger.send(&namespace, &name);
         }
