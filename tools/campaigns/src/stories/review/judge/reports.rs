@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use ashlar_testkit::git_hosts::StatusState;
 
 use super::{Moment, Verdict};
-use crate::stories::review::event::{Run, Stack};
+use crate::stories::review::event::{Event, Host, Run, Stack};
 use crate::stories::review::setup::State;
 use crate::stories::review::situation::{Page, Situation};
 use crate::stories::review::tree::Tree;
@@ -83,6 +83,7 @@ fn check_open(moment: Moment<'_>, number: usize, page: &Page, verdict: &mut Verd
     } else {
         StatusState::Success
     };
+    let is_gitlab = matches!(moment.steps[0].line.event, Event::Create { host: Host::Gitlab });
     let agrees = page.status.as_ref().is_some_and(|status| {
         let covered = status
             .description
@@ -92,10 +93,10 @@ fn check_open(moment: Moment<'_>, number: usize, page: &Page, verdict: &mut Verd
         let is_named = |stack: Stack| covered.contains(stack.name());
         let is_unknown =
             has_conflict && (state, status.state) == (StatusState::Success, StatusState::Pending);
-        (status.state == state || is_unknown)
-            && Stack::ALL
-                .into_iter()
-                .all(|stack| is_named(stack) == rows.contains_key(&stack))
+        // GitLab does not update the description of a status that stays pending.
+        let is_frozen = is_unknown && is_gitlab;
+        let is_described = |stack| is_named(stack) == rows.contains_key(&stack);
+        (status.state == state || is_unknown) && (is_frozen || Stack::ALL.into_iter().all(is_described))
     });
     verdict.require(
         agrees,
