@@ -83,7 +83,8 @@ fn check_open(moment: Moment<'_>, number: usize, page: &Page, verdict: &mut Verd
     } else {
         StatusState::Success
     };
-    let is_gitlab = matches!(moment.steps[0].line.event, Event::Create { host: Host::Gitlab });
+    let mut events = moment.steps.iter().map(|step| &step.line.event);
+    let is_gitlab = events.any(|event| matches!(event, Event::Create { host: Host::Gitlab }));
     let agrees = page.status.as_ref().is_some_and(|status| {
         let covered = status
             .description
