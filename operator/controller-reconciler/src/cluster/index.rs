@@ -46,16 +46,19 @@ type Reader = (String, String);
 struct Tables {
     readers: BTreeMap<ObjectKey, BTreeSet<Reader>>,
     reads: BTreeMap<Reader, BTreeSet<ObjectKey>>,
+    /// The Workspaces with a reference that was added after its object was read.
+    late_readers: BTreeSet<Reader>,
     /// The most recently changed objects, newest first.
     changes: VecDeque<ObjectKey>,
     change_count: usize,
 }
 
 impl Tables {
-    fn add(&mut self, reader: Reader, object: ObjectKey) {
+    /// Returns whether the reference is new.
+    fn add(&mut self, reader: Reader, object: ObjectKey) -> bool {
         let readers = self.readers.entry(object.clone()).or_default();
         readers.insert(reader.clone());
-        self.reads.entry(reader).or_default().insert(object);
+        self.reads.entry(reader).or_default().insert(object)
     }
 }
 
@@ -68,6 +71,7 @@ impl ReferenceIndex {
     pub fn set(&self, namespace: &str, workspace: &str, objects: BTreeSet<ObjectKey>) {
         let mut tables = self.0.lock();
         let reader = (namespace.to_owned(), workspace.to_owned());
+        tables.late_readers.remove(&reader);
         if tables.reads.get(&reader) == Some(&objects) {
             return;
         }
@@ -87,7 +91,10 @@ impl ReferenceIndex {
     /// Adds a reference that was found in an object other than the Workspace. The next [`Self::set`] removes it.
     pub fn add(&self, namespace: &str, workspace: &str, object: ObjectKey) {
         let reader = (namespace.to_owned(), workspace.to_owned());
-        self.0.lock().add(reader, object);
+        let mut tables = self.0.lock();
+        if tables.add(reader.clone(), object) {
+            tables.late_readers.insert(reader);
+        }
     }
 
     /// Call this before [`Self::readers`], so that a Workspace that adds the reference later also finds the change.
@@ -102,11 +109,14 @@ impl ReferenceIndex {
         self.0.lock().change_count
     }
 
-    /// Whether an object that the Workspace now references may have changed since [`Self::change_count`] returned `count`.
+    /// Whether the Workspace may have missed a change since [`Self::change_count`] returned `count`.
     pub(crate) fn has_changes_since(&self, namespace: &str, workspace: &str, count: usize) -> bool {
         let tables = self.0.lock();
         let new = tables.change_count.wrapping_sub(count);
-        let reads = tables.reads.get(&(namespace.to_owned(), workspace.to_owned()));
+        let reader = tables
+            .late_readers
+            .get(&(namespace.to_owned(), workspace.to_owned()));
+        let reads = reader.and_then(|reader| tables.reads.get(reader));
         reads.is_some_and(|reads| {
             new > MAX_CHANGES
                 || tables
@@ -143,6 +153,17 @@ mod tests {
         let others = vec![&other; MAX_CHANGES];
         assert!(!reconcile(&others));
         assert!(reconcile(&[vec![&indirect], others].concat()));
+    }
+
+    #[test]
+    fn a_busy_cluster_does_not_repeat_a_reconcile_whose_references_were_all_watched() {
+        let index = ReferenceIndex::default();
+        let [direct, other] = ["a", "b"].map(|name| ObjectKey::new("Workspace", "team", name));
+        index.add("team", "app", other.clone());
+        index.set("team", "app", [direct.clone()].into());
+        (0..=MAX_CHANGES).for_each(|_| index.record_change(&other));
+        index.add("team", "app", direct);
+        assert!(!index.has_changes_since("team", "app", 0));
     }
 
     #[test]

@@ -177,11 +177,21 @@ impl Context {
 
     /// Releases everything that this process holds for a Workspace that is deleted or belongs to another replica.
     pub async fn forget(&self, namespace: &str, name: &str, uid: &str) {
-        self.index.set(namespace, name, BTreeSet::new());
+        self.forget_name(namespace, name);
         self.memos.forget(uid);
-        self.own_writes.forget(namespace, name);
         self.events.forget(uid);
-        self.metrics().workspaces.remove(namespace, name);
         self.executor.forget(namespace, uid).await;
+    }
+
+    /// Like [`Self::forget`], for a Workspace that was not found, and whose UID is therefore unknown.
+    pub async fn forget_missing(&self, namespace: &str, name: &str) {
+        self.forget_name(namespace, name);
+        self.executor.reject_orphans(namespace, name, None).await;
+    }
+
+    fn forget_name(&self, namespace: &str, name: &str) {
+        self.index.set(namespace, name, BTreeSet::new());
+        self.own_writes.forget(namespace, name);
+        self.metrics().workspaces.remove(namespace, name);
     }
 }

@@ -116,11 +116,7 @@ pub async fn reconcile(context: &Context, namespace: &str, name: &str) -> Result
                 return reconcile_decoded(context, *workspace).await;
             }
             Read::Undecodable(object) => reconcile_undecodable(context, namespace, name, *object).await?,
-            Read::NotFound => {
-                context.own_writes.forget(namespace, name);
-                context.metrics().workspaces.remove(namespace, name);
-                context.executor.reject_orphans(namespace, name, None).await;
-            }
+            Read::NotFound => context.forget_missing(namespace, name).await,
         }
         Ok(Action::await_change())
     };

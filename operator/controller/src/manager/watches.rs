@@ -259,11 +259,7 @@ impl Watches {
                     Ok(_) | Err(ReconcilerFailed(..)) => {}
                     Err(ObjectNotFound(object)) => {
                         let namespace = object.namespace.as_deref().unwrap_or_default();
-                        self.context.metrics().workspaces.remove(namespace, &object.name);
-                        self.context
-                            .executor
-                            .reject_orphans(namespace, &object.name, None)
-                            .await;
+                        self.context.forget_missing(namespace, &object.name).await;
                     }
                     Err(QueueError(error)) => tracing::warn!(%error, "failed to watch Workspaces; retrying"),
                     Err(error) => tracing::warn!(%error, "failed to schedule a reconcile"),
