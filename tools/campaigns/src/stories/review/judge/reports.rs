@@ -11,6 +11,7 @@ use crate::stories::review::situation::{Page, Situation};
 use crate::stories::review::tree::Tree;
 
 const CLOSED: &str = "closed without a merge";
+const CONFLICT: &str = "Update the pull request";
 const OUTCOMES: &str = "| Outcome |";
 
 pub(super) fn check(moment: Moment<'_>, verdict: &mut Verdict) {
@@ -83,6 +84,8 @@ fn check_open(moment: Moment<'_>, number: usize, page: &Page, verdict: &mut Verd
     } else {
         StatusState::Success
     };
+    let reports_conflict = rows.values().any(|result| *result == "Waiting")
+        || page.comments.iter().any(|text| text.contains(CONFLICT));
     let mut events = moment.steps.iter().map(|step| &step.line.event);
     let is_gitlab = events.any(|event| matches!(event, Event::Create { host: Host::Gitlab }));
     let agrees = page.status.as_ref().is_some_and(|status| {
@@ -92,8 +95,9 @@ fn check_open(moment: Moment<'_>, number: usize, page: &Page, verdict: &mut Verd
             .next()
             .unwrap_or_default();
         let is_named = |stack: Stack| covered.contains(stack.name());
-        let is_unknown =
-            has_conflict && (state, status.state) == (StatusState::Success, StatusState::Pending);
+        let is_unknown = has_conflict
+            && reports_conflict
+            && (state, status.state) == (StatusState::Success, StatusState::Pending);
         // GitLab does not update the description of a status that stays pending.
         let is_frozen = is_unknown && is_gitlab;
         let is_described = |stack| is_named(stack) == rows.contains_key(&stack);
@@ -218,6 +222,13 @@ mod tests {
             WRONG_STATUS,
             "open update app: comment 1 app=Planned, status 1 success net",
         );
+    }
+
+    #[test]
+    fn a_status_stays_pending_only_for_a_conflict_that_the_comment_reports() {
+        let conflict = format!("{OPEN}; commit update app: status 1 pending, comment 1");
+        keeps(27, &format!("{conflict} app=Waiting"));
+        breaks(27, WRONG_STATUS, &format!("{conflict} app=Planned"));
     }
 
     #[test]

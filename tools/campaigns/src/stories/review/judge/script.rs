@@ -137,6 +137,7 @@ fn record_report(kind: &str, number: usize, words: &[&str], now: &mut Situation)
         ("status", &[state, ref names @ ..]) => {
             let state = match state {
                 "success" => StatusState::Success,
+                "pending" => StatusState::Pending,
                 _ => StatusState::Failure,
             };
             let description = names.join(", ");
