@@ -193,7 +193,9 @@ pub(crate) fn state(serial: u64, size: usize) -> Vec<u8> {
         ..State::default()
     };
     if size > 0 {
-        let noise = hex::encode((0..size).map(|_| rand::random::<u8>()).collect::<Vec<u8>>());
+        let mut bytes = vec![0_u8; size];
+        rand::fill(&mut bytes[..]);
+        let noise = hex::encode(bytes);
         let address = "t.big".parse().unwrap();
         let provider = "provider[\"h.example/n/t\"]".parse().unwrap();
         state.set(

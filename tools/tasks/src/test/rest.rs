@@ -72,21 +72,20 @@ pub(super) fn stages() -> Vec<Stage> {
         environment: Environment::Kubernetes,
         ..Suite::default()
     };
+    let mut busy = vec![
+        stores.step("stores on a cluster"),
+        integration.step("integration tests"),
+        with_jobs.step("scenarios with Jobs"),
+    ];
+    busy.extend(comparisons_and_release());
     vec![
         vec![compilation, preparation],
-        vec![
-            vec![integration.step("integration tests")],
-            vec![
-                stores.step("stores on a cluster"),
-                with_jobs.step("scenarios with Jobs"),
-            ],
-        ],
         vec![vec![scenarios.step("other scenarios")]],
-        // The node tests run one at a time and mostly wait for Pods, so the other sequential steps run meanwhile.
+        // The node tests and the campaigns mostly wait for Pods and timers, so the steps that need the CPU run meanwhile.
         vec![
             vec![Step::new("scenarios on a node", node_tests)],
             campaigns(),
-            comparisons_and_release(),
+            busy,
         ],
     ]
 }
