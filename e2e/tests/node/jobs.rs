@@ -1,10 +1,13 @@
 //! Runs in Jobs, on a real kubelet.
 
+use std::io::Write;
+use std::net::TcpListener;
+
 use anyhow::{Result, ensure};
 use ashlar_e2e::{message, reason};
 use serde_json::{Value, json};
 
-use crate::environment::{get, kubectl, wait_for};
+use crate::environment::{get, kubectl, variable, wait_for};
 use crate::installation::Installation;
 use crate::workspace::Workspace;
 
@@ -25,11 +28,22 @@ fn spec(module: &str, mut execution: Value) -> Value {
     json!({"source": {"inline": {"files": {"main.tf": module}}}, "execution": execution, "retryInterval": "5s"})
 }
 
+/// The create waits until the upgrade is complete, and then takes `seconds` more.
 fn create_survives_an_upgrade(seconds: u32) -> Result<()> {
     let installation = install()?;
     kubectl("label namespace default pod-security.kubernetes.io/enforce=restricted --overwrite")?;
+    let gate = TcpListener::bind((variable("ASHLAR_NODE_ADDRESS")?, 0))?;
+    gate.set_nonblocking(true)?;
+    let address = gate.local_addr()?;
     let module = format!(
-        "resource \"terraform_data\" \"slow\" {{\n provisioner \"local-exec\" {{ command = \"sleep {seconds}\" }}\n}}"
+        r#"resource "terraform_data" "slow" {{
+            provisioner "local-exec" {{
+                interpreter = ["bash", "-c"]
+                command     = "read < /dev/tcp/{}/{} && sleep {seconds}"
+            }}
+        }}"#,
+        address.ip(),
+        address.port()
     );
     let unschedulable = Workspace::create(
         "slow",
@@ -43,6 +57,7 @@ fn create_survives_an_upgrade(seconds: u32) -> Result<()> {
     let workspace = Workspace::create("slow", &spec(&module, json!({"image": "localhost/ashlar:shell"})))?;
     let plan = workspace.pending_plan()?;
     workspace.approve(&plan)?;
+    let (mut provisioner, _) = wait_for("the provisioner", || Ok(gate.accept().ok()))?;
     let running = wait_for("the apply", || {
         Ok(workspace.get()?["status"]["lock"]["holder"]
             .as_str()
@@ -61,12 +76,13 @@ fn create_survives_an_upgrade(seconds: u32) -> Result<()> {
         workspace.get()?["status"]["lock"]["holder"] == running,
         "the apply ended before the upgrade"
     );
+    provisioner.write_all(b"\n")?;
     workspace.apply(&plan)
 }
 
 #[test]
 fn a_create_completes_across_an_upgrade() -> Result<()> {
-    create_survives_an_upgrade(25)
+    create_survives_an_upgrade(0)
 }
 
 #[test]
