@@ -89,14 +89,15 @@ pub use policy::{
     ApplyWindow, ChangeAction, ChangeSelector, PlanPolicy, PlanPolicySpec, PolicyRule, RuleEffect,
     RuleResult, RulesStatus, WindowKind,
 };
-pub use preview::{PreviewSettings, RepositoryRef, ReviewRequirement, RunReviews};
+pub use preview::{PreviewSettings, RepositoryRef, ReviewRequirement, RunReviews, UpstreamOutputs};
 pub use provider_config::{
     ClusterProviderConfig, ClusterProviderConfigSpec, ProviderConfig, ProviderConfigKind, ProviderConfigRef,
     ProviderConfigSpec,
 };
 pub use pull_request::{
-    HostReview, MergeOutcome, MergePhase, PreviewPhase, PreviewPlan, PreviewResult, PublishedReport,
-    PullRequest, PullRequestSpec, PullRequestState, PullRequestStatus, WorkspacePreview,
+    HostReview, MergeOutcome, MergePhase, PROVISIONAL_NOTICE, PROVISIONAL_PREFIX, PreviewPhase, PreviewPlan,
+    PreviewResult, PublishedReport, PullRequest, PullRequestSpec, PullRequestState, PullRequestStatus,
+    WorkspacePreview,
 };
 pub use reason::Reason;
 pub use repository::{

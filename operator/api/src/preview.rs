@@ -1,6 +1,7 @@
 //! A Workspace's settings for pull requests: previews, and reviews on the Git host.
 
 use kube::KubeSchema;
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use crate::{
@@ -37,9 +38,28 @@ pub struct PreviewSettings {
     /// Workspace's plans do.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub execution_mode: Option<ExecutionMode>,
+    /// Values of `outputRef` variables in previews. `Current` (default) reads them from the state. `Planned` takes them from
+    /// the dependency's preview of the same pull request, so a branch chooses the values that this Workspace's providers
+    /// receive. It applies to dependencies with the same namespace and Repository.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub upstream_outputs: Option<UpstreamOutputs>,
+}
+
+/// The outputs of its dependencies with which a Workspace is previewed.
+#[derive(Clone, Copy, Debug, Deserialize, Serialize, PartialEq, Eq, JsonSchema)]
+pub enum UpstreamOutputs {
+    /// The outputs in their states.
+    Current,
+    /// The outputs in their previews of the same pull request.
+    Planned,
 }
 
 impl PreviewSettings {
+    /// Whether previews use the planned outputs of dependencies.
+    pub fn uses_planned_outputs(&self) -> bool {
+        self.upstream_outputs == Some(UpstreamOutputs::Planned)
+    }
+
     /// Whether previews have their own credentials instead of the Workspace's.
     pub fn has_own_identity(&self) -> bool {
         self.service_account_name.is_some() || !self.config_refs.is_empty()

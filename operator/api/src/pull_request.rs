@@ -18,6 +18,13 @@ use crate::{
     status::Basis,
 };
 
+/// Starts the identifier that a provisional plan has instead of a digest. The API server rejects a PlanApproval for it.
+pub const PROVISIONAL_PREFIX: &str = "provisional:";
+
+/// Explains a provisional preview.
+pub const PROVISIONAL_NOTICE: &str = "This preview is provisional and cannot be approved, because an output of a dependency is \
+                                      known only after its apply. The Workspace then plans again, under its approval policy.";
+
 /// Identifies the pull request. It cannot be changed.
 #[derive(CustomResource, KubeSchema, Clone, Debug, Default, Deserialize, Serialize, PartialEq)]
 #[kube(
@@ -181,7 +188,7 @@ pub struct PublishedReport {
 pub struct WorkspacePreview {
     /// Name of the Workspace.
     pub name: String,
-    /// `Pending` (queued or planning), `Waiting` (for what `message` names), `Unaffected` (no file of the Workspace changes),
+    /// `Pending` (queued or planning), `Waiting` (for what `message` names), `Unaffected` (no file or planned input changes),
     /// `NoChanges`, `Planned`, `Denied` (by a PlanPolicy), `Failed`, or `Skipped` (an earlier release did not plan it).
     pub phase: PreviewPhase,
     /// Hash of everything that the preview depends on. For internal use: if it changes, the operator plans again.
@@ -238,6 +245,11 @@ impl WorkspacePreview {
     pub fn plans(&self) -> impl Iterator<Item = &PreviewPlan> + Clone {
         self.plan.iter().chain(&self.earlier_plans)
     }
+
+    /// Whether the current plan is provisional.
+    pub fn is_provisional(&self) -> bool {
+        self.plan.as_ref().is_some_and(PreviewPlan::is_provisional)
+    }
 }
 
 /// The phase of a preview.
@@ -248,7 +260,7 @@ pub enum PreviewPhase {
     Pending,
     /// The preview cannot start yet.
     Waiting,
-    /// The pull request changes no file of the Workspace.
+    /// The pull request changes no file of the Workspace, and no planned output that it uses.
     Unaffected,
     /// An earlier release did not plan the Workspace, because it was suspended.
     Skipped,
@@ -266,7 +278,8 @@ pub enum PreviewPhase {
 #[derive(KubeSchema, Clone, Debug, Default, Deserialize, Serialize, PartialEq)]
 #[serde(rename_all = "camelCase")]
 pub struct PreviewPlan {
-    /// The digest that the Workspace's plan has after the merge, if nothing else changes.
+    /// The digest that the Workspace's plan has after the merge, if nothing else changes. A plan that uses unknown outputs of
+    /// a dependency cannot be approved, and instead has an identifier that starts with `provisional:`.
     pub digest: String,
     /// Numbers of resources to create (+), update (~) and destroy (-).
     pub summary: String,
@@ -298,6 +311,13 @@ pub struct PreviewPlan {
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     #[schemars(with = "BTreeMap<String, Vec<String>>")]
     pub changes: ChangeSet,
+}
+
+impl PreviewPlan {
+    /// Whether the plan uses unknown outputs of a dependency, so that it has no digest.
+    pub fn is_provisional(&self) -> bool {
+        self.digest.starts_with(PROVISIONAL_PREFIX)
+    }
 }
 
 /// The progress of a Workspace after the merge.
