@@ -324,8 +324,7 @@ console:
     # Secret in the release's namespace with the optional keys `clientSecret`, `cookieKey` (at least 32 random bytes) and
     # `ca.crt` (the issuer's CA). Without `cookieKey`, a restart ends all sessions.
     secretName: ""
-    # Scopes to request in addition to `openid`. Many issuers need `groups` for that claim, and `offline_access` for a
-    # refresh token.
+    # Scopes to request in addition to `openid`. docs/console.md lists those for common issuers.
     scopes: [email, profile]
     # With `readOnly`, the claim that holds the username.
     usernameClaim: email

@@ -8,7 +8,7 @@
 //! - [`job_runner`] runs the Pods of Jobs as local processes.
 //! - [`object_server`] is an S3 endpoint for states and their replicas, and [`receiver`] accepts notifications.
 //! - [`git_hosts`] runs Gitea and stand-ins for GitHub and GitLab, and [`hcp`] a stand-in for HCP Terraform.
-//! - [`local_console`] starts the console, and [`browser`] controls Chromium.
+//! - [`local_console`] starts the console, [`oidc`] imitates its issuers, and [`browser`] controls Chromium.
 //! - [`layout`] locates the repository, the cache and the logs, and [`process`] runs commands with deadlines.
 //! - [`skip`] reports tests that the machine cannot run.
 //!
@@ -23,11 +23,13 @@ pub mod cluster;
 pub mod git_hosts;
 pub mod hcp;
 pub mod http;
+mod https;
 pub mod job_runner;
 pub mod layout;
 pub mod local_console;
 pub mod network;
 pub mod object_server;
+pub mod oidc;
 pub mod process;
 pub mod receiver;
 pub mod release;

@@ -51,10 +51,11 @@ pub(super) fn start(bench: &Bench) -> Result<(Issuer, HostedConsole, HostedConso
         TOKEN_SECONDS,
     )?;
     cluster.trust_issuer(&issuer.url, &issuer.clients[0].id)?;
+    let ca = fs::read_to_string(cluster.certificate_authority())?;
     let [first, second] = listeners;
     let trusted = HostedConsole::start(
         bench,
-        &issuer.url,
+        (&issuer.url, &ca),
         &issuer.clients[0],
         first,
         String::from("console.readOnly=false"),
@@ -64,7 +65,7 @@ pub(super) fn start(bench: &Bench) -> Result<(Issuer, HostedConsole, HostedConso
         "console.readOnly=true,fullnameOverride=second,watchNamespaces={{{},default}}",
         trusted.namespace.name
     );
-    let read_only = HostedConsole::start(bench, &issuer.url, &issuer.clients[1], second, values)?;
+    let read_only = HostedConsole::start(bench, (&issuer.url, &ca), &issuer.clients[1], second, values)?;
     Ok((issuer, trusted, read_only))
 }
 
@@ -74,9 +75,9 @@ fn origin(port: u16) -> String {
 }
 
 impl HostedConsole {
-    fn start(
+    pub(super) fn start(
         bench: &Bench,
-        issuer: &str,
+        (issuer, ca): (&str, &str),
         client: &OidcClient,
         reserved: TcpListener,
         values: String,
@@ -92,10 +93,7 @@ impl HostedConsole {
         ];
         let namespace = Namespace::with_values(bench, "console", &all)?;
         fs::write(directory.path().join("clientSecret"), &client.secret)?;
-        fs::copy(
-            bench.private_cluster()?.certificate_authority(),
-            directory.path().join("ca.crt"),
-        )?;
+        fs::write(directory.path().join("ca.crt"), ca)?;
         let mut command = namespace
             .release()
             .console(&bench.ashlar, directory.path(), port)?;
@@ -142,6 +140,16 @@ impl HostedConsole {
             }
             Ok(browser.text(".user")? == email(user))
         })
+    }
+
+    pub(super) fn get(&self, path: &str, cookies: &str) -> Result<Reply> {
+        let host = format!("localhost:{}", self.port);
+        http::send(
+            self.port,
+            &format!("GET {path}"),
+            &[("Host", &host), ("Cookie", cookies)],
+            "",
+        )
     }
 
     /// Sends a form with the given cookies and origin.

@@ -3,6 +3,7 @@
 mod access;
 mod deployment;
 mod hosted;
+mod issuers;
 mod local;
 mod plans;
 

@@ -2,41 +2,31 @@
 
 use std::time::{Duration, Instant};
 
-use anyhow::{Context, anyhow};
-use base64::{Engine, prelude::BASE64_URL_SAFE_NO_PAD};
+use anyhow::{Context, ensure};
 use futures::future::BoxFuture;
 use jiff::Timestamp;
 use openidconnect::{
-    AsyncHttpClient, AuthorizationCode, ClientId, ClientSecret, CsrfToken, EndpointMaybeSet, EndpointNotSet,
-    EndpointSet, HttpRequest, HttpResponse, IssuerUrl, Nonce, NonceVerifier, OAuth2TokenResponse,
-    PkceCodeChallenge, PkceCodeVerifier, RedirectUrl, RefreshToken, RequestTokenError, Scope, TokenResponse,
-    core::{
-        CoreAuthenticationFlow, CoreClient, CoreProviderMetadata, CoreRequestTokenError, CoreTokenResponse,
-    },
+    AsyncHttpClient, ClientId, CsrfToken, HttpRequest, HttpResponse, IssuerUrl, Nonce, PkceCodeChallenge,
+    RedirectUrl, Scope,
+    core::{CoreAuthenticationFlow, CoreClient, CoreProviderMetadata},
+    url::form_urlencoded::byte_serialize,
 };
+use reqwest::header::{ACCEPT, CONTENT_TYPE};
 use serde::{Deserialize, Serialize};
 use serde_json::Value as Json;
 use tokio::sync::Mutex;
 
+use super::id_token::Verifier;
 use crate::args::HostedArgs;
 
 const TIMEOUT: Duration = Duration::from_secs(10);
 /// The metadata includes the signing keys, which the issuer rotates.
 const METADATA_LIFETIME: Duration = Duration::from_secs(60);
 
-type OidcClient = CoreClient<
-    EndpointSet,
-    EndpointNotSet,
-    EndpointNotSet,
-    EndpointNotSet,
-    EndpointMaybeSet,
-    EndpointMaybeSet,
->;
-
 pub(super) struct Issuer {
     url: IssuerUrl,
     client_id: ClientId,
-    client_secret: Option<ClientSecret>,
+    client_secret: Option<String>,
     redirect: RedirectUrl,
     scopes: Vec<String>,
     http: Http,
@@ -86,7 +76,7 @@ impl Issuer {
         Ok(Self {
             url: url.context("--issuer must be an HTTPS URL")?,
             client_id: ClientId::new(args.client_id.clone()),
-            client_secret: client_secret.map(ClientSecret::new),
+            client_secret,
             redirect: RedirectUrl::new(redirect)?,
             scopes,
             http: Http(http.build()?),
@@ -94,28 +84,23 @@ impl Issuer {
         })
     }
 
-    async fn client(&self) -> anyhow::Result<OidcClient> {
+    async fn metadata(&self) -> anyhow::Result<CoreProviderMetadata> {
         let cached = self.metadata.lock().await.clone();
-        let metadata = match cached {
-            Some((time, metadata)) if time.elapsed() < METADATA_LIFETIME => metadata,
-            _ => {
-                let metadata = CoreProviderMetadata::discover_async(self.url.clone(), &self.http).await;
-                let metadata = metadata.with_context(|| {
-                    format!("Failed to read the configuration of the issuer {}", *self.url)
-                })?;
-                *self.metadata.lock().await = Some((Instant::now(), metadata.clone()));
-                metadata
-            }
-        };
-        let client =
-            CoreClient::from_provider_metadata(metadata, self.client_id.clone(), self.client_secret.clone());
-        Ok(client.set_redirect_uri(self.redirect.clone()))
+        if let Some((_, metadata)) = cached.filter(|(time, _)| time.elapsed() < METADATA_LIFETIME) {
+            return Ok(metadata);
+        }
+        let metadata = CoreProviderMetadata::discover_async(self.url.clone(), &self.http)
+            .await
+            .with_context(|| format!("Failed to read the configuration of the issuer {}", *self.url))?;
+        *self.metadata.lock().await = Some((Instant::now(), metadata.clone()));
+        Ok(metadata)
     }
 
     /// Returns the address of the issuer's sign-in page.
     pub(super) async fn challenge(&self) -> anyhow::Result<(String, Challenge)> {
         let (challenge, verifier) = PkceCodeChallenge::new_random_sha256();
-        let client = self.client().await?;
+        let client = CoreClient::from_provider_metadata(self.metadata().await?, self.client_id.clone(), None)
+            .set_redirect_uri(self.redirect.clone());
         let (url, state, nonce) = client
             .authorize_url(
                 CoreAuthenticationFlow::AuthorizationCode,
@@ -134,57 +119,81 @@ impl Issuer {
     }
 
     pub(super) async fn redeem(&self, code: String, challenge: Challenge) -> anyhow::Result<Tokens> {
-        let client = self.client().await?;
-        let request = client.exchange_code(AuthorizationCode::new(code))?;
-        let request = request.set_pkce_verifier(PkceCodeVerifier::new(challenge.verifier));
-        let response = request.request_async(&self.http).await.map_err(token_error)?;
-        verify(&client, &response, &Nonce::new(challenge.nonce))
+        let form = [
+            ("grant_type", "authorization_code"),
+            ("code", &code),
+            ("code_verifier", &challenge.verifier),
+            ("redirect_uri", self.redirect.as_str()),
+        ];
+        self.request_tokens(&form, Some(&challenge.nonce)).await
     }
 
     pub(super) async fn refresh(&self, token: &str) -> anyhow::Result<Tokens> {
-        let (client, token) = (self.client().await?, RefreshToken::new(token.to_owned()));
-        let response = client
-            .exchange_refresh_token(&token)?
-            .request_async(&self.http)
-            .await
-            .map_err(token_error)?;
-        // No browser takes part in a refresh, so it has no nonce.
-        let mut tokens = verify(&client, &response, |_: Option<&Nonce>| Ok(()))?;
-        tokens.refresh.get_or_insert(token.into_secret());
+        let form = [("grant_type", "refresh_token"), ("refresh_token", token)];
+        let mut tokens = self.request_tokens(&form, None).await?;
+        tokens.refresh.get_or_insert_with(|| token.to_owned());
         Ok(tokens)
     }
-}
 
-fn verify(
-    client: &OidcClient,
-    response: &CoreTokenResponse,
-    nonce: impl NonceVerifier,
-) -> anyhow::Result<Tokens> {
-    let token = response.id_token().context("The issuer returned no ID token.")?;
-    // Like the API server, accept a token that has further audiences.
-    let verifier = client
-        .id_token_verifier()
-        .set_other_audience_verifier_fn(|_| true);
-    let verified = token
-        .claims(&verifier, nonce)
-        .context("The ID token is invalid")?;
-    let id = token.to_string();
-    let payload = BASE64_URL_SAFE_NO_PAD.decode(id.split('.').nth(1).unwrap_or_default())?;
-    Ok(Tokens {
-        claims: serde_json::from_slice(&payload)?,
-        expires_at: Timestamp::from_second(verified.expiration().timestamp())?,
-        refresh: response.refresh_token().map(|token| token.secret().clone()),
-        id,
-    })
-}
-
-/// A response that cannot be decoded is not quoted, because it can contain tokens.
-fn token_error(error: CoreRequestTokenError<reqwest::Error>) -> anyhow::Error {
-    match error {
-        RequestTokenError::ServerResponse(response) => anyhow!("The issuer rejected the request: {response}"),
-        RequestTokenError::Request(error) => anyhow!(error).context("The issuer is unreachable"),
-        _ => anyhow!("The issuer's response is not a valid token response."),
+    /// Reads only the two tokens, because the types of other fields vary. For example, Entra ID can send `expires_in` as a string.
+    async fn request_tokens(&self, form: &[(&str, &str)], nonce: Option<&str>) -> anyhow::Result<Tokens> {
+        let metadata = self.metadata().await?;
+        let endpoint = metadata
+            .token_endpoint()
+            .context("The issuer's configuration has no token_endpoint.")?;
+        let response = self.post(endpoint, form).await?;
+        let id = response["id_token"]
+            .as_str()
+            .context("The issuer's response has no field id_token with a string.")?;
+        let verifier = Verifier {
+            metadata: &metadata,
+            client_id: &self.client_id,
+            client_secret: self.client_secret.as_deref(),
+            nonce,
+            now: Timestamp::now(),
+        };
+        let (claims, expires_at) = verifier.verify(id).context("The ID token is invalid")?;
+        Ok(Tokens {
+            id: id.to_owned(),
+            claims,
+            expires_at,
+            refresh: response["refresh_token"].as_str().map(str::to_owned),
+        })
     }
+
+    async fn post(&self, endpoint: &str, form: &[(&str, &str)]) -> anyhow::Result<Json> {
+        let (mut request, mut form) = (self.http.0.post(endpoint), form.to_vec());
+        // RFC 6749, section 2.3.1, encodes the credentials before basic authentication does.
+        let encode = |text: &str| String::from_iter(byte_serialize(text.as_bytes()));
+        match &self.client_secret {
+            Some(secret) => request = request.basic_auth(encode(&self.client_id), Some(encode(secret))),
+            None => form.push(("client_id", self.client_id.as_str())),
+        }
+        let request = request
+            .header(ACCEPT, "application/json")
+            .header(CONTENT_TYPE, "application/x-www-form-urlencoded")
+            .body(serde_urlencoded::to_string(form)?);
+        let response = request.send().await.context("The issuer is unreachable")?;
+        let status = response.status();
+        let body = response
+            .bytes()
+            .await
+            .context("The issuer's response is incomplete")?;
+        let body = serde_json::from_slice(&body)
+            .with_context(|| format!("The issuer's response, with status {status}, is not JSON"))?;
+        ensure!(
+            status.is_success(),
+            "The issuer rejected the request with status {status}: {:.500}",
+            describe_error(&body)
+        );
+        Ok(body)
+    }
+}
+
+/// Quotes only the error fields of OAuth and Okta, because others can contain tokens.
+fn describe_error(response: &Json) -> String {
+    let fields = ["error", "error_description", "errorCode", "errorSummary"];
+    Vec::from_iter(fields.into_iter().filter_map(|field| response[field].as_str())).join(": ")
 }
 
 struct Http(reqwest::Client);

@@ -4,6 +4,7 @@ mod claims;
 mod cookies;
 pub(crate) mod guard;
 pub(crate) mod hosted;
+mod id_token;
 mod issuer;
 pub(crate) mod local;
 pub(crate) mod peer;
