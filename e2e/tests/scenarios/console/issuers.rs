@@ -53,7 +53,7 @@ fn issuers() -> [(&'static str, Value, Value); 7] {
 
 #[test]
 fn the_responses_of_common_issuers_are_accepted_and_an_error_names_its_field() -> Result<()> {
-    let (bench, issuer) = (Bench::from_env()?, ScriptedIssuer::start()?);
+    let (bench, issuer) = (Bench::open()?, ScriptedIssuer::start()?);
     let client = OidcClient {
         id: "console".to_owned(),
         secret: "secret".to_owned(),
