@@ -7,7 +7,7 @@ use croner::{
     Cron,
     parser::{CronParser, Seconds, Year},
 };
-use jiff::{Timestamp, tz::TimeZone};
+use jiff::{Timestamp, Zoned, tz::TimeZone};
 
 /// Bounds the search for the next opening, which may not exist.
 const MAX_STEPS: usize = 64;
@@ -17,7 +17,8 @@ const MAX_STEPS: usize = 64;
 pub struct Closure {
     /// The active `Deny` window. `None` if the cause is that no `Allow` window is active.
     deny_window: Option<String>,
-    opens_at: Option<Timestamp>,
+    /// In the time zone of the window that causes the opening.
+    opens_at: Option<Zoned>,
     /// The earliest time at which the result can change.
     pub recheck_at: Timestamp,
 }
@@ -25,7 +26,7 @@ pub struct Closure {
 impl Closure {
     /// When applies can start again, if that was found.
     pub fn opens_at(&self) -> Option<Timestamp> {
-        self.opens_at
+        self.opens_at.as_ref().map(Zoned::timestamp)
     }
 
     /// Explains the closure. `origin` names the list of windows.
@@ -34,8 +35,15 @@ impl Closure {
             Some(name) => format!("The Deny window {name} of {origin} is active."),
             None => format!("No Allow window of {origin} is active."),
         };
-        match self.opens_at {
-            Some(time) => format!("{cause} The apply waits until {time}."),
+        match &self.opens_at {
+            Some(time) if time.time_zone().iana_name() == Some("UTC") => {
+                format!("{cause} The apply waits until {}.", time.timestamp())
+            }
+            Some(time) => format!(
+                "{cause} The apply waits until {} ({}).",
+                time.timestamp(),
+                time.strftime("%A %Y-%m-%d %H:%M in %Q")
+            ),
             None => format!("{cause} The apply waits, and no opening was found in the next windows."),
         }
     }
@@ -72,37 +80,37 @@ pub fn closure(windows: &[ApplyWindow], now: Timestamp) -> Result<Option<Closure
     if !errors.is_empty() {
         return Err(errors.join("; "));
     }
-    let Some((deny_window, recheck_at)) = closed_until(&windows, now) else {
+    let Some((first, recheck_at)) = closed_until(&windows, now) else {
         return Ok(None);
     };
-    let mut time = recheck_at;
+    let (mut last, mut time) = (first, recheck_at);
     let opens_at = (0..MAX_STEPS).find_map(|_| match closed_until(&windows, time) {
-        None => Some(time),
-        Some((_, later)) => {
-            time = later;
+        None => Some(time.to_zoned(last.zone.clone())),
+        Some(later) => {
+            (last, time) = later;
             None
         }
     });
     Ok(Some(Closure {
-        deny_window: deny_window.map(str::to_owned),
+        deny_window: (first.spec.kind == WindowKind::Deny).then(|| first.spec.name.clone()),
         opens_at,
         recheck_at,
     }))
 }
 
-/// If no apply may start at `time`, returns the active `Deny` window and the earliest time to check again.
-fn closed_until<'a>(windows: &[Window<'a>], time: Timestamp) -> Option<(Option<&'a str>, Timestamp)> {
+/// If no apply may start at `time`, returns the active `Deny` window and its end, or else the next `Allow` window and its start.
+fn closed_until<'w, 'a>(windows: &'w [Window<'a>], time: Timestamp) -> Option<(&'w Window<'a>, Timestamp)> {
     let of_kind = |kind| windows.iter().filter(move |window| window.spec.kind == kind);
-    let denied =
-        of_kind(WindowKind::Deny).find_map(|window| Some((&*window.spec.name, window.active_until(time)?)));
-    if let Some((name, end)) = denied {
-        return Some((Some(name), end));
+    let denied = of_kind(WindowKind::Deny).find_map(|window| Some((window, window.active_until(time)?)));
+    if denied.is_some() {
+        return denied;
     }
     if of_kind(WindowKind::Allow).any(|window| window.active_until(time).is_some()) {
         return None;
     }
-    let starts = of_kind(WindowKind::Allow).map(|window| window.start_after(time).unwrap_or(Timestamp::MAX));
-    Some((None, starts.min()?))
+    of_kind(WindowKind::Allow)
+        .map(|window| (window, window.start_after(time).unwrap_or(Timestamp::MAX)))
+        .min_by_key(|(_, start)| *start)
 }
 
 impl<'a> Window<'a> {
@@ -167,7 +175,7 @@ impl<'a> Window<'a> {
         self.starts.get()
     }
 
-    fn whole_second(&self, time: Timestamp) -> Option<jiff::Zoned> {
+    fn whole_second(&self, time: Timestamp) -> Option<Zoned> {
         let time = Timestamp::from_second(time.as_second()).ok()?;
         Some(time.to_zoned(self.zone.clone()))
     }
@@ -192,7 +200,7 @@ mod tests {
         let actual = match closure(windows, now.parse().unwrap()).unwrap() {
             None => "open".to_owned(),
             Some(closure) => closure
-                .opens_at
+                .opens_at()
                 .map_or("closed".to_owned(), |time| time.to_string()),
         };
         assert_eq!(actual, expected);
@@ -222,6 +230,24 @@ mod tests {
             &[window(WindowKind::Deny, "* * * * *", "1h")],
             "2026-12-25T10:00:00Z",
             "closed",
+        );
+    }
+
+    #[test]
+    fn an_opening_is_also_given_in_the_time_zone_of_its_window() {
+        let describe = |zone: Option<&str>| {
+            let allow = ApplyWindow {
+                time_zone: zone.map(str::to_owned),
+                ..window(WindowKind::Allow, "0 3 * * *", "1h")
+            };
+            let windows = [window(WindowKind::Deny, "0 12 * * *", "2h"), allow];
+            let closure = closure(&windows, "2026-12-30T12:00:00Z".parse().unwrap());
+            closure.unwrap().unwrap().describe("it")
+        };
+        assert!(describe(None).ends_with("until 2026-12-31T03:00:00Z."));
+        assert!(
+            describe(Some("Asia/Tokyo"))
+                .ends_with("until 2026-12-30T18:00:00Z (Thursday 2026-12-31 03:00 in Asia/Tokyo).")
         );
     }
 
