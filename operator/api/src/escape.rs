@@ -21,6 +21,12 @@ pub fn escape_line(text: &str) -> String {
         .replace('\t', "\\u0009")
 }
 
+/// Like [`escape_line`], for sentences that a user wrote: line breaks and tabs become spaces.
+pub fn escape_prose(text: &str) -> String {
+    let lines = text.lines().map(str::trim_ascii).filter(|line| !line.is_empty());
+    escape_controls(&Vec::from_iter(lines).join(" ").replace('\t', " "))
+}
+
 /// Like [`escape_controls`], but also indents every line after the first, so that the text cannot start a line of its own.
 ///
 /// Use it for a message that may span lines, after a prefix that is not user text.
@@ -31,6 +37,11 @@ pub fn escape_message(text: &str) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn prose_becomes_one_line() {
+        assert_eq!(escape_prose("No.\r\n\n  Ask\tme.\u{1b}\n"), r"No. Ask me.\u001b");
+    }
 
     #[test]
     fn a_message_cannot_start_a_line() {

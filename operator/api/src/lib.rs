@@ -69,7 +69,7 @@ pub use credentials::{CredentialFile, ServiceAccountToken};
 pub use definition::{crds, to_yaml};
 pub use dependency::{Dependency, OutputRef, PublishedOutput, WorkspaceKey};
 pub use drift::{DriftDetection, DriftIgnore, DriftMode, DriftStatus, DriftedResource};
-pub use escape::{escape_controls, escape_line, escape_message};
+pub use escape::{escape_controls, escape_line, escape_message, escape_prose};
 pub use execution::{Execution, ExecutionMode, JobResources};
 pub use hold::{ChangeCause, ChangeSet, Hold, Safeguards, UnappliedPlan};
 pub use interval::parse_duration;

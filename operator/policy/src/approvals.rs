@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use ashlar_api::{
     ApprovalDecision, ApprovalRequirement, Approver, IgnoredApproval, PlanApprovalSpec, escape_line,
-    parse_duration,
+    escape_prose, parse_duration,
 };
 use jiff::Timestamp;
 
@@ -173,7 +173,7 @@ fn approver(review: &Review, all: &[Review]) -> Approver {
         username: escape_line(&review.spec.approver),
         plan_approval: review.name.clone(),
         time: review.created.into(),
-        comment: comment.map(|comment| escape_line(&comment).chars().take(MAX_COMMENT_CHARS).collect()),
+        comment: comment.map(|comment| escape_prose(&comment).chars().take(MAX_COMMENT_CHARS).collect()),
         message: None,
     }
 }

@@ -2,7 +2,7 @@
 
 use ashlar_api::{
     Approval, ApprovalPolicy, ApprovalRequirement, PlanPolicySpec, PolicyRule, RuleEffect, RuleResult,
-    escape_line,
+    escape_prose,
 };
 use serde::{Deserialize, Serialize};
 use serde_json::Value as Json;
@@ -291,7 +291,7 @@ fn describe_match(subject: &str, addresses: &[String], rule: &PolicyRule) -> Str
 }
 
 fn bounded(message: &str) -> String {
-    escape_line(message).chars().take(MAX_MESSAGE_CHARS).collect()
+    escape_prose(message).chars().take(MAX_MESSAGE_CHARS).collect()
 }
 
 #[cfg(test)]
@@ -362,7 +362,7 @@ mod tests {
         check(json!({"changes": {"types": ["aws_d"]}}), "");
         check(
             json!({"changes": {}, "message": "No\nchanges."}),
-            "Rule p/r matches aws_rule.masked, aws_rule.ssh, aws_db.main and 2 more: No\\u000achanges.",
+            "Rule p/r matches aws_rule.masked, aws_rule.ssh, aws_db.main and 2 more: No changes.",
         );
     }
 
