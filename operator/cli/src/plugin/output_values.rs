@@ -3,7 +3,7 @@
 use std::{collections::BTreeMap, io::IsTerminal};
 
 use anyhow::{Context, bail};
-use ashlar_api::{OutputStatus, escape_line, escape_message};
+use ashlar_api::{OutputStatus, escape_controls, escape_line, escape_message};
 use ashlar_state::State;
 use kube::Client;
 use serde::Serialize;
@@ -14,6 +14,8 @@ use crate::ui::{Printer, messages::value_json};
 
 /// The size limit of `status.outputs`.
 const MAX_STATUS_OUTPUTS: usize = 200;
+/// A longer list has one element on each line.
+const MAX_INLINE_BYTES: usize = 80;
 
 #[derive(clap::Args)]
 pub(super) struct Args {
@@ -113,11 +115,14 @@ fn format_all(outputs: &Outputs, format: Format) -> anyhow::Result<String> {
     }
     let lines = outputs.iter().map(|(name, output)| {
         let value = match &output.value {
+            Some(value) if value.is_object() || value.to_string().len() > MAX_INLINE_BYTES => {
+                format!("{value:#}")
+            }
             Some(value) => value.to_string(),
             None if output.sensitive => "<sensitive>".to_owned(),
             None => "<omitted from the status>".to_owned(),
         };
-        escape_line(&format!("{name} = {value}")) + "\n"
+        format!("{} = {}\n", escape_line(name), escape_controls(&value))
     });
     Ok(lines.collect())
 }
@@ -174,7 +179,23 @@ mod tests {
     }
 
     #[test]
-    fn each_output_has_one_line() {
+    fn an_object_has_one_attribute_on_each_line() {
+        let value = Some(serde_json::json!({"host": "a\nb", "port": 1}));
+        let outputs = Outputs::from([(
+            "db".to_owned(),
+            Output {
+                sensitive: false,
+                value,
+            },
+        )]);
+        assert_eq!(
+            format_all(&outputs, Format::Text).unwrap(),
+            "db = {\n  \"host\": \"a\\nb\",\n  \"port\": 1\n}\n"
+        );
+    }
+
+    #[test]
+    fn a_simple_output_has_one_line() {
         assert_eq!(
             format_all(&outputs(), Format::Text).unwrap(),
             "large = <omitted from the status>\nlist = [1]\npassword = <sensitive>\ntext = \"a\\nb = 1\"\n"
