@@ -37,6 +37,7 @@ pub mod preview;
 pub mod provider_cache;
 pub mod pull_request;
 pub mod quantity;
+mod repeats;
 pub mod replica;
 pub mod request;
 pub mod result;

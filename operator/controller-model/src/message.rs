@@ -4,6 +4,8 @@ use ashlar_api::{RunDiagnostic, SourceExcerpt, escape_controls, escape_message};
 use ashlar_diag::{Diag, Diags, Sources};
 use serde::{Deserialize, Serialize};
 
+use crate::repeats::without_repeats;
+
 pub const REDACTED: &str = "(sensitive value)";
 pub const MAX_MESSAGE_BYTES: usize = 1000;
 const MAX_WARNING_BYTES: usize = 300;
@@ -80,7 +82,8 @@ impl Redactor {
 
     /// Formats as many errors as fit in a message, one per line.
     pub fn errors(&self, diags: &Diags, sources: &Sources) -> String {
-        let mut errors: Vec<&Diag> = diags.iter().filter(|diag| diag.is_error()).collect();
+        let mut errors = without_repeats(diags, sources);
+        errors.retain(|diag| diag.is_error());
         // kubectl's tables show only the first line, so a specific error precedes general advice.
         errors.sort_by_key(|diag| diag.address.is_none() && diag.subject.is_none());
         let mut text = String::new();
@@ -100,7 +103,7 @@ impl Redactor {
 
     /// Formats the first errors and warnings for a Run, errors first.
     pub fn diagnostics(&self, diags: &Diags, sources: &Sources) -> Vec<RunDiagnostic> {
-        let mut diags: Vec<&Diag> = diags.iter().collect();
+        let mut diags = without_repeats(diags, sources);
         diags.sort_by_key(|diag| !diag.is_error());
         let convert = |diag: &Diag| {
             let message = escape_controls(&self.redact(&format_diagnostic(diag, sources)));
@@ -246,8 +249,8 @@ mod tests {
             redactor.errors(&diags, &sources),
             "Bad value (main.tf line 1): Got (sensitive value)."
         );
-        for _ in 0..100 {
-            diags.push(Diag::error("Bad value", "é".repeat(50)));
+        for index in 0..100 {
+            diags.push(Diag::error("Bad value", "é".repeat(50)).or_address(index));
         }
         let text = redactor.errors(&diags, &sources);
         assert!(

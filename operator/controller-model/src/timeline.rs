@@ -1,12 +1,15 @@
 //! When each operation of a run started and ended. The list is bounded, and retains the most informative operations.
 
 use ashlar_api::{RunOutcome, RunStep};
+use ashlar_diag::{DiagKind, Diags};
 use serde::{Deserialize, Serialize};
 
 use crate::{message::truncate_to, state::api_int};
 
 const MAX_STEPS: usize = 200;
 const MAX_ADDRESS_BYTES: usize = 300;
+/// The operations whose result a postcondition checks.
+const CHECKED_ACTIONS: [&str; 4] = ["create", "update", "read", "open"];
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Timeline {
@@ -54,11 +57,44 @@ impl Timeline {
             step.duration_millis = Some(api_int(elapsed_ms));
         }
     }
+
+    /// Fails the operations whose result violates a postcondition, which is checked after they have ended.
+    pub fn fail_postconditions(&mut self, diags: &Diags) {
+        let failures = diags
+            .iter()
+            .filter(|diag| diag.is_error() && diag.kind() == Some(DiagKind::PostconditionFailed));
+        for address in failures.filter_map(|diag| diag.address.as_ref()) {
+            let address = truncate_to(address, MAX_ADDRESS_BYTES);
+            let is_checked =
+                |step: &&mut RunStep| step.address == address && CHECKED_ACTIONS.contains(&&*step.action);
+            if let Some(step) = self.steps.iter_mut().rfind(is_checked) {
+                step.outcome = RunOutcome::Failed;
+            }
+        }
+    }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_postcondition_fails_only_the_operation_that_it_checks() {
+        let mut timeline = Timeline::default();
+        for (address, action) in [("a.b[0]", "create"), ("a.b[0]", "delete"), ("a.b[1]", "create")] {
+            timeline.start(address, action, 0);
+            timeline.end(address, action, false, 1);
+        }
+        timeline.fail_postconditions(&Diags::from_iter([
+            ashlar_diag::Diag::error(DiagKind::PostconditionFailed, "").or_address("a.b[0]"),
+            ashlar_diag::Diag::warning(DiagKind::PostconditionFailed, "").or_address("a.b[1]"),
+        ]));
+        let failed = timeline
+            .steps
+            .iter()
+            .map(|step| step.outcome == RunOutcome::Failed);
+        assert_eq!(Vec::from_iter(failed), [true, false, false]);
+    }
 
     #[test]
     fn failed_running_and_slow_operations_are_retained() {

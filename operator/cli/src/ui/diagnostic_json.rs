@@ -3,6 +3,7 @@
 //! Behavior reference: Terraform `internal/command/views/json/diagnostic.go`.
 
 use ashlar_diag::{Diag, LineColumn, Sources, display_text};
+use ashlar_plan::instance::conditions::terraform_address;
 use ashlar_syntax::enclosing_block;
 use serde_json::{Value as Json, json};
 
@@ -11,7 +12,7 @@ pub(crate) fn diagnostic(diag: &Diag, sources: &Sources) -> Json {
     fields["severity"] = Json::from(if diag.is_error() { "error" } else { "warning" });
     fields["summary"] = json!(diag.summary);
     fields["detail"] = json!(diag.detail);
-    if let Some(address) = &diag.address {
+    if let Some(address) = terraform_address(diag) {
         fields["address"] = json!(address);
     }
     fields

@@ -6,6 +6,7 @@
 use std::io::{IsTerminal, Write};
 
 use ashlar_diag::{Diag, Diags, Severity, Sources, Style, render, render_unframed};
+use ashlar_plan::instance::conditions::terraform_address;
 use ashlar_syntax::enclosing_block;
 use ashlar_value::Dialect;
 use serde_json::{Map, Value as Json, json};
@@ -180,6 +181,10 @@ impl Printer {
             return;
         }
         for (diag, duplicates) in consolidate(diags) {
+            let diag = &Diag {
+                address: terraform_address(diag).cloned(),
+                ..diag.clone()
+            };
             let block = diag
                 .primary_span()
                 .and_then(|span| enclosing_block(sources, span));

@@ -364,7 +364,7 @@ fn conclude(
     let diags = without_migration_advice(outcome.diags);
     let stop_cause = timeout.or(shutdown);
     let redactor = inputs.redactor.with_engine(outcome.redact);
-    handle.set_diagnostics(redactor.diagnostics(&diags, sources));
+    handle.set_diagnostics(&diags, sources, &redactor);
     // A failure to save the state is one of these errors.
     if diags.has_errors() {
         let errors = redactor.errors(&diags, sources);

@@ -5,10 +5,11 @@ use std::{
     time::Duration,
 };
 
-use ashlar_api::{ChangeSet, ProgressStatus, RunDiagnostic};
+use ashlar_api::{ChangeSet, ProgressStatus};
 use ashlar_controller_model::{
     change_set::{self, CREATE, DELETE, INVOKE, UPDATE},
     measurements::Measurements,
+    message::Redactor,
     request::{RunInfo, RunKind},
     result::{RunError, RunResult},
     run_state::{Run, RunState, StopCause},
@@ -19,6 +20,7 @@ use ashlar_controller_telemetry::{
     operation::{Operation, action},
     trace::RunTrace,
 };
+use ashlar_diag::{Diags, Sources};
 use ashlar_port::{Activity, Event, Progress, StopFlag, Task};
 use ashlar_runner::until_stopped;
 use jiff::Timestamp;
@@ -100,8 +102,11 @@ impl RunHandle {
         self.inner.lock().transcript.push(Timestamp::now(), line);
     }
 
-    pub(super) fn set_diagnostics(&self, diagnostics: Vec<RunDiagnostic>) {
-        self.inner.lock().transcript.diagnostics = diagnostics;
+    pub(super) fn set_diagnostics(&self, diags: &Diags, sources: &Sources, redactor: &Redactor) {
+        let diagnostics = redactor.diagnostics(diags, sources);
+        let transcript = &mut self.inner.lock().transcript;
+        transcript.diagnostics = diagnostics;
+        transcript.timeline.fail_postconditions(diags);
     }
 
     pub(super) fn measure(&self, record: impl FnOnce(&mut Measurements)) {

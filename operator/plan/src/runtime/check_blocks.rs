@@ -32,7 +32,7 @@ pub fn evaluate(module: &ModuleValues<'_>, name: &Arc<str>, data: Option<&Check>
         }
         total = total.and(result);
     }
-    (total, diags)
+    (total, conditions::with_address(diags, &address(module, name)))
 }
 
 /// The address under which the check's result is recorded.

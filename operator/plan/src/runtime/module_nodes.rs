@@ -12,7 +12,9 @@ use ashlar_diag::{DiagKind, Diags, Severity, Span};
 use ashlar_eval::{CheckRule, Scope, VariableInput, evaluate};
 use ashlar_value::{Marks, Value};
 
-use super::{ModuleValues, Values, expand::expand_call, into_result, merge_results};
+use super::{
+    ModuleValues, Values, expand::expand_call, instance::conditions::with_address, into_result, merge_results,
+};
 use crate::model::{Check, CheckStatus, check_address};
 
 /// Runs `work` in every module instance and collects the diagnostics. Fails if any is an error.
@@ -132,7 +134,9 @@ pub fn validate_variable<'a>(
             check = check.and(validation_result(rule, &new_diags, &instance.scope()));
             diags.extend(new_diags);
         }
-        on_check(check_address(&instance.address, "var", name), check);
+        let address = check_address(&instance.address, "var", name);
+        let diags = with_address(diags, &address);
+        on_check(address, check);
         diags
     })
 }

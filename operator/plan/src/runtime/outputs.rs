@@ -10,7 +10,7 @@ use ashlar_state::OutputState;
 use ashlar_value::{Mark, Number, Type, Value, convert, ops};
 
 use super::{BlockRef, ModuleValues, instance::conditions, into_result, module_nodes::mark_output};
-use crate::model::{Action, Check, OutputChange};
+use crate::model::{Action, Check, OutputChange, check_address};
 
 /// An evaluated output.
 pub struct Evaluated {
@@ -42,7 +42,8 @@ pub fn evaluate_output(
         let (result, new_diags) =
             conditions::check(&output.preconditions, &module.scope(), summary, severity);
         check = Some(result);
-        diags.extend(new_diags);
+        let address = check_address(&module.address, "output", name);
+        diags.extend(conditions::with_address(new_diags, &address));
     }
     let result = into_result(diags).and_then(|mut diags| {
         let value = match known {

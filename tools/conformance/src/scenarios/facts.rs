@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use ashlar_diag::{Diags, Severity, Sources};
+use ashlar_plan::instance::conditions::terraform_address;
 use ashlar_state::State;
 use serde_json::{Map, Value as Json, json};
 
@@ -90,7 +91,7 @@ pub(super) fn diagnostics(diags: &Diags, sources: &Sources) -> Json {
             "summary": diag.summary,
             "detail": diag.detail,
         });
-        if let Some(address) = &diag.address {
+        if let Some(address) = terraform_address(diag) {
             out["address"] = address.as_str().into();
         }
         if let Some(location) = diag.subject.and_then(|span| sources.resolve(span)) {

@@ -17,7 +17,7 @@ use ashlar_controller_model::{
     result::RunError,
 };
 use ashlar_diag::{Diag, DiagKind, Diags, Sources};
-use ashlar_plan::{Options, Plan, RefreshReport, Schemas};
+use ashlar_plan::{Options, Plan, RefreshReport, Schemas, instance::conditions::terraform_address};
 use ashlar_port::{NoProgress, Progress};
 use ashlar_provider::Purpose;
 use ashlar_runner::{Extensions, PlanRequest, is_limit_error, is_memory_shortage, plan_with};
@@ -174,8 +174,7 @@ pub(super) async fn create(
     let diags = with_advice(diags, session, stored, &bundle);
     let redactor = inputs.redactor.with_engine(outcome.redact);
     if is_reported {
-        let diagnostics = redactor.diagnostics(&diags, &sources);
-        session.handle.set_diagnostics(diagnostics);
+        session.handle.set_diagnostics(&diags, &sources, &redactor);
     }
     let Some((plan, encoded)) = outcome.plan.filter(|_| !diags.has_errors()) else {
         let errors = redactor.errors(&diags, &sources);
@@ -300,8 +299,9 @@ fn classify(diags: &Diags) -> Reason {
     if diags.iter().any(is_memory_shortage) {
         return Reason::PlanFailed;
     }
-    let is_language_error =
-        |diag: &Diag| diag.address.is_none() && (diag.subject.is_some() || ashlar_config::is_cycle(diag));
+    let is_language_error = |diag: &Diag| {
+        terraform_address(diag).is_none() && (diag.subject.is_some() || ashlar_config::is_cycle(diag))
+    };
     if diags.iter().any(is_limit_error) || diags.iter().filter(|diag| diag.is_error()).all(is_language_error)
     {
         Reason::InvalidConfiguration
@@ -319,6 +319,10 @@ mod tests {
         let span = ashlar_diag::Span::new(Sources::new().add("main.tf", "a"), 0, 1);
         let language = Diag::error("Unsupported argument", "x").at(span);
         assert_eq!(classify(&language.clone().into()), Reason::InvalidConfiguration);
+        let condition = Diag::error(DiagKind::PreconditionFailed, "x")
+            .at(span)
+            .or_address("a.b");
+        assert_eq!(classify(&condition.into()), Reason::InvalidConfiguration);
         let provider = Diag::error("Timeout", "x").at(span).or_address("a.b");
         assert_eq!(
             classify(&[language, provider].into_iter().collect()),

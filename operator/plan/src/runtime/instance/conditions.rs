@@ -4,6 +4,8 @@
 //! warning. An invalid condition is always an error. Behavior reference: Terraform
 //! `internal/terraform/eval_conditions.go`.
 
+use std::fmt::Display;
+
 use ashlar_addr::InstanceKey;
 use ashlar_diag::{Diag, DiagKind, Diags, Severity};
 use ashlar_eval::{CheckRule, ErrorCause, Scope, describe_references, evaluate};
@@ -45,17 +47,15 @@ pub fn check_postconditions_of_absent(instance: &Instance<'_, '_>) -> (Check, Di
 impl Instance<'_, '_> {
     pub(super) fn preconditions(&self, severity: Severity) -> (Check, Diags) {
         let rules = &self.config.lifecycle.preconditions;
-        check(
-            rules,
-            &self.scope(None),
-            DiagKind::PreconditionFailed.summary(),
-            severity,
-        )
+        let summary = DiagKind::PreconditionFailed.summary();
+        let (result, diags) = check(rules, &self.scope(None), summary, severity);
+        (result, with_address(diags, &self.address))
     }
 
     pub(super) fn postconditions(&self, scope: &dyn Scope, severity: Severity) -> (Check, Diags) {
         let rules = &self.config.lifecycle.postconditions;
-        check(rules, scope, DiagKind::PostconditionFailed.summary(), severity)
+        let (result, diags) = check(rules, scope, DiagKind::PostconditionFailed.summary(), severity);
+        (result, with_address(diags, &self.address))
     }
 
     /// The result of postconditions that were not evaluated.
@@ -95,6 +95,33 @@ pub fn check(
         total = total.and(outcome);
     }
     (total, diags)
+}
+
+/// Names the object whose condition did not pass, because its source position is the same for every instance.
+pub(crate) fn with_address(diags: Diags, address: &dyn Display) -> Diags {
+    diags.map(|diag| match is_condition_result(&diag) {
+        true => diag.or_address(address),
+        false => diag,
+    })
+}
+
+/// The address that Terraform reports for a diagnostic. It reports none for the result of a condition.
+pub fn terraform_address(diag: &Diag) -> Option<&String> {
+    diag.address.as_ref().filter(|_| !is_condition_result(diag))
+}
+
+fn is_condition_result(diag: &Diag) -> bool {
+    matches!(
+        diag.kind(),
+        Some(
+            DiagKind::PreconditionFailed
+                | DiagKind::PostconditionFailed
+                | DiagKind::OutputPreconditionFailed
+                | DiagKind::VariableValidationFailed
+                | DiagKind::AssertionFailed
+                | DiagKind::AssertionUnknown
+        )
+    )
 }
 
 const NO_MESSAGE: &str = "The condition failed, and its error message cannot be displayed.";

@@ -1,0 +1,76 @@
+//! Selects one diagnostic for each mistake, for the status and Runs. The CLI prints them all, as Terraform does.
+
+use std::collections::{HashMap, HashSet};
+
+use ashlar_diag::{Diag, Diags, Sources};
+
+/// Terraform's summary for a quote that is still open at the end of its line.
+const UNCLOSED_QUOTE: &str = "Invalid multi-line string";
+
+/// Omits the diagnostics that read like an earlier one. Also omits those that follow an unclosed quote in their file,
+/// because the parser then takes code for strings and strings for code.
+pub(crate) fn without_repeats<'a>(diags: &'a Diags, sources: &Sources) -> Vec<&'a Diag> {
+    let mut first_quotes = HashMap::new();
+    let quotes = diags.iter().filter(|diag| diag.summary == UNCLOSED_QUOTE);
+    for span in quotes.filter_map(Diag::primary_span) {
+        let start = first_quotes.entry(span.file).or_insert(span.start);
+        *start = span.start.min(*start);
+    }
+    let follows_quote = |diag: &Diag| {
+        let span = diag.primary_span()?;
+        let quote = *first_quotes.get(&span.file)?;
+        Some(span.start > quote || (span.start == quote && diag.summary != UNCLOSED_QUOTE))
+    };
+    let (mut seen, mut selected) = (HashSet::new(), Vec::new());
+    for diag in diags.iter().filter(|diag| follows_quote(diag) != Some(true)) {
+        let line = diag.primary_span().and_then(|span| {
+            let source = sources.get(span.file)?;
+            Some((&source.name, source.line_of(span.start as usize)))
+        });
+        if seen.insert((diag.is_error(), &diag.summary, &diag.detail, &diag.address, line)) {
+            selected.push(diag);
+        }
+    }
+    selected
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[track_caller]
+    fn check(files: &[&str], expected: &[(&str, usize)]) {
+        let (mut sources, mut diags) = (Sources::new(), Diags::new());
+        for (name, text) in ["a.tf", "b.tf"].into_iter().zip(files) {
+            let file = sources.add(name, *text);
+            diags.extend(ashlar_syntax::parse_file(&sources, file).1);
+        }
+        let line = |diag: &Diag| sources.resolve(diag.subject.unwrap()).unwrap().start.line;
+        let selected = without_repeats(&diags, &sources).into_iter();
+        assert_eq!(
+            Vec::from_iter(selected.map(|diag| (&*diag.summary, line(diag)))),
+            expected
+        );
+    }
+
+    #[test]
+    fn an_unclosed_quote_is_one_error_in_each_file() {
+        let text = "locals {\n  a = \"b\n}\n\noutput \"c\" {\n  value = \"d;\"\n}\n";
+        check(&[text], &[(UNCLOSED_QUOTE, 2)]);
+        check(
+            &[text, "\n\na = \"b\n"],
+            &[(UNCLOSED_QUOTE, 2), (UNCLOSED_QUOTE, 3)],
+        );
+    }
+
+    #[test]
+    fn independent_mistakes_remain() {
+        check(
+            &["a = 1\na = 2\nb = \"c\n"],
+            &[(UNCLOSED_QUOTE, 3), ("Attribute redefined", 2)],
+        );
+        let diags =
+            Diags::from_iter(["a.b", "a.c", "a.b"].map(|address| Diag::error("No", "").or_address(address)));
+        assert_eq!(without_repeats(&diags, &Sources::new()).len(), 2);
+    }
+}
