@@ -1,0 +1,88 @@
+//! Reads the JSON of a diff. It has what the text omits, such as which of several blocks changes.
+
+use std::{collections::BTreeSet, fmt::Write as _};
+
+use ashlar_api::ChangeCause;
+use serde::{Deserialize, de::IgnoredAny};
+use serde_json::{Value as Json, value::RawValue};
+
+#[derive(Deserialize)]
+pub(crate) struct Document<'a> {
+    #[serde(default, borrow)]
+    pub(crate) resource_changes: Vec<Resource<'a>>,
+    #[serde(default, borrow)]
+    pub(crate) resource_drift: Vec<Resource<'a>>,
+}
+
+#[derive(Deserialize)]
+pub(crate) struct Resource<'a> {
+    address: String,
+    deposed: Option<String>,
+    pub(crate) previous_address: Option<IgnoredAny>,
+    pub(crate) cause: Option<ChangeCause>,
+    #[serde(borrow)]
+    pub(crate) change: Change<'a>,
+}
+
+/// Values are decoded one change at a time, because they take many times the size of their text.
+#[derive(Deserialize)]
+pub(crate) struct Change<'a> {
+    pub(crate) actions: Vec<String>,
+    pub(crate) importing: Option<IgnoredAny>,
+    #[serde(borrow)]
+    before: Option<&'a RawValue>,
+    #[serde(borrow)]
+    after: Option<&'a RawValue>,
+}
+
+impl Resource<'_> {
+    /// The address as the text has it.
+    pub(crate) fn object(&self) -> String {
+        match &self.deposed {
+            Some(key) => format!("{} (deposed object {key})", self.address),
+            None => self.address.clone(),
+        }
+    }
+}
+
+impl Change<'_> {
+    /// The object before and after the change. `None` if it is nested too deeply to decode.
+    pub(crate) fn sides(&self) -> Option<[Json; 2]> {
+        let decode = |side: Option<&RawValue>| serde_json::from_str(side.map_or("null", RawValue::get)).ok();
+        Some([decode(self.before)?, decode(self.after)?])
+    }
+}
+
+/// Writes the parts of two values that differ, with their positions, in a form that is only compared.
+pub(crate) fn write_differences(old: &Json, new: &Json, out: &mut String) {
+    out.push('(');
+    match (old, new) {
+        (Json::Object(first), Json::Object(second)) => {
+            let keys = first.keys().chain(second.keys());
+            for key in BTreeSet::from_iter(keys.filter(|key| old[*key] != new[*key])) {
+                let _ = write!(out, "{key:?}");
+                write_differences(&old[key], &new[key], out);
+            }
+        }
+        (Json::Array(first), Json::Array(second)) if first.len() == second.len() => {
+            for index in (0..first.len()).filter(|index| old[*index] != new[*index]) {
+                let _ = write!(out, "{index}");
+                write_differences(&old[index], &new[index], out);
+            }
+        }
+        _ => {
+            let _ = write!(out, "={old},{new}");
+        }
+    }
+    out.push(')');
+}
+
+/// Whether `path`, which has no indexes, leads to a collection of several blocks.
+pub(crate) fn is_repeated(value: &Json, path: &[&str]) -> bool {
+    match (value, path) {
+        (Json::Array(items), []) => items.len() > 1,
+        (Json::Array(items), _) => items.iter().any(|item| is_repeated(item, path)),
+        (Json::Object(_), [name, rest @ ..]) => is_repeated(&value[*name], rest),
+        _ => false,
+    }
+}

@@ -1,0 +1,203 @@
+//! Reduces the diff of one object to what changes, without its address and its unchanged context.
+//!
+//! Text that is not recognized remains a fact, so it can split a group but is never ignored.
+
+use std::{borrow::Cow, collections::BTreeSet};
+
+use serde_json::Value as Json;
+
+use crate::{
+    address::{split_address, without_keys},
+    document::{is_repeated, write_differences},
+    entry::HEADING,
+    outline::{self, INDENT, Line},
+};
+
+/// A container at this depth is one fact.
+const MAX_DEPTH: usize = 16;
+/// The starts of the headings that have a value of one instance, and the names of those values.
+const VARIABLE_HEADINGS: [(&str, &str); 5] = [
+    ("(imported from ", "import ID"),
+    ("(moved from ", "previous address"),
+    ("has moved to ", "previous address"),
+    ("will be the new address of ", "previous address"),
+    ("will be invoked for ", "resource"),
+];
+
+#[derive(Clone, Copy, PartialEq)]
+pub(crate) enum Kind {
+    /// A comment that has no value. It is part of the shape of a change.
+    Heading,
+    /// A changed attribute or block.
+    Attribute,
+    /// Other text, such as an import ID or the triggered actions.
+    Detail,
+    /// The differences of a top-level attribute in the JSON. They are compared, but not shown.
+    Json,
+}
+
+pub(crate) struct Fact {
+    pub(crate) kind: Kind,
+    pub(crate) name: String,
+    /// Lines of a diff, such as `~ tags["a"] = "b" -> "c"`.
+    pub(crate) text: String,
+    pub(crate) forces: bool,
+    pub(crate) is_masked: bool,
+}
+
+impl Fact {
+    fn new(kind: Kind, name: &str, text: String, lines: &[Line]) -> Self {
+        Self {
+            kind,
+            name: name.to_owned(),
+            text,
+            forces: lines.iter().any(|line| line.forces),
+            is_masked: lines.iter().any(|line| line.is_masked),
+        }
+    }
+
+    /// The top-level attribute that contains it.
+    pub(crate) fn root(&self) -> &str {
+        self.name.split(['.', '[']).next().unwrap_or_default()
+    }
+}
+
+/// `sides` are the object before and after the change. They may be null if the text shows the whole object.
+pub(crate) fn read(body: &str, [before, after]: &[Json; 2]) -> Vec<Fact> {
+    let lines = outline::lines(body);
+    let count = lines
+        .iter()
+        .take_while(|line| line.text.starts_with(HEADING))
+        .count();
+    let (headings, mut rest) = lines.split_at(count);
+    let headings = headings.iter().enumerate();
+    let mut reader = Reader {
+        facts: headings
+            .map(|(index, line)| heading(&line.text[HEADING.len()..], index == 0))
+            .collect(),
+        path: Vec::new(),
+        before,
+    };
+    if let [opening, others @ ..] = rest
+        && let Some(end) = others.iter().position(|line| line.text == "    }")
+    {
+        // Its symbol has the order of a replacement.
+        reader.facts.push(Fact::new(
+            Kind::Heading,
+            "",
+            opening.text.trim_start().replace(" {", ""),
+            &[],
+        ));
+        reader.members(&others[..end], "", opening.sign);
+        rest = &others[end + 1..];
+    }
+    let mut facts = reader.facts;
+    if !rest.is_empty() {
+        let text = Vec::from_iter(rest.iter().map(|line| line.text)).join("\n");
+        facts.push(Fact::new(Kind::Detail, "triggered actions", text, rest));
+    }
+    if before.is_object() && after.is_object() {
+        let attributes = facts.iter().filter(|fact| fact.kind == Kind::Attribute);
+        for name in BTreeSet::from_iter(attributes.map(|fact| fact.root().to_owned())) {
+            let mut text = String::new();
+            write_differences(&before[&name], &after[&name], &mut text);
+            facts.push(Fact::new(Kind::Json, &name, text, &[]));
+        }
+    }
+    facts
+}
+
+fn heading(line: &str, has_address: bool) -> Fact {
+    let text = if has_address {
+        split_address(line).1.trim_start()
+    } else {
+        line
+    };
+    match VARIABLE_HEADINGS
+        .iter()
+        .find(|(start, _)| text.starts_with(start))
+    {
+        Some((_, name)) => Fact::new(Kind::Detail, name, format!("# {line}"), &[]),
+        // A reason repeats the keys of the address.
+        None if text.starts_with("(because ") => {
+            let reason = without_keys(text).replace(" )", " its key)");
+            let reason = match text.contains("] is ") {
+                true => reason.replacen("because", "because its instance of", 1),
+                false => reason,
+            };
+            Fact::new(Kind::Heading, "", format!("# {reason}"), &[])
+        }
+        None => Fact::new(Kind::Heading, "", format!("# {text}"), &[]),
+    }
+}
+
+struct Reader<'a> {
+    facts: Vec<Fact>,
+    /// The names of the containers that are being read.
+    path: Vec<&'a str>,
+    before: &'a Json,
+}
+
+impl<'a> Reader<'a> {
+    fn members(&mut self, lines: &[Line<'a>], parent: &str, parent_sign: char) {
+        let items = outline::items(lines).into_iter();
+        let items = Vec::from_iter(items.map(|item| (item[0].split_name(), item)));
+        for siblings in items.chunk_by(|a, b| a.0.0 == b.0.0) {
+            for &((key, value), item) in siblings {
+                let first = &item[0];
+                let name = member_path(parent, key);
+                if key == "#" {
+                    if !first.is_count() {
+                        self.facts.push(Fact::new(
+                            Kind::Heading,
+                            "",
+                            text(first.content.to_owned(), item),
+                            item,
+                        ));
+                    }
+                } else if let [_, inner @ .., last] = item
+                    && siblings.len() == 1
+                    && self.path.len() < MAX_DEPTH
+                    // A container that is added or removed differs from one whose members are.
+                    && (first.sign == '~' || (first.sign == parent_sign && first.sign != ' '))
+                    && matches!((value, last.content), ("{" | "= {", "}" | "} -> null"))
+                    && inner.iter().all(|line| line.column() >= first.column() + INDENT)
+                    && inner.iter().any(|line| line.sign != ' ')
+                {
+                    self.path.push(key);
+                    self.members(inner, &name, first.sign);
+                    self.path.pop();
+                } else if let Some(kind) = self.kind(key, item) {
+                    let text = text(format!("{} {name} {value}", first.sign), item);
+                    self.facts.push(Fact::new(kind, &name, text, item));
+                }
+            }
+        }
+    }
+
+    /// `None` for unchanged context. Among several blocks of one type, the name says which one changes, so it counts.
+    fn kind(&self, key: &str, item: &[Line]) -> Option<Kind> {
+        if item[0].sign != ' ' || item.iter().any(|line| line.forces) {
+            return Some(Kind::Attribute);
+        }
+        (key == "name" && is_repeated(self.before, &self.path)).then_some(Kind::Detail)
+    }
+}
+
+fn member_path<'a>(parent: &str, key: &'a str) -> Cow<'a, str> {
+    match parent {
+        "" => key.into(),
+        _ if key.starts_with('"') => [parent, "[", key, "]"].concat().into(),
+        _ => [parent, ".", key].concat().into(),
+    }
+}
+
+/// Appends the later lines of an item to `start`, as if its sign were in the first column.
+fn text(mut start: String, item: &[Line]) -> String {
+    let margin = item[0].column().saturating_sub("~ ".len());
+    for line in &item[1..] {
+        let spaces = line.text.bytes().take(margin).take_while(|byte| *byte == b' ');
+        start.extend(["\n", &line.text[spaces.count()..]]);
+    }
+    start
+}

@@ -1,0 +1,107 @@
+//! One row of a review: the changes of one block that a reviewer can read together.
+
+use sha2::{Digest, Sha256};
+
+use crate::{action::Action, address::block_of, entry::Entry};
+
+const MAX_NAMES: usize = 6;
+const MAX_NAME_BYTES: usize = 80;
+
+/// Changes of one block that have the same actions and cause, and change the same attributes.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Group {
+    /// Positions in the list's entries. There is at least one.
+    pub members: Vec<usize>,
+    /// The address without instance keys.
+    pub block: String,
+    /// The action of every member.
+    pub action: Action,
+    /// The paths that an update, a replacement or drift changes. Those that only become unknown are last.
+    pub attributes: Vec<String>,
+    /// The paths that force the replacement.
+    pub forces: Vec<String>,
+    /// A reason for a destruction that is not an attribute, such as `tainted`.
+    pub reason: Option<&'static str>,
+    /// Whether a changed value is not shown, so that the members may differ in it.
+    pub is_masked: bool,
+    /// Whether the block has a much larger group with the same action.
+    pub is_outlier: bool,
+    /// The parts of an outlier's diff that the larger group lacks.
+    pub unusual: Vec<String>,
+    /// The names of the values in which the members differ. Empty if they are identical.
+    pub varying: Vec<String>,
+    /// The changes that all members share. Empty for a single member.
+    pub diff: String,
+    /// Equal for the groups of two diffs that have the same visible changes, however many members repeat them.
+    pub fingerprint: [u8; 32],
+}
+
+impl Group {
+    /// The group of an entry whose values are not known.
+    pub(crate) fn single(index: usize, entry: &Entry) -> Self {
+        Self {
+            members: vec![index],
+            block: block_of(&entry.address),
+            action: entry.action,
+            attributes: Vec::new(),
+            forces: Vec::new(),
+            reason: None,
+            is_masked: true,
+            is_outlier: false,
+            unusual: Vec::new(),
+            varying: Vec::new(),
+            diff: String::new(),
+            fingerprint: Sha256::digest([entry.action.id(), &entry.address].join(" ")).into(),
+        }
+    }
+
+    /// Why the objects are replaced, and which attributes change. It may be empty.
+    pub fn detail(&self) -> String {
+        let mut parts = Vec::from_iter(self.reason.map(str::to_owned));
+        if !self.forces.is_empty() {
+            parts.push(format!("forced by {}", list(self.forces.iter())));
+        }
+        let named = &self.forces[..self.forces.len().min(MAX_NAMES)];
+        match list(self.attributes.iter().filter(|name| !named.contains(name))) {
+            others if others.is_empty() => {}
+            others if parts.is_empty() => return others,
+            others => parts.push(format!("changes {others}")),
+        }
+        parts.join("; ")
+    }
+
+    /// The number of members, and how alike they are. `None` for a single member.
+    pub fn likeness(&self) -> Option<String> {
+        let (count, varying) = (self.members.len(), list(self.varying.iter()));
+        (count > 1).then(|| match (self.varying.is_empty(), self.is_masked) {
+            (true, false) => format!("{count} identical"),
+            (true, true) => format!("{count} identical except for masked values"),
+            (false, false) => format!("{count} similar, differing in {varying}"),
+            (false, true) => format!("{count} similar, with masked values, differing in {varying}"),
+        })
+    }
+
+    /// The approximate memory use, in bytes.
+    pub(crate) fn size(&self) -> usize {
+        let lists = [&self.attributes, &self.forces, &self.unusual, &self.varying];
+        let texts = lists.into_iter().flatten().chain([&self.block, &self.diff]);
+        size_of::<Self>() + texts.map(|text| size_of::<String>() + text.len()).sum::<usize>()
+    }
+}
+
+fn list<'a>(mut names: impl Iterator<Item = &'a String>) -> String {
+    let shown = names
+        .by_ref()
+        .take(MAX_NAMES)
+        .map(|name| clip(name, MAX_NAME_BYTES));
+    let shown = Vec::from_iter(shown).join(", ");
+    match names.count() {
+        0 => shown,
+        more => format!("{shown} and {more} more"),
+    }
+}
+
+pub(crate) fn clip(text: &str, max_bytes: usize) -> String {
+    let ellipsis = if text.len() > max_bytes { "…" } else { "" };
+    [&text[..text.floor_char_boundary(max_bytes)], ellipsis].concat()
+}

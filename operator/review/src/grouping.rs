@@ -1,0 +1,267 @@
+//! Partitions the entries of a diff into groups.
+//!
+//! Entries with equal facts are one *variant*. Variants that differ only in values are one *family*. Each variant is a
+//! group, except that a long list combines the single entries of a family in which no value stands out.
+
+use std::{
+    collections::{BTreeMap, BTreeSet, HashMap},
+    hash::{BuildHasher, RandomState},
+};
+
+use ashlar_api::ChangeCause;
+use sha2::{Digest, Sha256};
+
+use crate::{
+    action::Action,
+    address::block_of,
+    document::Document,
+    entry::Entry,
+    facts::{self, Fact, Kind},
+    group::Group,
+};
+
+/// A list of at most this length is read in full.
+pub(crate) const SHORT_LIST: usize = 10;
+/// The smallest group of similar changes.
+const MIN_SIMILAR: usize = 4;
+/// A group or a value stands out if another one is this many times as frequent.
+const OUTLIER_RATIO: usize = 4;
+/// Parts of headings, and the reasons that they give.
+const REASONS: [(&str, &str); 3] = [
+    ("# is tainted", "tainted"),
+    (", as requested", "requested"),
+    (" in replace_triggered_by", "replace_triggered_by"),
+];
+
+type Fingerprint = [u8; 32];
+
+struct Variant {
+    fingerprint: Fingerprint,
+    members: Vec<usize>,
+    /// A hash of each fact, because the facts of a large plan take too much memory.
+    values: Vec<u64>,
+}
+
+/// A group, with what its comparison with the other groups needs.
+struct Draft {
+    group: Group,
+    /// The facts that are shown and that all members share.
+    shared: Vec<Fact>,
+    family_size: usize,
+}
+
+pub(crate) fn group(entries: &[Entry], text: &str, document: &Document) -> Vec<Group> {
+    let [planned, drifted] = [&document.resource_changes, &document.resource_drift]
+        .map(|list| BTreeMap::from_iter(list.iter().map(|resource| (resource.object(), &resource.change))));
+    let read = |entry: &Entry| {
+        let changes = if entry.action == Action::Drift {
+            &drifted
+        } else {
+            &planned
+        };
+        let sides = match changes.get(&entry.address) {
+            Some(change) if entry.action.has_two_sides() => change.sides()?,
+            _ => Default::default(),
+        };
+        (!entry.range.is_empty()).then(|| facts::read(&text[entry.range.clone()], &sides))
+    };
+
+    // Each group with the size of its family.
+    let mut groups = Vec::new();
+    let mut blocks = BTreeMap::<_, BTreeMap<_, BTreeMap<_, Variant>>>::new();
+    let hasher = RandomState::new();
+    for (index, entry) in entries.iter().enumerate() {
+        let Some(facts) = read(entry) else {
+            groups.push((Group::single(index, entry), 1));
+            continue;
+        };
+        let block = block_of(&entry.address);
+        let (shape, fingerprint) = fingerprints(&block, entry, &facts);
+        let family = blocks
+            .entry((block, entry.action))
+            .or_default()
+            .entry(shape)
+            .or_default();
+        let variant = family.entry(fingerprint).or_insert_with(|| Variant {
+            fingerprint,
+            members: Vec::new(),
+            values: facts.iter().map(|fact| hasher.hash_one(&fact.text)).collect(),
+        });
+        variant.members.push(index);
+    }
+
+    let variants: usize = blocks
+        .values()
+        .flat_map(BTreeMap::values)
+        .map(BTreeMap::len)
+        .sum();
+    for families in blocks.values() {
+        let mut drafts = Vec::new();
+        for family in families.values() {
+            let family = Vec::from_iter(family.values());
+            let size = family.iter().map(|variant| variant.members.len()).sum();
+            let parts = match variants > SHORT_LIST && family.len() >= MIN_SIMILAR {
+                true => combine_similar(&family, size),
+                false => family.iter().map(|variant| vec![*variant]).collect(),
+            };
+            for part in parts {
+                let entry = &entries[part[0].members[0]];
+                drafts.push(describe(&part, entry, read(entry).unwrap_or_default(), size));
+            }
+        }
+        mark_outliers(&mut drafts);
+        groups.extend(drafts.into_iter().map(|draft| (draft.group, draft.family_size)));
+    }
+    groups.sort_by_key(|(group, family_size)| {
+        let Group { action, members, .. } = group;
+        (
+            action.section(),
+            !group.is_outlier,
+            members.len(),
+            *action,
+            *family_size,
+            members[0],
+        )
+    });
+    groups.into_iter().map(|(group, _)| group).collect()
+}
+
+/// Identifies the family and the variant of an entry.
+fn fingerprints(block: &str, entry: &Entry, facts: &[Fact]) -> (Fingerprint, Fingerprint) {
+    let add = |hash: &mut Sha256, text: &str| {
+        hash.update(text.len().to_le_bytes());
+        hash.update(text);
+    };
+    let mut hash = Sha256::new();
+    let kind = (
+        entry.action,
+        entry.cause,
+        entry.is_import,
+        entry.is_move,
+        is_deposed(entry),
+    );
+    add(&mut hash, &format!("{block} {kind:?}"));
+    for fact in facts {
+        hash.update([fact.kind as u8, fact.forces.into(), fact.is_masked.into()]);
+        add(
+            &mut hash,
+            if fact.kind == Kind::Heading {
+                &fact.text
+            } else {
+                &fact.name
+            },
+        );
+    }
+    let shape = hash.clone().finalize().into();
+    facts.iter().for_each(|fact| add(&mut hash, &fact.text));
+    (shape, hash.finalize().into())
+}
+
+fn is_deposed(entry: &Entry) -> bool {
+    entry.address.ends_with(')')
+}
+
+/// Combines the single entries that differ only where most entries do, as in a name or an ID.
+fn combine_similar<'a>(family: &[&'a Variant], size: usize) -> Vec<Vec<&'a Variant>> {
+    let mut keys = vec![Vec::new(); family.len()];
+    for position in 0..family[0].values.len() {
+        let mut counts = HashMap::<u64, usize>::new();
+        for variant in family {
+            *counts.entry(variant.values[position]).or_default() += variant.members.len();
+        }
+        let highest = counts.values().copied().max().unwrap_or_default();
+        let has_usual_value = highest * MIN_SIMILAR > size;
+        for (variant, key) in family.iter().zip(&mut keys) {
+            let value = variant.values[position];
+            if has_usual_value || counts[&value] * OUTLIER_RATIO <= highest {
+                key.push((position, value));
+            }
+        }
+    }
+    let mut candidates = BTreeMap::<_, Vec<_>>::new();
+    for (variant, key) in family.iter().zip(keys) {
+        candidates
+            .entry((variant.members.len(), key))
+            .or_default()
+            .push(*variant);
+    }
+    let parts = candidates.into_iter().flat_map(|((members, _), variants)| {
+        match members == 1 && variants.len() >= MIN_SIMILAR {
+            true => vec![variants],
+            false => variants.into_iter().map(|variant| vec![variant]).collect(),
+        }
+    });
+    parts.collect()
+}
+
+/// `entry` and `facts` are those of the first variant.
+fn describe(variants: &[&Variant], entry: &Entry, facts: Vec<Fact>, family_size: usize) -> Draft {
+    let mut group = Group::single(0, entry);
+    group.members = variants
+        .iter()
+        .flat_map(|variant| &variant.members)
+        .copied()
+        .collect();
+    group.members.sort_unstable();
+    group.fingerprint = Sha256::digest(Vec::from_iter(
+        variants.iter().flat_map(|variant| variant.fingerprint),
+    ))
+    .into();
+    // The diff of an Operation has only a heading.
+    let has_no_values = entry.cause == Some(ChangeCause::StateEdit) && facts.len() == 1;
+    group.is_masked = has_no_values || facts.iter().any(|fact| fact.is_masked);
+    let outcome = facts.first().filter(|fact| fact.kind == Kind::Heading);
+    let reason = outcome.and_then(|fact| REASONS.iter().find(|(part, _)| fact.text.contains(part)));
+    group.reason = reason
+        .map(|(_, name)| *name)
+        .or(is_deposed(entry).then_some("deposed"));
+    if entry.action.has_two_sides() {
+        let mut attributes = Vec::from_iter(facts.iter().filter(|fact| fact.kind == Kind::Attribute));
+        attributes.sort_by_key(|fact| fact.text.ends_with("(known after apply)"));
+        group.forces = names(attributes.iter().copied().filter(|fact| fact.forces));
+        group.attributes = names(attributes);
+    }
+
+    let (mut shared, mut varying, mut roots) = (Vec::new(), Vec::new(), BTreeSet::new());
+    for (position, fact) in facts.into_iter().enumerate() {
+        if variants
+            .iter()
+            .all(|variant| variant.values[position] == variants[0].values[position])
+        {
+            shared.extend((fact.kind != Kind::Json).then_some(fact));
+        } else if roots.insert(fact.root().to_owned()) || fact.kind != Kind::Json {
+            // The JSON facts are last, and count only if the text has no more exact name.
+            varying.push(fact);
+        }
+    }
+    group.varying = names(&varying);
+    if group.members.len() > 1 {
+        group.diff = Vec::from_iter(shared.iter().map(|fact| fact.text.as_str())).join("\n");
+    }
+    Draft {
+        group,
+        shared,
+        family_size,
+    }
+}
+
+fn names<'a>(facts: impl IntoIterator<Item = &'a Fact>) -> Vec<String> {
+    let mut seen = BTreeSet::new();
+    let names = facts.into_iter().map(|fact| &fact.name);
+    names.filter(|name| seen.insert(*name)).cloned().collect()
+}
+
+/// Compares the groups of one block and action with the largest of them.
+fn mark_outliers(drafts: &mut [Draft]) {
+    drafts.sort_by_key(|draft| (draft.group.members.len(), draft.group.members[0]));
+    let [others @ .., largest] = drafts else { return };
+    let usual = BTreeSet::from_iter(largest.shared.iter().map(|fact| &fact.text));
+    let varying = BTreeSet::from_iter(&largest.group.varying);
+    for Draft { group, shared, .. } in others {
+        group.is_outlier = group.members.len() * OUTLIER_RATIO <= largest.group.members.len();
+        if group.is_outlier {
+            shared.retain(|fact| !usual.contains(&fact.text) && !varying.contains(&fact.name));
+            group.unusual = shared.drain(..).map(|fact| fact.text).collect();
+        }
+    }
+}

@@ -1,0 +1,26 @@
+//! The review model that the console, the kubectl plugin and pull request comments share. Pure.
+//!
+//! [`ChangeList`] splits a published diff into one [`Entry`] for each object, and partitions the entries into [`Group`]s.
+//!
+//! # Invariants
+//!
+//! - The only input is the masked diff, so a group cannot depend on a masked value.
+//! - Each entry is in exactly one group.
+//! - The members of a group have the same visible changes, except in what [`Group::varying`] names.
+
+mod action;
+mod address;
+mod changes;
+mod document;
+mod entry;
+mod facts;
+mod group;
+mod grouping;
+mod outline;
+mod overview;
+
+pub use action::{Action, Section, cause_names};
+pub use address::{block_of, split_module};
+pub use changes::ChangeList;
+pub use entry::Entry;
+pub use group::Group;
