@@ -2,6 +2,7 @@
 
 mod coverage;
 mod decisions;
+mod diamond;
 mod targets;
 
 use std::collections::{BTreeMap, BTreeSet};

@@ -2,6 +2,7 @@
 
 mod comparisons;
 mod console;
+mod dependents;
 mod forecasts;
 mod forged_status;
 mod outages;
