@@ -59,6 +59,13 @@ pub(super) fn print_summary(family: Family, outcomes: &[(&str, &Outcome)]) {
             .filter(|verdict| !verdict.violations.is_empty())
             .count();
         println!("{promise:>3} {title:<46}{exercised:>10}{broken:>10}");
+        let mut cases = BTreeMap::new();
+        for case in verdicts().flat_map(|verdict| &verdict.cases) {
+            *cases.entry(case).or_insert(0) += 1;
+        }
+        for (case, count) in cases {
+            println!("      {case:<44}{count:>10}");
+        }
     }
 }
 

@@ -1,5 +1,7 @@
 //! The rules and verdicts that the judges of all families use. Pure.
 
+use std::collections::BTreeSet;
+
 /// The number and the title of a promise in `docs/guarantees.md`, and the function that checks it.
 pub(super) type Rule<Check> = (usize, &'static str, Check);
 
@@ -10,6 +12,8 @@ pub(super) struct Verdict {
     pub(super) promise: usize,
     /// Whether a situation occurred in which the promise could have been broken.
     pub(super) is_exercised: bool,
+    /// The special situations among those, which the summary counts separately.
+    pub(super) cases: BTreeSet<&'static str>,
     pub(super) violations: Vec<Violation>,
 }
 

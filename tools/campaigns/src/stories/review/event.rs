@@ -30,6 +30,13 @@ pub(super) enum Event {
         #[arg(long)]
         reviews: bool,
     },
+    /// Make `app` read an output of `net`, with `pullRequests.upstreamOutputs: Planned`. Only `minimal-refresh` and `manual`
+    /// may precede it. `update net` then changes the output, and `remove net` removes it.
+    Depend {
+        output: Output,
+    },
+    /// Switch `pullRequests.upstreamOutputs` between `Planned` and `Current`, after `depend`.
+    UpstreamOutputs,
 
     /// Open a pull request with one commit.
     Open {
@@ -141,6 +148,14 @@ pub(super) enum Edit {
     Update { stack: Stack },
     /// Remove the call, and with it the stack's only resource.
     Remove { stack: Stack },
+}
+
+/// An output of `net`. Both have the same value.
+#[derive(Clone, Copy, Debug, PartialEq, ValueEnum)]
+pub(super) enum Output {
+    Known,
+    /// Known only after the apply, if the plan changes the object.
+    Unknown,
 }
 
 /// A root module and its Workspace.

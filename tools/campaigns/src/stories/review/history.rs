@@ -1,5 +1,7 @@
 //! The record of a review story, which is all that the judge receives.
 
+use std::collections::BTreeSet;
+
 use super::event::{Line, Stack};
 use super::situation::Situation;
 use crate::stories::audience::Publication;
@@ -18,6 +20,8 @@ pub(super) struct Step {
     pub(super) applies: Vec<(Stack, String)>,
     /// The writes to a Workspace or its objects, as `RESOURCE/NAME`.
     pub(super) writes: Vec<String>,
+    /// The head commits that any version of a PullRequest reported as successful without a preview of `app`.
+    pub(super) successes_without_app: BTreeSet<String>,
     /// The notifications that first appeared in this step, oldest first.
     pub(super) messages: Vec<Message>,
     /// The requests that the receiver has received, oldest first.
@@ -50,6 +54,7 @@ impl Step {
             accesses: Vec::new(),
             applies: Vec::new(),
             writes: Vec::new(),
+            successes_without_app: BTreeSet::new(),
             messages: Vec::new(),
             attempts: Vec::new(),
             published: Vec::new(),

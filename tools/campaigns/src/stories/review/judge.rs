@@ -4,6 +4,7 @@
 //! value of each object. The provider's log shows the actual changes.
 
 mod approvals;
+mod dependents;
 mod isolation;
 mod minimal;
 mod notifications;

@@ -6,7 +6,8 @@ use ashlar_testkit::git_hosts::BOT;
 use ashlar_testkit::testbed::kiln::REQUIRED_PROVIDERS;
 use serde_json::{Value, json};
 
-use super::event::{Run, Stack};
+use super::event::{Output, Run, Stack};
+use super::setup::Setup;
 use super::tree::{FILES, File, Tree};
 use crate::stories::api::{items, object};
 use crate::stories::canary::{self, MARKER};
@@ -22,6 +23,7 @@ pub(super) const DENY_LABEL: &str = "denies-deletions";
 const PROVIDER: &str = r#"
 variable "json" { type = string }
 variable "yaml" { type = string }
+variable "upstream" { default = "" }
 provider "kiln" {
   token = yamldecode(var.yaml).password
 }
@@ -36,6 +38,7 @@ resource "kiln_pot" "main" {
   glaze = "mVERSION-${var.call}"
   clay  = var.password
 }
+output "revision" { value = kiln_pot.main.revision }
 "#;
 const SPARE: &str = r#"
 variable "spare" { default = "" }
@@ -44,14 +47,18 @@ resource "kiln_pot" "spare" {
   name  = var.spare
 }
 "#;
+/// The first value of `upstream` is left out, so that `depend` changes no object.
 const CALL: &str = r#"
 module "pot" {
   source   = "../modules/pot"
   name     = "STACK"
-  call     = "cVERSION"
+  call     = "cVERSION${trimprefix(var.upstream, "c0")}"
   password = jsondecode(var.json).password
 }
 output "call" { value = "cVERSION" }
+"#;
+/// Only `net` has this output.
+const LATE_OUTPUT: &str = r#"output "late" { value = module.pot.revision < 0 ? "" : "cVERSION" }
 "#;
 
 /// The settings that differ between stories.
@@ -82,7 +89,7 @@ pub(super) fn changed_files(old: &Tree, new: &Tree) -> Vec<(String, Option<Strin
             ),
             File::Call(stack) => (
                 format!("{}/pot.tf", stack.name()),
-                CALL.replace("STACK", stack.name()),
+                CALL.replace("STACK", stack.name()) + if stack == Stack::Net { LATE_OUTPUT } else { "" },
             ),
         };
         let version = new.version(file).map(|version| version.to_string());
@@ -149,11 +156,30 @@ pub(super) fn spec(stack: Stack, site: &Site) -> Value {
     })
 }
 
-/// A merge patch that sets minimal refresh, and adds the spare object.
-pub(super) fn minimal_refresh(stack: Stack, site: &Site, is_on: Option<bool>) -> Value {
+/// A merge patch with the settings for minimal refresh, the spare object and the dependency.
+pub(super) fn settings(stack: Stack, site: &Site, setup: &Setup) -> Value {
     let mut variables = Vec::from_iter(items(&spec(stack, site)["variables"]).cloned());
-    variables.push(json!({"name": "spare", "value": stack.spare()}));
-    json!({"spec": {"plan": {"minimalRefresh": is_on}, "variables": variables}})
+    let mut patch = json!({});
+    if let Some(is_on) = setup.minimal_refresh {
+        variables.push(json!({"name": "spare", "value": stack.spare()}));
+        patch["plan"] = json!({"minimalRefresh": is_on});
+    }
+    if let (Stack::App, Some(output)) = (stack, setup.dependency) {
+        let output = match output {
+            Output::Known => "call",
+            Output::Unknown => "late",
+        };
+        let reference = json!({"name": Stack::Net.name(), "output": output});
+        variables.push(json!({"name": "upstream", "valueFrom": {"outputRef": reference}}));
+        let outputs = if setup.uses_planned_outputs {
+            "Planned"
+        } else {
+            "Current"
+        };
+        patch["pullRequests"] = json!({"upstreamOutputs": outputs});
+    }
+    patch["variables"] = json!(variables);
+    json!({"spec": patch})
 }
 
 pub(super) fn policy() -> Value {

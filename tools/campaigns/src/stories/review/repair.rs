@@ -21,7 +21,10 @@ pub(super) fn finish(stage: &mut Stage<'_>) -> Result<()> {
     for text in REPAIRS {
         stage.play_text(text)?;
     }
-    for stack in Stack::ALL {
+    if stage.now().setup.main.lacks_output() {
+        stage.play_text("commit add net")?;
+    }
+    for stack in [Stack::Net, Stack::App] {
         if stage.now().has_drifted(stack) {
             stage.play_text(&format!("reconcile {}", stack.name()))?;
         }

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::event::{Edit, Event, HostOutage, ReceiverOutage, Run, Stack};
+use super::event::{Edit, Event, HostOutage, Output, ReceiverOutage, Run, Stack};
 use super::tree::Tree;
 
 #[derive(Clone, Default, PartialEq)]
@@ -17,6 +17,9 @@ pub(super) struct Setup {
     pub(super) has_reviews: bool,
     /// `None` until the first `minimal-refresh` event.
     pub(super) minimal_refresh: Option<bool>,
+    /// The output of `net` that `app` reads.
+    pub(super) dependency: Option<Output>,
+    pub(super) uses_planned_outputs: bool,
     pub(super) suspended: BTreeSet<Stack>,
     pub(super) denies_deletions: bool,
     pub(super) failure: Option<Run>,
@@ -84,6 +87,13 @@ impl Setup {
             Event::MinimalRefresh if self.minimal_refresh.is_some() || self.is_initial() => {
                 next.minimal_refresh = Some(self.minimal_refresh != Some(true))
             }
+            Event::Depend { output } if self.has_only_settings() => {
+                next.dependency = Some(output);
+                (next.main.is_linked, next.uses_planned_outputs) = (true, true);
+            }
+            Event::UpstreamOutputs if self.dependency.is_some() => {
+                next.uses_planned_outputs = !self.uses_planned_outputs
+            }
             Event::Open { edit } => {
                 let request = Request {
                     state: State::Open,
@@ -124,6 +134,16 @@ impl Setup {
             _ => {}
         }
         (next != *self).then_some(next)
+    }
+
+    fn has_only_settings(&self) -> bool {
+        let rest = Self {
+            manual: BTreeSet::new(),
+            has_reviews: false,
+            minimal_refresh: None,
+            ..self.clone()
+        };
+        rest.is_initial()
     }
 
     fn is_initial(&self) -> bool {

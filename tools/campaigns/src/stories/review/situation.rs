@@ -145,7 +145,18 @@ impl Situation {
 
     /// Whether a plan of the Workspace would start immediately, and succeed.
     pub(super) fn can_plan(&self, stack: Stack) -> bool {
-        self.setup.can_fetch(stack) && self.setup.failure.is_none() && !self.workspace(stack).awaits_host
+        self.setup.can_fetch(stack)
+            && self.setup.failure.is_none()
+            && !self.workspace(stack).awaits_host
+            && !self.awaits_dependency(stack)
+    }
+
+    /// Whether the stack has a reason to wait for `net`.
+    pub(super) fn awaits_dependency(&self, stack: Stack) -> bool {
+        let net = self.workspace(Stack::Net);
+        stack == Stack::App
+            && self.setup.dependency.is_some()
+            && (!net.is_ready() || net.revision != self.main_commit || self.setup.main.lacks_output())
     }
 
     pub(super) fn workspace(&self, stack: Stack) -> &Workspace {
@@ -166,6 +177,7 @@ impl Situation {
         let is_open = self.setup.state(number) == Some(State::Open);
         self.preview(number, stack)
             .filter(|preview| is_open && preview.phase == "Planned" && preview.head == self.head(number))
+            .filter(|preview| !preview.digest.starts_with("provisional:"))
     }
 
     /// Whether the stack's object is as `tree` describes it.
@@ -188,7 +200,9 @@ impl Situation {
         for stack in Stack::ALL {
             let workspace = self.workspace(stack);
             if workspace.is_working
-                || (workspace.has_open_request && self.setup.can_fetch(stack))
+                || (workspace.has_open_request
+                    && self.setup.can_fetch(stack)
+                    && !self.awaits_dependency(stack))
                 || (workspace.awaits_host && self.setup.is_host_up())
             {
                 return Some(format!("{} is {:?}", stack.name(), workspace.reason));
@@ -198,10 +212,13 @@ impl Situation {
             return None;
         }
         for (number, request) in &self.pull_requests {
-            let mut phases = request.previews.values().map(|preview| preview.phase.as_str());
-            // A preview waits for as long as the branches conflict.
-            let can_merge = !self.setup.has_conflict(*number);
-            let is_planning = phases.any(|phase| phase == "Pending" || (phase == "Waiting" && can_merge));
+            // A preview waits for as long as the branches conflict. The judge decides whether a dependent may wait.
+            let may_wait = |stack| {
+                self.setup.has_conflict(*number) || (stack == Stack::App && self.setup.dependency.is_some())
+            };
+            let is_planning = request.previews.iter().any(|(stack, preview)| {
+                preview.phase == "Pending" || (preview.phase == "Waiting" && !may_wait(*stack))
+            });
             if request.state == "Open" && is_planning {
                 return Some(format!("PullRequest {number} is being previewed"));
             }

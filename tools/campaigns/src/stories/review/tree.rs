@@ -26,19 +26,48 @@ pub(super) const FILES: [File; 6] = [
 
 /// The version of each file. No two edits have the same version, so an object shows from which commits it comes.
 #[derive(Clone, Debug, Default, PartialEq)]
-pub(super) struct Tree(BTreeMap<File, usize>);
+pub(super) struct Tree {
+    files: BTreeMap<File, usize>,
+    /// Whether the object of `app` contains the output of `net`.
+    pub(super) is_linked: bool,
+}
 
 impl Tree {
     pub(super) fn initial() -> Self {
-        Self(FILES.map(|file| (file, 0)).into())
+        Self {
+            files: FILES.map(|file| (file, 0)).into(),
+            is_linked: false,
+        }
     }
 
     pub(super) fn version(&self, file: File) -> Option<usize> {
-        self.0.get(&file).copied()
+        self.files.get(&file).copied()
     }
 
     /// The value that the stack's object should have, or `None` if it should not exist.
     pub(super) fn content(&self, stack: Stack) -> Option<String> {
+        let own = self.own_content(stack)?;
+        Some(match self.output() {
+            _ if stack == Stack::Net || !self.is_linked => own,
+            Some(0) => own,
+            Some(version) => format!("{own}c{version}"),
+            // No plan can have this value.
+            None => format!("{own} without the output"),
+        })
+    }
+
+    /// The version of the outputs of `net`.
+    pub(super) fn output(&self) -> Option<usize> {
+        self.version(File::Call(Stack::Net))
+    }
+
+    /// Whether `app` needs an output that `net` does not declare.
+    pub(super) fn lacks_output(&self) -> bool {
+        self.is_linked && self.output().is_none()
+    }
+
+    /// The part of [`Self::content`] that comes from the stack's own files.
+    pub(super) fn own_content(&self, stack: Stack) -> Option<String> {
         let (module, call) = (self.version(File::Module)?, self.version(File::Call(stack))?);
         Some(format!("m{module}-c{call}"))
     }
@@ -52,10 +81,10 @@ impl Tree {
             Edit::Update { stack } => (File::Call(stack), true, true),
             Edit::Remove { stack } => (File::Call(stack), true, false),
         };
-        let mut files = self.0.clone();
+        let mut files = self.files.clone();
         let old = files.remove(&file);
         files.extend(exists.then_some((file, version)));
-        (old.is_some() == existed).then_some(Self(files))
+        (old.is_some() == existed).then_some(Self { files, ..*self })
     }
 
     /// This tree with the files that `head` has changed since `base`, even if they conflict.
@@ -65,7 +94,10 @@ impl Tree {
             let source = if is_changed { head } else { self };
             Some((file, source.version(file)?))
         });
-        Self(files.collect())
+        Self {
+            files: files.collect(),
+            ..*self
+        }
     }
 }
 

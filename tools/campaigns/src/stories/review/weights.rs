@@ -61,7 +61,16 @@ impl generator::Weights for Weights {
         let needs_decision = is_previewed && !setup.manual.is_empty();
         let is_decided = matches!(last, Event::ApprovePreview { .. } | Event::Review { .. } | Event::RejectPreview { .. });
         let has_spares = setup.minimal_refresh.is_some();
+        let is_linked = setup.dependency.is_some();
         vec![
+            // This applies only at the start, where about half of the stories choose it.
+            (Work, when(setup.changes == 0, 110), "depend known|known|unknown"),
+            (Work, when(is_linked, 4 + when(!setup.uses_planned_outputs, 12)), "upstream-outputs"),
+            (Work, when(is_linked && open == 0, 90), "open update|update|update|update|remove|add net"),
+            (Work, when(is_linked, 6), "push NUMBER update|update|remove|add net"),
+            (Work, when(is_linked && open > 0, 6), "reconcile app"),
+            (Work, when(setup.main.lacks_output(), 25), "commit add net"),
+
             // Each open pull request is previewed again after every apply, so there are at most two.
             (Work, when(open == 0, 60) + when(open == 1, 6), "open EDIT"),
             (Work, 8, "push NUMBER EDIT"),

@@ -1,12 +1,13 @@
 //! Promise 26: a decision on a pull request counts after its merge, for the previewed plan and no other.
 
-use super::{Moment, Verdict};
+use super::{Moment, Verdict, dependents};
 use crate::stories::review::event::{Event, Stack};
 use crate::stories::review::history::Step;
 use crate::stories::review::setup::State;
 
 pub(super) fn check(moment: Moment<'_>, verdict: &mut Verdict) {
     let Moment { step, index, now, .. } = moment;
+    dependents::check_provisional(moment, verdict);
     let manual = &moment.before.setup.manual;
     for (stack, digest) in &step.applies {
         let detail = format!("{} applied {digest}", stack.name());
@@ -38,6 +39,9 @@ pub(super) fn check(moment: Moment<'_>, verdict: &mut Verdict) {
                 .history()
                 .any(|decision| must_count(moment, decision, stack))
         {
+            if stack == Stack::App && step.has_apply(stack) && dependents::applies_output(moment) {
+                verdict.cases.insert("an approved chain");
+            }
             let is_applied = step.has_apply(stack) || now.conforms(&now.setup.main, stack);
             let detail = format!("{} is {}", stack.name(), now.workspace(stack).reason);
             verdict.require(is_applied, index, "an approved preview was not applied", detail);
@@ -87,6 +91,7 @@ fn can_apply(moment: Moment<'_>, stack: Stack) -> bool {
     let setup = &moment.now.setup;
     setup.is_host_up()
         && setup.can_fetch(stack)
+        && !moment.now.awaits_dependency(stack)
         && setup.failure.is_none()
         && !moment.now.is_denied(&setup.main, stack)
         && !moment.has_rejection(stack)
@@ -116,9 +121,16 @@ fn must_count(moment: Moment<'_>, decision: Moment<'_>, stack: Stack) -> bool {
     };
     let (previewed, since) = (&moment.steps[first].now.setup, &moment.steps[first + 1..]);
     let content = previewed.merged(number).map(|tree| tree.content(stack));
+    let has_inputs = stack == Stack::Net
+        || previewed.dependency.is_none()
+        || previewed.merged(number).is_some_and(|tree| {
+            dependents::has_merged_output(&moment.steps[first].now, &tree)
+                && tree.output() == moment.now.setup.main.output()
+        });
     let intervenes =
         |step: &Step| step.line.event == Event::Drift { stack } || step.line.event == Event::Close { number };
     is_approved
+        && has_inputs
         && previewed.can_preview()
         && merge.changes_main(stack)
         && content == Some(moment.now.setup.main.content(stack))

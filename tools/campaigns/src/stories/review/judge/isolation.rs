@@ -1,6 +1,6 @@
 //! Promise 25: an open pull request changes nothing. Promise 2: a merge does not bypass the gate.
 
-use super::{Moment, Verdict};
+use super::{Moment, Verdict, dependents};
 use crate::stories::review::event::{Event, Stack};
 
 pub(super) fn check(moment: Moment<'_>, verdict: &mut Verdict) {
@@ -15,6 +15,7 @@ pub(super) fn check(moment: Moment<'_>, verdict: &mut Verdict) {
         let detail = format!("{} became {value:?}", stack.name());
         verdict.require(was_on_main, index, "unmerged content was applied", detail);
     }
+    dependents::check_isolation(moment, verdict);
     // Such a Workspace takes its lock on a timer, in any step.
     let awaits_host = moment
         .before

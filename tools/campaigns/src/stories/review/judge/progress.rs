@@ -57,6 +57,9 @@ fn follows_main(moment: Moment<'_>, stack: Stack) -> bool {
     if workspace.revision != now.main_commit {
         return false;
     }
+    if now.awaits_dependency(stack) {
+        return true;
+    }
     if *moment.event == (Event::Approve { stack }) {
         return moment.step.has_apply(stack);
     }

@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use ashlar_testkit::git_hosts::StatusState;
 
+use super::dependents::{self, NOT_PLANNED};
 use super::{Moment, Verdict};
 use crate::stories::review::event::{Event, Host, Run, Stack};
 use crate::stories::review::setup::State;
@@ -17,6 +18,7 @@ const OUTCOMES: &str = "| Outcome |";
 pub(super) fn check(moment: Moment<'_>, verdict: &mut Verdict) {
     let Moment { index, now, .. } = moment;
     let setup = &now.setup;
+    dependents::check_successes(moment, verdict);
     for (&number, page) in &now.pages {
         let detail = format!("Pull request {number}: {page:?}");
         verdict.require(
@@ -73,7 +75,7 @@ fn check_open(moment: Moment<'_>, number: usize, page: &Page, verdict: &mut Verd
     // The result of a conflict is unknown, unless the lines of the file can be merged.
     let has_conflict = now.setup.has_conflict(number);
     for stack in Stack::ALL {
-        let mut expected = expected_results(now, &merged, stack);
+        let mut expected = expected_results(now, &merged, stack, rows.get(&Stack::Net).copied());
         expected.extend(has_conflict.then_some(Some("Waiting")));
         let is_expected = expected.contains(&rows.get(&stack).copied());
         let detail = format!("{} should be one of {expected:?}. {detail}", stack.name());
@@ -81,6 +83,12 @@ fn check_open(moment: Moment<'_>, number: usize, page: &Page, verdict: &mut Verd
     }
     let state = if rows.values().any(|result| matches!(*result, "Denied" | "Failed")) {
         StatusState::Failure
+    } else if !has_conflict
+        && rows
+            .values()
+            .any(|result| matches!(*result, "Waiting" | NOT_PLANNED))
+    {
+        StatusState::Pending
     } else {
         StatusState::Success
     };
@@ -111,20 +119,27 @@ fn check_open(moment: Moment<'_>, number: usize, page: &Page, verdict: &mut Verd
     );
 }
 
-/// The results that the stack may have in the comment. `None` means that it is not listed.
-fn expected_results(now: &Situation, merged: &Tree, stack: Stack) -> Vec<Option<&'static str>> {
+/// The results that the stack may have in the comment. `None` means that it is not listed. `upstream` is the result of `net`.
+fn expected_results(
+    now: &Situation,
+    merged: &Tree,
+    stack: Stack,
+    upstream: Option<&str>,
+) -> Vec<Option<&'static str>> {
     let setup = &now.setup;
-    let is_affected = merged.content(stack) != setup.main.content(stack);
-    if !is_affected {
-        return vec![None];
-    }
     let is_denied = now.is_denied(merged, stack);
     let mut results = vec![Some(if is_denied { "Denied" } else { "Planned" })];
     // A failed apply can have left an output to change.
     results.extend(now.conforms(merged, stack).then_some(Some("No changes")));
     // The preview may be older than the failure.
     results.extend((setup.failure == Some(Run::Plan)).then_some(Some("Failed")));
-    results
+    if stack == Stack::App && setup.dependency.is_some() {
+        dependents::expected_results(now, merged, upstream, results)
+    } else if merged.content(stack) == setup.main.content(stack) {
+        vec![None]
+    } else {
+        results
+    }
 }
 
 /// Only a commit that was previewed has outcomes.
@@ -151,6 +166,7 @@ fn check_merged(moment: Moment<'_>, number: usize, page: &Page, verdict: &mut Ve
         let workspace = moment.now.workspace(stack);
         let is_true = match outcomes.get(&stack).copied().filter(|_| has_outcomes) {
             Some("Applied" | "Up to date") => has_applied(moment, merge, stack),
+            _ if moment.now.awaits_dependency(stack) => true,
             Some("Needs approval") => workspace.reason == "AwaitingApproval",
             // Planning again can fail while the earlier plan is blocked.
             Some("Blocked") => workspace.is_blocked() || workspace.is_failing(),

@@ -90,6 +90,10 @@ fn record(words: &[&str], step: &mut Step) {
             record(&[name, "is", "Suspended", "d1"], step);
             workspace(step, name).reports_drift = true;
         }
+        ["early-success", number] => {
+            let head = step.now.head(number.parse().unwrap()).to_owned();
+            step.successes_without_app.insert(head);
+        }
         ["write", object] => step.writes.push(object.to_owned()),
         ["publishes", text] => step.published.push(Publication {
             place: "comment",

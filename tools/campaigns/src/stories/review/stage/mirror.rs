@@ -9,11 +9,12 @@ use crate::stories::audience::Publication;
 use crate::stories::review::event::Stack;
 use crate::stories::review::history::{Message, Step};
 
-const MIRRORED: [&str; 8] = [
+const MIRRORED: [&str; 9] = [
     "workspaces",
     "plans",
     "runs",
     "repositories",
+    "pullrequests",
     "notifiers",
     "configmaps",
     "secrets",
@@ -90,6 +91,9 @@ impl Mirror {
         {
             step.applies.push((stack, text(&spec["digest"]).to_owned()));
         }
+        if resource == "pullrequests" {
+            read_pull_request(&object["status"], step);
+        }
         if resource == "notifiers" {
             self.read_notifier(&object["status"], step);
         }
@@ -103,5 +107,15 @@ impl Mirror {
         }
         step.now.outbox = items(&status["outbox"]).map(id).collect();
         step.now.failed.extend(items(&status["failures"]).map(id));
+    }
+}
+
+fn read_pull_request(status: &Value, step: &mut Step) {
+    let has_app = items(&status["workspaces"]).any(|entry| {
+        entry["name"] == Stack::App.name() && matches!(text(&entry["phase"]), "Planned" | "NoChanges")
+    });
+    if status["result"] == "Succeeded" && !has_app {
+        step.successes_without_app
+            .insert(text(&status["headCommit"]).to_owned());
     }
 }

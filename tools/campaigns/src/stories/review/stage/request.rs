@@ -35,10 +35,12 @@ impl Stage<'_> {
                 self.api,
                 &format!("{}/{}", self.collection("workspaces"), stack.name()),
             ),
-            Event::MinimalRefresh => Stack::ALL.into_iter().try_for_each(|stack| {
-                let patch = manifest::minimal_refresh(stack, &self.site, next.setup.minimal_refresh);
-                self.patch_workspace(stack, &patch)
-            }),
+            Event::MinimalRefresh | Event::Depend { .. } | Event::UpstreamOutputs => {
+                Stack::ALL.into_iter().try_for_each(|stack| {
+                    let patch = manifest::settings(stack, &self.site, &next.setup);
+                    self.patch_workspace(stack, &patch)
+                })
+            }
             Event::Deny | Event::Allow => {
                 let labels = json!({DENY_LABEL: next.setup.denies_deletions.to_string()});
                 let path = format!("{CORE}/namespaces/{}", self.name);
