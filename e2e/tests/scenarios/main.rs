@@ -57,6 +57,7 @@ mod operations;
 mod ordering;
 mod plan_diff;
 mod plugin;
+mod plugin_groups;
 mod plugin_state;
 mod plugin_text;
 mod policies;

@@ -79,6 +79,9 @@ pub(crate) fn read(body: &str, [before, after]: &[Json; 2]) -> Vec<Fact> {
         before,
     };
     if let [opening, others @ ..] = rest
+        // An invocation has no signs, although all of it counts.
+        && !opening.content.starts_with("action ")
+        && !opening.text.ends_with('}')
         && let Some(end) = others.iter().position(|line| line.text == "    }")
     {
         // Its symbol has the order of a replacement.
@@ -94,7 +97,7 @@ pub(crate) fn read(body: &str, [before, after]: &[Json; 2]) -> Vec<Fact> {
     let mut facts = reader.facts;
     if !rest.is_empty() {
         let text = Vec::from_iter(rest.iter().map(|line| line.text)).join("\n");
-        facts.push(Fact::new(Kind::Detail, "triggered actions", text, rest));
+        facts.push(Fact::new(Kind::Detail, "actions", text, rest));
     }
     if before.is_object() && after.is_object() {
         let attributes = facts.iter().filter(|fact| fact.kind == Kind::Attribute);
@@ -200,4 +203,22 @@ fn text(mut start: String, item: &[Line]) -> String {
         start.extend(["\n", &line.text[spaces.count()..]]);
     }
     start
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_configuration_of_an_action_is_a_fact() {
+        let action = "    action \"a\" \"b\" {\n        config {\n            force = true\n        }\n    }";
+        for start in [
+            "  # action.a.b will be invoked\n",
+            "  # a.b will be created\n  + resource \"a\" \"b\" {}\n\n",
+            "  # a.b will be created\n  + resource \"a\" \"b\" {\n      + id = 1\n    }\n\n",
+        ] {
+            let facts = read(&[start, action].concat(), &Default::default());
+            assert!(facts.iter().any(|fact| fact.text.ends_with(action)), "{start}");
+        }
+    }
 }

@@ -18,6 +18,7 @@ use crate::{
     entry::Entry,
     facts::{self, Fact, Kind},
     group::Group,
+    outline::changed_lines,
 };
 
 /// A list of at most this length is read in full.
@@ -38,7 +39,7 @@ type Fingerprint = [u8; 32];
 struct Variant {
     fingerprint: Fingerprint,
     members: Vec<usize>,
-    /// A hash of each fact, because the facts of a large plan take too much memory.
+    /// See [`hashes`]. They are stored because the facts of a large plan take too much memory.
     values: Vec<u64>,
 }
 
@@ -85,7 +86,7 @@ pub(crate) fn group(entries: &[Entry], text: &str, document: &Document) -> Vec<G
         let variant = family.entry(fingerprint).or_insert_with(|| Variant {
             fingerprint,
             members: Vec::new(),
-            values: facts.iter().map(|fact| hasher.hash_one(&fact.text)).collect(),
+            values: hashes(&facts, &hasher),
         });
         variant.members.push(index);
     }
@@ -157,6 +158,22 @@ fn fingerprints(block: &str, entry: &Entry, facts: &[Fact]) -> (Fingerprint, Fin
     (shape, hash.finalize().into())
 }
 
+/// A hash of each fact, and then of each fact's changed lines. The latter find an unusual edit of a list or a document
+/// whose other lines differ between all instances.
+fn hashes(facts: &[Fact], hasher: &RandomState) -> Vec<u64> {
+    let edits = facts.iter().map(|fact| {
+        let later_lines = fact.text.split_once('\n');
+        later_lines.map_or(0, |(_, text)| {
+            hasher.hash_one(Vec::from_iter(changed_lines(text)))
+        })
+    });
+    facts
+        .iter()
+        .map(|fact| hasher.hash_one(&fact.text))
+        .chain(edits)
+        .collect()
+}
+
 fn is_deposed(entry: &Entry) -> bool {
     entry.address.ends_with(')')
 }
@@ -168,6 +185,9 @@ fn combine_similar<'a>(family: &[&'a Variant], size: usize) -> Vec<Vec<&'a Varia
         let mut counts = HashMap::<u64, usize>::new();
         for variant in family {
             *counts.entry(variant.values[position]).or_default() += variant.members.len();
+        }
+        if counts.len() == 1 {
+            continue;
         }
         let highest = counts.values().copied().max().unwrap_or_default();
         let has_usual_value = highest * MIN_SIMILAR > size;
@@ -260,7 +280,11 @@ fn mark_outliers(drafts: &mut [Draft]) {
     for Draft { group, shared, .. } in others {
         group.is_outlier = group.members.len() * OUTLIER_RATIO <= largest.group.members.len();
         if group.is_outlier {
-            shared.retain(|fact| !usual.contains(&fact.text) && !varying.contains(&fact.name));
+            shared.retain(|fact| !usual.contains(&fact.text));
+            // A value that differs in every instance is shown only if nothing else explains the outlier.
+            if shared.iter().any(|fact| !varying.contains(&fact.name)) {
+                shared.retain(|fact| !varying.contains(&fact.name));
+            }
             group.unusual = shared.drain(..).map(|fact| fact.text).collect();
         }
     }

@@ -9,9 +9,10 @@ use crate::{
     changes::ChangeList,
     group::{Group, clip},
     grouping::SHORT_LIST,
+    outline::changed_lines,
 };
 
-const MAX_UNUSUAL_LINES: usize = 4;
+const MAX_UNUSUAL_LINES: usize = 5;
 const MAX_LINE_BYTES: usize = 300;
 
 impl ChangeList {
@@ -65,12 +66,18 @@ impl ChangeList {
             lines[0] += &format!(" ({notes})");
         }
         let mut add = |text: &str| lines.push(format!("           {text}"));
+        if group.members.len() > 1 && (group.is_outlier || group.action.section().is_destructive()) {
+            add(&format!(
+                "at {} and {} more",
+                entry.address,
+                group.members.len() - 1
+            ));
+        }
         let detail = group.detail();
         if !detail.is_empty() {
             add(&detail);
         }
-        let unusual = group.unusual.iter().flat_map(|text| text.lines());
-        let mut changed = unusual.filter(|line| line.trim_start().starts_with(['+', '-', '~']));
+        let mut changed = group.unusual.iter().flat_map(|text| changed_lines(text));
         changed
             .by_ref()
             .take(MAX_UNUSUAL_LINES)

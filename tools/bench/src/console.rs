@@ -2,9 +2,12 @@
 //!
 //! Each sample starts `kubectl ashlar ui`, so the first response includes listing the Workspaces, or reading and verifying the diff.
 //! After half a second, a page shows the Workspaces that have been listed so far. It is complete when it has all of them.
+//! The large plan is also printed with `kubectl ashlar plan`.
 //! Times are medians, and the memory is the maximum of all samples.
 
-use std::path::PathBuf;
+use std::os::unix::process::CommandExt as _;
+use std::path::{Path, PathBuf};
+use std::process::Command;
 use std::time::{Duration, Instant};
 
 use anyhow::{Context, Result, ensure};
@@ -95,7 +98,29 @@ pub(super) fn run(args: &Args) -> Result<()> {
             median(3)
         );
     }
+    let time = time_plugin(&ashlar, &testbed.cluster.kubeconfig(), args.changes)?;
+    let time = mark(seconds(time), time >= TARGET_TIME);
+    section += &format!("\n`kubectl ashlar plan` groups and prints the {plan} changes in {time}.\n");
     table::publish("console", &section, args.write)
+}
+
+fn time_plugin(ashlar: &Path, kubeconfig: &Path, changes: usize) -> Result<Duration> {
+    let mut times = Vec::new();
+    for _ in 0..SAMPLES {
+        let mut command = Command::new(ashlar);
+        command
+            .arg0("kubectl-ashlar")
+            .args(["plan", "-n", "team-0", "w0"])
+            .env("KUBECONFIG", kubeconfig);
+        let start = Instant::now();
+        let text = process::output(&mut command)?;
+        times.push(start.elapsed());
+        ensure!(
+            text.contains(&format!("Plan: {changes} to add")),
+            "the plugin did not print the large plan"
+        );
+    }
+    Ok(measure::middle(times.into_iter()).unwrap_or_default())
 }
 
 /// Waits for all plans, and returns the large one's digest without its prefix.

@@ -45,6 +45,8 @@ pub(super) enum Command {
     Explain(explain::Args),
     /// Show the latest plan of a Workspace, with sensitive values masked.
     ///
+    /// The text of a plan with more than ten changes begins with an overview, which groups identical changes.
+    ///
     /// With --pull-request, the command fails if a preview failed, was skipped or has not finished. Unless you name exactly one
     /// Workspace, JSON and YAML have a member for each.
     Plan(plan::Args),

@@ -1,6 +1,9 @@
 //! `kubectl ashlar plan`: prints the diff that a Workspace's status refers to, after verifying it.
 
-use std::time::{Duration, Instant};
+use std::{
+    io::IsTerminal,
+    time::{Duration, Instant},
+};
 
 use anyhow::Context;
 use ashlar_api::{
@@ -12,6 +15,7 @@ use ashlar_client::{
     diff, obstacles,
     plan::{last_full_check, other_results, unlisted_holds},
 };
+use ashlar_review::ChangeList;
 use kube::Client;
 
 use super::{cluster, differences, explain, output::document, plan_request, selection::Selection};
@@ -81,8 +85,19 @@ pub(super) fn encode(json: &str, format: Format) -> anyhow::Result<String> {
     Ok(document(&json, true))
 }
 
-/// The review and the changes. The delays and the last full check are the current ones, not those at the time of the plan.
+/// The text for standard output. A long plan begins with an overview of its groups.
 pub(super) fn review_text(workspace: &Workspace, diff: &PlanDiff) -> String {
+    let text = full_text(workspace, diff);
+    match ChangeList::of(diff.clone()).ok().and_then(|list| list.overview()) {
+        None => text,
+        // Without a pager, only the end remains on the screen.
+        Some(overview) if std::io::stdout().is_terminal() => format!("{overview}\n{text}\n{overview}"),
+        Some(overview) => format!("{overview}\n{text}"),
+    }
+}
+
+/// The review and the changes. The delays and the last full check are the current ones, not those at the time of the plan.
+fn full_text(workspace: &Workspace, diff: &PlanDiff) -> String {
     let (Some(mut review), changes) = PlanReview::split(diff) else {
         return escape_controls(&diff.text);
     };

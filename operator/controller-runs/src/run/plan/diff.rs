@@ -241,6 +241,9 @@ fn elements<'a>(object: &'a mut Json, member: &str) -> impl Iterator<Item = &'a 
 }
 
 #[cfg(test)]
+mod group_tests;
+
+#[cfg(test)]
 mod tests {
     use super::*;
 
