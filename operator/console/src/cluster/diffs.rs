@@ -5,6 +5,7 @@ use std::{ops::Range, sync::Arc};
 use anyhow::Context;
 use ashlar_api::{PlanDiff, PlanRef, compare_plans};
 use ashlar_client::{diff, workspace::is_valid_name};
+use ashlar_review::ChangeList;
 use axum::{body::Bytes, http::StatusCode};
 use quick_cache::{Weighter, sync::Cache};
 use tokio::{
@@ -14,7 +15,7 @@ use tokio::{
 
 use super::access::Access;
 use crate::{
-    model::{changes::ChangeList, text::clip},
+    model::text::clip,
     problem::{Problem, Result},
 };
 

@@ -1,4 +1,5 @@
-//! Divides the lines of a diff into parts that have a color. No text is changed.
+//! Divides the lines of a diff into parts that have a color. No text is changed, and the content of a string is never styled as
+//! a marker.
 
 /// These limits bound the size of a page.
 const MAX_BYTES: usize = 24 << 10;
@@ -27,15 +28,24 @@ pub(crate) struct Line<'a> {
 
 pub(crate) fn excerpt(text: &str) -> Excerpt<'_> {
     let mut all = text[..text.floor_char_boundary(MAX_BYTES)].lines();
+    let mut heredoc = None;
     Excerpt {
-        lines: all.by_ref().take(MAX_LINES).map(line).collect(),
+        lines: all
+            .by_ref()
+            .take(MAX_LINES)
+            .map(|text| line(text, &mut heredoc))
+            .collect(),
         is_cut: all.next().is_some() || text.len() > MAX_BYTES,
     }
 }
 
-fn line(mut rest: &str) -> Line<'_> {
-    let sign = rest.trim_start().split(' ').next().unwrap_or_default();
+/// `heredoc` is the column of the attribute whose heredoc is open. Its lines have their sign two columns further right.
+fn line<'a>(mut rest: &'a str, heredoc: &mut Option<usize>) -> Line<'a> {
+    let indent = rest.len() - rest.trim_start_matches(' ').len();
+    let sign = rest[indent..].split(' ').next().unwrap_or_default();
+    *heredoc = heredoc.filter(|column| indent > *column || sign.is_empty());
     let class = match sign {
+        _ if heredoc.is_some_and(|column| indent != column + 2) => "",
         "+" => "added",
         "-" => "removed",
         "~" | "-/+" | "+/-" => "changed",
@@ -44,12 +54,22 @@ fn line(mut rest: &str) -> Line<'_> {
     };
     let mut parts = Vec::new();
     if !["", "comment"].contains(&class) {
-        let (start, others) = rest.split_at(rest.len() - rest.trim_start().len() + sign.len());
+        let (start, others) = rest.split_at(indent + sign.len());
         parts.push((start, "sign"));
         rest = others;
     }
+    if heredoc.is_some() {
+        parts.push((rest, ""));
+        return Line { class, parts };
+    }
+    let syntax = without_strings(rest);
+    let syntax_of = |rest: &str| &syntax[syntax.len() - rest.len()..];
+    if syntax.contains("<<-") {
+        *heredoc = Some(if parts.is_empty() { indent } else { indent + 2 });
+    }
     // A phone omits the spaces that align the values.
-    if let Some((padded, _)) = rest.split_once(" = ") {
+    if let Some(end) = syntax.find(" = ") {
+        let padded = &rest[..end];
         let name = padded.trim_end_matches(' ');
         if name.len() < padded.len() && !name.trim_start().contains(' ') {
             parts.extend([(name, ""), (&padded[name.len()..], "padding")]);
@@ -59,7 +79,7 @@ fn line(mut rest: &str) -> Line<'_> {
     while parts.len() < MAX_PARTS
         && let Some((index, phrase, class)) = PHRASES
             .iter()
-            .filter_map(|(phrase, class)| Some((rest.find(phrase)?, *phrase, *class)))
+            .filter_map(|(phrase, class)| Some((syntax_of(rest).find(phrase)?, *phrase, *class)))
             .min()
     {
         parts.extend([(&rest[..index], ""), (phrase, class)]);
@@ -69,14 +89,54 @@ fn line(mut rest: &str) -> Line<'_> {
     Line { class, parts }
 }
 
+/// Blanks out the quoted strings, and keeps every byte position.
+fn without_strings(text: &str) -> String {
+    let (mut is_quoted, mut is_escaped) = (false, false);
+    String::from_iter(text.bytes().map(|byte| {
+        is_quoted ^= byte == b'"' && !is_escaped;
+        is_escaped = byte == b'\\' && !is_escaped;
+        if is_quoted || !byte.is_ascii() {
+            '_'
+        } else {
+            char::from(byte)
+        }
+    }))
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
 
     #[test]
+    fn strings_and_heredocs_contain_no_markers() {
+        let cases = [
+            (
+                r#"  ~ a = "é\" -> \\" -> "x # forces replacement""#,
+                "changed sign arrow",
+            ),
+            (r#"  + "b  = <<-EOT" = "(sensitive value)""#, "added sign"),
+            ("  ~ c = <<-EOT # forces replacement", "changed sign forces"),
+            ("        - item # forces replacement", ""),
+            ("", ""),
+            ("        EOT -> null", ""),
+            ("        # (1 unchanged attribute hidden)", ""),
+            ("      - d   = (known after apply)", "removed sign"),
+            ("    EOT -> (known after apply)", "arrow placeholder"),
+        ];
+        let text = cases.map(|case| case.0).join("\n");
+        let classes = excerpt(&text).lines.into_iter().map(|line| {
+            let all = [line.class]
+                .into_iter()
+                .chain(line.parts.iter().map(|part| part.1));
+            Vec::from_iter(all.filter(|class| !class.is_empty())).join(" ")
+        });
+        assert_eq!(Vec::from_iter(classes), cases.map(|case| case.1));
+    }
+
+    #[test]
     fn the_parts_of_a_line_have_all_its_text() {
         let text = r#"  ~ id   = "a" -> (known after apply) # forces replacement"#;
-        let Line { class, parts } = line(text);
+        let Line { class, parts } = line(text, &mut None);
         assert_eq!(
             (class, String::from_iter(parts.iter().map(|part| part.0))),
             ("changed", text.to_owned())

@@ -1,7 +1,5 @@
 //! What the pages show, without I/O or markup.
 
-pub(crate) mod action;
-pub(crate) mod changes;
 pub(crate) mod diff_lines;
 pub(crate) mod filter;
 pub(crate) mod graph;

@@ -44,14 +44,21 @@ pub(crate) fn with_short_hashes(message: &str) -> String {
     }))
 }
 
-/// Removes the escapes that Terraform's JSON has for `<`, `>` and `&`. Numbers keep all their digits.
+/// Indents JSON, and removes Terraform's escapes for `<`, `>` and `&`. Numbers keep all their digits.
 pub(crate) fn readable_json(json: &str) -> String {
-    let unescape = |part: &str| {
-        part.replace(r"\u003c", "<")
-            .replace(r"\u003e", ">")
-            .replace(r"\u0026", "&")
-    };
-    Vec::from_iter(json.split(r"\\").map(unescape)).join(r"\\")
+    serde_json::from_str::<serde_json::Value>(json)
+        .map_or_else(|_| json.to_owned(), |value| format!("{value:#}"))
+}
+
+/// A type without the members of its objects and tuples, which the value shows.
+pub(crate) fn short_type(ty: &str) -> String {
+    match ty.split_once(['{', '[']) {
+        Some((start, _)) => {
+            let start = start.trim_end_matches('(');
+            start.to_owned() + &")".repeat(start.matches('(').count())
+        }
+        None => ty.to_owned(),
+    }
 }
 
 pub(crate) fn time(time: &Timestamp) -> String {
@@ -88,6 +95,18 @@ mod tests {
             ["5 ms", "1.5 s", "1 min 1 s", "1 h 1 min"]
         );
         assert_eq!([clip("ééé", 3), clip("éééé", 3)], ["ééé", "éé…"]);
+    }
+
+    #[test]
+    fn an_object_output_is_indented_and_has_a_short_type() {
+        assert_eq!(
+            readable_json(r#"{"a":123456789012345678901234567890}"#),
+            "{\n  \"a\": 123456789012345678901234567890\n}"
+        );
+        assert_eq!(
+            ["map(list(object({a=bool})))", "tuple([bool])", "set(string)"].map(short_type),
+            ["map(list(object))", "tuple", "set(string)"]
+        );
     }
 
     #[test]

@@ -4,10 +4,10 @@ use ashlar_api::ConsoleUrl;
 use askama::Template;
 use axum::{
     body::to_bytes,
-    extract::Request,
+    extract::{RawQuery, Request},
     http::StatusCode,
     middleware::Next,
-    response::{Html, IntoResponse, Response},
+    response::{Html, IntoResponse, Redirect, Response},
 };
 
 use super::{assets, events::Topic};
@@ -72,6 +72,14 @@ pub(super) fn link(path: &str, query: &impl serde::Serialize) -> String {
     match serde_urlencoded::to_string(query).unwrap_or_default() {
         query if query.is_empty() => path.to_owned(),
         query => format!("{path}?{query}"),
+    }
+}
+
+/// Leads to `path`, with the query of the request.
+pub(super) fn redirect(path: &str, RawQuery(query): RawQuery) -> Redirect {
+    match query {
+        Some(query) => Redirect::to(&format!("{path}?{query}")),
+        None => Redirect::to(path),
     }
 }
 

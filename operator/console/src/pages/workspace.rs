@@ -7,9 +7,11 @@ use ashlar_api::{
     WORKSPACE_LABEL, Workspace, WorkspacePreview, WorkspaceStatus,
 };
 use ashlar_client::{obstacles, workspace};
+use ashlar_review::split_module;
 use askama::Template;
 use axum::{
     Extension,
+    extract::RawQuery,
     response::{Redirect, Response},
 };
 use kube::ResourceExt;
@@ -17,7 +19,7 @@ use kube::ResourceExt;
 use super::{
     actions::Allowed,
     events::Topic,
-    layout::{Layout, render},
+    layout::{Layout, redirect, render},
     state::Target,
     tone::Tone,
 };
@@ -25,7 +27,6 @@ use crate::{
     auth::Visitor,
     cluster::access::Access,
     model::{
-        changes::split_module,
         summary::{Counts, Summary, explanation},
         text,
     },
@@ -186,16 +187,21 @@ pub(super) async fn runs(Extension(visitor): Extension<Visitor>, target: Target)
 }
 
 /// Leads to the newest apply that failed, so that a page can link to it without listing Runs.
-pub(super) async fn failed_apply(Extension(visitor): Extension<Visitor>, target: Target) -> Result<Redirect> {
+pub(super) async fn failed_apply(
+    Extension(visitor): Extension<Visitor>,
+    target: Target,
+    query: RawQuery,
+) -> Result<Redirect> {
     let (layout, header) = Header::read(&visitor, &target, "/runs").await?;
     let failed = header.runs(&visitor.access).await?.into_iter().find(|run| {
         let outcome = run.status.as_ref().map(|status| status.outcome);
         run.spec.ty == RunType::Apply && matches!(outcome, Some(RunOutcome::Failed | RunOutcome::Interrupted))
     });
-    Ok(Redirect::to(&match failed {
+    let path = match failed {
         Some(run) => layout.urls.run(&target.namespace, &run.name_any()),
         None => format!("{}/runs", header.url),
-    }))
+    };
+    Ok(redirect(&path, query))
 }
 
 #[derive(Template)]

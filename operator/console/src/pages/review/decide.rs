@@ -2,14 +2,25 @@
 
 use ashlar_api::{ApprovalDecision, ConsoleUrl, PullRequest, Workspace};
 use ashlar_client::{approval, plan, user::current_user, workspace};
-use axum::{Extension, Form, extract::State, http::StatusCode, response::Redirect};
+use axum::{
+    Extension, Form,
+    extract::{Query, State},
+    http::StatusCode,
+    response::Redirect,
+};
 use serde::Deserialize;
 
-use super::subject::{Records, Stage};
+use super::{
+    selection::ReviewQuery,
+    subject::{Records, Stage},
+};
 use crate::{
     auth::Visitor,
     cluster::access::Access,
-    pages::state::{Shared, Target, check_name},
+    pages::{
+        layout::link,
+        state::{Shared, Target, check_name},
+    },
     problem::{Problem, Result},
 };
 
@@ -49,6 +60,7 @@ pub(in crate::pages) async fn decide(
     State(console): Shared,
     Extension(Visitor { access, .. }): Extension<Visitor>,
     Target { namespace, name, .. }: Target,
+    Query(mut query): Query<ReviewQuery>,
     Form(form): Form<Submission>,
 ) -> Result<Redirect> {
     if access.is_read_only() {
@@ -57,10 +69,8 @@ pub(in crate::pages) async fn decide(
         ));
     }
     let (client, urls) = (access.client(&namespace), ConsoleUrl::default());
-    let page = match &form.pull_request {
-        Some(pull_request) => urls.preview(&namespace, &name, &form.digest, pull_request),
-        None => urls.plan(&namespace, &name, &form.digest),
-    };
+    query.pull_request.clone_from(&form.pull_request);
+    let page = link(&urls.plan(&namespace, &name, &form.digest), &query);
     let workspace = workspace::read(&client, &name).await?;
     let pull_request = read_pull_request(&access, &namespace, form.pull_request.as_ref()).await?;
     let records = Records {

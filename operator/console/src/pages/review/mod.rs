@@ -2,20 +2,22 @@
 
 mod decide;
 mod decisions;
+mod rows;
 mod selection;
 mod subject;
 mod view;
 
 use std::sync::Arc;
 
-use ashlar_api::PlanApproval;
+use ashlar_api::{PROVISIONAL_PREFIX, PlanApproval};
 use ashlar_client::{obstacles, plan};
+use ashlar_review::ChangeList;
 use askama::Template;
 use axum::{
     Extension,
-    extract::{Query, State},
+    extract::{Query, RawQuery, State},
     http::{StatusCode, header::CONTENT_TYPE},
-    response::{IntoResponse, Redirect, Response},
+    response::{IntoResponse, Response},
 };
 
 pub(super) use self::decide::decide;
@@ -27,7 +29,7 @@ use self::{
     view::{Comparison, Review},
 };
 use super::{
-    layout::{Layout, render},
+    layout::{Layout, redirect, render},
     state::{Console, Shared, Target},
     workspace::Header,
 };
@@ -37,7 +39,6 @@ use crate::{
         access::Access,
         diffs::{DiffKey, Differences},
     },
-    model::changes::ChangeList,
     problem::{Problem, Result},
 };
 
@@ -51,12 +52,18 @@ struct NoPlan {
     header: Header,
 }
 
-pub(super) async fn latest(Extension(visitor): Extension<Visitor>, target: Target) -> Result<Response> {
+pub(super) async fn latest(
+    Extension(visitor): Extension<Visitor>,
+    target: Target,
+    query: RawQuery,
+) -> Result<Response> {
     let (layout, header) = Header::read(&visitor, &target, "/plan").await?;
     match plan::current(&header.workspace) {
-        Ok(plan) => Ok(
-            Redirect::to(&layout.urls.plan(&target.namespace, &target.name, &plan.digest)).into_response(),
-        ),
+        Ok(plan) => Ok(redirect(
+            &layout.urls.plan(&target.namespace, &target.name, &plan.digest),
+            query,
+        )
+        .into_response()),
         Err(_) => render(NoPlan { layout, header }),
     }
 }
@@ -68,7 +75,7 @@ pub(super) async fn page(
     Query(query): Query<ReviewQuery>,
 ) -> Result<Response> {
     let (access, namespace) = (&visitor.access, &target.namespace);
-    let digest = format!("sha256:{}", target.digest);
+    let digest = digest_of(&target);
     let (layout, header) = Header::read(&visitor, &target, "/plan").await?;
     let selector = header.selector();
     // A user who may not list Runs or PlanApprovals still sees the plan.
@@ -169,7 +176,7 @@ pub(super) async fn text(
     target: Target,
     Query(query): Query<ReviewQuery>,
 ) -> Result<Response> {
-    let (access, digest) = (&visitor.access, format!("sha256:{}", target.digest));
+    let (access, digest) = (&visitor.access, digest_of(&target));
     let (_, header) = Header::read(&visitor, &target, "/plan").await?;
     let pull_request = read_pull_request(access, &target.namespace, query.pull_request.as_ref()).await?;
     let runs = header.runs(access).await.unwrap_or_default();
@@ -184,6 +191,14 @@ pub(super) async fn text(
     let range = entry.map_or(0..list.text.len(), |entry| entry.range.clone());
     let body = console.diffs.download(list, range)?;
     Ok(([(CONTENT_TYPE, "text/plain; charset=utf-8")], body).into_response())
+}
+
+/// A path omits the prefix of a digest, but not that of a provisional preview's identifier.
+fn digest_of(target: &Target) -> String {
+    match target.digest.starts_with(PROVISIONAL_PREFIX) {
+        true => target.digest.clone(),
+        false => format!("sha256:{}", target.digest),
+    }
 }
 
 fn unknown_plan(header: &Header) -> Problem {

@@ -2,18 +2,16 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use ashlar_review::{Action, ChangeList, Entry, cause_names};
 use serde::{Deserialize, Serialize};
 
-use crate::{
-    model::{
-        action::{Action, cause_names},
-        changes::{ChangeList, Entry},
-        filter::contains_words,
-    },
-    pages::{layout::link, paging::Page},
-};
+use super::rows::Row;
+use crate::pages::{layout::link, paging::Page};
 
-const PAGE_SIZE: usize = 100;
+const PAGE_SIZE: usize = 50;
+/// The groups of a page share this number of listed members, which bounds its size. Each links to its other members.
+const MAX_MEMBERS_PER_PAGE: usize = 150;
+const MAX_MEMBERS_PER_GROUP: usize = 10;
 const MAX_MODULE_BYTES: usize = 500;
 const MAX_LISTED_MODULES: usize = 200;
 /// Names the root module in a query. No module has this address.
@@ -34,6 +32,8 @@ pub(in crate::pages) struct ReviewQuery {
     pub(super) module: String,
     #[serde(skip_serializing_if = "String::is_empty")]
     pub(super) cause: String,
+    /// The position of one group, whose members each get a row.
+    pub(super) group: Option<usize>,
     /// The position of one entry, for its text.
     pub(super) entry: Option<usize>,
     #[serde(skip_serializing)]
@@ -49,12 +49,12 @@ impl ReviewQuery {
         }
     }
 
-    fn matches(&self, entry: &Entry) -> bool {
+    fn matches(&self, list: &ChangeList, entry: &Entry) -> bool {
         let is = |wanted: &str, actual: &str| wanted.is_empty() || wanted == actual;
-        is(&self.action, entry.action.id())
+        entry.actions().any(|action| is(&self.action, action.id()))
             && is(&self.module, module_id(entry))
             && is(&self.cause, entry.cause.map_or("", |cause| cause_names(cause).0))
-            && contains_words(&entry.address, &self.search)
+            && list.matches(entry, &self.search)
     }
 }
 
@@ -65,8 +65,11 @@ fn module_id(entry: &Entry) -> &str {
 }
 
 pub(super) struct Selection<'a> {
-    /// Each entry with its position in the whole list.
-    pub(super) page: Page<(usize, &'a Entry)>,
+    pub(super) page: Page<Row<'a>>,
+    /// The number of selected changes, on all pages.
+    pub(super) count: usize,
+    /// The number of members that each group lists.
+    pub(super) listed_members: usize,
     /// The counts of the whole plan, whatever the filters.
     pub(super) actions: BTreeMap<Action, usize>,
     pub(super) modules: BTreeSet<&'a str>,
@@ -77,11 +80,15 @@ pub(super) struct Selection<'a> {
 
 impl<'a> Selection<'a> {
     pub(super) fn of(list: &'a ChangeList, query: &'a ReviewQuery, url: &str) -> Self {
-        let numbered = list.entries.iter().enumerate();
-        let selected = Vec::from_iter(numbered.filter(|(_, entry)| query.matches(entry)));
+        let rows = select_rows(list, query);
+        let count = rows.iter().map(|row| row.members.len()).sum();
+        let page = Page::of(rows, query.page, PAGE_SIZE, &link(url, query));
+        let groups = page.items.iter().filter(|row| row.is_group()).count();
         let (mut actions, mut causes) = (BTreeMap::new(), BTreeSet::new());
         for entry in &list.entries {
-            *actions.entry(entry.action).or_default() += 1;
+            for action in entry.actions() {
+                *actions.entry(action).or_default() += 1;
+            }
             causes.extend(entry.cause.map(cause_names));
         }
         let modules = BTreeSet::from_iter(list.entries.iter().map(module_id))
@@ -89,8 +96,10 @@ impl<'a> Selection<'a> {
             .filter(|module| module.len() <= MAX_MODULE_BYTES)
             .take(MAX_LISTED_MODULES);
         Self {
-            is_filtered: selected.len() < list.entries.len(),
-            page: Page::of(selected, query.page, PAGE_SIZE, &link(url, query)),
+            is_filtered: count < list.entries.len() || query.group.is_some(),
+            page,
+            count,
+            listed_members: (MAX_MEMBERS_PER_PAGE / groups.max(1)).min(MAX_MEMBERS_PER_GROUP),
             actions,
             modules: modules
                 .chain((!query.module.is_empty()).then_some(&*query.module))
@@ -99,14 +108,93 @@ impl<'a> Selection<'a> {
         }
     }
 
-    /// The page's entries, by section and then by module.
-    pub(super) fn groups(&self) -> Vec<Vec<&[(usize, &'a Entry)]>> {
-        let sections = self
-            .page
-            .items
-            .chunk_by(|a, b| a.1.action.section() == b.1.action.section());
-        sections
-            .map(|section| section.chunk_by(|a, b| a.1.module() == b.1.module()).collect())
-            .collect()
+    /// The page's rows, by section.
+    pub(super) fn sections(&self) -> Vec<&[Row<'a>]> {
+        Vec::from_iter(self.page.items.chunk_by(|a, b| a.section() == b.section()))
+    }
+}
+
+fn select_rows<'a>(list: &'a ChangeList, query: &ReviewQuery) -> Vec<Row<'a>> {
+    let mut rows = Vec::new();
+    for (position, group) in list.groups.iter().enumerate() {
+        let members = group
+            .members
+            .iter()
+            .map(|member| (*member, &list.entries[*member]));
+        let members = members.filter(|(_, entry)| query.matches(list, entry));
+        let row = |members| Row {
+            position,
+            group,
+            members,
+        };
+        match query.group {
+            None => rows.push(row(Vec::from_iter(members))),
+            Some(wanted) if wanted == position => rows.extend(members.map(|member| row(vec![member]))),
+            Some(_) => {}
+        }
+    }
+    rows.retain(|row| !row.members.is_empty());
+    rows
+}
+
+#[cfg(test)]
+mod tests {
+    use ashlar_api::PlanReview;
+    use serde_json::json;
+
+    use super::*;
+
+    /// Each block has 60 equal updates. The very first is also an import.
+    fn updates(blocks: usize) -> ChangeList {
+        let (mut text, mut changes) = (String::new(), Vec::new());
+        for index in 0..blocks * 60 {
+            let (block, key) = (index / 60, index % 60);
+            let (address, value) = (format!("a.b{block}[{key}]"), format!("new{block}"));
+            text += &format!("  # {address} will be updated in-place\n  ~ resource \"a\" \"b{block}\" {{\n");
+            text += &format!("      ~ c = \"old\" -> \"{value}\"\n    }}\n\n");
+            let mut change = json!({"actions": ["update"], "before": {"c": "old"}, "after": {"c": value}});
+            if index == 0 {
+                change["importing"] = json!({"id": "1"});
+            }
+            changes.push(json!({"address": address, "change": change}));
+        }
+        ChangeList::of(PlanReview::default().prepend_to(&text, json!({"resource_changes": changes}))).unwrap()
+    }
+
+    #[test]
+    fn filters_select_members_and_a_group_has_pages() {
+        let list = updates(2);
+        for (text, expected) in [
+            ("", &[1, 59, 60][..]),
+            ("action=update", &[1, 59, 60]),
+            ("action=import", &[1]),
+            ("search=NEW1", &[60]),
+            ("search=new1+[5", &[11]),
+            ("group=2&page=2", &[1; 10]),
+            ("group=2&search=[5", &[1; 11]),
+            ("group=3", &[]),
+        ] {
+            let query = serde_urlencoded::from_str(text).unwrap();
+            let rows = Selection::of(&list, &query, "").page.items;
+            assert_eq!(
+                Vec::from_iter(rows.iter().map(|row| row.members.len())),
+                expected,
+                "{text}"
+            );
+        }
+    }
+
+    #[test]
+    fn a_page_of_large_groups_is_bounded() {
+        let (list, query) = (updates(60), ReviewQuery::default());
+        let selection = Selection::of(&list, &query, "");
+        assert_eq!(
+            (
+                selection.count,
+                selection.page.items.len(),
+                selection.listed_members
+            ),
+            (3600, PAGE_SIZE, 3)
+        );
     }
 }

@@ -25,6 +25,8 @@ pub(super) enum Stage {
     Open,
     /// It can only be rejected.
     Denied,
+    /// It depends on outputs that are not known yet, so no decision can refer to it.
+    Provisional,
     PlanOnly,
     NoChanges,
     /// Its apply has started, and its outcome is not known.
@@ -162,6 +164,7 @@ impl<'a> Records<'a> {
         let stage = match entry.phase {
             _ if status.state != PullRequestState::Open => Stage::Closed,
             _ if !is_latest => Stage::Replaced,
+            _ if plan.is_provisional() => Stage::Provisional,
             _ if self.workspace.spec.mode == Mode::PlanOnly => Stage::PlanOnly,
             PreviewPhase::Planned => Stage::Open,
             _ => Stage::Denied,

@@ -3,27 +3,24 @@
 use std::sync::Arc;
 
 use ashlar_api::{
-    ApprovalState, Hold, Obstacle, ObstacleEffect, PlanKind, PlanReview, RuleResult, WorkspaceKey,
-    plugin_command,
+    ApprovalState, Hold, Obstacle, ObstacleEffect, PROVISIONAL_NOTICE, PROVISIONAL_PREFIX, PlanKind,
+    PlanReview, Reason, RuleResult, WorkspaceKey, plugin_command,
 };
 use ashlar_client::{plan, workspace};
+use ashlar_review::{ChangeList, cause_names};
 use askama::Template;
 use jiff::Timestamp;
 use kube::ResourceExt;
 
 use super::{
     decisions::Decision,
+    rows::Row,
     selection::{ROOT, ReviewQuery, Selection},
     subject::{Stage, Subject},
 };
 use crate::{
     cluster::diffs::Differences,
-    model::{
-        action::cause_names,
-        changes::{ChangeList, Entry, split_module},
-        diff_lines::excerpt,
-        text,
-    },
+    model::{diff_lines::excerpt, text},
     pages::{
         layout::{Layout, link},
         tone::Tone,
@@ -35,6 +32,8 @@ use crate::{
 /// The number of inputs, provisioners or actions that are shown. The plain text has all.
 const MAX_LISTED: usize = 100;
 const MAX_EXPANDED: usize = 5;
+/// The number of outliers in the summary. The list of changes marks all.
+const MAX_OUTLIERS: usize = 5;
 
 #[derive(Template)]
 #[template(path = "review.html")]
@@ -87,6 +86,7 @@ impl Review<'_> {
             (Stage::Open, Some(ApprovalState::NotRequired)) => ("Needs no approval", "info"),
             (Stage::Open, _) => ("Needs approval", "warning"),
             (Stage::Denied, _) => ("Denied", "danger"),
+            (Stage::Provisional, _) => ("Provisional", "warning"),
             (Stage::PlanOnly, _) => ("Plan only", "neutral"),
             (Stage::NoChanges, _) => ("No changes", "success"),
             (Stage::Started, _) => ("Apply started", "info"),
@@ -125,6 +125,9 @@ impl Review<'_> {
             (Stage::Denied, _) => "A PlanPolicy denies this plan, so it cannot be approved.",
             (Stage::Open, None) => workspace::ready(&self.header.status).map_or("", |ready| &ready.message),
             (Stage::PlanOnly, _) => "The Workspace is in PlanOnly mode, so it applies no plan.",
+            (Stage::Provisional, _) => {
+                "There is nothing to approve yet. Review the Workspace's own plan after the merge."
+            }
             (Stage::NoChanges, _) => "There is nothing to approve.",
             (Stage::Started, _) => "The apply has started, which uses up the approvals.",
             (Stage::Incomplete, _) => {
@@ -148,11 +151,32 @@ impl Review<'_> {
         )
     }
 
-    /// Omits a preview's note about its minimal refresh, which has its own notice.
+    /// Omits a preview's notes that have their own notice.
     fn warnings(&self) -> Vec<&String> {
         let notice = self.last_full_check().map(PlanReview::minimal_refresh_notice);
         let all = self.subject.warnings.iter();
-        all.filter(|warning| Some(*warning) != notice.as_ref()).collect()
+        all.filter(|warning| Some(*warning) != notice.as_ref() && *warning != PROVISIONAL_NOTICE)
+            .collect()
+    }
+
+    /// Omits what the approval card shows: the comments of rejections, and the way to approve.
+    fn obstacles(&self) -> Vec<Obstacle> {
+        let rejections = self
+            .decisions
+            .iter()
+            .filter(|decision| !decision.is_approval && decision.obstacle.is_none());
+        let users = Vec::from_iter(rejections.map(|decision| &*decision.user)).join(", ");
+        let approve = self.command().filter(|_| self.subject.stage == Stage::Open);
+        let mut obstacles = self.subject.obstacles.to_vec();
+        for obstacle in &mut obstacles {
+            obstacle
+                .commands
+                .retain(|command| Some(command) != approve.as_ref());
+            if Reason::parse(&obstacle.reason) == Some(Reason::ApprovalRejected) && !users.is_empty() {
+                obstacle.message = format!("The plan was rejected by {users}.");
+            }
+        }
+        obstacles
     }
 
     fn other_results(&self) -> Vec<&RuleResult> {
@@ -167,13 +191,14 @@ impl Review<'_> {
     }
 
     /// A long list shows only its headings, except for a few destructions.
-    fn is_expanded(&self, entry: &Entry) -> bool {
-        let is_destruction = |entry: &Entry| entry.action.section().is_destructive();
-        let mut shown = self.selection.page.items.iter();
-        self.obstacle.is_none()
-            && shown
-                .nth(MAX_EXPANDED)
-                .is_none_or(|(_, next)| is_destruction(entry) && !is_destruction(next))
+    fn is_expanded(&self, row: &Row<'_>) -> bool {
+        let rows = self.selection.page.items.iter();
+        let destructions = rows.filter(|row| row.section().is_destructive());
+        let count: usize = match row.section().is_destructive() {
+            true => destructions.map(|row| row.members.len()).sum(),
+            false => self.selection.count,
+        };
+        self.obstacle.is_none() && count <= MAX_EXPANDED
     }
 
     fn is_read_only(&self) -> bool {
@@ -197,6 +222,17 @@ impl Review<'_> {
         let mut query = self.query.without_filters();
         query.action = action.to_owned();
         link(&self.url, &query)
+    }
+
+    /// The members of a row's group that `query` selects.
+    fn group_link(&self, row: &Row<'_>, mut query: ReviewQuery) -> String {
+        query.group = Some(row.position);
+        link(&self.url, &query)
+    }
+
+    /// The decision leads back to the same filters and comparison.
+    fn decision_link(&self) -> String {
+        link(&format!("{}/decision", self.header.url), self.query)
     }
 
     fn text_link(&self, entry: Option<usize>) -> String {

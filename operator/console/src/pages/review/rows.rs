@@ -1,0 +1,95 @@
+//! The rows of a review: groups of changes, and the outliers that lead the page. Pure.
+
+use ashlar_review::{Action, ChangeList, Entry, Group, Section};
+
+use crate::model::text::clip;
+
+const MAX_NAME_CHARS: usize = 500;
+const MAX_OUTLIER_LINES: usize = 4;
+const MAX_OUTLIER_LINE_CHARS: usize = 200;
+
+/// The members of one group that the filters select.
+pub(super) struct Row<'a> {
+    /// The group's position in the whole list.
+    pub(super) position: usize,
+    pub(super) group: &'a Group,
+    /// Each entry with its position in the whole list. Never empty.
+    pub(super) members: Vec<(usize, &'a Entry)>,
+}
+
+impl<'a> Row<'a> {
+    /// The groups that differ from most changes of their block, whatever the filters.
+    pub(super) fn outliers(list: &'a ChangeList) -> Vec<Self> {
+        let outliers = list
+            .groups
+            .iter()
+            .enumerate()
+            .filter(|(_, group)| group.is_outlier);
+        Vec::from_iter(outliers.map(|(position, group)| {
+            Self {
+                position,
+                group,
+                members: Vec::from_iter(
+                    group
+                        .members
+                        .iter()
+                        .map(|member| (*member, &list.entries[*member])),
+                ),
+            }
+        }))
+    }
+
+    pub(super) fn is_group(&self) -> bool {
+        self.members.len() > 1
+    }
+
+    pub(super) fn section(&self) -> Section {
+        self.group.action.section()
+    }
+
+    /// All members have its cause and actions.
+    pub(super) fn first(&self) -> &'a Entry {
+        self.members[0].1
+    }
+
+    pub(super) fn anchor(&self) -> String {
+        match self.is_group() {
+            true => format!("group-{}", self.position),
+            false => format!("change-{}", self.members[0].0),
+        }
+    }
+
+    pub(super) fn name(&self) -> String {
+        clip(
+            if self.is_group() {
+                &self.group.block
+            } else {
+                &self.first().address
+            },
+            MAX_NAME_CHARS,
+        )
+    }
+
+    /// Such as `Update, Import`.
+    pub(super) fn label(&self) -> String {
+        Vec::from_iter(self.first().actions().map(Action::label)).join(", ")
+    }
+
+    /// Such as `3 of 287 identical`. A single change has none.
+    pub(super) fn likeness(&self) -> Option<String> {
+        let likeness = self.group.likeness().filter(|_| self.is_group())?;
+        Some(match self.members.len() {
+            count if count < self.group.members.len() => format!("{count} of {likeness}"),
+            _ => likeness,
+        })
+    }
+
+    /// The first diff lines that set an outlier apart.
+    pub(super) fn unusual(&self) -> String {
+        let mut all = self.group.unusual.iter().flat_map(|text| text.lines());
+        let first = all.by_ref().take(MAX_OUTLIER_LINES);
+        let mut lines = Vec::from_iter(first.map(|line| clip(line, MAX_OUTLIER_LINE_CHARS)));
+        lines.extend(all.next().map(|_| "…".to_owned()));
+        lines.join("\n")
+    }
+}
