@@ -92,9 +92,13 @@ pub(super) async fn read_diff(
     plan: &PreviewPlan,
 ) -> anyhow::Result<PlanDiff> {
     let reference = plan.diff.as_ref().with_context(|| {
+        let identity = match plan.is_provisional() {
+            true => "it is provisional".to_owned(),
+            false => format!("its digest is {}", plan.digest),
+        };
         format!(
-            "The preview for Workspace {:?} has no published diff; check spec.history.plans. Its changes are {}, and its digest is {}.",
-            entry.name, plan.summary, plan.digest
+            "The preview for Workspace {:?} has no published diff; check spec.history.plans. Its changes are {}, and {identity}.",
+            entry.name, plan.summary
         )
     })?;
     diff::read(client, reference, &plan.digest, REPLAN).await
@@ -144,7 +148,7 @@ fn print_context(previews: &Previews, workspace: &Workspace, entry: &WorkspacePr
         ));
     }
     print(format!("Head commit: {}", status.head_commit));
-    if let Some(plan) = &entry.plan {
+    if let Some(plan) = entry.plan.as_ref().filter(|plan| !plan.is_provisional()) {
         for (label, decision) in [
             ("Approved", ApprovalDecision::Approve),
             ("Rejected", ApprovalDecision::Reject),

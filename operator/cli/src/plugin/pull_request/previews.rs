@@ -134,6 +134,11 @@ impl Previews {
             PreviewPhase::Waiting => format!("{preview} is waiting."),
             PreviewPhase::Skipped => format!("{preview} was skipped."),
             PreviewPhase::NoChanges => format!("{preview} has no changes."),
+            PreviewPhase::Planned if entry.is_provisional() => format!(
+                "{preview} is provisional, because an output of a dependency is known only after its apply. It cannot be \
+                 approved or rejected. After the merge, the Workspace plans again under its approval policy. To stop the \
+                 change, reject the dependency's preview."
+            ),
             PreviewPhase::Planned => format!("{preview} has changes."),
             PreviewPhase::Denied => format!("{preview} is denied by a PlanPolicy."),
             PreviewPhase::Failed => format!("{preview} failed."),
@@ -168,7 +173,8 @@ impl Previews {
             let entry = self.entry(&workspace.name_any())?;
             let may_change = !matches!(entry.phase, PreviewPhase::Unaffected | PreviewPhase::NoChanges);
             // While a preview is repeated, the user has read the one before it.
-            if let Some(plan) = entry.plans().next().filter(|_| is_rejection && may_change) {
+            let latest = entry.plans().next().filter(|plan| !plan.is_provisional());
+            if let Some(plan) = latest.filter(|_| is_rejection && may_change) {
                 candidates.push(Candidate {
                     workspace,
                     entry,
@@ -184,6 +190,7 @@ impl Previews {
                     ),
                     true,
                 ),
+                (PreviewPhase::Planned, _) if entry.is_provisional() => (self.describe(entry), true),
                 (PreviewPhase::Planned, Some(plan)) => {
                     candidates.push(Candidate {
                         workspace,
@@ -223,6 +230,8 @@ impl Previews {
             let entry = self.entry(&workspace.name_any())?;
             ensure!(
                 matches!(entry.phase, PreviewPhase::Unaffected | PreviewPhase::NoChanges)
+                    // The rejection of its dependency withholds the outputs that cause its changes.
+                    || entry.is_provisional()
                     || rejected
                         .iter()
                         .any(|candidate| candidate.entry.name == entry.name),

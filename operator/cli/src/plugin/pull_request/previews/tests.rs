@@ -160,3 +160,23 @@ fn an_approval_skips_the_workspaces_in_which_it_would_not_count() {
 
     assert_fails(approve(&workspaces[..1], false), reason);
 }
+
+#[test]
+fn a_provisional_preview_is_left_out_with_a_note_and_cannot_be_named() {
+    let (mut previews, workspaces) = fixture(&[Planned, Planned]);
+    previews.status.workspaces[1].plan.as_mut().unwrap().digest =
+        format!("{}1", ashlar_api::PROVISIONAL_PREFIX);
+    for decision in [Approve, Reject] {
+        let (candidates, notes) = previews.candidates(&workspaces, decision, false).unwrap();
+        assert_eq!(
+            Vec::from_iter(candidates.iter().map(|own| &*own.entry.name)),
+            ["w0"]
+        );
+        assert!(notes[0].contains("\"w1\" is provisional"), "{notes:?}");
+        previews
+            .check_digests(&candidates, &["d0".to_owned()], true)
+            .unwrap();
+        previews.check_rejected(&workspaces, &candidates).unwrap();
+        assert_fails(previews.candidates(&workspaces, decision, true), "is provisional");
+    }
+}
