@@ -43,6 +43,9 @@ pub(super) struct Args {
 }
 
 fn parse_digest(text: &str) -> Result<String, &'static str> {
+    if text.starts_with(ashlar_api::PROVISIONAL_PREFIX) {
+        return Err("a provisional preview cannot be approved or rejected; omit its identifier");
+    }
     let is_complete = text.strip_prefix("sha256:").is_some_and(|hex| hex.len() == 64);
     is_complete
         .then(|| text.to_owned())
