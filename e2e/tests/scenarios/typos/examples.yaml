@@ -156,6 +156,7 @@ spec:
   approval: {policy: Auto}
   plan: {targets: [terraform_data.a]}
   pullRequests:
+    upstreamOutputs: Planned
     repositoryRef: {name: infra}
     configRefs: [{kind: ProviderConfig, name: kiln}]
     executionMode: InProcess
