@@ -3,6 +3,7 @@
 //!
 //! Every request uses the default namespace and the credentials of the given client.
 
+pub mod addresses;
 pub mod approval;
 pub mod diff;
 pub mod drift;

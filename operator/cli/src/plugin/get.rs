@@ -34,7 +34,7 @@ pub(super) async fn run(client: Client, args: &ListArgs, printer: &Printer) -> a
     let listing = Listing {
         kind: "workspace",
         columns: &["READY", "REASON", "PLAN", "APPROVAL", "APPROVERS"],
-        wide_column: "MESSAGE",
+        wide_columns: &["MESSAGE"],
         is_single: args.name.is_some(),
         rows: objects.into_iter().filter_map(row).collect(),
     };
@@ -59,9 +59,11 @@ fn row(object: Box<RawValue>) -> Option<Row> {
     ];
     Some(Row {
         cells: cells.map(Option::unwrap_or_default).into(),
-        wide: ready
-            .map(|ready| ready.message.replace('\n', " "))
-            .unwrap_or_default(),
+        wide: vec![
+            ready
+                .map(|ready| ready.message.replace('\n', " "))
+                .unwrap_or_default(),
+        ],
         object,
         metadata,
     })

@@ -15,6 +15,7 @@ mod dismiss;
 mod drift;
 mod edit;
 mod explain;
+mod find;
 mod generated;
 mod get;
 mod graph;

@@ -13,7 +13,7 @@ use kube::{Api, Client, ResourceExt};
 use super::{
     adopt,
     cluster::{self, POLL_INTERVAL, api_error, parse_timeout},
-    names,
+    find, names,
     output::table,
     pull_request::lookup,
     selection::parse_number,
@@ -85,8 +85,12 @@ pub(super) enum Command {
 
 #[derive(clap::Subcommand)]
 pub(super) enum StateCommand {
-    /// List the resource instances in the state. You need permission to get the state's Secrets.
+    /// List the resource instances in the state.
+    ///
+    /// If you may not get the state's Secrets, the command lists the managed instances in the Workspace's status.
     List(state::ListArgs),
+    /// Find the Workspaces that manage an address. The command reads no Secrets, and fails if nothing matches.
+    Find(find::Args),
     /// List the earlier versions of the state.
     History {
         /// Name of the Workspace.
@@ -163,6 +167,7 @@ pub(super) async fn run(client: Client, command: Command, printer: &Printer) -> 
     let mut spec = OperationSpec::default();
     let (request, ty, address) = match command {
         Command::State(StateCommand::List(args)) => return state::list(&client, &args, printer).await,
+        Command::State(StateCommand::Find(args)) => return find::run(&client, &args, printer).await,
         Command::State(StateCommand::History { name }) => return history(&client, &name, printer).await,
         Command::State(StateCommand::Adopt(args)) => return adopt::run(&client, &args, printer).await,
         Command::State(StateCommand::Mv {

@@ -46,14 +46,14 @@ pub(super) struct Row {
     pub(super) metadata: Metadata,
     /// The columns between the name and the age.
     pub(super) cells: Vec<String>,
-    /// The last column of `-o wide`.
-    pub(super) wide: String,
+    /// The last columns of `-o wide`.
+    pub(super) wide: Vec<String>,
 }
 
 pub(super) struct Listing {
     pub(super) kind: &'static str,
     pub(super) columns: &'static [&'static str],
-    pub(super) wide_column: &'static str,
+    pub(super) wide_columns: &'static [&'static str],
     /// Whether the user named the one object, so that it is not wrapped in a list.
     pub(super) is_single: bool,
     pub(super) rows: Vec<Row>,
@@ -102,9 +102,11 @@ impl Listing {
     }
 
     fn table(&self, args: &ListArgs, now: Timestamp) -> String {
-        let line = |namespace: &str, name: &str, cells: Vec<&str>, age: &str, wide: &str| {
+        let line = |namespace: &str, name: &str, cells: Vec<&str>, age: &str, wide: Vec<&str>| {
             let leading = args.all_namespaces.then_some(namespace).into_iter().chain([name]);
-            let trailing = [age].into_iter().chain(args.output.map(|_| wide));
+            let trailing = [age]
+                .into_iter()
+                .chain(wide.into_iter().filter(|_| args.output.is_some()));
             let cells = leading.chain(cells).chain(trailing);
             Vec::from_iter(cells.map(|cell| {
                 if cell.is_empty() {
@@ -115,12 +117,19 @@ impl Listing {
             }))
         };
         let columns = self.columns.to_vec();
-        let mut lines = vec![line("NAMESPACE", "NAME", columns, "AGE", self.wide_column)];
+        let mut lines = vec![line(
+            "NAMESPACE",
+            "NAME",
+            columns,
+            "AGE",
+            self.wide_columns.to_vec(),
+        )];
         for row in &self.rows {
             let metadata = &row.metadata;
             let age = duration(now.duration_since(metadata.creation_timestamp.0));
             let cells = row.cells.iter().map(String::as_str).collect();
-            lines.push(line(&metadata.namespace, &metadata.name, cells, &age, &row.wide));
+            let wide = row.wide.iter().map(String::as_str).collect();
+            lines.push(line(&metadata.namespace, &metadata.name, cells, &age, wide));
         }
         align(&lines)
     }

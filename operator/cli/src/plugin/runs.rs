@@ -30,8 +30,16 @@ pub(super) async fn run(client: Client, args: &ListArgs, printer: &Printer) -> a
     let runs = list(&client, uid.as_deref(), args.all_namespaces).await?;
     let listing = Listing {
         kind: "run",
-        columns: &["TYPE", "OUTCOME", "CHANGES", "CAUSE", "APPROVERS", "DURATION"],
-        wide_column: "DIGEST",
+        columns: &[
+            "TYPE",
+            "OUTCOME",
+            "CHANGES",
+            "CAUSE",
+            "APPROVERS",
+            "DURATION",
+            "AUTHORS",
+        ],
+        wide_columns: &["DIGEST", "CHANGED INPUTS", "COMMIT (UNVERIFIED)"],
         is_single: false,
         rows: runs.into_iter().map(row).collect(),
     };
@@ -67,6 +75,11 @@ fn row((record, object): (Record, Box<RawValue>)) -> Row {
         .finished_at
         .map(|time| time.0)
         .or(is_running.then(Timestamp::now));
+    let attribution = spec.attribution.unwrap_or_default();
+    let commit = attribution.new_commit().map(|commit| match commit.changed_files {
+        true => commit.to_string(),
+        false => format!("up to {commit}"),
+    });
     let cells = [
         Some(format!("{:?}", spec.ty)),
         Some(format!("{:?}", status.outcome)),
@@ -77,12 +90,17 @@ fn row((record, object): (Record, Box<RawValue>)) -> Row {
             .started_at
             .zip(end)
             .map(|(start, end)| duration(end.duration_since(start.0))),
+        Some(attribution.authors.join(",")),
     ];
     Row {
         object,
         metadata: record.metadata,
         cells: cells.map(Option::unwrap_or_default).into(),
-        wide: spec.digest.unwrap_or_default(),
+        wide: vec![
+            spec.digest.unwrap_or_default(),
+            attribution.inputs_text(),
+            commit.unwrap_or_default(),
+        ],
     }
 }
 

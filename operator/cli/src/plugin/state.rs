@@ -3,9 +3,11 @@
 use anyhow::{Context, anyhow, ensure};
 use ashlar_addr::Target;
 use ashlar_api::{Workspace, escape_line};
+use ashlar_client::{addresses::ListedAddresses, user::is_allowed};
 use ashlar_diag::Diags;
 use ashlar_state::{State, instances, select};
 use ashlar_store::kube::{Slot, pull};
+use k8s_openapi::api::authorization::v1::ResourceAttributes;
 use kube::{Client, ResourceExt};
 
 use super::{cluster, names};
@@ -21,7 +23,14 @@ pub(super) struct ListArgs {
 }
 
 pub(super) async fn list(client: &Client, args: &ListArgs, printer: &Printer) -> anyhow::Result<()> {
-    let state = read(client, &cluster::workspace(client, &args.name).await?).await?;
+    let workspace = cluster::workspace(client, &args.name).await?;
+    let has_state = workspace.status.iter().any(|status| status.state.is_some());
+    let state = match read(client, &workspace).await {
+        Err(_) if has_state && !may_get_secrets(client).await? => {
+            return list_from_status(&workspace, args, printer);
+        }
+        result => result?,
+    };
     let addresses = if args.addresses.is_empty() {
         instances(&state).collect()
     } else {
@@ -30,6 +39,42 @@ pub(super) async fn list(client: &Client, args: &ListArgs, printer: &Printer) ->
     for address in addresses {
         printer.result(&(escape_line(&address.to_string()) + "\n"));
     }
+    Ok(())
+}
+
+async fn may_get_secrets(client: &Client) -> anyhow::Result<bool> {
+    let attributes = ResourceAttributes {
+        verb: Some("get".to_owned()),
+        resource: Some("secrets".to_owned()),
+        namespace: Some(client.default_namespace().to_owned()),
+        ..ResourceAttributes::default()
+    };
+    is_allowed(client, attributes).await
+}
+
+fn list_from_status(workspace: &Workspace, args: &ListArgs, printer: &Printer) -> anyhow::Result<()> {
+    let listed = ListedAddresses::of(workspace);
+    let gap = listed
+        .gap()
+        .map(|gap| format!("\nWarning: the list may be incomplete. The Workspace {gap}."));
+    let note = format!(
+        "You may not get Secrets, so the addresses come from the Workspace's status, which has no data sources.{}",
+        gap.unwrap_or_default()
+    );
+    let mut selected = Vec::from_iter(listed.all().filter(|_| args.addresses.is_empty()));
+    for target in &args.addresses {
+        let is_match = |address: &&str| address.parse().is_ok_and(|address| target.contains(&address));
+        let matches = Vec::from_iter(listed.all().filter(is_match));
+        ensure!(
+            !matches.is_empty(),
+            "The address {target} matches nothing. {note}"
+        );
+        selected.extend(matches);
+    }
+    for address in selected {
+        printer.result(&(escape_line(address) + "\n"));
+    }
+    printer.note(&note);
     Ok(())
 }
 
