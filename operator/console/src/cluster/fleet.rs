@@ -1,4 +1,4 @@
-//! Keeps the summaries of many Workspaces current with a watch. Each user has their own, with their own credentials.
+//! Keeps the summaries of many Workspaces or Runs current with a watch. Each user has their own, with their own credentials.
 
 use std::{
     collections::BTreeMap,
@@ -7,61 +7,59 @@ use std::{
     time::{Duration, Instant},
 };
 
-use ashlar_api::{Workspace, WorkspaceKey};
 use futures::StreamExt;
 use kube::{
     Api, Client, Resource,
-    api::ObjectMeta,
     runtime::watcher::{Error, Event, watcher},
 };
 use parking_lot::Mutex;
-use serde::{Deserialize, Deserializer, de::Error as _};
-use serde_json::value::RawValue;
 use tokio::sync::watch::{Receiver, Sender};
 
 use super::{
     access::{Access, User},
+    row::{Row, Summarized},
     watch::{self, Changes},
 };
-use crate::{
-    model::summary::Summary,
-    problem::{Problem, Result},
-};
+use crate::problem::{Problem, Result};
 
 /// A watch outlasts the last page that uses it by this long.
 const IDLE_TIME: Duration = Duration::from_secs(120);
-/// After this time, a page shows the Workspaces that have been listed so far.
+/// After this time, a page shows the objects that have been listed so far.
 const LIST_PATIENCE: Duration = Duration::from_millis(500);
 const LIST_PAGE_SIZE: usize = 500;
 
-type Summaries = BTreeMap<WorkspaceKey, Arc<Summary>>;
+type Summaries<T> = BTreeMap<<T as Row>::Key, Arc<T>>;
 /// `None` until the first list, or the first page of it, has arrived.
-type Snapshot = Option<Result<Listed>>;
+type Snapshot<T> = Option<Result<Listed<T>>>;
 /// A user, and a namespace that is empty for the whole cluster.
 type Scope = (Arc<User>, String);
 
-struct Listed {
-    all: Summaries,
+struct Listed<T: Row> {
+    all: Summaries<T>,
     is_complete: bool,
 }
 
-#[derive(Clone, Default)]
-pub(crate) struct Fleets(Arc<Mutex<BTreeMap<Scope, Entry>>>);
+#[derive(Clone)]
+pub(crate) struct Fleets<T: Row>(Arc<Mutex<BTreeMap<Scope, Entry<T>>>>);
 
-struct Entry {
-    snapshot: Sender<Snapshot>,
+struct Entry<T: Row> {
+    snapshot: Sender<Snapshot<T>>,
     /// The user's latest credentials, so that the watch outlasts a token.
     access: Arc<Mutex<Access>>,
     used_at: Instant,
 }
 
-/// The Workspaces of one scope.
-pub(crate) struct Fleet(Receiver<Snapshot>);
+/// The objects of one scope.
+pub(crate) struct Fleet<T: Row>(Receiver<Snapshot<T>>);
 
-impl Fleets {
-    /// Returns `None` unless the user may list the Workspaces now. An empty namespace stands for all.
-    pub(crate) async fn open(&self, access: &Access, namespace: &str) -> Result<Option<Fleet>> {
-        if !access.may("list", "workspaces", namespace, "").await? {
+impl<T: Row> Fleets<T> {
+    pub(crate) fn new() -> Self {
+        Self(Arc::default())
+    }
+
+    /// Returns `None` unless the user may list the objects now. An empty namespace stands for all.
+    pub(crate) async fn open(&self, access: &Access, namespace: &str) -> Result<Option<Fleet<T>>> {
+        if !access.may("list", &T::Object::plural(&()), namespace, "").await? {
             return Ok(None);
         }
         let scope = (access.user.clone(), namespace.to_owned());
@@ -79,17 +77,17 @@ impl Fleets {
         Ok(Some(Fleet(entry.snapshot.subscribe())))
     }
 
-    /// Watches a scope's Workspaces until the watch is idle or fails. The next browser request starts a new watch.
-    async fn follow(self, scope: Scope, access: Arc<Mutex<Access>>, snapshot: Sender<Snapshot>) {
+    /// Watches a scope's objects until the watch is idle or fails. The next browser request starts a new watch.
+    async fn follow(self, scope: Scope, access: Arc<Mutex<Access>>, snapshot: Sender<Snapshot<T>>) {
         let client = Client::new(
             tower::service_fn(move |request| access.lock().clone().send(request)),
             &scope.1,
         );
-        let api: Api<Summarized> = match scope.1.is_empty() {
+        let api: Api<Summarized<T>> = match scope.1.is_empty() {
             true => Api::all(client),
             false => Api::default_namespaced(client),
         };
-        let (mut events, mut listed) = (pin!(watcher(api, watch::config())), Summaries::new());
+        let (mut events, mut listed) = (pin!(watcher(api, T::select(watch::config()))), BTreeMap::new());
         let mut checks = tokio::time::interval(IDLE_TIME / 4);
         loop {
             tokio::select! {
@@ -110,19 +108,23 @@ impl Fleets {
 
     fn remove_if_idle(&self, scope: &Scope) -> bool {
         let mut entries = self.0.lock();
-        let is_idle = |entry: &Entry| entry.snapshot.is_closed() && entry.used_at.elapsed() >= IDLE_TIME;
+        let is_idle = |entry: &Entry<T>| entry.snapshot.is_closed() && entry.used_at.elapsed() >= IDLE_TIME;
         entries.get(scope).is_some_and(is_idle) && entries.remove(scope).is_some()
     }
 }
 
-fn apply(event: Event<Summarized>, listed: &mut Summaries, snapshot: &Sender<Snapshot>) {
+fn apply<T: Row>(event: Event<Summarized<T>>, listed: &mut Summaries<T>, snapshot: &Sender<Snapshot<T>>) {
     let publish = |all, is_complete| drop(snapshot.send_replace(Some(Ok(Listed { all, is_complete }))));
     let (summary, exists) = match event {
         Event::Init => return listed.clear(),
         Event::InitApply(object) => {
-            listed.insert(object.summary.key.clone(), object.summary);
+            let count = listed.len();
+            insert(listed, object.summary);
             // During a relist, keep the previous complete list instead of publishing a partial one.
-            if listed.len().is_multiple_of(LIST_PAGE_SIZE) && !is_final(&snapshot.borrow()) {
+            if listed.len() > count
+                && listed.len().is_multiple_of(LIST_PAGE_SIZE)
+                && !is_final(&snapshot.borrow())
+            {
                 publish(listed.clone(), false);
             }
             return;
@@ -132,15 +134,22 @@ fn apply(event: Event<Summarized>, listed: &mut Summaries, snapshot: &Sender<Sna
         Event::Delete(object) => (object.summary, false),
     };
     snapshot.send_if_modified(|snapshot| match snapshot {
-        Some(Ok(Listed { all, .. })) if exists => {
-            all.insert(summary.key.clone(), summary.clone()) != Some(summary)
-        }
-        Some(Ok(Listed { all, .. })) => all.remove(&summary.key).is_some(),
+        Some(Ok(Listed { all, .. })) if exists => insert(all, summary.clone()) != Some(summary),
+        Some(Ok(Listed { all, .. })) => all.remove(&summary.key()).is_some(),
         _ => false,
     });
 }
 
-fn is_final(snapshot: &Snapshot) -> bool {
+/// Returns the summary that was replaced.
+fn insert<T: Row>(all: &mut Summaries<T>, summary: Arc<T>) -> Option<Arc<T>> {
+    let replaced = all.insert(summary.key(), summary);
+    if all.len() > T::LIMIT {
+        all.pop_last();
+    }
+    replaced
+}
+
+fn is_final<T: Row>(snapshot: &Snapshot<T>) -> bool {
     match snapshot {
         Some(Ok(listed)) => listed.is_complete,
         Some(Err(_)) => true,
@@ -157,9 +166,9 @@ fn problem(error: Error) -> Problem {
     }
 }
 
-impl Fleet {
+impl<T: Row> Fleet<T> {
     /// Also returns whether these are all. The API server needs more than a second to list thousands.
-    pub(crate) async fn summaries(mut self) -> Result<(Vec<Arc<Summary>>, bool)> {
+    pub(crate) async fn summaries(mut self) -> Result<(Vec<Arc<T>>, bool)> {
         drop(tokio::time::timeout(LIST_PATIENCE, self.0.wait_for(is_final)).await);
         let arrived = self.0.wait_for(Option::is_some).await;
         match &*arrived.map_err(anyhow::Error::new)? {
@@ -180,50 +189,34 @@ impl Fleet {
     }
 }
 
-/// A Workspace that is reduced to its summary while it is decoded.
-#[derive(Clone, Debug, Resource)]
-#[resource(inherit = Workspace)]
-struct Summarized {
-    metadata: ObjectMeta,
-    summary: Arc<Summary>,
-}
-
-/// A Workspace that cannot be decoded does not hide the others.
-impl<'de> Deserialize<'de> for Summarized {
-    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        #[derive(Deserialize)]
-        struct Header {
-            metadata: ObjectMeta,
-        }
-        let text = Box::<RawValue>::deserialize(deserializer)?;
-        let (summary, metadata) = match serde_json::from_str::<Workspace>(text.get()) {
-            Ok(workspace) => (Summary::of(&workspace), workspace.metadata),
-            Err(_) => {
-                let Header { metadata } = serde_json::from_str(text.get()).map_err(D::Error::custom)?;
-                (Summary::undecodable(&metadata), metadata)
-            }
-        };
-        let metadata = ObjectMeta {
-            resource_version: metadata.resource_version,
-            ..ObjectMeta::default()
-        };
-        Ok(Self {
-            metadata,
-            summary: Arc::new(summary),
-        })
-    }
-}
-
 #[cfg(test)]
 mod tests {
     use serde_json::json;
 
     use super::*;
+    use crate::model::{activity::RunSummary, summary::Summary};
+
+    #[test]
+    fn only_the_newest_runs_are_held() {
+        let mut all = BTreeMap::new();
+        for second in (0..).take(RunSummary::LIMIT + 5) {
+            let time = jiff::Timestamp::from_second(second).unwrap();
+            insert(
+                &mut all,
+                Arc::new(RunSummary {
+                    time,
+                    ..RunSummary::default()
+                }),
+            );
+        }
+        assert_eq!(all.len(), RunSummary::LIMIT);
+        assert_eq!(all.pop_last().unwrap().1.time.as_second(), 5);
+    }
 
     #[tokio::test]
     async fn a_slow_first_list_is_shown_in_part() {
-        let (snapshot, mut listed) = (Sender::new(None), Summaries::new());
-        let mut list = |count: usize, last: Option<Event<Summarized>>| {
+        let (snapshot, mut listed) = (Sender::new(None), BTreeMap::new());
+        let mut list = |count: usize, last: Option<Event<Summarized<Summary>>>| {
             let objects = (0..count).map(|index| {
                 let text = json!({"metadata": {"name": format!("w{index}"), "namespace": "a"}}).to_string();
                 Event::InitApply(serde_json::from_str(&text).unwrap())

@@ -4,4 +4,5 @@ pub(crate) mod access;
 pub(crate) mod diffs;
 pub(crate) mod fleet;
 mod read_only;
+pub(crate) mod row;
 pub(crate) mod watch;

@@ -1,5 +1,6 @@
-//! Selects Workspaces by text, label and status.
+//! Selects Workspaces by name, address, label and status.
 
+use ashlar_client::addresses::AddressQuery;
 use serde::{Deserialize, Serialize};
 
 use super::summary::Summary;
@@ -24,6 +25,17 @@ pub(crate) struct Filter {
 impl Filter {
     /// Ignores the status, so that a page can count the Workspaces with each.
     pub(crate) fn matches(&self, summary: &Summary) -> bool {
+        let manages = |query| summary.addresses.find(&query).next().is_some();
+        self.has_labels(summary)
+            && (contains_words(&summary.key.to_string(), &self.search) || self.address().is_some_and(manages))
+    }
+
+    /// The search, if it is an address.
+    pub(crate) fn address(&self) -> Option<AddressQuery> {
+        self.search.parse().ok()
+    }
+
+    pub(crate) fn has_labels(&self, summary: &Summary) -> bool {
         let label = |key: &str| summary.labels.get(key.trim()).map(String::as_str);
         let has_term = |term: &str| match (
             term.split_once("!="),
@@ -36,7 +48,6 @@ impl Filter {
             _ => term.is_empty() || label(term).is_some(),
         };
         self.label.split(',').map(str::trim).all(has_term)
-            && contains_words(&summary.key.to_string(), &self.search)
     }
 
     pub(crate) fn is_narrowed(&self) -> bool {

@@ -1,5 +1,6 @@
 //! What the pages show, without I/O or markup.
 
+pub(crate) mod activity;
 pub(crate) mod diff_lines;
 pub(crate) mod filter;
 pub(crate) mod graph;

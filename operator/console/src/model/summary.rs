@@ -6,7 +6,7 @@ use ashlar_api::{
     ApprovalState, DriftStatus, Obstacle, ObstacleEffect, PlanSummary, Reason, Remover, RunPhase, Standing,
     Workspace, WorkspaceKey, WorkspaceStatus,
 };
-use ashlar_client::{drift, obstacles, plan, workspace};
+use ashlar_client::{addresses::ListedAddresses, drift, obstacles, plan, workspace};
 use jiff::Timestamp;
 use k8s_openapi::api::authentication::v1::UserInfo;
 use kube::{ResourceExt, api::ObjectMeta};
@@ -187,6 +187,7 @@ pub(crate) struct Summary {
     pub(crate) has_failed_apply: bool,
     pub(crate) is_deleted: bool,
     pub(crate) resources: i64,
+    pub(crate) addresses: ListedAddresses,
     pub(crate) dependencies: BTreeSet<WorkspaceKey>,
     pub(crate) drift: Option<DriftStatus>,
 }
@@ -227,6 +228,7 @@ impl Summary {
             has_failed_apply: failure.is_some(),
             is_deleted: workspace.metadata.deletion_timestamp.is_some(),
             resources: status.state.as_ref().map_or(0, |state| state.resource_count),
+            addresses: ListedAddresses::of(workspace),
             dependencies: workspace.spec.dependencies(&key.namespace),
             drift: drift.cloned(),
             key,
@@ -251,6 +253,7 @@ impl Summary {
             has_failed_apply: false,
             is_deleted: metadata.deletion_timestamp.is_some(),
             resources: 0,
+            addresses: ListedAddresses::default(),
             dependencies: BTreeSet::new(),
             drift: None,
         }

@@ -44,6 +44,8 @@ pub(super) struct Topic {
     pub(super) run: Option<String>,
     /// Includes the namespace's PullRequests.
     pub(super) pull_requests: bool,
+    /// Follows the Runs of the namespace instead of its Workspaces.
+    pub(super) activity: bool,
 }
 
 impl Topic {
@@ -114,10 +116,13 @@ pub(super) async fn stream(
     let mut watches = if topic.workspace.is_some() || topic.run.is_some() || topic.pull_requests {
         topic.watch(&visitor.access).await?
     } else {
-        let fleets = scope::open(&console, &visitor.access, &headers, &topic.namespace)
-            .await?
-            .fleets;
-        fleets.into_iter().map(|fleet| fleet.changes()).collect()
+        let scope = scope::open(&console, &visitor.access, &headers, &topic.namespace).await?;
+        if topic.activity {
+            let runs = scope::open_runs(&console, &visitor.access, scope.namespaces).await?;
+            runs.into_iter().flatten().map(|fleet| fleet.changes()).collect()
+        } else {
+            scope.fleets.into_iter().map(|fleet| fleet.changes()).collect()
+        }
     };
     // A stream without a watch stays open too.
     watches.push(stream::pending().boxed());

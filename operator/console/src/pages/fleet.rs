@@ -30,21 +30,26 @@ use crate::{
     problem::{Problem, Result},
 };
 
-const PAGE_SIZE: usize = 50;
+pub(super) const PAGE_SIZE: usize = 50;
+const MAX_GAPS: usize = 6;
+/// A row shows this many of the addresses that a search has found.
+const MAX_ADDRESSES: usize = 3;
 /// The inbox shows this many Workspaces of each status, and links to the rest.
 const INBOX_GROUP_SIZE: usize = 10;
 
 /// The Workspaces that the visitor may see, and the request's filter.
 pub(super) struct Listing {
-    visitor: Visitor,
-    all: Vec<Arc<Summary>>,
+    pub(super) visitor: Visitor,
+    pub(super) all: Vec<Arc<Summary>>,
     /// False while more Workspaces are being listed.
-    is_complete: bool,
-    filter: Filter,
+    pub(super) is_complete: bool,
+    pub(super) filter: Filter,
     /// False if no namespace is known in which the user may list Workspaces.
-    has_access: bool,
+    pub(super) has_access: bool,
     /// The namespaces that are shown, if the user may have access to others too.
-    found: Option<Vec<String>>,
+    pub(super) found: Option<Vec<String>>,
+    /// The namespaces that were listed. An empty one stands for all.
+    pub(super) scope: Vec<String>,
     cookie: Option<[(&'static str, String); 1]>,
 }
 
@@ -60,14 +65,18 @@ impl FromRequestParts<Arc<Console>> for Listing {
         let Query(mut filter) =
             Query::<Filter>::try_from_uri(&parts.uri).map_err(|error| Problem::invalid(error.body_text()))?;
         filter.namespace = filter.namespace.trim().to_owned();
-        let scope::Scope { fleets, found } =
-            scope::open(console, &visitor.access, &parts.headers, &filter.namespace).await?;
+        let scope::Scope {
+            fleets,
+            namespaces,
+            found,
+        } = scope::open(console, &visitor.access, &parts.headers, &filter.namespace).await?;
         let lists = try_join_all(fleets.into_iter().map(Fleet::summaries)).await?;
         Ok(Self {
             visitor,
             has_access: !lists.is_empty(),
             is_complete: lists.iter().all(|(_, is_complete)| *is_complete),
             found,
+            scope: namespaces,
             all: lists.into_iter().flat_map(|(all, _)| all).collect(),
             cookie: scope::remember(&parts.headers, &filter.namespace),
             filter,
@@ -76,7 +85,7 @@ impl FromRequestParts<Arc<Console>> for Listing {
 }
 
 impl Listing {
-    fn layout(&self, section: &'static str, title: &str) -> Layout {
+    pub(super) fn layout(&self, section: &'static str, title: &str) -> Layout {
         let namespace = &self.filter.namespace;
         let filter = Filter {
             namespace: namespace.clone(),
@@ -88,15 +97,47 @@ impl Listing {
         }
     }
 
-    fn matching(&self) -> impl Iterator<Item = &Summary> {
+    pub(super) fn matching(&self) -> impl Iterator<Item = &Summary> {
         self.all
             .iter()
             .map(|summary| &**summary)
             .filter(|summary| self.filter.matches(summary))
     }
 
-    fn namespaces(&self) -> BTreeSet<&str> {
+    pub(super) fn namespaces(&self) -> BTreeSet<&str> {
         self.all.iter().map(|summary| &*summary.key.namespace).collect()
+    }
+
+    /// The addresses of a Workspace that the search has found.
+    fn found_addresses<'a>(&self, summary: &'a Summary) -> Vec<&'a str> {
+        let query = self.filter.address();
+        query
+            .iter()
+            .flat_map(|query| summary.addresses.find(query))
+            .collect()
+    }
+
+    /// Why a search for an address may have missed a Workspace.
+    pub(super) fn search_gaps(&self) -> Vec<String> {
+        let mut gaps = Vec::new();
+        if self.filter.address().is_none() || !self.has_access {
+            return gaps;
+        }
+        if self.filter.namespace.is_empty() && self.scope != [""] {
+            gaps.push(format!(
+                "Only these namespaces were searched: {}.",
+                self.scope.join(", ")
+            ));
+        }
+        let searched = self.all.iter().filter(|summary| self.filter.has_labels(summary));
+        gaps.extend(
+            searched.filter_map(|summary| Some(format!("{} {}.", summary.key, summary.addresses.gap()?))),
+        );
+        if gaps.len() > MAX_GAPS {
+            let count = gaps.split_off(MAX_GAPS - 1).len();
+            gaps.push(format!("{count} more Workspaces have incomplete lists."));
+        }
+        gaps
     }
 
     /// The list with the same filter and another status.
@@ -115,7 +156,7 @@ impl Listing {
         groups
     }
 
-    fn respond(&self, page: impl Template) -> Result<Response> {
+    pub(super) fn respond(&self, page: impl Template) -> Result<Response> {
         Ok((self.cookie.clone(), render(page)?).into_response())
     }
 }

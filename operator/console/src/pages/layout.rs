@@ -18,9 +18,10 @@ use crate::{
 
 const MAX_REJECTION_BYTES: usize = 4096;
 /// The path and label of each page in the navigation.
-const SECTIONS: [(&str, &str); 4] = [
+const SECTIONS: [(&str, &str); 5] = [
     ("/", "Inbox"),
     ("/workspaces", "Workspaces"),
+    ("/activity", "Activity"),
     ("/graph", "Dependencies"),
     ("/drift", "Drift"),
 ];
@@ -54,7 +55,7 @@ impl Layout {
         }
     }
 
-    pub(super) fn sections(&self) -> [(&'static str, &'static str); 4] {
+    pub(super) fn sections(&self) -> [(&'static str, &'static str); 5] {
         SECTIONS
     }
 

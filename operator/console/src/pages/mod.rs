@@ -1,6 +1,7 @@
 //! The routes. Each handler reads with the visitor's permissions and fills a template.
 
 mod actions;
+mod activity;
 pub(crate) mod assets;
 pub(crate) mod escaper;
 mod events;
@@ -40,6 +41,7 @@ pub(crate) fn router(console: Console) -> Router {
     Router::new()
         .route("/", get(fleet::inbox))
         .route("/workspaces", get(fleet::workspaces))
+        .route("/activity", get(activity::page))
         .route("/graph", get(fleet::graph))
         .route("/drift", get(fleet::drift))
         .route("/events", get(events::stream))

@@ -12,6 +12,7 @@ use super::state::{Console, check_name};
 use crate::{
     auth::find_cookie,
     cluster::{access::Access, fleet::Fleet},
+    model::{activity::RunSummary, summary::Summary},
     problem::{Problem, Result},
 };
 
@@ -22,15 +23,18 @@ const MAX_CANDIDATES: u32 = 100;
 const CONCURRENT_REVIEWS: usize = 10;
 
 pub(super) struct Scope {
-    pub(super) fleets: Vec<Fleet>,
+    pub(super) fleets: Vec<Fleet<Summary>>,
+    /// The namespace of each fleet, which is empty for the whole cluster.
+    pub(super) namespaces: Vec<String>,
     /// The namespaces that were found, if the user may have access to others too.
     pub(super) found: Option<Vec<String>>,
 }
 
 impl Scope {
-    fn of(fleet: Fleet) -> Self {
+    fn of(fleet: Fleet<Summary>, namespace: &str) -> Self {
         Self {
             fleets: vec![fleet],
+            namespaces: vec![namespace.to_owned()],
             found: None,
         }
     }
@@ -50,13 +54,13 @@ pub(super) async fn open(
                 "You may not list Workspaces in namespace {namespace}. The ClusterRole ashlar-viewer grants this permission."
             ))
         })?;
-        return Ok(Scope::of(fleet));
+        return Ok(Scope::of(fleet, namespace));
     }
     let mut candidates = BTreeSet::from_iter(console.namespaces.iter().cloned());
     let mut is_complete = true;
     if candidates.is_empty() {
         if let Some(fleet) = console.fleets.open(access, "").await? {
-            return Ok(Scope::of(fleet));
+            return Ok(Scope::of(fleet, namespace));
         }
         candidates.extend(remembered(headers).map(str::to_owned));
         candidates.extend(console.default_namespace.clone());
@@ -74,11 +78,23 @@ pub(super) async fn open(
         Ok::<_, Problem>(fleet.map(|fleet| (namespace, fleet)))
     });
     let opened: Vec<_> = opened.buffered(CONCURRENT_REVIEWS).try_collect().await?;
-    let (found, fleets) = opened.into_iter().flatten().unzip();
+    let (found, fleets): (Vec<_>, _) = opened.into_iter().flatten().unzip();
     Ok(Scope {
         fleets,
+        namespaces: found.clone(),
         found: (!is_complete).then_some(found),
     })
+}
+
+/// The Runs of each of a scope's namespaces, if the user may list them.
+pub(super) async fn open_runs(
+    console: &Console,
+    access: &Access,
+    namespaces: Vec<String>,
+) -> Result<Vec<Option<Fleet<RunSummary>>>> {
+    let opened =
+        stream::iter(namespaces).map(|namespace| async move { console.runs.open(access, &namespace).await });
+    opened.buffered(CONCURRENT_REVIEWS).try_collect().await
 }
 
 fn remembered(headers: &HeaderMap) -> impl Iterator<Item = &str> {

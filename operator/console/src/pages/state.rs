@@ -13,6 +13,7 @@ use tokio::sync::Semaphore;
 
 use crate::{
     cluster::{diffs::Diffs, fleet::Fleets},
+    model::{activity::RunSummary, summary::Summary},
     problem::{Problem, Result},
 };
 
@@ -23,7 +24,8 @@ pub(crate) struct Console {
     pub(super) namespaces: Vec<String>,
     /// The namespace of the kubeconfig's context.
     pub(super) default_namespace: Option<String>,
-    pub(super) fleets: Fleets,
+    pub(super) fleets: Fleets<Summary>,
+    pub(super) runs: Fleets<RunSummary>,
     pub(super) diffs: Diffs,
     /// The event streams that each user may still open.
     pub(super) streams: Mutex<BTreeMap<String, Arc<Semaphore>>>,
@@ -34,7 +36,8 @@ impl Console {
         Self {
             namespaces,
             default_namespace,
-            fleets: Fleets::default(),
+            fleets: Fleets::new(),
+            runs: Fleets::new(),
             diffs: Diffs::default(),
             streams: Mutex::default(),
         }
