@@ -1,8 +1,8 @@
 //! Finds the plan that a digest names: the Workspace's own, a preview, or one that only a Run records.
 
 use ashlar_api::{
-    Basis, Mode, Obstacle, PlanKind, PlanRef, PlanStatus, PreviewPhase, PullRequest, PullRequestState,
-    RuleResult, Run, RunApproval, RunOutcome, RunType, Standing, Workspace,
+    Attribution, Basis, Mode, Obstacle, PlanKind, PlanRef, PlanStatus, PreviewPhase, PullRequest,
+    PullRequestState, RuleResult, Run, RunApproval, RunOutcome, RunType, Standing, Workspace,
 };
 use ashlar_client::{obstacles, plan, workspace};
 use jiff::Timestamp;
@@ -17,7 +17,8 @@ use crate::{
     problem::{Problem, Result},
 };
 
-const UNPUBLISHED: &str = "It was not published, or has been pruned. See spec.history.plans.";
+const UNPUBLISHED: &str =
+    "It was not published, or has been pruned. See spec.history.plans and appliedPlans.";
 
 /// What can still happen to a plan.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -63,6 +64,7 @@ pub(super) struct Subject<'a> {
     pub(super) run: Option<String>,
     /// How its apply passed the approval gate.
     pub(super) approval: Option<&'a RunApproval>,
+    pub(super) attribution: Option<&'a Attribution>,
     reference: Option<&'a PlanRef>,
     /// The name of its diff, if only a Run has that.
     diff_name: Option<&'a str>,
@@ -147,6 +149,10 @@ impl<'a> Records<'a> {
                 .filter(|latest| *latest != digest),
             run: run.map(ResourceExt::name_any),
             approval: apply.and_then(|run| run.spec.approval.as_ref()),
+            attribution: plan
+                .map(|plan| &plan.attribution)
+                .or(run.map(|run| &run.spec.attribution))
+                .and_then(Option::as_ref),
             reference: plan.and_then(|plan| plan.diff.as_ref()),
             diff_name: run.and_then(|run| run.spec.plan.as_deref()),
         })
@@ -191,6 +197,7 @@ impl<'a> Records<'a> {
             successor: latest.filter(|_| !is_latest),
             run: entry.run.clone().filter(|_| is_latest),
             approval: None,
+            attribution: None,
             reference: plan.diff.as_ref(),
             diff_name: None,
         })
