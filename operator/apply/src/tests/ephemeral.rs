@@ -397,8 +397,13 @@ struct TestRun {
     uncertain: usize,
 }
 
-/// Plans and applies, and asserts that no ephemeral or write-only value was stored.
-fn run(text: &str, state: State, mode: Mode) -> TestRun {
+fn plan_text(
+    text: &str,
+    state: &State,
+    options: Options,
+    variables: BTreeMap<Arc<str>, Value>,
+    providers: &FakeProvider,
+) -> (Tree, Schemas, Option<Plan>, Diags) {
     let mut sources = Sources::new();
     let files = vec![("main.tf".into(), format!("{PREAMBLE}{text}").into())];
     let (tree, errors) = ashlar_config::load(
@@ -409,27 +414,21 @@ fn run(text: &str, state: State, mode: Mode) -> TestRun {
         &mut sources,
     );
     assert!(errors.is_empty(), "{errors}");
-    let host = Arc::new(TestHost::default());
-    let providers = FakeProvider(host.clone());
-    let schemas = futures::executor::block_on(fetch_schemas(&tree, &state, &providers)).unwrap();
-    let variables = BTreeMap::new();
+    let schemas = futures::executor::block_on(fetch_schemas(&tree, state, providers)).unwrap();
     let planned = futures::executor::block_on(ashlar_plan::plan(ashlar_plan::Inputs {
         query: false,
         tree: &tree,
         files: Vec::new(),
         packages: BTreeMap::new(),
-        variables: variables.clone(),
+        variables,
         given_again: Default::default(),
         state: state.clone(),
-        options: Options {
-            mode,
-            ..Options::default()
-        },
+        options,
         schemas: &schemas,
-        providers: &providers,
+        providers,
         pins: Vec::new(),
         caps: &EmptyContext,
-        outside: &*host,
+        outside: &*providers.0,
         progress: &NoProgress,
         timestamp: String::new(),
         generate: None,
@@ -437,17 +436,22 @@ fn run(text: &str, state: State, mode: Mode) -> TestRun {
         refused: BTreeMap::new(),
         places: Default::default(),
     }));
-    let mut summaries: Vec<String> = planned
-        .diags
-        .iter()
-        .map(|diag| diag.summary.to_string())
-        .collect();
+    (tree, schemas, planned.plan, planned.diags)
+}
+
+/// Plans and applies, and asserts that no ephemeral or write-only value was stored.
+fn run(text: &str, state: State, mode: Mode) -> TestRun {
+    let host = Arc::new(TestHost::default());
+    let (providers, variables) = (FakeProvider(host.clone()), BTreeMap::new());
+    let options = Options {
+        mode,
+        ..Options::default()
+    };
+    let (tree, schemas, plan, diags) = plan_text(text, &state, options, variables.clone(), &providers);
+    let mut summaries: Vec<String> = diags.iter().map(|diag| diag.summary.to_string()).collect();
     let mut after = state;
-    let bytes = planned
-        .plan
-        .as_ref()
-        .map(|plan| wire::encode(plan, "1.15.5").unwrap());
-    if let Some(plan) = planned.plan.filter(|plan| !plan.errored) {
+    let bytes = plan.as_ref().map(|plan| wire::encode(plan, "1.15.5").unwrap());
+    if let Some(plan) = plan.filter(|plan| !plan.errored) {
         assert_eq!(plan.functions, FunctionResults::default());
         host.record("applying");
         let plan = wire::decode(bytes.as_ref().unwrap()).unwrap();
@@ -674,4 +678,44 @@ fn provider_must_not_return_write_only_values() {
         summaries,
         ["Import returned a non-null value for a write-only attribute"]
     );
+}
+
+#[test]
+fn a_provider_with_an_unknown_variable_is_not_called_and_its_changes_are_deferred() {
+    let resources = format!("{}{}", key(""), with_box(""));
+    let state = run_from_empty_state(&format!("{resources}resource \"f_box\" \"old\" {{}}")).state;
+    let text = format!(
+        "variable \"key\" {{}}\nprovider \"f\" {{ key = var.key }}\n{resources}resource \"f_box\" \"new\" {{}}"
+    );
+    let providers = FakeProvider(Arc::default());
+    let plan = |mode, allow_deferral| {
+        let options = Options {
+            mode,
+            allow_deferral,
+            ..Options::default()
+        };
+        let variables = [("key".into(), Value::unknown(Type::String))].into();
+        plan_text(&text, &state, options, variables, &providers)
+    };
+    let (_, schemas, deferring, diags) = plan(Mode::Normal, true);
+    let deferring = deferring.unwrap();
+    assert!(diags.is_empty() && deferring.changes.is_empty(), "{diags}");
+    let reasons = deferring.deferred.iter().map(|deferred| deferred.reason.as_str());
+    assert_eq!(Vec::from_iter(reasons), ["provider_config_unknown"; 3]);
+    let shown = ashlar_plan::text::render_with_config(&deferring, None, &schemas, ashlar_diag::Style::Plain);
+    assert!(
+        ["f_box.b", "f_box.new", "f_box.old"]
+            .iter()
+            .all(|address| shown.contains(address)),
+        "{shown}"
+    );
+    for (mode, allow_deferral) in [(Mode::Normal, false), (Mode::Destroy, true)] {
+        assert!(
+            plan(mode, allow_deferral)
+                .3
+                .to_string()
+                .contains("no longer available")
+        );
+    }
+    assert_eq!(*providers.0.calls.lock(), [""; 0]);
 }

@@ -6,6 +6,7 @@ mod prevent_destroy;
 pub(crate) mod progress;
 mod provider_key;
 mod providers;
+mod unconfigured;
 
 use std::{
     collections::{BTreeMap, HashMap},

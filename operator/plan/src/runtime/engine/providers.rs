@@ -11,9 +11,9 @@ use ashlar_syntax::Body;
 use ashlar_value::{Mark, Value};
 use futures::future::join_all;
 
-use super::Engine;
+use super::{Engine, unconfigured::Unconfigured};
 use crate::{
-    model::unmarked,
+    model::{Mode, unmarked},
     runtime::{Repetition, extend_or_fail, fail_on_errors, locate_all, merge_results},
 };
 
@@ -94,6 +94,11 @@ impl Engine<'_> {
         // example, the Kubernetes provider caches the cluster's resource kinds.
         let precedes_next_plan = self.allow_deferral && !unknown_allowed;
         let is_single_use = marks.contains(Mark::Ephemeral) || precedes_next_plan;
+        if !value.is_wholly_known() && self.awaits_variables() {
+            let provider = self.with_permit(self.providers.start(&config.provider)).await?;
+            self.started.lock().push(provider.clone());
+            return Ok((Arc::new(Unconfigured { provider, schema }), diags));
+        }
         self.check_known(config, block, &value, unknown_allowed)?;
 
         let _permit = self.permit().await;
@@ -120,6 +125,11 @@ impl Engine<'_> {
         let reported = provider.configure(&value, self.allow_deferral).await;
         extend_or_fail(&mut diags, locate_all(reported, body, config))?;
         Ok((provider, diags))
+    }
+
+    /// Whether a later plan can have the values of the unknown root variables. In a destroy, they are lost.
+    fn awaits_variables(&self) -> bool {
+        self.may_defer && self.mode != Mode::Destroy && !self.values.unknown_variables().is_empty()
     }
 
     /// Rejects a configuration with unknown values, unless they are allowed and can still become known.
