@@ -32,6 +32,7 @@ pub mod operation;
 pub mod origin;
 pub mod ownership;
 pub mod path;
+pub mod planned_outputs;
 pub mod policies;
 pub mod preview;
 pub mod provider_cache;

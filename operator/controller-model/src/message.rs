@@ -59,6 +59,11 @@ impl Redactor {
         }
     }
 
+    /// The secrets that were added, without those of the engine.
+    pub fn secrets(&self) -> &[String] {
+        &self.secrets
+    }
+
     pub fn finds_secret(&self, text: &str) -> bool {
         self.redact(text) != text
     }

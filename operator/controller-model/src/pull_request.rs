@@ -80,6 +80,12 @@ pub fn drift(plan: &PlanStatus) -> Vec<String> {
 
 /// Why a Workspace's `plan` has another digest than `preview`, as a clause. `head` is the commit that was merged.
 pub fn difference(preview: &PreviewPlan, head: &str, status: &WorkspaceStatus, plan: &PlanStatus) -> String {
+    if preview.is_provisional() {
+        return format!(
+            "the preview was provisional (previewed: {}; now: {})",
+            preview.summary, plan.summary.text
+        );
+    }
     let files = status
         .source
         .as_ref()

@@ -10,8 +10,8 @@ use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 
 use crate::{
-    message::format_errors, moves::Move, replica::ReplicaReport, request::FormatVersion,
-    source::FetchRequest, workspace_ref::WorkspaceRef,
+    message::format_errors, moves::Move, planned_outputs::PlannedOutputs, replica::ReplicaReport,
+    request::FormatVersion, source::FetchRequest, workspace_ref::WorkspaceRef,
 };
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -123,6 +123,9 @@ pub struct PlanContents {
     /// Whether the plan becomes `status.fallbackPlan`.
     #[serde(default)]
     pub is_fallback: bool,
+    /// Set for a preview, unless a Job of an earlier release planned it or it changes too many outputs.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub planned_outputs: Option<PlannedOutputs>,
 }
 
 /// Why a run did not succeed.

@@ -2,7 +2,7 @@
 
 use std::{collections::BTreeMap, sync::Arc};
 
-use ashlar_api::{OutputStatus, Workspace};
+use ashlar_api::{ObservedInput, OutputStatus, Workspace, WorkspaceKey};
 use ashlar_store::{
     Recovered,
     kube::{Payload, Slot},
@@ -29,6 +29,28 @@ pub fn shares_with(workspace: &Workspace, namespace: &str) -> bool {
 /// Whether the state is the one in the Workspace's status, or a later version of it.
 pub fn is_current(producer: &Workspace, stored: &Recovered) -> bool {
     ProducerStatus::of(producer).accepts(stored)
+}
+
+/// The kind of an entry in `status.inputs.observed` that describes the state of a dependency.
+pub const OBSERVED_WORKSPACE: &str = "Workspace";
+
+/// Records which state of `producer` supplied a Workspace's variables.
+pub fn observed_state(producer: &WorkspaceKey, stored: &Recovered) -> ObservedInput {
+    ObservedInput {
+        kind: OBSERVED_WORKSPACE.to_owned(),
+        name: producer.to_string(),
+        hash: state_identity(stored).serial.to_string(),
+    }
+}
+
+/// The serials of the states that a Workspace's status is based on, by the `NAMESPACE/NAME` of their Workspaces.
+/// If one of those has a higher serial, the reader only seems to be up to date.
+pub fn observed_serials(reader: &Workspace) -> impl Iterator<Item = (&str, i64)> {
+    let inputs = reader.status.iter().flat_map(|status| &status.inputs);
+    let states = inputs
+        .flat_map(|inputs| &inputs.observed)
+        .filter(|input| input.kind == OBSERVED_WORKSPACE);
+    states.filter_map(|input| Some((input.name.as_str(), input.hash.parse().ok()?)))
 }
 
 /// What the reader of a state needs from the status of its Workspace. It contains no values.

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use ashlar_value::{Type, Value, json, msgpack};
 use serde::{Deserialize, Serialize};
 
 /// Values by variable name. A document that sets several variables has a key that starts with NUL.
@@ -38,6 +39,37 @@ pub enum Syntax {
     Typed,
     /// Data that is not UTF-8, and that is an error only if the module declares its variable. The text is empty.
     Binary,
+    /// A planned output that is wholly or partly unknown, as hexadecimal MessagePack with its type. Only previews have one.
+    /// A Job of an earlier release cannot decode such a request, and fails.
+    Unknown,
+}
+
+impl RawValue {
+    pub fn is_unknown(&self) -> bool {
+        matches!(self.syntax, Syntax::Unknown)
+    }
+}
+
+/// The syntax and the text of another Workspace's output.
+pub fn encode_output(value: &Value) -> Option<(Syntax, String)> {
+    Some(match value.is_wholly_known() {
+        true => (
+            Syntax::Typed,
+            String::from_utf8(json::encode(value, &Type::Dynamic).ok()?).ok()?,
+        ),
+        false => (
+            Syntax::Unknown,
+            hex::encode(msgpack::encode(value, &Type::Dynamic).ok()?),
+        ),
+    })
+}
+
+/// Reverses [`encode_output`].
+pub fn decode_output(syntax: Syntax, text: &str) -> Option<Value> {
+    match syntax {
+        Syntax::Unknown => msgpack::decode(&hex::decode(text).ok()?, &Type::Dynamic).ok(),
+        _ => json::decode(text.as_bytes(), &Type::Dynamic).ok(),
+    }
 }
 
 /// Where a value comes from. Later variants and higher indexes take precedence.
@@ -60,6 +92,7 @@ pub fn value_parts(values: &RawValues) -> impl Iterator<Item = (&[u8], &[u8])> {
             Syntax::Json => "json",
             Syntax::Typed => "typed",
             Syntax::Binary => "binary",
+            Syntax::Unknown => "unknown",
             Syntax::Tfvars => "tfvars",
             Syntax::JsonObject => "json-object",
         };

@@ -22,6 +22,6 @@ mod windows;
 pub use approvals::{Authors, Review, Shortfall, Tally, tally};
 pub use expression::NameKind;
 pub use names::{RuleName, matches_any};
-pub use rules::{Rules, needs_masked_value, validate};
+pub use rules::{Rules, needs_masked_value, needs_unknown_value, validate};
 pub use selector::{covers, selector_warnings, selects};
 pub use windows::{Closure, closure, window_mistakes};

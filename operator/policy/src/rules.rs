@@ -9,7 +9,10 @@ use serde_json::Value as Json;
 
 use crate::{
     document::{Document, VARIABLES},
-    expression::{self, Evaluator, Expression, NameKind, Report, value::MASKED},
+    expression::{
+        self, Evaluator, Expression, NameKind, Report,
+        value::{MASKED, UNKNOWN},
+    },
     names::RuleName,
     selector, windows,
 };
@@ -229,6 +232,11 @@ pub fn needs_masked_value(result: &RuleResult) -> bool {
     result.inconclusive && result.message.trim_end_matches('.').ends_with(MASKED)
 }
 
+/// Whether the result is inconclusive only because the expression needs unknown values.
+pub fn needs_unknown_value(result: &RuleResult) -> bool {
+    result.inconclusive && result.message.trim_end_matches('.').ends_with(UNKNOWN)
+}
+
 fn compile(source: &str, has_change: bool) -> Result<Expression, String> {
     Expression::compile(source, &VARIABLES[..2 + usize::from(has_change)])
 }
@@ -256,7 +264,7 @@ fn evaluate_rule(rule: &PolicyRule, document: &Document, cost_limit: u64) -> Opt
         Err(error) => return (!subjects.is_empty()).then_some(Finding::Inconclusive(error)),
     };
     let evaluator = Evaluator::new(cost_limit);
-    let (mut matches, mut first_error) = (Vec::new(), None);
+    let (mut matches, mut first_error) = (Vec::new(), None::<String>);
     for change in subjects {
         let outcome = evaluator.evaluate(&expression, &document.variables(change));
         match (outcome, change) {
@@ -265,6 +273,8 @@ fn evaluate_rule(rule: &PolicyRule, document: &Document, cost_limit: u64) -> Opt
             (Ok(true), Some(change)) => matches.push(change.address.clone()),
             (Err(error), None) => first_error = Some(error),
             (Err(error), Some(change)) => {
+                // Any other error is reported first, because it remains when the values are known.
+                first_error.take_if(|first| first.ends_with(UNKNOWN) && !error.ends_with(UNKNOWN));
                 first_error.get_or_insert_with(|| format!("for {:.200}, {error}", change.address));
             }
         }

@@ -100,19 +100,19 @@ pub struct InputsStatus {
     /// Keyed hash of the files, variables, environment and plan settings. It reveals nothing without the operator's
     /// key.
     pub digest: String,
-    /// First 100 Secrets and ConfigMaps that were read.
+    /// First 100 objects that were read: Secrets, ConfigMaps, and Workspaces with the same source whose outputs are used.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(length(max = 100))]
     pub observed: Vec<ObservedInput>,
 }
 
-/// A Secret or ConfigMap that the Workspace refers to.
+/// An object that the Workspace refers to.
 #[derive(KubeSchema, Clone, Debug, Deserialize, Serialize, PartialEq)]
 pub struct ObservedInput {
-    /// Kind of the object: `Secret` or `ConfigMap`.
+    /// Kind of the object: `Secret`, `ConfigMap` or `Workspace`.
     pub kind: String,
-    /// Name of the object.
+    /// Name of the object. For a Workspace, `NAMESPACE/NAME`.
     pub name: String,
-    /// Keyed hash of the object's data.
+    /// Keyed hash of the object's data. For a Workspace, the serial of the state that was read.
     pub hash: String,
 }

@@ -1,11 +1,13 @@
 //! The actions that a run can perform, with their parameters.
 
+use std::collections::BTreeSet;
+
 use ashlar_policy::Rules;
 use ashlar_store::StateOwner;
 use serde::{Deserialize, Serialize};
 
 use super::plan::{Configuration, Inputs, PlanParams};
-use crate::{inputs::RunInputs, operation::StateOperation, source::FetchRequest};
+use crate::{inputs::RunInputs, operation::StateOperation, source::FetchRequest, variables::RawValues};
 
 #[derive(Serialize, Deserialize)]
 pub enum RunAction {
@@ -44,6 +46,20 @@ pub struct PreviewParams {
     pub plan: PlanParams,
     /// The part of the Workspace's own inputs that an approval binds; see `binding::bound_inputs`.
     pub bound: RunInputs,
+    /// The values that the unknown variables have before the merge. Empty unless each of them has one.
+    #[serde(default)]
+    pub current_values: RawValues,
+}
+
+impl PreviewParams {
+    /// The variables that are known only after the apply of a dependency. If there are any, the preview is provisional.
+    pub fn unknown_variables(&self) -> BTreeSet<&str> {
+        let both = self.plan.inputs.get().into_iter().chain([&self.bound]);
+        let unknown = both
+            .flat_map(|inputs| &inputs.variables)
+            .filter(|(_, value)| value.is_unknown());
+        unknown.map(|(name, _)| name.as_str()).collect()
+    }
 }
 
 /// What a run needs to locate and access the module's backend or the replica.

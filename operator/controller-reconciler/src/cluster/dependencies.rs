@@ -10,7 +10,7 @@ use ashlar_api::{Mode, Reason, Workspace, WorkspaceKey};
 use ashlar_controller_model::{
     message::{api_error, join_truncated},
     origin::repository,
-    sharing::shares_with,
+    sharing::{observed_serials, shares_with},
     workspace_ref::WorkspaceRef,
 };
 use kube::{Api, Client, ResourceExt};
@@ -52,6 +52,34 @@ pub(crate) struct Peer {
     pub(crate) is_suspended: bool,
     /// Why the peer is not ready, as a phrase such as "is not ready".
     pub(crate) not_ready_reason: Option<String>,
+}
+
+/// Compares the states that peers have saved with those that they have read.
+///
+/// A peer whose files did not change is still ready just after its own dependency's apply, although it is about to change its outputs.
+#[derive(Default)]
+struct Serials {
+    saved: BTreeMap<String, i64>,
+    read: BTreeMap<WorkspaceKey, Vec<(String, i64)>>,
+}
+
+impl Serials {
+    fn add(&mut self, key: &WorkspaceKey, peer: &Workspace) {
+        let state = peer.status.as_ref().and_then(|status| status.state.as_ref());
+        self.saved
+            .extend(state.map(|state| (key.to_string(), state.serial)));
+        if !peer.is_suspended() {
+            let read = observed_serials(peer).map(|(name, serial)| (name.to_owned(), serial));
+            self.read.insert(key.clone(), read.collect());
+        }
+    }
+
+    /// A phrase for [`Peer::not_ready_reason`].
+    fn lag_of(&self, key: &WorkspaceKey) -> Option<String> {
+        let mut read = self.read.get(key)?.iter();
+        let (name, _) = read.find(|(name, serial)| self.saved.get(name) > Some(serial))?;
+        Some(format!("has not read the latest outputs of {name} yet"))
+    }
 }
 
 pub fn key_of(workspace: &Workspace) -> WorkspaceKey {
@@ -119,6 +147,7 @@ pub(crate) async fn read_direct(client: &Client, workspace: &Workspace) -> Resul
 pub(crate) async fn read(client: &Client, workspace: &Workspace) -> Result<Dependencies, String> {
     let (own, mut dependencies) = (key_of(workspace), read_direct(client, workspace).await?);
     let (mut reached, mut peers, mut successors) = (BTreeSet::new(), BTreeMap::new(), BTreeMap::new());
+    let mut serials = Serials::default();
     let visit = |key: &WorkspaceKey, other: &Workspace| {
         reached.insert(key.to_string());
         if awaits_handover(other) {
@@ -137,6 +166,7 @@ pub(crate) async fn read(client: &Client, workspace: &Workspace) -> Result<Depen
                     .or_else(|| (!is_planned(other)).then(|| "has not planned its revision yet".to_owned())),
             };
             peers.insert(key.clone(), peer);
+            serials.add(key, other);
         }
     };
     if let Some(cycle) = search(client, &own, &dependencies.workspaces, visit).await? {
@@ -156,6 +186,9 @@ pub(crate) async fn read(client: &Client, workspace: &Workspace) -> Result<Depen
     }
     dependencies.used.remove(&own.to_string());
     dependencies.peers = peers.into_values().collect();
+    for peer in &mut dependencies.peers {
+        peer.not_ready_reason = peer.not_ready_reason.take().or_else(|| serials.lag_of(&peer.key));
+    }
     dependencies.successors = successors;
     Ok(dependencies)
 }
@@ -257,4 +290,40 @@ fn has_same_source(one: &Workspace, other: &Workspace) -> bool {
         }))
     };
     identity(one).is_some_and(|own| identity(other) == Some(own))
+}
+
+#[cfg(test)]
+mod tests {
+    use ashlar_api::{InputsStatus, StateStatus, WorkspaceSpec};
+    use ashlar_controller_model::sharing::observed_state;
+    use ashlar_store::Recovered;
+
+    use super::*;
+
+    #[test]
+    fn a_peer_lags_until_it_has_read_the_latest_state_of_its_dependency() {
+        let [top, left] = ["top", "left"].map(|name| WorkspaceKey::new(name, None, "team"));
+        // An earlier release recorded no serial, and a state can be newer than its Workspace's status.
+        for (read, expected) in [(Some(4), true), (Some(5), false), (Some(6), false), (None, false)] {
+            let [mut producer, mut reader] =
+                ["top", "left"].map(|name| Workspace::new(name, WorkspaceSpec::default()));
+            producer.status.get_or_insert_default().state = Some(StateStatus {
+                serial: 5,
+                ..StateStatus::default()
+            });
+            let observed = Vec::from_iter(read.map(|serial| {
+                let mut stored = Recovered::default();
+                stored.state.serial = serial;
+                observed_state(&top, &stored)
+            }));
+            reader.status.get_or_insert_default().inputs = Some(InputsStatus {
+                observed,
+                ..InputsStatus::default()
+            });
+            let mut serials = Serials::default();
+            serials.add(&left, &reader);
+            serials.add(&top, &producer);
+            assert_eq!(serials.lag_of(&left).is_some(), expected, "{read:?}");
+        }
+    }
 }

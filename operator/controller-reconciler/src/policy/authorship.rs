@@ -10,6 +10,7 @@ use ashlar_api::{
 use ashlar_controller_model::{
     inputs::InputError,
     request::plan_kind,
+    sharing::OBSERVED_WORKSPACE,
     state_record::{MAX_REQUESTERS, StateRecord, add_requester},
 };
 use ashlar_policy::{Authors, matches_any};
@@ -136,7 +137,8 @@ fn has_changed_object(workspace: &Workspace, status: &WorkspaceStatus) -> bool {
         .flat_map(|status| &status.inputs)
         .flat_map(|inputs| &inputs.observed);
     let now = status.inputs.iter().flat_map(|inputs| &inputs.observed);
-    now.flat_map(|new| before.clone().map(move |old| (old, new)))
+    now.filter(|new| new.kind != OBSERVED_WORKSPACE)
+        .flat_map(|new| before.clone().map(move |old| (old, new)))
         .any(|(old, new)| (&old.kind, &old.name) == (&new.kind, &new.name) && old.hash != new.hash)
 }
 

@@ -166,6 +166,8 @@ pub struct ReferencedObjects {
     pub outputs: DependencyOutputs,
     /// The secret strings in the withheld outputs of dependencies.
     pub(crate) withheld: Vec<ashlar_controller_model::withheld::NamedSecret>,
+    /// The states that supplied the outputs of dependencies with the same source.
+    pub(crate) peer_states: Vec<ObservedInput>,
     /// Whether the namespace is terminating, so that neither Jobs nor tokens can be created.
     pub(crate) is_namespace_terminating: bool,
 }
@@ -308,12 +310,13 @@ impl ReferencedObjects {
     pub(super) fn hashes(&self, keys: &WorkspaceKeys) -> Vec<ObservedInput> {
         self.data
             .iter()
-            .take(MAX_OBSERVED)
             .map(|((kind, name), data)| ObservedInput {
                 kind: kind.as_str().to_owned(),
                 name: name.clone(),
                 hash: keys.keyed_hash(&object_bytes(data)),
             })
+            .chain(self.peer_states.iter().cloned())
+            .take(MAX_OBSERVED)
             .collect()
     }
 }

@@ -2,10 +2,10 @@
 
 use std::collections::BTreeMap;
 
-use ashlar_api::{OutputRef, WorkspaceKey, WorkspaceSpec, plugin_command};
+use ashlar_api::{ObservedInput, OutputRef, WorkspaceKey, WorkspaceSpec, plugin_command};
 use ashlar_controller_model::{
     message::format_errors,
-    sharing::{is_current, shares_with},
+    sharing::{is_current, observed_state, shares_with},
     state_record::StateRecord,
     withheld::{self, NamedSecret},
 };
@@ -17,21 +17,24 @@ use crate::cluster::dependencies::Dependencies;
 /// Follows the Workspace's name in the error for an `outputRef`, and precedes the cause.
 pub(crate) const UNREADABLE: &str = "has outputs that cannot be read.";
 
+/// The cause for a Workspace that shares its outputs, and has never saved a state.
+pub(crate) const NO_STATE: &str = "It does not have a state yet.";
+
 /// The outputs of each dependency whose state is readable, or else why it is not.
 pub(crate) type DependencyOutputs =
     BTreeMap<WorkspaceKey, Result<BTreeMap<std::sync::Arc<str>, OutputState>, String>>;
 
 /// A state is read with the Workspace's own permissions, `tenant`, unless its owner shares it with the namespace.
 ///
-/// Also returns the strings in the referenced outputs that their Workspaces withhold.
+/// Also returns the strings in the referenced outputs that their Workspaces withhold, and which states of peers were read.
 pub(crate) async fn read(
     operator: &Client,
     tenant: &Client,
     namespace: &str,
     spec: &WorkspaceSpec,
     dependencies: &Dependencies,
-) -> (DependencyOutputs, Vec<NamedSecret>) {
-    let (mut outputs, mut secrets) = (DependencyOutputs::new(), Vec::new());
+) -> (DependencyOutputs, Vec<NamedSecret>, Vec<ObservedInput>) {
+    let (mut outputs, mut secrets, mut observed) = (DependencyOutputs::new(), Vec::new(), Vec::new());
     let key_of =
         |reference: &OutputRef| WorkspaceKey::new(&reference.name, reference.namespace.as_deref(), namespace);
     for reference in spec.output_refs() {
@@ -56,6 +59,9 @@ pub(crate) async fn read(
             Ok(stored) if !is_current(producer, &stored) => {
                 Err("Its state is missing, or is not the one in its status.".to_owned())
             }
+            Ok(stored) if is_shared && stored.owner.is_none() && stored.state.lineage.is_empty() => {
+                Err(NO_STATE.to_owned())
+            }
             // A Workspace can name any state in its namespace, but can share only its own.
             Ok(stored) if is_shared && stored.owner.as_ref().is_none_or(|owner| owner.name != key.name) => {
                 Err("It does not own a state yet.".to_owned())
@@ -71,6 +77,9 @@ pub(crate) async fn read(
                         secrets.extend(withheld::secrets(&output.value, positions));
                     }
                 }
+                if dependencies.peers.iter().any(|peer| peer.key == key) {
+                    observed.push(observed_state(&key, &stored));
+                }
                 Ok(stored.state.outputs.clone())
             }
             Err(_) if key.namespace != namespace => Err("Its state cannot be read.".to_owned()),
@@ -78,7 +87,7 @@ pub(crate) async fn read(
         };
         outputs.insert(key, read);
     }
-    (outputs, secrets)
+    (outputs, secrets, observed)
 }
 
 /// `account` is the ServiceAccount that failed to read the state. Sharing grants it less than access to the Secrets would.

@@ -43,6 +43,7 @@ fn resolution(workspace: &Workspace, source: Option<&SourceStatus>, secret: &str
         earlier: Default::default(),
         is_forbidden: false,
         withheld: Vec::new(),
+        peer_states: Vec::new(),
         outputs: Default::default(),
     };
     let sidecar = json!({"network": "unix", "address": "/x", "protocol": 6, "version": "1.0.0"});

@@ -6,11 +6,10 @@ use ashlar_api::{
 use ashlar_controller_model::{
     inputs::{EnvVar, InputError, RunInputs},
     message::Redactor,
-    variables::{Precedence, RawValue, Syntax},
+    variables::{Precedence, RawValue, Syntax, encode_output},
 };
 use ashlar_runner::{credential_fields, is_secret_name};
 use ashlar_state::OutputState;
-use ashlar_value::{Type, json};
 
 use super::{
     objects::{ReferencedObjects, key_reference},
@@ -122,11 +121,8 @@ fn add_variable(
             if sensitive && let Some(text) = output.value.as_str() {
                 inputs.redactor.add(text);
             }
-            let encoded = json::encode(&output.value, &Type::Dynamic)
-                .ok()
-                .and_then(|bytes| String::from_utf8(bytes).ok());
             let invalid = || InputError::Invalid(format!("The output in {location} cannot be encoded."));
-            (Syntax::Typed, encoded.ok_or_else(invalid)?)
+            encode_output(&output.value).ok_or_else(invalid)?
         }
     };
     if sensitive {

@@ -1,13 +1,17 @@
 //! Builds the request that plans other files with a Workspace's settings and state. It writes nothing.
 
 mod forecast;
+mod planned;
 mod upstream;
+
+use std::collections::BTreeMap;
 
 use ashlar_api::{PreviewSettings, Workspace, WorkspaceSpec, WorkspaceStatus};
 use ashlar_controller_model::{
     binding,
     inputs::{InputError, RunInputs},
     message::format_errors,
+    planned_outputs::PlannedOutputs,
     preview::PreviewInfo,
     request::{
         Cause, Configuration, FormatVersion, History, Inputs, PlanParams, PlanScope, PreviewParams,
@@ -15,12 +19,14 @@ use ashlar_controller_model::{
     },
     source::{FetchRequest, LoadedFiles},
     state_record::StateRecord,
+    variables::RawValues,
     workspace_ref::WorkspaceRef,
 };
 use ashlar_state::State;
 use ashlar_store::kube::WorkspaceKeys;
 use jiff::Timestamp;
 
+use self::planned::OutputChanges;
 pub use self::{
     forecast::{Forecast, ForecastFacts, ForecastSubject},
     upstream::Upstream,
@@ -37,7 +43,14 @@ use crate::{
         output_states::OutputStates,
     },
     policy::{self, Problem},
-    resolve::{self, objects::ReferencedObjects, preview, provider_configs::SharedConfigs, source},
+    resolve::{
+        self,
+        objects::ReferencedObjects,
+        preview,
+        provider_configs::SharedConfigs,
+        source,
+        variables::{self, OnError},
+    },
 };
 
 /// A Workspace, and the objects that it references.
@@ -46,6 +59,7 @@ pub struct Proposal<'a> {
     workspace: &'a Workspace,
     status: WorkspaceStatus,
     dependencies: Option<Dependencies>,
+    planned: OutputChanges,
     objects: ReferencedObjects,
     configs: SharedConfigs,
     pub reference: WorkspaceRef,
@@ -69,16 +83,25 @@ impl From<InputError> for Problem {
 }
 
 impl<'a> Proposal<'a> {
+    /// `planned` has the outputs to use instead of the current ones, by the name of a dependency in the same namespace.
     pub async fn read(
         context: &'a Context,
         workspace: &'a Workspace,
         states: OutputStates,
+        planned: &BTreeMap<String, PlannedOutputs>,
     ) -> Result<Self, Problem> {
         let (client, reference) = (&context.cached_client, WorkspaceRef::of(workspace));
         let dependencies = dependencies::read_direct(client, workspace).await.ok();
         let dependencies = dependencies.map(|direct| Dependencies { states, ..direct });
         let objects = read_objects(context, client, &reference, workspace, dependencies.as_ref()).await;
-        let (objects, configs) = objects.map_err(Problem::unreadable)?;
+        let (mut objects, configs) = objects.map_err(Problem::unreadable)?;
+        let planned = match &dependencies {
+            Some(direct) => {
+                OutputChanges::decrypt(planned, &reference.namespace, &direct.workspaces, &context.key)?
+            }
+            None => OutputChanges::default(),
+        };
+        planned.apply(&workspace.spec, &mut objects);
         let keys = context.key.workspace(&reference.uid);
         let status = workspace.status.clone().unwrap_or_default();
         let history = source::History {
@@ -91,6 +114,7 @@ impl<'a> Proposal<'a> {
             workspace,
             status,
             dependencies,
+            planned,
             objects,
             configs,
             reference,
@@ -101,6 +125,25 @@ impl<'a> Proposal<'a> {
 
     pub fn timeout(&self) -> std::time::Duration {
         Schedule::of(self.workspace).timeout
+    }
+
+    /// Whether the Workspace's status has the digest of its current inputs, including the outputs of its dependencies.
+    pub fn has_current_inputs(&self) -> bool {
+        let history = source::History {
+            status: self.status.source.as_ref(),
+            record: &StateRecord::of(&self.status),
+        };
+        let capabilities = &self.context.options.capabilities;
+        let resolution = resolve::resolve(
+            self.workspace,
+            history,
+            &self.objects,
+            &self.configs,
+            capabilities,
+            &self.keys,
+        );
+        let both = resolution.current.ok().zip(self.status.inputs.as_ref());
+        both.is_some_and(|(current, reported)| current.status.digest == reported.digest)
     }
 
     /// Whether the last apply used a source other than Flux. An earlier release did not record it.
@@ -117,12 +160,13 @@ impl<'a> Proposal<'a> {
     ) -> Result<RunRequest, Problem> {
         let (context, spec) = (self.context, &self.workspace.spec);
         let capabilities = &context.options.capabilities;
+        self.planned.check_required(spec, &self.objects)?;
         let own = resolve::run_inputs(spec, &self.objects, &self.configs, capabilities, &self.keys)?;
         let inputs_digest = resolve::digest_with(spec, &self.fetch, &change.files, &own, &self.keys);
         let limits = (capabilities.previews, &capabilities.jobs);
         let preview_spec = preview::spec(spec, settings, limits, change.is_fork)?;
         let service_account = preview_spec.service_account_name.clone();
-        let mut inputs = self.preview_inputs(preview_spec).await?;
+        let (mut inputs, current_values) = self.preview_inputs(preview_spec).await?;
         let state = self.state().await?;
         inputs
             .redactor
@@ -149,6 +193,15 @@ impl<'a> Proposal<'a> {
             latest: Default::default(),
             minimal_refresh: minimal_refresh::permit_preview(self.workspace, &self.status, Timestamp::now()),
         };
+        let mut params = PreviewParams {
+            plan,
+            bound: binding::bound_inputs(&own),
+            current_values,
+        };
+        let mut run_settings = RunSettings::of(spec);
+        if !params.unknown_variables().is_empty() {
+            (run_settings.plan.allow_deferral, params.plan.minimal_refresh) = (true, None);
+        }
         let cause = Some(Cause::PullRequest.as_str().to_owned());
         Ok(RunRequest {
             version: FormatVersion::default(),
@@ -168,15 +221,12 @@ impl<'a> Proposal<'a> {
                 preview: Some(change.preview),
                 is_low_priority: false,
             },
-            action: RunAction::Preview(Box::new(PreviewParams {
-                plan,
-                bound: binding::bound_inputs(&own),
-            })),
+            action: RunAction::Preview(Box::new(params)),
             settings: RunSettings {
                 keyring: state.keys.keyring,
                 file_keys: context.file_keys(&self.reference),
                 service_account,
-                ..RunSettings::of(spec)
+                ..run_settings
             },
             history: History {
                 is_from_flux: spec.source.source_ref.is_some(),
@@ -192,7 +242,8 @@ impl<'a> Proposal<'a> {
     }
 
     /// Resolves `spec` with its own ServiceAccount, so that RBAC decides which variables the preview receives.
-    async fn preview_inputs(&self, spec: WorkspaceSpec) -> Result<RunInputs, Problem> {
+    /// Also returns [`PreviewParams::current_values`].
+    async fn preview_inputs(&self, spec: WorkspaceSpec) -> Result<(RunInputs, RawValues), Problem> {
         let (context, client) = (self.context, &self.context.cached_client);
         let workspace = Workspace {
             metadata: self.workspace.metadata.clone(),
@@ -201,11 +252,18 @@ impl<'a> Proposal<'a> {
         };
         let dependencies = self.dependencies.as_ref();
         let objects = read_objects(context, client, &self.reference, &workspace, dependencies).await;
-        let (objects, configs) = objects.map_err(Problem::unreadable)?;
+        let (mut objects, configs) = objects.map_err(Problem::unreadable)?;
+        let mut current =
+            variables::resolve(&workspace.spec, &objects, OnError::SkipVariable).unwrap_or_default();
+        self.planned.apply(&workspace.spec, &mut objects);
         let capabilities = &context.options.capabilities;
         let inputs = resolve::run_inputs(&workspace.spec, &objects, &configs, capabilities, &self.keys)
             .map_err(|error| error.within("spec.pullRequests"))?;
-        Ok(inputs)
+        let unknown = inputs.variables.iter().filter(|(_, value)| value.is_unknown());
+        let values: Option<RawValues> = unknown
+            .map(|(name, _)| current.variables.remove_entry(name))
+            .collect();
+        Ok((inputs, values.unwrap_or_default()))
     }
 
     /// Fails if the Workspace itself could not plan with its state.

@@ -8,12 +8,12 @@ use ashlar_config::{Files, Input, InputValue, Module, Origin, parse_values_file}
 use ashlar_controller_model::{
     bundle::Bundle,
     inputs::RunInputs,
-    variables::{Precedence, RawValue, RawValues, Syntax},
+    variables::{Precedence, RawValue, RawValues, Syntax, decode_output},
 };
 use ashlar_diag::{Diag, Diags, Sources};
 use ashlar_plan::Plan;
 use ashlar_runner::{load_module, with_evaluation_limits};
-use ashlar_value::{Data, Dialect, Marks, Type, Value, convert::convert, json};
+use ashlar_value::{Data, Dialect, Marks, Value, convert::convert, json};
 
 pub type ParsedValues = BTreeMap<Arc<str>, Input>;
 
@@ -197,8 +197,8 @@ fn parse_one(name: &str, raw: &RawValue, module: &Module) -> Result<Values, Prob
                 .ok_or(Problem::SeveralExpressions)?
         }
         (Syntax::Json, _) => parse_json(text)?,
-        (Syntax::Typed, _) => {
-            json::decode(text.as_bytes(), &Type::Dynamic).map_err(|_| Problem::Json(String::new()))?
+        (Syntax::Typed | Syntax::Unknown, _) => {
+            decode_output(raw.syntax, text).ok_or(Problem::Json(String::new()))?
         }
         (Syntax::Tfvars, _) => {
             return parse_tfvars(text, &mut sources).map_err(|diag| {

@@ -19,6 +19,8 @@ use serde_json::Value as Json;
 const MASK: &str = "(sensitive value)";
 /// Ends the message about a masked value.
 pub(crate) const MASKED: &str = "masked as sensitive";
+/// Ends the message about an unknown value.
+pub(crate) const UNKNOWN: &str = "known only after apply";
 const BYTES_PER_UNIT: usize = 32;
 
 pub(crate) type Value = Box<dyn Val>;
@@ -41,7 +43,7 @@ pub(super) enum Obstacle {
 impl Unavailable {
     pub(super) fn message(&self) -> String {
         let cause = match self.obstacle {
-            Obstacle::Unknown => "known only after apply",
+            Obstacle::Unknown => UNKNOWN,
             Obstacle::Masked => MASKED,
             Obstacle::Absent => "available only in the output of `kubectl ashlar plan -o json`",
         };

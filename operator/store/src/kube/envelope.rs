@@ -118,6 +118,32 @@ pub(super) fn decrypt(
     }
 }
 
+impl WorkspaceKeys {
+    /// Encrypts a short message for the same Workspace and `purpose`. Returns `None` if it is too long for the cipher.
+    pub fn encrypt(&self, purpose: &str, message: &[u8]) -> Option<Vec<u8>> {
+        let nonce = rand::random::<[u8; NONCE_BYTES]>();
+        let ciphertext = encrypt_one(&self.wrap, &nonce.into(), message, &message_data(purpose)).ok()?;
+        Some([nonce.as_slice(), &ciphertext].concat())
+    }
+
+    /// Reverses [`Self::encrypt`]. Returns `None` if the message was modified, or is for another Workspace or purpose.
+    pub fn decrypt(&self, purpose: &str, encrypted: &[u8]) -> Option<Vec<u8>> {
+        let (nonce, ciphertext) = encrypted.split_at_checked(NONCE_BYTES)?;
+        decrypt_one(
+            &self.wrap,
+            XNonce::from_slice(nonce),
+            ciphertext,
+            &message_data(purpose),
+        )
+        .ok()
+    }
+}
+
+/// The associated data of a message. It never equals that of a plan's key.
+fn message_data(purpose: &str) -> Vec<u8> {
+    format!("ashlar message v1 {purpose}").into_bytes()
+}
+
 fn encrypt_one(
     key: &[u8; KEY_BYTES],
     nonce: &XNonce,

@@ -65,7 +65,7 @@ pub(crate) async fn read_objects(
             }
         }
         let _permit = context.state_reads.acquire().await;
-        (objects.outputs, objects.withheld) =
+        (objects.outputs, objects.withheld, objects.peer_states) =
             outputs::read(client, &tenant, namespace, spec, dependencies).await;
     }
     let configs = ConfigReader {

@@ -6,11 +6,11 @@ use ashlar_controller_model::{
     baseline::Baseline,
     withheld::{NamedSecret, Withheld, strings},
 };
-use ashlar_plan::Plan;
+use ashlar_plan::{Change, Plan};
 use ashlar_state::{Object, State, attributes_and_sensitivity, sensitive_texts};
-use ashlar_value::Value;
+use ashlar_value::{Mark, Value};
 
-use super::{exposure::Exposure, search::Secrets};
+use super::{exposure::Exposure, providers::parts, search::Secrets};
 
 /// By convention, an attribute with one of these prefixes exposes its value on purpose.
 const PUBLIC_PREFIXES: [&str; 2] = ["insecure_", "nonsensitive_"];
@@ -41,10 +41,16 @@ impl OutputGuard<'_> {
 
     /// The outputs that must not appear in the status or in a ConfigMap.
     pub(in crate::run) fn withheld(&self, state: &State) -> Withheld {
+        self.withheld_after(state, &[])
+    }
+
+    /// Like [`Self::withheld`], for a state that has the planned outputs but lacks the results of `changes`.
+    pub(in crate::run) fn withheld_after(&self, state: &State, changes: &[Change]) -> Withheld {
         let (before, baseline) = self.earlier;
         let no_exposure = Exposure::default();
         let exposure = self.exposure.unwrap_or(&no_exposure);
-        let secrets = self.secrets(exposure, state);
+        let mut secrets = self.secrets(exposure, state);
+        add_planned(&mut secrets, changes);
         let (contains, mut withheld) = (secrets.search(), BTreeMap::new());
         for (name, output) in state.outputs.iter().filter(|(_, output)| !output.sensitive) {
             let sources = exposure.outputs.get(&**name);
@@ -149,8 +155,23 @@ fn of_objects(state: &State, is_reached: impl Fn(&String) -> bool) -> Secrets<Or
 fn publishes_its_value(object: &Object) -> bool {
     let (attributes, _) = attributes_and_sensitivity(object);
     let mut attributes = attributes.as_object().into_iter().flatten();
-    attributes.any(|(name, value)| {
-        let has_prefix = PUBLIC_PREFIXES.iter().any(|prefix| name.starts_with(prefix));
-        has_prefix && name.contains("value") && !value.is_null()
-    })
+    attributes.any(|(name, value)| is_public_value(name) && !value.is_null())
+}
+
+fn is_public_value(name: &str) -> bool {
+    PUBLIC_PREFIXES.iter().any(|prefix| name.starts_with(prefix)) && name.contains("value")
+}
+
+/// Like [`of_objects`], for the known parts of planned objects.
+fn add_planned(secrets: &mut Secrets<Origin>, changes: &[Change]) {
+    for Change { address, after, .. } in changes {
+        let mut attributes = after.as_entries().into_iter().flatten();
+        if attributes.any(|(name, value)| is_public_value(name) && value.is_not_null()) {
+            continue;
+        }
+        for secret in parts(after, |part| part.marks().contains(Mark::Sensitive)) {
+            let origin = Origin::Resource(address.resource.config().to_string());
+            secrets.add_with_fields(&origin, &NamedSecret::new("", &secret.text));
+        }
+    }
 }

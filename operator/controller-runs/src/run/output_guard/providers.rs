@@ -54,7 +54,7 @@ pub(in crate::run) fn of_run(
     found
 }
 
-fn parts(arguments: &Value, is_secret: impl Fn(&Value) -> bool) -> Vec<NamedSecret> {
+pub(super) fn parts(arguments: &Value, is_secret: impl Fn(&Value) -> bool) -> Vec<NamedSecret> {
     let mut found = Vec::new();
     arguments.walk(&mut |path, part| {
         if is_secret(part) {

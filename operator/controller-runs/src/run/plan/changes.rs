@@ -57,6 +57,7 @@ pub(super) fn contents(
             && minimal_since.is_none(),
         minimal_since,
         is_fallback: false,
+        planned_outputs: None,
         is_managing: session.settings.mode == ashlar_api::Mode::Manage && plan.options.mode == Mode::Normal,
     }
 }

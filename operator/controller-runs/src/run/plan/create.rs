@@ -36,7 +36,7 @@ use crate::run::{
     remote_states::RemoteStates,
     session::{RunSession, require_inputs},
     sharing::Membership,
-    variables::is_unavailable,
+    variables::{ParsedValues, is_unavailable},
     workdir::{Changes, Snapshot},
 };
 
@@ -45,6 +45,8 @@ use crate::run::{
 pub(super) struct Variant {
     /// Files to add to the root module.
     pub(super) extra_files: Files,
+    /// Replaces the values of these variables.
+    pub(super) variables: ParsedValues,
     /// Replaces the failure message if the first error is an import into an undeclared resource.
     pub(super) undeclared_import_message: Option<String>,
     pub(super) preserved: Preserved,
@@ -107,7 +109,7 @@ pub(super) async fn create(
 ) -> Result<Created, RunError> {
     let (scope, inputs) = (&params.scope, require_inputs(&params.inputs, Reason::PlanFailed)?);
     let prepared = prepare(session, params, inputs, stored).await?;
-    let lacks_variables = prepared.variables.values().any(is_unavailable);
+    let lacks_variables = prepared.is_from_last_applied && prepared.variables.values().any(is_unavailable);
     let mut options = options(session, scope, prepared.dialect)?;
     options.refresh &= !variant.is_hypothetical;
     let bundle = prepared.bundle;
@@ -143,7 +145,7 @@ pub(super) async fn create(
     let request = PlanRequest {
         files: prepared.files.into_iter().chain(variant.extra_files).collect(),
         modules: prepared.modules,
-        inputs: prepared.variables,
+        inputs: prepared.variables.into_iter().chain(variant.variables).collect(),
         sources: Sources::new(),
         env,
         options,

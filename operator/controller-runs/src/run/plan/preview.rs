@@ -1,12 +1,13 @@
 //! Plans the files of a pull request.
 //!
 //! A preview takes no lock and stores no plan, so nothing can apply it. Its only writes are the Plan objects with its diff.
-//! Its digest is the one that the Workspace's own plan would have for the same files.
+//! Its digest is the one that the Workspace's own plan would have for the same files and variables.
 
-use ashlar_api::{PlanStatus, Reason};
+use ashlar_api::{PlanStatus, Reason, Standing};
 use ashlar_controller_model::{
     binding,
     inputs::RunInputs,
+    planned_outputs::PlannedOutputs,
     request::PreviewParams,
     result::{Outcome, RunError, RunResult},
 };
@@ -19,7 +20,7 @@ use tokio::time::Instant;
 use super::{
     changes,
     explain::{Explained, explain},
-    input_changes, publish, review, run_until,
+    input_changes, planned_outputs, provisional, publish, review, run_until,
     state::{OPERATION, is_same},
     summary::{plan_status, plan_warnings},
 };
@@ -59,17 +60,25 @@ async fn plan(session: &RunSession, params: &PreviewParams) -> Result<Outcome, R
     if !is_same(&stored, &read_state(session, &slot).await?) {
         return Err(RunError::Abandoned);
     }
-    let explained = explained?;
+    let explained = explained.map_err(|error| provisional::explain_failure(error, params))?;
     let (plan, losses) = (&explained.created.plan, &explained.losses);
-    let contents = changes::contents(
+    let mut contents = changes::contents(
         session,
         plan,
         &stored.state,
         losses,
         explained.created.minimal_since,
     );
+    let inputs = require_inputs(&request.inputs, Reason::PlanFailed)?;
+    let outputs = planned_outputs::of_preview(&explained.created, planned, inputs, &params.bound);
+    contents.planned_outputs = PlannedOutputs::encrypt(outputs, &session.env.keys);
+    let causes = explained.causes.clone();
+    let mut status = report(session, params, &stored, explained).await?;
+    if !params.unknown_variables().is_empty() {
+        provisional::postpone_rules(session, params, planned, &causes, &mut status).await;
+    }
     Ok(Outcome::Planned {
-        plan: Box::new(report(session, params, &stored, explained).await?),
+        plan: Box::new(status),
         outputs: None,
         providers: Vec::new(),
         remainder_of: None,
@@ -90,10 +99,11 @@ async fn read_state(session: &RunSession, slot: &Slot) -> Result<Recovered, RunE
 /// Computes the digest, evaluates the rules and publishes the diff.
 async fn report(
     session: &RunSession,
-    PreviewParams { plan: params, bound }: &PreviewParams,
+    preview: &PreviewParams,
     stored: &Recovered,
     explained: Explained,
 ) -> Result<PlanStatus, RunError> {
+    let (params, bound) = (&preview.plan, &preview.bound);
     let (created, keys) = (explained.created, &session.env.keys);
     let (inputs, plan) = (require_inputs(&params.inputs, Reason::PlanFailed)?, &created.plan);
     let binding = session.binding(bound, plan);
@@ -106,7 +116,14 @@ async fn report(
     let mut status = plan_status(plan, &created.schemas, params, settings, stored, digest);
     status.warnings = created.redactor.warnings(&warnings, &created.sources);
     status.minimal_refresh = created.minimal_since.is_some();
-    if !plan.wants_approval() {
+    if !preview.unknown_variables().is_empty() {
+        status.digest = provisional::identifier(&status.digest, keys);
+        // Even if every change is deferred, a reviewer needs to see which resources are affected.
+        if !plan.deferred.is_empty() {
+            status.standing = Standing::Pending;
+        }
+    }
+    if status.standing != Standing::Pending {
         return Ok(status);
     }
     (status.basis.references, status.drift) = (Some(binding::references(bound, keys)), explained.drift);
