@@ -24,7 +24,9 @@
 )]
 
 mod approval;
+mod attribution;
 mod backend;
+mod commit;
 mod console_url;
 mod credentials;
 mod definition;
@@ -60,10 +62,12 @@ pub use approval::{
     Approval, ApprovalDecision, ApprovalPolicy, ApprovalRequirement, ApprovalState, ApprovalStatus, Approver,
     AuthorshipStatus, IgnoredApproval, PlanApproval, PlanApprovalSpec,
 };
+pub use attribution::{Attribution, EditsStatus, SpecEdit};
 pub use backend::{
     BackendSettings, BackendStatus, BackendType, HCP_CUTOVER_ADVICE, ReplicaPhase, ReplicaSettings,
     ReplicaStatus, ReplicaType,
 };
+pub use commit::Commit;
 pub use console_url::ConsoleUrl;
 pub use credentials::{CredentialFile, ServiceAccountToken};
 pub use definition::{crds, to_yaml};

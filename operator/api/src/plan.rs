@@ -54,11 +54,19 @@ pub struct PlanRef {
 
 /// Limits on the records that the operator retains for a Workspace.
 #[derive(KubeSchema, Clone, Debug, Deserialize, Serialize, PartialEq)]
+#[x_kube(validation = Rule::new("!has(self.appliedPlans) || self.appliedPlans <= self.runs")
+    .message("appliedPlans cannot exceed runs, because a diff is found through its Run; raise history.runs"))]
+#[serde(rename_all = "camelCase")]
 pub struct HistoryLimits {
-    /// Number of diffs to retain as Plan objects, from 0 to 20. Defaults to 3. With 0, no diff is published.
+    /// Number of the latest diffs to retain as Plan objects, from 0 to 20. Defaults to 3. With 0, no diff is published.
     #[serde(default = "default_plans")]
     #[schemars(range(min = 0, max = 20))]
     pub plans: i32,
+    /// Number of the latest applies, including failed ones, whose diffs are retained even beyond `plans`. From 0 to
+    /// `runs`, which is the default. With `plans: 0`, none is retained.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schemars(range(min = 0, max = 50))]
+    pub applied_plans: Option<i32>,
     /// Number of Run objects to retain for applies, and also for plans, from 1 to 50. Defaults to 10.
     #[serde(default = "default_runs")]
     #[schemars(range(min = 1, max = 50))]
@@ -73,6 +81,7 @@ impl Default for HistoryLimits {
     fn default() -> Self {
         Self {
             plans: default_plans(),
+            applied_plans: None,
             runs: default_runs(),
             states: default_states(),
         }

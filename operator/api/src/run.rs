@@ -10,7 +10,7 @@ use kube::{CustomResource, KubeSchema};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use crate::{approval::Approver, preview::RunReviews, status::PlanKind};
+use crate::{approval::Approver, attribution::Attribution, preview::RunReviews, status::PlanKind};
 
 /// What was run, and why. It cannot be changed.
 #[derive(CustomResource, KubeSchema, Clone, Debug, Deserialize, Serialize, PartialEq)]
@@ -47,6 +47,9 @@ pub struct RunSpec {
     /// Git commit, OCI manifest digest or Flux artifact revision of the source. Absent for other sources.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub revision: Option<String>,
+    /// Authors, commit and changed inputs, as far as they are known.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub attribution: Option<Attribution>,
     /// Digest of the plan. Absent if planning failed.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub digest: Option<String>,

@@ -2,7 +2,7 @@
 
 use std::{collections::BTreeMap, sync::Arc, time::Instant};
 
-use ashlar_api::{Dialect, FileText, GitRef, ModulePin, OciRef};
+use ashlar_api::{Commit, Dialect, FileText, GitRef, ModulePin, OciRef};
 use ashlar_sources::{Credentials, Keyring};
 use serde::{Deserialize, Serialize};
 
@@ -20,6 +20,9 @@ pub struct Artifact {
     pub url: String,
     pub revision: String,
     pub digest: String,
+    /// The commit from which the artifact was built, if the source reports it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub commit: Option<Box<Commit>>,
     /// Why the source is not ready, in which case the artifact can be outdated.
     #[serde(skip)]
     pub source_error: Option<String>,

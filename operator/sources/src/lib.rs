@@ -22,7 +22,7 @@
 //! | `registry` | Service discovery and the choice of public registry |
 //! | `http`, `ssh` | Connections: proxies, TLS, redirects, retries and host keys |
 //! | `auth` | Credentials and their scope |
-//! | `egress`, `hash`, `limits`, `semver_range` | The egress policy and other basic types |
+//! | `commit`, `egress`, `hash`, `limits`, `semver_range` | The egress policy and other basic types |
 //! | `error` | [`FetchError`] |
 //!
 //! A module imports only modules below it in this table.
@@ -42,6 +42,7 @@ mod backend;
 mod bucket;
 mod cache;
 mod client;
+mod commit;
 mod compat;
 mod context;
 mod derive;
@@ -73,6 +74,7 @@ pub use client::{
     api::{ApiClient, ApiRequest, ApiResponse},
     oci::OciRepository,
 };
+pub use commit::CommitMetadata;
 #[doc(hidden)]
 pub use compat::*;
 pub use derive::Merged;

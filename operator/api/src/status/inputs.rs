@@ -4,6 +4,8 @@ use k8s_openapi::apimachinery::pkg::apis::meta::v1::Time;
 use kube::KubeSchema;
 use serde::{Deserialize, Serialize};
 
+use crate::commit::Commit;
+
 /// Status of a fetched source.
 #[derive(KubeSchema, Clone, Debug, Default, Deserialize, Serialize, PartialEq)]
 #[serde(rename_all = "camelCase")]
@@ -11,6 +13,9 @@ pub struct SourceStatus {
     /// Last revision that was fetched successfully: a Git commit, an OCI manifest digest or a Flux artifact revision.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub revision: Option<String>,
+    /// Commit at which the files that a plan can read last changed. Later commits that leave them alone do not replace it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub commit: Option<Commit>,
     /// Digest of the fetched content.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub digest: Option<String>,

@@ -17,6 +17,7 @@ pub use self::{
 };
 use crate::{
     approval::{ApprovalStatus, AuthorshipStatus},
+    attribution::EditsStatus,
     backend::{BackendStatus, ReplicaStatus},
     hold::{Hold, UnappliedPlan},
     obstacle::Obstacle,
@@ -90,6 +91,9 @@ pub struct WorkspaceStatus {
     /// Authors of the pending changes, for `excludeAuthor`. Absent without the `ashlar.dev/author` annotation.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub authorship: Option<AuthorshipStatus>,
+    /// Edits that are not applied yet, from which `plan.attribution.authors` is derived. For internal use.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub edits: Option<EditsStatus>,
     /// Users whose Operations have edited the state since the infrastructure was last up to date. They count as authors.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(length(max = 32))]

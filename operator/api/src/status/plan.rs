@@ -6,7 +6,8 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use crate::{
-    drift::DriftStatus, hold::ChangeCause, operation::OperationRef, plan::PlanRef, policy::RulesStatus,
+    attribution::Attribution, drift::DriftStatus, hold::ChangeCause, operation::OperationRef, plan::PlanRef,
+    policy::RulesStatus,
 };
 
 /// Description of a plan, without attribute values.
@@ -29,6 +30,9 @@ pub struct PlanStatus {
     /// `PolicyChanged`, `Requested`, `DriftCheck`, `ActionsInvoked`, `ChangesDeferred`, `Operation` or `Deletion`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub cause: Option<String>,
+    /// Authors, commit and changed inputs, as far as they are known.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub attribution: Option<Attribution>,
     /// Number of changes of each type.
     pub summary: PlanSummary,
     /// Plan object with the full diff. Absent if there are no changes or the diff was not published.

@@ -1,6 +1,6 @@
 //! The identity and the cause of a run. This part of a request contains no secrets.
 
-use ashlar_api::{PlanKind, RunApproval};
+use ashlar_api::{Attribution, PlanKind, RunApproval};
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 use sha2::{Digest, Sha256};
@@ -35,6 +35,9 @@ pub struct RunInfo {
     /// Whether this is a periodic check that no apply is waiting for.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_low_priority: bool,
+    /// The authors and the commit of a plan. Its result has the changed inputs.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub attribution: Option<Box<Attribution>>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -31,6 +31,9 @@ pub struct RunSettings {
     pub ignore_external: bool,
     /// `spec.history.plans`.
     pub retained_plans: usize,
+    /// `spec.history.appliedPlans`.
+    #[serde(default)]
+    pub retained_applied_plans: usize,
     /// `spec.history.states`.
     #[serde(default)]
     pub retained_states: usize,
@@ -76,6 +79,11 @@ impl RunSettings {
             ignore_external,
             check_external_state: spec.mode != Mode::PlanOnly && !ignore_external,
             retained_plans: limits.plans.try_into().unwrap_or(0),
+            retained_applied_plans: limits
+                .applied_plans
+                .unwrap_or(limits.runs)
+                .try_into()
+                .unwrap_or(0),
             retained_states: limits.states.try_into().unwrap_or(0),
             keyring: Keyring::default(),
             file_keys: None,

@@ -110,6 +110,12 @@ impl Approvals {
         Ok(stored.into_iter().map(review).collect())
     }
 
+    /// Whether the admission policy, which also verifies the author annotation, is known to be enforced.
+    pub(crate) async fn verifies_users(&self, client: &Client, namespace: &str) -> bool {
+        let checked = admission::check(client, &self.admission_policy, namespace, &forged_approval()).await;
+        matches!(checked, Ok(admission::Enforcement::Since(_)))
+    }
+
     /// The changes that rejections of previews list themselves, by the name of the PlanApproval.
     pub(crate) async fn rejected_changes(
         &self,

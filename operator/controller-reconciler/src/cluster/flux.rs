@@ -5,7 +5,7 @@ use std::{
     time::{Duration, Instant},
 };
 
-use ashlar_api::{SourceKind, SourceRef};
+use ashlar_api::{Commit, SourceKind, SourceRef};
 use ashlar_controller_model::{inputs::InputError, source::Artifact};
 use kube::{
     Api, Client,
@@ -129,11 +129,23 @@ fn parse_artifact(object: &serde_json::Value, generation: Option<i64>) -> Result
         url: field("url")?,
         revision: field("revision")?,
         digest: field("digest")?,
+        commit: commit(object).map(Box::new),
         source_error: ready
             .filter(|ready| ready["status"] == "False")
             .map(|_| format!("is not ready, so its last artifact is used{cause}")),
         is_for_earlier_spec,
     })
+}
+
+/// Flux reports no subject or author. An OCI artifact can name its origin in annotations, as `flux push artifact` does.
+fn commit(object: &serde_json::Value) -> Option<Commit> {
+    let artifact = &object["status"]["artifact"];
+    let annotation = |name: &str| artifact["metadata"][format!("org.opencontainers.image.{name}")].as_str();
+    let (repository, revision) = match annotation("revision") {
+        Some(revision) => (annotation("source"), revision),
+        None => (object["spec"]["url"].as_str(), artifact["revision"].as_str()?),
+    };
+    Commit::new(repository.unwrap_or_default(), revision.rsplit_once("sha1:")?.1)
 }
 
 #[cfg(test)]
@@ -215,6 +227,26 @@ mod tests {
             }});
             let artifact = parse_artifact(&object, Some(2)).unwrap();
             assert_eq!(artifact.is_for_earlier_spec, expected, "{object}");
+        }
+    }
+
+    #[test]
+    fn only_a_git_revision_is_linked() {
+        let id = "a".repeat(40);
+        let (git, digest) = (format!("main@sha1:{id}"), format!("v1@sha256:{:064}", 0));
+        let origin = json!({"org.opencontainers.image.source": "git@git.test:a.git", "org.opencontainers.image.revision": git});
+        for (url, artifact, is_linked) in [
+            ("https://git.test/a", json!({"revision": git}), true),
+            (
+                "oci://registry.test/b",
+                json!({"revision": digest, "metadata": origin}),
+                true,
+            ),
+            ("oci://registry.test/b", json!({"revision": digest}), false),
+        ] {
+            let found = commit(&json!({"spec": {"url": url}, "status": {"artifact": artifact}}));
+            let expected = is_linked.then(|| format!("https://git.test/a/commit/{id}"));
+            assert_eq!(found.map(|commit| commit.url.unwrap()), expected);
         }
     }
 

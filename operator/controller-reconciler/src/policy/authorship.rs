@@ -123,6 +123,12 @@ fn author(workspace: &Workspace) -> Option<&String> {
         .filter(|name| !name.is_empty())
 }
 
+/// The person who last changed the spec, if that is recorded.
+pub(super) fn last_editor(workspace: &Workspace) -> Option<String> {
+    let author = author(workspace).filter(|_| !is_automation(workspace))?;
+    Some(author.chars().take(MAX_USERNAME_CHARS).collect())
+}
+
 /// Whether the recorded author only applied the change, so that the person who wrote it is unknown.
 fn is_automation(workspace: &Workspace) -> bool {
     let author_type = workspace.annotations().get(AUTHOR_TYPE);

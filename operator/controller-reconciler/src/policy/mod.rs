@@ -2,6 +2,7 @@
 //!
 //! The plan run evaluates the rules, because it has the plan's values. `workspace::obstacles` decides what the findings mean.
 
+pub(crate) mod attribution;
 pub(crate) mod authorship;
 pub(crate) mod pull_requests;
 pub(crate) mod rejected_previews;

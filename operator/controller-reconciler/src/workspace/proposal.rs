@@ -220,6 +220,7 @@ impl<'a> Proposal<'a> {
                 annotations: Default::default(),
                 preview: Some(change.preview),
                 is_low_priority: false,
+                attribution: None,
             },
             action: RunAction::Preview(Box::new(params)),
             settings: RunSettings {

@@ -6,6 +6,7 @@ use serde::{Deserialize, Serialize};
 
 use super::{Cache, Content, digest_hex};
 use crate::{
+    commit::CommitMetadata,
     error::Result,
     tree::{Tree, digest::digest_of_files, substitutions::Substitutions},
 };
@@ -22,6 +23,8 @@ pub(super) struct IndexEntry {
     records_substitutions: bool,
     /// The digest of the cache entry with the [`Attachment`], unless that is empty.
     attachment: Option<String>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    commit: Option<CommitMetadata>,
 }
 
 /// The data that the content's digest does not cover. A package determines its size, so it is stored as a cache entry,
@@ -58,6 +61,7 @@ impl Cache {
             digest: content.digest.clone(),
             revision: content.revision.clone(),
             records_substitutions: true,
+            commit: content.commit.as_deref().cloned(),
             attachment: self.write_attachment(&attachment)?,
         };
         let written = self.store.write_index(key, &entry);
@@ -80,6 +84,7 @@ impl Cache {
         else {
             return Ok(None);
         };
+        content.commit = entry.commit.map(Arc::new);
         content.substitutions = Arc::new(attachment.substitutions);
         Ok(Some((content, attachment.conflicts)))
     }

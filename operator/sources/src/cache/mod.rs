@@ -21,6 +21,7 @@ use self::{
     index::IndexEntry,
 };
 use crate::{
+    commit::CommitMetadata,
     error::{FetchError, Result, quoted, storage_error},
     hash::is_sha256_digest,
     limits::Limits,
@@ -36,6 +37,8 @@ pub struct Content {
     pub digest: String,
     /// The source's identifier for this content, such as a commit ID or a manifest digest.
     pub revision: String,
+    /// Set for a git download, unless the content was found by its digest or an earlier version cached it.
+    pub commit: Option<Arc<CommitMetadata>>,
     /// Empty if the content was found by its digest, which does not cover the substitutions.
     pub(crate) substitutions: Arc<Substitutions>,
     /// Holds the lock that prevents eviction.
@@ -130,6 +133,7 @@ impl Cache {
             folder: target,
             digest,
             revision: revision.to_owned(),
+            commit: None,
             substitutions: Arc::new(tree.substitutions),
             _in_use: Arc::new(in_use),
         })
@@ -159,6 +163,7 @@ impl Cache {
             folder: dir,
             digest: digest.to_owned(),
             revision: revision.to_owned(),
+            commit: None,
             substitutions: Arc::default(),
             _in_use: Arc::new(in_use),
         }))

@@ -19,6 +19,7 @@ use super::{
 use crate::{
     auth::CredentialScope,
     cache::{Content, Staging},
+    commit::CommitMetadata,
     context::FetchContext,
     error::{FetchError, FetchErrorKind, Result, local_path_error, quoted},
     tree::TreeBuilder,
@@ -74,11 +75,12 @@ impl GitClient {
         }
         let staging = cache.staging()?;
         let mut tree = self.context.tree_builder(&staging);
-        let (commit, nested) = self.fetch(&address, remote, &target, "", &staging, &mut tree)?;
+        let (commit, nested, metadata) = self.fetch(&address, remote, &target, "", &staging, &mut tree)?;
         for submodule in nested.iter().filter(|_| source.submodules) {
             self.fetch_submodule(&address, submodule, 1, &staging, &mut tree)?;
         }
-        let content = cache.insert(&staging, tree.finish()?, &commit.to_string())?;
+        let mut content = cache.insert(&staging, tree.finish()?, &commit.to_string())?;
+        content.commit = Some(metadata.into());
         if !source.submodules || nested.is_empty() {
             let key = ["git", &repository, &content.revision, submodules];
             cache.write_index(&key, &content)?;
@@ -142,7 +144,7 @@ impl GitClient {
         Remote::handshake(transport, monitor, address.to_string())
     }
 
-    /// Downloads a commit and writes its files under `prefix`. Returns its ID and its submodules.
+    /// Downloads a commit and writes its files under `prefix`. Returns its ID, submodules and metadata.
     fn fetch(
         &self,
         address: &Address,
@@ -151,12 +153,13 @@ impl GitClient {
         prefix: &str,
         staging: &Staging,
         tree: &mut TreeBuilder,
-    ) -> Result<(ObjectId, Vec<Submodule>)> {
+    ) -> Result<(ObjectId, Vec<Submodule>, CommitMetadata)> {
         let objects_dir = tempfile::tempdir_in(staging.scratch())
             .map_err(|error| FetchError::local("Failed to create a directory for git objects", &error))?;
         let (mut objects, id) = self.fetch_objects(address, remote, target, objects_dir.path())?;
         let (id, commit) = objects.peel_to_commit(id)?;
-        Ok((id, objects.check_out(&commit, prefix, tree)?))
+        let submodules = objects.check_out(&commit, prefix, tree)?;
+        Ok((id, submodules, CommitMetadata::parse(&commit)))
     }
 
     fn fetch_submodule(

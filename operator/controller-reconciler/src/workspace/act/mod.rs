@@ -117,6 +117,14 @@ async fn start(context: &Context, observed: &Observed, decision: &Decision) -> R
         request.history.elsewhere = elsewhere::find(context, observed)
             .await
             .map_err(ReconcileError::Search)?;
+        // Without the admission policy, an editor can name any author. An Operation's requester is verified already.
+        let (client, namespace) = (&context.cached_client, &observed.reference.namespace);
+        if let Some(attribution) = &mut request.info.attribution
+            && !attribution.authors.is_empty()
+            && !Box::pin(context.approvals.verifies_users(client, namespace)).await
+        {
+            attribution.authors.clear();
+        }
     }
     Ok(context.executor.start(request, observed.keys.clone()).await?)
 }

@@ -1,7 +1,8 @@
 //! Builds the run request for a decision. Pure.
 
 use ashlar_api::{
-    ApprovalMethod, OperationType, PlanKind, PlanSettings, ReplicaPhase, RunApproval, Standing, Workspace,
+    ApprovalMethod, Attribution, OperationType, PlanKind, PlanSettings, ReplicaPhase, RunApproval, Standing,
+    Workspace,
 };
 use ashlar_controller_model::{
     hash::canonical,
@@ -18,14 +19,17 @@ use ashlar_controller_model::{
 use serde_json::json;
 use sha2::{Digest, Sha256};
 
-use crate::workspace::{
-    decide::is_low_priority,
-    decision::Decision,
-    observation::{Observation, ObservedState, task::PlanFrom},
-    observe::{Observed, holds::state_edits::hold_operation, minimal_refresh, replica::settings_hash},
-    obstacles::assess,
-    schedule::Schedule,
-    status::state::record_started_apply,
+use crate::{
+    policy::attribution,
+    workspace::{
+        decide::is_low_priority,
+        decision::Decision,
+        observation::{Observation, ObservedState, task::PlanFrom},
+        observe::{Observed, holds::state_edits::hold_operation, minimal_refresh, replica::settings_hash},
+        obstacles::assess,
+        schedule::Schedule,
+        status::state::record_started_apply,
+    },
 };
 
 /// Returns `None` if the decision starts no run.
@@ -79,6 +83,14 @@ pub(crate) fn run_request(observed: &Observed, decision: &Decision) -> Option<Ru
     {
         settings.replica_location = Some(replica.location.clone()).filter(|location| !location.is_empty());
     }
+    let attribution = match (kind, operation) {
+        (RunKind::Plan(..), Some(operation)) => Attribution {
+            authors: vec![operation.requester.clone()],
+            ..Attribution::default()
+        },
+        (RunKind::Plan(kind, _), None) => attribution::of_request(workspace, &observed.status, kind),
+        _ => Attribution::default(),
+    };
     let reference = observed.reference.clone();
     let cause = cause(observed, decision);
     let revision = revision(observed, inputs_digest.as_deref());
@@ -105,6 +117,7 @@ pub(crate) fn run_request(observed: &Observed, decision: &Decision) -> Option<Ru
             precondition,
             annotations,
             preview: None,
+            attribution: attribution.non_empty().map(Box::new),
             is_low_priority: is_low_priority(&observed.observation, decision),
         },
         action,

@@ -185,6 +185,7 @@ impl ForecastFacts<'_> {
             replaced: Vec::new(),
             deferred: Vec::new(),
             deferred_again: false,
+            attribution: None,
         });
     }
 

@@ -17,7 +17,10 @@ use jiff::Timestamp;
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::Time;
 
 use super::{approval, state::ended_run};
-use crate::workspace::schedule::{MAX_BACKOFF, Schedule};
+use crate::{
+    policy::attribution,
+    workspace::schedule::{MAX_BACKOFF, Schedule},
+};
 
 pub(crate) fn merge_result(
     status: &mut WorkspaceStatus,
@@ -143,6 +146,11 @@ impl Merge<'_> {
     fn success(&mut self, outcome: &Outcome) {
         match outcome {
             Outcome::Fetched { source, previous_mac } if self.is_latest_fetch(previous_mac) => {
+                // In a repository with many Workspaces, most commits are unrelated to this one.
+                let commit = match &self.status.source {
+                    Some(known) if known.config_digest == source.config_digest => known.commit.clone(),
+                    _ => source.commit.clone(),
+                };
                 // A fetch does not load an unchanged revision again.
                 let unchanged = self
                     .status
@@ -153,6 +161,7 @@ impl Merge<'_> {
                     destroy_settings: unchanged
                         .map_or_else(|| source.destroy_settings.clone(), |known| known.destroy_settings),
                     checked_for: self.run.annotations.source_check.clone(),
+                    commit,
                     ..(**source).clone()
                 });
                 self.complete_source_request();
@@ -160,6 +169,7 @@ impl Merge<'_> {
             Outcome::Planned { plan, .. } if plan.kind == PlanKind::Operation => {
                 self.status.plan = Some(PlanStatus {
                     cause: self.run.cause.clone(),
+                    attribution: attribution::of_result(self.run, Some(plan)),
                     ..(**plan).clone()
                 });
                 self.clear_own_failure();
@@ -243,6 +253,7 @@ impl Merge<'_> {
 
     /// Updates `status.syncedInputs`. Changes after an Operation, invocation or deferral must not look like drift.
     fn note_synced(&mut self) {
+        attribution::note_applied(self.status, self.run.generation);
         if let Some(plan) = &self.status.plan
             && plan.standing != Standing::Pending
         {
@@ -278,6 +289,7 @@ impl Merge<'_> {
     fn planned(&mut self, mut plan: PlanStatus) {
         let status = &mut *self.status;
         plan.cause.clone_from(&self.run.cause);
+        plan.attribution = attribution::of_result(self.run, Some(&plan));
         if let Some(old) = status.plan.take() {
             plan.deferred_again = defers_again(&old, &plan);
             if old.digest == plan.digest {

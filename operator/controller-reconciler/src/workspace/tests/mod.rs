@@ -66,6 +66,7 @@ pub(super) fn plan(digest: &str, standing: Standing) -> PlanStatus {
         replaced: Vec::new(),
         deferred: Vec::new(),
         deferred_again: false,
+        attribution: None,
         diff: None,
         rules: None,
         cause: None,

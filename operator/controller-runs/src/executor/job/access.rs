@@ -32,6 +32,7 @@ pub(super) async fn ensure_account(client: &Client, namespace: &str) -> kube::Re
         {"apiGroups": [""], "resources": ["secrets"], "verbs": ["get", "list", "watch", "create", "update", "patch", "delete"]},
         {"apiGroups": ["coordination.k8s.io"], "resources": ["leases"], "verbs": ["get", "create", "update"]},
         {"apiGroups": ["ashlar.dev"], "resources": ["plans"], "verbs": ["get", "list", "create", "delete"]},
+        {"apiGroups": ["ashlar.dev"], "resources": ["runs"], "verbs": ["list"]},
     ]);
     apply::<Role>(client, namespace, json!({"rules": rules})).await?;
     let binding = json!({

@@ -22,7 +22,7 @@ mod selection;
 pub mod shared;
 pub mod variable_files;
 
-use ashlar_api::{Reason, SourceStatus};
+use ashlar_api::{Commit, Reason, SourceStatus, escape_line};
 use ashlar_controller_model::{
     bundle::Bundle,
     request::SourceFiles,
@@ -92,9 +92,28 @@ async fn fetch(
         depends_on_variables: summary.depends_on_variables,
     };
     Ok(SourceStatus {
+        commit: commit(request, &download.package),
         destroy_settings: summary.destroy_settings,
         ..request.key.sign(&fetched, summary.pins, keys)
     })
+}
+
+/// The fetched commit. The reconciler records it only if the Workspace's files have changed.
+fn commit(request: &FetchRequest, package: &RootPackage) -> Option<Commit> {
+    let (url, content) = match (&request.location, package) {
+        (SourceLocation::Git { url, .. }, RootPackage::Cached(content)) => (url, content),
+        (SourceLocation::Artifact(artifact), _) => return artifact.commit.as_deref().cloned(),
+        _ => return None,
+    };
+    let mut commit = Commit::new(url, &content.revision)?;
+    if let Some(metadata) = &content.commit {
+        commit.subject = metadata.subject.as_deref().map(escape_line);
+        commit.author = metadata.author.as_deref().map(escape_line);
+        // A download has no history, so the change is attributable only if the last fetch had the parent.
+        let previous = request.fetched.as_ref().map(|fetched| &fetched.revision);
+        commit.changed_files = metadata.parent.is_none() || metadata.parent.as_ref() == previous;
+    }
+    Some(commit)
 }
 
 /// Loads a package, unless an earlier load shows the result.

@@ -8,7 +8,7 @@ use std::{
 
 use ashlar_config::{ModuleRequest, source::ModuleSource};
 use ashlar_controller_model::source::{FetchRequest, SourceLocation};
-use ashlar_sources::{Content, FetchError, Fetcher, ModuleError, Pin};
+use ashlar_sources::{CommitMetadata, Content, FetchError, Fetcher, ModuleError, Pin};
 use serde_json::{Value, json};
 
 use super::{
@@ -33,7 +33,7 @@ type Downloads<K, T, E> = Flights<K, (String, String, T), E, MAX_RESULTS>;
 #[derive(Default)]
 struct Tables {
     lookups: Flights<Key, String, FetchError, MAX_RESULTS>,
-    sources: Downloads<Key, (), FetchError>,
+    sources: Downloads<Key, Option<Arc<CommitMetadata>>, FetchError>,
     modules: Downloads<(ModuleSource, Key), Pin, ModuleError>,
     known: KnownLoads,
 }
@@ -85,14 +85,20 @@ impl SharedFetcher {
             _ if request.is_requested => Accept::SucceededOrBegunAfter(not_before(request)),
             _ => Accept::Immutable(not_before(request)),
         };
-        let download = async { download.await.map(|content| (content, ())) };
+        let download = async {
+            let content = download.await?;
+            let commit = content.commit.clone();
+            Ok((content, commit))
+        };
         let shared = self.share(
             &self.tables.sources,
             source_key(request, location),
             accept,
             download,
         );
-        Ok(shared.await?.0)
+        let (mut content, commit) = shared.await?;
+        content.commit = commit;
+        Ok(content)
     }
 
     /// `pins` has the pins that the call can use.

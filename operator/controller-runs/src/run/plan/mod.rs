@@ -8,6 +8,7 @@ mod drift;
 mod explain;
 mod findings;
 mod input_changes;
+mod input_names;
 mod known_drift;
 mod lost_files;
 mod lost_objects;

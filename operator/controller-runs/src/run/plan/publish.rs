@@ -1,8 +1,10 @@
 //! Creates and prunes Plan objects. The run does this itself, so that no values pass through its result.
 
-use std::collections::BTreeSet;
+use std::{cmp::Reverse, collections::BTreeSet};
 
-use ashlar_api::{Plan, PlanDiff, PlanDiffError, PlanRef, PlanReview, PlanStatus, WORKSPACE_LABEL};
+use ashlar_api::{
+    Plan, PlanDiff, PlanDiffError, PlanRef, PlanReview, PlanStatus, Run, RunType, WORKSPACE_LABEL,
+};
 use ashlar_controller_model::{
     field_manager::post_params,
     message::{MAX_WARNINGS, api_error, truncate},
@@ -15,7 +17,7 @@ use kube::{
     api::{DeleteParams, ListParams},
 };
 
-use super::diff::Rendered;
+use super::{diff::Rendered, input_names};
 use crate::run::session::RunSession;
 
 /// Groups the parts of a diff, and orders diffs more precisely than `creationTimestamp`.
@@ -33,7 +35,7 @@ fn api(session: &RunSession) -> Api<Plan> {
     Api::namespaced(session.client().clone(), &session.workspace.namespace)
 }
 
-/// Adds the results of the rules to `plan`, and publishes its review and changes.
+/// Adds the results of the rules and the changed inputs to `plan`, and publishes its review and changes.
 pub(super) async fn submit(
     session: &RunSession,
     plan: &mut PlanStatus,
@@ -41,6 +43,7 @@ pub(super) async fn submit(
     rendered: Rendered,
     rules: &Rules,
 ) {
+    plan.attribution = input_names::attribution(review);
     plan.rules = rendered.for_rules.filter(|_| !rules.is_empty()).map(|json| {
         let results = rules.evaluate(&json, &session.workspace.namespace, &session.workspace.name);
         rules_mac::sign(&plan.digest, rules, results, &session.env.keys)
@@ -110,7 +113,7 @@ async fn ensure(api: &Api<Plan>, object: &Plan) -> kube::Result<()> {
     api.create(&post_params(), object).await.map(drop)
 }
 
-/// Deletes the oldest diffs beyond `spec.history.plans`, but never the `current` one. A PullRequest prunes its own diffs.
+/// Deletes the diffs that `spec.history` does not retain, but never the `current` one. A PullRequest prunes its own diffs.
 async fn prune(session: &RunSession, current: Option<&PlanRef>) {
     if !session.history.is_empty
         && session.preview.is_none()
@@ -132,10 +135,28 @@ async fn try_prune(session: &RunSession, current: Option<&PlanRef>) -> kube::Res
     let limit = session.settings.retained_plans;
     let capacity = limit.saturating_sub(current.iter().len());
     let retained: Vec<_> = times.into_iter().rev().take(capacity).collect();
-    for object in &older {
-        if !retained.contains(&object.annotations().get(PUBLISHED_AT)) {
-            api.delete(&object.name_any(), &DeleteParams::default()).await?;
-        }
+    let mut expired = Vec::from_iter(&older);
+    expired.retain(|object| !retained.contains(&object.annotations().get(PUBLISHED_AT)));
+    if !expired.is_empty() && limit > 0 && session.settings.retained_applied_plans > 0 {
+        let applied = applied_diffs(session, &params).await?;
+        expired.retain(|object| !applied.iter().any(|name| object.name_any().starts_with(name)));
+    }
+    for object in expired {
+        api.delete(&object.name_any(), &DeleteParams::default()).await?;
     }
     Ok(())
+}
+
+/// The names of the diffs of the latest applies, whatever their outcome.
+async fn applied_diffs(session: &RunSession, own: &ListParams) -> kube::Result<Vec<String>> {
+    let api = Api::<Run>::namespaced(session.client().clone(), &session.workspace.namespace);
+    let mut runs = match api.list(own).await {
+        // The Run CRD is optional.
+        Err(kube::Error::Api(status)) if status.code == 404 => Vec::new(),
+        result => result?.items,
+    };
+    runs.retain(|run| run.spec.ty == RunType::Apply);
+    runs.sort_by_key(|run| Reverse(run.spec.requested_at.0));
+    runs.truncate(session.settings.retained_applied_plans);
+    Ok(runs.into_iter().filter_map(|run| run.spec.plan).collect())
 }

@@ -84,6 +84,7 @@ pub(super) fn plan_status(
             })
             .collect(),
         deferred_again: false,
+        attribution: None,
         minimal_refresh: false,
         diff: None,
         drift: None,

@@ -8,7 +8,7 @@ use kube::ResourceExt;
 use super::contents::Resolved;
 use crate::{
     cluster::gitops::tracker,
-    policy::{self, Findings, authorship},
+    policy::{self, Findings, attribution, authorship},
     workspace::{
         observation::{Correction, ObservedSource},
         observe::{
@@ -70,6 +70,7 @@ pub(crate) fn update(
 
     authorship::track_requesters(status, &resolved.stored.record, spec.mode, inputs);
     status.authorship = authorship::track(workspace, status, inputs, keys);
+    attribution::track(workspace, status, digest, keys);
     // An earlier approval does not cover repeating an uncertain change.
     let continues = match resolved.stored.state.uncertain.is_empty() {
         true => continuation::continued_plans(status).to_vec(),

@@ -13,6 +13,8 @@ use ashlar_controller_model::{
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::MicroTime;
 use kube::ResourceExt;
 
+use crate::policy::attribution;
+
 /// Returns `None` for the kinds of run that are not recorded.
 pub(super) fn object(run: &RunInfo, plan: Option<&PlanStatus>, report: RunReport) -> Option<ashlar_api::Run> {
     let (ty, plan_kind) = match run.kind {
@@ -31,6 +33,10 @@ pub(super) fn object(run: &RunInfo, plan: Option<&PlanStatus>, report: RunReport
         plan_kind,
         cause: run.cause.clone(),
         revision: run.revision.clone(),
+        attribution: match ty {
+            RunType::Plan => attribution::of_result(run, plan),
+            RunType::Apply => plan.and_then(|plan| plan.attribution.clone()),
+        },
         digest: plan.map(|plan| plan.digest.clone()),
         plan: plan.and_then(|plan| Some(plan.diff.as_ref()?.name.clone())),
         summary: plan.map(|plan| plan.summary.text.clone()),

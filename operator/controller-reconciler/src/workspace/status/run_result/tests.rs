@@ -58,6 +58,7 @@ fn merge(mut status: WorkspaceStatus, result: RunResult) -> WorkspaceStatus {
         },
         preview: None,
         is_low_priority: false,
+        attribution: None,
     };
     let schedule = Schedule {
         jitter: 0.0,

@@ -111,6 +111,7 @@ pub(super) fn status(
         replaced: params.replaced.clone(),
         deferred: Vec::new(),
         deferred_again: false,
+        attribution: None,
     }
 }
 

@@ -1,0 +1,164 @@
+//! What a source reports about a Git commit. Anyone who can push chooses this text, so front ends label it as unverified.
+
+use std::fmt::{self, Display, Formatter};
+
+use kube::KubeSchema;
+use serde::{Deserialize, Serialize};
+use url::Url;
+
+const MAX_URL_BYTES: usize = 512;
+
+/// A Git commit. Its subject, author and link are not verified.
+#[derive(KubeSchema, Clone, Debug, Default, Deserialize, Serialize, PartialEq, Eq)]
+#[serde(rename_all = "camelCase")]
+pub struct Commit {
+    /// ID of the commit.
+    pub id: String,
+    /// First line of the message, shortened to 200 characters. Absent for Flux sources.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub subject: Option<String>,
+    /// Name of the author, which the committer can choose freely. Absent for Flux sources.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub author: Option<String>,
+    /// Link to the commit, derived from the repository's URL.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub url: Option<String>,
+    /// True if this commit is known to have changed the Workspace's files. Otherwise, it was the newest commit when
+    /// they were fetched, and may be unrelated.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub changed_files: bool,
+    /// True if the infrastructure has been up to date with these files, so that later plans have another cause.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub already_applied: bool,
+}
+
+impl Commit {
+    /// A commit of the repository with this URL. Returns `None` unless `id` is a full commit ID.
+    pub fn new(repository: &str, id: &str) -> Option<Self> {
+        let is_valid = matches!(id.len(), 40 | 64) && id.bytes().all(|byte| byte.is_ascii_hexdigit());
+        is_valid.then(|| Self {
+            id: id.to_owned(),
+            url: web_url(repository, id).filter(|url| url.len() <= MAX_URL_BYTES),
+            ..Self::default()
+        })
+    }
+
+    /// The URL, if it is safe to use as a link. Another client may have written the object.
+    pub fn link(&self) -> Option<&str> {
+        let text = self.url.as_deref()?;
+        let url = Url::parse(text).ok()?;
+        let has_credentials = !url.username().is_empty() || url.password().is_some();
+        (matches!(url.scheme(), "http" | "https") && !has_credentials && url.as_str() == text).then_some(text)
+    }
+
+    /// Why the commit may not be the cause of a plan.
+    pub fn caveat(&self) -> Option<&'static str> {
+        match (self.already_applied, self.changed_files) {
+            (true, _) => Some("Its files were already applied before this plan."),
+            (false, false) => Some("It was the newest commit. An earlier one may have made the change."),
+            (false, true) => None,
+        }
+    }
+}
+
+/// The short ID, the subject and the author. They are not escaped.
+impl Display for Commit {
+    fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
+        write!(f, "{:.12}", self.id)?;
+        self.subject
+            .iter()
+            .try_for_each(|subject| write!(f, " {subject}"))?;
+        self.author.iter().try_for_each(|author| write!(f, " ({author})"))
+    }
+}
+
+/// Uses only the host and the path, because the user, password and query can be credentials.
+fn web_url(repository: &str, id: &str) -> Option<String> {
+    let repository = repository.trim_start_matches("git::");
+    let url = match repository.contains("://") {
+        true => Url::parse(repository),
+        false => Url::parse(&format!("ssh://{}", repository.replacen(':', "/", 1))),
+    };
+    let url = url.ok()?;
+    let (host, path) = (
+        url.host_str()?,
+        url.path().trim_matches('/').trim_end_matches(".git"),
+    );
+    let origin = match url.scheme() {
+        // An unescaped slash in a password moves the rest of it into the path.
+        _ if path.contains('@') => return None,
+        "http" | "https" => url.origin().ascii_serialization(),
+        // A host or port that is reserved for SSH does not show where the web pages are.
+        "ssh" if url.port().is_none_or(|port| port == 22) && !host.starts_with("ssh.") => {
+            format!("https://{host}")
+        }
+        _ => return None,
+    };
+    let page = if host == "bitbucket.org" {
+        "commits"
+    } else {
+        "commit"
+    };
+    Url::parse(&format!("{origin}/{path}/{page}/{id}"))
+        .ok()
+        .map(String::from)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_link_is_http_and_has_no_credentials() {
+        let id = "a".repeat(40);
+        for (repository, expected) in [
+            (
+                "https://u:token@git.test/a/b.git/?key=k#f",
+                Some("https://git.test/a/b/commit"),
+            ),
+            (
+                "git::http://token@git.test:3000/a",
+                Some("http://git.test:3000/a/commit"),
+            ),
+            ("git@git.test:a/b.git", Some("https://git.test/a/b/commit")),
+            (
+                "ssh://git@bitbucket.org:22/a/b",
+                Some("https://bitbucket.org/a/b/commits"),
+            ),
+            ("https://git.test/<a>", Some("https://git.test/%3Ca%3E/commit")),
+            ("ssh://git@git.test:2222/a", None),
+            ("git@ssh.git.test:v3/a", None),
+            ("user:password@git.test:a", None),
+            ("https://user:12/34@git.test/a", None),
+            ("javascript://git.test/a", None),
+            (&format!("https://git.test/{}", "a".repeat(500)), None),
+            ("", None),
+        ] {
+            let expected = expected.map(|prefix| format!("{prefix}/{id}"));
+            let commit = Commit::new(repository, &id).unwrap();
+            assert_eq!(
+                (&commit.url, commit.link()),
+                (&expected, expected.as_deref()),
+                "{repository}"
+            );
+        }
+        assert_eq!(Commit::new("https://git.test/a", "../b"), None);
+    }
+
+    #[test]
+    fn a_stored_url_is_checked_again() {
+        for url in [
+            "javascript:a",
+            "data:text/html,a",
+            "//git.test/",
+            "https://a:b@git.test/",
+            "https://git.test/\na",
+        ] {
+            let commit = Commit {
+                url: Some(url.to_owned()),
+                ..Commit::default()
+            };
+            assert_eq!(commit.link(), None, "{url}");
+        }
+    }
+}

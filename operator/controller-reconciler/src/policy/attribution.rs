@@ -1,0 +1,242 @@
+//! Attributes a plan to the edits and the commit that it applies.
+//!
+//! `authorship` lists everyone who may be an author, so that none can approve. A record must not name the wrong user, so this
+//! module counts only edits that it has seen, and omits an author in case of doubt.
+
+use ashlar_api::{
+    Attribution, EditsStatus, PlanKind, PlanStatus, SpecEdit, Standing, Workspace, WorkspaceSpec,
+    WorkspaceStatus,
+};
+use ashlar_controller_model::request::{RunInfo, plan_kind};
+use ashlar_store::kube::WorkspaceKeys;
+use serde_json::{Value, json};
+
+use super::authorship::last_editor;
+
+const MAX_EDITORS: usize = 10;
+/// The spec fields that determine the changes of a plan, as JSON pointers.
+const PLAN_FIELDS: [&str; 23] = [
+    "/source/inline",
+    "/source/configMapRef",
+    "/source/sourceRef",
+    "/source/git/url",
+    "/source/git/ref",
+    "/source/git/recurseSubmodules",
+    "/source/oci/url",
+    "/source/oci/ref",
+    "/source/path",
+    "/source/extraFiles",
+    "/dialect",
+    "/variables",
+    "/variablesFrom",
+    "/variableFiles",
+    "/env",
+    "/serviceAccountName",
+    "/credentialFiles",
+    "/providers",
+    "/mode",
+    "/plan/targets",
+    "/plan/exclude",
+    "/plan/replace",
+    "/plan/invoke",
+];
+
+/// Records a new edit, and forgets those that need no apply. `inputs` is the current input digest.
+pub(crate) fn track(
+    workspace: &Workspace,
+    status: &mut WorkspaceStatus,
+    inputs: Option<&str>,
+    keys: &WorkspaceKeys,
+) {
+    let generation = workspace.metadata.generation.unwrap_or_default();
+    // Without the annotation, edits are anonymous.
+    status.edits.take_if(|_| status.authorship.is_none());
+    let seen = status
+        .edits
+        .as_ref()
+        .map_or(status.observed_generation, |edits| edits.generation);
+    if let Some(authorship) = status.authorship.as_ref().filter(|_| generation != seen) {
+        let [plan_hash, other_hash] = hashes(&workspace.spec, keys);
+        let is_single_edit = generation == seen + 1;
+        let changes_plan = match &status.edits {
+            // The annotation names only the last of several editors, who may have changed only other fields.
+            Some(old) => old.plan_hash != plan_hash && (is_single_edit || old.other_hash == other_hash),
+            None if seen == 0 => is_single_edit,
+            None => is_single_edit && !authorship.incomplete && has_other_inputs(workspace, inputs),
+        };
+        let mut pending = status.edits.take().unwrap_or_default().pending;
+        if let Some(user) = last_editor(workspace).filter(|_| changes_plan) {
+            pending.retain(|edit| edit.user != user);
+            pending.push(SpecEdit { user, generation });
+            pending.drain(..pending.len().saturating_sub(MAX_EDITORS));
+        }
+        status.edits = Some(EditsStatus {
+            generation,
+            plan_hash,
+            other_hash,
+            pending,
+        });
+    }
+    let is_current = |plan: &PlanStatus| {
+        plan.kind == plan_kind(workspace.spec.mode) && Some(&*plan.basis.inputs) == inputs
+    };
+    if status.plan.as_ref().is_some_and(is_current) {
+        note_applied(status, i64::MAX);
+    }
+}
+
+/// If the latest plan leaves nothing to do, later plans are not attributed to the commit, or to edits up to `generation`.
+pub(crate) fn note_applied(status: &mut WorkspaceStatus, generation: i64) {
+    let Some(plan) = status.plan.as_ref().filter(|plan| {
+        let is_complete =
+            plan.standing != Standing::Pending && plan.deferred.is_empty() && plan.invokes.is_empty();
+        is_complete && matches!(plan.kind, PlanKind::Apply | PlanKind::Destroy)
+    }) else {
+        return;
+    };
+    if let Some(edits) = &mut status.edits {
+        edits.pending.retain(|edit| edit.generation > generation);
+    }
+    if let Some(commit) = status.source.as_mut().and_then(|source| source.commit.as_mut()) {
+        commit.already_applied |= plan.kind == PlanKind::Apply && !plan.partial;
+    }
+}
+
+fn has_other_inputs(workspace: &Workspace, inputs: Option<&str>) -> bool {
+    let stored = workspace
+        .status
+        .as_ref()
+        .and_then(|status| status.inputs.as_ref());
+    stored
+        .zip(inputs)
+        .is_some_and(|(stored, inputs)| stored.digest != inputs)
+}
+
+/// Hashes the fields that determine a plan, and the others that make their editor the author.
+fn hashes(spec: &WorkspaceSpec, keys: &WorkspaceKeys) -> [String; 2] {
+    let mut others = json!(spec);
+    let mut remove = |pointer: &str| -> Option<Value> {
+        let (parent, name) = pointer.rsplit_once('/')?;
+        others.pointer_mut(parent)?.as_object_mut()?.remove(name)
+    };
+    remove("/approval");
+    remove("/suspend");
+    let planned = json!(PLAN_FIELDS.map(remove));
+    [planned, others].map(|fields| {
+        format!(
+            "{:.24}",
+            keys.keyed_hash(json!({"edited": fields}).to_string().as_bytes())
+        )
+    })
+}
+
+/// The authors and the commit of a plan that starts now, other than an Operation's.
+pub(crate) fn of_request(workspace: &Workspace, status: &WorkspaceStatus, kind: PlanKind) -> Attribution {
+    // The API server does not record who deletes an object, and a refresh applies no edit.
+    if workspace.metadata.deletion_timestamp.is_some() || kind == PlanKind::Refresh {
+        return Attribution::default();
+    }
+    let edits = status.edits.iter().flat_map(|edits| &edits.pending);
+    let applies_source = kind == PlanKind::Apply && workspace.spec.source.is_fetched();
+    Attribution {
+        authors: edits.map(|edit| edit.user.clone()).collect(),
+        commit: status
+            .source
+            .as_ref()
+            .filter(|_| applies_source)
+            .and_then(|source| source.commit.clone()),
+        ..Attribution::default()
+    }
+}
+
+/// Combines what was known when a plan run started with its result, if it has one.
+pub(crate) fn of_result(run: &RunInfo, plan: Option<&PlanStatus>) -> Option<Attribution> {
+    let Attribution {
+        mut authors,
+        mut commit,
+        ..
+    } = run.attribution.as_deref().cloned().unwrap_or_default();
+    // An edit or commit without an effect can coincide with drift.
+    let drift = plan
+        .filter(|plan| plan.kind == PlanKind::Apply)
+        .and_then(|plan| plan.drift.as_ref());
+    if drift.is_some_and(|drift| drift.explains_plan) {
+        authors.clear();
+        commit.take_if(|commit| !commit.already_applied);
+    }
+    let inputs = plan.and_then(|plan| plan.attribution.clone()).unwrap_or_default();
+    let attribution = Attribution {
+        authors,
+        commit,
+        ..inputs
+    };
+    attribution
+        .non_empty()
+        .filter(|_| plan.is_none_or(|plan| plan.standing != Standing::Empty))
+}
+
+#[cfg(test)]
+mod tests {
+    use ashlar_api::{AUTHOR, AUTHOR_TYPE, AuthorshipStatus, Basis, PlanSummary};
+    use ashlar_store::kube::OperatorKey;
+
+    use super::*;
+
+    /// Plays steps, and returns the authors of the next plan. `USER:FIELD` is an edit, `.` is a reconcile, and a number
+    /// is the end of an apply that began in that generation.
+    fn authors(steps: &str) -> String {
+        let keys = OperatorKey::new([1; 32]).workspace("uid");
+        let spec = json!({"source": {"git": {"url": "u", "ref": {"tag": "v"}}}});
+        let mut object = json!({"metadata": {}, "spec": spec});
+        let (mut status, mut generation) = (WorkspaceStatus::default(), 0);
+        status.authorship = Some(AuthorshipStatus::default());
+        let decode = |object: &Value| serde_json::from_value::<Workspace>(object.clone()).unwrap();
+        for step in steps.split(' ') {
+            if let Some((user, field)) = step.split_once(':') {
+                generation += 1;
+                let (spec, value) = (&mut object["spec"], json!(format!("{generation}s")));
+                match field {
+                    "variable" => spec["variables"] = json!([{"name": "a", "value": value}]),
+                    "tag" => spec["source"]["git"]["ref"]["tag"] = value,
+                    "poll" => spec["source"]["git"]["interval"] = value,
+                    "approval" => spec["approval"]["approvedPlan"] = value,
+                    _ => spec[field] = value,
+                }
+                let ty = if user == "flux" { "Automation" } else { "User" };
+                object["metadata"] =
+                    json!({"generation": generation, "annotations": {AUTHOR: user, AUTHOR_TYPE: ty}});
+            } else if let Ok(applied) = step.parse() {
+                let plan = json!({
+                    "digest": "", "kind": "Apply", "standing": "Applied", "createdAt": "2026-01-01T00:00:00Z",
+                    "summary": PlanSummary::default(), "basis": Basis::default(),
+                });
+                status.plan = serde_json::from_value(plan).unwrap();
+                note_applied(&mut status, applied);
+            } else {
+                track(&decode(&object), &mut status, Some("inputs"), &keys);
+                status.observed_generation = generation;
+            }
+        }
+        of_request(&decode(&object), &status, PlanKind::Apply)
+            .authors
+            .join(" ")
+    }
+
+    #[test]
+    fn only_an_unapplied_edit_that_can_change_the_plan_has_an_author() {
+        for (steps, expected) in [
+            ("ann:variable .", "ann"),
+            ("ann:variable . 1 .", ""),
+            ("ann:variable . bob:tag . ann:variable .", "bob ann"),
+            ("ann:variable . bob:variable . 1 .", "bob"),
+            ("ann:variable . ann:variable . 1 .", "ann"),
+            ("ann:variable . bob:interval . bob:poll .", "ann"),
+            ("ann:variable . 1 flux:variable .", ""),
+            ("ann:variable bob:interval .", ""),
+            ("ann:variable . 1 ann:variable bob:interval .", ""),
+            ("ann:variable . 1 bob:variable bob:approval .", "bob"),
+        ] {
+            assert_eq!(authors(steps), expected, "{steps}");
+        }
+    }
+}
