@@ -87,6 +87,16 @@ impl PlanDiff {
 
     /// Verifies that `parts` are the referenced diff of the plan with this digest, and decodes them.
     pub fn unpack(reference: &PlanRef, digest: &str, parts: &[PlanSpec]) -> Result<Self, PlanDiffError> {
+        Self::unpack_within(reference, digest, parts, MAX_DIFF_BYTES)
+    }
+
+    /// Like [`Self::unpack`], but decompresses at most `max_bytes`.
+    pub fn unpack_within(
+        reference: &PlanRef,
+        digest: &str,
+        parts: &[PlanSpec],
+        max_bytes: usize,
+    ) -> Result<Self, PlanDiffError> {
         if checksum(parts) != reference.checksum || parts.iter().any(|part| part.digest != digest) {
             return Err(PlanDiffError::Modified);
         }
@@ -111,9 +121,9 @@ impl PlanDiff {
         }
         let mut content = String::new();
         if GzDecoder::new(&*compressed)
-            .take(MAX_DIFF_BYTES as u64 + 1)
+            .take((max_bytes as u64).saturating_add(1))
             .read_to_string(&mut content)?
-            > MAX_DIFF_BYTES
+            > max_bytes
         {
             return Err(PlanDiffError::TooLarge);
         }
