@@ -110,7 +110,7 @@ pub struct PullRequestSettings {
     /// If true, draft pull requests are previewed too. Defaults to false.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub drafts: bool,
-    /// Content of the comment. `Summary` (the default) has counts, destroyed addresses and rule results. `Diff` adds the
+    /// Content of the comment. `Summary` (the default) has counts, changed addresses and rule results. `Diff` adds the
     /// masked diffs and error messages, which everyone who can read the pull request then sees. `None` posts no comment.
     #[serde(default)]
     pub comment: CommentMode,
@@ -162,7 +162,7 @@ pub enum ForkPolicy {
 pub enum CommentMode {
     /// No comment is posted.
     None,
-    /// Counts, destroyed addresses and rule results.
+    /// Counts, changed addresses and rule results.
     #[default]
     Summary,
     /// The summary, the masked diffs and error messages.
