@@ -10,6 +10,7 @@ mod pipelines;
 mod polling;
 mod reviews;
 mod shared_fetches;
+mod unknown_outputs;
 mod webhooks;
 
 use anyhow::{Result, ensure};

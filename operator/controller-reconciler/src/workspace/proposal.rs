@@ -143,7 +143,9 @@ impl<'a> Proposal<'a> {
             &self.keys,
         );
         let both = resolution.current.ok().zip(self.status.inputs.as_ref());
-        both.is_some_and(|(current, reported)| current.status.digest == reported.digest)
+        // A trial reports another digest, and applies nothing.
+        let is_trial = self.status.backend.is_some();
+        both.is_some_and(|(current, reported)| is_trial || current.status.digest == reported.digest)
     }
 
     /// Whether the last apply used a source other than Flux. An earlier release did not record it.
