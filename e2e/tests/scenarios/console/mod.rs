@@ -2,6 +2,8 @@
 
 mod access;
 mod deployment;
+mod details;
+mod groups;
 mod hosted;
 mod issuers;
 mod local;

@@ -1,6 +1,9 @@
 //! A small fleet in which every page has something to show.
 
+mod reviews;
+
 use anyhow::{Context, Result, ensure};
+use ashlar_testkit::cluster::Api;
 use ashlar_testkit::git_hosts::{BOT, DEFAULT_BRANCH, GitHost, NewPullRequest, StandIn};
 use ashlar_testkit::http;
 use serde_json::{Value, json};
@@ -30,6 +33,7 @@ const ROOT: &str = r#"module "services" {
 
 output "region" { value = "us-east-1" }
 output "zones" { value = ["us-east-1a", "us-east-1b", "us-east-1c"] }
+output "database" { value = { host = "db.example.com", port = 5432, replicas = ["db-1", "db-2"] } }
 output "api_key" {
   value     = "not-a-real-key"
   sensitive = true
@@ -40,6 +44,9 @@ const LOG_GROUP: &str =
 const PLACEHOLDER: &str = "resource \"terraform_data\" \"item\" {\n  count = 4\n}\n";
 const INVALID: &str = "variable \"zone_id\" { default = \"Z1\" }\n\nresource \"terraform_data\" \"record\" {\n  input = \"www.${var.zone}\"\n}\n";
 
+/// The name and the path of each page.
+type Pages = Vec<(&'static str, String)>;
+
 pub(super) struct Scene<'a> {
     pub(super) testbed: &'a mut Testbed,
     pub(super) moto: &'a Moto,
@@ -47,8 +54,7 @@ pub(super) struct Scene<'a> {
 }
 
 impl Scene<'_> {
-    /// Returns the name and the path of each page.
-    pub(super) fn build(&mut self) -> Result<Vec<(&'static str, String)>> {
+    pub(super) fn build(&mut self) -> Result<Pages> {
         [NAMESPACE, "platform"]
             .iter()
             .try_for_each(|name| self.testbed.create_namespace(name))?;
@@ -56,9 +62,10 @@ impl Scene<'_> {
         self.create_fleet()?;
         self.create_main()?;
         self.cause_drift()?;
-        self.propose_changes()?;
+        let reviewer = self.connect_reviewer()?;
+        self.propose_changes(&reviewer)?;
         let main = format!("/namespaces/{NAMESPACE}/workspaces/{MAIN}");
-        Ok(vec![
+        let mut pages = vec![
             ("inbox", "/".to_owned()),
             ("workspaces", "/workspaces".to_owned()),
             ("graph", "/graph".to_owned()),
@@ -77,7 +84,11 @@ impl Scene<'_> {
             ),
             ("empty", "/?namespace=default".to_owned()),
             ("error", format!("/namespaces/{NAMESPACE}/workspaces/missing")),
-        ])
+        ];
+        pages.extend(self.plan_release()?);
+        pages.extend(self.cause_obstacles(&reviewer)?);
+        pages.extend(self.preview_dependents()?);
+        Ok(pages)
     }
 
     fn create(&self, namespace: &str, name: &str, mut spec: Value, dependencies: &[&str]) -> Result<()> {
@@ -119,6 +130,41 @@ impl Scene<'_> {
         self.wait("audit-logs", "Applied")
     }
 
+    fn git_spec(&self, path: &str) -> Value {
+        json!({
+            "source": {"git": {"url": self.host.url(), "secretRef": {"name": "git"}}, "path": path},
+            "pullRequests": {"repositoryRef": {"name": "infrastructure"}},
+            "approval": {"policy": "Auto"},
+            "interval": "24h",
+        })
+    }
+
+    fn connect_reviewer(&self) -> Result<Api> {
+        let mut bind = self.testbed.cluster.kubectl();
+        bind.args([
+            "create",
+            "clusterrolebinding",
+            "reviewer",
+            "--clusterrole=ashlar-approver",
+            "--user=reviewer@example.com",
+        ]);
+        ashlar_testkit::process::output(&mut bind)?;
+        self.testbed.connect_as("reviewer@example.com")
+    }
+
+    fn decide(&self, reviewer: &Api, name: &str, decision: &str, comment: &str) -> Result<()> {
+        let workspace = self
+            .testbed
+            .api
+            .get(&format!("{API}/namespaces/{NAMESPACE}/workspaces/{name}"))?;
+        let spec = json!({
+            "workspace": name, "digest": workspace["status"]["plan"]["digest"], "approver": "reviewer@example.com",
+            "decision": decision, "comment": comment,
+        });
+        let approval = json!({"apiVersion": "ashlar.dev/v1alpha1", "kind": "PlanApproval", "metadata": {"name": name}, "spec": spec});
+        reviewer.post(&format!("{API}/namespaces/{NAMESPACE}/planapprovals"), &approval)
+    }
+
     fn create_main(&mut self) -> Result<()> {
         let root = [PROVIDER, ROOT].concat();
         self.host.commit(
@@ -136,13 +182,12 @@ impl Scene<'_> {
         self.testbed
             .api
             .post(&format!("{API}/namespaces/{NAMESPACE}/repositories"), &object)?;
-        let spec = json!({
-            "source": {"git": {"url": self.host.url(), "secretRef": {"name": "git"}}, "path": MAIN},
-            "pullRequests": {"repositoryRef": {"name": "infrastructure"}},
-            "approval": {"policy": "Auto"},
-            "interval": "24h",
-        });
-        self.create(NAMESPACE, MAIN, spec, &["cluster", "database", "network"])?;
+        self.create(
+            NAMESPACE,
+            MAIN,
+            self.git_spec(MAIN),
+            &["cluster", "database", "network"],
+        )?;
         self.wait(MAIN, "Applying")?;
         self.wait(MAIN, "Applied")
     }
@@ -168,7 +213,7 @@ impl Scene<'_> {
     }
 
     /// Leaves a plan that has one of two approvals, and an open pull request.
-    fn propose_changes(&mut self) -> Result<()> {
+    fn propose_changes(&mut self, reviewer: &Api) -> Result<()> {
         let rule = json!({
             "name": "destructions", "effect": "RequireApproval", "require": {"count": 2},
             "changes": {"actions": ["delete", "replace"]}, "message": "Two people must approve destructions in production.",
@@ -191,27 +236,12 @@ impl Scene<'_> {
             &json!({"spec": {"approval": {"policy": "Manual"}}}),
         )?;
         self.wait(MAIN, "AwaitingApproval")?;
-        let workspace = self
-            .testbed
-            .api
-            .get(&format!("{API}/namespaces/{NAMESPACE}/workspaces/{MAIN}"))?;
-        let spec = json!({
-            "workspace": MAIN, "digest": workspace["status"]["plan"]["digest"], "approver": "reviewer@example.com",
-            "comment": "The auth table is empty, so it is safe to replace.",
-        });
-        let approval = json!({"apiVersion": "ashlar.dev/v1alpha1", "kind": "PlanApproval", "metadata": {"name": MAIN}, "spec": spec});
-        let mut bind = self.testbed.cluster.kubectl();
-        bind.args([
-            "create",
-            "clusterrolebinding",
-            "reviewer",
-            "--clusterrole=ashlar-approver",
-            "--user=reviewer@example.com",
-        ]);
-        ashlar_testkit::process::output(&mut bind)?;
-        self.testbed
-            .connect_as("reviewer@example.com")?
-            .post(&format!("{API}/namespaces/{NAMESPACE}/planapprovals"), &approval)?;
+        self.decide(
+            reviewer,
+            MAIN,
+            "Approve",
+            "The auth table is empty, so it is safe to replace.",
+        )?;
         let scaled = module.replace("desired_count   = 2", "desired_count   = 4");
         self.host
             .commit("scale-up", DEFAULT_BRANCH, &[(MODULE_FILE, Some(&scaled))])?;

@@ -1,10 +1,12 @@
 //! The review of a preview in the console.
 
 use anyhow::{Context, Result};
-use ashlar_testkit::git_hosts::{DEFAULT_BRANCH, StatusState};
+use ashlar_testkit::git_hosts::{DEFAULT_BRANCH, GitHost, NewPullRequest, StatusState};
 use serde_json::json;
 
-use super::{add_resource, check_requests, create_app, merge, propose_resource, start_github, wait_preview};
+use super::{
+    add_resource, check_requests, commit, create_app, merge, propose_resource, start_github, wait_preview,
+};
 use crate::{
     console::{app_path, check_page, open_local, start_browser},
     team::APP,
@@ -84,5 +86,56 @@ fn a_comment_links_to_the_console_whose_approval_survives_the_merge() -> Result<
     browser.open(&console.url(&app_path(namespace, "/pull-requests")))?;
     browser.wait_for("#tab", "Awaiting approval")?;
     check_page(&browser)?;
+    check_requests(host)
+}
+
+#[test]
+#[ignore = "slow: run `cargo xtask e2e long`"]
+fn a_dependents_preview_can_be_approved_only_with_known_outputs() -> Result<()> {
+    let Some(browser) = start_browser()? else {
+        return Ok(());
+    };
+    let fixture = start_github("console-dependents", &[])?;
+    let (host, namespace) = (&fixture.host, &fixture.namespace);
+    let write = |branch: &str, value: &str| {
+        let text =
+            format!("resource \"terraform_data\" \"{branch}\" {{}}\noutput \"id\" {{ value = {value} }}\n");
+        commit(host, branch, &[("network/main.tf", &text)])
+    };
+    let reader =
+        "variable \"id\" {}\nresource \"terraform_data\" \"database\" { triggers_replace = var.id }\n";
+    commit(host, DEFAULT_BRANCH, &[("app/main.tf", reader)])?;
+    write(DEFAULT_BRANCH, "\"a\"")?;
+    fixture.create_repository(json!({}))?;
+    fixture.create_workspace("network", "network", json!({}))?;
+    fixture.apply_pending("network")?;
+    let spec = json!({
+        "variables": [{"name": "id", "valueFrom": {"outputRef": {"name": "network", "output": "id"}}}],
+        "pullRequests": {"upstreamOutputs": "Planned"},
+    });
+    fixture.create_workspace(APP, APP, spec)?;
+    fixture.apply_pending(APP)?;
+    fixture.user("bob", "approver")?;
+    let console = open_local(&browser, namespace, "bob")?;
+    for (branch, value, phase, text) in [
+        ("known", "\"b\"", "Planned", "planned outputs of"),
+        ("unknown", "terraform_data.unknown.id", "Planned", "Provisional"),
+        ("invalid", "var.missing", "Waiting", "Not planned"),
+    ] {
+        let head = write(branch, value)?;
+        let number = host.open_pull_request(&NewPullRequest::new(branch))?;
+        fixture.wait_phase(number, &head, APP, phase)?;
+        browser.open(&console.url(&app_path(namespace, "/pull-requests")))?;
+        browser.click(".rows .name")?;
+        browser.wait_for("#pull-request .rows", text)?;
+        check_page(&browser)?;
+        if phase == "Planned" {
+            browser.click(".button[href*='/workspaces/app/']")?;
+            browser.wait_for("#summary", text)?;
+            browser.wait_for(".destructions", "forced by triggers_replace")?;
+            assert_eq!(browser.has("#decision, .command")?, branch == "known");
+            check_page(&browser)?;
+        }
+    }
     check_requests(host)
 }
