@@ -219,6 +219,7 @@ impl Default for WorkspaceStatus {
             unapplied_plans: Vec::new(),
             cancellation: None,
             authorship: None,
+            edits: None,
             requesters: Vec::new(),
             dependencies: Vec::new(),
             run: None,
