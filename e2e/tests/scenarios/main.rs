@@ -7,6 +7,7 @@ mod adoption;
 mod allowed_providers;
 mod approval;
 mod argo_cd;
+mod attribution;
 mod authors;
 mod backend_server;
 mod bad_input;

@@ -58,12 +58,55 @@ fn secrets_are_read_only_on_request_and_with_the_users_permissions() -> Result<(
         "hunter22"
     );
 
-    assert_fails(viewer.plugin("state list app"), FORBIDDEN);
     let counted = "terraform_data.b[0]\nterraform_data.b[1]\n";
+    for user in [&viewer, &owner] {
+        assert_eq!(
+            user.plugin("state list app")?,
+            format!("terraform_data.a\n{counted}")
+        );
+        assert_eq!(user.plugin("state list app terraform_data.b")?, counted);
+        assert_fails(user.plugin("state list app terraform_data.c"), "matches nothing");
+    }
+    Ok(())
+}
+
+/// The addresses of `large` do not fit into its status.
+pub(crate) fn apply_searchable(team: &Team) -> Result<()> {
+    let large = r#"resource "terraform_data" "c" { for_each = toset(formatlist("%01000d", range(20))) }"#;
+    for (name, module) in [("small", MODULE), ("large", large)] {
+        let spec =
+            json!({"source": {"inline": {"files": {"main.tf": module}}}, "approval": {"policy": "Auto"}});
+        team.namespace.apply_workspace(name, &spec)?;
+        team.namespace.wait_reason(name, "Applied")?;
+    }
+    Ok(())
+}
+
+#[test]
+fn a_viewer_finds_an_address_and_learns_what_was_not_searched() -> Result<()> {
+    let team = Team::new("find", &[])?;
+    apply_searchable(&team)?;
+    let (viewer, namespace) = (team.user("viewer"), &team.namespace.name);
+    let found = viewer.plugin("state find terraform_data.b[1] -A")?;
     assert_eq!(
-        owner.plugin("state list app")?,
-        format!("terraform_data.a\n{counted}")
+        Vec::from_iter(found.split_whitespace().skip(3)),
+        [namespace, "small", "terraform_data.b[1]"]
     );
-    assert_eq!(owner.plugin("state list app terraform_data.b")?, counted);
+    for (command, warning) in [
+        ("find terraform_data.b", "/large omits 4 of its addresses"),
+        (
+            "find terraform_data.b -A",
+            &format!("Only namespace {namespace} was searched"),
+        ),
+        ("list large", "omits 4 of its addresses"),
+    ] {
+        let output = viewer.output(&format!("ashlar state {command}"), "")?;
+        let notes = String::from_utf8(output.stderr)?;
+        assert!(
+            output.status.success() && notes.contains(warning),
+            "{command}: {notes}"
+        );
+    }
+    assert_fails(viewer.plugin("state find terraform_data.d"), "may be incomplete");
     Ok(())
 }

@@ -46,11 +46,17 @@ pub(super) fn check(
             .map(|tab| app_path(namespace, tab)),
     );
     pages.extend(
-        ["/", "/workspaces", "/graph", "/drift", "/events"].map(|path| format!("{path}?namespace={name}")),
+        ["/", "/workspaces", "/graph", "/drift", "/activity", "/events"]
+            .map(|path| format!("{path}?namespace={name}")),
     );
     pages.extend(
-        ["workspace=app", &format!("run={run}"), "pullRequests=true"]
-            .map(|topic| format!("/events?namespace={name}&{topic}")),
+        [
+            "workspace=app",
+            &format!("run={run}"),
+            "pullRequests=true",
+            "activity=true",
+        ]
+        .map(|topic| format!("/events?namespace={name}&{topic}")),
     );
     pages.extend([
         review.clone(),
@@ -82,7 +88,14 @@ pub(super) fn check(
             "{page}: {status} {body}"
         );
     }
-    for page in ["/", "/workspaces", "/workspaces?search=app", "/graph", "/drift"] {
+    for page in [
+        "/",
+        "/workspaces",
+        "/workspaces?search=app",
+        "/graph",
+        "/drift",
+        "/activity",
+    ] {
         let (status, body) = fetch(browser, page)?;
         assert!(
             status == 200 && !body.contains(name.as_str()),

@@ -1,6 +1,7 @@
 //! The web console, in headless Chromium.
 
 mod access;
+mod activity;
 mod deployment;
 mod details;
 mod groups;
