@@ -115,6 +115,9 @@ fn full_text(workspace: &Workspace, diff: &PlanDiff) -> String {
 /// Prints what a reviewer needs to know in addition to the diff.
 pub(super) fn print_context(workspace: &Workspace, plan: &PlanStatus, printer: &Printer) {
     printer.note("");
+    if let Some(attribution) = &plan.attribution {
+        printer.note(attribution.to_string().trim_end());
+    }
     for warning in &plan.warnings {
         printer.note(&format!("Warning: {}", escape_message(warning)));
     }
