@@ -146,6 +146,19 @@ fn a_run_names_the_commit_that_changed_its_files() -> Result<()> {
         runs.ends_with(&format!("up to {newest:.12} another state (Test)\n")),
         "{runs}"
     );
+
+    // These use the first Workspace's download, and the source cache.
+    for (name, reference) in [("shared", Value::Null), ("cached", json!({"branch": "main"}))] {
+        let git = json!({"url": format!("{url}.git"), "ref": reference});
+        namespace.apply_workspace(
+            name,
+            &json!({"source": {"git": git, "path": "app"}, "mode": "PlanOnly"}),
+        )?;
+        let commit = namespace.wait(name, "the source is fetched", |workspace| {
+            workspace["status"]["source"].get("commit").cloned()
+        })?;
+        assert_eq!(commit["author"], "Test", "{name}");
+    }
     Ok(())
 }
 

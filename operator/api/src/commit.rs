@@ -27,7 +27,7 @@ pub struct Commit {
     /// they were fetched, and may be unrelated.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub changed_files: bool,
-    /// True if the infrastructure has been up to date with these files, so that later plans have another cause.
+    /// True if a plan of these files has been applied or was empty, so that later plans have another cause.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub already_applied: bool,
 }

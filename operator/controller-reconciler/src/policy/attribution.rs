@@ -54,7 +54,7 @@ pub(crate) fn track(
     let seen = status
         .edits
         .as_ref()
-        .map_or(status.observed_generation, |edits| edits.generation);
+        .map_or(status.observed_generation.max(0), |edits| edits.generation);
     if let Some(authorship) = status.authorship.as_ref().filter(|_| generation != seen) {
         let [plan_hash, other_hash] = hashes(&workspace.spec, keys);
         let is_single_edit = generation == seen + 1;
@@ -98,7 +98,7 @@ pub(crate) fn note_applied(status: &mut WorkspaceStatus, generation: i64) {
         edits.pending.retain(|edit| edit.generation > generation);
     }
     if let Some(commit) = status.source.as_mut().and_then(|source| source.commit.as_mut()) {
-        commit.already_applied |= plan.kind == PlanKind::Apply && !plan.partial;
+        commit.already_applied |= plan.kind == PlanKind::Apply;
     }
 }
 
