@@ -1,6 +1,7 @@
 //! The `basis` of an entry: hashes of its preview's inputs, followed by the facts that have no field. Pure.
 
 use ashlar_api::{DriftStatus, PreviewPhase, Standing, Workspace, WorkspacePreview};
+use ashlar_controller_model::planned_outputs::PlannedOutputs;
 use serde_json::{Value, json};
 use sha2::{Digest, Sha256};
 
@@ -9,6 +10,8 @@ use super::{caveat, target::Target};
 /// Follows the hashes in the basis of an entry that records everything that a forecast needs. Earlier releases omitted the
 /// kind of drift, and rule results beyond `MAX_RULES`.
 const COMPLETE: &str = ".all";
+/// Starts the fact that describes the planned outputs.
+const OUTPUTS: &str = "outputs=";
 
 /// Hashes of what a Workspace contributes to its previews.
 pub(super) struct WorkspaceBasis {
@@ -85,7 +88,33 @@ pub(super) fn is_complete(entry: &WorkspacePreview) -> bool {
 pub(super) fn record_drift(entry: &mut WorkspacePreview, drift: &DriftStatus) {
     let [explains, edit, ignored] =
         [drift.explains_plan, drift.accompanies_edit, drift.reverts_ignored].map(u8::from);
-    entry.basis += &format!(".{explains}{edit}{ignored}");
+    let end = entry.basis.find(caveat::SEPARATOR).unwrap_or(entry.basis.len());
+    entry
+        .basis
+        .insert_str(end, &format!(".{explains}{edit}{ignored}"));
+}
+
+/// Appends whether each output that dependents `read` changes, and a keyed hash of the values. The hashes in the basis cover
+/// that list, so the flags need no names.
+pub(super) fn record_outputs(entry: &mut WorkspacePreview, outputs: &PlannedOutputs, read: &[String]) {
+    let flags = read
+        .iter()
+        .map(|name| if outputs.changed.contains(name) { '1' } else { '0' });
+    let flags = String::from_iter(flags);
+    if flags.contains('1') {
+        entry.basis += &format!(
+            "{}{OUTPUTS}{flags}:{}",
+            caveat::SEPARATOR,
+            hash(&json!(outputs.fingerprint))
+        );
+    }
+}
+
+/// The flags of `record_outputs`. There are none if no such output changes.
+pub(super) fn changed_outputs(entry: &WorkspacePreview) -> impl Iterator<Item = bool> {
+    let mut facts = entry.basis.split(caveat::SEPARATOR);
+    let fact = facts.find_map(|fact| fact.strip_prefix(OUTPUTS)?.split_once(':'));
+    fact.unwrap_or_default().0.chars().map(|flag| flag == '1')
 }
 
 /// The drift in the entry's plan, as far as the gate depends on it.
@@ -168,7 +197,9 @@ mod tests {
                 reverts_ignored: flags & 4 != 0,
                 ..DriftStatus::default()
             };
+            Caveat::PlannedOutputs.add_to(&mut entry);
             record_drift(&mut entry, &drift);
+            assert!(Caveat::PlannedOutputs.applies_to(&entry));
             Caveat::Deferred.add_to(&mut entry);
             assert!(Caveat::Deferred.applies_to(&entry) && !Caveat::Conflict.applies_to(&entry));
             assert_eq!(recorded_drift(&entry), Some(drift));

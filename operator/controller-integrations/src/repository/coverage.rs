@@ -15,8 +15,10 @@ use ashlar_controller_reconciler::cluster::{custom, outline};
 use ashlar_githost::same_repository;
 
 use super::{
+    basis::changed_outputs,
     caveat::Caveat,
-    omissions::{Graph, Omissions, dependents},
+    chain::Chain,
+    omissions::{Links, Omissions, dependents},
     origin::{Branch, FluxLocations, Origin},
     store::{Store, Tracked},
     target::{Targets, dependencies},
@@ -41,7 +43,7 @@ pub(super) async fn update(task: &Task, url: &str, targets: &Targets, store: &mu
     if !store.requests.values().any(is_due) {
         return;
     }
-    let (graph, upstreams) = read_graph(task, url, targets).await;
+    let (links, upstreams) = read_links(task, url, targets).await;
     let default_branch = targets.default_branch.as_deref();
     for tracked in store.requests.values_mut().filter(|tracked| is_due(tracked)) {
         let mut changed = BTreeSet::new();
@@ -54,7 +56,7 @@ pub(super) async fn update(task: &Task, url: &str, targets: &Targets, store: &mu
                 changed.insert(key.clone());
             }
         }
-        let omissions = find(&task.namespace, targets, &graph, tracked, changed);
+        let omissions = find(&task.namespace, targets, &links, tracked, changed);
         tracked.progress.is_current &= omissions == tracked.omissions;
         (tracked.omissions, tracked.has_omissions) = (omissions, true);
     }
@@ -64,7 +66,7 @@ pub(super) async fn update(task: &Task, url: &str, targets: &Targets, store: &mu
 fn find(
     namespace: &str,
     targets: &Targets,
-    graph: &Graph,
+    links: &Links,
     tracked: &Tracked,
     mut changed: BTreeSet<WorkspaceKey>,
 ) -> Omissions {
@@ -83,9 +85,28 @@ fn find(
         .filter(|(_, target)| matches!(target.branch, Branch::None(_)));
     unpreviewed.extend(pinned.map(|(name, _)| name.clone()));
     let entries = status.workspaces.iter().filter(|entry| changes_outputs(entry));
-    changed.extend(entries.map(|entry| WorkspaceKey::new(&entry.name, None, namespace)));
-
-    let mut reached = dependents(graph, &changed);
+    let chain = Chain::for_previews(targets, &status.target_branch);
+    let over_limit = status
+        .workspaces
+        .iter()
+        .filter(|entry| Caveat::OverLimit.applies_to(entry));
+    let over_limit = BTreeSet::from_iter(over_limit.map(|entry| &entry.name));
+    let (mut reached, mut suppliers) = (BTreeSet::new(), Vec::new());
+    for entry in entries {
+        let key = WorkspaceKey::new(&entry.name, None, namespace);
+        if !chain.is_upstream(&entry.name) {
+            changed.insert(key);
+            continue;
+        }
+        reached.extend(links.unpreviewed_readers(&key, |reader| {
+            !over_limit.contains(&reader.name)
+                && chain.upstreams(&reader.name).any(|(name, _)| *name == entry.name)
+        }));
+        suppliers.push(key);
+    }
+    changed.extend(reached.iter().cloned());
+    reached.extend(dependents(&links.all, &changed));
+    changed.extend(suppliers);
     reached.retain(|key| key.namespace == namespace);
     changed.retain(|key| key.namespace == namespace);
     let producers = changed
@@ -100,14 +121,15 @@ fn find(
     names.retain(|name| !unpreviewed.contains(name) && !terminating.contains(name));
     Omissions {
         dependents: names,
+        exceeds_limit: !over_limit.is_empty(),
         terminating,
         unpreviewed: unpreviewed.into_iter().collect(),
         namespaces: namespaces.into_iter().collect(),
     }
 }
 
-async fn read_graph(task: &Task, url: &str, targets: &Targets) -> (Graph, BTreeMap<WorkspaceKey, Upstream>) {
-    let (mut graph, mut upstreams) = (Graph::new(), BTreeMap::new());
+async fn read_links(task: &Task, url: &str, targets: &Targets) -> (Links, BTreeMap<WorkspaceKey, Upstream>) {
+    let (mut links, mut upstreams) = (Links::default(), BTreeMap::new());
     let mut pending: Vec<(WorkspaceKey, BTreeSet<WorkspaceKey>)> = Vec::new();
     let mut writers = BTreeMap::<_, Vec<&str>>::new();
     for (name, seen) in targets.all() {
@@ -117,11 +139,13 @@ async fn read_graph(task: &Task, url: &str, targets: &Targets) -> (Graph, BTreeM
     }
     for (name, seen) in targets.all() {
         let key = |name: &str| WorkspaceKey::new(name, None, &task.namespace);
-        let mut used = seen.dependencies.clone();
+        let mut published = BTreeSet::new();
         for object in &seen.reads {
-            used.extend(writers.get(object).into_iter().flatten().map(|name| key(name)));
+            published.extend(writers.get(object).into_iter().flatten().map(|name| key(name)));
         }
-        pending.push((key(name), used));
+        pending.push((key(name), &seen.dependencies | &published));
+        links.published.insert(key(name), published);
+        links.declared.insert(key(name), seen.declared.clone());
     }
     let mut flux = FluxLocations::new();
     let mut visited = BTreeSet::<WorkspaceKey>::new();
@@ -158,10 +182,10 @@ async fn read_graph(task: &Task, url: &str, targets: &Targets) -> (Graph, BTreeM
                     }
                 }
             }
-            graph.entry(reader.clone()).or_default().insert(key);
+            links.all.entry(reader.clone()).or_default().insert(key);
         }
     }
-    (graph, upstreams)
+    (links, upstreams)
 }
 
 /// Whether a Workspace exists and shares its outputs with a namespace.
@@ -204,7 +228,9 @@ async fn is_shown_unchanged(task: &Task, tracked: &Tracked, key: &WorkspaceKey, 
 
 /// Whether the preview shows that the merge may change outputs.
 fn changes_outputs(entry: &WorkspacePreview) -> bool {
-    Caveat::Deferred.applies_to(entry) || entry.plan.as_ref().is_some_and(|plan| plan.outputs > 0)
+    Caveat::Deferred.applies_to(entry)
+        || entry.plan.as_ref().is_some_and(|plan| plan.outputs > 0)
+        || changed_outputs(entry).next().is_some()
 }
 
 /// Whether the preview shows that the merge changes no output.
@@ -220,6 +246,41 @@ mod tests {
     use super::*;
     use crate::repository::{examples, verdict::judge};
 
+    fn key(name: &str) -> WorkspaceKey {
+        WorkspaceKey::new(name, None, "team")
+    }
+
+    /// The omissions if only the top of a diamond changes outputs.
+    fn of_diamond(edit: impl Fn(&mut Targets, &mut Links, &mut [WorkspacePreview])) -> Omissions {
+        let (mut targets, mut tracked) = (examples::targets(examples::DIAMOND), examples::tracked());
+        let mut links = Links::default();
+        for (name, target) in &targets.by_name {
+            links.declared.insert(key(name), dependencies(&target.workspace));
+        }
+        links.all = links.declared.clone();
+        links.all.entry(key("bottom")).or_default().insert(key("top"));
+        let mut entries = examples::entries(&targets);
+        entries[3].plan.get_or_insert_default().outputs = 1;
+        edit(&mut targets, &mut links, &mut entries);
+        tracked.status.workspaces = entries;
+        find("team", &targets, &links, &tracked, BTreeSet::new())
+    }
+
+    #[test]
+    fn a_dependent_is_covered_only_if_every_path_to_it_has_planned_outputs() {
+        assert!(of_diamond(|_, _, _| {}).is_empty());
+        let without_previews = of_diamond(|targets, _, _| drop(targets.by_name.remove("left")));
+        assert_eq!(without_previews.dependents, ["bottom", "left"]);
+        let with_secret =
+            of_diamond(|_, links, _| drop(links.published.insert(key("bottom"), [key("top")].into())));
+        assert_eq!(with_secret.dependents, ["bottom"]);
+        let with_former =
+            of_diamond(|_, links, _| drop(links.all.insert(key("former"), [key("top")].into())));
+        assert_eq!(with_former.dependents, ["former"]);
+        let limited = of_diamond(|_, _, entries| Caveat::OverLimit.add_to(&mut entries[2]));
+        assert!(limited.exceeds_limit && limited.dependents == ["bottom", "right"]);
+    }
+
     #[test]
     fn the_status_names_a_terminating_workspace_of_the_target_branch() {
         let mut targets = Targets::new(&examples::repository());
@@ -231,7 +292,7 @@ mod tests {
         let omissions = find(
             "team",
             &targets,
-            &Graph::new(),
+            &Links::default(),
             &examples::tracked(),
             BTreeSet::new(),
         );

@@ -3,8 +3,8 @@
 use std::time::Duration;
 
 use ashlar_api::{
-    ApprovalDecision, PreviewPhase, PreviewPlan, Reason, RuleEffect, RuleResult, Standing, WorkspacePreview,
-    escape_line,
+    ApprovalDecision, PROVISIONAL_NOTICE, PROVISIONAL_PREFIX, PreviewPhase, PreviewPlan, Reason, RuleEffect,
+    RuleResult, Standing, WorkspacePreview, escape_line,
 };
 use ashlar_controller_model::{
     change_set::{self, DELETE},
@@ -17,7 +17,7 @@ use ashlar_controller_reconciler::policy::Problem;
 use jiff::Timestamp;
 
 use super::{
-    basis::record_drift,
+    basis::{record_drift, record_outputs},
     caveat::Caveat,
     evaluation::{Evaluation, Planned},
 };
@@ -36,6 +36,11 @@ pub(super) fn position(entries: &[WorkspacePreview], name: &str) -> Option<usize
     sorted
         .ok()
         .or_else(|| entries.iter().position(|entry| entry.name == name))
+}
+
+/// Whether the preview has yet to run, or is to be retried.
+pub(super) fn is_unfinished(entry: &WorkspacePreview) -> bool {
+    entry.phase == PreviewPhase::Pending || entry.retry_at.is_some()
 }
 
 /// Discards an outdated result. Its plan remains for comparison, as do earlier plans with one of the `decisions`.
@@ -155,6 +160,10 @@ fn record_plan(entry: &mut WorkspacePreview, planned: Planned) {
     let (plan, origin) = (planned.plan, planned.origin);
     entry.uses_other_files = origin.uses_other_files;
     entry.notes = Vec::from_iter(origin.notes.iter().map(|note| escape_line(note)));
+    if plan.digest.starts_with(PROVISIONAL_PREFIX) {
+        entry.notes.insert(0, PROVISIONAL_NOTICE.to_owned());
+    }
+    record_outputs(entry, &planned.outputs, &origin.read_outputs);
     if plan.standing != Standing::Pending {
         entry.phase = PreviewPhase::NoChanges;
         return;

@@ -1,12 +1,14 @@
-//! Previews one pull request for one Workspace: compares the files before and after the merge, and plans them if they differ.
+//! Previews one pull request for one Workspace: compares the files before and after the merge, and plans them if they
+//! or their inputs differ.
 
-use std::{pin::pin, sync::Arc};
+use std::{collections::BTreeMap, pin::pin, sync::Arc};
 
 use ashlar_api::{Reason, Run as RunObject};
 use ashlar_controller_model::{
     field_manager::post_params,
     inputs::ObjectData,
-    message::api_error,
+    message::{api_error, join_truncated},
+    planned_outputs::PlannedOutputs,
     preview::PreviewInfo,
     request::RunRequest,
     run_state::Run,
@@ -58,6 +60,10 @@ pub(super) struct Subject {
     pub(super) has_place: bool,
     /// The Repository's URL and credentials, for Flux sources and for sources that cannot be read. They never reach a run.
     pub(super) repository: (String, ObjectData),
+    /// By the name of each upstream Workspace that changes an output that this one reads. With any, the Workspace is affected.
+    pub(super) upstream_outputs: BTreeMap<String, PlannedOutputs>,
+    /// The outputs whose planned values dependents read.
+    pub(super) read_outputs: Vec<String>,
 }
 
 /// How a Workspace's files after the merge relate to the target branch.
@@ -117,8 +123,8 @@ pub(super) async fn run(subject: Subject, mut cancel: watch::Receiver<()>) -> Ev
             let waiting = Evaluation::Waiting(cause.to_owned());
             return Err(Box::pin(subject.unless_out_of_reach(waiting, None)).await);
         }
-        let proposal = match Proposal::read(context, &subject.target.workspace, subject.states.clone()).await
-        {
+        let (workspace, states) = (&subject.target.workspace, subject.states.clone());
+        let proposal = match Proposal::read(context, workspace, states, &subject.upstream_outputs).await {
             Ok(proposal) => proposal,
             Err(problem) => return Err(Box::pin(subject.unless_out_of_reach(problem.into(), None)).await),
         };
@@ -204,6 +210,7 @@ impl Subject {
             uses_other_files: comparison.uses_other_files,
             conflict: comparison.conflict,
             notes: self.notes(),
+            read_outputs: self.read_outputs.clone(),
         };
         let change = ProposedSource {
             files,
@@ -282,6 +289,9 @@ impl Subject {
     }
 
     async fn is_out_of_reach(&self, trees: Arc<Trees>, fetch: Option<&FetchRequest>) -> bool {
+        if !self.upstream_outputs.is_empty() {
+            return false;
+        }
         let workspace = &self.target.workspace;
         let (spec, values) = (
             &workspace.spec,
@@ -314,11 +324,13 @@ impl Subject {
     async fn compare(&self, proposal: &Proposal<'_>, trees: &Trees) -> Change {
         let comparisons = &self.services.previews.comparisons;
         let _permit = comparisons.admit(&proposal.reference.namespace).await;
-        if self.is_untouched(proposal, trees).await {
+        let has_same_inputs = self.upstream_outputs.is_empty();
+        if has_same_inputs && self.is_untouched(proposal, trees).await {
             return Change::Same(None);
         }
         let merged = self.load(proposal, &trees.merged).await;
         if let (Ok(merged), Some(fetched)) = (&merged, &proposal.fetch.fetched)
+            && has_same_inputs
             && trees.conflicts.is_empty()
             && self.target.commit() == Some(&trees.base.revision)
             && merged.config_digest == fetched.config_digest
@@ -329,7 +341,7 @@ impl Subject {
         let base = self.load(proposal, &trees.base).await;
         let comparison = Comparison::new(trees, &base, &merged);
         match (base, merged) {
-            (Ok(base), Ok(merged)) if base.config_digest == merged.config_digest => {
+            (Ok(base), Ok(merged)) if has_same_inputs && base.config_digest == merged.config_digest => {
                 Change::Same(comparison.conflict)
             }
             (Err(base), Err(merged)) if base.is_missing_root() && merged.is_missing_root() => {
@@ -369,6 +381,13 @@ impl Subject {
         let run = workspace.status.as_ref().and_then(|status| status.run.as_ref());
         let mut notes = Vec::new();
         let mut note = |text: &str| notes.push(text.to_owned());
+        if !self.upstream_outputs.is_empty() {
+            let names = Vec::from_iter(self.upstream_outputs.keys().cloned());
+            note(&format!(
+                "Planned with the planned outputs of: {}.",
+                join_truncated(&names, ", ", 400)
+            ));
+        }
         if self.merge_base.is_none() {
             note("The branches have no common commit, so the head was planned without a merge.");
         }

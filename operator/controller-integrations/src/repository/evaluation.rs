@@ -1,7 +1,10 @@
 //! The result of previewing one pull request for one Workspace. Pure.
 
 use ashlar_api::{ChangeSet, PlanReview, PlanStatus, Reason};
-use ashlar_controller_model::result::{Outcome, RunError};
+use ashlar_controller_model::{
+    planned_outputs::PlannedOutputs,
+    result::{Outcome, RunError},
+};
 use ashlar_controller_reconciler::policy::Problem;
 
 /// How a preview ended.
@@ -29,6 +32,7 @@ pub(super) enum Evaluation {
 pub(super) struct Planned {
     pub(super) plan: PlanStatus,
     pub(super) changes: ChangeSet,
+    pub(super) outputs: PlannedOutputs,
     pub(super) origin: Origin,
     pub(super) run: Option<String>,
 }
@@ -42,9 +46,18 @@ pub(super) struct Origin {
     /// A path whose merge could not be computed.
     pub(super) conflict: Option<String>,
     pub(super) notes: Vec<String>,
+    /// The outputs whose planned values dependents read.
+    pub(super) read_outputs: Vec<String>,
 }
 
 impl Evaluation {
+    pub(super) fn planned_outputs(&self) -> Option<&PlannedOutputs> {
+        match self {
+            Self::Planned(planned) => Some(&planned.outputs),
+            _ => None,
+        }
+    }
+
     /// The result if the merge leaves the downloaded files unchanged. `hides_submodules` is set if the `missing` submodules
     /// were omitted only because no user has allowed a fork's commit.
     pub(super) fn of_same_files(
@@ -77,11 +90,19 @@ impl Evaluation {
             }
             Some(Ok(Outcome::Planned { plan, contents, .. })) => {
                 let contents = contents.unwrap_or_default();
+                let may_change_outputs = plan.summary.outputs > 0 || plan.summary.deferred > 0;
+                if contents.planned_outputs.is_none() && may_change_outputs && !origin.read_outputs.is_empty()
+                {
+                    let message = "The preview did not report the planned outputs that dependents need. Either thousands of \
+                                   outputs change, or its Job has an older version. Split the change, or update spec.execution.image.";
+                    return Self::Failed(Problem::new(Reason::Interrupted, message), run);
+                }
                 let notice = contents.minimal_since.map(PlanReview::minimal_refresh_notice);
                 origin.notes.extend(notice);
                 Self::Planned(Box::new(Planned {
                     plan: *plan,
                     changes: contents.changes,
+                    outputs: contents.planned_outputs.unwrap_or_default(),
                     origin,
                     run,
                 }))

@@ -67,6 +67,9 @@ impl Forecasts {
             tracked.forecasts.clear();
             for entry in &mut tracked.status.workspaces {
                 entry.obstacles = Vec::from_iter((is_open && has_forecast(entry)).then(unchecked));
+                entry
+                    .obstacles
+                    .extend((is_open && entry.is_provisional()).then(provisional));
             }
         }
         let (context, now) = (task.context(), Timestamp::now());
@@ -137,7 +140,9 @@ impl Forecasts {
             // The switch matters only to a plan that deletes objects.
             Some(_) if plans.iter().any(|plan| plan.destroys > 0) => {
                 let read = async {
-                    let proposal = Proposal::read(context, workspace, OutputStates::default()).await?;
+                    let planned = BTreeMap::new();
+                    let proposal =
+                        Proposal::read(context, workspace, OutputStates::default(), &planned).await?;
                     proposal.was_applied_without_flux().await
                 };
                 Box::pin(read).await.map_err(|problem| problem.message)
@@ -198,11 +203,24 @@ fn unchecked() -> Obstacle {
     )
 }
 
+/// No merge applies a provisional plan, so this replaces its forecast.
+fn provisional() -> Obstacle {
+    Obstacle {
+        reason: Reason::DependencyNotReady.as_str().to_owned(),
+        removed_by: Remover::Dependency,
+        ..unknown(
+            "The Workspace plans again after its dependencies have applied the merge.",
+            "If that plan needs approval, review and approve it then.",
+        )
+    }
+}
+
 fn has_forecast(entry: &WorkspacePreview) -> bool {
-    matches!(
-        entry.phase,
-        PreviewPhase::Planned | PreviewPhase::Denied | PreviewPhase::Skipped
-    )
+    !entry.is_provisional()
+        && matches!(
+            entry.phase,
+            PreviewPhase::Planned | PreviewPhase::Denied | PreviewPhase::Skipped
+        )
 }
 
 /// Takes the place of obstacles that cannot be determined, because an empty list means that the merge applies the plan.

@@ -4,7 +4,8 @@
 //! |---|---|
 //! | `poll`, `transition` | One PullRequest for each open pull request, and its state after a merge or close |
 //! | `previews` | For each Workspace, a task (`evaluate`) that compares its files and plans them |
-//! | `entry`, `basis` | Each task's `evaluation` in the status, and whether it is still current |
+//! | `chain`, `supply` | The order of the previews, and the `planned_outputs` that each dependent gets |
+//! | `entry`, `basis`, `listing` | Each task's `evaluation` in the status, and whether it is still current |
 //! | `coverage`, `verdict` | The Workspaces that are not covered, and the result |
 //! | `forecasts` | The obstacles that each preview would meet after a merge |
 //! | `outcome` | What the Workspaces did after a merge |
@@ -15,6 +16,7 @@
 mod background;
 mod basis;
 mod caveat;
+mod chain;
 mod comment;
 mod connection;
 mod coverage;
@@ -23,15 +25,18 @@ mod evaluate;
 mod evaluation;
 #[cfg(test)]
 mod examples;
+mod extracts;
 mod failure;
 mod forecasts;
 mod gate;
+mod listing;
 mod merge_search;
 mod merged;
 mod omissions;
 mod origin;
 mod outcome;
 mod places;
+mod planned_outputs;
 mod poll;
 mod previews;
 mod publish;
@@ -41,6 +46,7 @@ mod report;
 mod status;
 mod statuses;
 mod store;
+mod supply;
 mod target;
 mod transition;
 mod trees;

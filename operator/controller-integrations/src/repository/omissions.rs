@@ -7,6 +7,38 @@ use ashlar_api::WorkspaceKey;
 /// The dependencies of each Workspace.
 pub(super) type Graph = BTreeMap<WorkspaceKey, BTreeSet<WorkspaceKey>>;
 
+/// The ways in which Workspaces depend on each other.
+#[derive(Default)]
+pub(super) struct Links {
+    /// Includes `status.dependencies`, which also has indirect and former dependencies.
+    pub(super) all: Graph,
+    /// The links in `dependsOn` and `outputRef`, within the namespace.
+    pub(super) declared: Graph,
+    /// The links through an outputs Secret or ConfigMap.
+    pub(super) published: Graph,
+}
+
+impl Links {
+    /// The Workspaces that use `upstream` directly, other than through an `outputRef` for which `is_previewed` holds.
+    pub(super) fn unpreviewed_readers(
+        &self,
+        upstream: &WorkspaceKey,
+        is_previewed: impl Fn(&WorkspaceKey) -> bool,
+    ) -> Vec<WorkspaceKey> {
+        let uses = |graph: &Graph, reader: &WorkspaceKey| {
+            graph.get(reader).is_some_and(|used| used.contains(upstream))
+        };
+        let indirect = dependents(&self.declared, &[upstream.clone()].into());
+        let readers = self.all.keys().filter(|reader| uses(&self.all, reader));
+        let readers = readers.filter(|reader| match uses(&self.declared, reader) {
+            _ if uses(&self.published, reader) => true,
+            true => !is_previewed(reader),
+            false => !indirect.contains(*reader),
+        });
+        readers.cloned().collect()
+    }
+}
+
 /// It names no Workspace of another namespace.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(super) struct Omissions {
@@ -14,10 +46,12 @@ pub(super) struct Omissions {
     pub(super) unpreviewed: Vec<String>,
     /// The Workspaces that follow the target branch, but are being deleted.
     pub(super) terminating: Vec<String>,
-    /// The direct and indirect dependents of Workspaces whose outputs may change.
+    /// The direct and indirect dependents of Workspaces whose outputs may change, unless their previews use those outputs.
     pub(super) dependents: Vec<String>,
     /// The other namespaces with which such outputs are shared.
     pub(super) namespaces: Vec<String>,
+    /// Whether some of the `dependents` are beyond the limit for previews with planned outputs.
+    pub(super) exceeds_limit: bool,
 }
 
 impl Omissions {

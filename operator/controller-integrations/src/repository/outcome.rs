@@ -1,6 +1,6 @@
 //! Follows the Workspaces of a merged pull request until they have applied it.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use ashlar_api::{
     MergeOutcome, MergePhase, PlanKind, PlanStatus, PullRequestState, Reason, Run, RunType, Standing,
@@ -10,12 +10,16 @@ use ashlar_controller_model::{
     message::api_error,
     pull_request::{commit_of, difference},
 };
-use ashlar_controller_reconciler::cluster::custom;
+use ashlar_controller_reconciler::{
+    cluster::{custom, output_states::OutputStates},
+    workspace::proposal::Proposal,
+};
 use ashlar_githost::{Host, HostError};
 use kube::ResourceExt;
 
 use super::{
     caveat::Caveat,
+    chain::Chain,
     connection::Connection,
     failure::HostFailure,
     merged::is_followed,
@@ -24,6 +28,8 @@ use super::{
     target::{Targets, is_input_problem},
 };
 use crate::task::Task;
+
+const RUNNING: &str = "Planning or applying.";
 
 /// When a Workspace last applied a plan.
 #[derive(Clone, Copy, PartialEq)]
@@ -83,7 +89,12 @@ async fn follow_request(
     targets: &Targets,
     tracked: &mut Tracked,
 ) -> Result<(), HostError> {
+    let unfinished = BTreeSet::from_iter(tracked.followed().map(|entry| entry.name.clone()));
+    if unfinished.is_empty() {
+        return Ok(());
+    }
     let status = &mut tracked.status;
+    let chain = Chain::for_outcomes(targets, &status.target_branch);
     let mut history = History {
         host,
         merge: status
@@ -110,6 +121,21 @@ async fn follow_request(
         }
         let (workspace, head) = (&*target.workspace, status.head_commit.as_str());
         let mut found = of_workspace(workspace, entry, head, LastApply::AfterMerge);
+        // A dependent looks up to date until it reads the new outputs, and a final outcome would end its approval.
+        if found.phase.is_final() && chain.is_dependent(&entry.name) && !has_applied_preview(workspace, entry)
+        {
+            if chain
+                .upstreams(&entry.name)
+                .any(|(name, _)| unfinished.contains(name))
+            {
+                found = outcome(
+                    MergePhase::InProgress,
+                    "Waiting for its dependencies to apply the merge.",
+                );
+            } else if !Box::pin(has_current_inputs(task, workspace)).await {
+                found = outcome(MergePhase::InProgress, RUNNING);
+            }
+        }
         // Only an outcome that names an apply depends on its time.
         if found.phase == MergePhase::Applied {
             let last_apply = match applied_revision(task, workspace).await {
@@ -132,6 +158,18 @@ async fn follow_request(
         entry.outcome = Some(found);
     }
     Ok(())
+}
+
+fn has_applied_preview(workspace: &Workspace, entry: &WorkspacePreview) -> bool {
+    let both = workspace.status.as_ref().zip(entry.plan.as_ref());
+    both.is_some_and(|(status, preview)| status.last_applied_plan.as_ref() == Some(&preview.digest))
+}
+
+/// Whether the Workspace's status reflects the current outputs of its dependencies.
+async fn has_current_inputs(task: &Task, workspace: &Workspace) -> bool {
+    let planned = BTreeMap::new();
+    let proposal = Proposal::read(task.context(), workspace, OutputStates::default(), &planned).await;
+    proposal.is_ok_and(|proposal| proposal.has_current_inputs())
 }
 
 /// The revision that the Workspace had when it applied `status.lastAppliedPlan`.
@@ -224,6 +262,10 @@ fn of_workspace(
             let mut ignored = status.approval.iter().flat_map(|approval| &approval.ignored);
             let mut message = match (entry.plans().next().filter(|_| !same), ignored.next()) {
                 (_, Some(ignored)) => format!("An approval does not count: {}.", ignored.message),
+                (Some(preview), _) if preview.is_provisional() => format!(
+                    "The preview was provisional, and the plan ({}) needs approval.",
+                    plan.summary.text
+                ),
                 (Some(preview), _) => format!(
                     "The plan differs from the preview: {}.",
                     difference(preview, head, &status, plan)
@@ -238,7 +280,7 @@ fn of_workspace(
         _ if is_failing => outcome(Failed, &format!("The Workspace reports {reason}.")),
         // Each new message edits the comment, so the steps of a run share one.
         _ if ready.is_none_or(|ready| ready.status != "False") && !workspace.is_suspended() => {
-            outcome(InProgress, "Planning or applying.")
+            outcome(InProgress, RUNNING)
         }
         _ => outcome(InProgress, &format!("The Workspace is waiting ({reason}).")),
     }

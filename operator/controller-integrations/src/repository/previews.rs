@@ -24,21 +24,24 @@ use tokio::{sync::watch, task::JoinSet, time::Instant};
 use tracing::Instrument;
 
 use super::{
-    basis::{WorkspaceBasis, hash, is_current},
+    basis::{WorkspaceBasis, hash},
+    chain::Chain,
     connection::Connection,
     coverage, entry,
     evaluate::{self, Subject},
     evaluation::Evaluation,
     failure::HostFailure,
+    listing::{DRAFT, Listing},
     places::{self, AT_LIMIT, is_at_limit},
+    planned_outputs::OutputCache,
     store::{Store, Tracked},
+    supply::Supplies,
     target::{Following, Target, Targets},
     trees::Downloads,
     verdict::{Evidence, judge},
 };
 use crate::task::Task;
 
-const DRAFT: &str = "Drafts are not previewed.";
 const RIVAL: &str =
     "Another Repository in the namespace posts this status. Set spec.pullRequests.statusContext.";
 const REJECTED: &str = "The Git host rejected a request for this pull request. See the Repository's status.";
@@ -60,6 +63,8 @@ pub(super) struct Previews {
     tasks: JoinSet<(Key, Evaluation)>,
     results: Vec<(Key, Evaluation)>,
     downloads: Downloads,
+    /// By the number of the pull request.
+    outputs: BTreeMap<i64, OutputCache>,
 }
 
 impl Previews {
@@ -105,10 +110,16 @@ impl Previews {
         let policies = rules.map(|rules| rules.fingerprint()).unwrap_or_default();
         let all = targets.by_name.values();
         let bases = Vec::from_iter(all.map(|target| (target, WorkspaceBasis::of(target, &policies))));
-        for tracked in store.open_mut() {
+        let listings = Vec::from_iter(
+            store
+                .open()
+                .map(|tracked| listing(repository, targets, &bases, tracked)),
+        );
+        for (tracked, listing) in store.open_mut().zip(&listings) {
             // Without the host, a Workspace may have fetched an unnoticed merge, so only a changed pull request loses its results.
             if host.is_some() || (targets.are_resolved() && !is_listed(repository, tracked)) {
-                list_entries(task, repository, &bases, tracked).await?;
+                let outputs = self.outputs.entry(tracked.object.spec.number).or_default();
+                list_entries(task, targets, listing, outputs, tracked).await?;
             }
         }
         places::assign(
@@ -119,9 +130,9 @@ impl Previews {
         self.cancel_outdated(store);
         let (now, mut next_retry) = (Timestamp::now(), None::<Timestamp>);
         let (downloads, states) = (self.downloads.for_step(), OutputStates::default());
-        for tracked in store.open_mut() {
+        for (tracked, listing) in store.open_mut().zip(&listings) {
             let verdict = judge(
-                &evidence(repository, connection, targets, &bases, tracked),
+                &evidence(connection, targets, listing, tracked),
                 &tracked.omissions,
             );
             (tracked.status.result, tracked.status.message) = verdict;
@@ -129,9 +140,9 @@ impl Previews {
                 continue;
             };
             let downloads = downloads.for_request();
-            let is_unfinished =
-                |entry: &&WorkspacePreview| entry.phase == PreviewPhase::Pending || entry.retry_at.is_some();
-            for entry in tracked.status.workspaces.iter().filter(is_unfinished) {
+            let entries = &tracked.status.workspaces;
+            let supplies = Supplies::of(&listing.chain, entries);
+            for entry in entries.iter().filter(|entry| entry::is_unfinished(entry)) {
                 let key = (tracked.object.spec.number, entry.name.clone());
                 let target = targets.by_name.get(&entry.name);
                 let Some(target) = target.filter(|_| !self.active.contains_key(&key)) else {
@@ -145,9 +156,16 @@ impl Previews {
                     }
                     Some(_) if entry.phase == PreviewPhase::Waiting && is_locked => {}
                     _ => {
+                        let outputs = self.outputs.entry(key.0).or_default();
+                        let Some(upstream_outputs) = outputs.resolve(supplies.get(&entry.name)) else {
+                            continue;
+                        };
                         let source = (repository.spec.url.clone(), host.git_secret());
-                        let subject =
-                            Self::subject((&downloads, &states), task, tracked, entry, target, source);
+                        let subject = Subject {
+                            upstream_outputs,
+                            read_outputs: listing.chain.read_outputs(&entry.name).cloned().collect(),
+                            ..Self::subject((&downloads, &states), task, tracked, entry, target, source)
+                        };
                         self.start(key, &entry.basis, subject);
                     }
                 }
@@ -176,13 +194,23 @@ impl Previews {
                 && let Some(entry) = entry::position(entries, &name).and_then(|index| entries.get_mut(index))
                 && active.is_some_and(|active| active.cancel.is_some() && active.basis == entry.basis)
             {
+                let outputs = evaluation.planned_outputs().cloned();
                 entry::record(entry, evaluation, &allow, Timestamp::now());
+                if let Some(outputs) = outputs {
+                    self.outputs.entry(number).or_default().insert(entry, outputs);
+                }
                 task.context().metrics().integrations.record_preview(entry.phase);
             }
         }
     }
 
+    /// Also discards the planned outputs of outdated previews.
     fn cancel_outdated(&mut self, store: &Store) {
+        self.outputs.retain(|number, outputs| {
+            let open = store.requests.get(number).filter(|tracked| tracked.is_open());
+            open.inspect(|tracked| outputs.prune(&tracked.status.workspaces))
+                .is_some()
+        });
         for ((number, name), active) in &mut self.active {
             let open = store.requests.get(number).filter(|tracked| tracked.is_open());
             let entries = open.map_or(&[][..], |tracked| &tracked.status.workspaces);
@@ -220,6 +248,8 @@ impl Previews {
             is_allowed: !status.fork || entry.allowed_by.is_some(),
             has_place: tracked.has_place,
             repository,
+            upstream_outputs: BTreeMap::new(),
+            read_outputs: Vec::new(),
         }
     }
 
@@ -259,21 +289,42 @@ fn is_listed(repository: &Repository, tracked: &Tracked) -> bool {
     !entries.is_empty() && entries.iter().all(|entry| entry.basis.starts_with(&request))
 }
 
+fn listing<'a>(
+    repository: &Repository,
+    targets: &Targets,
+    bases: &'a [(&Target, WorkspaceBasis)],
+    tracked: &Tracked,
+) -> Listing<'a> {
+    let branch = &tracked.status.target_branch;
+    let followers = bases.iter().filter(|(target, _)| target.follows(branch));
+    let named = followers.map(|(target, basis)| {
+        (
+            target.workspace.metadata.name.as_deref().unwrap_or_default(),
+            basis,
+        )
+    });
+    Listing {
+        request: request_hash(repository, tracked),
+        is_ignored_draft: is_ignored_draft(repository, tracked),
+        bases: named.collect(),
+        chain: Chain::for_previews(targets, branch),
+    }
+}
+
 /// Everything that the result depends on. It starts from the Workspaces, so that a missing entry is unknown.
 fn evidence<'a>(
-    repository: &Repository,
     connection: &Connection,
     targets: &Targets,
-    bases: &[(&Target, WorkspaceBasis)],
+    listing: &Listing<'_>,
     tracked: &'a Tracked,
 ) -> Vec<Evidence<'a>> {
-    let (status, request) = (&tracked.status, request_hash(repository, tracked));
+    let status = &tracked.status;
     let following = targets.following(&status.target_branch);
     let is_followed = !targets.followers(&status.target_branch).is_empty();
     let is_rejected = tracked.failure.as_ref().is_some_and(HostFailure::is_rejection);
     let facts = [
         (connection.rival.is_some(), Evidence::Unknown(RIVAL)),
-        (is_ignored_draft(repository, tracked), Evidence::Unknown(DRAFT)),
+        (listing.is_ignored_draft, Evidence::Unknown(DRAFT)),
         (!targets.are_resolved(), Evidence::Unknown(OUTDATED)),
         (is_followed && is_rejected, Evidence::Error(REJECTED)),
         (
@@ -291,14 +342,7 @@ fn evidence<'a>(
             .into_iter()
             .filter_map(|(applies, fact)| applies.then_some(fact)),
     );
-    let entries = BTreeMap::from_iter(status.workspaces.iter().map(|entry| (entry.name.as_str(), entry)));
-    for (target, basis) in bases
-        .iter()
-        .filter(|(target, _)| target.follows(&status.target_branch))
-    {
-        let entry = entries.get(target.workspace.name_any().as_str()).copied();
-        let current =
-            entry.filter(|entry| is_current(entry, &basis.with(&request, entry.allowed_by.is_some())));
+    for current in listing.current(&status.workspaces) {
         evidence.push(current.map_or(Evidence::Unknown(OUTDATED), Evidence::Current));
     }
     evidence
@@ -307,45 +351,41 @@ fn evidence<'a>(
 /// Gives a pull request one entry for each Workspace on its target branch, and resets those that are outdated.
 async fn list_entries(
     task: &Task,
-    repository: &Repository,
-    bases: &[(&Target, WorkspaceBasis)],
+    targets: &Targets,
+    listing: &Listing<'_>,
+    outputs: &OutputCache,
     tracked: &mut Tracked,
 ) -> kube::Result<()> {
     let status = &tracked.status;
-    let (is_ignored_draft, request) = (
-        is_ignored_draft(repository, tracked),
-        request_hash(repository, tracked),
-    );
     let earlier = BTreeMap::from_iter(status.workspaces.iter().map(|entry| (&*entry.name, entry)));
-    let (mut entries, mut approvals) = (Vec::new(), None);
-    for (target, basis) in bases
-        .iter()
-        .filter(|(target, _)| target.follows(&status.target_branch))
-    {
+    let mut listed = Vec::new();
+    for target in targets.followers(&status.target_branch) {
         let name = target.workspace.name_any();
         let mut entry = earlier.get(&*name).copied().cloned().unwrap_or_default();
         entry.name = name;
         if status.fork && entry.allowed_by.is_none() {
             entry.allowed_by = permission(task, tracked, target).await;
         }
-        let basis = basis.with(&request, entry.allowed_by.is_some());
-        if !is_current(&entry, &basis) {
-            if approvals.is_none() && entry.plans().count() > 1 {
-                approvals = Some(tracked.approvals(task).await?);
-            }
-            let specs = approvals.iter().flatten().map(|approval| &approval.spec);
-            let decisions = Vec::from_iter(specs.map(|spec| (&*spec.digest, spec.decision)));
-            entry::reset(&mut entry, basis, &decisions);
-            if is_ignored_draft {
-                entry::wait(&mut entry, DRAFT.to_owned());
-            }
-        }
-        entries.push(entry);
+        listed.push(entry);
+    }
+    let mut entries = listed.clone();
+    listing.update(&mut entries, outputs, &[]);
+    // The PlanApprovals are read only if an earlier plan would be dropped.
+    if count_plans(&entries) < count_plans(&listed) {
+        let approvals = tracked.approvals(task).await?;
+        let specs = approvals.iter().map(|approval| &approval.spec);
+        let decisions = Vec::from_iter(specs.map(|spec| (&*spec.digest, spec.decision)));
+        entries = listed;
+        listing.update(&mut entries, outputs, &decisions);
     }
     let has_records = |entry: &WorkspacePreview| entry.run.is_some() || entry.plans().next().is_some();
     tracked.needs_pruning |= entries != status.workspaces && status.workspaces.iter().any(has_records);
     tracked.status.workspaces = entries;
     Ok(())
+}
+
+fn count_plans(entries: &[WorkspacePreview]) -> usize {
+    entries.iter().map(|entry| entry.plans().count()).sum()
 }
 
 /// The user who allowed the head commit. The Workspace's reconciler completes only Operations that it has verified.
@@ -387,7 +427,8 @@ mod tests {
         targets.by_name.insert("app".to_owned(), target.clone());
         let bases = [(&target, WorkspaceBasis::of(&target, ""))];
         let result = |tracked: &Tracked| {
-            let evidence = evidence(&repository, &connection, &targets, &bases, tracked);
+            let listing = listing(&repository, &targets, &bases, tracked);
+            let evidence = evidence(&connection, &targets, &listing, tracked);
             judge(&evidence, &tracked.omissions).0
         };
         assert_eq!(result(&tracked), PreviewResult::Pending);

@@ -39,6 +39,8 @@ pub(super) struct Target {
 /// Any Workspace of the namespace.
 pub(super) struct Seen {
     pub(super) dependencies: BTreeSet<WorkspaceKey>,
+    /// The dependencies that its spec names.
+    pub(super) declared: BTreeSet<WorkspaceKey>,
     /// The Secrets and ConfigMaps that it reads, and those to which it writes its outputs.
     pub(super) reads: BTreeSet<(InputKind, String)>,
     pub(super) writes: BTreeSet<(InputKind, String)>,
@@ -174,6 +176,7 @@ impl Seen {
         let shared_with = Vec::from_iter(spec.outputs.iter().flat_map(|outputs| outputs.share_with.clone()));
         Self {
             dependencies: dependencies(&workspace),
+            declared: spec.dependencies(&workspace.namespace().unwrap_or_default()),
             reads: input_objects(spec),
             writes: output_objects(spec),
             shared_with,

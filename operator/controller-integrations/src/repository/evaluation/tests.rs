@@ -14,6 +14,8 @@ fn recorded(evaluation: Evaluation) -> WorkspacePreview {
 }
 
 fn planned(plan: PlanStatus, contents: PlanContents, has_own_identity: bool) -> WorkspacePreview {
+    let mut origin = examples::origin();
+    origin.read_outputs.push("id".to_owned());
     let outcome = Outcome::Planned {
         plan: Box::new(plan),
         outputs: None,
@@ -24,9 +26,29 @@ fn planned(plan: PlanStatus, contents: PlanContents, has_own_identity: bool) -> 
     recorded(Evaluation::of_run(
         Some(Ok(outcome)),
         has_own_identity,
-        examples::origin(),
+        origin,
         None,
     ))
+}
+
+fn with_outputs() -> PlanContents {
+    PlanContents {
+        planned_outputs: Some(Default::default()),
+        ..PlanContents::default()
+    }
+}
+
+#[test]
+fn an_older_job_does_not_leave_the_readers_of_changed_outputs_unaffected() {
+    for (contents, outputs, expected) in [
+        (PlanContents::default(), 1, PreviewPhase::Failed),
+        (PlanContents::default(), 0, PreviewPhase::Planned),
+        (with_outputs(), 1, PreviewPhase::Planned),
+    ] {
+        let mut plan = examples::pending_plan();
+        plan.summary.outputs = outputs;
+        assert_eq!(planned(plan, contents, false).phase, expected);
+    }
 }
 
 #[test]
@@ -63,7 +85,7 @@ fn deferred_changes_make_a_preview_incomplete_even_without_other_changes() {
     ] {
         let mut plan = examples::pending_plan();
         (plan.standing, plan.summary.deferred) = (standing, deferred);
-        let entry = planned(plan, PlanContents::default(), false);
+        let entry = planned(plan, with_outputs(), false);
         let has_note = entry.notes.iter().any(|note| note.contains("incomplete"));
         assert_eq!(
             (Caveat::Deferred.applies_to(&entry), has_note),

@@ -1,0 +1,228 @@
+//! The order in which the previews of a chain start, and what outdates them.
+
+use ashlar_api::{PreviewResult, Reason};
+use ashlar_controller_model::planned_outputs::PlannedOutputs;
+use ashlar_controller_reconciler::policy::Problem;
+use jiff::Timestamp;
+
+use super::*;
+use crate::repository::{
+    chain::MAX_DEPENDENTS,
+    evaluation::{Evaluation, Origin, Planned},
+    examples::{self, DIAMOND},
+    omissions::Omissions,
+    target::Targets,
+    verdict::{Evidence, judge},
+};
+
+struct Request {
+    targets: Targets,
+    bases: BTreeMap<String, WorkspaceBasis>,
+    entries: Vec<WorkspacePreview>,
+    outputs: OutputCache,
+}
+
+impl Request {
+    fn new(workspaces: &str) -> Self {
+        let targets = examples::targets(workspaces);
+        let bases = targets
+            .by_name
+            .iter()
+            .map(|(name, target)| (name.clone(), WorkspaceBasis::of(target, "")));
+        let mut request = Self {
+            bases: bases.collect(),
+            entries: examples::entries(&targets),
+            outputs: OutputCache::default(),
+            targets,
+        };
+        request.update();
+        request
+    }
+
+    fn planned_diamond() -> Self {
+        let mut request = Self::new(DIAMOND);
+        for name in ["top", "left", "right", "bottom"] {
+            assert_eq!(request.result(), PreviewResult::Pending);
+            request.plan(name, &["id", "zone"]);
+        }
+        assert_eq!(request.result(), PreviewResult::Succeeded);
+        request
+    }
+
+    fn listing(&self) -> Listing<'_> {
+        Listing {
+            request: "request".to_owned(),
+            is_ignored_draft: false,
+            bases: self.bases.iter().map(|(name, basis)| (&**name, basis)).collect(),
+            chain: Chain::for_previews(&self.targets, "main"),
+        }
+    }
+
+    fn update(&mut self) {
+        let mut entries = self.entries.clone();
+        self.listing().update(&mut entries, &self.outputs, &[]);
+        self.outputs.prune(&entries);
+        self.entries.clone_from(&entries);
+        self.listing().update(&mut entries, &self.outputs, &[]);
+        assert_eq!(entries, self.entries, "a second step changed the status");
+    }
+
+    fn entry(&mut self, name: &str) -> &mut WorkspacePreview {
+        self.entries.iter_mut().find(|entry| entry.name == name).unwrap()
+    }
+
+    /// The previews that can start, each followed by the Workspaces whose planned outputs it gets.
+    fn due(&self) -> Vec<String> {
+        let chain = self.listing().chain;
+        let supplies = Supplies::of(&chain, &self.entries);
+        let unfinished = self.entries.iter().filter(|entry| is_unfinished(entry));
+        Vec::from_iter(unfinished.filter_map(|entry| {
+            let upstreams = self.outputs.resolve(supplies.get(&entry.name))?.into_keys();
+            Some(upstreams.fold(entry.name.clone(), |text, name| format!("{text} {name}")))
+        }))
+    }
+
+    fn finish(&mut self, name: &str, evaluation: Evaluation) {
+        let outputs = evaluation.planned_outputs().cloned();
+        entry::record(self.entry(name), evaluation, "allow", Timestamp::UNIX_EPOCH);
+        let entry = self.entry(name).clone();
+        self.outputs.insert(&entry, outputs.unwrap_or_default());
+        self.update();
+    }
+
+    fn plan(&mut self, name: &str, changed: &[&str]) {
+        let planned = Planned {
+            plan: examples::pending_plan(),
+            changes: BTreeMap::new(),
+            outputs: PlannedOutputs {
+                changed: changed.iter().map(|name| (*name).to_owned()).collect(),
+                ..PlannedOutputs::default()
+            },
+            origin: Origin {
+                read_outputs: self.listing().chain.read_outputs(name).cloned().collect(),
+                ..examples::origin()
+            },
+            run: None,
+        };
+        self.finish(name, Evaluation::Planned(Box::new(planned)));
+    }
+
+    fn outdate(&mut self, name: &str) {
+        let basis = WorkspaceBasis::of(&self.targets.by_name[name], "another policy");
+        self.bases.insert(name.to_owned(), basis);
+        assert_eq!(self.result(), PreviewResult::Pending);
+        self.update();
+    }
+
+    fn result(&self) -> PreviewResult {
+        let current = self.listing().current(&self.entries).into_iter();
+        let evidence = current.map(|entry| entry.map_or(Evidence::Unknown(""), Evidence::Current));
+        judge(&Vec::from_iter(evidence), &Omissions::default()).0
+    }
+}
+
+#[test]
+fn the_bottom_of_a_diamond_is_planned_once_after_both_sides() {
+    let mut request = Request::new(DIAMOND);
+    assert_eq!(request.due(), ["top"]);
+    request.plan("top", &["id", "zone"]);
+    assert_eq!(request.due(), ["left top", "right top"]);
+    request.plan("left", &["id"]);
+    assert_eq!(request.due(), ["right top"]);
+    request.plan("right", &["id"]);
+    assert_eq!(request.due(), ["bottom left right"]);
+    request.plan("bottom", &[]);
+    assert!(request.due().is_empty());
+}
+
+#[test]
+fn only_the_readers_of_a_changed_output_get_planned_outputs() {
+    let mut request = Request::new(DIAMOND);
+    request.plan("top", &["unread", "zone"]);
+    assert_eq!(request.due(), ["left", "right top"]);
+    request.finish("left", Evaluation::Unaffected);
+    request.plan("right", &["unread"]);
+    assert_eq!(request.due(), ["bottom"]);
+}
+
+#[test]
+fn dependents_are_not_planned_until_their_upstream_is() {
+    for (evaluation, state, result) in [
+        (
+            Problem::new(Reason::SourceFailed, "private").into(),
+            "failed",
+            PreviewResult::Failed,
+        ),
+        (Evaluation::NotAllowed, "is waiting", PreviewResult::Pending),
+    ] {
+        let mut request = Request::new(DIAMOND);
+        request.finish("top", evaluation);
+        assert_eq!(request.result(), result);
+        let message = format!("Not planned, because the preview of Workspace \"top\" {state}.");
+        for name in ["left", "right", "bottom"] {
+            let entry = request.entry(name);
+            assert_eq!(
+                (entry.phase, entry.message.as_ref()),
+                (PreviewPhase::Waiting, Some(&message))
+            );
+        }
+        request.plan("top", &["id"]);
+        assert_eq!(request.due(), ["left top", "right"]);
+        let bottom = request.entry("bottom");
+        assert!(bottom.phase == PreviewPhase::Pending && !Caveat::NotPlanned.applies_to(bottom));
+    }
+}
+
+#[test]
+fn a_new_upstream_preview_outdates_only_its_dependents() {
+    let mut request = Request::planned_diamond();
+    let basis = request.entry("left").basis.clone();
+    request.outdate("left");
+    assert_eq!(request.due(), ["left top"]);
+    assert!(request.entry("bottom").plan.is_none() && request.entry("right").plan.is_some());
+    assert!(request.outputs.get("left", &basis).is_none());
+}
+
+#[test]
+fn an_unaffected_dependent_is_outdated_with_its_upstream() {
+    let mut request = Request::new("top, app top.id");
+    request.plan("top", &[]);
+    request.finish("app", Evaluation::Unaffected);
+    request.outdate("top");
+    request.plan("top", &["id"]);
+    assert_eq!(request.due(), ["app top"]);
+}
+
+#[test]
+fn after_a_restart_upstream_previews_are_repeated_only_for_a_dependent_that_is_due() {
+    let mut request = Request::planned_diamond();
+    request.outputs = OutputCache::default();
+    request.update();
+    assert_eq!(request.result(), PreviewResult::Succeeded);
+    request.outdate("bottom");
+    assert_eq!(request.due(), ["top"]);
+}
+
+#[test]
+fn reading_a_further_output_repeats_the_upstream_preview() {
+    let mut request = Request::new("top, app top.zone");
+    request.plan("top", &["id"]);
+    request.targets = examples::targets("top, app top.id top.zone");
+    request.update();
+    assert_eq!(request.due(), ["top"]);
+}
+
+#[test]
+fn the_limit_counts_only_affected_dependents() {
+    let readers = Vec::from_iter((0..=MAX_DEPENDENTS).map(|index| format!("app{index:02} top.id")));
+    let mut request = Request::new(&format!("top, a top.zone, {}", readers.join(", ")));
+    request.plan("top", &["id"]);
+    let mut with_current_outputs = request.due();
+    with_current_outputs.retain(|preview| !preview.ends_with(" top"));
+    assert_eq!(with_current_outputs, ["a", "app50"]);
+    let marked = request
+        .entries
+        .iter()
+        .filter(|entry| Caveat::OverLimit.applies_to(entry));
+    assert_eq!(Vec::from_iter(marked.map(|entry| &*entry.name)), ["app50"]);
+}
