@@ -51,6 +51,8 @@ pub(super) struct Workspace {
     pub(super) revision: String,
     /// The digest of the latest plan.
     pub(super) digest: String,
+    /// The digest of the latest plan's inputs.
+    pub(super) inputs: String,
     pub(super) last_applied: String,
     /// Its pending plan reverts drift.
     pub(super) reports_drift: bool,

@@ -94,6 +94,7 @@ fn record(words: &[&str], step: &mut Step) {
             let head = step.now.head(number.parse().unwrap()).to_owned();
             step.successes_without_app.insert(head);
         }
+        [name, "has", "inputs", inputs] => workspace(step, name).inputs = inputs.to_owned(),
         ["write", object] => step.writes.push(object.to_owned()),
         ["publishes", text] => step.published.push(Publication {
             place: "comment",

@@ -113,6 +113,7 @@ fn workspace(object: &Value) -> Workspace {
         reason: reason(status).to_owned(),
         revision: commit.unwrap_or_default().to_owned(),
         digest: text(&plan["digest"]).to_owned(),
+        inputs: text(&plan["basis"]["inputs"]).to_owned(),
         last_applied: text(&status["lastAppliedPlan"]).to_owned(),
         reports_drift: plan["standing"] == "Pending" && condition(status, "Drifted")["status"] == "True",
         is_working: is_working(object),
