@@ -197,9 +197,9 @@ mod tests {
                 reverts_ignored: flags & 4 != 0,
                 ..DriftStatus::default()
             };
-            Caveat::PlannedOutputs.add_to(&mut entry);
+            Caveat::OverLimit.add_to(&mut entry);
             record_drift(&mut entry, &drift);
-            assert!(Caveat::PlannedOutputs.applies_to(&entry));
+            assert!(Caveat::OverLimit.applies_to(&entry));
             Caveat::Deferred.add_to(&mut entry);
             assert!(Caveat::Deferred.applies_to(&entry) && !Caveat::Conflict.applies_to(&entry));
             assert_eq!(recorded_drift(&entry), Some(drift));

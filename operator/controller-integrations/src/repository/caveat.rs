@@ -14,8 +14,6 @@ pub(super) enum Caveat {
     Deferred,
     /// The pull request removes the root module.
     Removed,
-    /// The preview uses the planned outputs of other Workspaces.
-    PlannedOutputs,
     /// The preview cannot start, because an upstream preview has no outputs to pass on.
     NotPlanned,
     /// The preview uses current outputs, because the pull request affects too many dependents.
@@ -28,7 +26,6 @@ impl Caveat {
             Self::Conflict => "conflict",
             Self::Deferred => "deferred",
             Self::Removed => "removed",
-            Self::PlannedOutputs => "upstream",
             Self::NotPlanned => "unplanned",
             Self::OverLimit => "limit",
         }

@@ -106,8 +106,7 @@ impl Listing<'_> {
         }
         match supply {
             _ if self.is_ignored_draft => entry::wait(entry, DRAFT.to_owned()),
-            Supply::Current | Supply::Pending => {}
-            Supply::Planned(_) => Caveat::PlannedOutputs.add_to(entry),
+            Supply::Current | Supply::Planned(_) | Supply::Pending => {}
             Supply::OverLimit => Caveat::OverLimit.add_to(entry),
             Supply::Missing(message) => {
                 entry::wait(entry, message.clone());
