@@ -1,5 +1,7 @@
 //! Notifiers: one message for each transition, reminders, retries, failures, and the formats for chat services.
 
+mod summaries;
+
 use std::{fs, net::TcpListener, time::Duration};
 
 use anyhow::{Context, Result};
@@ -25,6 +27,17 @@ fn notify(namespace: &Namespace, name: &str, receiver: &Receiver, mut spec: Valu
         json!({"apiVersion": "ashlar.dev/v1alpha1", "kind": "Notifier", "metadata": {"name": name}, "spec": spec}),
     ];
     namespace.apply_all(items)
+}
+
+fn deny_data(namespace: &Namespace) -> Result<()> {
+    let policy = json!({
+        "apiVersion": "ashlar.dev/v1alpha1", "kind": "PlanPolicy", "metadata": {"name": namespace.name},
+        "spec": {
+            "namespaceSelector": {"matchLabels": {"kubernetes.io/metadata.name": namespace.name}},
+            "rules": [{"name": "no-data", "effect": "Deny", "changes": {"types": ["terraform_data"]}}],
+        },
+    });
+    namespace.apply(&policy.to_string())
 }
 
 fn inline(module: &str) -> Value {
@@ -74,14 +87,7 @@ fn events(receiver: &Receiver, workspace: &str) -> Vec<String> {
 #[test]
 fn each_event_is_sent_once_across_replicas_and_restarts() -> Result<()> {
     let (namespace, receiver) = (Namespace::new(&Bench::open()?, "notify")?, Receiver::start()?);
-    let policy = json!({
-        "apiVersion": "ashlar.dev/v1alpha1", "kind": "PlanPolicy", "metadata": {"name": namespace.name},
-        "spec": {
-            "namespaceSelector": {"matchLabels": {"kubernetes.io/metadata.name": namespace.name}},
-            "rules": [{"name": "no-data", "effect": "Deny", "changes": {"types": ["terraform_data"]}}],
-        },
-    });
-    namespace.apply(&policy.to_string())?;
+    deny_data(&namespace)?;
     let one = Operator::start(&namespace, &["--replica-id", "one"])?;
     let two = Operator::start(&namespace, &["--replica-id", "two"])?;
     let all = [

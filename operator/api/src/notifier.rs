@@ -58,7 +58,8 @@ pub struct NotifierSpec {
     #[x_kube(merge_strategy = ListMerge::Set)]
     pub events: Vec<NotifierEvent>,
     /// Time between reminders of a plan that still awaits approval. The units are `ms`, `s`, `m` and `h`, and the range is
-    /// `1s` to `8760h`. If omitted, there are no reminders.
+    /// `1s` to `8760h`. If omitted, there are no reminders. For Slack and Teams, a reminder also lists the other plans
+    /// that have waited for half of this time.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schemars(length(max = 32))]
     #[x_kube(validation = rules::duration("1s"))]
@@ -93,7 +94,7 @@ pub enum NotifierType {
 }
 
 /// A change of a Workspace that a Notifier can report.
-#[derive(Clone, Copy, Debug, Deserialize, Serialize, PartialEq, Eq, JsonSchema)]
+#[derive(Clone, Copy, Debug, Deserialize, Serialize, PartialEq, Eq, PartialOrd, Ord, JsonSchema)]
 pub enum NotifierEvent {
     /// A plan is waiting for approval.
     AwaitingApproval,
@@ -124,7 +125,7 @@ pub struct NotifierStatus {
     #[schemars(length(max = 8))]
     #[x_kube(merge_strategy = ListMerge::Map(vec!["type".into()]))]
     pub conditions: Vec<Condition>,
-    /// Number of messages that the receiver has acknowledged.
+    /// Number of messages that the receiver has acknowledged. A summary counts as the messages that it combines.
     #[serde(default)]
     pub delivered: i64,
     /// Number of messages that could not be delivered, and are not retried.
@@ -137,7 +138,7 @@ pub struct NotifierStatus {
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(length(max = 20))]
     pub failures: Vec<FailedNotification>,
-    /// Up to 500 messages that are waiting to be sent, oldest first.
+    /// Up to 500 messages that are waiting to be sent, or to be combined into a summary.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(length(max = 500))]
     pub outbox: Vec<Notification>,
@@ -183,7 +184,7 @@ pub struct Notification {
     /// Operator replica that is sending the message. Absent between attempts.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub sender: Option<String>,
-    /// Earliest time of the next attempt. Absent if the message can be sent immediately.
+    /// Earliest time of the next attempt. Absent unless an attempt is in progress or has failed.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub next_attempt_at: Option<Time>,
 }

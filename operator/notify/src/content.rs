@@ -11,21 +11,14 @@ pub(crate) struct Content {
     pub(crate) title: String,
     /// Labels and their values.
     pub(crate) details: Vec<(&'static str, String)>,
+    /// The Workspaces of a summary.
+    pub(crate) rows: Vec<String>,
     pub(crate) command: String,
 }
 
 impl Content {
     pub(crate) fn of(namespace: &str, notification: &Notification) -> Self {
-        let predicate = match notification.event {
-            NotifierEvent::AwaitingApproval if notification.reminder => "is still awaiting approval",
-            NotifierEvent::AwaitingApproval => "is awaiting approval",
-            NotifierEvent::Drifted => "has drifted",
-            NotifierEvent::Failed => "has failed",
-            NotifierEvent::Recovered => "has recovered",
-            NotifierEvent::Applied => "has applied a plan",
-            NotifierEvent::Denied => "has a plan that was denied",
-            NotifierEvent::UncertainChanges => "has changes with an unknown outcome",
-        };
+        let predicate = predicate(notification, 1);
         let resources = notification.resources.map(|count| count.to_string());
         let details = [
             ("Reason", Some(&notification.reason)),
@@ -47,8 +40,28 @@ impl Content {
                 .into_iter()
                 .filter_map(|(label, value)| Some((label, line(value?, MAX_CHARACTERS))))
                 .collect(),
+            rows: Vec::new(),
             command: command(namespace, notification),
         }
+    }
+}
+
+/// Completes a title whose subject is this number of Workspaces.
+pub(crate) fn predicate(notification: &Notification, workspaces: usize) -> String {
+    let (is, has) = if workspaces == 1 {
+        ("is", "has")
+    } else {
+        ("are", "have")
+    };
+    match notification.event {
+        NotifierEvent::AwaitingApproval if notification.reminder => format!("{is} still awaiting approval"),
+        NotifierEvent::AwaitingApproval => format!("{is} awaiting approval"),
+        NotifierEvent::Drifted => format!("{has} drifted"),
+        NotifierEvent::Failed => format!("{has} failed"),
+        NotifierEvent::Recovered => format!("{has} recovered"),
+        NotifierEvent::Applied => format!("{has} applied a plan"),
+        NotifierEvent::Denied => format!("{has} a plan that was denied"),
+        NotifierEvent::UncertainChanges => format!("{has} changes with an unknown outcome"),
     }
 }
 

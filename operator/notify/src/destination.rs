@@ -9,7 +9,7 @@ use url::Url;
 use crate::{
     content::{Content, link},
     signature::SigningKey,
-    slack, teams, webhook,
+    slack, summary, teams, webhook,
 };
 
 /// A receiver. Its URL is a credential, so it does not implement `Debug`.
@@ -94,6 +94,30 @@ impl Destination {
                 key.sign(&notification.id, now.as_second(), &body),
             ));
         }
+        self.post(headers, body)
+    }
+
+    /// One request for several notifications with the same event. `None` for fewer than two, and for a `Webhook`.
+    pub fn summary(
+        &self,
+        namespace: &str,
+        notifications: &[Notification],
+        console: Option<&ConsoleUrl>,
+    ) -> Option<Request> {
+        let [first, _, ..] = notifications else {
+            return None;
+        };
+        let content = summary::content(namespace, first, notifications);
+        let link = console.map(|console| summary::link(console, namespace));
+        let body = match self.ty {
+            NotifierType::Slack => slack::render(&content, link),
+            NotifierType::Teams => teams::render(&content, link),
+            NotifierType::Webhook => return None,
+        };
+        Some(self.post(Vec::new(), body.to_string().into_bytes()))
+    }
+
+    fn post(&self, headers: Vec<(&'static str, String)>, body: Vec<u8>) -> Request {
         Request {
             url: self.url.to_string(),
             headers,

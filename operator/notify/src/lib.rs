@@ -3,7 +3,7 @@
 //! | Module | Responsibility |
 //! |---|---|
 //! | `destination` | A [`Destination`] from the keys of a Secret, its [`Request`]s, and its rate limit |
-//! | `content` | The wording that all formats share |
+//! | `content`, `summary` | The wording that the formats share, for one event and for several |
 //! | `slack`, `teams`, `webhook` | One format each |
 //! | `signature` | Standard Webhooks signatures |
 //! | `outcome` | Whether a response means delivered, retry or failed |
@@ -19,6 +19,7 @@ mod destination;
 mod outcome;
 mod signature;
 mod slack;
+mod summary;
 mod teams;
 #[cfg(test)]
 mod tests;

@@ -14,17 +14,18 @@ pub(crate) fn render(content: &Content, link: Option<String>) -> Value {
     // A button would need an interactive app.
     context
         .extend(link.map(|link| json!({"type": "mrkdwn", "text": format!("<{link}|Open in the console>")})));
+    // A header block is limited to 150 characters, which a name can exceed.
+    let mut blocks = vec![json!({"type": "section", "text": plain_text(&content.title), "fields": fields})];
+    let rows = content.rows.iter();
+    blocks.extend(rows.map(|row| json!({"type": "section", "text": plain_text(row)})));
+    blocks.push(json!({"type": "context", "elements": context}));
     json!({
         // Push notifications show only this text.
         "text": escape(&content.title),
         "mrkdwn": false,
         "unfurl_links": false,
         "unfurl_media": false,
-        // A header block is limited to 150 characters, which a name can exceed.
-        "blocks": [
-            {"type": "section", "text": plain_text(&content.title), "fields": fields},
-            {"type": "context", "elements": context},
-        ],
+        "blocks": blocks,
     })
 }
 

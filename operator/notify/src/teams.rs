@@ -14,6 +14,8 @@ pub(crate) fn render(content: &Content, link: Option<String>) -> Value {
             run(value, ("weight", "Default")),
         ])
     }));
+    let rows = content.rows.iter();
+    body.extend(rows.map(|row| paragraph(&[run(row, ("weight", "Default"))])));
     body.push(paragraph(&[run(&content.command, ("fontType", "Monospace"))]));
     body.extend(link.map(|url| {
         json!({"type": "ActionSet", "actions": [{"type": "Action.OpenUrl", "title": "Open in the console", "url": url}]})

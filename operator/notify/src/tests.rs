@@ -134,3 +134,66 @@ fn unusable_secrets_are_rejected() {
         Some(DestinationError::InvalidSigningKey)
     );
 }
+
+fn summary(ty: NotifierType, notifications: &[Notification]) -> Option<Request> {
+    let console = "https://ashlar.example.com".parse().unwrap();
+    destination(ty, &[URL])
+        .unwrap()
+        .summary("team", notifications, Some(&console))
+}
+
+#[test]
+fn a_summary_leads_with_destructions_and_exceptions() {
+    let mut all = Vec::from_iter((0..200).map(|index| {
+        let mut notification = notification("<!channel>");
+        notification.workspace = format!("app-{index}");
+        if let Some(changes) = notification.changes.as_mut().filter(|_| index < 198) {
+            (changes.deletes, changes.text) = (0, "+1 ~2 -0".to_owned());
+        }
+        notification
+    }));
+    all[150].reason = "PolicyRequiresApproval".to_owned();
+    let body = body(&summary(NotifierType::Slack, &all).unwrap());
+    assert_eq!(body["text"], "200 Workspaces in team are awaiting approval");
+    let row = |index: usize| body["blocks"][index]["text"]["text"].as_str().unwrap();
+    assert_eq!(row(1), "ManualApproval, +1 ~2 -3: app-198, app-199");
+    assert_eq!(row(2), "PolicyRequiresApproval, +1 ~2 -0: app-150");
+    assert!(row(3).ends_with("app-44 and 152 more"), "{}", row(3));
+    for text in [
+        "Reasons: PolicyRequiresApproval (1), ManualApproval (199)",
+        "Total changes: +200 ~400 -6",
+        "With deletions or replacements: 2 Workspaces",
+        "Revision: &lt;!channel&gt;",
+    ] {
+        assert!(texts(&body).contains(&("plain_text", text)), "{body:#}");
+    }
+    assert!(body.to_string().contains("/workspaces?namespace=team|"));
+    assert!(summary(NotifierType::Webhook, &all).is_none());
+    assert!(summary(NotifierType::Slack, &all[..1]).is_none());
+}
+
+#[test]
+fn the_longest_summaries_fit_the_limits() {
+    for filler in ["\u{1}", "&", "{", "\"", "\u{1f600}"] {
+        let all = Vec::from_iter((0..500).map(|index| {
+            let long = format!("{index}{}", filler.repeat(400));
+            Notification {
+                workspace: long.clone(),
+                reason: long.clone(),
+                ..notification(&long)
+            }
+        }));
+        let card = summary(NotifierType::Teams, &all).unwrap();
+        assert!(card.body.len() < 28_000);
+        assert!(texts(&body(&card)).iter().all(|(_, text)| !text.contains("{{")));
+        let body = body(&summary(NotifierType::Slack, &all).unwrap());
+        assert!(body["blocks"].as_array().unwrap().len() <= 50);
+        assert!(texts(&body).iter().all(|(_, text)| text.len() <= 3000));
+        assert!(
+            texts(&body["blocks"][0])
+                .iter()
+                .all(|(_, text)| text.len() <= 2000)
+        );
+        assert!(body.to_string().contains("and 490 more"));
+    }
+}

@@ -3,16 +3,19 @@
 //! A status says little while a run is in progress. Each kind of fact can therefore be unknown, which is not a transition.
 
 use ashlar_api::{
-    ApprovalState, NotifiedChanges, NotifierEvent, PlanKind, PlanStatus, Reason, RunPhase, Standing,
-    WorkspaceStatus,
+    NotifiedChanges, PlanKind, PlanStatus, Reason, RunPhase, Standing, WorkspaceSpec, WorkspaceStatus,
 };
 use ashlar_controller_model::message::truncate_to;
 use jiff::Timestamp;
 use kube::api::ObjectMeta;
-use serde_json::{Value, json};
-use sha2::{Digest, Sha256};
+use serde_json::json;
 
-use super::health::{Health, reason};
+use super::{
+    activity::Activity,
+    gate::Gate,
+    health::{Health, reason},
+    record::hash,
+};
 
 const MAX_REVISION_BYTES: usize = 160;
 
@@ -21,6 +24,7 @@ pub(super) struct Facts {
     pub(super) uid: String,
     version: Option<u64>,
     pub(super) created_at: Timestamp,
+    pub(super) activity: Activity,
     pub(super) health: Health,
     pub(super) gate: Gate,
     pub(super) drift: Finding,
@@ -42,19 +46,6 @@ pub(super) struct Details {
     pub(super) digest: Option<String>,
     pub(super) changes: Option<NotifiedChanges>,
     pub(super) revision: Option<String>,
-}
-
-/// Whether the latest plan needs a user's attention.
-#[derive(Clone, Copy, Debug)]
-pub(super) enum Gate {
-    /// The event is `AwaitingApproval` or `Denied`.
-    Closed {
-        event: NotifierEvent,
-        reason: Reason,
-        hash: u32,
-    },
-    Open,
-    Unknown,
 }
 
 /// Whether there are drifted resources, or uncertain changes.
@@ -82,7 +73,7 @@ pub(super) struct Apply {
 }
 
 impl Facts {
-    pub(super) fn of(metadata: &ObjectMeta, status: &WorkspaceStatus) -> Self {
+    pub(super) fn of(metadata: &ObjectMeta, spec: &WorkspaceSpec, status: &WorkspaceStatus) -> Self {
         let source = status.source.as_ref();
         let unfetched = source.and_then(|source| source.failure.as_ref()?.revision.as_deref());
         let revision = unfetched.or_else(|| source?.revision.as_deref());
@@ -94,7 +85,8 @@ impl Facts {
             version: version.and_then(|text| text.parse().ok()),
             created_at: created_at.map_or(Timestamp::UNIX_EPOCH, |time| time.0),
             health: Health::of(status, metadata.deletion_timestamp.is_some()),
-            gate: gate(status, metadata.generation),
+            activity: Activity::of(metadata, spec, status),
+            gate: Gate::of(status, metadata.generation),
             drift: drift(status),
             uncertain: uncertain(status),
             last_attempt: hash(&json!([status.spent_plans.first()])),
@@ -128,35 +120,6 @@ fn details(status: &WorkspaceStatus, plan: &PlanStatus) -> Details {
             text: summary.text.clone(),
         }),
         revision: revision.map(|text| truncate_to(text, MAX_REVISION_BYTES)),
-    }
-}
-
-fn gate(status: &WorkspaceStatus, generation: Option<i64>) -> Gate {
-    use Reason::{ApprovalRejected, PolicyDenied, PolicyInconclusive};
-    let Some(plan) = &status.plan else {
-        return Gate::Unknown;
-    };
-    let denied = |reason: Reason| Gate::Closed {
-        event: NotifierEvent::Denied,
-        reason,
-        hash: hash(&json!([plan.digest, reason == ApprovalRejected])),
-    };
-    let ready = reason(status, "Ready", "False").or_else(|| reason(status, "Ready", "True"));
-    match (ready, status.approval.as_ref().map(|approval| approval.state)) {
-        _ if plan.standing != Standing::Pending => Gate::Open,
-        // The edit may be an approval.
-        _ if generation != Some(status.observed_generation) => Gate::Unknown,
-        (Some(Reason::AwaitingApproval), _) => Gate::Closed {
-            event: NotifierEvent::AwaitingApproval,
-            reason: reason(status, "AwaitingApproval", "True").unwrap_or(Reason::AwaitingApproval),
-            hash: hash(&json!([plan.digest])),
-        },
-        (Some(veto @ (PolicyDenied | PolicyInconclusive | ApprovalRejected)), _) => denied(veto),
-        // A Workspace that only reports drift stays ready.
-        (Some(Reason::DriftDetected), Some(ApprovalState::Denied)) => denied(PolicyDenied),
-        (Some(Reason::DriftDetected), Some(ApprovalState::Rejected)) => denied(ApprovalRejected),
-        (Some(Reason::AwaitingWindow | Reason::Frozen | Reason::PlanOnly), _) => Gate::Open,
-        _ => Gate::Unknown,
     }
 }
 
@@ -212,10 +175,4 @@ fn last_apply(status: &WorkspaceStatus) -> Option<Apply> {
         },
         drift: plan.and_then(|plan| drifted_resources(status, plan)),
     })
-}
-
-/// A short hash for a stored record. It is never zero, which means that nothing was reported.
-fn hash(value: &Value) -> u32 {
-    let digest = Sha256::digest(value.to_string());
-    u32::from_be_bytes([digest[0], digest[1], digest[2], digest[3]]).max(1)
 }

@@ -1,11 +1,14 @@
 //! Reports the changes of Workspaces to the receiver of one Notifier.
 //!
-//! `Workspace -> facts -> transitions -> outbox -> sender -> receiver`
+//! `Workspace -> facts -> transitions -> outbox -> batch -> sender -> receiver`
 //!
-//! The Notifier's status is the only memory. One conditional write records a transition and queues its message, and an attempt
+//! The Notifier's status is the only record of messages. One conditional write records a transition and queues its message, and an attempt
 //! is written before its request starts. Only this file, `worker` and `selection` perform I/O.
 
+mod activity;
+mod batch;
 mod facts;
+mod gate;
 mod health;
 mod outbox;
 mod record;
@@ -15,6 +18,7 @@ mod sender;
 mod tests;
 mod tracker;
 mod transitions;
+mod waves;
 mod worker;
 
 use std::time::Duration;

@@ -1,6 +1,6 @@
 //! The queue in a Notifier's status. Pure.
 //!
-//! Only the first message is sent, which preserves the order. A message leaves the queue only as delivered or as failed.
+//! The messages of the current request are at the front, and have a `sender`. The first one's `nextAttemptAt` pauses the whole queue.
 
 use std::time::Duration;
 
@@ -23,7 +23,7 @@ const MAX_BACKOFF: Duration = Duration::from_secs(300);
 const MAX_RETRY_AFTER: Duration = Duration::from_secs(600);
 const MAX_ERROR_BYTES: usize = 400;
 
-/// Gives the message its ID, and queues it.
+/// Gives the message its ID, and queues it. The outbox must have capacity.
 pub(super) fn push(status: &mut NotifierStatus, notifier_uid: &str, mut message: Notification) {
     // Reminders would otherwise fill the queue during an outage.
     let is_same = |queued: &Notification| {
@@ -34,43 +34,45 @@ pub(super) fn push(status: &mut NotifierStatus, notifier_uid: &str, mut message:
     if message.reminder && status.outbox.iter().any(is_same) {
         return;
     }
-    // The counts make the ID unique, and the time keeps it so if the status is reset.
+    // The counts and the subject make the ID unique, and the time keeps it so if the status is reset.
     let seed = json!([
         notifier_uid,
         status.delivered,
         status.failed,
         status.outbox.len(),
+        message.workspace,
+        message.event,
         message.time
     ]);
     message.id = format!("msg_{:.32}", hex::encode(Sha256::digest(seed.to_string())));
-    if status.outbox.len() < MAX_QUEUED {
-        status.outbox.push(message);
-    } else {
-        let error = format!("The outbox already has {MAX_QUEUED} messages.");
-        let now = message.time.0;
-        report_failure(status, message, error, now);
-    }
+    status.outbox.push(message);
 }
 
-/// Removes the first message as delivered.
-pub(super) fn deliver(status: &mut NotifierStatus) {
-    if pop(status).is_some() {
+/// Removes messages as delivered.
+pub(super) fn deliver(status: &mut NotifierStatus, selects: impl Fn(&Notification) -> bool) {
+    for _ in remove(status, selects) {
         status.delivered = status.delivered.saturating_add(1);
         status.last_error = None;
     }
 }
 
-/// Removes the first message as failed.
-pub(super) fn fail(status: &mut NotifierStatus, error: &str, now: Timestamp) {
-    if let Some(message) = pop(status) {
+/// Removes messages as failed.
+pub(super) fn fail(
+    status: &mut NotifierStatus,
+    selects: impl Fn(&Notification) -> bool,
+    error: &str,
+    now: Timestamp,
+) {
+    for message in remove(status, selects) {
         status.last_error = Some(shorten(error));
         report_failure(status, message, shorten(error), now);
     }
 }
 
-/// Schedules another attempt for the first message, or removes it as failed if it has had all its attempts.
+/// Schedules another attempt for the claimed messages, and removes those as failed that have had all their attempts.
 pub(super) fn retry(status: &mut NotifierStatus, error: &str, retry_after: Option<Duration>, now: Timestamp) {
-    let attempts = status.outbox.first().map_or(0, |message| message.attempts);
+    let claimed = status.outbox.iter().filter(|message| message.sender.is_some());
+    let attempts = claimed.map(|message| message.attempts).max().unwrap_or(0);
     let mut delay = retry_after.unwrap_or_default().min(MAX_RETRY_AFTER);
     if attempts < MAX_ATTEMPTS {
         let backoff = Duration::from_secs(2_u64.saturating_pow(attempts.unsigned_abs()));
@@ -80,11 +82,11 @@ pub(super) fn retry(status: &mut NotifierStatus, error: &str, retry_after: Optio
         )));
     } else {
         let error = format!("All {MAX_ATTEMPTS} attempts failed. {error}");
-        fail(status, &error, now);
+        fail(status, |message| message.attempts >= MAX_ATTEMPTS, &error, now);
     }
+    clear_claim(status);
     // A `Retry-After` also applies to the next message.
     if let Some(message) = status.outbox.first_mut() {
-        message.sender = None;
         message.next_attempt_at = (!delay.is_zero()).then(|| status_time_after(now, delay));
     }
 }
@@ -99,8 +101,14 @@ pub(super) fn retry_now(status: &mut NotifierStatus) {
     }
 }
 
-fn pop(status: &mut NotifierStatus) -> Option<Notification> {
-    (!status.outbox.is_empty()).then(|| status.outbox.remove(0))
+pub(super) fn clear_claim(status: &mut NotifierStatus) {
+    for message in &mut status.outbox {
+        (message.sender, message.next_attempt_at) = (None, None);
+    }
+}
+
+fn remove(status: &mut NotifierStatus, selects: impl Fn(&Notification) -> bool) -> Vec<Notification> {
+    status.outbox.extract_if(.., |message| selects(message)).collect()
 }
 
 fn report_failure(status: &mut NotifierStatus, message: Notification, error: String, now: Timestamp) {

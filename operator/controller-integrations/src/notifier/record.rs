@@ -2,6 +2,9 @@
 //!
 //! A line is `NAME UID KEY=HEX…`, because objects with named fields would not fit thousands of Workspaces in one status.
 
+use serde_json::Value;
+use sha2::{Digest, Sha256};
+
 /// The UID identifies the Workspace. The name only helps a reader.
 const MAX_NAME_CHARACTERS: usize = 40;
 
@@ -12,6 +15,10 @@ pub(super) struct Record {
     pub(super) applied: u32,
     /// The hash of the plan that awaits approval or is denied.
     pub(super) gate: u32,
+    /// The hash of that plan's inputs and changes. Earlier releases omit it.
+    pub(super) gate_changes: u32,
+    /// The hash of the rules that deny that plan. Earlier releases omit it.
+    pub(super) gate_denial: u32,
     /// The Unix time of the last message about `gate`.
     pub(super) gate_reported_at: u32,
     pub(super) drift: u32,
@@ -27,10 +34,12 @@ pub(super) struct Record {
 pub(super) const APPLY_FAILED: u32 = 1 << 31;
 
 impl Record {
-    fn fields(&mut self) -> [(&'static str, &mut u32); 8] {
+    fn fields(&mut self) -> [(&'static str, &mut u32); 10] {
         [
             ("a", &mut self.applied),
             ("g", &mut self.gate),
+            ("c", &mut self.gate_changes),
+            ("b", &mut self.gate_denial),
             ("t", &mut self.gate_reported_at),
             ("d", &mut self.drift),
             ("u", &mut self.uncertain),
@@ -38,6 +47,15 @@ impl Record {
             ("r", &mut self.uncertain_attempt),
             ("f", &mut self.failures),
         ]
+    }
+
+    pub(super) fn clear_gate(&mut self) {
+        (
+            self.gate,
+            self.gate_changes,
+            self.gate_denial,
+            self.gate_reported_at,
+        ) = (0, 0, 0, 0);
     }
 
     pub(super) fn encode(mut self, name: &str, uid: &str) -> String {
@@ -63,6 +81,12 @@ impl Record {
     }
 }
 
+/// A short hash for a stored record. It is never zero, which means that nothing was reported.
+pub(super) fn hash(value: &Value) -> u32 {
+    let digest = Sha256::digest(value.to_string());
+    u32::from_be_bytes([digest[0], digest[1], digest[2], digest[3]]).max(1)
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -72,6 +96,8 @@ mod tests {
         let record = Record {
             applied: 0xa1,
             gate: 2,
+            gate_changes: 8,
+            gate_denial: 9,
             gate_reported_at: 3,
             drift: 4,
             uncertain: 5,
@@ -79,7 +105,7 @@ mod tests {
             uncertain_attempt: 7,
             failures: APPLY_FAILED | 4,
         };
-        let line = "app uid a=a1 g=2 t=3 d=4 u=5 n=6 r=7 f=80000004";
+        let line = "app uid a=a1 g=2 c=8 b=9 t=3 d=4 u=5 n=6 r=7 f=80000004";
         assert_eq!(record.encode("app", "uid"), line);
         assert_eq!(Record::decode(line), Some(("uid", record)));
         assert_eq!(

@@ -1,9 +1,12 @@
-//! Decides when one task may send the first message of the outbox. Pure.
+//! Decides when one task may send a batch of messages from the outbox. Pure.
 //!
-//! The task *claims* the message in the status, and sends it only once that status is stored. Another task sends it again
+//! The task *claims* the batch in the status, and sends it only once that status is stored. Another task sends it again
 //! only after the claim has expired. Every method that edits the status can be repeated after a write with an unknown result.
 
-use std::time::Duration;
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    time::Duration,
+};
 
 use ashlar_api::{Notification, NotifierStatus};
 use ashlar_controller_model::time::status_time_after;
@@ -26,8 +29,8 @@ pub(super) struct Sender {
 }
 
 struct Attempt {
-    message_id: String,
-    number: i32,
+    /// The number of this attempt, by message ID.
+    numbers: BTreeMap<String, i32>,
     /// `None` while the request is in progress.
     outcome: Option<Outcome>,
 }
@@ -43,71 +46,73 @@ impl Sender {
         }
     }
 
-    /// Adds the outcome of the last attempt to the status, unless it is already there. Call this before other edits.
+    /// Adds the outcome of the last attempt to the status, unless it is already there. Also withdraws a claim for which no
+    /// request was started, which does not count as an attempt. Call this before other edits.
     pub(super) fn record(&self, status: &mut NotifierStatus, now: Timestamp) {
-        let (Some(attempt), Some(message)) = (&self.last, status.outbox.first()) else {
-            return;
-        };
-        let is_same = attempt.message_id == message.id;
-        let Some(outcome) = attempt.outcome.as_ref().filter(|_| is_same) else {
-            return;
-        };
-        let is_latest = message.attempts == attempt.number && self.has_claim(status);
-        match outcome {
-            Outcome::Delivered => outbox::deliver(status),
-            Outcome::Rejected(error) if is_latest => outbox::fail(status, error, now),
-            Outcome::Unavailable { error, retry_after } if is_latest => {
-                outbox::retry(status, error, *retry_after, now)
-            }
-            Outcome::Rejected(_) | Outcome::Unavailable { .. } => {}
-        }
-    }
-
-    /// Claims the first message if it is due.
-    pub(super) fn claim(&self, status: &mut NotifierStatus, now: Timestamp) {
-        if self.is_sending() || self.sendable(status, now).is_some() {
-            return;
-        }
-        // A claim that was never used is renewed without counting as an attempt.
-        self.release(status);
-        while self.next_due(status).is_some_and(|due| due <= now)
-            && let Some(message) = status.outbox.first_mut()
+        if let Some(Attempt {
+            numbers,
+            outcome: Some(outcome),
+        }) = &self.last
         {
-            if message.attempts < MAX_ATTEMPTS {
-                message.attempts += 1;
-                message.sender = Some(self.id.clone());
-                message.next_attempt_at = Some(status_time_after(now, CLAIM_DURATION));
-                return;
+            let was_sent = |message: &Notification| numbers.contains_key(&message.id);
+            let first = status.outbox.first().filter(|_| self.has_claim(status));
+            let is_latest = first.is_some_and(|message| numbers.get(&message.id) == Some(&message.attempts));
+            match outcome {
+                Outcome::Delivered => outbox::deliver(status, was_sent),
+                Outcome::Rejected(error) if is_latest => outbox::fail(status, was_sent, error, now),
+                Outcome::Unavailable { error, retry_after } if is_latest => {
+                    outbox::retry(status, error, *retry_after, now)
+                }
+                Outcome::Rejected(_) | Outcome::Unavailable { .. } => {}
             }
-            outbox::fail(status, "The operator was stopped during the last attempt.", now);
+        }
+        if !self.is_sending() && self.has_claim(status) {
+            for message in status.outbox.iter_mut().filter(|message| self.owns(message)) {
+                message.attempts -= 1;
+            }
+            outbox::clear_claim(status);
         }
     }
 
-    /// Withdraws a claim for which no request was started.
-    pub(super) fn release(&self, status: &mut NotifierStatus) {
-        if !self.is_sending()
-            && self.has_claim(status)
-            && let Some(message) = status.outbox.first_mut()
+    /// Claims the messages with these IDs and moves them to the front, if a request is due.
+    pub(super) fn claim(&self, status: &mut NotifierStatus, batch: &BTreeSet<String>, now: Timestamp) {
+        if self.next_due(status).is_none_or(|due| due > now) {
+            return;
+        }
+        let error = "The operator was stopped during the last attempt.";
+        outbox::fail(status, |message| message.attempts >= MAX_ATTEMPTS, error, now);
+        outbox::clear_claim(status);
+        for message in status
+            .outbox
+            .iter_mut()
+            .filter(|message| batch.contains(&message.id))
         {
-            message.attempts -= 1;
-            message.sender = None;
-            message.next_attempt_at = None;
+            message.attempts += 1;
+            message.sender = Some(self.id.clone());
+            message.next_attempt_at = Some(status_time_after(now, CLAIM_DURATION));
         }
+        status.outbox.sort_by_key(|message| message.sender.is_none());
     }
 
-    /// Returns the message to send now, given a status that is known to be stored. [`Self::finish`] must follow.
+    /// Returns the messages to send now, given a status that is known to be stored. [`Self::finish`] must follow.
     pub(super) fn start<'a>(
         &mut self,
         stored: &'a NotifierStatus,
         now: Timestamp,
-    ) -> Option<&'a Notification> {
-        let message = self.sendable(stored, now).filter(|_| !self.is_sending())?;
+    ) -> Option<&'a [Notification]> {
+        let batch = stored.outbox.split(|message| !self.owns(message)).next()?;
+        // The claim must outlast the attempt.
+        if self.is_sending() || batch.first()?.next_attempt_at.as_ref()?.0 < now + ATTEMPT_DURATION {
+            return None;
+        }
         self.last = Some(Attempt {
-            message_id: message.id.clone(),
-            number: message.attempts,
+            numbers: batch
+                .iter()
+                .map(|message| (message.id.clone(), message.attempts))
+                .collect(),
             outcome: None,
         });
-        Some(message)
+        Some(batch)
     }
 
     pub(super) fn finish(&mut self, outcome: Outcome, now: Timestamp) {
@@ -117,7 +122,7 @@ impl Sender {
         }
     }
 
-    /// When the first message can be claimed. `None` if there is none, or a request is in progress.
+    /// When a batch can be claimed. `None` if the outbox is empty, or a request is in progress.
     pub(super) fn next_due(&self, status: &NotifierStatus) -> Option<Timestamp> {
         let message = status.outbox.first().filter(|_| !self.is_sending())?;
         match &message.next_attempt_at {
@@ -127,14 +132,11 @@ impl Sender {
     }
 
     pub(super) fn has_claim(&self, status: &NotifierStatus) -> bool {
-        let first = status.outbox.first();
-        first.is_some_and(|message| message.sender.as_ref() == Some(&self.id))
+        status.outbox.first().is_some_and(|message| self.owns(message))
     }
 
-    /// The first message, if this task's claim outlasts an attempt that starts now.
-    fn sendable<'a>(&self, status: &'a NotifierStatus, now: Timestamp) -> Option<&'a Notification> {
-        let message = status.outbox.first().filter(|_| self.has_claim(status))?;
-        (message.next_attempt_at.as_ref()?.0 >= now + ATTEMPT_DURATION).then_some(message)
+    fn owns(&self, message: &Notification) -> bool {
+        message.sender.as_ref() == Some(&self.id)
     }
 
     fn is_sending(&self) -> bool {

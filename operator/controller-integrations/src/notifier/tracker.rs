@@ -1,13 +1,14 @@
 //! Updates the records of all selected Workspaces, and queues their messages in the same status. Pure.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
-use ashlar_api::NotifierStatus;
+use ashlar_api::{NotifierEvent, NotifierStatus};
 use jiff::Timestamp;
 
 use super::{
+    batch::Batcher,
     facts::Facts,
-    outbox,
+    outbox::{self, MAX_QUEUED},
     record::Record,
     transitions::{Observation, Rules, Timers},
 };
@@ -20,12 +21,15 @@ pub(super) struct Tracker {
     rules: Rules,
     /// By the UID of the Workspace.
     timers: BTreeMap<String, Timers>,
+    /// Only for chat services.
+    batcher: Option<Batcher>,
 }
 
 impl Tracker {
     pub(super) fn new(notifier_uid: &str, rules: Rules) -> Self {
         Self {
             notifier_uid: notifier_uid.to_owned(),
+            batcher: rules.is_chat.then(Batcher::default),
             rules,
             timers: BTreeMap::new(),
         }
@@ -39,7 +43,16 @@ impl Tracker {
         now: Timestamp,
     ) -> Option<Timestamp> {
         let lines = std::mem::take(&mut status.workspaces);
-        let records: BTreeMap<_, _> = lines.iter().filter_map(|line| Record::decode(line)).collect();
+        let mut records: BTreeMap<_, _> = lines.iter().filter_map(|line| Record::decode(line)).collect();
+        if self.rules.is_chat {
+            withdraw_requests(status, workspaces, &mut records, now);
+        }
+        let joins_reminders = self.rules.is_chat
+            && workspaces.values().any(|facts| {
+                let record = records.get(facts.uid.as_str());
+                record.is_some_and(|record| self.rules.is_reminder_due(facts, record, now))
+            });
+        let (stored, mut expected) = (status.outbox.len(), BTreeSet::new());
         let mut timers = std::mem::take(&mut self.timers);
         // A Workspace keeps its record when there are too many, because a new record repeats its messages.
         let recorded = workspaces
@@ -58,16 +71,85 @@ impl Tracker {
                 name,
                 facts,
                 rules: &self.rules,
+                joins_reminders,
                 now,
             };
+            let mut record = record.unwrap_or_else(|| observation.first_record());
             let next = observation.compare(record, timers.remove(&facts.uid).unwrap_or_default());
-            status.workspaces.push(next.record.encode(name, &facts.uid));
-            for message in next.messages {
-                outbox::push(status, &self.notifier_uid, message);
+            // Otherwise the record stays, so the transition is found again when the outbox has capacity.
+            if status.outbox.len() + next.messages.len() <= MAX_QUEUED {
+                record = next.record;
+                for message in next.messages {
+                    outbox::push(status, &self.notifier_uid, message);
+                }
             }
+            status.workspaces.push(record.encode(name, &facts.uid));
+            expected.extend(next.expects_failure.then_some(name.as_str()));
             self.timers.insert(facts.uid.clone(), next.timers);
             due = due.into_iter().chain(next.due).min();
         }
-        due
+        let batcher = self.batcher.as_mut();
+        let held_until =
+            batcher.and_then(|batcher| batcher.observe(&status.outbox, stored, workspaces, &expected, now));
+        due.into_iter().chain(held_until).min()
+    }
+
+    /// The IDs of the messages for the next request. For a chat service, `status` must have just been observed.
+    pub(super) fn batch(&self, status: &NotifierStatus) -> BTreeSet<String> {
+        match &self.batcher {
+            Some(batcher) => batcher.next(&status.outbox),
+            None => status
+                .outbox
+                .iter()
+                .take(1)
+                .map(|message| message.id.clone())
+                .collect(),
+        }
+    }
+}
+
+/// Removes the requests for plans that do not await approval now. They count as unreported, in case such a plan returns.
+fn withdraw_requests(
+    status: &mut NotifierStatus,
+    workspaces: &BTreeMap<String, Facts>,
+    records: &mut BTreeMap<&str, Record>,
+    now: Timestamp,
+) {
+    // The first message holds the claim or the backoff, and nothing is sent before that ends.
+    let paused_until = status
+        .outbox
+        .first()
+        .and_then(|message| message.next_attempt_at.as_ref());
+    if paused_until.is_some_and(|time| time.0 > now) {
+        return;
+    }
+    let (mut current, mut withdrawn) = (BTreeSet::new(), Vec::new());
+    // Of two requests for one plan, the later one stays.
+    status.outbox.reverse();
+    status.outbox.retain(|message| {
+        if message.event != NotifierEvent::AwaitingApproval {
+            return true;
+        }
+        let Some(facts) = workspaces.get(&message.workspace) else {
+            return false;
+        };
+        if facts.gate.is(message.event) && facts.plan.digest == message.digest {
+            return current.insert(&facts.uid);
+        }
+        withdrawn.push((facts, message.reminder));
+        false
+    });
+    status.outbox.reverse();
+    for (facts, is_reminder) in withdrawn {
+        if let Some(record) = records.get_mut(facts.uid.as_str())
+            && !current.contains(&facts.uid)
+            && record.gate_denial == 0
+            && !facts.gate.is(NotifierEvent::Denied)
+        {
+            match is_reminder {
+                true => record.gate_reported_at = 0,
+                false => record.clear_gate(),
+            }
+        }
     }
 }

@@ -2,12 +2,13 @@
 
 use std::{collections::BTreeMap, time::Duration};
 
-use ashlar_api::{Notification, NotifierEvent, NotifierSpec, Reason};
+use ashlar_api::{Notification, NotifierEvent, NotifierSpec, NotifierType, Reason};
 use ashlar_controller_model::time::{spec_duration, status_time, status_time_after};
 use jiff::Timestamp;
 
 use super::{
-    facts::{Details, Facts, Finding, Gate, Resources},
+    facts::{Details, Facts, Finding, Resources},
+    gate::Gate,
     health::{Failure, Health},
     record::{APPLY_FAILED, Record},
 };
@@ -19,6 +20,8 @@ const NEW_WORKSPACE_AGE: Duration = Duration::from_secs(3600);
 
 /// The settings of a Notifier that decide on messages.
 pub(super) struct Rules {
+    /// Whether people read the messages, rather than a program.
+    pub(super) is_chat: bool,
     events: Vec<NotifierEvent>,
     remind_after: Option<Duration>,
     created_at: Timestamp,
@@ -27,6 +30,7 @@ pub(super) struct Rules {
 impl Rules {
     pub(super) fn new(spec: &NotifierSpec, created_at: Timestamp) -> Self {
         Self {
+            is_chat: spec.ty != NotifierType::Webhook,
             events: spec.events.clone(),
             remind_after: spec
                 .remind_after
@@ -34,6 +38,14 @@ impl Rules {
                 .map(|text| spec_duration(text, 24 * 3600, 1)),
             created_at,
         }
+    }
+
+    pub(super) fn is_reminder_due(&self, facts: &Facts, record: &Record, now: Timestamp) -> bool {
+        facts.gate.is(NotifierEvent::AwaitingApproval)
+            && matches!(facts.gate, Gate::Closed(plan) if plan.is_reported(record, self.is_chat))
+            && self
+                .remind_after
+                .is_some_and(|delay| gate_reported_at(record) + delay <= now)
     }
 
     fn wants(&self, event: NotifierEvent) -> bool {
@@ -59,20 +71,23 @@ pub(super) struct Transition {
     pub(super) messages: Vec<Notification>,
     /// When a message becomes due if the Workspace does not change.
     pub(super) due: Option<Timestamp>,
+    /// Whether a failure is in its grace period.
+    pub(super) expects_failure: bool,
 }
 
 pub(super) struct Observation<'a> {
     pub(super) name: &'a str,
     pub(super) facts: &'a Facts,
     pub(super) rules: &'a Rules,
+    /// Whether a summary of reminders is due. It includes those that are half due, so that they stay together afterwards.
+    pub(super) joins_reminders: bool,
     pub(super) now: Timestamp,
 }
 
 impl Observation<'_> {
-    /// `record` is `None` if the Workspace is seen for the first time.
-    pub(super) fn compare(&self, record: Option<Record>, timers: Timers) -> Transition {
+    pub(super) fn compare(&self, record: Record, timers: Timers) -> Transition {
         let mut next = Transition {
-            record: record.unwrap_or_else(|| self.first_record()),
+            record,
             timers,
             ..Transition::default()
         };
@@ -89,7 +104,8 @@ impl Observation<'_> {
         next
     }
 
-    fn first_record(&self) -> Record {
+    /// The record of a Workspace that is seen for the first time.
+    pub(super) fn first_record(&self) -> Record {
         let created_at = self.facts.created_at;
         let is_new = created_at >= self.rules.created_at && self.now < created_at + NEW_WORKSPACE_AGE;
         let past_apply = self.facts.last_apply.as_ref().filter(|_| !is_new);
@@ -148,6 +164,7 @@ impl Observation<'_> {
                 .push(self.message(NotifierEvent::Failed, failure.reason, &details));
             next.record.failures |= failure.bit;
         }
+        next.expects_failure = next.record.failures & failure.bit == 0;
         if failure.is_of_apply && next.record.failures != 0 {
             next.record.failures |= APPLY_FAILED;
         }
@@ -192,22 +209,21 @@ impl Observation<'_> {
 
     fn gate(&self, next: &mut Transition) {
         let timer = next.timers.approval.take();
-        let (event, reason, hash) = match self.facts.gate {
-            Gate::Closed { event, reason, hash } if self.rules.wants(event) => (event, reason, hash),
-            Gate::Closed { .. } | Gate::Open => {
-                (next.record.gate, next.record.gate_reported_at) = (0, 0);
-                return;
-            }
+        let plan = match self.facts.gate {
+            Gate::Closed(plan) if self.rules.wants(plan.event) => plan,
+            Gate::Closed(_) | Gate::Open => return next.record.clear_gate(),
             Gate::Unknown => return,
         };
-        let is_reported = next.record.gate == hash;
+        let (event, reason, hash) = (plan.event, plan.reason, plan.hash);
+        let is_reported = plan.is_reported(&next.record, self.rules.is_chat);
         let remind_after = self
             .rules
             .remind_after
             .filter(|_| event == NotifierEvent::AwaitingApproval);
         let due = if is_reported {
+            plan.record(&mut next.record);
             let Some(delay) = remind_after else { return };
-            Timestamp::UNIX_EPOCH + Duration::from_secs(next.record.gate_reported_at.into()) + delay
+            gate_reported_at(&next.record) + if self.joins_reminders { delay / 2 } else { delay }
         } else if event == NotifierEvent::AwaitingApproval {
             let since = timer
                 .filter(|timer| timer.0 == hash)
@@ -225,7 +241,7 @@ impl Observation<'_> {
             ..self.message(event, reason, &self.facts.plan)
         });
         let reported_at = status_time_after(self.now, Duration::ZERO).0;
-        next.record.gate = hash;
+        plan.record(&mut next.record);
         next.record.gate_reported_at = u32::try_from(reported_at.as_second()).unwrap_or(u32::MAX);
         if let Some(delay) = remind_after {
             next.schedule(reported_at + delay);
@@ -270,4 +286,8 @@ impl Transition {
     fn schedule(&mut self, due: Timestamp) {
         self.due = Some(self.due.map_or(due, |other| other.min(due)));
     }
+}
+
+fn gate_reported_at(record: &Record) -> Timestamp {
+    Timestamp::UNIX_EPOCH + Duration::from_secs(record.gate_reported_at.into())
 }

@@ -2,7 +2,7 @@
 
 use std::{collections::BTreeSet, future::pending, sync::Arc, time::Duration};
 
-use ashlar_api::{Notifier, NotifierSpec, NotifierStatus, Reason};
+use ashlar_api::{Notifier, NotifierSpec, NotifierStatus, NotifierType, Reason};
 use ashlar_controller_model::{inputs::ObjectData, message::api_error};
 use ashlar_controller_reconciler::{
     cluster::{api_errors::failed_to, custom, index::ObjectKey},
@@ -96,10 +96,20 @@ impl<'a> Worker<'a> {
             outbox::retry_now(&mut status);
         }
         let destination = self.destination(&secret);
-        let (observe_at, selection_problem) = self.observe(&mut status).await;
-        match &destination {
-            Ok(_) => self.sender.claim(&mut status, Timestamp::now()),
-            Err(_) => self.sender.release(&mut status),
+        let refreshed = self.selection.refresh(self.task, &status.workspaces).await;
+        // Only the Workspaces show whether a chat message is outdated, or part of a summary.
+        let can_send = destination.is_ok() && (refreshed.is_ok() || self.spec.ty == NotifierType::Webhook);
+        let now = Timestamp::now();
+        let (observe_at, selection_problem) = match refreshed {
+            Ok(()) => self.observe(&mut status, now),
+            Err(error) => (
+                None,
+                Some(Problem::unreadable(failed_to("read the Workspaces")(error))),
+            ),
+        };
+        let batch = Some(self.tracker.batch(&status)).filter(|batch| can_send && !batch.is_empty());
+        if let Some(batch) = &batch {
+            self.sender.claim(&mut status, batch, now);
         }
         self.has_open_attempt |= self.sender.has_claim(&status);
         let problems = [destination.as_ref().err(), selection_problem.as_ref()];
@@ -110,14 +120,16 @@ impl<'a> Worker<'a> {
 
         let now = Timestamp::now();
         if let Ok(destination) = &destination
-            && let Some(notification) = self.sender.start(&status, now)
+            && let Some(messages @ [first, ..]) = self.sender.start(&status, now)
         {
             let console = self.task.services.console.as_ref();
-            let request = destination.request(&self.task.namespace, notification, console, now);
+            let summary = destination.summary(&self.task.namespace, messages, console);
+            let request =
+                summary.unwrap_or_else(|| destination.request(&self.task.namespace, first, console, now));
             self.attempt = Some(tokio::spawn(send(self.task.services.clone(), request)));
             self.used_secret = secret.ok();
         }
-        let send_at = self.sender.next_due(&status).filter(|_| destination.is_ok());
+        let send_at = self.sender.next_due(&status).filter(|_| batch.is_some());
         let is_unreadable = |problem: &Problem| problem.reason == Reason::Unreadable;
         let longest = match problems.into_iter().flatten().any(is_unreadable) {
             true => READ_RETRY_DELAY,
@@ -142,13 +154,13 @@ impl<'a> Worker<'a> {
     }
 
     /// Queues the transitions of the Workspaces. Returns when the next one is due, and why some may be missing.
-    async fn observe(&mut self, status: &mut NotifierStatus) -> (Option<Timestamp>, Option<Problem>) {
-        if let Err(error) = self.selection.refresh(self.task, &status.workspaces).await {
-            let message = failed_to("read the Workspaces")(error);
-            return (None, Some(Problem::unreadable(message)));
-        }
+    fn observe(
+        &mut self,
+        status: &mut NotifierStatus,
+        now: Timestamp,
+    ) -> (Option<Timestamp>, Option<Problem>) {
         let workspaces = self.selection.workspaces();
-        let due = self.tracker.observe(status, workspaces, Timestamp::now());
+        let due = self.tracker.observe(status, workspaces, now);
         let problem = (workspaces.len() > MAX_WORKSPACES).then(|| {
             let message = format!(
                 "Only {MAX_WORKSPACES} of the {} selected Workspaces are reported. Divide them among Notifiers with spec.selector.",
@@ -212,7 +224,6 @@ impl<'a> Worker<'a> {
         };
         let mut status = notifier.status.clone().unwrap_or_default();
         self.sender.record(&mut status, Timestamp::now());
-        self.sender.release(&mut status);
         write(self.task, notifier, &status).await
     }
 }

@@ -4,9 +4,10 @@ use std::time::Duration;
 
 use ashlar_api::{Notification, NotifierStatus};
 use ashlar_notify::Outcome;
+use jiff::Timestamp;
 use serde_json::json;
 
-use super::{at, parse};
+use super::{at, parse, tracker};
 use crate::notifier::{outbox, sender::Sender};
 
 fn message(workspace: &str) -> Notification {
@@ -32,11 +33,17 @@ fn unavailable(retry_after: Option<u64>) -> Outcome {
     }
 }
 
+fn claim(sender: &Sender, status: &mut NotifierStatus, now: Timestamp) {
+    sender.record(status, now);
+    let batch = tracker(&json!({})).batch(status);
+    sender.claim(status, &batch, now);
+}
+
 /// Makes the next attempt as early as possible. Returns its Workspace and second.
 fn attempt(sender: &mut Sender, status: &mut NotifierStatus, outcome: Outcome) -> (String, i64) {
     let now = sender.next_due(status).unwrap();
-    sender.claim(status, now);
-    let workspace = sender.start(status, now).unwrap().workspace.clone();
+    claim(sender, status, now);
+    let workspace = sender.start(status, now).unwrap()[0].workspace.clone();
     sender.finish(outcome, now);
     sender.record(status, now);
     (workspace, now.as_second())
@@ -77,10 +84,10 @@ fn retry_after_is_bounded_and_a_new_configuration_ends_it() {
 #[test]
 fn another_task_waits_until_a_claim_expires() {
     let (mut killed, mut next, mut status) = (sender("one"), sender("two"), queue(&["a"]));
-    killed.claim(&mut status, at(1));
+    claim(&killed, &mut status, at(1));
     assert!(killed.start(&status, at(1)).is_some());
     outbox::retry_now(&mut status);
-    next.claim(&mut status, at(45));
+    claim(&next, &mut status, at(45));
     assert!(next.start(&status, at(45)).is_none());
     assert_eq!(attempt(&mut next, &mut status, Outcome::Delivered).1, 46);
 }
@@ -88,10 +95,10 @@ fn another_task_waits_until_a_claim_expires() {
 #[test]
 fn a_claim_that_is_about_to_expire_is_renewed_before_it_is_used() {
     let (mut sender, mut status) = (sender("one"), queue(&["a"]));
-    sender.claim(&mut status, at(1));
+    claim(&sender, &mut status, at(1));
     assert!(sender.start(&status, at(20)).is_none());
-    sender.claim(&mut status, at(20));
-    assert_eq!(sender.start(&status, at(20)).unwrap().attempts, 1);
+    claim(&sender, &mut status, at(20));
+    assert_eq!(sender.start(&status, at(20)).unwrap()[0].attempts, 1);
 }
 
 #[test]

@@ -1,6 +1,6 @@
 //! The messages that sequences of statuses cause.
 
-use std::collections::BTreeMap;
+use std::{collections::BTreeMap, time::Duration};
 
 use ashlar_api::{NotifierStatus, PlanKind, Standing};
 use serde_json::{Value, json};
@@ -9,6 +9,7 @@ use super::{App, START, at, parse, tracker};
 use crate::notifier::{
     outbox::{self, MAX_QUEUED},
     record::Record,
+    sender::Sender,
     tracker::MAX_WORKSPACES,
 };
 
@@ -74,6 +75,63 @@ fn a_plan_is_announced_once_unless_it_is_approved_immediately() {
             "Denied/ApprovalRejected",
         ),
     ]);
+}
+
+fn denied(digest: &str, rule: &str, address: &str) -> App {
+    let mut app = App::new().pending(digest, "PolicyDenied");
+    let plan = app.status.plan.as_mut().unwrap();
+    let result = json!({"policy": "p", "rule": rule, "effect": "Deny", "message": digest});
+    plan.rules = Some(parse(json!({"seal": digest, "results": [result]})));
+    plan.changes = parse(json!([{"address": address, "action": "delete"}]));
+    app
+}
+
+#[test]
+fn a_denial_is_sent_again_only_if_it_differs() {
+    let sent = "Denied/PolicyDenied";
+    check(&[
+        (denied("a", "one", "a.a"), 9, sent),
+        (denied("b", "one", "a.a"), 9, ""),
+        (denied("b", "two", "a.a"), 9, sent),
+        (denied("c", "two", "a.b"), 9, sent),
+        (App::new().in_sync(), 9, ""),
+        (denied("d", "two", "a.b"), 9, sent),
+        (denied("e", "two", "a.b").with_inputs("edited"), 9, sent),
+    ]);
+}
+
+#[test]
+fn only_a_webhook_gets_each_digest_of_a_lasting_request() {
+    let mut checked = awaiting("b");
+    checked.status.plan.as_mut().unwrap().cause = Some("DriftCheck".to_owned());
+    for (ty, expected) in [("Slack", ""), ("Webhook", AWAITING)] {
+        let steps = [
+            (awaiting("a"), 9, AWAITING),
+            (checked.clone(), 9, expected),
+            (awaiting("c"), 9, AWAITING),
+        ];
+        check_with(&json!({"type": ty}), &steps);
+    }
+}
+
+#[test]
+fn the_records_of_an_earlier_release_repeat_nothing() {
+    for ty in ["Slack", "Webhook"] {
+        for (line, apps) in [
+            ("app uid g=eb5b8d6 t=1", [awaiting("a"), awaiting("a")]),
+            (
+                "app uid g=be91f458 t=1",
+                ["a", "b"].map(|digest| denied(digest, "one", "a.a")),
+            ),
+        ] {
+            let mut status: NotifierStatus = parse(json!({"workspaces": [line]}));
+            let mut tracker = tracker(&json!({"type": ty}));
+            for (app, second) in apps.iter().zip([START, START + 9]) {
+                tracker.observe(&mut status, &app.selected(), at(second));
+                assert_eq!(status.outbox, [], "{line}");
+            }
+        }
+    }
 }
 
 #[test]
@@ -228,14 +286,17 @@ fn the_largest_status_fits_in_one_object() {
         (status.workspaces.len(), status.outbox.len()),
         (MAX_WORKSPACES, MAX_QUEUED)
     );
-    assert_eq!(status.failed, 4500);
-    assert!(status.failures[0].error.contains("outbox"));
+    assert_eq!(status.failed, 0);
 
-    outbox::fail(&mut status, &"e".repeat(9999), at(START));
-    let (_, full) =
-        Record::decode("a u a=ffffffff g=ffffffff t=ffffffff d=ffffffff u=ffffffff n=32 f=ffffffff").unwrap();
+    let queued = status.outbox.clone();
+    outbox::fail(&mut status, |_| true, &"e".repeat(9999), at(START));
+    status.outbox = queued;
+    let all = status.outbox.iter().map(|message| message.id.clone()).collect();
+    Sender::new("s".repeat(100), Duration::ZERO, at(START)).claim(&mut status, &all, at(START));
+    let fields = ["a", "g", "c", "b", "t", "d", "u", "r", "f"].map(|key| format!("{key}=ffffffff"));
+    let (_, full) = Record::decode(&format!("a u n=32 {}", fields.join(" "))).unwrap();
     status
         .workspaces
         .fill(full.encode(&"n".repeat(253), &"u".repeat(36)));
-    assert!(serde_json::to_vec(&status).unwrap().len() < 1_300_000);
+    assert!(serde_json::to_vec(&status).unwrap().len() < 1_450_000);
 }

@@ -3,10 +3,11 @@
 mod delivery;
 mod events;
 mod random;
+mod summaries;
 
 use std::{collections::BTreeMap, time::Duration};
 
-use ashlar_api::{NotifierSpec, Standing, WorkspaceStatus};
+use ashlar_api::{NotifierSpec, Standing, WorkspaceSpec, WorkspaceStatus};
 use jiff::Timestamp;
 use kube::api::ObjectMeta;
 use serde::de::DeserializeOwned;
@@ -47,6 +48,7 @@ fn tracker(settings: &Value) -> Tracker {
 #[derive(Clone)]
 struct App {
     metadata: ObjectMeta,
+    spec: WorkspaceSpec,
     status: WorkspaceStatus,
 }
 
@@ -54,12 +56,24 @@ impl App {
     fn new() -> Self {
         Self {
             metadata: parse(json!({"uid": "uid", "generation": 1, "creationTimestamp": at(0)})),
+            spec: parse(json!({"source": {}})),
             status: parse(json!({"observedGeneration": 1})),
         }
     }
 
+    fn named(name: &str) -> Self {
+        let mut app = Self::new();
+        app.metadata.uid = Some(name.to_owned());
+        app
+    }
+
+    fn with_inputs(mut self, inputs: &str) -> Self {
+        self.status.plan.as_mut().unwrap().basis.inputs = inputs.to_owned();
+        self
+    }
+
     fn facts(&self) -> Facts {
-        Facts::of(&self.metadata, &self.status)
+        Facts::of(&self.metadata, &self.spec, &self.status)
     }
 
     fn selected(&self) -> BTreeMap<String, Facts> {

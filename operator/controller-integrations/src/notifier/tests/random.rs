@@ -1,8 +1,12 @@
-//! Two replicas serve one Notifier while a Workspace changes at random, writes and requests fail, and tasks are stopped or killed.
+//! Two replicas serve one Notifier while Workspaces change at random, writes and requests fail, and tasks are stopped or killed.
 
-use std::{collections::BTreeSet, time::Duration};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    time::Duration,
+};
 
 use ashlar_api::{
+    Notification,
     NotifierEvent::{self, Applied, AwaitingApproval, Denied, Drifted, Failed, Recovered, UncertainChanges},
     NotifierStatus, Standing,
 };
@@ -10,7 +14,7 @@ use ashlar_notify::Outcome;
 use serde_json::json;
 
 use super::{App, START, at, tracker};
-use crate::notifier::{sender::Sender, tracker::Tracker};
+use crate::notifier::{facts::Facts, sender::Sender, tracker::Tracker};
 
 /// A linear congruential generator, so that a seed always gives the same run.
 struct Dice(u64);
@@ -41,7 +45,7 @@ impl History {
             }
             1 => {
                 self.expected.push(Denied);
-                app.pending(digest, "PolicyDenied")
+                app.pending(digest, "PolicyDenied").with_inputs(digest)
             }
             2 => {
                 self.expected.push(Applied);
@@ -85,18 +89,18 @@ impl History {
 struct Replica {
     tracker: Tracker,
     sender: Sender,
-    /// The ID of the last message that it sent.
-    sent: String,
+    /// The IDs of the messages in its last request.
+    sent: Vec<String>,
     /// When the request in progress ends, and how.
     request: Option<(u64, Outcome)>,
 }
 
 impl Replica {
-    fn new(index: usize, now: u64) -> Self {
+    fn new(ty: &str, index: usize, now: u64) -> Self {
         Self {
-            tracker: tracker(&json!({})),
+            tracker: tracker(&json!({"type": ty})),
             sender: Sender::new(format!("{index}/{now}"), Duration::from_secs(1), at(now)),
-            sent: String::new(),
+            sent: Vec::new(),
             request: None,
         }
     }
@@ -106,9 +110,10 @@ impl Replica {
 #[derive(Default)]
 struct Ledger {
     status: NotifierStatus,
-    queued: Vec<(String, NotifierEvent)>,
+    queued: Vec<Notification>,
+    /// The messages that left the outbox in a write that counted failures. The status lists only the last of them.
     failed: BTreeSet<String>,
-    received: Vec<String>,
+    received: Vec<Vec<String>>,
     acknowledged: BTreeSet<String>,
     /// The messages that are being sent, or whose acknowledgement a task has received without being killed since.
     unrepeatable: BTreeSet<String>,
@@ -117,12 +122,15 @@ struct Ledger {
 impl Ledger {
     fn store(&mut self, status: NotifierStatus) {
         for message in &status.outbox {
-            if !self.queued.iter().any(|(id, _)| *id == message.id) {
-                self.queued.push((message.id.clone(), message.event));
+            if !self.queued.iter().any(|queued| queued.id == message.id) {
+                self.queued.push(message.clone());
             }
         }
-        self.failed
-            .extend(status.failures.iter().map(|failure| failure.id.clone()));
+        if status.failed > self.status.failed {
+            let before = self.status.outbox.iter().map(|message| message.id.clone());
+            self.failed
+                .extend(before.filter(|id| status.outbox.iter().all(|message| message.id != *id)));
+        }
         self.status = status;
     }
 
@@ -131,14 +139,15 @@ impl Ledger {
             return;
         };
         match outcome {
-            Outcome::Delivered => self.acknowledged.insert(replica.sent.clone()),
-            _ => self.unrepeatable.remove(&replica.sent),
-        };
+            Outcome::Delivered => self.acknowledged.extend(replica.sent.clone()),
+            _ => self.unrepeatable.retain(|id| !replica.sent.contains(id)),
+        }
         replica.sender.finish(outcome, at(now));
     }
 }
 
 struct Simulation {
+    ty: &'static str,
     seed: u64,
     dice: Dice,
     now: u64,
@@ -148,7 +157,7 @@ struct Simulation {
 
 impl Simulation {
     /// One second, in which both replicas read the same status.
-    fn tick(&mut self, app: &App, has_faults: bool) {
+    fn tick(&mut self, workspaces: &BTreeMap<String, Facts>, has_faults: bool) {
         self.now += 1;
         let (now, ledger) = (self.now, &mut self.ledger);
         let read = ledger.status.clone();
@@ -159,22 +168,22 @@ impl Simulation {
             }
             // The task is killed, or stopped in order.
             if fault == 0 && replica.sender.has_claim(&ledger.status) {
-                ledger.unrepeatable.remove(&replica.sent);
+                ledger.unrepeatable.retain(|id| !replica.sent.contains(id));
             } else if fault == 1 {
                 ledger.end_request(replica, now);
                 let mut status = ledger.status.clone();
                 replica.sender.record(&mut status, at(now));
-                replica.sender.release(&mut status);
                 ledger.store(status);
             }
             if fault <= 1 {
-                *replica = Replica::new(index, now);
+                *replica = Replica::new(self.ty, index, now);
                 continue;
             }
             let mut status = read.clone();
             replica.sender.record(&mut status, at(now));
-            replica.tracker.observe(&mut status, &app.selected(), at(now));
-            replica.sender.claim(&mut status, at(now));
+            replica.tracker.observe(&mut status, workspaces, at(now));
+            let batch = replica.tracker.batch(&status);
+            replica.sender.claim(&mut status, &batch, at(now));
             if status != read {
                 // A write conflicts, is lost, or takes effect without a response.
                 if ledger.status != read || matches!(fault, 2..=4) {
@@ -185,16 +194,23 @@ impl Simulation {
                     continue;
                 }
             }
-            let Some(message) = replica.sender.start(&status, at(now)) else {
+            let Some(messages) = replica.sender.start(&status, at(now)) else {
                 continue;
             };
-            assert!(
-                ledger.unrepeatable.insert(message.id.clone()),
-                "seed {}",
-                self.seed
-            );
-            ledger.received.push(message.id.clone());
-            replica.sent.clone_from(&message.id);
+            for message in messages {
+                assert!(
+                    ledger.unrepeatable.insert(message.id.clone()),
+                    "seed {}",
+                    self.seed
+                );
+                assert_eq!(message.event, messages[0].event);
+                if self.ty == "Slack" && message.event == AwaitingApproval {
+                    let facts = &workspaces[&message.workspace];
+                    assert!(facts.gate.is(AwaitingApproval) && facts.plan.digest == message.digest);
+                }
+            }
+            replica.sent = messages.iter().map(|message| message.id.clone()).collect();
+            ledger.received.push(replica.sent.clone());
             let outcome = match self.dice.below(8) {
                 0 => Outcome::Rejected(String::new()),
                 1 | 2 => Outcome::of_response(503, None),
@@ -205,43 +221,59 @@ impl Simulation {
     }
 }
 
+/// Plays a history for each name, until the outbox is empty.
+fn play(ty: &'static str, names: &[&str], seed: u64) -> (Ledger, Vec<History>) {
+    let mut simulation = Simulation {
+        ty,
+        seed,
+        dice: Dice(seed),
+        now: START,
+        replicas: [0, 1].map(|index| Replica::new(ty, index, START)),
+        ledger: Ledger::default(),
+    };
+    let mut histories = Vec::from_iter(names.iter().map(|name| History {
+        app: App::named(name),
+        failures: BTreeSet::new(),
+        expected: Vec::new(),
+    }));
+    let select = |histories: &[History], edit: fn(App) -> App| {
+        let facts = histories.iter().map(|history| edit(history.app.clone()).facts());
+        BTreeMap::from_iter(facts.map(|facts| (facts.uid.clone(), facts)))
+    };
+    let mut resting = select(&histories, |app| app);
+    simulation.tick(&resting, false);
+    for step in 0..25 {
+        for history in &mut histories {
+            history.change(simulation.dice.below(8), &format!("plan-{step}"));
+        }
+        resting = select(&histories, |app| app);
+        let planning = select(&histories, App::planning);
+        // The faults pause for longer than the grace period. Retries and drift checks then interrupt the status.
+        for second in 0..20 {
+            let has_faults = !(6..14).contains(&second);
+            match second >= 14 && simulation.dice.below(2) == 0 {
+                true => simulation.tick(&planning, has_faults),
+                false => simulation.tick(&resting, has_faults),
+            }
+        }
+    }
+    let end = simulation.now + 10;
+    while simulation.now < end || !simulation.ledger.status.outbox.is_empty() {
+        assert!(simulation.now < START + 50_000, "seed {seed}");
+        simulation.tick(&resting, false);
+    }
+    (simulation.ledger, histories)
+}
+
 #[test]
 fn no_message_is_lost_or_duplicated() {
     for seed in 0..40 {
-        let mut simulation = Simulation {
-            seed,
-            dice: Dice(seed),
-            now: START,
-            replicas: [0, 1].map(|index| Replica::new(index, START)),
-            ledger: Ledger::default(),
-        };
-        let mut history = History {
-            app: App::new(),
-            failures: BTreeSet::new(),
-            expected: Vec::new(),
-        };
-        simulation.tick(&history.app, false);
-        for step in 0..25 {
-            history.change(simulation.dice.below(8), &format!("plan-{step}"));
-            // The faults pause for longer than the grace period. Retries and drift checks then interrupt the status.
-            for second in 0..20 {
-                let has_faults = !(6..14).contains(&second);
-                match second >= 14 && simulation.dice.below(2) == 0 {
-                    true => simulation.tick(&history.app.clone().planning(), has_faults),
-                    false => simulation.tick(&history.app, has_faults),
-                }
-            }
-        }
-        while !simulation.ledger.status.outbox.is_empty() {
-            assert!(simulation.now < START + 50_000, "seed {seed}");
-            simulation.tick(&history.app, false);
-        }
-
-        let mut ledger = simulation.ledger;
-        let (ids, events): (Vec<_>, Vec<_>) = ledger.queued.into_iter().unzip();
-        assert_eq!(events, history.expected, "seed {seed}");
+        let (mut ledger, histories) = play("Webhook", &["app"], seed);
+        let queued = ledger.queued.into_iter();
+        let (ids, events): (Vec<_>, Vec<_>) = queued.map(|message| (message.id, message.event)).unzip();
+        assert_eq!(events, histories[0].expected, "seed {seed}");
         ledger.received.dedup();
-        assert_eq!(ledger.received, ids, "seed {seed}");
+        assert_eq!(ledger.received, Vec::from_iter(ids.chunks(1)), "seed {seed}");
         for id in &ids {
             assert!(
                 ledger.acknowledged.contains(id) || ledger.failed.contains(id),
@@ -250,5 +282,38 @@ fn no_message_is_lost_or_duplicated() {
         }
         let total = ledger.status.delivered + ledger.status.failed;
         assert_eq!(usize::try_from(total).unwrap(), ids.len(), "seed {seed}");
+    }
+}
+
+#[test]
+fn summaries_omit_only_outdated_requests() {
+    let names = ["a", "b", "c", "d"];
+    for seed in 0..15 {
+        let (ledger, histories) = play("Slack", &names, seed);
+        assert!(ledger.received.iter().any(|batch| batch.len() > 1), "seed {seed}");
+        let received = ledger.received.concat();
+        for (name, mut history) in names.into_iter().zip(histories) {
+            let ended = ledger.queued.iter().filter(|message| {
+                message.workspace == name
+                    && (ledger.acknowledged.contains(&message.id) || ledger.failed.contains(&message.id))
+            });
+            let (requests, others): (Vec<&Notification>, Vec<_>) =
+                ended.partition(|message| message.event == AwaitingApproval);
+            if history.app.facts().gate.is(AwaitingApproval) {
+                assert_eq!(
+                    requests.last().unwrap().digest,
+                    history.app.facts().plan.digest,
+                    "seed {seed}"
+                );
+            }
+            history.expected.retain(|event| *event != AwaitingApproval);
+            let events = Vec::from_iter(others.iter().map(|message| message.event));
+            assert_eq!(events, history.expected, "seed {seed}");
+            let health = others
+                .iter()
+                .filter(|message| matches!(message.event, Failed | Recovered));
+            let positions = health.map(|message| received.iter().rposition(|id| *id == message.id).unwrap());
+            assert!(positions.is_sorted(), "seed {seed}");
+        }
     }
 }

@@ -44,9 +44,17 @@ fn missing_message(moment: Moment<'_>, stack: Stack) -> Option<&'static str> {
             .rfind(|message| events.contains(&message.event.as_str()))
             .copied()
     };
+    // A denial outlasts its plan's digest, but not an edit.
+    let is_lasting_denial = |message: &Message| {
+        let mut steps = moment.steps.iter();
+        let sent = steps.find(|step| step.messages.iter().any(|other| other.id == message.id));
+        sent.map(|step| step.now.workspace(stack)).is_some_and(|then| {
+            then.is_blocked() && then.reason == workspace.reason && then.inputs == workspace.inputs
+        })
+    };
     let has_gate = |event: &str| {
-        let gate = latest(&["AwaitingApproval", "Denied"]);
-        gate.is_some_and(|message| message.event == event && message.digest == workspace.digest)
+        let gate = latest(&["AwaitingApproval", "Denied"]).filter(|message| message.event == event);
+        gate.is_some_and(|message| message.digest == workspace.digest || is_lasting_denial(message))
     };
     let applied = latest(&["Applied"]).map_or("", |message| message.digest.as_str());
     let has_failure = latest(&["Failed", "Recovered"]).is_some_and(|message| message.event == "Failed");
@@ -141,6 +149,15 @@ mod tests {
             let repeated = format!("{sent}; restart: queue m2 app {event} d1, deliver m2");
             breaks(29, "a transition has two messages", &repeated);
         }
+    }
+
+    #[test]
+    fn only_a_different_denial_needs_another_message() {
+        let denied = "commit update app: app is PolicyDenied d1, queue m1 app Denied d1, deliver m1";
+        let replanned = format!("{denied}; reconcile app: app is PolicyDenied d2");
+        keeps(29, &replanned);
+        breaks(29, MISSING, &format!("{replanned}, app has inputs i2"));
+        breaks(29, MISSING, &format!("{replanned}, app is ApprovalRejected d2"));
     }
 
     #[test]

@@ -1,0 +1,198 @@
+//! Finds the Workspaces that work on the same change. Pure.
+//!
+//! A *wave* has the Workspaces that become busy together, and the dependents that follow them. It ends when all of them are
+//! idle. Unrelated work that starts later forms another wave, so neither delays the other's messages.
+//! Waves are not stored: after a restart, all busy Workspaces form one.
+
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    time::Duration,
+};
+
+use jiff::Timestamp;
+
+use super::{activity::Phase, facts::Facts};
+
+/// Bridges the gaps that no status shows: between two edits of one sync, or before a dependent notices new outputs.
+const GAP: Duration = Duration::from_secs(20);
+/// How long a wave accepts unrelated Workspaces. It covers one round of checks at the default `interval`.
+const MAX_GATHERING: Duration = Duration::from_secs(11 * 60);
+
+/// A wave is identified by the time at which it began.
+pub(super) type Wave = Timestamp;
+
+#[derive(Default)]
+pub(super) struct Waves {
+    /// By the name of the Workspace.
+    members: BTreeMap<String, Member>,
+    /// The latest wave, and when it last accepted an unrelated Workspace.
+    gathering: Option<(Wave, Timestamp)>,
+    sources: BTreeMap<u32, Revisions>,
+}
+
+struct Member {
+    wave: Wave,
+    /// `None` while it is busy.
+    leaves_at: Option<Timestamp>,
+    awaits_dependency: bool,
+}
+
+/// The revisions that the Workspaces of one source have.
+struct Revisions {
+    latest: String,
+    /// By the name of the Workspace.
+    fetched: BTreeMap<String, String>,
+}
+
+/// What remains of a wave.
+#[derive(Default)]
+pub(super) struct Remainder {
+    /// The number of busy Workspaces that do not wait for another.
+    pub(super) working: u32,
+    /// When the next idle Workspace leaves.
+    pub(super) shrinks_at: Option<Timestamp>,
+}
+
+impl Waves {
+    /// `reporting` names the Workspaces with a new message, and `expected` those with a message in its grace period.
+    pub(super) fn observe(
+        &mut self,
+        workspaces: &BTreeMap<String, Facts>,
+        reporting: &BTreeSet<&str>,
+        expected: &BTreeSet<&str>,
+        now: Timestamp,
+    ) {
+        let updated = self.update_sources(workspaces);
+        // A new revision is another change, even for a Workspace that is busy with the previous one.
+        let is_updated = |facts: &Facts| {
+            facts
+                .activity
+                .source
+                .is_some_and(|source| updated.contains(&source))
+        };
+        self.members.retain(|name, member| match workspaces.get(name) {
+            Some(facts) => !is_updated(facts) && member.leaves_at.is_none_or(|time| time > now),
+            None => *member.leaves_at.get_or_insert(now + GAP) > now,
+        });
+        let blocked = blocked(workspaces);
+        let (mut joining, mut upstream) = (Vec::new(), None);
+        for (name, facts) in workspaces {
+            let awaits_dependency = facts.activity.phase == Phase::AwaitingDependency;
+            let is_busy = facts.activity.phase == Phase::Working
+                || (awaits_dependency && !blocked.contains(name.as_str()))
+                || expected.contains(name.as_str())
+                || self.is_behind(facts);
+            let is_active = is_busy || reporting.contains(name.as_str());
+            let leaves_at = (!is_busy).then(|| now + GAP);
+            if let Some(member) = self.members.get_mut(name) {
+                member.leaves_at = member.leaves_at.filter(|_| !is_active).or(leaves_at);
+                member.awaits_dependency = awaits_dependency;
+            } else if is_active || is_updated(facts) {
+                let dependencies = facts.activity.dependencies.iter();
+                upstream = upstream.max(dependencies.filter_map(|name| self.wave_of(name)).max());
+                joining.push((name, leaves_at, awaits_dependency));
+            }
+        }
+        for (name, leaves_at, awaits_dependency) in joining {
+            let wave = upstream.unwrap_or_else(|| self.gather(now));
+            self.members.insert(
+                name.clone(),
+                Member {
+                    wave,
+                    leaves_at,
+                    awaits_dependency,
+                },
+            );
+        }
+    }
+
+    pub(super) fn wave_of(&self, workspace: &str) -> Option<Wave> {
+        self.members.get(workspace).map(|member| member.wave)
+    }
+
+    /// The waves that have not ended.
+    pub(super) fn remainders(&self) -> BTreeMap<Wave, Remainder> {
+        let mut remainders = BTreeMap::<Wave, Remainder>::new();
+        for member in self.members.values() {
+            let remainder = remainders.entry(member.wave).or_default();
+            remainder.working += u32::from(member.leaves_at.is_none() && !member.awaits_dependency);
+            remainder.shrinks_at = remainder.shrinks_at.into_iter().chain(member.leaves_at).min();
+        }
+        remainders
+    }
+
+    fn gather(&mut self, now: Timestamp) -> Wave {
+        let open = self
+            .gathering
+            .filter(|&(wave, last)| now < last + GAP && now < wave + MAX_GATHERING);
+        let wave = open.map_or(now, |(wave, _)| wave);
+        self.gathering = Some((wave, now));
+        wave
+    }
+
+    /// Whether another Workspace has fetched a revision that this one has yet to poll for.
+    fn is_behind(&self, facts: &Facts) -> bool {
+        let revisions = facts.activity.source.and_then(|source| self.sources.get(&source));
+        revisions.is_some_and(|revisions| facts.revision.as_ref() != Some(&revisions.latest))
+    }
+
+    /// Returns the shared sources that have a new revision.
+    fn update_sources(&mut self, workspaces: &BTreeMap<String, Facts>) -> BTreeSet<u32> {
+        let mut followers = BTreeMap::<u32, Vec<_>>::new();
+        for (name, facts) in workspaces {
+            if let (Some(source), Some(revision)) = (facts.activity.source, &facts.revision) {
+                followers
+                    .entry(source)
+                    .or_default()
+                    .push((name, revision, facts.activity.planned_at));
+            }
+        }
+        let (before, mut updated) = (std::mem::take(&mut self.sources), BTreeSet::new());
+        for (source, followers) in followers {
+            let known = before.get(&source);
+            let ranked = followers.iter().map(|&(name, revision, planned_at)| {
+                // Only a fetch counts. A Workspace that was resumed, or moved to this source, brings an old revision.
+                let is_new = known.is_some_and(|known| {
+                    known.latest != *revision && known.fetched.get(name).is_some_and(|old| old != revision)
+                });
+                let was_latest = known.is_some_and(|known| known.latest == *revision);
+                (is_new, was_latest, planned_at, revision)
+            });
+            let Some((is_new, _, _, latest)) = ranked.max() else {
+                continue;
+            };
+            updated.extend((is_new && followers.len() > 1).then_some(source));
+            let fetched = followers
+                .iter()
+                .map(|&(name, revision, _)| (name.clone(), revision.clone()));
+            let revisions = Revisions {
+                latest: latest.clone(),
+                fetched: fetched.collect(),
+            };
+            self.sources.insert(source, revisions);
+        }
+        updated
+    }
+}
+
+/// The Workspaces that are blocked, or wait for one that is. Their messages may follow only after a user reads an earlier one.
+fn blocked(workspaces: &BTreeMap<String, Facts>) -> BTreeSet<&str> {
+    let (mut waiting, mut open) = (BTreeMap::<&str, Vec<&str>>::new(), Vec::new());
+    for (name, facts) in workspaces {
+        match facts.activity.phase {
+            Phase::Blocked => open.push(name.as_str()),
+            Phase::AwaitingDependency => {
+                for dependency in &facts.activity.dependencies {
+                    waiting.entry(dependency).or_default().push(name);
+                }
+            }
+            Phase::Ready | Phase::Working => {}
+        }
+    }
+    let mut blocked = BTreeSet::new();
+    while let Some(name) = open.pop() {
+        blocked.insert(name);
+        open.extend(waiting.remove(name).unwrap_or_default());
+    }
+    blocked
+}

@@ -1,0 +1,147 @@
+//! The wording of one message about several events of the same type. Its size does not depend on their number.
+
+use std::{
+    cmp::Reverse,
+    collections::{BTreeMap, BTreeSet},
+};
+
+use ashlar_api::{ConsoleUrl, Notification, NotifiedChanges, escape_line};
+use url::form_urlencoded;
+
+use crate::content::{Content, predicate};
+
+// With these limits, a row fits Slack's 3,000 characters and a card fits Teams' 28 KB, even after escaping.
+const MAX_ROWS: usize = 10;
+const MAX_LABEL_BYTES: usize = 100;
+const MAX_LIST_BYTES: usize = 350;
+
+/// All of `events` have the type of `first`.
+pub(crate) fn content(namespace: &str, first: &Notification, events: &[Notification]) -> Content {
+    let namespace = shorten(namespace, MAX_LABEL_BYTES);
+    let count = names(events).len();
+    let mut details = vec![("Reasons", reasons(events))];
+    if events.iter().any(|event| event.changes.is_some()) {
+        let creates = total(events, |changes| changes.creates.saturating_add(changes.replaces));
+        let (updates, deletes) = (total(events, |changes| changes.updates), total(events, destroyed));
+        details.push(("Total changes", format!("+{creates} ~{updates} -{deletes}")));
+    }
+    let destructive = names(events.iter().filter(|event| total([*event], destroyed) > 0));
+    if !destructive.is_empty() {
+        details.push((
+            "With deletions or replacements",
+            counted(destructive.len(), "Workspace"),
+        ));
+    }
+    let revisions = BTreeSet::from_iter(events.iter().filter_map(|event| event.revision.as_deref()));
+    if !revisions.is_empty() {
+        details.push(("Revision", list(revisions.into_iter())));
+    }
+    Content {
+        title: format!(
+            "{} in {namespace} {}",
+            counted(count, "Workspace"),
+            predicate(first, count)
+        ),
+        details,
+        rows: rows(events),
+        command: format!("kubectl ashlar get -n {namespace}"),
+    }
+}
+
+pub(crate) fn link(console: &ConsoleUrl, namespace: &str) -> String {
+    let namespace = String::from_iter(form_urlencoded::byte_serialize(namespace.as_bytes()));
+    format!("{}/workspaces?namespace={namespace}", console.origin())
+}
+
+/// Each reason with its frequency, rarest first.
+fn reasons(events: &[Notification]) -> String {
+    let mut reasons = group(events, |event| event.reason.clone());
+    reasons.sort_by_key(|(_, events)| events.len());
+    list(
+        reasons
+            .iter()
+            .map(|(reason, events)| format!("{reason} ({})", events.len())),
+    )
+}
+
+/// One row for each combination of reason and counts. Destructions come first, then smaller groups.
+fn rows(events: &[Notification]) -> Vec<String> {
+    let mut groups = group(events, |event| {
+        let changes = event.changes.as_ref().map(|changes| changes.text.clone());
+        let resources = event
+            .resources
+            .and_then(|count| Some(counted(count.try_into().ok()?, "resource")));
+        Vec::from_iter(
+            [Some(event.reason.clone()), changes, resources]
+                .into_iter()
+                .flatten(),
+        )
+        .join(", ")
+    });
+    groups.sort_by_key(|(_, events)| (Reverse(total(events.first().copied(), destroyed)), events.len()));
+    if groups.len() > MAX_ROWS {
+        let others = groups
+            .drain(MAX_ROWS - 1..)
+            .flat_map(|(_, events)| events)
+            .collect();
+        groups.push(("Others".to_owned(), others));
+    }
+    let rows = groups.into_iter().map(|(label, events)| {
+        format!(
+            "{}: {}",
+            shorten(&label, MAX_LABEL_BYTES),
+            list(names(events).into_iter())
+        )
+    });
+    rows.collect()
+}
+
+fn group(events: &[Notification], label: fn(&Notification) -> String) -> Vec<(String, Vec<&Notification>)> {
+    let mut groups = BTreeMap::<_, Vec<_>>::new();
+    for event in events {
+        groups.entry(label(event)).or_default().push(event);
+    }
+    groups.into_iter().collect()
+}
+
+/// The distinct Workspaces, in the order of their events.
+fn names<'a>(events: impl IntoIterator<Item = &'a Notification>) -> Vec<&'a str> {
+    let mut seen = BTreeSet::new();
+    let names = events.into_iter().map(|event| event.workspace.as_str());
+    names.filter(|name| seen.insert(*name)).collect()
+}
+
+fn total<'a>(events: impl IntoIterator<Item = &'a Notification>, count: fn(&NotifiedChanges) -> i64) -> i64 {
+    let changes = events.into_iter().filter_map(|event| event.changes.as_ref());
+    changes.map(count).fold(0, i64::saturating_add)
+}
+
+fn destroyed(changes: &NotifiedChanges) -> i64 {
+    changes.deletes.saturating_add(changes.replaces)
+}
+
+fn counted(count: usize, noun: &str) -> String {
+    format!("{count} {noun}{}", if count == 1 { "" } else { "s" })
+}
+
+/// The items that fit, and the number of the others.
+fn list(items: impl ExactSizeIterator<Item = impl AsRef<str>>) -> String {
+    let (count, mut text) = (items.len(), String::new());
+    for (index, item) in items.enumerate() {
+        let item = shorten(item.as_ref(), MAX_LIST_BYTES);
+        if text.len() + item.len() > MAX_LIST_BYTES {
+            return format!("{text} and {} more", count - index);
+        }
+        text += if index == 0 { "" } else { ", " };
+        text += &item;
+    }
+    text
+}
+
+fn shorten(text: &str, max_bytes: usize) -> String {
+    let text = escape_line(text);
+    let fitting = text
+        .char_indices()
+        .take_while(|(start, character)| start + character.len_utf8() <= max_bytes);
+    fitting.map(|(_, character)| character).collect()
+}
