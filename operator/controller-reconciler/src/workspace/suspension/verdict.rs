@@ -9,7 +9,7 @@
 //! A removal has no field manager. It is attributed to a sync if there is a trace that the marker lacks. A user who resumes
 //! leaves the marker in place, whereas a replacement removes it.
 
-use ashlar_api::{SUSPENSION, Workspace, escape_line};
+use ashlar_api::{SUSPENSION, Workspace, escape_prose};
 use ashlar_controller_model::message::truncate_to;
 use jiff::Timestamp;
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::ManagedFieldsEntry;
@@ -84,7 +84,7 @@ pub(crate) fn assess(workspace: &Workspace, inherited: Option<&str>) -> Verdict 
     let suspended = |record: &str, is_inherited| {
         Verdict::Suspended(Suspension {
             // Messages put commands in backticks.
-            record: truncate_to(&escape_line(record).replace('`', "'"), MAX_RECORD_BYTES),
+            record: truncate_to(&escape_prose(record).replace('`', "'"), MAX_RECORD_BYTES),
             is_overridden: !workspace.spec.suspend && !field.is_empty(),
             is_inherited,
             is_tracked,

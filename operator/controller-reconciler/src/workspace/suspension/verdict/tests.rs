@@ -118,7 +118,7 @@ fn a_record_is_one_bounded_line_without_a_command() {
         record(&workspace(&writes)).unwrap()
     };
     let first = shown(&format!("by alice:\nrun `ls` {}", "é".repeat(1000)));
-    assert!(first.starts_with("by alice:\\u000arun 'ls' é"), "{first}");
+    assert!(first.starts_with("by alice: run 'ls' é"), "{first}");
     assert!(first.len() <= MAX_RECORD_BYTES);
     // A restored record passes through again.
     assert_eq!(shown(&first), first);
