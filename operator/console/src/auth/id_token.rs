@@ -34,15 +34,13 @@ impl Verifier<'_> {
             text("iss")
         );
         // Like the API server, accept a token that has further audiences.
-        let mut audiences = claims["aud"]
+        let has_audience = claims["aud"]
             .as_array()
             .into_iter()
             .flatten()
-            .chain([&claims["aud"]]);
-        ensure!(
-            audiences.any(|audience| audience == self.client_id),
-            "the claim aud does not include the client ID"
-        );
+            .chain([&claims["aud"]])
+            .any(|audience| audience == self.client_id);
+        ensure!(has_audience, "the claim aud does not include the client ID");
         ensure!(!text("sub").is_empty(), "the claim sub is missing");
         ensure!(
             self.nonce.is_none_or(|nonce| claims["nonce"] == nonce),
