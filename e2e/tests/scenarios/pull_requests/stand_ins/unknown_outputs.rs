@@ -82,7 +82,8 @@ fn an_unknown_output_defers_instances_and_providers_but_not_module_sources() -> 
 
     let call = "variable \"id\" { const = true }\nmodule \"m\" { source = \"./${var.id}\" }\n";
     let head = commit(host, "change", &[(APP_FILE, call)])?;
-    let message = text(&fixture.wait_phase(number, &head, APP, "Failed")?["message"]);
+    let failed = fixture.wait_phase(number, &head, APP, "Failed")?;
+    let message = text(&failed["message"]);
     assert!(
         message.ends_with("after the apply of a dependency: id."),
         "{message}"
