@@ -11,6 +11,7 @@ use serde_json::{Value, json};
 use ashlar_testkit::testbed::{Testbed, moto::Moto};
 
 const API: &str = "/apis/ashlar.dev/v1alpha1";
+const AUTHOR: &str = "ashlar.dev/author";
 const NAMESPACE: &str = "production";
 const MAIN: &str = "storefront";
 const MODULE_FILE: &str = "modules/services/main.tf";
@@ -68,6 +69,11 @@ impl Scene<'_> {
         let mut pages = vec![
             ("inbox", "/".to_owned()),
             ("workspaces", "/workspaces".to_owned()),
+            (
+                "address-search",
+                "/workspaces?search=terraform_data.item".to_owned(),
+            ),
+            ("activity", "/activity".to_owned()),
             ("graph", "/graph".to_owned()),
             ("drift", "/drift".to_owned()),
             ("review", format!("{main}/plan")),
@@ -97,7 +103,11 @@ impl Scene<'_> {
             {"name": "AWS_ENDPOINT_URL", "value": self.moto.url},
             {"name": "AWS_EC2_METADATA_DISABLED", "value": "true"},
         ]);
-        self.testbed.api.create_workspace(namespace, name, &spec)
+        let metadata = json!({"name": name, "annotations": {AUTHOR: "alice@example.com"}});
+        let object = json!({"apiVersion": "ashlar.dev/v1alpha1", "kind": "Workspace", "metadata": metadata, "spec": spec});
+        self.testbed
+            .api
+            .post(&format!("{API}/namespaces/{namespace}/workspaces"), &object)
     }
 
     fn wait(&mut self, name: &str, reason: &str) -> Result<()> {

@@ -8,7 +8,7 @@ use ashlar_testkit::git_hosts::{DEFAULT_BRANCH, GitHost, NewPullRequest};
 use ashlar_testkit::layout;
 use serde_json::json;
 
-use super::{API, NAMESPACE, Pages, Scene};
+use super::{API, AUTHOR, NAMESPACE, Pages, Scene};
 
 const LARGE_PLAN: &str = "e2e/tests/scenarios/large_plan";
 const ACCOUNTS: &str = r#"import {
@@ -52,7 +52,10 @@ impl Scene<'_> {
         let spec = json!({"source": {"inline": {"files": files}}, "approval": {"policy": "Auto"}});
         self.create(NAMESPACE, "buckets", spec, &[])?;
         self.wait("buckets", "Applied")?;
-        let release = json!({"spec": {"variables": [{"name": "release", "value": "v2"}]}});
+        let release = json!({
+            "metadata": {"annotations": {AUTHOR: null}},
+            "spec": {"variables": [{"name": "release", "value": "v2"}]},
+        });
         self.testbed.api.patch_workspace(NAMESPACE, "buckets", &release)?;
         self.wait("buckets", "AwaitingApproval")?;
         Ok(vec![
