@@ -62,7 +62,6 @@ fn an_unknown_output_defers_instances_and_providers_but_not_module_sources() -> 
     let diff = fixture
         .user("bob", "approver")?
         .plugin(&format!("plan {APP} --pull-request {number}"))?;
-    println!("{diff}");
     assert!(
         diff.contains("kiln_pot.main") && diff.contains("terraform_data.each[*]"),
         "{diff}"
