@@ -71,7 +71,8 @@ spec:
                 description: >-
                   Time between reminders of a plan that still awaits approval. The units are
                   `ms`, `s`, `m` and `h`, and the range is `1s` to `8760h`. If omitted, there are no
-                  reminders.
+                  reminders. For Slack and Teams, a reminder also lists the other plans that have
+                  waited for half of this time.
                 maxLength: 32
                 type: string
                 x-kubernetes-validations:
@@ -227,7 +228,9 @@ spec:
                 x-kubernetes-list-type: map
               delivered:
                 default: 0
-                description: Number of messages that the receiver has acknowledged.
+                description: >-
+                  Number of messages that the receiver has acknowledged. A summary counts as the
+                  messages that it combines.
                 format: int64
                 type: integer
               failed:
@@ -283,7 +286,9 @@ spec:
                 format: int64
                 type: integer
               outbox:
-                description: Up to 500 messages that are waiting to be sent, oldest first.
+                description: >-
+                  Up to 500 messages that are waiting to be sent, or to be combined into a
+                  summary.
                 items:
                   description: >-
                     A message that is waiting to be sent. It contains no values, error messages or
@@ -346,8 +351,8 @@ spec:
                       type: string
                     nextAttemptAt:
                       description: >-
-                        Earliest time of the next attempt. Absent if the message can be sent
-                        immediately.
+                        Earliest time of the next attempt. Absent unless an attempt is in progress or
+                        has failed.
                       format: date-time
                       type: string
                     reason:

@@ -280,7 +280,8 @@ spec:
                           digest:
                             description: >-
                               The digest that the Workspace's plan has after the merge, if nothing else
-                              changes.
+                              changes. A plan that uses unknown outputs of a dependency cannot be approved, and
+                              instead has an identifier that starts with `provisional:`.
                             type: string
                           drift:
                             description: Addresses of the first 10 resource instances that had changed outside Ashlar.
@@ -435,7 +436,7 @@ spec:
                       - phase
                       type: object
                     phase:
-                      description: "`Pending` (queued or planning), `Waiting` (for what `message` names), `Unaffected` (no file of the Workspace changes), `NoChanges`, `Planned`, `Denied` (by a PlanPolicy), `Failed`, or `Skipped` (an earlier release did not plan it)."
+                      description: "`Pending` (queued or planning), `Waiting` (for what `message` names), `Unaffected` (no file or planned input changes), `NoChanges`, `Planned`, `Denied` (by a PlanPolicy), `Failed`, or `Skipped` (an earlier release did not plan it)."
                       enum:
                       - Pending
                       - Waiting
@@ -518,7 +519,8 @@ spec:
                         digest:
                           description: >-
                             The digest that the Workspace's plan has after the merge, if nothing else
-                            changes.
+                            changes. A plan that uses unknown outputs of a dependency cannot be approved, and
+                            instead has an identifier that starts with `provisional:`.
                           type: string
                         drift:
                           description: Addresses of the first 10 resource instances that had changed outside Ashlar.

@@ -748,11 +748,17 @@ spec:
                   Limits on the Plan objects, Run objects and earlier states that the operator
                   retains.
                 properties:
+                  appliedPlans:
+                    description: "Number of the latest applies, including failed ones, whose diffs are retained even beyond `plans`. From 0 to `runs`, which is the default. With `plans: 0`, none is retained."
+                    format: int32
+                    maximum: 50.0
+                    minimum: 0.0
+                    type: integer
                   plans:
                     default: 3
                     description: >-
-                      Number of diffs to retain as Plan objects, from 0 to 20. Defaults to 3. With 0,
-                      no diff is published.
+                      Number of the latest diffs to retain as Plan objects, from 0 to 20. Defaults to
+                      3. With 0, no diff is published.
                     format: int32
                     maximum: 20.0
                     minimum: 0.0
@@ -776,6 +782,11 @@ spec:
                     minimum: 0.0
                     type: integer
                 type: object
+                x-kubernetes-validations:
+                - message: >-
+                    appliedPlans cannot exceed runs, because a diff is found through its Run; raise
+                    history.runs
+                  rule: "!has(self.appliedPlans) || self.appliedPlans <= self.runs"
               interval:
                 default: 10m
                 description: >-
@@ -1154,6 +1165,12 @@ spec:
                       rule: >-
                         (oldSelf.hasValue() && oldSelf.value() == self) ||
                         self.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
+                  upstreamOutputs:
+                    description: The outputs of its dependencies with which a Workspace is previewed.
+                    enum:
+                    - Current
+                    - Planned
+                    type: string
                   variables:
                     description: >-
                       Values that replace those of `spec.variables` in previews, for variables that
@@ -2290,6 +2307,43 @@ spec:
                 items:
                   type: string
                 type: array
+              edits:
+                description: >-
+                  Edits that are not applied yet, from which `plan.attribution.authors` is
+                  derived. For internal use.
+                properties:
+                  generation:
+                    description: Generation that the hashes describe.
+                    format: int64
+                    type: integer
+                  otherHash:
+                    description: Keyed hash of the other fields, except `approval` and `suspend`.
+                    type: string
+                  pending:
+                    description: Last edit by each of up to 10 users.
+                    items:
+                      description: An edit of the spec fields that determine a plan.
+                      properties:
+                        generation:
+                          description: Generation in which the operator saw the edit.
+                          format: int64
+                          type: integer
+                        user:
+                          description: Value of the `ashlar.dev/author` annotation.
+                          type: string
+                      required:
+                      - generation
+                      - user
+                      type: object
+                    type: array
+                  planHash:
+                    description: Keyed hash of the spec fields that determine a plan.
+                    type: string
+                required:
+                - generation
+                - otherHash
+                - planHash
+                type: object
               failures:
                 description: >-
                   Number of consecutive failed runs, which determines the retry delay. Absent if
@@ -2358,18 +2412,20 @@ spec:
                       nothing without the operator's key.
                     type: string
                   observed:
-                    description: First 100 Secrets and ConfigMaps that were read.
+                    description: "First 100 objects that were read: Secrets, ConfigMaps, and Workspaces with the same source whose outputs are used."
                     items:
-                      description: A Secret or ConfigMap that the Workspace refers to.
+                      description: An object that the Workspace refers to.
                       properties:
                         hash:
-                          description: Keyed hash of the object's data.
+                          description: >-
+                            Keyed hash of the object's data. For a Workspace, the serial of the state that
+                            was read.
                           type: string
                         kind:
-                          description: "Kind of the object: `Secret` or `ConfigMap`."
+                          description: "Kind of the object: `Secret`, `ConfigMap` or `Workspace`."
                           type: string
                         name:
-                          description: Name of the object.
+                          description: Name of the object. For a Workspace, `NAMESPACE/NAME`.
                           type: string
                       required:
                       - hash
@@ -2597,6 +2653,59 @@ spec:
               plan:
                 description: Latest plan. It lists addresses and attribute names, and no attribute values.
                 properties:
+                  attribution:
+                    description: Authors, commit and changed inputs, as far as they are known.
+                    properties:
+                      authors:
+                        description: >-
+                          Kubernetes users whose edits of the Workspace the plan applies, or the
+                          requester of its Operation. Empty if no author is known, as for a drift correction, a
+                          commit or a changed Secret.
+                        items:
+                          type: string
+                        type: array
+                      changedInputs:
+                        description: >-
+                          Names of the first 20 variables and provider settings that changed since the
+                          last apply. Empty before the first apply.
+                        items:
+                          type: string
+                        type: array
+                      commit:
+                        description: Value of the Workspace's `status.source.commit` when the plan was created.
+                        properties:
+                          alreadyApplied:
+                            description: >-
+                              True if a plan of these files has been applied or was empty, so that later
+                              plans have another cause.
+                            type: boolean
+                          author:
+                            description: >-
+                              Name of the author, which the committer can choose freely. Absent for Flux
+                              sources.
+                            type: string
+                          changedFiles:
+                            description: >-
+                              True if this commit is known to have changed the Workspace's files. Otherwise,
+                              it was the newest commit when they were fetched, and may be unrelated.
+                            type: boolean
+                          id:
+                            description: ID of the commit.
+                            type: string
+                          subject:
+                            description: First line of the message, shortened to 200 characters. Absent for Flux sources.
+                            type: string
+                          url:
+                            description: Link to the commit, derived from the repository's URL.
+                            type: string
+                        required:
+                        - id
+                        type: object
+                      omittedInputs:
+                        description: Number of names that `changedInputs` omits. Absent if zero.
+                        format: int64
+                        type: integer
+                    type: object
                   basis:
                     description: >-
                       Inputs and state that the plan is based on. If they change, a new plan
@@ -3124,6 +3233,38 @@ spec:
                   checkedFor:
                     description: "Hash of the spec generation, variables and Operation for which the branch or tag was last checked. For internal use: if it does not match, the operator checks again before it plans."
                     type: string
+                  commit:
+                    description: >-
+                      Commit at which the files that a plan can read last changed. Later commits that
+                      leave them alone do not replace it.
+                    properties:
+                      alreadyApplied:
+                        description: >-
+                          True if a plan of these files has been applied or was empty, so that later
+                          plans have another cause.
+                        type: boolean
+                      author:
+                        description: >-
+                          Name of the author, which the committer can choose freely. Absent for Flux
+                          sources.
+                        type: string
+                      changedFiles:
+                        description: >-
+                          True if this commit is known to have changed the Workspace's files. Otherwise,
+                          it was the newest commit when they were fetched, and may be unrelated.
+                        type: boolean
+                      id:
+                        description: ID of the commit.
+                        type: string
+                      subject:
+                        description: First line of the message, shortened to 200 characters. Absent for Flux sources.
+                        type: string
+                      url:
+                        description: Link to the commit, derived from the repository's URL.
+                        type: string
+                    required:
+                    - id
+                    type: object
                   configDigest:
                     description: "Keyed hash of the files that a plan can read: the modules, and other paths that they name. A new revision triggers a plan only if this hash changes."
                     type: string

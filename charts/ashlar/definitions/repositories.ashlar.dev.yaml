@@ -75,9 +75,9 @@ spec:
                   comment:
                     default: Summary
                     description: >-
-                      Content of the comment. `Summary` (the default) has counts, destroyed addresses
-                      and rule results. `Diff` adds the masked diffs and error messages, which
-                      everyone who can read the pull request then sees. `None` posts no comment.
+                      Content of the comment. `Summary` (the default) has counts, changed addresses
+                      and rule results. `Diff` adds the masked diffs and error messages, which everyone
+                      who can read the pull request then sees. `None` posts no comment.
                     enum:
                     - None
                     - Summary

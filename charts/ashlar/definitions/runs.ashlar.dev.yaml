@@ -123,6 +123,59 @@ spec:
                 required:
                 - method
                 type: object
+              attribution:
+                description: Authors, commit and changed inputs, as far as they are known.
+                properties:
+                  authors:
+                    description: >-
+                      Kubernetes users whose edits of the Workspace the plan applies, or the
+                      requester of its Operation. Empty if no author is known, as for a drift correction, a
+                      commit or a changed Secret.
+                    items:
+                      type: string
+                    type: array
+                  changedInputs:
+                    description: >-
+                      Names of the first 20 variables and provider settings that changed since the
+                      last apply. Empty before the first apply.
+                    items:
+                      type: string
+                    type: array
+                  commit:
+                    description: Value of the Workspace's `status.source.commit` when the plan was created.
+                    properties:
+                      alreadyApplied:
+                        description: >-
+                          True if a plan of these files has been applied or was empty, so that later
+                          plans have another cause.
+                        type: boolean
+                      author:
+                        description: >-
+                          Name of the author, which the committer can choose freely. Absent for Flux
+                          sources.
+                        type: string
+                      changedFiles:
+                        description: >-
+                          True if this commit is known to have changed the Workspace's files. Otherwise,
+                          it was the newest commit when they were fetched, and may be unrelated.
+                        type: boolean
+                      id:
+                        description: ID of the commit.
+                        type: string
+                      subject:
+                        description: First line of the message, shortened to 200 characters. Absent for Flux sources.
+                        type: string
+                      url:
+                        description: Link to the commit, derived from the repository's URL.
+                        type: string
+                    required:
+                    - id
+                    type: object
+                  omittedInputs:
+                    description: Number of names that `changedInputs` omits. Absent if zero.
+                    format: int64
+                    type: integer
+                type: object
               cause:
                 description: "Why the plan was created: `PullRequest` for a preview, or a value of the Workspace's `status.plan.cause`."
                 type: string
