@@ -4,8 +4,8 @@
 //! module counts only edits that it has seen, and omits an author in case of doubt.
 
 use ashlar_api::{
-    Attribution, EditsStatus, PlanKind, PlanStatus, SpecEdit, Standing, Workspace, WorkspaceSpec,
-    WorkspaceStatus,
+    Attribution, Commit, EditsStatus, PlanKind, PlanStatus, SourceStatus, SpecEdit, Standing, Workspace,
+    WorkspaceSpec, WorkspaceStatus,
 };
 use ashlar_controller_model::request::{RunInfo, plan_kind};
 use ashlar_store::kube::WorkspaceKeys;
@@ -55,7 +55,12 @@ pub(crate) fn track(
         .edits
         .as_ref()
         .map_or(status.observed_generation.max(0), |edits| edits.generation);
-    if let Some(authorship) = status.authorship.as_ref().filter(|_| generation != seen) {
+    // The status of an earlier release has no hashes. They wait for another write, because an older CRD drops them again.
+    let is_rescheduled = |stored: &WorkspaceStatus| stored.next_run_at != status.next_run_at;
+    let adds_hashes = status.edits.is_none() && workspace.status.as_ref().is_some_and(is_rescheduled);
+    if let Some(authorship) = &status.authorship
+        && (generation != seen || adds_hashes)
+    {
         let [plan_hash, other_hash] = hashes(&workspace.spec, keys);
         let is_single_edit = generation == seen + 1;
         let changes_plan = match &status.edits {
@@ -100,6 +105,26 @@ pub(crate) fn note_applied(status: &mut WorkspaceStatus, generation: i64) {
     if let Some(commit) = status.source.as_mut().and_then(|source| source.commit.as_mut()) {
         commit.already_applied |= plan.kind == PlanKind::Apply;
     }
+}
+
+/// The value of `status.source.commit` after a fetch.
+pub(crate) fn commit_after_fetch(known: Option<&SourceStatus>, fetched: &SourceStatus) -> Option<Commit> {
+    let Some(known) = known else {
+        return fetched.commit.clone();
+    };
+    // In a repository with many Workspaces, most commits are unrelated to this one.
+    if known.config_digest == fetched.config_digest {
+        return known.commit.clone();
+    }
+    let unapplied = known.commit.as_ref().filter(|commit| !commit.already_applied);
+    // An edit of the spec or a module upgrade has changed the files.
+    if known.revision == fetched.revision {
+        return unapplied.cloned();
+    }
+    let mut commit = fetched.commit.clone()?;
+    // The next plan also has the changes of the earlier commit, which can have another author.
+    commit.changed_files &= unapplied.is_none();
+    Some(commit)
 }
 
 fn has_other_inputs(workspace: &Workspace, inputs: Option<&str>) -> bool {
@@ -183,7 +208,7 @@ mod tests {
     use super::*;
 
     /// Plays steps, and returns the authors of the next plan. `USER:FIELD` is an edit, `.` is a reconcile, and a number
-    /// is the end of an apply that began in that generation.
+    /// is the end of an apply that began in that generation. `prune` drops `status.edits`, and `check` ends a periodic check.
     fn authors(steps: &str) -> String {
         let keys = OperatorKey::new([1; 32]).workspace("uid");
         let spec = json!({"source": {"git": {"url": "u", "ref": {"tag": "v"}}}});
@@ -212,7 +237,13 @@ mod tests {
                 });
                 status.plan = serde_json::from_value(plan).unwrap();
                 note_applied(&mut status, applied);
+            } else if step == "prune" {
+                status.edits = None;
             } else {
+                object["status"] = json!(status);
+                if step == "check" {
+                    status.next_run_at = serde_json::from_value(json!("2026-01-01T00:00:00Z")).unwrap();
+                }
                 track(&decode(&object), &mut status, Some("inputs"), &keys);
                 status.observed_generation = generation;
             }
@@ -235,8 +266,30 @@ mod tests {
             ("ann:variable bob:interval .", ""),
             ("ann:variable . 1 ann:variable bob:interval .", ""),
             ("ann:variable . 1 bob:variable bob:approval .", "bob"),
+            ("ann:variable . 1 prune . bob:tag .", ""),
+            ("ann:variable . 1 prune check", ""),
+            ("ann:variable . 1 prune check bob:tag .", "bob"),
         ] {
             assert_eq!(authors(steps), expected, "{steps}");
+        }
+    }
+
+    #[test]
+    fn a_commit_is_not_named_for_the_changes_of_others() {
+        let source = |id: &str, files: &str, is_applied: bool| -> SourceStatus {
+            let commit = json!({"id": id, "changedFiles": true, "alreadyApplied": is_applied});
+            serde_json::from_value(json!({"revision": id, "configDigest": files, "commit": commit})).unwrap()
+        };
+        for (is_applied, id, files, expected) in [
+            (true, "b", "old", Some(("a", true))),
+            (true, "b", "new", Some(("b", true))),
+            (false, "b", "new", Some(("b", false))),
+            (true, "a", "new", None),
+            (false, "a", "new", Some(("a", true))),
+        ] {
+            let commit = commit_after_fetch(Some(&source("a", "old", is_applied)), &source(id, files, false));
+            let found = commit.as_ref().map(|commit| (&*commit.id, commit.changed_files));
+            assert_eq!(found, expected, "{is_applied} {id} {files}");
         }
     }
 }

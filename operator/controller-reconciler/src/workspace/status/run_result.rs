@@ -146,11 +146,7 @@ impl Merge<'_> {
     fn success(&mut self, outcome: &Outcome) {
         match outcome {
             Outcome::Fetched { source, previous_mac } if self.is_latest_fetch(previous_mac) => {
-                // In a repository with many Workspaces, most commits are unrelated to this one.
-                let commit = match &self.status.source {
-                    Some(known) if known.config_digest == source.config_digest => known.commit.clone(),
-                    _ => source.commit.clone(),
-                };
+                let commit = attribution::commit_after_fetch(self.status.source.as_ref(), source);
                 // A fetch does not load an unchanged revision again.
                 let unchanged = self
                     .status
