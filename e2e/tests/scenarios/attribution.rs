@@ -60,6 +60,8 @@ fn an_editor_is_the_author_only_of_their_own_change() -> Result<()> {
     }
     let runs = viewer.plugin("runs -o wide")?;
     assert!(runs.contains(" dave ") && runs.contains(" var.size "), "{runs}");
+    let released = "NAME TYPE OUTCOME CHANGES CAUSE APPROVERS DURATION AGE DIGEST";
+    assert!(runs.split_whitespace().take(9).eq(released.split(' ')), "{runs}");
     let notes = String::from_utf8(team.user("bob").output("ashlar plan app", "")?.stderr)?;
     assert!(notes.contains("Author: dave\n"), "{notes}");
 
@@ -69,7 +71,7 @@ fn an_editor_is_the_author_only_of_their_own_change() -> Result<()> {
 
     team.user("erin").plugin("taint app terraform_data.a")?;
     eventually("the Operation has a Run", || {
-        Ok(viewer.plugin("runs")?.contains(" erin "))
+        Ok(viewer.plugin("runs -o wide")?.contains(" erin "))
     })
 }
 
@@ -113,6 +115,8 @@ fn a_run_names_the_commit_that_changed_its_files() -> Result<()> {
         &json!({"source": {"git": {"url": format!("{url}.git")}, "path": "app"}}),
     )?;
     let first = namespace.pending(APP, "")?;
+    namespace.approve(APP, &first)?;
+    team.wait_applied(1)?;
 
     let related = change("c")?;
     fetch(&related)?;
@@ -122,30 +126,34 @@ fn a_run_names_the_commit_that_changed_its_files() -> Result<()> {
     let mut commit = json!({
         "id": related, "subject": "another state", "author": "Test", "url": format!("{url}/commit/{related}"), "changedFiles": true,
     });
-    assert_eq!(attribution(&team, 1)?, json!({"commit": commit}));
-    assert_eq!(team.applies()?[0]["spec"]["revision"], unrelated);
+    assert_eq!(attribution(&team, 2)?, json!({"commit": commit}));
+    assert_eq!(team.applies()?[1]["spec"]["revision"], unrelated);
 
     namespace.patch(
         APP,
         &json!({"spec": {"approval": {"policy": "Auto", "approvedPlan": null}}}),
     )?;
-    team.wait_applied(1)?;
+    team.wait_applied(2)?;
     edit(&team, "author", size(1))?;
     commit["alreadyApplied"] = json!(true);
     assert_eq!(
-        attribution(&team, 2)?,
+        attribution(&team, 3)?,
         json!({"authors": ["author"], "commit": commit, "changedInputs": ["var.size"]})
     );
 
     change("d")?;
     let newest = hosts.commit("infra", &[("README.md", "2")])?;
     fetch(&newest)?;
-    assert_eq!(attribution(&team, 3)?["authors"], Value::Null);
+    assert_eq!(attribution(&team, 4)?["authors"], Value::Null);
     let runs = team.user("viewer").plugin("runs -o wide")?;
     assert!(
         runs.ends_with(&format!("up to {newest:.12} another state (Test)\n")),
         "{runs}"
     );
+
+    let files = json!({"extra.tf": r#"resource "terraform_data" "e" {}"#});
+    edit(&team, "author", json!({"source": {"extraFiles": files}}))?;
+    assert_eq!(attribution(&team, 5)?, json!({"authors": ["author"]}));
 
     // These use the first Workspace's download, and the source cache.
     for (name, reference) in [("shared", Value::Null), ("cached", json!({"branch": "main"}))] {

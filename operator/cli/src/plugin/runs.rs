@@ -30,16 +30,8 @@ pub(super) async fn run(client: Client, args: &ListArgs, printer: &Printer) -> a
     let runs = list(&client, uid.as_deref(), args.all_namespaces).await?;
     let listing = Listing {
         kind: "run",
-        columns: &[
-            "TYPE",
-            "OUTCOME",
-            "CHANGES",
-            "CAUSE",
-            "APPROVERS",
-            "DURATION",
-            "AUTHORS",
-        ],
-        wide_columns: &["DIGEST", "CHANGED INPUTS", "COMMIT (UNVERIFIED)"],
+        columns: &["TYPE", "OUTCOME", "CHANGES", "CAUSE", "APPROVERS", "DURATION"],
+        wide_columns: &["DIGEST", "AUTHORS", "CHANGED INPUTS", "COMMIT (UNVERIFIED)"],
         is_single: false,
         rows: runs.into_iter().map(row).collect(),
     };
@@ -90,7 +82,6 @@ fn row((record, object): (Record, Box<RawValue>)) -> Row {
             .started_at
             .zip(end)
             .map(|(start, end)| duration(end.duration_since(start.0))),
-        Some(attribution.authors.join(",")),
     ];
     Row {
         object,
@@ -98,6 +89,7 @@ fn row((record, object): (Record, Box<RawValue>)) -> Row {
         cells: cells.map(Option::unwrap_or_default).into(),
         wide: vec![
             spec.digest.unwrap_or_default(),
+            attribution.authors.join(","),
             attribution.inputs_text(),
             commit.unwrap_or_default(),
         ],
