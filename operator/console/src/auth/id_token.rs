@@ -86,8 +86,10 @@ impl Verifier<'_> {
                 .is_ok()
         };
         let is_signed = match algorithm.uses_shared_secret() {
+            // Anyone can sign with the empty secret of a public client.
             true => self
                 .client_secret
+                .filter(|secret| !secret.is_empty())
                 .is_some_and(|secret| has_signed(&CoreJsonWebKey::new_symmetric(secret.into()))),
             false => self.metadata.jwks().keys().iter().any(has_signed),
         };
@@ -118,7 +120,7 @@ mod tests {
 
     const GOOGLE: &str = "https://accounts.google.com";
 
-    fn check(header: &Json, changes: &Json, key: &str) -> String {
+    fn check(header: &Json, changes: &Json, key: &str, client_secret: &str) -> String {
         let metadata = json!({
             "issuer": GOOGLE, "authorization_endpoint": GOOGLE, "jwks_uri": GOOGLE, "response_types_supported": ["code"],
             "subject_types_supported": ["public"], "id_token_signing_alg_values_supported": ["HS256", "RS256", "none"],
@@ -135,7 +137,7 @@ mod tests {
         let verifier = Verifier {
             metadata: &serde_json::from_value(metadata).unwrap(),
             client_id: "console",
-            client_secret: Some("secret"),
+            client_secret: Some(client_secret),
             nonce: Some("n"),
             now: Timestamp::from_second(100).unwrap(),
         };
@@ -165,7 +167,7 @@ mod tests {
             (json!({"exp": 1e30}), "claim exp"),
             (json!({"exp": 100}), "expired"),
         ] {
-            let result = check(&json!({"alg": "HS256"}), &changes, "secret");
+            let result = check(&json!({"alg": "HS256"}), &changes, "secret", "secret");
             assert!(result.contains(expected), "{changes}: {result}");
         }
     }
@@ -179,8 +181,9 @@ mod tests {
             (json!({"alg": "HS512"}), "secret", "algorithm"),
             (json!({"alg": "HS256", "crit": ["b64"]}), "secret", "crit"),
         ] {
-            let result = check(&header, &json!({}), key);
+            let result = check(&header, &json!({}), key, "secret");
             assert!(result.contains(expected), "{header}: {result}");
         }
+        assert!(check(&json!({"alg": "HS256"}), &json!({}), "", "").contains("signature"));
     }
 }
