@@ -40,7 +40,7 @@ fn a_viewer_finds_who_changed_what_and_where() -> Result<()> {
     browser.wait_for("#activity", "Failed")?;
     check_page(&browser)?;
     for (query, expected) in [
-        ("status=failed", "var.size"),
+        ("status=failed&search=var.size", "var.size"),
         ("status=applies&search=author", "By author"),
         ("status=applies&search=terraform_data.b", "Apply of small"),
         ("status=applies&search=another+state", "Unverified"),
@@ -48,6 +48,11 @@ fn a_viewer_finds_who_changed_what_and_where() -> Result<()> {
         open(&format!("/activity?{query}"))?;
         browser.wait_for("#activity", expected)?;
         assert!(!browser.text("#activity")?.contains("large"), "{query}");
+        assert_eq!(
+            browser.has("#incomplete")?,
+            query.contains("terraform_data"),
+            "{query}"
+        );
     }
     for (link, page) in [("#activity .name", "#log"), ("#heading .button", "#summary")] {
         browser.click(link)?;
@@ -59,7 +64,7 @@ fn a_viewer_finds_who_changed_what_and_where() -> Result<()> {
 
     open("/workspaces?search=terraform_data.b")?;
     browser.wait_for(".fleet", "terraform_data.b[1]")?;
-    assert!(!browser.has(".fleet tbody tr + tr")?);
+    assert!(!browser.has(".fleet tbody tr + tr .name")?);
     browser.wait_for("#incomplete", "/large omits 4 of its addresses")?;
     browser.wait_for("#incomplete", "Only these namespaces")?;
     check_page(&browser)?;

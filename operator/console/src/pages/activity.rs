@@ -47,6 +47,12 @@ impl Activity<'_> {
         self.matching.iter().filter(|run| run.has_status(status)).count()
     }
 
+    /// A name such as `env.REGION` or `jane.doe` is also a valid address.
+    fn is_text_search(&self) -> bool {
+        let search = &self.listing.filter.search;
+        self.matching.iter().any(|run| run.mentions(search))
+    }
+
     fn with_status(&self, status: &str) -> String {
         let status = status.to_owned();
         link(
