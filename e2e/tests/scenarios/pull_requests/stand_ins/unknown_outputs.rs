@@ -69,14 +69,28 @@ fn an_unknown_output_defers_instances_and_providers_but_not_module_sources() -> 
 
     // The ID of a new object is unknown whatever the dependency's outputs are.
     let rule = json!({"name": "id", "effect": "Deny", "changes": {"types": ["terraform_data"]}, "expression": "change.after.id == ''"});
+    let deletions = json!({"name": "keep", "effect": "Deny", "changes": {"types": ["kiln_pot"], "actions": ["delete"]}, "expression": format!("workspace.name == '{APP}'")});
     let selector = json!({"matchLabels": {"kubernetes.io/metadata.name": namespace.name}});
     namespace.apply_all([json!({
         "apiVersion": "ashlar.dev/v1alpha1", "kind": "PlanPolicy", "metadata": {"name": namespace.name},
-        "spec": {"namespaceSelector": selector, "rules": [rule]},
+        "spec": {"namespaceSelector": selector, "rules": [rule, deletions]},
     })])?;
     let added = format!("{module}resource \"terraform_data\" \"new\" {{}}\n");
     let head = commit(host, "change", &[(APP_FILE, &added)])?;
     fixture.wait_phase(number, &head, APP, "Denied")?;
+
+    // The provider's unknown argument defers this deletion.
+    let renamed = module.replace("main", "other");
+    let head = commit(host, "change", &[(APP_FILE, &renamed)])?;
+    let denied = fixture.wait_phase(number, &head, APP, "Denied")?;
+    assert_eq!(
+        json!([
+            denied["destructions"],
+            denied["plan"]["destroys"],
+            denied["rules"][0]["rule"]
+        ]),
+        json!([["kiln_pot.main"], 1, "keep"])
+    );
     namespace.kubectl(&["delete", "planpolicy", &namespace.name])?;
 
     let call = "variable \"id\" { const = true }\nmodule \"m\" { source = \"./${var.id}\" }\n";
@@ -84,7 +98,7 @@ fn an_unknown_output_defers_instances_and_providers_but_not_module_sources() -> 
     let failed = fixture.wait_phase(number, &head, APP, "Failed")?;
     let message = text(&failed["message"]);
     assert!(
-        message.ends_with("after the apply of a dependency: id."),
+        message.contains("after the apply of a dependency: id."),
         "{message}"
     );
     fixture.wait_status(&head, StatusState::Failure).map(drop)

@@ -72,11 +72,16 @@ async fn plan(session: &RunSession, params: &PreviewParams) -> Result<Outcome, R
     let inputs = require_inputs(&request.inputs, Reason::PlanFailed)?;
     let outputs = planned_outputs::of_preview(&explained.created, planned, inputs, &params.bound);
     contents.planned_outputs = PlannedOutputs::encrypt(outputs, &session.env.keys);
-    let causes = explained.causes.clone();
-    let mut status = report(session, params, &stored, explained).await?;
-    if !params.unknown_variables().is_empty() {
-        provisional::postpone_rules(session, params, planned, &causes, &mut status).await;
-    }
+    let status = if params.unknown_variables().is_empty() {
+        report(session, params, &stored, explained).await?
+    } else {
+        let destructions = provisional::add_deferred_destructions(plan, &mut contents.changes);
+        let causes = explained.causes.clone();
+        let mut status = report(session, params, &stored, explained).await?;
+        status.summary.deletes += destructions;
+        provisional::revise_rules(session, params, planned, &causes, &mut status).await;
+        status
+    };
     Ok(Outcome::Planned {
         plan: Box::new(status),
         outputs: None,

@@ -1,9 +1,17 @@
-//! Adapts a preview that has unknown variables: its identifier, its errors and the results of its rules.
+//! Adapts a preview that has unknown variables: its identifier, its errors, its destructions and the results of its rules.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
-use ashlar_api::{ChangeCause, PROVISIONAL_PREFIX, PlanStatus, RuleEffect, RuleResult};
-use ashlar_controller_model::{message::truncate, request::PreviewParams, result::RunError, rules_mac};
+use ashlar_api::{ChangeCause, ChangeSet, PROVISIONAL_PREFIX, PlanStatus, RuleEffect, RuleResult};
+use ashlar_controller_model::{
+    change_set::{self, DELETE, MAX_BYTES},
+    message::truncate,
+    request::PreviewParams,
+    result::RunError,
+    rules_mac,
+    state::api_int,
+};
+use ashlar_plan::Plan;
 use ashlar_policy::needs_unknown_value;
 use ashlar_store::{Recovered, kube::WorkspaceKeys};
 use ashlar_value::Dialect;
@@ -30,25 +38,42 @@ pub(super) fn explain_failure(mut error: RunError, params: &PreviewParams) -> Ru
     error
 }
 
-/// Turns a denial into a warning if its rule is inconclusive only because of the unknown variables.
-pub(super) async fn postpone_rules(
+/// Adds the deferred deletions and replacements to `changes`, and returns their number. The plan after the merge does not defer them.
+pub(super) fn add_deferred_destructions(plan: &Plan, changes: &mut ChangeSet) -> i64 {
+    let deferred = plan.deferred.iter().map(|deferred| &deferred.change);
+    let destroyed = deferred.filter(|change| change.action.destroys());
+    let mut addresses = BTreeSet::from_iter(destroyed.map(|change| change.address.to_string()));
+    // A replacement that creates first can defer only its deletion.
+    for change in plan.changes.iter().filter(|change| change.action.destroys()) {
+        addresses.remove(&change.address.to_string());
+    }
+    for address in &addresses {
+        change_set::insert(changes, DELETE, address);
+    }
+    *changes = change_set::bounded(changes, MAX_BYTES);
+    api_int(addresses.len())
+}
+
+/// Corrects the results of the `Deny` rules with a second plan, in which the unknown variables have their current values.
+///
+/// An unknown value does not record its origin, and rules do not see deferred changes. The second plan shows which rules need
+/// other unknown values, and which deny a change that the variables defer.
+pub(super) async fn revise_rules(
     session: &RunSession,
     params: &PreviewParams,
     stored: &Recovered,
     causes: &BTreeMap<String, ChangeCause>,
     status: &mut PlanStatus,
 ) {
+    let defers = status.summary.deferred > 0;
     let Some(mut rules) = status
         .rules
-        .take_if(|rules| rules.results.iter().any(is_undecided))
+        .take_if(|rules| defers || rules.results.iter().any(is_undecided))
     else {
         return;
     };
     let current = results_with_current_values(session, params, stored, causes).await;
-    // The new files may not work with the current values, but a plan that timed out shows nothing.
-    if !session.handle.stop.is_set() {
-        postpone(&mut rules.results, &current.unwrap_or_default());
-    }
+    revise(&mut rules.results, current, defers);
     status.rules = Some(rules_mac::sign(
         &status.digest,
         &params.plan.rules,
@@ -61,13 +86,16 @@ fn is_undecided(result: &RuleResult) -> bool {
     result.effect == RuleEffect::Deny && needs_unknown_value(result)
 }
 
-/// An unknown value does not record its origin. A plan with known variables shows which rules need other unknown values.
+/// Returns `None` if the plan fails. There are no results if a variable has no value yet.
 async fn results_with_current_values(
     session: &RunSession,
     params: &PreviewParams,
     stored: &Recovered,
     causes: &BTreeMap<String, ChangeCause>,
 ) -> Option<Vec<RuleResult>> {
+    if params.current_values.is_empty() {
+        return Some(Vec::new());
+    }
     // An output includes its type, so parsing it needs no configuration.
     let variables = variables::parse(
         &Vec::new(),
@@ -76,7 +104,7 @@ async fn results_with_current_values(
         Vec::new(),
     );
     let variant = Variant {
-        variables: variables.ok().filter(|values| !values.is_empty())?,
+        variables: variables.ok()?,
         preserved: Preserved::always(&session.settings.ignored_drift),
         is_hypothetical: true,
         ..Variant::default()
@@ -85,22 +113,37 @@ async fn results_with_current_values(
     let created = Box::pin(create(session, &slot, stored, &params.plan, variant))
         .await
         .ok()?;
-    let json = created.render(causes, true).for_rules?;
-    Some(
-        params
-            .plan
-            .rules
-            .evaluate(&json, &workspace.namespace, &workspace.name),
-    )
+    if !created.plan.wants_approval() {
+        return Some(Vec::new());
+    }
+    let (json, rules) = (created.render(causes, true).for_rules?, &params.plan.rules);
+    Some(rules.evaluate(&json, &workspace.namespace, &workspace.name))
 }
 
-/// `current` has the results for the current values of the variables.
-fn postpone(results: &mut [RuleResult], current: &[RuleResult]) {
+/// `current` is the result of [`results_with_current_values`].
+fn revise(results: &mut Vec<RuleResult>, current: Option<Vec<RuleResult>>, defers: bool) {
+    let is_same = |one: &RuleResult, other: &RuleResult| one.policy == other.policy && one.rule == other.rule;
     for result in results.iter_mut().filter(|result| is_undecided(result)) {
-        let is_same = |other: &RuleResult| (&other.policy, &other.rule) == (&result.policy, &result.rule);
-        if !current.iter().any(|other| other.inconclusive && is_same(other)) {
-            result.effect = RuleEffect::Warn;
-            result.message += " The rule can still deny the plan after the merge.";
+        match &current {
+            None => {
+                result.message += " It denies the preview, because a plan with the current outputs failed."
+            }
+            Some(current)
+                if current
+                    .iter()
+                    .any(|other| other.inconclusive && is_same(result, other)) => {}
+            Some(_) => {
+                result.effect = RuleEffect::Warn;
+                result.message += " The rule can still deny the plan after the merge.";
+            }
+        }
+    }
+    let current = current.filter(|_| defers).into_iter().flatten();
+    for mut denial in current.filter(|result| result.effect == RuleEffect::Deny) {
+        results.retain(|result| result.effect == RuleEffect::Deny || !is_same(result, &denial));
+        if !results.iter().any(|result| is_same(result, &denial)) {
+            denial.message += " The deferred changes were checked with the current outputs.";
+            results.push(denial);
         }
     }
 }
@@ -108,10 +151,13 @@ fn postpone(results: &mut [RuleResult], current: &[RuleResult]) {
 #[cfg(test)]
 mod tests {
     use ashlar_api::{Approval, PlanPolicySpec};
+    use ashlar_plan::{Action, Change, DeferredChange, DeferredReason, Options};
     use ashlar_policy::Rules;
+    use ashlar_state::State;
     use serde_json::{Value, json};
 
     use super::*;
+    use crate::run::plan::{drift::tests::plan_without_changes, known_drift::tests::update};
 
     fn evaluate(changes: &[&Value]) -> Vec<RuleResult> {
         let rule =
@@ -125,7 +171,8 @@ mod tests {
     }
 
     #[test]
-    fn only_a_rule_that_awaits_the_variables_is_postponed() {
+    fn only_a_rule_that_awaits_the_variables_is_postponed_and_deferral_hides_no_denial() {
+        use RuleEffect::{Deny, Warn};
         let port = |port: Value| json!({"actions": ["create"], "after": {"port": port}});
         let (ssh, https, masked) = (
             port(json!(22)),
@@ -133,16 +180,45 @@ mod tests {
             port(json!("(sensitive value)")),
         );
         let unknown = json!({"actions": ["create"], "after": {}, "after_unknown": {"port": true}});
-        for (provisional, current, expected) in [
-            (vec![&unknown], vec![], RuleEffect::Warn),
-            (vec![&unknown], vec![&https], RuleEffect::Warn),
-            (vec![&unknown], vec![&unknown], RuleEffect::Deny),
-            (vec![&unknown, &ssh], vec![], RuleEffect::Deny),
-            (vec![&unknown, &masked], vec![], RuleEffect::Deny),
+        for (provisional, current, defers, expected) in [
+            (vec![&unknown], Some(vec![]), false, Some(Warn)),
+            (vec![&unknown], Some(vec![&https]), true, Some(Warn)),
+            (vec![&unknown], Some(vec![&ssh]), false, Some(Warn)),
+            (vec![&unknown], Some(vec![&unknown]), true, Some(Deny)),
+            (vec![&unknown], None, false, Some(Deny)),
+            (vec![&unknown, &ssh], Some(vec![]), false, Some(Deny)),
+            (vec![&unknown, &masked], Some(vec![]), false, Some(Deny)),
+            (vec![&unknown], Some(vec![&ssh]), true, Some(Deny)),
+            (vec![], Some(vec![&ssh]), true, Some(Deny)),
+            (vec![], Some(vec![&https]), true, None),
         ] {
             let mut results = evaluate(&provisional);
-            postpone(&mut results, &evaluate(&current));
-            assert_eq!(results[0].effect, expected, "{provisional:?} {current:?}");
+            revise(&mut results, current.as_deref().map(evaluate), defers);
+            let effects = Vec::from_iter(results.iter().map(|result| result.effect));
+            assert_eq!(effects, expected.as_slice(), "{provisional:?} {current:?}");
         }
+    }
+
+    #[test]
+    fn each_deferred_destruction_counts_once() {
+        let change = |name: &str, action| Change {
+            address: format!("a.{name}").parse().unwrap(),
+            action,
+            ..update("null", "null")
+        };
+        let mut plan = plan_without_changes(Options::default(), State::default());
+        plan.changes.push(change("begun", Action::CreateThenDelete));
+        for (name, action) in [
+            ("begun", Action::Delete),
+            ("deleted", Action::Delete),
+            ("replaced", Action::DeleteThenCreate),
+            ("updated", Action::Update),
+        ] {
+            let (reason, change) = (DeferredReason::DeferredPrereq, change(name, action));
+            plan.deferred.push(DeferredChange { reason, change });
+        }
+        let mut changes = ChangeSet::new();
+        assert_eq!(add_deferred_destructions(&plan, &mut changes), 2);
+        assert_eq!(Vec::from_iter(&changes[DELETE]), ["a.deleted", "a.replaced"]);
     }
 }
