@@ -99,6 +99,59 @@ fn one_commit_is_applied_in_order_whichever_workspace_polls_first() -> Result<()
 }
 
 #[test]
+#[ignore = "slow: run `cargo xtask e2e long`"]
+fn the_bottom_of_a_diamond_applies_once_and_does_not_wait_for_an_unaffected_suspended_side() -> Result<()> {
+    let (fleet, hosts) = (Fleet::start("diamond", &[])?, Hosts::start()?);
+    let body = r#"
+variable "name" {}
+variable "a" {}
+variable "b" { default = "" }
+resource "kiln_pot" "main" {
+  name  = var.name
+  glaze = "${var.a}${var.b}"
+}
+output "a" { value = var.a }
+output "glaze" { value = kiln_pot.main.glaze }
+"#;
+    hosts.commit("all", &[("main.tf", &format!("{PROVIDERS}{body}"))])?;
+    let source =
+        json!({"git": {"url": format!("http://{}/git/all.git", hosts.address("http")), "interval": "1h"}});
+    let literal = |name: &str, value: &str| json!({"name": name, "value": value});
+    let read = |name: &str, from: &str, output: &str| json!({"name": name, "valueFrom": {"outputRef": {"name": from, "output": output}}});
+    for (name, mut variables) in [
+        ("top", vec![literal("a", "red")]),
+        ("left", vec![read("a", "top", "a")]),
+        ("right", vec![read("a", "top", "glaze")]),
+        (
+            "bottom",
+            vec![read("a", "left", "glaze"), read("b", "right", "glaze")],
+        ),
+    ] {
+        variables.push(literal("name", name));
+        fleet.create(name, "", json!({"source": source, "variables": variables}))?;
+    }
+    let change = |suffix: &str, expected: &str| {
+        fleet.edit(
+            "top",
+            json!({"variables": [literal("name", "top"), literal("a", "blue"), literal("b", suffix)]}),
+        )?;
+        eventually("the bottom is updated", || {
+            Ok(fleet.namespace.world.pot("pot-bottom-1")?["attributes"]["glaze"] == expected)
+        })
+    };
+    change("", "blueblue")?;
+    let updates = fleet.calls("update", "key")?;
+    assert_eq!(
+        updates.replace("right left", "left right"),
+        "top left right bottom"
+    );
+
+    fleet.edit("left", json!({"suspend": true}))?;
+    fleet.namespace.wait_reason("left", "Suspended")?;
+    change("green", "bluebluegreen")
+}
+
+#[test]
 fn a_destroyed_workspace_needs_no_output_of_its_dependency() -> Result<()> {
     let fleet = Fleet::start("vanished", &[])?;
     fleet.create("net", &module("net", false), json!({}))?;

@@ -68,10 +68,8 @@ impl Serials {
         let state = peer.status.as_ref().and_then(|status| status.state.as_ref());
         self.saved
             .extend(state.map(|state| (key.to_string(), state.serial)));
-        if !peer.is_suspended() {
-            let read = observed_serials(peer).map(|(name, serial)| (name.to_owned(), serial));
-            self.read.insert(key.clone(), read.collect());
-        }
+        let read = observed_serials(peer).map(|(name, serial)| (name.to_owned(), serial));
+        self.read.insert(key.clone(), read.collect());
     }
 
     /// A phrase for [`Peer::not_ready_reason`].
