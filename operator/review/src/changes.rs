@@ -113,7 +113,7 @@ impl ChangeList {
         }
         list.sort();
         for (index, entry) in list.entries.iter().enumerate() {
-            let mut group = Group::single(index, entry);
+            let mut group = Group::single(index, entry, list.body(entry));
             if entry.action.has_two_sides() {
                 let paths = list
                     .body(entry)

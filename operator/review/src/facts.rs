@@ -15,6 +15,8 @@ use crate::{
 
 /// A container at this depth is one fact.
 const MAX_DEPTH: usize = 16;
+/// The heading of an import by identity, or by a masked ID.
+const HIDDEN_IMPORT: &str = "# (imported)";
 /// The starts of the headings that have a value of one instance, and the names of those values.
 const VARIABLE_HEADINGS: [(&str, &str); 5] = [
     ("(imported from ", "import ID"),
@@ -70,6 +72,7 @@ pub(crate) fn read(body: &str, [before, after]: &[Json; 2]) -> Vec<Fact> {
         .take_while(|line| line.text.starts_with(HEADING))
         .count();
     let (headings, mut rest) = lines.split_at(count);
+    let has_hidden_import = headings.iter().any(|line| line.content == HIDDEN_IMPORT);
     let headings = headings.iter().enumerate();
     let mut reader = Reader {
         facts: headings
@@ -77,6 +80,7 @@ pub(crate) fn read(body: &str, [before, after]: &[Json; 2]) -> Vec<Fact> {
             .collect(),
         path: Vec::new(),
         before,
+        has_hidden_import,
     };
     if let [opening, others @ ..] = rest
         // An invocation has no signs, although all of it counts.
@@ -130,7 +134,13 @@ fn heading(line: &str, has_address: bool) -> Fact {
             };
             Fact::new(Kind::Heading, "", format!("# {reason}"), &[])
         }
-        None => Fact::new(Kind::Heading, "", format!("# {text}"), &[]),
+        None => {
+            let fact = Fact::new(Kind::Heading, "", format!("# {text}"), &[]);
+            Fact {
+                is_masked: fact.text == HIDDEN_IMPORT,
+                ..fact
+            }
+        }
     }
 }
 
@@ -139,6 +149,8 @@ struct Reader<'a> {
     /// The names of the containers that are being read.
     path: Vec<&'a str>,
     before: &'a Json,
+    /// Whether only the unchanged attributes say which object is imported.
+    has_hidden_import: bool,
 }
 
 impl<'a> Reader<'a> {
@@ -183,7 +195,8 @@ impl<'a> Reader<'a> {
         if item[0].sign != ' ' || item.iter().any(|line| line.forces) {
             return Some(Kind::Attribute);
         }
-        (key == "name" && is_repeated(self.before, &self.path)).then_some(Kind::Detail)
+        (self.has_hidden_import || (key == "name" && is_repeated(self.before, &self.path)))
+            .then_some(Kind::Detail)
     }
 }
 

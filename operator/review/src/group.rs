@@ -38,7 +38,7 @@ pub struct Group {
 
 impl Group {
     /// The group of an entry whose values are not known.
-    pub(crate) fn single(index: usize, entry: &Entry) -> Self {
+    pub(crate) fn single(index: usize, entry: &Entry, body: &str) -> Self {
         Self {
             members: vec![index],
             block: block_of(&entry.address),
@@ -51,7 +51,7 @@ impl Group {
             unusual: Vec::new(),
             varying: Vec::new(),
             diff: String::new(),
-            fingerprint: Sha256::digest([entry.action.id(), &entry.address].join(" ")).into(),
+            fingerprint: Sha256::digest([entry.action.id(), &entry.address, body].join(" ")).into(),
         }
     }
 

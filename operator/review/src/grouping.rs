@@ -18,15 +18,13 @@ use crate::{
     entry::Entry,
     facts::{self, Fact, Kind},
     group::Group,
-    outline::changed_lines,
+    outliers::{self, Draft, OUTLIER_RATIO},
 };
 
 /// A list of at most this length is read in full.
 pub(crate) const SHORT_LIST: usize = 10;
 /// The smallest group of similar changes.
 const MIN_SIMILAR: usize = 4;
-/// A group or a value stands out if another one is this many times as frequent.
-const OUTLIER_RATIO: usize = 4;
 /// Parts of headings, and the reasons that they give.
 const REASONS: [(&str, &str); 3] = [
     ("# is tainted", "tainted"),
@@ -41,14 +39,7 @@ struct Variant {
     members: Vec<usize>,
     /// See [`hashes`]. They are stored because the facts of a large plan take too much memory.
     values: Vec<u64>,
-}
-
-/// A group, with what its comparison with the other groups needs.
-struct Draft {
-    group: Group,
-    /// The facts that are shown and that all members share.
-    shared: Vec<Fact>,
-    family_size: usize,
+    parts: Vec<u64>,
 }
 
 pub(crate) fn group(entries: &[Entry], text: &str, document: &Document) -> Vec<Group> {
@@ -73,7 +64,7 @@ pub(crate) fn group(entries: &[Entry], text: &str, document: &Document) -> Vec<G
     let hasher = RandomState::new();
     for (index, entry) in entries.iter().enumerate() {
         let Some(facts) = read(entry) else {
-            groups.push((Group::single(index, entry), 1));
+            groups.push((Group::single(index, entry, &text[entry.range.clone()]), 1));
             continue;
         };
         let block = block_of(&entry.address);
@@ -87,6 +78,7 @@ pub(crate) fn group(entries: &[Entry], text: &str, document: &Document) -> Vec<G
             fingerprint,
             members: Vec::new(),
             values: hashes(&facts, &hasher),
+            parts: parts(&facts, &hasher),
         });
         variant.members.push(index);
     }
@@ -110,7 +102,7 @@ pub(crate) fn group(entries: &[Entry], text: &str, document: &Document) -> Vec<G
                 drafts.push(describe(&part, entry, read(entry).unwrap_or_default(), size));
             }
         }
-        mark_outliers(&mut drafts);
+        outliers::mark(&mut drafts);
         groups.extend(drafts.into_iter().map(|draft| (draft.group, draft.family_size)));
     }
     groups.sort_by_key(|(group, family_size)| {
@@ -158,20 +150,32 @@ fn fingerprints(block: &str, entry: &Entry, facts: &[Fact]) -> (Fingerprint, Fin
     (shape, hash.finalize().into())
 }
 
-/// A hash of each fact, and then of each fact's changed lines. The latter find an unusual edit of a list or a document
-/// whose other lines differ between all instances.
+/// A hash of each fact, and then the number of lines of each.
 fn hashes(facts: &[Fact], hasher: &RandomState) -> Vec<u64> {
-    let edits = facts.iter().map(|fact| {
-        let later_lines = fact.text.split_once('\n');
-        later_lines.map_or(0, |(_, text)| {
-            hasher.hash_one(Vec::from_iter(changed_lines(text)))
-        })
-    });
+    let lengths = facts.iter().map(|fact| fact.text.lines().count() as u64);
     facts
         .iter()
         .map(|fact| hasher.hash_one(&fact.text))
-        .chain(edits)
+        .chain(lengths)
         .collect()
+}
+
+/// A hash of each line, or of its old and its new side. They find an unusual part of a value that differs in all instances.
+fn parts(facts: &[Fact], hasher: &RandomState) -> Vec<u64> {
+    let mut parts = Vec::new();
+    for fact in facts
+        .iter()
+        .filter(|fact| fact.text.contains('\n') || fact.text.contains(" -> "))
+    {
+        let sides = fact.text.lines().flat_map(|line| line.split(" -> ").enumerate());
+        parts.extend(sides.map(|side| hasher.hash_one((&fact.name, side))));
+    }
+    parts.sort_unstable();
+    // Each repetition of a line counts.
+    let numbered = parts
+        .chunk_by(|a, b| a == b)
+        .flat_map(|equal| equal.iter().zip(0_u64..));
+    numbered.map(|(part, number)| part.wrapping_add(number)).collect()
 }
 
 fn is_deposed(entry: &Entry) -> bool {
@@ -198,8 +202,16 @@ fn combine_similar<'a>(family: &[&'a Variant], size: usize) -> Vec<Vec<&'a Varia
             }
         }
     }
+    let mut counts = HashMap::<u64, usize>::new();
+    for variant in family {
+        for part in &variant.parts {
+            *counts.entry(*part).or_default() += variant.members.len();
+        }
+    }
+    let is_usual = |part: &&u64| (size / MIN_SIMILAR + 1..size).contains(&counts[*part]);
     let mut candidates = BTreeMap::<_, Vec<_>>::new();
     for (variant, key) in family.iter().zip(keys) {
+        let key = (key, Vec::from_iter(variant.parts.iter().filter(is_usual)));
         candidates
             .entry((variant.members.len(), key))
             .or_default()
@@ -216,7 +228,7 @@ fn combine_similar<'a>(family: &[&'a Variant], size: usize) -> Vec<Vec<&'a Varia
 
 /// `entry` and `facts` are those of the first variant.
 fn describe(variants: &[&Variant], entry: &Entry, facts: Vec<Fact>, family_size: usize) -> Draft {
-    let mut group = Group::single(0, entry);
+    let mut group = Group::single(0, entry, "");
     group.members = variants
         .iter()
         .flat_map(|variant| &variant.members)
@@ -261,6 +273,7 @@ fn describe(variants: &[&Variant], entry: &Entry, facts: Vec<Fact>, family_size:
     Draft {
         group,
         shared,
+        varying,
         family_size,
     }
 }
@@ -269,23 +282,4 @@ fn names<'a>(facts: impl IntoIterator<Item = &'a Fact>) -> Vec<String> {
     let mut seen = BTreeSet::new();
     let names = facts.into_iter().map(|fact| &fact.name);
     names.filter(|name| seen.insert(*name)).cloned().collect()
-}
-
-/// Compares the groups of one block and action with the largest of them.
-fn mark_outliers(drafts: &mut [Draft]) {
-    drafts.sort_by_key(|draft| (draft.group.members.len(), draft.group.members[0]));
-    let [others @ .., largest] = drafts else { return };
-    let usual = BTreeSet::from_iter(largest.shared.iter().map(|fact| &fact.text));
-    let varying = BTreeSet::from_iter(&largest.group.varying);
-    for Draft { group, shared, .. } in others {
-        group.is_outlier = group.members.len() * OUTLIER_RATIO <= largest.group.members.len();
-        if group.is_outlier {
-            shared.retain(|fact| !usual.contains(&fact.text));
-            // A value that differs in every instance is shown only if nothing else explains the outlier.
-            if shared.iter().any(|fact| !varying.contains(&fact.name)) {
-                shared.retain(|fact| !varying.contains(&fact.name));
-            }
-            group.unusual = shared.drain(..).map(|fact| fact.text).collect();
-        }
-    }
 }

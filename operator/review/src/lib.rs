@@ -16,6 +16,7 @@ mod entry;
 mod facts;
 mod group;
 mod grouping;
+mod outliers;
 mod outline;
 mod overview;
 

@@ -90,9 +90,3 @@ pub(crate) fn items<'l, 'a>(lines: &'l [Line<'a>]) -> Vec<&'l [Line<'a>]> {
     });
     items.collect()
 }
-
-/// The lines that start with a sign.
-pub(crate) fn changed_lines(text: &str) -> impl Iterator<Item = &str> {
-    text.lines()
-        .filter(|line| line.trim_start().starts_with(['+', '-', '~']))
-}

@@ -9,7 +9,6 @@ use crate::{
     changes::ChangeList,
     group::{Group, clip},
     grouping::SHORT_LIST,
-    outline::changed_lines,
 };
 
 const MAX_UNUSUAL_LINES: usize = 5;
@@ -77,7 +76,8 @@ impl ChangeList {
         if !detail.is_empty() {
             add(&detail);
         }
-        let mut changed = group.unusual.iter().flat_map(|text| changed_lines(text));
+        let unusual = group.unusual.iter().filter(|text| !text.starts_with('#'));
+        let mut changed = unusual.flat_map(|text| text.lines());
         changed
             .by_ref()
             .take(MAX_UNUSUAL_LINES)

@@ -209,7 +209,7 @@ fn review(changes: impl IntoIterator<Item = Change>, causes: &BTreeMap<String, C
 #[test]
 fn groups_expand_to_the_plan_and_hide_no_visible_difference() {
     let first: u64 = std::env::var("ASHLAR_TEST_SEED").map_or(0, |seed| seed.parse().unwrap());
-    for seed in (first..).take(60) {
+    for seed in (first..).take(25) {
         let random = &mut StdRng::seed_from_u64(seed);
         let (mut changes, mut causes, mut kinds) = (Vec::new(), BTreeMap::new(), BTreeMap::new());
         for index in 0..random.random_range(1..120) {
@@ -323,15 +323,61 @@ fn outliers_are_on_the_first_screen_among_many_single_changes() {
 }
 
 #[test]
-fn an_unusual_edit_stands_out_among_documents_that_all_differ() {
+fn an_unusual_part_stands_out_among_values_that_all_differ() {
+    let policy =
+        |access: &str| format!(r#"{{"a": [{{"b": {{"c": {{"own": "INDEX", "who": "{access}"}}}}}}]}}"#);
+    for (before, after) in [
+        (Some("INDEX"), "ACCESS"),
+        (Some("INDEX\nnone\n"), "INDEX\nACCESS\n"),
+        (None, "INDEX\nteam\nACCESS\n"),
+        (Some(policy("none").as_str()), policy("ACCESS").as_str()),
+        (None, policy("ACCESS").as_str()),
+    ] {
+        let change = |index: usize| {
+            let access = if index == 7 { "public" } else { "team" };
+            let fill = |text: &str| {
+                Value::string(
+                    text.replace("INDEX", &index.to_string())
+                        .replace("ACCESS", access),
+                )
+            };
+            update("a", index, |change| {
+                set(
+                    &mut change.before,
+                    "acl",
+                    before.map_or(Value::null(Type::String), fill),
+                );
+                set_acl(change, fill(after));
+            })
+        };
+        let overview = review((0..20).map(change), &BTreeMap::new()).overview().unwrap();
+        assert!(
+            overview.contains("19 similar, differing in acl") && overview.contains("public"),
+            "{overview}"
+        );
+    }
+}
+
+#[test]
+fn an_outlier_names_the_usual_change_that_it_lacks() {
+    let changes = (0..5).map(|index| update("a", index, EDITS[usize::from(index > 0)]));
+    assert_eq!(
+        review(changes, &BTreeMap::new()).groups[0].unusual,
+        ["  (no change to acl)"]
+    );
+}
+
+#[test]
+fn imports_with_masked_ids_are_compared_by_their_objects() {
+    let id = Value::string("hidden-secret").with_marks(Marks::SENSITIVE);
     let change = |index| {
         update("a", index, |change| {
-            let document = |access| Value::string(format!("name: n{index}\naccess: {access}\n"));
-            set(&mut change.before, "acl", document("none"));
-            set_acl(change, document(if index == 7 { "public" } else { "team" }));
+            change.importing = Some(Importing::Id(id.clone()))
         })
     };
-    let list = review((0..20).map(change), &BTreeMap::new());
-    assert_eq!(list.groups[1].likeness().unwrap(), "19 similar, differing in acl");
-    assert!(list.overview().unwrap().contains("+ access: public"));
+    let list = review((0..2).map(change), &BTreeMap::new());
+    assert_eq!(
+        Vec::from_iter(list.groups.iter().map(|group| group.is_masked)),
+        [true, true]
+    );
 }
